@@ -3,7 +3,6 @@ package windowtest
 import (
 	"crypto/rand"
 	"encoding/json"
-	"image"
 	"os"
 	"path/filepath"
 	"testing"
@@ -56,9 +55,9 @@ func TestAdministerNAS(t *testing.T) {
 	laptop.click("Change folder")
 	laptop.waitForText("Type the full path")
 	laptop.submitText(disk)
-	laptop.waitForText("Automatic backups are off")
-	laptop.clickAt(laptop.screen.findText(t, "Keep last")[0].Sub(image.Pt(150, 0))) // the schedule
-	laptop.click("Every day")
+	laptop.waitForText("Hearth keeps no copy")
+	laptop.press("Escape")
+	laptop.click("Back up daily")
 	apptest.Eventually(t, "the NAS has saved the schedule", func() bool {
 		saved, err := config.Load(config.ForFolder(nas.Folder))
 		return err == nil && saved.BackupPlan().Every == 24*time.Hour

@@ -117,7 +117,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	f.wantNoPlaintext(home.Folder)
 
 	home.press("ctrl+8")
-	home.click("Restore from file")
+	home.click("Restore another backup")
 	home.waitForText("Choose a backup file")
 	backups, _ := filepath.Glob(filepath.Join(home.Folder, "backups", "*.backup"))
 	home.submitText(backups[0])

@@ -5,16 +5,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/input"
+	"hearth/internal/admin"
+	"hearth/internal/retention"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
@@ -23,109 +21,128 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// form edits the backup settings. Each change is saved at once, and the folder and key on
-// screen are always the ones in effect.
+const (
+	dataFolderWarning = "Backups inside the data folder are lost with it."
+	incrementalLabel  = "Save space…"
+)
+
+// form edits the plan of the backups at home, and the encryption of all backups. Each change is
+// saved at once, and the folder and key on screen are always the ones in effect.
 type form struct {
-	env    *shell.Env
-	window fyne.Window
-	values console.BackupValues
+	env          *shell.Env
+	window       fyne.Window
+	values       console.BackupValues
+	state        console.Backups
+	inDataFolder bool
 
 	folder, encryption *widgets.Label
 	sameDisk           *widgets.Paragraph
-	every              *presetList[time.Duration]
-	keep               *presetList[int]
-	incremental        *widget.Check
+	fullCopies         *fyne.Container
+	schedule           *scheduleForm
 	turnOff            *widgets.Button
-	content            fyne.CanvasObject
+
+	plan, encryptionCard *widgets.Panel
 }
-
-var intervals = []widgets.Option[time.Duration]{
-	{Value: 0, Name: "Off"},
-	{Value: time.Hour, Name: "Every hour"},
-	{Value: 6 * time.Hour, Name: "Every 6 hours"},
-	{Value: format.Day, Name: "Every day"},
-	{Value: 7 * format.Day, Name: "Every week"},
-}
-
-var keepCounts = []int{1, 2, 3, 7, 14, 30, 100}
-
-const presetWidth = 150
 
 func newForm(env *shell.Env, w fyne.Window) *form {
 	f := &form{
 		env: env, window: w,
 		folder:     widgets.NewLabel("", theme.ColorNameForeground),
 		encryption: widgets.NewLabel("", theme.ColorNameForeground),
-		sameDisk:   widgets.SmallPrint("Backups inside the data folder are lost with it."),
+		sameDisk:   widgets.SmallPrint(dataFolderWarning),
 	}
 	f.folder.Truncate, f.folder.TruncateMiddle, f.encryption.Truncate = true, true, true
-	f.every = newPresetList(intervals, func(d time.Duration) { f.save(console.BackupChange{BackupEvery: &d}) })
-	f.keep = newPresetList(presets(keepLabel, keepCounts...), func(n int) { f.save(console.BackupChange{BackupKeep: &n}) })
-	f.incremental = widgets.NewCheck("Copy only new files of synced folders", func(on bool) { f.save(console.BackupChange{BackupIncremental: &on}) })
-	f.turnOff = widgets.NewButton("Turn off…", f.confirmTurnOff)
-	createKey := widgets.NewButton("Create key…", func() { openKeyDialog(env, w, f.values.BackupRecipient.Value != "", nil) })
-	f.content = widgets.VBox(0,
-		shell.FormRow("Folder", "Use another disk or a network share",
-			widgets.HBoxGrow(style.SmallGap, 0, f.folder, widgets.NewButton("Change folder…", f.chooseFolder)), f.sameDisk),
-		widget.NewSeparator(),
-		scheduleRow(f.every, f.keep),
-		widget.NewSeparator(),
-		shell.FormRow("Incremental", "Keep the backup folder whole", f.incremental),
-		widget.NewSeparator(),
-		shell.FormRow("Encryption", "Also backs up identity and secrets", widgets.HBoxGrow(style.SmallGap, 0, f.encryption, f.turnOff, createKey)),
+	f.fullCopies = widgets.HBoxGrow(style.SmallGap, 0,
+		widgets.SmallPrint("Each backup copies all files again."), widgets.NewButton(incrementalLabel, f.confirmIncremental))
+	f.schedule = newScheduleForm(env, w, func(c admin.OffsiteChange) {
+		f.save(console.BackupChange{BackupEvery: c.Every, BackupAt: c.At, BackupKeep: c.Keep, BackupKeepWeekly: c.KeepWeekly, BackupKeepMonthly: c.KeepMonthly})
+	})
+	f.plan = formCard(
+		shell.FormRow(homeName, "Use another disk or a network share",
+			widgets.HBoxGrow(style.SmallGap, 0, f.folder, widgets.NewButton("Change folder…", f.chooseFolder)), f.sameDisk, f.fullCopies),
+		f.schedule.content,
 	)
+
+	f.turnOff = widgets.NewButton("Turn off…", f.confirmTurnOff)
+	recoveryFile := widgets.NewButton("Recovery file…", func() { OpenRecoveryDialog(env, w) })
+	f.encryptionCard = formCard(shell.FormRow("Encryption", "Also backs up identity and secrets",
+		widgets.HBoxGrow(style.SmallGap, 0, f.encryption, f.turnOff, recoveryFile)))
 	return f
 }
 
-func scheduleRow(every *presetList[time.Duration], keep *presetList[int]) fyne.CanvasObject {
-	return shell.FormRow("Schedule", "Older backups are deleted",
-		widgets.HBoxLeft(widgets.FixedWidth(presetWidth, every.DropDown), widgets.FixedWidth(presetWidth, keep.DropDown)))
+// formCard returns a card with lines between its rows.
+func formCard(rows ...fyne.CanvasObject) *widgets.Panel {
+	lines := widgets.VBox(0, rows[0])
+	for _, row := range rows[1:] {
+		lines.Objects = append(lines.Objects, widget.NewSeparator(), row)
+	}
+	return widgets.Card(lines)
 }
 
-func everyLabel(d time.Duration) string { return "Every " + input.FormatDuration(d) }
-
-func keepLabel(n int) string { return "Keep last " + strconv.Itoa(n) }
-
-func (f *form) show(v console.Values) {
-	if v.BackupValues == f.values {
+func (f *form) show(v console.Values, state console.Backups) {
+	changed := v.BackupValues != f.values || len(state.Kept) != len(f.state.Kept)
+	f.values = v.BackupValues
+	f.state = state
+	f.inDataFolder = v.BackupFolder.Value == relayPath(v.Folder.Value, filepath.Base(v.BackupFolder.Value))
+	f.showSchedule()
+	if !changed {
 		return
 	}
-	f.values = v.BackupValues
+
 	f.folder.Set(v.BackupFolder.Value)
-	f.sameDisk.Hidden = v.BackupFolder.Value != relayPath(v.Folder.Value, filepath.Base(v.BackupFolder.Value))
+	f.sameDisk.Hidden = !f.inDataFolder
+	f.fullCopies.Hidden = v.BackupIncremental.Value || !f.hasPlan() && len(state.Kept) == 0
+	f.plan.Refresh()
+
 	f.encryption.Set("Off")
 	if key := v.BackupRecipient.Value; key != "" {
 		f.encryption.Set("On, key " + keyID(key))
 	}
 	f.turnOff.Hidden = v.BackupRecipient.Value == ""
-	f.showSchedule()
-	f.content.Refresh()
+	f.encryptionCard.Refresh()
 }
 
 func (f *form) showSchedule() {
-	f.every.show(f.values.BackupEvery.Value, everyLabel)
-	f.keep.show(f.values.BackupKeep.Value, keepLabel)
-	f.incremental.Checked = f.values.BackupIncremental.Value
-	f.incremental.Refresh()
+	v := f.values
+	f.schedule.show(console.Backups{
+		Every: v.BackupEvery.Value, At: v.BackupAt.Value,
+		Keep: v.BackupKeep.Value, KeepWeekly: v.BackupKeepWeekly.Value, KeepMonthly: v.BackupKeepMonthly.Value,
+		Kept: f.state.Kept,
+	}, supportsPeriods(v))
+}
+
+// hasPlan reports whether the user has ever set up backups at home.
+func (f *form) hasPlan() bool {
+	v := f.values
+	return v.BackupEvery.Value != 0 || v.BackupFolder.Origin != console.OriginDefault || v.BackupIncremental.Origin != console.OriginDefault
 }
 
 func (f *form) save(change console.BackupChange) { f.saveThen(change, func() {}, f.showError) }
 
 // saveThen applies a change. The first folder or schedule starts a new plan, which is incremental.
+// It gets the recommended retention unless the user has chosen one.
 func (f *form) saveThen(change console.BackupChange, onSaved func(), onError func(error)) {
-	v := f.values
-	noPlan := v.BackupEvery.Value == 0 && v.BackupFolder.Origin == console.OriginDefault && v.BackupIncremental.Origin == console.OriginDefault
-	if noPlan && (change.BackupFolder != nil || change.BackupEvery != nil) {
+	if !f.hasPlan() && (change.BackupFolder != nil || change.BackupEvery != nil) {
 		change.BackupIncremental = new(true)
+
+		v := f.values
+		chosen := v.BackupKeep.Origin != console.OriginDefault ||
+			v.BackupKeepWeekly.Origin != console.OriginDefault || v.BackupKeepMonthly.Origin != console.OriginDefault
+		if !chosen {
+			change.BackupKeep = new(retention.Recommended.Keep)
+			change.BackupKeepWeekly = new(retention.Recommended.Weekly)
+			change.BackupKeepMonthly = new(retention.Recommended.Monthly)
+		}
 	}
+
 	f.env.ChangeSettings(console.Change{BackupChange: change}, func(v console.Values, _ string) {
-		f.show(v)
+		f.show(v, f.state)
 		onSaved()
 	}, onError)
 }
 
 func (f *form) showError(err error) {
-	f.showSchedule()
+	f.schedule.reset()
 	widgets.ShowError(f.window, "Cannot change the setting", err)
 }
 
@@ -139,11 +156,15 @@ func (f *form) askRelayFolder() {
 	path, failure := widgets.NewEntry(), errorText(nil)
 	path.SetPlaceHolder(f.values.BackupFolder.Value)
 	page := widgets.Page(text("Type the full path of an existing folder on the relay's computer, such as one on its USB disk."), path, failure)
+	onSaved := func() {
+		d.Close()
+		finishSetUp(f.env, f.window)
+	}
 	submit := func() {
 		if strings.TrimSpace(path.Text) == "" {
 			return
 		}
-		f.saveThen(console.BackupChange{BackupFolder: new(path.Text)}, d.Close, func(err error) {
+		f.saveThen(console.BackupChange{BackupFolder: new(path.Text)}, onSaved, func(err error) {
 			failure.SetOrHide(format.Error(err))
 			d.Show(page, path)
 		})
@@ -159,9 +180,8 @@ func (f *form) chooseFolder() {
 		return
 	}
 	widgets.FileDialog{Title: "Backup folder"}.ChooseFolder(f.window, func(path string) {
-		change := console.BackupChange{BackupFolder: &path}
 		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-			f.save(change)
+			f.saveFolder(path)
 			return
 		}
 		const text = "The folder does not exist. If it belongs on another disk or a network share, connect that first."
@@ -170,9 +190,21 @@ func (f *form) chooseFolder() {
 				f.showError(err)
 				return
 			}
-			f.save(change)
+			f.saveFolder(path)
 		})
 	})
+}
+
+// saveFolder ends the set-up with saving or updating the recovery file.
+func (f *form) saveFolder(path string) {
+	f.saveThen(console.BackupChange{BackupFolder: &path}, func() { finishSetUp(f.env, f.window) }, f.showError)
+}
+
+func (f *form) confirmIncremental() {
+	const text = "New backups share one copy of your files, in backup-blobs beside them, so copy or move the backup folder only as a whole. " +
+		"The first needs room for all files once more. Existing backups stay until the plan replaces them."
+	enable := widgets.PrimaryButton("Copy only new files", func() { f.save(console.BackupChange{BackupIncremental: new(true)}) })
+	widgets.ShowMessage(f.window, "Make backups incremental?", text, widgets.NewButton("Cancel", func() {}), enable)
 }
 
 func (f *form) confirmTurnOff() {
@@ -180,32 +212,4 @@ func (f *form) confirmTurnOff() {
 	shell.Confirm(f.window, "Turn off encryption?", text, "Turn off", func() {
 		f.save(console.BackupChange{BackupRecipient: new("")})
 	})
-}
-
-func presets[T comparable](label func(T) string, values ...T) (list []widgets.Option[T]) {
-	for _, v := range values {
-		list = append(list, widgets.Option[T]{Value: v, Name: label(v)})
-	}
-	return list
-}
-
-// presetList is a drop-down list that can also show any value from the settings file.
-type presetList[T comparable] struct {
-	*widgets.DropDown
-	options []widgets.Option[T]
-}
-
-func newPresetList[T comparable](options []widgets.Option[T], onChange func(T)) *presetList[T] {
-	l := &presetList[T]{options: slices.Clone(options)}
-	l.DropDown = widgets.NewDropDown(nil, func(string) { onChange(widgets.SelectedValue(l.options, l)) })
-	return l
-}
-
-// show selects value without reporting a change. The label applies if it is not a preset.
-func (l *presetList[T]) show(value T, label func(T) string) {
-	if widgets.OptionName(l.options, value, "") == "" {
-		l.options = append(l.options, widgets.Option[T]{Value: value, Name: label(value)})
-	}
-	l.Selected = widgets.OptionName(l.options, value, "")
-	l.SetOptions(widgets.OptionNames(l.options))
 }

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
+	"hearth/internal/retention"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
@@ -62,6 +64,9 @@ func planOffsite(h *screentest.Harness) {
 		p := saved
 		p.Every = *cmp.Or(c.Every, &p.Every)
 		p.Keep = *cmp.Or(c.Keep, &p.Keep)
+		p.KeepWeekly = *cmp.Or(c.KeepWeekly, &p.KeepWeekly)
+		p.KeepMonthly = *cmp.Or(c.KeepMonthly, &p.KeepMonthly)
+		p.At = *cmp.Or(c.At, &p.At)
 		p.Limit = *cmp.Or(c.Limit, &p.Limit)
 		p.Recipient = h.Values.BackupRecipient.Value
 		if c.Bucket != nil {
@@ -92,6 +97,7 @@ func (s offsiteFixture) setUp() {
 	uitest.TapText(s.T, s.View.content, "Set up…")
 	fillBucket(s.Dialog(), s.bucket)
 	s.TapDialog("Save")
+	s.TapDialog("Later")
 	if s.Dialog() != nil {
 		s.T.Fatalf("the dialog is still open:\n%s", uitest.VisibleText(s.Dialog()))
 	}
@@ -99,63 +105,22 @@ func (s offsiteFixture) setUp() {
 }
 
 func (s offsiteFixture) backUp() {
-	uitest.TapText(s.T, s.View.offsite.plan, "Back up now")
+	uitest.TapText(s.T, s.View.MainAction(), "Back up now")
 	s.Drain()
 	s.Reload()
 }
 
-func TestOffsiteNeedsKeyFirst(t *testing.T) {
-	s, v := openBackups(t)
-	uitest.TapText(t, v.content, "Set up…")
-	uitest.WantText(t, s.Dialog(), "Off-site backups need this key.")
-	s.TapDialog("Save recovery file…")
-	s.Submit(filepath.Join(t.TempDir(), "recovery.txt"))
-	s.TapDialog("Continue")
-	s.Canvas.Focused().TypedRune(' ') // as if Space had pressed the button
-	uitest.WantText(t, s.Dialog(), "Test connection", "s3://BUCKET/PREFIX")
-}
-
-func TestBucketDialog(t *testing.T) {
-	s := openOffsite(t)
-	uitest.TapText(t, s.View.content, "Set up…")
-	for want, spoil := range map[string]func(*console.Bucket){
-		"Enter the bucket's address": func(b *console.Bucket) { b.URL = " " },
-		"no-such-bucket":             func(b *console.Bucket) { b.URL = "s3://no-such-bucket/x" },
-		"key":                        func(b *console.Bucket) { b.KeyID = "WRONG" },
-	} {
-		b := s.bucket
-		spoil(&b)
-		fillBucket(s.Dialog(), b)
-		for _, button := range []string{"Test connection", "Save"} {
-			s.TapDialog(button)
-			outcome := uitest.FindAll[*widgets.Paragraph](s.Dialog())[1]
-			uitest.WantText(t, outcome, want)
-			uitest.WantNoText(t, s.Dialog(), buckettest.Secret)
-		}
-	}
-
-	pasted := s.bucket
-	pasted.Secret += " "
-	fillBucket(s.Dialog(), pasted)
-	s.TapDialog("Test connection")
-	uitest.WantText(t, s.Dialog(), "The connection works.")
-	s.TapDialog("Cancel")
-	s.Reload()
-	uitest.WantText(t, s.View.content, "Set up…")
-	if left := s.server.Objects(""); len(left) > 0 {
-		t.Errorf("the test left %d objects", len(left))
-	}
-}
-
 func TestOffsitePlan(t *testing.T) {
 	s := openOffsite(t)
-	c := s.View.offsite
+	c := s.View.offsiteForm
 	s.setUp()
-	uitest.WantText(t, c.plan, "Last backup: never.", s.bucket.URL, "Every day", "Keep last 7", "No limit")
+	uitest.WantText(t, s.View.offsite.content, "Last backup: never.")
+	uitest.WantText(t, c.plan, s.bucket.URL, "Every day", "Keep 7 days, 4 weeks and 12 months", "No limit")
 	uitest.WantNoText(t, s.View.content, "Set up…")
 
-	c.every.SetSelected("Every week")
-	c.keep.SetSelected("Keep last 3")
+	c.schedule.every.SetSelected("Every week")
+	c.schedule.at.SetSelected("At 03:00")
+	c.schedule.keep.SetSelected("Keep the last 3")
 	c.limit.SetSelected("10 MB/s")
 	s.Drain()
 	s.Reload()
@@ -163,13 +128,16 @@ func TestOffsitePlan(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), s.bucket.Endpoint, "Empty for the stored key")
 	s.TapDialog("Save")
 	s.backUp()
-	if o := c.state; o.Backups.Every != 7*format.Day || o.Backups.Keep != 3 || o.Limit != 10e6 || len(o.Backups.Kept) != 1 {
+	if o := c.state; o.Backups.Every != 7*format.Day || admin.RetentionOf(o.Backups) != (retention.Policy{Keep: 3}) || o.Limit != 10e6 || len(o.Backups.Kept) != 1 {
 		t.Fatalf("state = %+v, want a weekly plan that keeps 3, a limit and one backup", o)
 	}
 
+	uitest.WantText(t, c.plan, "At 03:00")
+
 	var chosen console.Bucket
 	s.Env.RestoreBucket = func(b console.Bucket) { chosen = b }
-	uitest.TapText(t, c.list, "Restore…")
+	s.View.list.SelectRow(slices.IndexFunc(s.View.list.backups, func(b listedBackup) bool { return b.destination() == offsiteName }))
+	uitest.TapText(t, s.View.content, "Restore…")
 	if want := (console.Bucket{URL: s.bucket.URL + "/" + c.state.Backups.Kept[0].Name, Endpoint: s.bucket.Endpoint}); chosen != want {
 		t.Errorf("Restore… opens %#v, want %#v", chosen, want)
 	}
@@ -179,7 +147,7 @@ func TestOffsitePlan(t *testing.T) {
 	s.TapDialog("Remove")
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Set up…")
-	uitest.WantNoText(t, s.View.content, ".backup.age")
+	uitest.WantNoText(t, s.View.list.content, offsiteName)
 	if !maps.EqualFunc(before, s.server.Objects(""), func(a, b []byte) bool { return string(a) == string(b) }) {
 		t.Error("removing the plan changed the bucket")
 	}
@@ -194,12 +162,12 @@ func TestOffsiteFailureAndCancel(t *testing.T) {
 		return true
 	})
 	s.backUp()
-	uitest.WantText(t, c.plan, "Backup failed:")
-	uitest.WantNoText(t, s.View.failed, "failed")
+	uitest.WantText(t, c.content, "Backup failed. ")
+	uitest.WantText(t, s.View.home.content, "Backed up and verified.")
 
 	s.server.Intercept(nil)
 	s.backUp()
-	uitest.WantNoText(t, c.plan, "failed")
+	uitest.WantNoText(t, c.content, "failed")
 
 	// The backup runs on another goroutine, and its upload waits until the end of the test.
 	uploading := make(chan struct{})
@@ -220,30 +188,51 @@ func TestOffsiteFailureAndCancel(t *testing.T) {
 			done <- err
 		}()
 	}
-	uitest.TapText(t, c.plan, "Back up now")
+	s.View.backUpOffsite()
 	s.Env.RunAsync = queue
 	<-uploading
 	s.Reload()
-	uitest.WantText(t, c.plan, "A backup is running.")
+	uitest.WantText(t, c.content, "A backup is running.")
 	if !s.Env.Uploading {
 		t.Error("quitting would not mention the upload")
 	}
 
-	uitest.TapText(t, c.plan, "Cancel")
+	uitest.TapText(t, c.content, "Cancel")
 	if err := <-done; !errors.Is(err, context.Canceled) || s.Env.Uploading {
 		t.Errorf("after Cancel: error = %v, uploading = %t", err, s.Env.Uploading)
 	}
 	s.Reload()
-	uitest.WantText(t, c.plan, "Back up now")
-	uitest.WantNoText(t, c.plan, "failed")
+	uitest.WantText(t, c.content, "Backup cancelled.")
+	uitest.WantNoText(t, c.content, "failed")
+}
+
+func TestFailureAtHomeDoesNotStopUpload(t *testing.T) {
+	s := openOffsite(t)
+	s.setUp()
+	s.Env.Console = fakeBackup{s.Env.Console, func(context.Context, func(done, total uint64)) (console.Backup, error) {
+		return console.Backup{}, errors.New("the disk is broken")
+	}}
+	s.backUp()
+	uitest.WantText(t, s.View.home.content, "Backup failed: the disk is broken.")
+	uitest.WantText(t, s.View.offsite.content, "Backed up and verified.", "Last backup: just now")
+}
+
+func TestBucketAloneLeavesDataFolderEmpty(t *testing.T) {
+	s := openOffsite(t)
+	s.Values.Folder.Value = "/srv"
+	s.setUp()
+	s.backUp()
+	if list := s.View.list.backups; len(list) != 1 || list[0].destination() != offsiteName {
+		t.Errorf("backups = %+v, want one off-site", list)
+	}
 }
 
 func TestScheduledUploadShowsProgress(t *testing.T) {
 	_, v := openBackups(t)
-	v.offsite.show(admin.Offsite{
+	v.show(screenState{hasOffsite: true, offsite: admin.Offsite{
 		Bucket: console.Bucket{URL: "s3://home/x"}, Note: "The bucket keeps versions.",
 		Backups: console.Backups{Keep: 7, Running: true, Done: 30e6, Total: 80e6},
-	})
+	}})
 	uitest.WantText(t, v.content, "Uploading… 30 MB of 80 MB", "The bucket keeps versions.")
 }
 
@@ -253,7 +242,7 @@ func TestTakeOver(t *testing.T) {
 	old.backUp()
 
 	// The copy has the same identity in another data folder.
-	identity, err := os.ReadFile(filepath.Join(filepath.Dir(old.View.state.Folder), "identity.pem"))
+	identity, err := os.ReadFile(filepath.Join(filepath.Dir(old.View.state.home.Folder), "identity.pem"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -267,14 +256,17 @@ func TestTakeOver(t *testing.T) {
 	s := offsiteFixture{screentest.Open(h, New(h.Env, h.Frame)), old.server, old.bucket}
 	s.Reload()
 	s.setUp()
-	uitest.WantText(t, s.View.content, "Another copy of this relay owns", "Backups are paused", ".backup.age")
+	uitest.WantText(t, s.View.content, "Another copy of this relay owns", "Automatic backups are paused", ".backup.age")
+	if shown := uitest.VisibleText(s.View.content); strings.Count(strings.ToLower(shown), "take over") != 1 {
+		t.Errorf("the takeover is not offered exactly once:\n%s", shown)
+	}
 
 	uitest.TapText(t, s.View.content, "Take over…")
 	uitest.WantText(t, s.Dialog(), "The other copy of this relay stops")
 	s.TapDialog("Take over")
 	s.Reload()
 	uitest.WantNoText(t, s.View.content, "Another copy")
-	uitest.WantText(t, s.View.offsite.plan, "Back up now")
+	uitest.WantNoText(t, s.View.content, "paused")
 
 	old.backUp()
 	uitest.WantText(t, old.View.content, "Take over…")
@@ -322,5 +314,7 @@ func TestOlderRelayHasNoOffsiteCard(t *testing.T) {
 	s := screentest.Open(h, New(h.Env, h.Frame))
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Last backup: never.")
+	uitest.WantNoText(t, s.View.content, "Off-site")
+	uitest.TapText(t, s.View.content, "Backup settings")
 	uitest.WantNoText(t, s.View.content, "Off-site")
 }

@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"reflect"
 
 	"fyne.io/fyne/v2"
 
@@ -14,8 +13,8 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// othersCard lists the backups of one place that hold data which the relay lacks. It offers to
-// restore one or to delete all.
+// othersCard reports the backups of one place that hold data which the relay lacks, and offers
+// to delete them.
 type othersCard struct {
 	env     *shell.Env
 	window  fyne.Window
@@ -24,50 +23,29 @@ type othersCard struct {
 
 	delete  *widgets.Button
 	about   *widgets.Paragraph
-	rows    *fyne.Container
 	content *widgets.Panel
 }
 
 // newOthersCard returns a hidden card.
 func newOthersCard(env *shell.Env, w fyne.Window) *othersCard {
-	c := &othersCard{env: env, window: w, about: widgets.NewParagraph("", style.ColorMuted), rows: widgets.VBox(0)}
+	c := &othersCard{env: env, window: w, about: widgets.NewParagraph("", style.ColorMuted)}
 	c.delete = widgets.NewButton("Delete…", c.confirmDeletion)
-
-	title := widgets.VBox(3, widgets.Bold("Backups with data that this relay lacks"), c.about)
-	heading := widgets.HBoxGrow(style.SmallGap, 0, title, widgets.HBox(style.SmallGap, c.delete))
-	c.content = widgets.Card(widgets.VBox(0, widgets.Padded(heading, style.Gap, 12), c.rows))
-	c.content.Hidden = true
+	c.content = noticeCard("Backups with data that this relay lacks", c.about, c.delete)
 	return c
 }
 
-// show lists the other backups of a place, and reports whether the card has changed.
-func (c *othersCard) show(place admin.BackupPlace, b console.Backups, restoreButton func(name string) *widgets.Button) (changed bool) {
-	if c.place == place && reflect.DeepEqual(c.backups, b.Others) {
-		return false
-	}
+// show offers the deletion only to the owner of the place.
+func (c *othersCard) show(place admin.BackupPlace, b console.Backups, foreign bool) {
 	c.place = place
 	c.backups = b.Others
 
-	kind := "folder"
-	if place.Bucket.URL != "" {
-		kind = "bucket"
-	}
-	c.about.Set("These backups in " + b.Folder + " are of a lost database, or newer than the data that was restored. " +
-		"Hearth keeps them until you restore one or delete them.")
-	showList(c.rows, kind, b.Others, restoreButton)
+	c.about.Set(format.Plural(len(b.Others), "backup in "+b.Folder+" is", "backups in "+b.Folder+" are") +
+		" of a lost database, or newer than the data that was restored. Hearth keeps them until you restore one or delete them.")
+	c.delete.Hidden = foreign
 	c.content.Hidden = len(b.Others) == 0
-	return true
 }
 
-// setOwned offers the deletion only to the owner of the place.
-func (c *othersCard) setOwned(owned bool) {
-	if c.delete.Hidden == owned {
-		c.delete.Hidden = !owned
-		c.content.Refresh()
-	}
-}
-
-// confirmDeletion deletes the backups that the card lists now, even if others appear meanwhile.
+// confirmDeletion deletes the backups that the card counts now, even if others appear meanwhile.
 func (c *othersCard) confirmDeletion() {
 	deletion := admin.BackupDeletion{Place: c.place}
 	for _, b := range c.backups {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/backup"
@@ -27,12 +28,12 @@ func TestOtherBackups(t *testing.T) {
 	}
 
 	old, _ := openBackups(t)
-	identity, err := os.ReadFile(filepath.Join(filepath.Dir(old.View.state.Folder), "identity.pem"))
+	identity, err := os.ReadFile(filepath.Join(filepath.Dir(old.View.state.home.Folder), "identity.pem"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	backUp(old)
-	good := old.View.state.Kept[0].Name
+	good := old.View.state.home.Kept[0].Name
 
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "identity.pem"), identity, 0o600); err != nil {
@@ -43,15 +44,17 @@ func TestOtherBackups(t *testing.T) {
 	h.Env.Restore = func(path string) { chosen = path }
 	s := screentest.Open(h, New(h.Env, h.Frame))
 	backUp(s)
-	uitest.WantText(t, s.View.content, "Another copy of this relay owns", "Automatic backups are paused", "It is not listed or counted")
+	uitest.WantText(t, s.View.content, "Another copy of this relay owns", "It is not listed or counted")
 	uitest.WantNoText(t, s.View.content, "Delete…")
 
 	uitest.TapText(t, s.View.content, "Take over…")
 	s.TapDialog("Take over")
 	backUp(s)
 	uitest.WantNoText(t, s.View.content, "nother copy")
-	uitest.WantText(t, s.View.others.content, "data that this relay lacks", good)
-	uitest.TapText(t, s.View.others.content, "Restore…")
+	uitest.WantText(t, s.View.others.content, "data that this relay lacks", "1 backup")
+	s.View.list.rows.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEnd})
+	uitest.WantText(t, s.View.list.content, "Has data that this relay lacks.", good)
+	uitest.TapText(t, s.View.content, "Restore…")
 	if _, err := os.Stat(chosen); err != nil || filepath.Base(chosen) != good {
 		t.Errorf("Restore… opens %q: %v", chosen, err)
 	}
@@ -61,7 +64,7 @@ func TestOtherBackups(t *testing.T) {
 	s.TapDialog("Delete")
 	s.Reload()
 	uitest.WantNoText(t, s.View.content, "data that this relay lacks")
-	if _, err := os.Stat(chosen); err == nil || len(s.View.state.Kept) != 1 {
+	if _, err := os.Stat(chosen); err == nil || len(s.View.state.home.Kept) != 1 {
 		t.Errorf("the file is still there, or the current backup is not: %+v", s.View.state)
 	}
 }

@@ -4,17 +4,13 @@ package backups
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"path"
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
@@ -25,172 +21,176 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// maxListedBackups keeps the screen quick to draw. Older backups are restored from their files.
-const maxListedBackups = 30
-
-// Screen shows the existing backups, the "Back up now" button and the backup settings.
+// Screen shows the status and the backups of both destinations on one tab, and their settings on another.
 type Screen struct {
 	env    *shell.Env
-	state  console.Backups
+	state  screenState
 	loaded bool
-	result string // text of message
 
-	form                  *form
-	offsite               *offsiteCards
+	task   *shell.ProgressTask // a manual backup at home
+	upload *shell.Job          // a manual off-site backup
+
+	takeover              *takeoverCard
 	others, offsiteOthers *othersCard
-	task                  *shell.ProgressTask
-	times                 *widgets.Paragraph // last and next backup
-	message               *widgets.Paragraph // progress or result of a manual backup
-	failed                *widgets.Paragraph
-	kept                  *fyne.Container
-	content               fyne.CanvasObject
+	home, offsite         *statusRow
+	offsiteSection        *fyne.Container
+	offsiteNote           *widgets.Paragraph
+	list                  *backupList
+	form                  *form
+	offsiteForm           *offsiteForm
+
+	// The next step for each destination.
+	changeFolder, schedule, incremental *widgets.Button
+	setUp, cancelUpload                 *widgets.Button
+
+	tabs    [2]*widgets.Tab
+	pages   *fyne.Container
+	content fyne.CanvasObject
+}
+
+// screenState is the result of a reload.
+type screenState struct {
+	values     console.BackupValues
+	home       console.Backups
+	offsite    admin.Offsite
+	hasOffsite bool // the relay supports off-site backups
 }
 
 // New returns the Backups screen.
 func New(env *shell.Env, w fyne.Window) *Screen {
 	v := &Screen{
-		env:     env,
-		form:    newForm(env, w),
-		times:   text(""),
-		message: widgets.NewMessage(theme.ColorNameForeground),
-		failed:  widgets.NewMessage(theme.ColorNameError),
-		kept:    widgets.VBox(0),
-
+		env:           env,
+		takeover:      newTakeoverCard(env, w),
 		others:        newOthersCard(env, w),
 		offsiteOthers: newOthersCard(env, w),
+		list:          newBackupList(env, w),
+		form:          newForm(env, w),
 	}
-	v.offsite = newOffsiteCards(env, w, func() { v.setUpOffsite(w) }, v.refresh)
-	v.task = shell.NewProgressTask(env, "Back up now", v.start)
+	v.offsiteForm = newOffsiteForm(env, w, func() { v.upload.Cancel() })
+
+	v.task = shell.NewProgressTask(env, "Back up now", v.backUp)
 	v.task.Button.Importance = widget.HighImportance
-	v.task.OnProgress, v.task.OnFailure, v.task.OnResize = v.showProgress, v.showFailure, v.refresh
-	status := widgets.VBox(5,
-		widgets.Bold("At home"), v.times, v.task.ProgressRow, v.message, v.failed,
-	)
-	header := widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Saved backups"),
-		v.restoreButton("Restore from file…", ""), restoreBucketButton(env, restoreBucketLabel, console.Bucket{}))
-	v.content = widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), widgets.VBox(style.Gap,
-		v.offsite.takeover, v.others.content, v.offsiteOthers.content,
-		widgets.Card(widgets.VBox(0, widgets.Padded(status, style.Gap, 12), widget.NewSeparator(), v.form.content)),
-		v.offsite.offer, v.offsite.plan,
-		widgets.Card(widgets.VBox(0, widgets.Padded(header, style.Gap, style.SmallGap), v.kept)),
-		v.offsite.list,
-	))))
+	v.task.OnResize = v.refresh
+	v.task.OnProgress = func(done, total uint64) {
+		v.home.setResult(backupProgress(done, total), style.ColorMuted)
+		v.refresh()
+	}
+	v.task.OnFailure = func(err error) {
+		v.home.setFailure(err)
+		v.refresh()
+	}
+
+	notices := widgets.VBox(style.SmallGap, v.takeover.content, v.others.content, v.offsiteOthers.content, v.newStatusCard())
+	overview := widgets.HeaderBody(notices, widgets.NewContainer(widgets.TopMargin(style.SmallGap), v.list.content))
+	saved := container.NewVScroll(widgets.Padded(overview, 1, 1)) // widgets.Scrolled would keep the wheel from the list
+
+	cards := widgets.VBox(style.Gap, v.form.plan, v.offsiteForm.offer, v.offsiteForm.plan, v.form.encryptionCard)
+	settings := widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), cards)))
+	v.pages = container.NewStack(saved, settings)
+
+	v.content = widgets.HeaderBody(v.newTabBar(), widgets.NewContainer(widgets.TopMargin(style.SmallGap), v.pages))
+	v.showTab(0)
 	return v
 }
 
-func (v *Screen) restoreButton(label, file string) *widgets.Button {
-	b := widgets.NewButton(label, func() { v.env.Restore(file) })
-	b.Hidden = v.env.Restore == nil
-	return b
-}
+func (v *Screen) newStatusCard() fyne.CanvasObject {
+	v.changeFolder = widgets.NewButton("Change folder…", v.form.chooseFolder)
+	v.schedule = widgets.NewButton("Back up daily", func() { v.form.save(console.BackupChange{BackupEvery: new(format.Day)}) })
+	v.incremental = widgets.NewButton(incrementalLabel, v.form.confirmIncremental)
+	v.home = newStatusRow(homeName, v.changeFolder, v.schedule, v.incremental)
+	v.home.lines.Add(v.task.ProgressRow)
 
-func restoreBucketButton(env *shell.Env, label string, from console.Bucket) *widgets.Button {
-	b := widgets.NewButton(label, func() { env.RestoreBucket(from) })
-	b.Hidden = env.RestoreBucket == nil
-	return b
-}
+	v.setUp = widgets.NewButton("Set up…", v.offsiteForm.editBucket)
+	v.cancelUpload = widgets.NewButton("Cancel", func() {
+		v.offsite.setFailure(context.Canceled)
+		v.upload.Cancel()
+	})
+	v.offsite = newStatusRow(offsiteName, v.setUp, v.cancelUpload)
+	v.offsiteNote = widgets.NewMessage(style.ColorMuted)
+	v.offsite.lines.Add(v.offsiteNote)
 
-// setUpOffsite asks for the bucket, and first for the key that its backups need.
-func (v *Screen) setUpOffsite(w fyne.Window) {
-	askBucket := func() { openBucketDialog(v.env, w, v.offsite.state) }
-	if v.form.values.BackupRecipient.Value == "" {
-		openKeyDialog(v.env, w, false, askBucket)
-		return
+	for _, b := range []*widgets.Button{v.changeFolder, v.schedule, v.incremental} {
+		b.Hidden = true
 	}
-	askBucket()
+	v.offsiteSection = widgets.VBox(0, widget.NewSeparator(), v.offsite.content)
+	v.offsiteSection.Hidden = true
+	return widgets.Card(widgets.VBox(0, v.home.content, v.offsiteSection))
 }
 
-// start creates a backup in the background.
-func (v *Screen) start() {
-	v.setMessage("Backing up…", style.ColorMuted)
-	folder := v.form.values.BackupFolder.Value
+func (v *Screen) newTabBar() fyne.CanvasObject {
+	v.tabs[0] = widgets.NewTab("Saved backups", func() { v.showTab(0) })
+	v.tabs[1] = widgets.NewTab("Backup settings", func() { v.showTab(1) })
+
+	restore := widgets.NewButton("Restore another backup…", func() { v.env.Restore("") })
+	restore.Hidden = v.env.Restore == nil
+	return widgets.HBoxGrow(style.SmallGap, 0, widgets.HBox(2, v.tabs[0].Clickable, v.tabs[1].Clickable), restore)
+}
+
+// showTab hides the other page. It stays in the tree so that theme changes reach it.
+func (v *Screen) showTab(selected int) {
+	for i, tab := range v.tabs {
+		tab.SetSelected(i == selected)
+	}
+	v.pages.Objects[1-selected].Hide()
+	v.pages.Objects[selected].Show()
+	v.content.Refresh()
+}
+
+// hasBucket reports whether off-site backups are set up.
+func (v *Screen) hasBucket() bool { return v.state.offsite.Bucket.URL != "" }
+
+// usesFolder reports whether "Back up now" writes to the backup folder. Beside a bucket, the default
+// folder counts only if it is in use, because it would hold a second copy of all files on the relay's disk.
+func (v *Screen) usesFolder() bool {
+	inUse := v.state.home.Every > 0 || len(v.state.home.Kept) > 0
+	return inUse || !v.hasBucket() || !v.form.inDataFolder
+}
+
+func (v *Screen) uploading() bool { return v.upload.Running() || v.state.offsite.Backups.Running }
+
+// backUp starts a backup to each destination. They run and fail independently.
+func (v *Screen) backUp() {
+	if v.usesFolder() {
+		v.backUpAtHome()
+	}
+	if v.hasBucket() && !v.uploading() {
+		v.backUpOffsite()
+	}
+	v.refresh()
+}
+
+func (v *Screen) backUpAtHome() {
+	folder := v.state.values.BackupFolder.Value
+	v.home.setResult("Backing up…", style.ColorMuted)
 	v.task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		b, err := v.env.Console.BackUp(ctx, "", progress)
 		return func() {
-			v.setMessage(backupResult(b, folder))
+			v.home.setSaved(b, fmt.Sprintf("Saved in %s (%s).", folder, encryptionLabel(b)))
+			v.refresh()
 			v.env.Reload()
 		}, err
 	})
 }
 
-// backupResult describes the path and encryption of a new backup, and what it lacks.
-func backupResult(b console.Backup, folder string) (string, fyne.ThemeColorName) {
-	saved := fmt.Sprintf("Saved to %s (%s).", relayPath(folder, b.Name), encryptionLabel(b))
-	switch {
-	case b.LostBlobs > 0 || len(b.Lacking) > 0:
-		return "The backup is incomplete. " + saved, theme.ColorNameError
-	case b.Guest:
-		saved += " It is not listed or counted, because another copy of this relay owns the folder."
-	}
-	return "Backed up and verified. " + saved, theme.ColorNameSuccess
-}
-
-// relayPath joins a folder of the relay and a name. The relay may run on another operating system.
-func relayPath(folder, name string) string {
-	if strings.HasPrefix(folder, "/") {
-		return path.Join(folder, name)
-	}
-	return strings.TrimSuffix(folder, `\`) + `\` + name
-}
-
-func (v *Screen) showProgress(done, total uint64) {
-	v.setMessage(backupProgress(done, total), style.ColorMuted)
-}
-
-// backupProgress formats the progress of a backup. The total counts each byte twice:
-// once written, once verified.
-func backupProgress(done, total uint64) string {
-	if done < total/2 {
-		return fmt.Sprintf("Writing… %s of %s", format.ByteSize(done), format.ByteSize(total/2))
-	}
-	return fmt.Sprintf("Verifying… %s of %s", format.ByteSize(done-total/2), format.ByteSize(total/2))
-}
-
-func (v *Screen) showFailure(err error) {
-	if errors.Is(err, context.Canceled) {
-		v.setMessage("Backup cancelled. Earlier backups are unchanged.", style.ColorMuted)
-		return
-	}
-	v.setMessage(format.Sentence("backup failed: "+err.Error()), theme.ColorNameError)
-}
-
-func (v *Screen) setMessage(text string, color fyne.ThemeColorName) {
-	v.message.SetColored(text, color)
-	v.result, v.message.Hidden = text, false
-	v.refresh()
-}
-
-func (v *Screen) show(state console.Backups) {
-	if v.loaded && reflect.DeepEqual(v.state, state) {
-		return
-	}
-	if !v.loaded || v.state.Folder != state.Folder || !reflect.DeepEqual(v.state.Kept, state.Kept) {
-		showList(v.kept, "folder", state.Kept, func(name string) *widgets.Button {
-			return v.restoreButton("Restore…", relayPath(state.Folder, name))
-		})
-	}
-	v.state, v.loaded = state, true
-	v.RefreshTimes()
-	v.refresh()
-}
-
-// showList replaces the rows with the backups of a place, which is "folder" or "bucket".
-func showList(rows *fyne.Container, place string, list []console.Backup, restoreButton func(name string) *widgets.Button) {
-	rows.Objects = nil
-	add := func(row fyne.CanvasObject) {
-		rows.Objects = append(rows.Objects, widget.NewSeparator(), widgets.Padded(row, style.Gap, 10))
-	}
-	for _, b := range list[:min(len(list), maxListedBackups)] {
-		name, details := widgets.Mono(b.Name), widgets.Caption(backupLine(b))
-		name.Truncate, details.Truncate = true, true
-		add(widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, name, details), restoreButton(b.Name)))
-	}
-	switch more := len(list) - maxListedBackups; {
-	case len(list) == 0:
-		add(widgets.NewLabel("No backups in this "+place+" yet.", style.ColorMuted))
-	case more > 0:
-		add(widgets.NewLabel("The "+place+" has "+format.Plural(more, "older backup.", "older backups."), style.ColorMuted))
-	}
+// backUpOffsite leaves the progress to reloads, which also show that of a scheduled backup.
+func (v *Screen) backUpOffsite() {
+	v.offsite.setResult("Backing up…", style.ColorMuted)
+	v.env.Uploading = true
+	v.upload = new(shell.Job)
+	v.upload.Start(v.env, func(ctx context.Context) (func(), error) {
+		b, err := v.env.Console.BackUpOffsite(ctx, console.Bucket{})
+		return func() {
+			v.offsite.setSaved(b, "Saved in the bucket.")
+			v.refresh()
+		}, err
+	}, func(err error) {
+		v.offsite.setFailure(err)
+		v.refresh()
+	}, func() {
+		v.env.Uploading = false
+		v.refresh()
+		v.env.Reload()
+	})
 }
 
 // Title implements shell.Screen.
@@ -211,7 +211,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the settings: %w", err)
 	}
-	state, err := v.env.Console.Backups(ctx)
+	home, err := v.env.Console.Backups(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list backups: %w", err)
 	}
@@ -219,97 +219,85 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, err
 	}
+
+	state := screenState{values: values.BackupValues, home: home, hasOffsite: offsite != nil}
+	if offsite != nil {
+		state.offsite = *offsite
+	}
 	return func() {
-		v.form.show(values)
+		v.form.show(values, home)
 		v.show(state)
-		if offsite != nil {
-			v.offsite.show(*offsite)
-			v.showOthers(state, *offsite)
-		}
 	}, nil
 }
 
-// showOthers lists the backups that hold data which the relay lacks.
-func (v *Screen) showOthers(local console.Backups, offsite admin.Offsite) {
-	folderChanged := v.others.show(admin.BackupPlace{Folder: local.Folder}, local, func(name string) *widgets.Button {
-		return v.restoreButton("Restore…", relayPath(local.Folder, name))
-	})
-	bucketChanged := v.offsiteOthers.show(admin.BackupPlace{Bucket: offsite.Bucket}, offsite.Backups, v.offsite.restoreButton)
-	v.others.setOwned(!slices.Contains(offsite.Foreign, local.Folder))
-	v.offsiteOthers.setOwned(!slices.Contains(offsite.Foreign, offsite.Bucket.URL))
-	if folderChanged || bucketChanged {
-		v.refresh()
+func (v *Screen) show(s screenState) {
+	if v.loaded && reflect.DeepEqual(v.state, s) {
+		return
 	}
+	v.state = s
+	v.loaded = true
+
+	foreignFolder := slices.Contains(s.offsite.Foreign, s.home.Folder)
+	foreignBucket := slices.Contains(s.offsite.Foreign, s.offsite.Bucket.URL)
+	v.takeover.show(s.offsite.Foreign)
+	v.others.show(admin.BackupPlace{Folder: s.home.Folder}, s.home, foreignFolder)
+	v.offsiteOthers.show(admin.BackupPlace{Bucket: s.offsite.Bucket}, s.offsite.Backups, foreignBucket)
+	v.home.show(s.home, foreignFolder)
+	v.offsite.show(s.offsite.Backups, foreignBucket)
+	v.list.show(listBackups(s.home, s.offsite, s.values.BackupRecipient.Value))
+
+	if s.hasOffsite {
+		v.offsiteForm.show(s.offsite, supportsPeriods(s.values))
+	}
+
+	v.RefreshTimes()
+	v.refresh()
 }
 
 // RefreshTimes implements shell.Screen.
 func (v *Screen) RefreshTimes() {
-	if v.loaded {
-		v.times.Set(backupTimes(v.state, v.env.Now()))
-		v.offsite.refreshTimes()
+	if !v.loaded {
+		return
 	}
+
+	home := backupTimes(v.state.home, v.env.Now())
+	if v.form.inDataFolder {
+		home += " " + dataFolderWarning
+	}
+	v.home.times.Set(home)
+
+	b := v.state.offsite.Backups
+	offsite := backupTimes(b, v.env.Now())
+	switch {
+	case !v.hasBucket():
+		offsite = offsiteOffer
+	case b.Running && b.Total > 0:
+		offsite += " Uploading… " + format.ByteSize(b.Done) + " of " + format.ByteSize(b.Total)
+	}
+	v.offsite.times.Set(offsite)
 }
 
+// refresh updates the messages and buttons of the status card.
 func (v *Screen) refresh() {
-	v.failed.SetOrHide(v.state.Failed)
-	if v.state.Failed == v.result { // the relay also reports a failed manual backup
-		v.failed.Hide()
+	writing := v.task.ProgressRow.Visible()
+	v.home.refresh(writing)
+	v.offsite.refresh(v.upload.Running())
+
+	// Errors arrive as text from another process.
+	diskFull := strings.Contains(v.home.problem(), "free some space")
+	v.incremental.Hidden = writing || !diskFull || v.state.values.BackupIncremental.Value
+	v.changeFolder.Hidden = writing || !v.form.inDataFolder || !v.incremental.Hidden
+	v.schedule.Hidden = writing || v.form.inDataFolder || v.state.values.BackupEvery.Value > 0 || !v.incremental.Hidden
+
+	v.offsiteSection.Hidden = !v.state.hasOffsite
+	v.offsiteNote.SetOrHide(v.state.offsite.Note)
+	v.setUp.Hidden = v.hasBucket()
+	v.cancelUpload.Hidden = !v.upload.Running()
+
+	if writing || !v.usesFolder() && v.uploading() {
+		v.task.Button.Disable()
+	} else {
+		v.task.Button.Enable()
 	}
 	v.content.Refresh()
-}
-
-// backupTimes describes the last and the next backup.
-func backupTimes(b console.Backups, now time.Time) string {
-	last := "Last backup: " + format.Ago(b.Last, now)
-	switch {
-	case b.Running:
-		return last + ". A backup is running."
-	case Paused(b):
-		return last + ". Automatic backups are paused."
-	case b.Next.IsZero():
-		return last + ". Automatic backups are off."
-	default:
-		return last + ". " + NextBackup(b.Next, now) + "."
-	}
-}
-
-// Paused reports whether a schedule waits for a takeover.
-func Paused(b console.Backups) bool { return b.Every > 0 && b.Next.IsZero() && b.Failed != "" }
-
-// NextBackup describes the time of the next backup, with the date unless it is today.
-func NextBackup(t, now time.Time) string {
-	if !t.After(now) {
-		return "Next: now"
-	}
-
-	t, now = t.Local(), now.Local()
-	if t.YearDay() == now.YearDay() && t.Year() == now.Year() {
-		return "Next: " + t.Format("15:04")
-	}
-	return "Next: " + format.DateTime(t)
-}
-
-func encryptionLabel(b console.Backup) string {
-	if b.Encrypted {
-		return "encrypted"
-	}
-	return "not encrypted"
-}
-
-func backupLine(b console.Backup) string {
-	parts := []string{
-		format.DateTime(b.Made),
-		format.ByteSize(b.Bytes),
-		encryptionLabel(b),
-	}
-	if b.Incremental {
-		parts = append(parts, "incremental, with "+format.ByteSize(b.BlobBytes)+" of files")
-	}
-	if b.LostBlobs > 0 {
-		parts = append(parts, "lacks some files")
-	}
-	if len(b.Lacking) > 0 {
-		parts = append(parts, "omits corrupt data")
-	}
-	return strings.Join(parts, " · ")
 }

@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/admin"
+	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -26,9 +26,19 @@ func openBackups(t *testing.T) (*screentest.Fixture[*Screen], *Screen) {
 	s := screentest.Open(h, New(h.Env, h.Frame))
 	s.Values.BackupFolder = console.Value[string]{Value: "/srv/backups", Origin: console.OriginFile}
 	s.Values.BackupKeep = console.Value[int]{Value: 7, Origin: console.OriginDefault}
+	s.Values.BackupKeepWeekly.Origin = console.OriginDefault
+	s.Values.BackupKeepMonthly.Origin = console.OriginDefault
 	s.Write("notes", "one", "two")
 	s.Reload()
 	return s, s.View
+}
+
+// openSettings is like openBackups for the second tab.
+func openSettings(t *testing.T) (*screentest.Fixture[*Screen], *Screen) {
+	t.Helper()
+	s, v := openBackups(t)
+	uitest.TapText(t, v.content, "Backup settings")
+	return s, v
 }
 
 func TestBackUpNow(t *testing.T) {
@@ -41,7 +51,7 @@ func TestBackUpNow(t *testing.T) {
 	uitest.WantText(t, v.content, "Backing up…", "Cancel")
 	s.Drain()
 	s.Reload()
-	uitest.WantText(t, v.content, "Backed up and verified.", "(not encrypted)", "Last backup: just now", "B · not encrypted", v.state.Kept[0].Name)
+	uitest.WantText(t, v.content, "Backed up and verified.", "(not encrypted)", "Last backup: just now", "At home", v.state.home.Kept[0].Name)
 	var chosen string
 	s.Env.Restore = func(path string) { chosen = path }
 	uitest.TapText(t, v.content, "Restore…")
@@ -90,6 +100,40 @@ func TestBackupCancelAndFailure(t *testing.T) {
 	uitest.WantText(t, v.content, "Backup failed: "+console.ErrBackingUp.Error())
 }
 
+// Only a full disk makes incremental backups a remedy.
+func TestFailureNamesRemedy(t *testing.T) {
+	s, v := openBackups(t)
+	fail := func(err error) {
+		v.env.Console = fakeBackup{v.env.Console, func(context.Context, func(done, total uint64)) (console.Backup, error) {
+			return console.Backup{}, err
+		}}
+		test.Tap(v.task.Button)
+		s.Drain()
+	}
+
+	fail(&backup.MissingError{Folder: "/nas"})
+	uitest.WantText(t, v.content, "Backup failed. Backup folder /nas is not available: mount")
+	uitest.WantNoText(t, v.content, incrementalLabel)
+
+	fail(&backup.NoSpaceError{Folder: "/nas", Need: 2, Free: 1})
+	uitest.TapText(t, v.content, incrementalLabel)
+	s.TapDialog("Copy only new files")
+	wantChanges(t, s.Harness, console.BackupChange{BackupIncremental: new(true)})
+}
+
+func TestProblemReplacesEarlierSuccess(t *testing.T) {
+	s, v := openBackups(t)
+	test.Tap(v.task.Button)
+	s.Drain()
+	s.Reload()
+
+	state := v.state
+	state.home.Failed = "Backup failed: the share is not mounted."
+	v.show(state)
+	uitest.WantText(t, v.content, "the share is not mounted.")
+	uitest.WantNoText(t, v.content, "Backed up and verified")
+}
+
 func wantChanges(t *testing.T, h *screentest.Harness, want ...console.BackupChange) {
 	t.Helper()
 	var got []console.BackupChange
@@ -101,44 +145,18 @@ func wantChanges(t *testing.T, h *screentest.Harness, want ...console.BackupChan
 	}
 }
 
-func TestSchedule(t *testing.T) {
-	s, v := openBackups(t)
-	s.Values.BackupEvery.Value = 36 * time.Hour
+func TestTurnOffEncryption(t *testing.T) {
+	s, v := openSettings(t)
+	s.Values.BackupRecipient.Value = "age1sample"
 	s.Reload()
-	uitest.WantText(t, v.content, "Every 36h", "Keep last 7")
-	v.form.every.SetSelected("Every day")
-	s.Values.BackupEvery.Value = format.Day
-	s.Drain()
-
-	s.Err = errors.New("the disk is full")
-	v.form.keep.SetSelected("Keep last 14")
-	s.Drain()
-	wantChanges(t, s.Harness, console.BackupChange{BackupEvery: new(format.Day)}, console.BackupChange{BackupKeep: new(14)})
-	uitest.WantText(t, s.Dialog(), "The disk is full.")
-	uitest.WantText(t, v.content, "Every day", "Keep last 7")
-}
-
-// The first schedule makes the plan incremental, and the owner can turn that off.
-func TestNewPlanIsIncremental(t *testing.T) {
-	s, v := openBackups(t)
-	s.Values.BackupFolder.Origin = console.OriginDefault
-	s.Values.BackupIncremental.Origin = console.OriginDefault
-	s.Reload()
-	v.form.every.SetSelected("Every day")
-	s.Values.BackupIncremental = console.Value[bool]{Value: true, Origin: console.OriginFile}
-	s.Drain()
-
-	test.Tap(v.form.incremental)
-	s.Values.BackupIncremental.Value = false
-	s.Drain()
-	v.form.every.SetSelected("Every hour")
-	s.Drain()
-	wantChanges(t, s.Harness, console.BackupChange{BackupEvery: new(format.Day), BackupIncremental: new(true)},
-		console.BackupChange{BackupIncremental: new(false)}, console.BackupChange{BackupEvery: new(time.Hour)})
+	uitest.WantText(t, v.content, "On, key sample")
+	uitest.TapText(t, v.content, "Turn off…")
+	s.TapDialog("Turn off")
+	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new("")})
 }
 
 func TestNewFolderNeedsConfirmation(t *testing.T) {
-	s, v := openBackups(t)
+	s, v := openSettings(t)
 	folder := filepath.Join(t.TempDir(), "new")
 	for _, answer := range []string{"Cancel", "Create"} {
 		uitest.TapText(t, v.content, "Change folder…")
@@ -149,6 +167,7 @@ func TestNewFolderNeedsConfirmation(t *testing.T) {
 		}
 	}
 	wantChanges(t, s.Harness, console.BackupChange{BackupFolder: &folder})
+	uitest.WantText(t, s.Dialog(), "recovery file")
 }
 
 func TestBackupLabels(t *testing.T) {
@@ -166,28 +185,14 @@ func TestBackupLabels(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	b := console.Backup{Made: now, Bytes: 3_200_000, Streams: 4, Encrypted: true, Lacking: make([]console.StreamRef, 2)}
-	if got := backupLine(b); got != "2026-03-04 12:00 · 3.2 MB · encrypted · omits corrupt data" {
-		t.Errorf("backupLine = %q", got)
-	}
 	if got := backupProgress(50_000_000, 80_000_000); got != "Verifying… 10 MB of 40 MB" {
 		t.Errorf("backupProgress = %q", got)
 	}
 }
 
-func TestManyBackups(t *testing.T) {
-	s, v := openBackups(t)
-	state := console.Backups{Failed: "Backup failed: the share is not mounted."}
-	for i := range maxListedBackups + 2 {
-		state.Kept = append(state.Kept, console.Backup{Made: s.Now.Add(-time.Duration(i) * format.Day), Streams: 1})
-	}
-	v.show(state)
-	uitest.WantText(t, v.content, "has 2 older backups", "the share is not mounted.")
-}
-
 // The folder of a linked relay is typed, and is not created on this computer.
 func TestFolderOnLinkedRelay(t *testing.T) {
-	s, v := openBackups(t)
+	s, v := openSettings(t)
 	s.Env.Link = struct{ admin.Link }{}
 	folder := filepath.Join(t.TempDir(), "new")
 	uitest.TapText(t, v.content, "Change folder…")
@@ -196,8 +201,9 @@ func TestFolderOnLinkedRelay(t *testing.T) {
 	s.Drain()
 
 	wantChanges(t, s.Harness, console.BackupChange{BackupFolder: &folder})
-	if _, err := os.Stat(folder); err == nil || s.Dialog() != nil {
-		t.Errorf("Stat returns %v, dialog open: %t; want neither folder nor dialog", err, s.Dialog() != nil)
+	uitest.WantText(t, s.Dialog(), "recovery file")
+	if _, err := os.Stat(folder); err == nil {
+		t.Error("the folder was created on this computer")
 	}
 }
 

@@ -62,6 +62,7 @@ func TestSentenceShortensChains(t *testing.T) {
 		`the relay is unavailable: the relay "Shelf" is unreachable`:                     `The relay "Shelf" is unreachable.`,
 		"the relay is unavailable: dial tcp 127.0.0.1:2451: connect: connection refused": "The relay is unavailable: connection refused.",
 		"cannot back up: open /mnt/my nas/x: permission denied":                          "Cannot back up: permission denied (/mnt/my nas/x).",
+		"Backup failed: backup folder /nas is not available: mount its share.":           "Backup failed. Backup folder /nas is not available: mount its share.",
 		"cannot list devices: this key was revoked: pair the device again":               "Cannot list devices. This key was revoked: pair the device again.",
 	} {
 		if got := Sentence(message); got != want {

@@ -24,7 +24,7 @@ const MaxNameLen = 63
 var (
 	netPrefix   = regexp.MustCompile(`(?:dial|read|write) tcp \S+: (?:(?:connect|connectex|read|write): )?`)
 	pathError   = regexp.MustCompile(`(^|: )(?:open|l?stat|mkdir|remove|read|write) ((?:/|[A-Z]:\\)[^:]*): ([a-z ]+)$`)
-	failedChain = regexp.MustCompile(`^(cannot (?:[^:"“]|"[^"]*"|“[^”]*”)*): (.*: .*)$`)
+	failedChain = regexp.MustCompile(`^(cannot (?:[^:"“]|"[^"]*"|“[^”]*”)*|[Bb]ackup failed): (.*: .*)$`)
 )
 
 // Sentence capitalizes a message and ends it with a period. It shortens the chain of colons

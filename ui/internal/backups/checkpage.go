@@ -1,0 +1,138 @@
+package backups
+
+import (
+	"context"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/internal/admin"
+	"hearth/internal/escape"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+var checkColumns = &widgets.Columns{List: []widgets.Column{
+	{Title: "Folder", Color: theme.ColorNameForeground, TruncateMiddle: true},
+	{Title: "Files", Width: 65, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+	{Title: "Size", Width: 60, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+	{Title: "Result", Width: 190, Color: theme.ColorNameForeground},
+}}
+
+const needsPassphrase = "Needs its passphrase"
+
+func openCheckDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b listedBackup) {
+	d := newReadDialog(env, w, "Check a backup", reader, b)
+	d.start = d.check
+	d.open()
+}
+
+func (d *readDialog) check() {
+	request := d.request
+	d.run("Reading the whole backup…", func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		contents, err := d.reader.CheckBackup(ctx, request, progress)
+		return func() { d.showCheck(contents) }, err
+	}, d.showProblem)
+}
+
+func (d *readDialog) showCheck(c admin.BackupContents) {
+	verdict := widgets.Bold("")
+	verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is sound.", theme.ColorNameSuccess)
+	if !c.Sound() {
+		verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is damaged or incomplete.", theme.ColorNameError)
+	}
+	page := widgets.Page(verdict)
+
+	table := &tableRows{selected: -1}
+	locked := 0
+	for _, f := range c.Folders {
+		table.rows = append(table.rows, checkRow(f))
+		if !f.Covered {
+			locked++
+		}
+	}
+	if len(c.Folders) > 0 {
+		const maxRows = 4.5 // half a row shows that the list scrolls
+		list := widgets.NewRowList(checkColumns, style.DenseRowHeight, table)
+		page.Add(tableCard(list, checkColumns, min(float32(len(c.Folders)), maxRows)))
+	}
+	page.Add(text(describeCoverage(len(c.Folders), locked, d.request.RecoveryFile != "")))
+	page.Add(warningText(describeDamage(c)))
+
+	choose := widgets.NewButton("Choose recovery file…", d.chooseRecoveryFile)
+	choose.Hidden = locked == 0
+	done := widgets.PrimaryButton("Done", d.Close)
+	page.Add(widgets.HBoxGrow(style.SmallGap, 1, choose, widgets.ButtonRow(done)))
+	d.Show(page, done)
+}
+
+func checkRow(f admin.BackupFolder) widgets.RowState {
+	files, size := format.Number(f.Files), f.Bytes
+	if !f.Open {
+		files, size = "", f.Stored
+	}
+
+	result, color := "The recovery file opens it", theme.ColorNameForeground
+	switch {
+	case f.Problem != "":
+		result, color = "Cannot be read", theme.ColorNameError
+	case len(f.LostFiles) > 0:
+		result, color = format.Plural(len(f.LostFiles), "file is", "files are")+" damaged", theme.ColorNameError
+	case f.LostBlobs > 0 && f.Open:
+		result, color = "Earlier versions are damaged", theme.ColorNameError
+	case f.LostBlobs > 0:
+		result, color = "Damaged", theme.ColorNameError
+	case !f.Covered:
+		result, color = needsPassphrase, theme.ColorNameWarning
+	}
+	return widgets.RowState{
+		Cells:  []string{escape.TerminalLine(f.Name), files, format.ByteSize(uint64(size)), result},
+		Colors: []fyne.ThemeColorName{3: color},
+	}
+}
+
+// describeCoverage says how many folders the recovery file opens. hasFile reports that one was chosen.
+func describeCoverage(folders, locked int, hasFile bool) string {
+	switch {
+	case folders == 0:
+		return "It has no synced folders."
+	case !hasFile:
+		return "Choose your recovery file to see which folders it opens."
+	case locked == 0:
+		return "The recovery file opens every folder, without a passphrase."
+	default:
+		return "The recovery file does not open " + format.Plural(locked, "folder", "folders") +
+			". Keep each passphrase, or use the recovery file under Folders on a computer that syncs the folder, and back up again."
+	}
+}
+
+// describeDamage returns sentences about what a check found, and what to do.
+func describeDamage(c admin.BackupContents) (sentences []string) {
+	if c.Sound() {
+		return nil
+	}
+
+	sentences = append(sentences, "Keep your other backups, and make a new one.")
+	if c.DamagedFile {
+		sentences = append(sentences, "The backup's file is damaged.")
+	}
+	if len(c.Omitted) > 0 {
+		sentences = append(sentences, omittedNote(c.Omitted))
+	}
+	for _, f := range c.Folders {
+		name := quoteAll([]string{f.Name})
+		if f.Problem != "" {
+			sentences = append(sentences, name+" cannot be read.", format.Sentence(escape.TerminalLine(f.Problem)))
+		}
+		if len(f.LostFiles) > 0 {
+			sentences = append(sentences, "Damaged in "+name+": "+quoteAll(f.LostFiles)+".")
+		}
+	}
+	return sentences
+}
+
+func omittedNote(streams []string) string {
+	return "The backup omits data that was corrupt: " + quoteAll(streams) + "."
+}

@@ -1,0 +1,330 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/internal/admin"
+	"hearth/internal/escape"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/platform"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+var itemColumns = &widgets.Columns{List: []widgets.Column{
+	{Title: "Name", Color: theme.ColorNameForeground, TruncateMiddle: true},
+	{Title: "Size", Width: 60, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+	{Title: "Details", Width: 150, Color: style.ColorMuted},
+}}
+
+// getFilesDialog browses a backup, and writes the chosen files into a folder of this computer.
+type getFilesDialog struct {
+	*readDialog
+	contents admin.BackupContents
+
+	passphrases    map[console.StreamRef]string
+	lastPassphrase string // is tried on all folders
+
+	// The directory that is shown. folder is nil for the list of folders.
+	folder *admin.BackupFolder
+	files  []admin.BackupFile // of the whole folder
+	dir    string             // "." for the top
+}
+
+func openGetFilesDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b listedBackup) {
+	d := &getFilesDialog{readDialog: newReadDialog(env, w, "Get files from a backup", reader, b), passphrases: map[console.StreamRef]string{}}
+	d.start = d.load
+	d.open()
+}
+
+func (d *getFilesDialog) load() {
+	request := d.request
+	d.run("Opening the backup…", func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		contents, err := d.reader.ListBackup(ctx, request, progress)
+		return func() {
+			d.contents = contents
+			d.showFolders()
+		}, err
+	}, d.showProblem)
+}
+
+func (d *getFilesDialog) showFolders() {
+	d.folder = nil
+	folders := d.contents.Folders
+	if len(folders) == 0 {
+		done := widgets.PrimaryButton("Close", d.Close)
+		d.Show(widgets.Page(text("This backup has no synced folders."), widgets.ButtonRow(done)), done)
+		return
+	}
+
+	var total int64
+	rows := []widgets.RowState{{}}
+	for _, f := range folders {
+		size, details := f.Bytes, format.Plural(f.Files, "file", "files")
+		if !f.Open {
+			size, details = f.Stored, needsPassphrase
+		}
+		if f.Problem != "" {
+			details = "Cannot be read"
+		}
+		total += size
+		rows = append(rows, itemRow(f.Name+"/", size, details))
+	}
+	rows[0] = itemRow("All folders", total, format.Plural(len(folders), "folder", "folders"))
+
+	open := func(i int) { d.openFolder(&folders[i-1], d.showDirectory) }
+	get := func(i int) {
+		switch {
+		case i == 0:
+			d.chooseTarget(admin.BackupSelection{Passphrase: d.lastPassphrase})
+		case folders[i-1].Open:
+			d.chooseTarget(admin.BackupSelection{Stream: folders[i-1].Stream})
+		default:
+			d.openFolder(&folders[i-1], func() {
+				d.showDirectory()
+				d.chooseTarget(d.selection("."))
+			})
+		}
+	}
+	d.showItems("Backup from "+format.DateTime(d.contents.Made), rows, len(folders), open, get)
+}
+
+// openFolder loads the files of f and calls next. It asks for the passphrase if necessary.
+func (d *getFilesDialog) openFolder(f *admin.BackupFolder, next func()) {
+	selection := admin.BackupSelection{Stream: f.Stream, Passphrase: d.passphrases[f.Stream]}
+	if !f.Open && f.Problem == "" && selection.Passphrase == "" {
+		d.askPassphrase(f, nil, next)
+		return
+	}
+
+	request := d.request
+	d.run("Opening the folder…", func(ctx context.Context, _ func(done, total uint64)) (func(), error) {
+		files, err := d.reader.ListBackupFiles(ctx, request, selection)
+		return func() {
+			d.folder = f
+			d.files = files
+			d.dir = "."
+			d.lastPassphrase = cmp.Or(selection.Passphrase, d.lastPassphrase)
+			next()
+		}, err
+	}, func(err error) {
+		switch {
+		case errors.Is(err, context.Canceled):
+			d.showFolders()
+		case errors.Is(err, admin.ErrFolderLocked):
+			delete(d.passphrases, f.Stream)
+			d.askPassphrase(f, errors.New("wrong passphrase"), next)
+		default:
+			d.showEnd(errorText(err), "")
+		}
+	})
+}
+
+func (d *getFilesDialog) askPassphrase(f *admin.BackupFolder, problem error, next func()) {
+	entry := widgets.NewEntry()
+	entry.Password = true
+	submit := func() {
+		if entry.Text != "" {
+			d.passphrases[f.Stream] = entry.Text
+			d.openFolder(f, next)
+		}
+	}
+	entry.OnSubmitted = widgets.GuardArg(func(string) { submit() })
+
+	d.Show(widgets.Page(
+		text(quoteAll([]string{f.Name})+" needs the passphrase that it had at the time of the backup, or a recovery file that covers it."),
+		widgets.Field("Passphrase", entry), errorText(problem),
+		widgets.HBoxGrow(style.SmallGap, 1,
+			widgets.NewButton("Choose recovery file…", d.chooseRecoveryFile),
+			widgets.ButtonRow(widgets.NewButton("Back", d.showFolders), widgets.PrimaryButton("Continue", submit)),
+		),
+	), entry)
+}
+
+func (d *getFilesDialog) showDirectory() {
+	items := listDirectory(d.files, d.dir)
+	var whole directoryItem
+	var directories int
+	rows := make([]widgets.RowState, 1, 1+len(items))
+	for _, item := range items {
+		whole.files += item.files
+		whole.size += item.size
+		if item.isDir {
+			directories++
+			rows = append(rows, itemRow(item.name+"/", item.size, format.Plural(item.files, "file", "files")))
+		} else {
+			rows = append(rows, itemRow(item.name, item.size, format.DateTime(item.modified)))
+		}
+	}
+	rows[0] = itemRow("Everything here", whole.size, format.Plural(whole.files, "file", "files"))
+
+	open := func(i int) {
+		d.dir = path.Join(d.dir, items[i-1].name)
+		d.showDirectory()
+	}
+	get := func(i int) {
+		if i == 0 {
+			d.chooseTarget(d.selection(d.dir))
+		} else {
+			d.chooseTarget(d.selection(path.Join(d.dir, items[i-1].name)))
+		}
+	}
+	d.showItems(path.Join(d.folder.Name, d.dir), rows, directories, open, get)
+}
+
+// selection selects a file or directory of the open folder.
+func (d *getFilesDialog) selection(name string) admin.BackupSelection {
+	s := admin.BackupSelection{Stream: d.folder.Stream, Passphrase: d.passphrases[d.folder.Stream]}
+	if name != "." {
+		s.Paths = []string{name}
+	}
+	return s
+}
+
+func itemRow(name string, size int64, details string) widgets.RowState {
+	return widgets.RowState{Cells: []string{escape.TerminalLine(name), format.ByteSize(uint64(size)), details}}
+}
+
+// showItems shows one level of the backup. The first row stands for all others, and is followed
+// by the given number of directories. open and get receive the index of a row.
+func (d *getFilesDialog) showItems(location string, rows []widgets.RowState, directories int, open, get func(i int)) {
+	table := &tableRows{rows: rows}
+	isDir := func(i int) bool { return i > 0 && i <= directories }
+
+	up := widgets.NewIconButton("Up", theme.MoveUpIcon(), d.goUp)
+	if d.folder == nil {
+		up.Disable()
+	}
+	enter := widgets.NewButton("Open", func() { open(table.selected) })
+	enter.Disable()
+	table.onSelect = func(i int) {
+		if isDir(i) {
+			enter.Enable()
+		} else {
+			enter.Disable()
+		}
+	}
+
+	list := widgets.NewRowList(itemColumns, style.DenseRowHeight, table)
+	list.OnActivate = func(i int) {
+		if isDir(i) {
+			open(i)
+		} else {
+			get(i)
+		}
+	}
+
+	title := widgets.NewLabel(escape.TerminalLine(location), theme.ColorNameForeground)
+	title.Truncate, title.TruncateMiddle = true, true
+	d.Show(widgets.Page(
+		title, tableCard(list, itemColumns, 8.5),
+		widgets.HBoxGrow(style.SmallGap, 2, up, enter,
+			widgets.ButtonRow(d.cancelButton(), widgets.PrimaryButton("Save to…", func() { get(table.selected) }))),
+	), list)
+}
+
+func (d *getFilesDialog) goUp() {
+	if d.dir == "." {
+		d.showFolders()
+		return
+	}
+	d.dir = path.Dir(d.dir)
+	d.showDirectory()
+}
+
+func (d *getFilesDialog) chooseTarget(s admin.BackupSelection) {
+	proposal := "~/Backup " + format.Date(d.contents.Made)
+	widgets.FileDialog{Title: "Save the files in a folder", Path: proposal}.ChooseFolder(d.window, func(dir string) { d.extract(s, dir) })
+}
+
+func (d *getFilesDialog) extract(s admin.BackupSelection, dir string) {
+	request := d.request
+	d.run("Getting the files…", func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		e, err := d.reader.GetFiles(ctx, request, s, dir, progress)
+		return func() { d.showExtraction(e, dir) }, err
+	}, func(err error) {
+		message := errorText(err)
+		if errors.Is(err, context.Canceled) {
+			message = text("Stopped.")
+		}
+		d.showEnd(widgets.Page(message, text("Any finished files stay in "+dir+". Choose the same folder to get the rest.")), "")
+	})
+}
+
+func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
+	var sum admin.ExtractedFolder
+	for _, f := range e.Folders {
+		sum.Written += f.Written
+		sum.Bytes += f.Bytes
+		sum.Present += f.Present
+		sum.Failed = append(sum.Failed, f.Failed...)
+	}
+
+	verdict := widgets.Bold("")
+	verdict.SetColored("The files are saved.", theme.ColorNameSuccess)
+	if !e.Complete() {
+		verdict.SetColored("Some files are not saved.", theme.ColorNameError)
+	}
+
+	summary := "Saved " + format.Plural(sum.Written, "file", "files") + " (" + format.ByteSize(uint64(sum.Bytes)) + ") in " + dir + "."
+	if sum.Present > 0 {
+		summary += " " + format.Plural(sum.Present, "file was", "files were") + " already there."
+	}
+	if sum.Written+sum.Present == 0 {
+		dir = "" // it may not exist
+	}
+	d.showEnd(widgets.Page(verdict, text(summary), warningText(describeMissing(e, sum.Failed))), dir)
+}
+
+// describeMissing returns sentences about the files that were not written.
+func describeMissing(e admin.Extraction, failed []admin.FileFailure) (sentences []string) {
+	var locked []string
+	for _, f := range e.Locked {
+		locked = append(locked, f.Name)
+	}
+	if len(locked) > 0 {
+		sentences = append(sentences, "Left out: "+quoteAll(locked)+". Go back and select a folder to enter its passphrase.")
+	}
+	if len(e.Omitted) > 0 {
+		sentences = append(sentences, omittedNote(e.Omitted))
+	}
+
+	const named = 3
+	for _, f := range failed[:min(len(failed), named)] {
+		sentences = append(sentences, quoteAll([]string{f.Path})+" is not saved.", format.Sentence(escape.TerminalLine(f.Reason)))
+	}
+	if more := len(failed) - named; more > 0 {
+		sentences = append(sentences, format.Plural(more, "more file is", "more files are")+" not saved.")
+	}
+	return sentences
+}
+
+// showEnd shows a result, with a button that opens dir unless that is empty.
+func (d *getFilesDialog) showEnd(body fyne.CanvasObject, dir string) {
+	back := widgets.NewButton("Back", d.showFolders)
+	if d.folder != nil {
+		back = widgets.NewButton("Back", d.showDirectory)
+	}
+
+	open := widgets.PrimaryButton("Open folder", func() {
+		d.Close()
+		d.env.RunAsync(func(context.Context) (func(), error) {
+			return func() {}, platform.OpenFolder(dir)
+		}, func(err error) { widgets.ShowError(d.window, "Open folder", err) })
+	})
+	open.Hidden = dir == ""
+
+	focus := open
+	if open.Hidden {
+		focus = back
+	}
+	d.Show(widgets.Page(body, widgets.HBoxGrow(style.SmallGap, 1, back, widgets.ButtonRow(widgets.NewButton("Close", d.Close), open))), focus)
+}

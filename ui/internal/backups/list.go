@@ -1,0 +1,178 @@
+package backups
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/internal/retention"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+var backupColumns = &widgets.Columns{List: []widgets.Column{
+	{Title: "Time", Width: 120, Color: theme.ColorNameForeground},
+	{Title: "Where", Width: 60, Color: theme.ColorNameForeground},
+	{Title: "Size", Width: 60, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+	{Title: "Note", Color: style.ColorMuted},
+}}
+
+// listedBackup is a backup and its location.
+type listedBackup struct {
+	console.Backup
+	source   console.RestoreRequest // without a recovery file
+	warnings []string
+}
+
+func (b listedBackup) destination() string {
+	if b.source.Bucket.URL != "" {
+		return offsiteName
+	}
+	return homeName
+}
+
+// listBackups returns the backups of both destinations, newest first.
+func listBackups(home console.Backups, offsite admin.Offsite, recipient string) (list []listedBackup) {
+	add := func(state console.Backups, source func(name string) console.RestoreRequest) {
+		for i, b := range slices.Concat(state.Kept, state.Others) {
+			list = append(list, listedBackup{Backup: b, source: source(b.Name), warnings: backupWarnings(b, i >= len(state.Kept), recipient)})
+		}
+	}
+	add(home, func(name string) console.RestoreRequest {
+		return console.RestoreRequest{File: relayPath(home.Folder, name)}
+	})
+	add(offsite.Backups, func(name string) console.RestoreRequest {
+		b := offsite.Bucket
+		b.URL += "/" + name
+		return console.RestoreRequest{Bucket: b}
+	})
+
+	slices.SortStableFunc(list, func(a, b listedBackup) int { return b.Made.Compare(a.Made) })
+	return list
+}
+
+// backupWarnings lists what sets a backup apart. other means that the relay's data does not continue it.
+func backupWarnings(b console.Backup, other bool, recipient string) (list []string) {
+	if other {
+		list = append(list, "has data that this relay lacks")
+	}
+	if b.LostBlobs > 0 {
+		list = append(list, "lacks some files")
+	}
+	if len(b.Lacking) > 0 {
+		list = append(list, "omits corrupt data")
+	}
+	if note := keyNote(b, recipient); note != "" {
+		list = append(list, note)
+	}
+	return list
+}
+
+// backupList lists backups, with buttons for the selected one. It implements widgets.RowModel.
+type backupList struct {
+	backups  []listedBackup
+	selected int // -1 if there are no backups
+
+	rows         *widgets.RowList
+	name         *widgets.Label
+	warnings     *widgets.Paragraph
+	table, empty fyne.CanvasObject
+	footer       *fyne.Container
+	content      *widgets.Panel
+}
+
+func newBackupList(env *shell.Env, w fyne.Window) *backupList {
+	l := &backupList{selected: -1, name: widgets.Caption(""), warnings: widgets.SmallPrint("")}
+	l.name.Truncate, l.name.TruncateMiddle = true, true
+	l.rows = widgets.NewRowList(backupColumns, style.DenseRowHeight, l)
+
+	reader, canRead := env.Restorer.(admin.BackupReader)
+	check := widgets.NewButton("Check", func() { openCheckDialog(env, w, reader, l.backups[l.selected]) })
+	get := widgets.NewButton("Get files…", func() { openGetFilesDialog(env, w, reader, l.backups[l.selected]) })
+	check.Hidden, get.Hidden = !canRead, !canRead
+
+	restore := widgets.NewButton("Restore…", func() {
+		if source := l.backups[l.selected].source; source.File != "" {
+			env.Restore(source.File)
+		} else {
+			env.RestoreBucket(source.Bucket)
+		}
+	})
+	restore.Hidden = env.Restore == nil
+
+	actions := widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, l.name, l.warnings), check, get, restore)
+	l.footer = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(actions, style.Gap, style.SmallGap))
+
+	// The spacer keeps three rows visible below any number of notices.
+	spacer := widgets.NewContainer(widgets.FixedHeight(4*style.DenseRowHeight), widgets.VBox(0))
+	l.table = container.NewBorder(nil, l.footer, nil, nil, spacer, l.rows.WithHeader(widgets.NewHeader(backupColumns)))
+	l.table.Hide()
+	l.empty = widgets.EmptyState("No backups yet", widgets.NewParagraph("Backups at home and off-site appear here.", style.ColorMuted))
+	l.content = widgets.Card(container.NewStack(l.empty, l.table))
+	return l
+}
+
+// show replaces the rows. The selection stays at the top, or else with its backup.
+func (l *backupList) show(backups []listedBackup) {
+	if reflect.DeepEqual(backups, l.backups) {
+		return
+	}
+
+	selected := 0
+	if l.selected > 0 {
+		source := l.backups[l.selected].source
+		selected = max(0, slices.IndexFunc(backups, func(b listedBackup) bool { return b.source == source }))
+	}
+	l.backups = backups
+
+	if len(backups) == 0 {
+		l.selected = -1
+		l.table.Hide()
+		l.empty.Show()
+		return
+	}
+	l.empty.Hide()
+	l.table.Show()
+	l.SelectRow(selected)
+	l.rows.Refresh()
+}
+
+func (l *backupList) Count() int       { return len(l.backups) }
+func (l *backupList) SelectedRow() int { return l.selected }
+
+// SelectRow shows the warnings in full, because a row may cut them off.
+func (l *backupList) SelectRow(i int) {
+	l.selected = i
+	l.name.Set(l.backups[i].Name)
+	l.warnings.SetOrHide(format.Sentence(strings.Join(l.backups[i].warnings, "; ")))
+	l.table.Refresh()
+}
+
+func (l *backupList) Row(i int) widgets.RowState {
+	b := l.backups[i]
+	size := b.Bytes
+	if b.Incremental {
+		size += b.BlobBytes
+	}
+
+	note := encryptionLabel(b.Backup)
+	if reason := retention.Reason(b.Reason); reason == retention.Weekly || reason == retention.Monthly {
+		note += " · " + b.Reason
+	}
+
+	row := widgets.RowState{Cells: []string{format.DateTime(b.Made), b.destination(), format.ByteSize(size), note}}
+	if len(b.warnings) > 0 {
+		row.Cells[3] = strings.Join(b.warnings, " · ")
+		row.Colors = []fyne.ThemeColorName{3: theme.ColorNameWarning}
+	}
+	return row
+}

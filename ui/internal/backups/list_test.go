@@ -1,0 +1,60 @@
+package backups
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+)
+
+// manyBackups returns 25 backups in each destination.
+func manyBackups(now time.Time) screenState {
+	return screenState{
+		hasOffsite: true,
+		home:       console.Backups{Folder: "/nas", Keep: 30, Kept: dailyBackups(now, 25)},
+		offsite: admin.Offsite{
+			Bucket:  console.Bucket{URL: "s3://home/x"},
+			Backups: console.Backups{Folder: "s3://home/x", Keep: 30, Kept: dailyBackups(now.Add(time.Hour), 25)},
+		},
+	}
+}
+
+func TestListHasBothDestinations(t *testing.T) {
+	s, v := openBackups(t)
+	state := manyBackups(s.Now)
+	state.values.BackupRecipient.Value = "age1current"
+	oldest := &state.home.Kept[24]
+	oldest.Recipient = "age1former"
+	oldest.LostBlobs = 1
+	v.show(state)
+	s.Frame.Resize(fyne.NewSize(800, 600))
+
+	var places []string
+	for i := range 3 {
+		places = append(places, v.list.Row(i).Cells[1])
+	}
+	if want := []string{offsiteName, homeName, offsiteName}; v.list.Count() != 50 || !slices.Equal(places, want) {
+		t.Errorf("got %d rows that begin with %q, want 50 and %q", v.list.Count(), places, want)
+	}
+	if size := s.Frame.Content().MinSize(); size.Width > 800 || size.Height > 600 {
+		t.Errorf("the screen needs %v", size)
+	}
+
+	v.list.rows.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEnd})
+	uitest.WantText(t, v.list.footer, "Lacks some files; needs the earlier recovery file, key former")
+
+	// A new backup does not move the selection to another.
+	state.home.Kept = slices.Concat(dailyBackups(s.Now.AddDate(0, 0, 1), 1), state.home.Kept)
+	v.show(state)
+	var chosen string
+	s.Env.Restore = func(path string) { chosen = path }
+	uitest.TapText(t, v.content, "Restore…")
+	if want := "/nas/" + oldest.Name; chosen != want {
+		t.Errorf("Restore… opens %q, want %q", chosen, want)
+	}
+}

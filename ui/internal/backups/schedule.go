@@ -1,0 +1,188 @@
+package backups
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/internal/input"
+	"hearth/internal/retention"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const presetWidth = 150
+
+var intervals = []widgets.Option[time.Duration]{
+	{Value: 0, Name: "Off"},
+	{Value: time.Hour, Name: "Every hour"},
+	{Value: 6 * time.Hour, Name: "Every 6 hours"},
+	{Value: format.Day, Name: "Every day"},
+	{Value: 7 * format.Day, Name: "Every week"},
+}
+
+var policies = []retention.Policy{
+	{Keep: 7, Weekly: 4, Monthly: 36}, retention.Recommended, {Keep: 7, Weekly: 4}, {Keep: 30}, {Keep: 7}, {Keep: 3}, {Keep: 1},
+}
+
+// scheduleForm edits when one destination gets backups, and which of them stay.
+type scheduleForm struct {
+	env    *shell.Env
+	window fyne.Window
+	save   func(admin.OffsiteChange)
+
+	plan    console.Backups
+	periods bool // see supportsPeriods
+
+	every   *presetList[time.Duration]
+	at      *presetList[string]
+	keep    *presetList[retention.Policy]
+	atSlot  *fyne.Container
+	about   *widgets.Paragraph
+	content fyne.CanvasObject
+}
+
+// supportsPeriods reports whether the relay knows times of day, and weekly and monthly backups.
+// Earlier versions would ignore them, and prune by count.
+func supportsPeriods(v console.BackupValues) bool { return v.BackupKeepWeekly.Origin != "" }
+
+// newScheduleForm returns a form that passes changes of the schedule and the retention to save.
+func newScheduleForm(env *shell.Env, w fyne.Window, save func(admin.OffsiteChange)) *scheduleForm {
+	f := &scheduleForm{env: env, window: w, save: save, about: widgets.SmallPrint("")}
+	f.every = newPresetList(intervals, func(d time.Duration) { save(admin.OffsiteChange{Every: &d}) })
+	f.keep = newPresetList(presets(keepLabel, policies...), f.changePolicy)
+
+	times := []string{""}
+	for hour := range 24 {
+		times = append(times, fmt.Sprintf("%02d:00", hour))
+	}
+	f.at = newPresetList(presets(atLabel, times...), func(at string) { save(admin.OffsiteChange{At: &at}) })
+	f.atSlot = widgets.FixedWidth(presetWidth, f.at.DropDown)
+
+	const keepWidth = 2*presetWidth + style.SmallGap
+	f.content = widgets.VBox(0,
+		shell.FormRow("Schedule", "By the relay's clock", widgets.HBoxLeft(widgets.FixedWidth(presetWidth, f.every.DropDown), f.atSlot)),
+		widget.NewSeparator(),
+		shell.FormRow("Retention", "Other backups are deleted", widgets.HBoxLeft(widgets.FixedWidth(keepWidth, f.keep.DropDown)), f.about),
+	)
+	return f
+}
+
+func everyLabel(d time.Duration) string { return "Every " + input.FormatDuration(d) }
+
+func keepLabel(p retention.Policy) string { return "Keep " + p.String() }
+
+func atLabel(at string) string {
+	if at == "" {
+		return "At any time"
+	}
+	return "At " + at
+}
+
+func describePolicy(p retention.Policy) string {
+	if p.Periodic() {
+		return "One backup of each period stays, and the newest " + format.Number(p.Keep) + "."
+	}
+	return "A mistake that is older than these cannot be undone."
+}
+
+// show displays a plan. periods is the result of supportsPeriods.
+func (f *scheduleForm) show(plan console.Backups, periods bool) {
+	f.plan = plan
+	f.periods = periods
+	f.reset()
+}
+
+// reset discards a choice that was not saved.
+func (f *scheduleForm) reset() {
+	if !f.periods {
+		f.keep.options = slices.DeleteFunc(f.keep.options, func(o widgets.Option[retention.Policy]) bool { return o.Value.Periodic() })
+	}
+
+	policy := admin.RetentionOf(f.plan)
+	f.every.show(f.plan.Every, everyLabel)
+	f.at.show(f.plan.At, atLabel)
+	f.keep.show(policy, keepLabel)
+	f.about.Set(describePolicy(policy))
+
+	wholeDays := f.plan.Every > 0 && f.plan.Every%format.Day == 0
+	f.atSlot.Hidden = !f.periods || !wholeDays
+}
+
+// changePolicy asks first if p deletes backups that the current policy keeps.
+func (f *scheduleForm) changePolicy(p retention.Policy) {
+	change := admin.OffsiteChange{Keep: &p.Keep}
+	if f.periods {
+		change.KeepWeekly = &p.Weekly
+		change.KeepMonthly = &p.Monthly
+	}
+
+	now := f.env.Now()
+	deleted := deletedByNextBackup(p, f.plan.Kept, now)
+	anyway := deletedByNextBackup(admin.RetentionOf(f.plan), f.plan.Kept, now)
+	if !slices.ContainsFunc(deleted, func(made time.Time) bool { return !slices.Contains(anyway, made) }) {
+		f.save(change)
+		return
+	}
+
+	// The list shows the saved policy until the user has answered.
+	f.reset()
+	title := "Delete " + format.Plural(len(deleted), "backup?", "backups?")
+	text := "With “" + keepLabel(p) + "”, the next backup deletes " + format.Number(len(deleted)) + " of the " + format.Number(len(f.plan.Kept)) +
+		" saved ones. The oldest of these is from " + format.Date(deleted[len(deleted)-1]) + ". You cannot get them back."
+	shell.Confirm(f.window, title, text, "Keep fewer", func() { f.save(change) })
+}
+
+// deletedByNextBackup returns the times of the backups that p deletes after a backup at now, newest first.
+func deletedByNextBackup(p retention.Policy, kept []console.Backup, now time.Time) (deleted []time.Time) {
+	if len(kept) == 0 {
+		return nil
+	}
+
+	backups := slices.Concat([]console.Backup{{Made: now, Skew: kept[0].Skew}}, kept)
+	for i, reason := range admin.SelectBackups(p, backups) {
+		if reason == "" {
+			deleted = append(deleted, backups[i].Made)
+		}
+	}
+	return deleted
+}
+
+func presets[T comparable](label func(T) string, values ...T) (list []widgets.Option[T]) {
+	for _, v := range values {
+		list = append(list, widgets.Option[T]{Value: v, Name: label(v)})
+	}
+	return list
+}
+
+// presetList is a drop-down list that can also show any value from the settings file.
+type presetList[T comparable] struct {
+	*widgets.DropDown
+	options []widgets.Option[T]
+}
+
+func newPresetList[T comparable](options []widgets.Option[T], onChange func(T)) *presetList[T] {
+	l := &presetList[T]{options: slices.Clone(options)}
+	l.DropDown = widgets.NewDropDown(nil, func(string) { onChange(widgets.SelectedValue(l.options, l)) })
+	return l
+}
+
+// show selects value without reporting a change. The label applies if it is not a preset.
+func (l *presetList[T]) show(value T, label func(T) string) {
+	if widgets.OptionName(l.options, value, "") == "" {
+		l.options = append(l.options, widgets.Option[T]{Value: value, Name: label(value)})
+	}
+
+	name, names := widgets.OptionName(l.options, value, ""), widgets.OptionNames(l.options)
+	if l.Selected != name || !slices.Equal(l.Options, names) {
+		l.Selected = name
+		l.SetOptions(names)
+	}
+}

@@ -1,0 +1,166 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// Names of the two destinations.
+const (
+	homeName    = "At home"
+	offsiteName = "Off-site"
+)
+
+// statusRow shows the times of one destination's backups, and the latest result or problem.
+type statusRow struct {
+	state   console.Backups
+	foreign bool // the destination needs a takeover, which the takeover card explains
+
+	// The progress or result of a manual backup. It is shown until there is a newer backup.
+	result      string
+	resultColor fyne.ThemeColorName
+	resultTime  time.Time
+
+	times, message *widgets.Paragraph
+	lines          *fyne.Container
+	content        *fyne.Container
+}
+
+func newStatusRow(name string, buttons ...fyne.CanvasObject) *statusRow {
+	const nameWidth = 64
+	r := &statusRow{times: text(""), message: widgets.NewMessage(theme.ColorNameError)}
+	r.lines = widgets.VBox(3, r.times, r.message)
+
+	row := widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(nameWidth, widgets.Bold(name)), r.lines, widgets.HBox(style.SmallGap, buttons...))
+	r.content = widgets.Padded(row, style.Gap, 10)
+	return r
+}
+
+func (r *statusRow) show(state console.Backups, foreign bool) {
+	moved := state.Folder != r.state.Folder && r.state.Folder != ""
+	if moved || state.Last.After(r.resultTime) || r.foreign && !foreign {
+		r.result = ""
+	}
+	r.state = state
+	r.foreign = foreign
+}
+
+func (r *statusRow) setResult(text string, color fyne.ThemeColorName) {
+	r.result = text
+	r.resultColor = color
+	r.resultTime = r.state.Last
+}
+
+// setSaved reports a new backup. place is a sentence about its location.
+func (r *statusRow) setSaved(b console.Backup, place string) {
+	switch {
+	case b.LostBlobs > 0 || len(b.Lacking) > 0:
+		r.setResult("The backup is incomplete. "+place, theme.ColorNameWarning)
+	case b.Guest:
+		r.setResult("Backed up and verified. "+place+" It is not listed or counted.", theme.ColorNameSuccess)
+	default:
+		r.setResult("Backed up and verified. "+place, theme.ColorNameSuccess)
+	}
+	r.resultTime = b.Made
+}
+
+func (r *statusRow) setFailure(err error) {
+	if errors.Is(err, context.Canceled) {
+		r.setResult("Backup cancelled. Earlier backups are unchanged.", style.ColorMuted)
+		return
+	}
+	r.setResult("backup failed: "+err.Error(), theme.ColorNameError)
+}
+
+// problem returns the text of the current failure, or "".
+func (r *statusRow) problem() string {
+	failed := r.result != "" && r.resultColor == theme.ColorNameError
+	switch {
+	case r.foreign && failed:
+		return "Not backed up."
+	case failed:
+		return r.result
+	case r.foreign:
+		return ""
+	default:
+		return r.state.Failed
+	}
+}
+
+// refresh shows one message: the progress of a manual backup, a problem, or the last result.
+func (r *statusRow) refresh(manual bool) {
+	message, color := r.result, r.resultColor
+	if problem := r.problem(); problem != "" && !manual {
+		message, color = format.Sentence(problem), theme.ColorNameError
+	}
+	message = format.ShortenMiddle(message, maxMessageLen)
+	r.message.SetColored(message, color)
+	r.message.SetOrHide(message)
+}
+
+// relayPath joins a folder of the relay and a name. The relay may run on another operating system.
+func relayPath(folder, name string) string {
+	if strings.HasPrefix(folder, "/") {
+		return path.Join(folder, name)
+	}
+	return strings.TrimSuffix(folder, `\`) + `\` + name
+}
+
+// backupProgress formats the progress of a backup. The total counts each byte twice:
+// once written, once verified.
+func backupProgress(done, total uint64) string {
+	if done < total/2 {
+		return fmt.Sprintf("Writing… %s of %s", format.ByteSize(done), format.ByteSize(total/2))
+	}
+	return fmt.Sprintf("Verifying… %s of %s", format.ByteSize(done-total/2), format.ByteSize(total/2))
+}
+
+// backupTimes describes the last and the next backup.
+func backupTimes(b console.Backups, now time.Time) string {
+	last := "Last backup: " + format.Ago(b.Last, now)
+	switch {
+	case b.Running:
+		return last + ". A backup is running."
+	case Paused(b):
+		return last + ". Automatic backups are paused."
+	case b.Next.IsZero():
+		return last + ". Automatic backups are off."
+	default:
+		return last + ". " + NextBackup(b.Next, now) + "."
+	}
+}
+
+// Paused reports whether a schedule waits for a takeover.
+func Paused(b console.Backups) bool { return b.Every > 0 && b.Next.IsZero() && b.Failed != "" }
+
+// NextBackup describes the time of the next backup, with the date unless it is today.
+func NextBackup(t, now time.Time) string {
+	if !t.After(now) {
+		return "Next: now"
+	}
+
+	t, now = t.Local(), now.Local()
+	if t.YearDay() == now.YearDay() && t.Year() == now.Year() {
+		return "Next: " + t.Format("15:04")
+	}
+	return "Next: " + format.DateTime(t)
+}
+
+func encryptionLabel(b console.Backup) string {
+	if b.Encrypted {
+		return "encrypted"
+	}
+	return "not encrypted"
+}
