@@ -63,7 +63,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a := &r.automation
 	r.SetRunRetention(r.options.Automations.Runs)
 	a.notices = systemevents.NewNotices(r.store, r.hub.Nudge)
-	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause})
+	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents})
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
 	a.settings.Store(&r.options.Automations.Actions)
 	a.actions = actions.New(actions.Options{
@@ -87,6 +87,9 @@ func (r *Relay) initAutomation(pages guard.Room) {
 		},
 	}
 	a.engine = engine.New(engineOptions)
+	r.systemEvents.HasRule = func(space string) bool {
+		return a.engine.CanMatch(store.Ref{Space: space, Name: reflex.RelayStream}, reflex.StreamMovedType)
+	}
 	a.outbox = outbox.New(r.options.Logger, r.hub.Nudge)
 	a.runs = runs.New(runs.Options{
 		Store: r.store, Rules: a.engine, Actions: a.actions, Now: clock.Now, Logger: r.options.Logger, Retention: r.retention,

@@ -72,6 +72,7 @@ func (s *Service) operate(ctx context.Context, c Caller, command store.Command, 
 	if operator == nil {
 		return nil, nil, errAutomationDisabled
 	}
+	s.releaseMoves(ctx, payload)
 	return operator.Operate(ctx, c, command, payload)
 }
 

@@ -29,11 +29,18 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 		return nil, Welcome{}, err
 	}
 	ref := store.Ref{Space: f.Caller.Space, Name: f.Stream}
+	var types []string // nil selects all
+	if f.Hello.Types != nil {
+		types = *f.Hello.Types
+	}
+	unwatch := s.WatchMoves(ctx, f.Stream, types)
+
 	// Join before reading the head, so that no append is missed.
 	feed := s.feeds.join(feedKey{ref, f.WithoutData})
 	defer func() {
 		if err != nil {
 			feed.leave()
+			unwatch()
 		}
 	}()
 	stream, err := s.store.Stream(ctx, ref)
@@ -59,12 +66,9 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 	sub := &Subscription{
 		reader: reader{store: s.store, ref: ref, withoutData: f.WithoutData},
 		feed:   feed, pages: s.feeds.pages, budget: f.Room, header: f.Lead,
-		upTo: stream.Head, complete: complete,
+		upTo: stream.Head, complete: complete, filter: newFilter(types), unwatch: unwatch,
 	}
 	sub.moveTo(from)
-	if f.Hello.Types != nil {
-		sub.filter = newFilter(*f.Hello.Types)
-	}
 	return sub, w, nil
 }
 

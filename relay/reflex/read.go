@@ -23,6 +23,9 @@ func (s *Service) Read(ctx context.Context, c Caller, stream string, q Query) (P
 	if err := q.check(); err != nil {
 		return Page{}, err
 	}
+	stop := s.WatchMoves(ctx, stream, q.Types)
+	defer stop()
+
 	ref := store.Ref{Space: c.Space, Name: stream}
 	after, reset, err := s.startPosition(ctx, ref, q)
 	if err != nil {

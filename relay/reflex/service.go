@@ -17,12 +17,16 @@ type Options struct {
 	// Caused, if not nil, is called before a run, or a caller acting for it, publishes to
 	// a stream. It must not block.
 	Caused func(ref store.Ref, by Causation)
+
+	// Moves, if not nil, learns of the clients that read [StreamMoved] events.
+	Moves MoveReporter
 }
 
 // Service handles reflexr.v1 requests for all transports. It is safe for concurrent use.
 type Service struct {
 	store       Store
 	caused      func(store.Ref, Causation)
+	moves       MoveReporter
 	schemas     *schemaCache
 	feeds       *feedRegistry
 	automations Automations
@@ -34,7 +38,7 @@ func New(o Options) *Service {
 		o.Caused = func(store.Ref, Causation) {}
 	}
 	return &Service{
-		store: o.Store, caused: o.Caused,
+		store: o.Store, caused: o.Caused, moves: o.Moves,
 		schemas: &schemaCache{store: o.Store, spaces: make(map[string]map[string]*schemaEntry)},
 		feeds:   &feedRegistry{store: o.Store, hub: o.Hub, pages: o.Pages},
 	}

@@ -34,6 +34,8 @@ type Subscription struct {
 	header FrameHeader
 	filter filter
 
+	unwatch func() // from WatchMoves
+
 	upTo     uint64 // the head in the welcome frame
 	complete []byte // the replay_complete frame; nil once sent
 
@@ -320,4 +322,5 @@ func (s *Subscription) rewind(seq uint64) {
 func (s *Subscription) Stop() {
 	s.release()
 	s.feed.leave()
+	s.unwatch()
 }

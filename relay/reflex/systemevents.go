@@ -48,7 +48,7 @@ type StreamCreated struct {
 
 // StreamMoved reports that a stream other than _relay has a new head. It is published at
 // most once per second for a stream of entries and once per minute for a stream of events,
-// and is delayed under load.
+// and is delayed under load. While no rule or client uses it, it is delayed by another hour.
 type StreamMoved struct {
 	Stream string `json:"stream"` // the stream name
 	Head   uint64 `json:"head"`   // the last position
@@ -162,7 +162,7 @@ type LeftOut struct {
 }
 
 func (StreamCreated) typeAndKind() (string, SystemEventKind) { return "stream_created", StreamsCreated }
-func (StreamMoved) typeAndKind() (string, SystemEventKind)   { return "stream_moved", StreamsMoved }
+func (StreamMoved) typeAndKind() (string, SystemEventKind)   { return StreamMovedType, StreamsMoved }
 func (DeviceRefused) typeAndKind() (string, SystemEventKind) { return "device_refused", Refusals }
 func (BackupDone) typeAndKind() (string, SystemEventKind)    { return "backup_done", Backups }
 func (BackupFailed) typeAndKind() (string, SystemEventKind)  { return "backup_failed", Backups }

@@ -47,6 +47,10 @@ type Store interface {
 // never waits for the store: events are buffered up to a limit and written by
 // [Publisher.Run].
 type Publisher struct {
+	// HasRule reports whether a rule of a space can match stream_moved. Set it before Run. If it
+	// is nil, no report is held back.
+	HasRule func(space string) bool
+
 	store Store
 	free  func() uint64 // free disk space in bytes; 0 if unknown
 	log   *slog.Logger
@@ -54,6 +58,7 @@ type Publisher struct {
 	causes causeCache
 
 	wakeup   chan struct{}
+	releases chan func() // asks for a flush now, and to call the function after it
 	stopping chan struct{}
 
 	diskLow bool      // result of the last disk check
@@ -63,6 +68,7 @@ type Publisher struct {
 	enabled    map[reflex.SystemEventKind]bool
 	spaces     map[string]*spaceQueue
 	swept      time.Time
+	demand     demand
 	broadcasts []reflex.SystemEvent // events for every space in use
 }
 
@@ -77,6 +83,7 @@ type spaceQueue struct {
 func New(kinds []reflex.SystemEventKind, free func() uint64, log *slog.Logger) *Publisher {
 	p := &Publisher{
 		free: free, log: log, wakeup: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceQueue),
+		releases: make(chan func()),
 	}
 	p.SetKinds(kinds)
 	return p
@@ -163,6 +170,9 @@ func (p *Publisher) Run(s Store) {
 		}
 		select {
 		case <-time.After(flushInterval):
+		case done := <-p.releases: // held reports are pending, so Run is never idle then
+			p.flush()
+			done()
 		case <-p.stopping:
 		}
 	}
@@ -298,6 +308,8 @@ func (p *Publisher) flushSpace(space string) (more bool, err error) {
 
 // take removes and returns a space's ready events.
 func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []reflex.SystemEvent, more bool) {
+	ruled := p.HasRule == nil || p.HasRule(space)
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	q.used = q.used || used
@@ -305,7 +317,10 @@ func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []refle
 		delete(p.spaces, space)
 		return nil, false
 	}
-	return q.take(time.Now())
+
+	now := time.Now()
+	q.streams.hold = p.holdTimeFor(now, ruled)
+	return q.take(now)
 }
 
 // countDropped returns the number of events lost when list is dropped, including earlier

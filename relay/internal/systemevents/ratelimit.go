@@ -20,8 +20,8 @@ const (
 	// streamInterval is the minimum time between events about one stream.
 	streamInterval = time.Second
 
-	// eventStreamInterval replaces it after a stream_moved event about an event stream. A
-	// report is as large as a sensor's event, so one for each would double the data.
+	// eventStreamInterval replaces it after a stream_moved event about an event stream,
+	// whose clients can follow the stream itself.
 	eventStreamInterval = time.Minute
 
 	// refusalInterval is the minimum time between events with the same refusalKey.

@@ -13,6 +13,8 @@ type throttledQueue[K comparable, V any] struct {
 	items map[K]*queueItem[V]
 	queue []K // keys with a pending update
 	swept time.Time
+
+	hold time.Duration // added to the interval of up to maxHeld keys
 }
 
 type queueItem[V any] struct {
@@ -55,9 +57,15 @@ func (q *throttledQueue[K, V]) hasCapacity(now time.Time) bool {
 // interval that emit returns.
 func (q *throttledQueue[K, V]) popReady(now time.Time, limit int, emit func(K, V) time.Duration) {
 	left := q.queue[:0]
+	held := 0
 	for _, key := range q.queue {
 		item := q.items[key]
-		if limit <= 0 || item.next.After(now) {
+		next := item.next
+		if held < maxHeld && next.Add(q.hold).After(now) {
+			next = next.Add(q.hold)
+			held++
+		}
+		if limit <= 0 || next.After(now) {
 			left = append(left, key)
 			continue
 		}

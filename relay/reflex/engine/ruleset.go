@@ -70,6 +70,16 @@ func (e *Engine) Rule(ctx context.Context, space, name string) (spec *rules.Rule
 	return &v.spec, v.Archived, v.err
 }
 
+// CanMatch reports whether a loaded rule of a stream can match events of a type. A disabled rule
+// counts, because it evaluates them once it is enabled.
+func (e *Engine) CanMatch(ref store.Ref, eventType string) bool {
+	set := e.rules(ref.Space)
+	if set == nil {
+		return false
+	}
+	return slices.ContainsFunc(set.streams[ref.Name], func(v *version) bool { return !v.Archived && v.matchesType(eventType) })
+}
+
 // current returns the rules of a space, loading them first if they are missing or dirty.
 func (e *Engine) current(ctx context.Context, space string) (*ruleset, error) {
 	e.mu.Lock()

@@ -1,0 +1,85 @@
+package systemevents
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// A stream_moved event is as large as a sensor's reading, and most relays have no use for it. So
+// it is held back unless there is demand: a rule that can match it, or a client that reads it.
+const (
+	// holdTime is the additional delay between reports about one stream without demand.
+	holdTime = time.Hour
+
+	// maxHeld limits the held reports of a space, so that one burst can publish them all.
+	maxHeld = burst - 10
+
+	// demandTTL is how long a read counts as demand. It covers a client that polls daily.
+	demandTTL = 25 * time.Hour
+
+	// maxReleaseWait limits how long a reader waits for the held reports, as on a failing disk.
+	maxReleaseWait = time.Second
+)
+
+// demand tracks the clients that read stream_moved, in any space.
+type demand struct {
+	readers int
+	until   time.Time
+}
+
+func (d demand) active(now time.Time) bool { return d.readers > 0 || now.Before(d.until) }
+
+// Watch publishes the held reports, and holds no more until demandTTL after the call to stop.
+func (p *Publisher) Watch(ctx context.Context) (stop func()) {
+	p.addReader(ctx)
+	return sync.OnceFunc(func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.demand.readers--
+		p.demand.until = time.Now().Add(demandTTL)
+	})
+}
+
+// Release publishes the held reports.
+func (p *Publisher) Release(ctx context.Context) {
+	p.addReader(ctx)
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.demand.readers--
+}
+
+// addReader counts a reader, and waits until Run has published the held reports.
+func (p *Publisher) addReader(ctx context.Context) {
+	p.mu.Lock()
+	p.demand.readers++
+	holding := false
+	for _, q := range p.spaces {
+		holding = holding || q.streams.hold > 0 && q.streams.pending()
+	}
+	p.mu.Unlock()
+	if !holding {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, maxReleaseWait)
+	defer cancel()
+
+	select {
+	case p.releases <- cancel:
+		<-ctx.Done()
+	case <-p.stopping:
+	case <-ctx.Done():
+	}
+}
+
+// holdTimeFor returns the additional delay of a space's reports. ruled is the result of HasRule. The
+// caller holds p.mu.
+func (p *Publisher) holdTimeFor(now time.Time, ruled bool) time.Duration {
+	crowded := len(p.spaces) > maxSpaces/2 // a space with held reports keeps its place
+	if ruled || crowded || p.demand.active(now) {
+		return 0
+	}
+	return holdTime
+}
