@@ -1,15 +1,11 @@
 package backup
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path"
-	"slices"
 	"strings"
 
 	"hearth/internal/bucket"
@@ -33,13 +29,17 @@ func NewDownload(ctx context.Context, c bucket.Config, dirs ...string) (_ *Downl
 		return nil, err
 	}
 
-	var name string
-	prefix, last := path.Split(c.URL)
-	if bucket.IsURL(prefix) && !strings.HasSuffix(prefix, "//") && (strings.HasSuffix(last, nameSuffix) || strings.HasSuffix(last, nameSuffix+encryptedSuffix)) {
-		c.URL = prefix
-		name = last
+	prefix, name := path.Split(c.URL)
+	if strings.HasSuffix(prefix, "//") || !HasBackupSuffix(name) {
+		choice, err := ChooseInBucket(ctx, c)
+		if err != nil {
+			return nil, err
+		}
+		prefix = choice.Place
+		name = choice.Name
 	}
 
+	c.URL = prefix
 	client, err := bucket.Open(c, bucket.Owner{})
 	if err != nil {
 		return nil, err
@@ -51,8 +51,12 @@ func NewDownload(ctx context.Context, c bucket.Config, dirs ...string) (_ *Downl
 		}
 	}()
 
-	if name, err = chooseBackup(ctx, client, name); err != nil {
+	sizes, err := client.List(ctx, "", false)
+	if err != nil {
 		return nil, err
+	}
+	if _, found := sizes[name]; !found {
+		return nil, needsName(client.String(), sizes, "that backup does not exist")
 	}
 	d.URL = client.String() + "/" + name
 
@@ -76,29 +80,6 @@ func NewDownload(ctx context.Context, c bucket.Config, dirs ...string) (_ *Downl
 		return nil, fmt.Errorf("downloading %s: %w", name, err)
 	}
 	return d, nil
-}
-
-// chooseBackup returns name if that backup exists, or the newest if name is empty.
-func chooseBackup(ctx context.Context, client *bucket.Client, name string) (string, error) {
-	sizes, err := client.List(ctx, "", false)
-	if _, found := sizes[name]; found && name != "" || err != nil {
-		return name, err
-	}
-
-	cause := errors.New("that backup does not exist")
-	if name == "" {
-		m, err := readBucketMarker(ctx, client)
-		if err == nil && len(m.Backups) > 0 {
-			return m.newest()
-		}
-		cause = cmp.Or(err, errors.New("the list of backups is missing"))
-	}
-
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sizes)), func(name string) bool { return !isBackupName(name) })
-	if len(names) == 0 {
-		return "", fmt.Errorf("%s has no backups: check the prefix", client)
-	}
-	return "", fmt.Errorf("%w; add one of these names to %s/: %s", cause, client, strings.Join(names[max(0, len(names)-maxNamed):], ", "))
 }
 
 // Close removes the local copy.

@@ -57,6 +57,9 @@ type entry struct {
 	// Empty means that the database had no rules or schedules, and no stream but the relay's own events.
 	Empty bool `json:"empty,omitzero"`
 
+	// PlainSize is the estimated size of a compressed backup's entries without compression.
+	PlainSize uint64 `json:"plain_size,omitzero"`
+
 	// Loss is a digest of the blobs that the backup lacks: their IDs, and the sizes of their remains.
 	Loss uint64 `json:"loss,omitzero,string"`
 
@@ -108,8 +111,7 @@ func (m marker) newest() (string, error) {
 		}
 		seen[lineage] = true
 	}
-	return "", fmt.Errorf("the backups are of several databases, as after a loss or a restore; add one of these names to the address: %s",
-		strings.Join(choices, ", "))
+	return "", fmt.Errorf("%w; add one of these names to the address: %s", ErrSeveralDatabases, strings.Join(choices, ", "))
 }
 
 // addToMarker lists a backup before its file appears. After a crash, a listed but missing
