@@ -1,0 +1,209 @@
+package relay
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"hearth/internal/bucket"
+	"hearth/relay/access"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/guard"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/notify"
+	"hearth/relay/store"
+	"hearth/relay/streamhttp"
+)
+
+// viewHeaderTimeout closes connections to a [BackupView] that send no request.
+const viewHeaderTimeout = 10 * time.Second
+
+// BackupView serves a backup's streams and blobs to package client, without restoring it. It is
+// read-only, listens on loopback, and accepts only keys that stay in this process. It has no
+// events, rules or schedules.
+type BackupView struct {
+	Source      string // path or URL of the backup
+	Made        time.Time
+	Encrypted   bool
+	Streams     int // with those of events
+	Entries     uint64
+	Lacking     []string // see [Restored]
+	DamagedFile bool     // likewise
+
+	URL  string            // of the server
+	Keys map[string]string // access keys, by space
+
+	view     *transfer.View
+	download *backup.Download // nil for a file
+	hub      notify.Hub
+	server   http.Server
+	observer viewObserver
+}
+
+// ViewedStream is a stream that a [BackupView] serves.
+type ViewedStream struct {
+	console.StreamRef
+	Created   time.Time
+	Bytes     uint64 // of its entries and intact blobs
+	HasBlobs  bool   // they are enabled
+	LostBlobs uint64 // known to be missing or corrupt
+}
+
+// View verifies the file of the backup in o.Source or o.Bucket, and serves it. It keeps the
+// entries, and a bucket's file, in the empty directory dir, and reads blobs when they are asked
+// for. It ignores o.File, o.Force and o.AsCaller. The caller must close the view before o.Source.
+func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error) {
+	v := new(BackupView)
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, v.Close())
+		}
+	}()
+
+	b := transfer.Backup{File: o.Source, Identities: o.Identities, Progress: o.Progress}
+	if o.Bucket.URL == "" {
+		v.Source = o.Source.Name()
+	} else {
+		if v.download, err = backup.NewDownload(bucket.Patient(ctx), bucket.Config(o.Bucket), dir); err != nil {
+			return nil, err
+		}
+		v.Source = v.download.URL
+		b.File = v.download.File
+		b.Blobs = v.download.Blobs
+	}
+
+	v.view, err = transfer.OpenView(ctx, dir, b)
+	if v.download != nil {
+		v.download.Explain(ctx, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	contents := v.view.Contents
+	v.Made = contents.Made
+	v.Encrypted = v.view.Encrypted
+	v.Streams = len(contents.Streams)
+	v.Entries = contents.Entries()
+	v.Lacking = contents.Lacking
+	v.DamagedFile = v.view.DamagedFile
+	if err := v.serve(ctx); err != nil {
+		return nil, err
+	}
+	return v, nil
+}
+
+func (v *BackupView) serve(ctx context.Context) error {
+	v.Keys = make(map[string]string)
+	grants := make(map[access.Digest]*access.Grant)
+	for _, s := range v.view.Contents.Streams {
+		if v.Keys[s.Space] == "" {
+			key, digest := access.NewKey()
+			v.Keys[s.Space] = key
+			grants[digest] = access.NewGrant(access.Permissions{Space: s.Space})
+		}
+	}
+
+	auth := access.Authenticator{
+		Open: func() bool { return false }, RequireKeys: true,
+		Lookup: func(d access.Digest) *access.Grant { return grants[d] },
+	}
+	streams := streamhttp.New(streamhttp.Options{
+		Store: v.view.Store, Blobs: v.view.Blobs, Hub: &v.hub, Observer: &v.observer, Quota: v.view.Store.Quota,
+		Bodies:  guard.NewLanes(smallBodyBudget, largeBodyBudget),
+		Pages:   guard.NewBudget(pageReadBudget),
+		Sending: guard.NewLanes(smallPageBudget, largePageBudget),
+
+		Closing:         func() bool { return false },
+		Trouble:         func() error { return nil },
+		BlobTransferred: func(context.Context, access.Client, streamhttp.Action, string, int64) {},
+	})
+
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+
+	v.URL = "http://" + listener.Addr().String()
+	v.server.Handler = auth.Handler(streams, streams.Refuse)
+	v.server.ReadHeaderTimeout = viewHeaderTimeout
+	v.server.BaseContext = func(net.Listener) context.Context { return bucket.Patient(context.Background()) }
+	v.server.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
+	go v.server.Serve(listener) //nolint:errcheck // its clients report a failure
+	return nil
+}
+
+// List returns the streams that v serves, ordered by space and name.
+func (v *BackupView) List(ctx context.Context) (list []ViewedStream, err error) {
+	usages, err := v.view.Store.BlobStreams(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	withBlobs := make(map[store.Ref]ViewedStream)
+	for _, u := range usages {
+		withBlobs[u.Ref] = ViewedStream{Bytes: u.Bytes, HasBlobs: true, LostBlobs: u.Lost}
+	}
+
+	for _, s := range v.view.Contents.Streams {
+		if s.Kind == store.Entries {
+			viewed := withBlobs[s.Ref]
+			viewed.StreamRef = console.StreamRef(s.Ref)
+			viewed.Created = s.CreatedAt
+			viewed.Bytes += s.Bytes
+			list = append(list, viewed)
+		}
+	}
+	return list, nil
+}
+
+// VerifyBlobs reads the blobs beside the backup's file. List then counts the lost ones, and the
+// server no longer lists them.
+func (v *BackupView) VerifyBlobs(ctx context.Context, progress func(done, total uint64)) error {
+	return v.view.VerifyBlobs(bucket.Patient(ctx), progress)
+}
+
+// TakeFailure returns and forgets the cause of the last request that has failed in the server,
+// which a client does not learn. It returns nil if there is none.
+func (v *BackupView) TakeFailure() error {
+	if err := v.observer.failure.Swap(nil); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// Close stops the server and closes the files in the view's directory.
+func (v *BackupView) Close() error {
+	err := v.server.Close()
+	if v.view != nil {
+		err = errors.Join(err, v.view.Close())
+	}
+	if v.download != nil {
+		v.download.Close()
+	}
+	return err
+}
+
+// viewObserver keeps the last internal error.
+type viewObserver struct{ failure atomic.Pointer[error] }
+
+func (o *viewObserver) Refused(_ context.Context, r streamhttp.Refusal) {
+	if r.Status >= http.StatusInternalServerError {
+		o.failure.Store(&r.Err)
+	}
+}
+
+func (*viewObserver) Wrote(context.Context, access.Client, store.Ref, store.Written, int, time.Duration) {
+}
+
+func (*viewObserver) Read(context.Context, access.Client, store.Ref, store.Page, int, time.Duration, error) {
+}
+
+func (*viewObserver) Waiting(int) {}
+
+func (*viewObserver) Waited(context.Context, access.Client, int, int, time.Duration) {}
