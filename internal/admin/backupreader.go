@@ -36,8 +36,12 @@ type BackupReader interface {
 	CloseBackup()
 }
 
-// ErrFolderLocked reports that neither the recovery file nor the passphrase opens a folder.
-var ErrFolderLocked = errors.New("the folder needs its passphrase")
+// These errors mean that a request needs another secret.
+var (
+	ErrFolderLocked      = errors.New("the folder needs its passphrase") // also after a wrong one
+	ErrWrongRecoveryFile = errors.New("this recovery file does not have the backup's key")
+	ErrNoBucketKey       = errors.New("the credentials are missing")
+)
 
 // BackupContents describes a backup.
 type BackupContents struct {
@@ -52,12 +56,16 @@ type BackupContents struct {
 
 	Omitted     []string // streams that were corrupt when the backup was made
 	DamagedFile bool     // see [console.RestorePreview]
+	LostBlobs   int      // missing or damaged, in all streams
+
+	// NewerDamaged names the newer backups that were passed over, because their size has changed.
+	NewerDamaged []string
 }
 
 // Sound reports whether nothing was found to be damaged or missing.
 func (c BackupContents) Sound() bool {
 	damaged := func(f BackupFolder) bool { return f.LostBlobs > 0 || len(f.LostFiles) > 0 || f.Problem != "" }
-	return len(c.Omitted) == 0 && !c.DamagedFile && !slices.ContainsFunc(c.Folders, damaged)
+	return len(c.Omitted)+len(c.NewerDamaged)+c.LostBlobs == 0 && !c.DamagedFile && !slices.ContainsFunc(c.Folders, damaged)
 }
 
 // BackupFolder is a synced folder in a backup. Names are untrusted text.
@@ -70,10 +78,15 @@ type BackupFolder struct {
 	// Covered reports that the recovery file opens the folder, and Open that it or a passphrase does.
 	Covered, Open bool
 
+	// Unlisted marks a stream that is not open and need not be a current folder. It may have format 1,
+	// hold another app's data, or precede a move by an earlier release.
+	Unlisted bool
+
 	// These are known only for an open folder.
 	Files   int
 	Bytes   int64  // of the current files
-	Creator string // the computer that wrote the first version
+	Creator string // the computer that the first version names as its author
+	MovedTo string // the stream that continues it, if that is not open
 
 	// Problem says why a folder whose key is known cannot be read.
 	Problem string
@@ -107,12 +120,14 @@ type Extraction struct {
 // Complete reports whether every selected file is in place.
 func (e Extraction) Complete() bool {
 	failed := func(f ExtractedFolder) bool { return len(f.Failed) > 0 }
-	return len(e.Locked) == 0 && len(e.Omitted) == 0 && !slices.ContainsFunc(e.Folders, failed)
+	locked := slices.ContainsFunc(e.Locked, func(f BackupFolder) bool { return !f.Unlisted || len(e.Folders) == 0 })
+	return !locked && len(e.Omitted) == 0 && !slices.ContainsFunc(e.Folders, failed)
 }
 
 // ExtractedFolder is the part of an [Extraction] for one folder.
 type ExtractedFolder struct {
 	Name    string
+	MovedTo string // see [BackupFolder]
 	Dir     string
 	Written int   // files
 	Bytes   int64 // of these

@@ -47,16 +47,12 @@ func CopyEarlier(ctx context.Context, o Options, w admin.Rewind, to string, prog
 
 	var failed error // one file does not stop the others
 	for batch := range slices.Chunk(steps, batchFiles) {
-		if err := r.copyBatch(ctx, t, batch, advance, func(err error) { failed = cmp.Or(failed, err) }); err != nil {
+		if err := r.copyBatch(ctx, t, batch, advance, func(_ record, err error) { failed = cmp.Or(failed, err) }); err != nil {
 			return plan, err
 		}
 	}
 
-	for _, s := range steps {
-		if s.Kind == kindDir && s.Modified != 0 {
-			t.setModified(s.Path, s.Modified)
-		}
-	}
+	t.dateDirs(steps)
 	return plan, cmp.Or(t.syncDirs(), failed)
 }
 
@@ -76,30 +72,52 @@ func (r *rewind) copySteps() (steps []*step) {
 	return steps
 }
 
-func (r *rewind) copyBatch(ctx context.Context, t *tree, steps []*step, advance func(int64), fail func(error)) error {
+// copyBatch writes steps to paths that do not exist. It reports the outcome of each, except for the
+// files that its own error has stopped.
+func (r *rewind) copyBatch(ctx context.Context, t *tree, steps []*step, advance func(int64), report func(record, error)) error {
 	var staged []*stagedFile
 	for _, s := range steps {
 		if s.Kind == kindDir {
-			fail(t.mkdirAll(r.index, s.record))
+			report(s.record, t.mkdirAll(r.index, s.record))
 			continue
 		}
 
 		dirErr := t.mkdirAll(r.index, record{Path: path.Dir(s.Path)})
 		at, err := t.lookup(s.Path)
-		fail(cmp.Or(dirErr, err))
-		if dirErr == nil && err == nil {
-			staged = append(staged, stage(s.record, local{record: record{Path: s.Path}, location: location{disk: at.disk}}))
+		if err := cmp.Or(dirErr, err); err != nil {
+			report(s.record, err)
+			continue
 		}
+
+		// The next attempt finds the temporary files that a crash has left.
+		staged = append(staged, t.stagePart(s.record, local{record: record{Path: s.Path}, location: location{disk: at.disk}}))
 	}
 
-	fillErr := r.fill(ctx, t, staged, advance)
+	if err := r.fill(ctx, t, staged, advance); err != nil {
+		for _, s := range staged {
+			if s.version.size() <= maxBatchBytes { // a larger download is worth resuming
+				t.discard(s)
+			}
+		}
+		return err
+	}
+
 	t.syncStaged(staged...)
 	for _, s := range staged {
-		s.err = cmp.Or(s.err, fillErr)
-		if _, err := t.install(s); err != nil {
+		_, err := t.install(s)
+		if err != nil {
 			t.discard(s)
-			fail(err)
+		}
+		report(s.version, err)
+	}
+	return nil
+}
+
+// dateDirs sets the modification times of the directories among steps.
+func (t *tree) dateDirs(steps []*step) {
+	for _, s := range steps {
+		if s.Kind == kindDir && s.Modified != 0 {
+			t.setModified(s.Path, s.Modified)
 		}
 	}
-	return fillErr
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"os"
 	"slices"
+
+	"hearth/relay/client"
 )
 
 const (
@@ -59,7 +61,7 @@ func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advan
 	}
 
 	err := f.download(ctx)
-	for errors.Is(err, errWriteFailed) {
+	for retries := r.retries; errors.Is(err, errWriteFailed) || errors.Is(err, client.ErrUnavailable) && retries > 0; retries-- {
 		err = f.download(ctx)
 	}
 

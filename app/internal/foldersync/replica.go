@@ -18,6 +18,7 @@ type replica struct {
 	cache   chunkCache
 	newest  uint64 // the position of the last pulled entry with versions
 	onPull  func() // is called now and then during a long pull or check
+	retries int    // how often fill repeats a download while the relay is unavailable
 
 	damaged map[client.BlobID]bool // missing or corrupt: no safe copy, but some pieces may be intact
 	lost    map[client.BlobID]bool // not read at all
