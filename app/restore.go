@@ -8,12 +8,15 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
 	"hearth/internal/bucket"
+	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -21,9 +24,10 @@ import (
 
 type restoreCommand struct {
 	config.FolderFlag
-	File string `arg:"" help:"Backup file, or s3://BUCKET/PREFIX[/NAME]." type:"path"`
+	File *string `arg:"" optional:"" name:"source" help:"Backup, backup folder or s3://BUCKET/PREFIX[/NAME] (default: the places that the recovery file names)." type:"path"`
 	bucketFlags
-	Identity string `help:"Recovery file, or secret key file from age-keygen, for an encrypted backup." placeholder:"FILE" type:"path"`
+	readFlags
+	Identity string `help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are." placeholder:"FILE" type:"path"`
 	Force    bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
 }
 
@@ -31,7 +35,9 @@ type restoreCommand struct {
 func (restoreCommand) Help() string {
 	return `Verifies a backup and restores it. The relay must be stopped.
 
-From a bucket, it restores the newest backup unless the address ends with the name of one. If the backups there are of several databases, it lists them and needs a name. The key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
+A backup folder or a bucket means its newest backup. If the backups there are of several databases, the command lists them and needs a name. Without a source, it takes the newest backup that it can reach in the places that the recovery file names. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
+
+--dry-run and --to restore nothing, so they work beside a running relay and on a linked computer. --dry-run reads the whole backup, lists the folders that would open, and exits with 1 if anything is damaged or missing. --to writes each folder's current files into a directory of its name. It replaces no file, can be repeated, and exits with 1 if it leaves out a file or a folder.
 
 An incremental backup needs the folder backup-blobs beside it. A backup with missing or damaged blobs requires --force, which restores everything else and keeps what is left of them.
 
@@ -47,28 +53,62 @@ Existing data is never removed: it is moved to before-restore-TIME in the data f
 
 Examples:
 
+  hearth restore --identity key.txt
   hearth restore /mnt/nas/hearth/hearth-20261130T081500Z.backup
-  hearth restore --identity key.txt --data /srv/hearth hearth-20261130T081500Z.backup.age
-  hearth restore --identity key.txt --endpoint https://s3.example.com s3://my-bucket/hearth`
+  hearth restore --identity key.txt --endpoint https://s3.example.com s3://my-bucket/hearth
+  hearth restore --identity key.txt /mnt/nas/hearth --dry-run
+  hearth restore --identity key.txt --to ~/Rescued --stream notes --path Letters/tax.odt`
 }
 
-// Run restores a backup.
+// Validate refuses flags that do not go together.
+func (c restoreCommand) Validate() error {
+	switch {
+	case c.File == nil && c.Identity == "":
+		return errors.New("name a backup, a backup folder or a bucket, or pass the recovery file with --identity")
+	case c.File != nil && *c.File == "": // an unset shell variable must not choose another backup
+		return errors.New("the backup's path is empty")
+	case c.Force && c.readOnly():
+		return errors.New("--force does not apply to --dry-run and --to, which replace nothing")
+	}
+	return c.validate()
+}
+
+// Run restores or reads a backup.
 func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
+
 	request, err := c.request(folder)
 	if err != nil {
 		return err
 	}
-	err = refuseIfLinked(ctx, folder, func(s restore.Service) string { return s.Command(request) })
+
+	if !c.readOnly() {
+		err := refuseIfLinked(ctx, folder, func(s restore.Service) string { return s.Command(request) })
+		if err != nil {
+			return err
+		}
+	}
+
+	source, err := restore.Locate(ctx, folder, request)
 	if err != nil {
 		return err
 	}
+	for _, note := range source.Notes() {
+		terminal.PrintWarning(os.Stderr, "there may be a newer backup: "+note)
+	}
 
+	if c.readOnly() {
+		return c.read(ctx, out, folder, source)
+	}
+	return c.restore(ctx, out, folder, source)
+}
+
+func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder string, source restore.Source) error {
 	bar := terminal.NewProgressBar(os.Stderr)
-	r, err := restore.Open(folder, request, bar.Show)
+	r, err := restore.Open(folder, source.Request, bar.Show)
 	if err != nil {
 		return err
 	}
@@ -79,8 +119,14 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return c.explainError(out, folder, err)
 	}
+
+	name := source.Location()
+	if c.File != nil {
+		name = filepath.Base(name)
+	}
+
 	t := terminal.NewTable(out)
-	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, filepath.Base(c.File))), terminal.FormatTime(result.Made))
+	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, name)), terminal.FormatTime(result.Made))
 	fmt.Fprintf(t, "to\t%s\n", folder)
 	if result.Aside != "" {
 		fmt.Fprintf(t, "old data\tmoved to %s\n", result.Aside)
@@ -100,6 +146,10 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 	if (result.ID != result.OldID || result.ID == "") && saved.BackupFolder != nil {
 		fmt.Fprintln(t, "backups\tif another data folder owns the backup folder, the schedule waits for hearth takeover; skip that if this is only a test")
+	}
+	if len(result.OmittedSettings) > 0 {
+		fmt.Fprintf(t, "settings\tnot restored: %s\n", terminal.Printable(strings.Join(result.OmittedSettings, ", ")))
+		fmt.Fprintln(t, "\tto replace this computer's settings by the backup's, move settings.json away and restore again")
 	}
 	if err == nil && saved.Automations != nil {
 		resources := saved.Automations.Resources()
@@ -124,14 +174,15 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	for _, hook := range result.ActivatedHooks {
 		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", describeHook(hook))
 	}
-	for _, name := range result.Lacking {
-		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
-	}
+	printOmitted(t, result.Lacking)
 	for _, ref := range result.LackingBlobs {
 		fmt.Fprintf(t, "MISSING\t%s lacks blobs; run hearth verify --repair, or sync a computer that has the files\n", describeStream(ref))
 	}
 	if result.DamagedFile {
 		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but check the settings, keys and rules")
+	}
+	if slices.ContainsFunc(result.Streams, func(s relay.RestoredStream) bool { return s.Name == recovery.Stream && s.Fate == relay.FateNew }) {
+		fmt.Fprintf(t, "folders\tstart the relay, and join each with: hearth sync DIR --identity %s\n", terminal.Printable(cmp.Or(c.Identity, "RECOVERY_FILE")))
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -142,12 +193,16 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 // request returns what the arguments select.
 func (c restoreCommand) request(folder string) (r console.RestoreRequest, err error) {
 	r.RecoveryFile = c.Identity
-	if !bucket.IsURL(c.File) {
-		r.File = c.File
-		return r, c.check(c.File)
+	switch {
+	case c.File == nil: // the recovery file has the address
+		key := bucket.Config{}.OrEnvironment()
+		r.Bucket = console.Bucket(bucket.Config{Endpoint: c.Endpoint, Region: c.Region}.WithKey(key))
+	case bucket.IsURL(*c.File):
+		r.Bucket, err = c.resolve(*c.File, restore.SavedBucket(folder))
+	default:
+		r.File = *c.File
+		err = c.check(r.File)
 	}
-
-	r.Bucket, err = c.resolve(c.File, restore.SavedBucket(folder))
 	return r, err
 }
 
@@ -174,19 +229,21 @@ func (c restoreCommand) explainError(out io.Writer, folder string, err error) er
 		return terminal.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, "+
 			"which restores everything else and keeps the damaged blobs, marked as corrupt")
 	}
-	if errors.Is(err, backup.ErrKeyFile) {
-		return fmt.Errorf("%s: %w", c.Identity, err)
+	return remote.AlreadyRunning(folder, c.explainKey(err))
+}
+
+// explainKey adds a hint if err means that the backup needs another recovery file.
+func (c restoreCommand) explainKey(err error) error {
+	locked, ok := errors.AsType[*backup.DecryptError](err)
+	switch {
+	case !ok:
+		return err
+	case c.Identity == "":
+		return terminal.WithHint(err, "pass the recovery file with --identity")
+	case locked.Err == nil:
+		return fmt.Errorf("%s: %w: it is empty", c.Identity, backup.ErrKeyFile)
 	}
-	if locked, ok := errors.AsType[*backup.DecryptError](err); ok {
-		if c.Identity == "" {
-			return terminal.WithHint(err, "pass the secret key file with --identity")
-		}
-		if locked.Err == nil {
-			err = fmt.Errorf("%s: %w: it is empty", c.Identity, backup.ErrKeyFile)
-		}
-		return terminal.WithHint(err, "instead of "+c.Identity+", pass the file that age-keygen wrote for this backup's recipient")
-	}
-	return remote.AlreadyRunning(folder, err)
+	return terminal.WithHint(err, "pass that file instead of "+c.Identity)
 }
 
 // printStreamChanges lists how the restore affects each stream.

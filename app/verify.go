@@ -6,15 +6,20 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/escape"
+	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
+	"hearth/relay/protocol"
 )
 
 type verifyCommand struct {
@@ -33,7 +38,7 @@ type verifyCommand struct {
 func (verifyCommand) Help() string {
 	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Without --repair, nothing is changed.
 
-With --repair, it then searches the backup folder and the off-site bucket for the missing and corrupt blobs. It replaces a blob only by a copy that has the right hash, and changes no backup. Corrupt entries need a restore.
+With --repair, it then searches the backup folder and the off-site bucket for the missing and corrupt blobs. It replaces a blob only by a copy that has the right hash, and changes no backup. Corrupt entries need a restore. To verify a backup, use hearth restore --dry-run.
 
 The exit code is 0 if all data is intact, or has been repaired, and 1 if any is corrupt. Each corrupt stream is listed with its first bad position.
 
@@ -61,6 +66,9 @@ func (c verifyCommand) Validate() error {
 
 // Run verifies the stored data.
 func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
+	if c.namesBackup() {
+		return terminal.WithHint(fmt.Errorf("%s is not the name of a stream", c.Stream), "to verify a backup, run: hearth restore --dry-run "+escape.ShellWord(runtime.GOOS, c.Stream))
+	}
 	if c.Repair {
 		return c.runRepair(ctx, out)
 	}
@@ -80,6 +88,12 @@ func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
+// namesBackup reports whether the argument is a path or an address, which no stream has as its name.
+func (c verifyCommand) namesBackup() bool {
+	_, err := protocol.ParseName(c.Stream)
+	return err != nil && (strings.ContainsAny(c.Stream, `/\`) || backup.HasBackupSuffix(c.Stream))
+}
+
 // only returns the selected stream, or zero for all.
 func (c verifyCommand) only() console.StreamRef {
 	if c.Stream == "" {
@@ -95,6 +109,9 @@ func (c verifyCommand) verify(ctx context.Context, r admin.Reader) (console.Veri
 	v, err := r.Verify(ctx, c.only(), bar.Show)
 	if errors.Is(err, console.ErrNotFound) {
 		err = streamNotFound(c.only())
+		if _, statErr := os.Stat(c.Stream); statErr == nil {
+			err = terminal.WithHint(err, "to verify a backup, run: hearth restore --dry-run "+c.Stream)
+		}
 	}
 	return v, err
 }

@@ -33,7 +33,7 @@ var ErrRecoveryFileNeeded = errors.New("this backup is encrypted: choose its rec
 
 // RestoreRequest holds the paths of the files to restore from.
 type RestoreRequest struct {
-	File         string
+	File         string // a backup or a backup folder; empty for the places that the recovery file names
 	RecoveryFile string // an age identity file; empty for an unencrypted backup
 
 	// Bucket, if it has a URL, replaces File. The URL selects the newest backup under a prefix,
@@ -74,6 +74,12 @@ type RestorePreview struct {
 
 	// DamagedFile reports damaged blobs in the backup's file, whose checksum then confirms nothing.
 	DamagedFile bool
+
+	// Request names the previewed backup, so that a restore does not choose a newer one.
+	Request RestoreRequest
+
+	// SourceNotes has a sentence for each place or newer backup that could not be read.
+	SourceNotes []string
 }
 
 // StreamChange is the effect of a restore on one stream.

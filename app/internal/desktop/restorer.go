@@ -4,7 +4,6 @@ package desktop
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -14,15 +13,17 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
+	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/internal/recovery"
 	"hearth/relay"
-	"hearth/relay/backup"
 	"hearth/relay/console"
 )
 
+var _ admin.BackupReader = restorer{} // the window finds it in ui.Options.Restorer
+
 // restorer implements [console.Restorer].
 type restorer struct {
+	*restore.Reader
 	folder  string
 	backend *switcher // nil after a failed start
 }
@@ -36,24 +37,29 @@ func (r restorer) console() console.Console {
 
 // PreviewRestore implements [console.Restorer].
 func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (console.RestorePreview, error) {
-	job, err := restore.Open(r.folder, request, progress)
+	source, job, err := r.open(ctx, request, progress)
 	if err != nil {
 		return console.RestorePreview{}, err
 	}
 	defer job.Source.Close()
+
 	result, err := r.preview(ctx, job)
-	if locked, ok := errors.AsType[*backup.DecryptError](err); ok {
-		const wrongFile = "this recovery file does not have the backup's key: choose the one "
-		switch {
-		case request.RecoveryFile == "":
-			err = console.ErrRecoveryFileNeeded
-		case locked.Recipient == "":
-			err = errors.New(wrongFile + "that was in use when the backup was made")
-		default:
-			err = fmt.Errorf(wrongFile+"of key %[1]s, which Hearth named hearth-recovery-%[1]s.txt", recovery.KeyID(locked.Recipient))
-		}
+	preview := restore.Describe(result)
+	preview.Request = source.Request
+	preview.Request.Bucket.URL = result.URL
+	preview.SourceNotes = source.Notes()
+	return preview, restore.ExplainKey(request, err)
+}
+
+// open finds and opens the backup of a request. The caller must close the job's Source.
+func (r restorer) open(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (restore.Source, relay.Restore, error) {
+	source, err := restore.Locate(ctx, r.folder, request)
+	if err != nil {
+		return source, relay.Restore{}, err
 	}
-	return restore.Describe(result), err
+
+	job, err := restore.Open(r.folder, source.Request, progress)
+	return source, job, err
 }
 
 // preview compares a backup with the data of a running or stopped relay, or of a linked computer.
@@ -74,7 +80,7 @@ func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.
 
 // Restore implements [console.Restorer].
 func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) error {
-	job, err := restore.Open(r.folder, request, progress)
+	_, job, err := r.open(ctx, request, progress)
 	if err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func backUp(t *testing.T, sw *switcher) console.RestoreRequest {
 func startRestorer(t *testing.T) restorer {
 	t.Helper()
 	folder := t.TempDir()
-	return restorer{folder, startSwitcher(t, folder)}
+	return restorer{folder: folder, backend: startSwitcher(t, folder)}
 }
 
 func TestRestoreRunningRelay(t *testing.T) {

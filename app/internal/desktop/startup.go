@@ -16,6 +16,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/backup"
@@ -45,7 +46,7 @@ type startup struct {
 
 func newStartup(l Launcher, command *kong.Context, quit func()) *startup {
 	folder, _ := l.Flags.Path() // start reports the error
-	return &startup{restorer: restorer{folder: folder}, launcher: l, command: command, quit: quit}
+	return &startup{restorer: restorer{Reader: restore.NewReader(folder), folder: folder}, launcher: l, command: command, quit: quit}
 }
 
 // start opens the session and reports whether it succeeded.

@@ -24,6 +24,7 @@ func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 	ctx, quit := context.WithCancel(ctx)
 	defer quit()
 	s := newStartup(l, command, quit)
+	defer s.closeReader()
 	var err error
 	if s.start(ctx) || ctx.Err() == nil {
 		err = s.showWindow(ctx)
@@ -35,6 +36,14 @@ func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 		return &terminal.PrintedError{Err: s.err}
 	}
 	return nil // another window is open
+}
+
+// closeReader removes the temporary data of an open backup, unless a share that hangs holds it.
+func (s *startup) closeReader() {
+	const timeout = 2 * time.Second
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	s.Reader.Close(ctx)
 }
 
 // showWindow shows the session, or first the startup error.
@@ -59,7 +68,7 @@ func (s *startup) windowOptions() (console.Console, ui.Options) {
 	sess := s.session.Load()
 	return sess.backend.Console(), ui.Options{
 		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,
-		Restorer: restorer{sess.folder, sess.backend}, Folders: sess.synced,
+		Restorer: restorer{s.Reader, sess.folder, sess.backend}, Folders: sess.synced,
 		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
 		Lost: func() {
 			sess.log.Warn("display connection lost; exiting")

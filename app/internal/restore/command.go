@@ -45,10 +45,13 @@ func (s Service) Command(r console.RestoreRequest) string {
 	}
 
 	sudo := "sudo"
-	if r.Bucket.URL != "" {
+	if r.Bucket.URL != "" || r.File == "" {
 		sudo += " --preserve-env=AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY"
 	}
-	return s.whileStopped(sudo, command+" "+s.quote(cmp.Or(r.Bucket.URL, r.File)))
+	if source := cmp.Or(r.Bucket.URL, r.File); source != "" {
+		command += " " + s.quote(source)
+	}
+	return s.whileStopped(sudo, command)
 }
 
 // EraseCommand is like Command for erasing a stream.

@@ -1,4 +1,4 @@
-// Package restore restores backups for "hearth restore" and the window.
+// Package restore finds, reads and restores backups for "hearth restore" and the window.
 package restore
 
 import (
@@ -12,7 +12,6 @@ import (
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
-	"hearth/internal/bucket"
 	"hearth/relay"
 	"hearth/relay/console"
 )
@@ -25,8 +24,8 @@ const (
 	summaryName = "restored.json"
 )
 
-// Open opens the files of a request. The caller must close the result's Source, which is nil
-// for a bucket. The data folder may supply the bucket's key.
+// Open opens the files of a request that [Locate] has returned. The caller must close the result's
+// Source, which is nil for a bucket. The data folder may supply the bucket's key.
 func Open(folder string, request console.RestoreRequest, progress func(done, total uint64)) (r relay.Restore, err error) {
 	r.Progress = progress
 	r.AsCaller = runas.Caller
@@ -36,8 +35,9 @@ func Open(folder string, request console.RestoreRequest, progress func(done, tot
 		}
 	}
 	if request.Bucket.URL != "" {
-		r.Bucket = console.Bucket(bucket.Config(request.Bucket).OrKey(bucket.Config(SavedBucket(folder))))
-		return r, nil
+		c, err := withKey(folder, request.Bucket)
+		r.Bucket = console.Bucket(c)
+		return r, err
 	}
 	r.Source, err = runas.Open(request.File)
 	return r, err

@@ -1,0 +1,260 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"hearth/app/internal/runas"
+	"hearth/internal/admin"
+	"hearth/internal/bucket"
+	"hearth/internal/recovery"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+)
+
+// folderTimeout is how long a backup folder that a recovery file names may take to answer. A NAS
+// needs some of that to wake its disks, and a share that hangs never answers.
+const folderTimeout = time.Minute
+
+// Source is the backup that a request stands for.
+type Source struct {
+	Request console.RestoreRequest // names that backup
+
+	// Unreachable has a sentence for each other place of the recovery file that could not be read.
+	Unreachable []string
+
+	// Damaged lists the newer backups that were passed over, because their size has changed.
+	Damaged []string
+
+	choice backup.Choice // zero if the request has named the backup
+}
+
+// Location returns the path or URL of the backup.
+func (s Source) Location() string { return cmp.Or(s.Request.Bucket.URL, s.Request.File) }
+
+// Notes returns a sentence for each reason why a newer backup may exist.
+func (s Source) Notes() []string {
+	notes := s.Unreachable
+	for _, name := range s.Damaged {
+		notes = append(notes, fmt.Sprintf("the newer backup %s is damaged: its size has changed", name))
+	}
+	return notes
+}
+
+// Locate finds the backup of a request: the one that it names, the newest in its folder or bucket,
+// or else the newest in the places that its recovery file names. The data folder may supply the
+// bucket's key.
+func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Source, error) {
+	places, err := readPlaces(r.RecoveryFile)
+	if err != nil {
+		return Source{}, err
+	}
+
+	switch {
+	case r.Bucket.URL != "":
+		r.Bucket = completeBucket(r.Bucket, places)
+		if backup.HasBackupSuffix(r.Bucket.URL) {
+			return Source{Request: r}, nil
+		}
+		return newestInBucket(ctx, folder, r)
+	case r.File != "":
+		return locateInPath(ctx, r)
+	case r.RecoveryFile == "":
+		return Source{}, errors.New("choose a backup, a backup folder, a bucket or a recovery file")
+	case places.Folder == "" && places.Bucket == "":
+		return Source{}, fmt.Errorf("%s does not say where the backups are: name the backup folder or the bucket too", r.RecoveryFile)
+	}
+	return locateInPlaces(ctx, folder, r, places)
+}
+
+func readPlaces(path string) (recovery.Places, error) {
+	if path == "" {
+		return recovery.Places{}, nil
+	}
+
+	data, err := ReadIdentity(path)
+	if err != nil || len(data) == 0 { // only an encrypted backup needs a key
+		return recovery.Places{}, err
+	}
+
+	file, err := recovery.Parse(data)
+	if err != nil {
+		return recovery.Places{}, fmt.Errorf("%s: %w: %w", path, backup.ErrKeyFile, err)
+	}
+	return file.Places, nil
+}
+
+// completeBucket adds the endpoint and region of the recovery file, if that names the same bucket.
+func completeBucket(b console.Bucket, p recovery.Places) console.Bucket {
+	name := func(url string) string {
+		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimSpace(url), "s3://"), "/")
+		return name
+	}
+
+	if name(b.URL) == name(p.Bucket) && (b.Endpoint == "" || b.Endpoint == p.Endpoint) {
+		b.Endpoint = p.Endpoint
+		b.Region = cmp.Or(b.Region, p.Region)
+	}
+	return b
+}
+
+func locateInPath(ctx context.Context, r console.RestoreRequest) (Source, error) {
+	return asCaller(ctx, func() (Source, error) {
+		if info, err := os.Stat(r.File); err != nil || !info.IsDir() {
+			return Source{Request: r}, nil //nolint:nilerr // opening it reports the error
+		}
+		return newestInFolder(r)
+	})
+}
+
+func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest, p recovery.Places) (Source, error) {
+	var found []Source
+	var failures []error
+	add := func(place string, s Source, err error) {
+		if err == nil {
+			found = append(found, s)
+		} else if strings.Contains(err.Error(), place) {
+			failures = append(failures, err)
+		} else {
+			failures = append(failures, fmt.Errorf("%s: %w", place, err))
+		}
+	}
+
+	if p.Folder != "" {
+		s, err := newestInNamedFolder(ctx, console.RestoreRequest{File: p.Folder, RecoveryFile: r.RecoveryFile})
+		add(p.Folder, s, err)
+	}
+	if p.Bucket != "" {
+		r.Bucket.URL = p.Bucket
+		r.Bucket = completeBucket(r.Bucket, p)
+		s, err := newestInBucket(ctx, folder, r)
+		add(p.Bucket, s, err)
+	}
+
+	failure := errors.Join(failures...)
+	switch {
+	case ctx.Err() != nil:
+		return Source{}, ctx.Err()
+	case errors.Is(failure, backup.ErrSeveralDatabases): // the other place may have only the wrong one
+		return Source{}, failure
+	case len(found) == 0:
+		return Source{}, fmt.Errorf("no backup is reachable in the places that %s names:\n%w", r.RecoveryFile, failure)
+	case len(found) == 2:
+		return newer(found[0], found[1])
+	}
+
+	s := found[0]
+	for _, err := range failures {
+		s.Unreachable = append(s.Unreachable, err.Error())
+	}
+	return s, nil
+}
+
+// newer returns the later of two backups, unless it may be of a database that has started empty.
+func newer(a, b Source) (Source, error) {
+	if b.choice.Made.After(a.choice.Made) {
+		a, b = b, a
+	}
+
+	if a.choice.Timeline != b.choice.Timeline && a.choice.Entries < b.choice.Entries {
+		describe := func(s Source) string {
+			return fmt.Sprintf("%s (%s, %d entries)", s.Location(), s.choice.Made.Local().Format(time.DateTime), s.choice.Entries)
+		}
+		return Source{}, fmt.Errorf("%w; name one of these: %s, %s", backup.ErrSeveralDatabases, describe(a), describe(b))
+	}
+
+	a.Damaged = append(a.Damaged, b.Damaged...)
+	return a, nil
+}
+
+// newestInNamedFolder is like newestInFolder for a path that may be of another computer.
+func newestInNamedFolder(ctx context.Context, r console.RestoreRequest) (Source, error) {
+	missing := fmt.Errorf("%s does not exist on this computer", r.File)
+	if !filepath.IsAbs(r.File) {
+		return Source{}, missing
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, folderTimeout)
+	defer cancel()
+
+	s, err := asCaller(ctx, func() (Source, error) { return newestInFolder(r) })
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		err = missing
+	case errors.Is(err, context.DeadlineExceeded):
+		err = fmt.Errorf("%s does not answer", r.File)
+	}
+	return s, err
+}
+
+func newestInFolder(r console.RestoreRequest) (Source, error) {
+	choice, err := backup.ChooseInFolder(r.File)
+	r.File = filepath.Join(r.File, choice.Name)
+	return Source{Request: r, Damaged: choice.Damaged, choice: choice}, err
+}
+
+func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest) (Source, error) {
+	c, err := withKey(folder, r.Bucket)
+	if err != nil {
+		return Source{}, err
+	}
+
+	choice, err := backup.ChooseInBucket(bucket.Patient(ctx), c)
+	r.Bucket.URL = choice.Place + "/" + choice.Name
+	return Source{Request: r, Damaged: choice.Damaged, choice: choice}, err
+}
+
+// asCaller calls find with the rights of the user who ran the command. It does not wait for find
+// once ctx has ended, because nothing interrupts a share that hangs.
+func asCaller(ctx context.Context, find func() (Source, error)) (s Source, err error) {
+	type result struct {
+		source Source
+		err    error
+	}
+
+	err = runas.Caller(func() error {
+		done := make(chan result, 1)
+		go func() {
+			source, err := find()
+			done <- result{source, err}
+		}()
+
+		select {
+		case r := <-done:
+			s = r.source
+			return r.err
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	})
+	return s, err
+}
+
+// withKey completes b with the key in the data folder, unless that is for another server, or else
+// with the one in the environment. A key that was stored without a bucket is for any server.
+func withKey(folder string, b console.Bucket) (bucket.Config, error) {
+	c, err := bucket.Config(b).OrEnvironment().Clean()
+	if err != nil || bucket.Config(b).HasKey() {
+		return c, err
+	}
+
+	saved := bucket.Config(SavedBucket(folder))
+	server, _ := saved.OrEnvironment().Clean() // it fails without a bucket
+	advice := "enter one, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+	switch {
+	case saved.HasKey() && (saved.URL == "" || server.Endpoint == c.Endpoint):
+		return bucket.Config(b).WithKey(saved).OrEnvironment().Clean()
+	case c.HasKey():
+		return c, nil
+	case saved.HasKey():
+		advice = "the stored key is for another endpoint; " + advice
+	}
+	return c, fmt.Errorf("%s: %w: %s", c.URL, admin.ErrNoBucketKey, advice)
+}

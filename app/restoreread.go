@@ -1,0 +1,267 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"hearth/app/internal/restore"
+	"hearth/app/internal/runas"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/relay/console"
+)
+
+// maxListedFiles limits the lost files that a check lists for each folder.
+const maxListedFiles = 20
+
+var (
+	errBackupDamaged = errors.New("the backup is damaged")
+	errFilesLeftOut  = errors.New("some files were not written")
+)
+
+// readFlags are the flags of "hearth restore" that read a backup without restoring it.
+type readFlags struct {
+	DryRun         bool     `help:"Only verify the backup and the recovery file, and list the folders."`
+	To             *string  `help:"Only write the files of the backup's folders into this directory." placeholder:"DIR" type:"path"`
+	Stream         *string  `help:"With --to: only this folder, into DIR itself." placeholder:"NAME"`
+	Space          string   `help:"Space of --stream." default:"default" placeholder:"SPACE"`
+	Paths          []string `help:"With --to: only this file or directory within a folder; repeatable." name:"path" sep:"none" placeholder:"PATH"`
+	PassphraseFile string   `help:"File whose first line is the passphrase of folders that the recovery file does not cover." placeholder:"FILE" type:"path"`
+}
+
+// readOnly reports whether the command leaves the data folder alone.
+func (f readFlags) readOnly() bool { return f.DryRun || f.To != nil }
+
+func (f readFlags) validate() error {
+	switch {
+	case f.DryRun && f.To != nil:
+		return errors.New("use either --dry-run or --to")
+	case f.To != nil && *f.To == "", f.Stream != nil && *f.Stream == "":
+		return errors.New("--to and --stream must not be empty")
+	case f.To == nil && (f.Stream != nil || len(f.Paths) > 0):
+		return errors.New("--stream and --path need --to")
+	case f.Stream == nil && f.Space != defaultSpace:
+		return errors.New("--space needs --stream")
+	case !f.readOnly() && f.PassphraseFile != "":
+		return errors.New("--passphrase-file needs --to or --dry-run")
+	}
+	return nil
+}
+
+// read checks a backup or writes its files.
+func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, source restore.Source) (err error) {
+	var passphrase string
+	if c.PassphraseFile != "" {
+		if passphrase, err = terminal.ReadSecret(c.PassphraseFile); err != nil {
+			return err
+		}
+	}
+
+	bar := terminal.NewProgressBar(os.Stderr)
+	job, err := restore.Open(folder, source.Request, bar.Show)
+	if err != nil {
+		return err
+	}
+
+	// The rest does not use the data folder, and the files belong to the user.
+	return runas.Caller(func() (err error) {
+		b, err := restore.OpenBackup(ctx, source, job)
+		bar.Clear()
+		if err != nil {
+			return c.explainKey(err)
+		}
+		defer func() {
+			if err := b.Close(); err != nil {
+				terminal.PrintWarning(os.Stderr, "cannot remove the temporary data: "+err.Error())
+			}
+		}()
+
+		if c.To != nil {
+			return c.extract(ctx, out, b, passphrase, bar)
+		}
+
+		contents, err := b.Check(ctx, passphrase, bar.Show)
+		bar.Clear()
+		if err != nil {
+			return err
+		}
+		return c.printCheck(out, contents)
+	})
+}
+
+func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) error {
+	s := admin.BackupSelection{Passphrase: passphrase}
+	if c.Stream != nil {
+		s.Stream = console.StreamRef{Space: c.Space, Name: *c.Stream}
+	}
+	for _, path := range c.Paths {
+		s.Paths = append(s.Paths, filepath.ToSlash(path))
+	}
+
+	e, err := b.Extract(ctx, s, *c.To, bar.Show)
+	if errors.Is(err, admin.ErrFolderLocked) && passphrase == "" {
+		locked := err
+		s.Passphrase, err = terminal.AskSecret(ctx, "Passphrase: ")
+		if errors.Is(err, terminal.ErrNoTerminal) {
+			return terminal.WithHint(locked, "pass it with --passphrase-file, or a recovery file that covers the folder with --identity")
+		}
+		if err != nil {
+			return err
+		}
+		e, err = b.Extract(ctx, s, *c.To, bar.Show)
+	}
+	bar.Clear()
+	if err != nil && len(e.Folders)+len(e.Locked) == 0 {
+		return err
+	}
+
+	printErr := printExtraction(out, b.Describe(), e)
+	switch {
+	case ctx.Err() != nil && err != nil:
+		return errors.New("interrupted; repeat the command to continue")
+	case err != nil && len(e.Folders) > 0:
+		return terminal.WithHint(err, "the files that were written stay; repeat the command to continue")
+	case err != nil:
+		return err
+	case printErr == nil && !e.Complete():
+		return errFilesLeftOut
+	}
+	return printErr
+}
+
+// printSource starts a table with the backup that was read.
+func printSource(t io.Writer, c admin.BackupContents) {
+	fmt.Fprintf(t, "backup\t%s, created %s\n", terminal.Printable(c.Source), terminal.FormatTime(c.Made))
+}
+
+func printExtraction(out io.Writer, c admin.BackupContents, e admin.Extraction) error {
+	t := terminal.NewTable(out)
+	printSource(t, c)
+	for _, f := range e.Folders {
+		fmt.Fprintf(t, "wrote\t%s (%s) to %s", countFiles(f.Written), terminal.FormatSize(uint64(f.Bytes)), terminal.Printable(f.Dir))
+		if f.Present > 0 {
+			fmt.Fprintf(t, "; it had %d already", f.Present)
+		}
+		fmt.Fprintln(t)
+
+		if f.MovedTo != "" {
+			fmt.Fprintf(t, "moved\t%s continues in the stream %s, which may have later changes\n", terminal.Printable(f.Name), f.MovedTo)
+		}
+		for _, failure := range f.Failed {
+			path := filepath.Join(f.Dir, filepath.FromSlash(failure.Path))
+			fmt.Fprintf(t, "FAILED\t%s: %s\n", terminal.Printable(path), terminal.Printable(failure.Reason))
+		}
+	}
+
+	for _, f := range e.Locked {
+		if f.Unlisted {
+			fmt.Fprintf(t, "left out\t%s needs a passphrase; it is an older folder or another app's data\n", describeStream(f.Stream))
+		} else {
+			fmt.Fprintf(t, "LOCKED\t%s needs its passphrase: repeat the command with --passphrase-file\n", describeStream(f.Stream))
+		}
+	}
+	printOmitted(t, e.Omitted)
+	return t.Flush()
+}
+
+func countFiles(n int) string { return terminal.Plural(uint64(n), "file", "files") }
+
+func printOmitted(t io.Writer, streams []string) {
+	for _, name := range streams {
+		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
+	}
+}
+
+func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents) error {
+	t := terminal.NewTable(out)
+	printSource(t, b)
+	fmt.Fprintf(t, "checked\t%s, %s and all blobs\n", terminal.Plural(uint64(b.Streams), "stream", "streams"), terminal.Plural(b.Entries, "entry", "entries"))
+	if b.Encrypted {
+		fmt.Fprintf(t, "key\t%s decrypts the backup\n", terminal.Printable(c.Identity))
+	}
+	printDamage(t, b)
+
+	locked := slices.ContainsFunc(b.Folders, func(f admin.BackupFolder) bool { return !f.Open && !f.Unlisted })
+	switch {
+	case !b.Sound():
+		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files. An incremental backup needs backup-blobs beside it")
+	case locked:
+		fmt.Fprintln(t, "result\tintact, but the files of some folders cannot be read without their passphrases")
+	default:
+		fmt.Fprintln(t, "result\tintact")
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+
+	if err := printBackupFolders(out, b.Folders); err != nil || b.Sound() {
+		return err
+	}
+	return &terminal.PrintedError{Err: errBackupDamaged}
+}
+
+func printDamage(t io.Writer, b admin.BackupContents) {
+	for _, name := range b.NewerDamaged {
+		fmt.Fprintf(t, "DAMAGED\tthe newer backup %s no longer has its size\n", name)
+	}
+	printOmitted(t, b.Omitted)
+	if b.DamagedFile {
+		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but not the settings, keys and rules")
+	}
+	if b.LostBlobs > 0 {
+		fmt.Fprintf(t, "DAMAGED\t%s missing or corrupt\n", terminal.Plural(uint64(b.LostBlobs), "blob is", "blobs are"))
+	}
+
+	for _, f := range b.Folders {
+		name := terminal.Printable(f.Name)
+		switch {
+		case f.Problem != "":
+			fmt.Fprintf(t, "UNREADABLE\t%s: %s\n", name, terminal.Printable(f.Problem))
+		case f.LostBlobs > 0 && !f.Open:
+			fmt.Fprintf(t, "LOST\tfiles or earlier versions in %s\n", name)
+		}
+
+		for _, path := range f.LostFiles[:min(len(f.LostFiles), maxListedFiles)] {
+			fmt.Fprintf(t, "LOST\t%s/%s\n", name, terminal.Printable(path))
+		}
+		if more := len(f.LostFiles) - maxListedFiles; more > 0 {
+			fmt.Fprintf(t, "LOST\t%d more in %s\n", more, name)
+		}
+	}
+}
+
+func printBackupFolders(out io.Writer, folders []admin.BackupFolder) error {
+	if len(folders) == 0 {
+		return nil
+	}
+
+	t := terminal.NewTable(out)
+	fmt.Fprintln(t, "FOLDER\tSTREAM\tFILES\tSIZE\tCREATED BY\tOPENS")
+	for _, f := range folders {
+		fmt.Fprintf(t, "%s\t%s\t", terminal.Printable(f.Name), describeStream(f.Stream))
+		if f.Open {
+			fmt.Fprintf(t, "%d\t%s\t%s\t", f.Files, terminal.FormatSize(uint64(f.Bytes)), terminal.Printable(f.Creator))
+		} else {
+			fmt.Fprintf(t, "-\t%s\t-\t", terminal.FormatSize(uint64(f.Stored)))
+		}
+
+		switch {
+		case f.Problem != "":
+			fmt.Fprintln(t, "no")
+		case f.Covered:
+			fmt.Fprintln(t, "with the recovery file")
+		case f.Open:
+			fmt.Fprintln(t, "with this passphrase")
+		case f.Unlisted:
+			fmt.Fprintln(t, "needs a passphrase; an older folder or another app's data")
+		default:
+			fmt.Fprintln(t, "needs its passphrase")
+		}
+	}
+	return t.Flush()
+}
