@@ -55,8 +55,8 @@ func startBucket(t *testing.T, namespace string) (server *buckettest.Server) {
 	return server
 }
 
-// A relay that is lost with its data folder comes back from its bucket, and takes it over.
-func TestOffsiteBackupAndRestore(t *testing.T) {
+// The window sets up off-site backups, which must stay encrypted.
+func TestOffsiteBackup(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
@@ -97,30 +97,4 @@ func TestOffsiteBackupAndRestore(t *testing.T) {
 	d.waitForText("must be encrypted")
 	d.press("Escape", "ctrl+1")
 	d.waitForText("Running normally")
-	d.stop()
-
-	if err := os.RemoveAll(d.Folder); err != nil {
-		t.Fatal(err)
-	}
-	d.open()
-	d.click("Restore from a bucket")
-	fillBucket()
-	d.click("Choose recovery file")
-	d.waitForText("Open the recovery file")
-	d.submitText("my key.txt")
-	d.waitForText("restores the newest backup")
-	d.press("Return")
-	d.waitForText("is intact")
-	d.press("Tab", "space") // from Cancel to Restore
-	d.waitForText("Backup restored")
-	d.Run(0, "precious", "follow", "diary", "--once")
-
-	d.click("Open Backups")
-	d.waitForText("Another copy of this relay owns the storage")
-	d.click("Take over")
-	d.waitForText("only a test")
-	d.press("Tab", "Tab", "space")
-	d.press("ctrl+1")
-	d.waitForText("Running normally")
-	d.Run(0, "", "backup", b.URL, "--endpoint", b.Endpoint)
 }

@@ -37,7 +37,7 @@ func TestBackUpAndRestore(t *testing.T) {
 		d.press("space")
 		enterPath("Open the recovery file", "my key.txt")
 		d.waitForText("is intact")
-		d.press("Tab", "space") // from Cancel to Restore
+		d.press("space") // nothing is lost, so Restore has the focus
 		d.waitForText("Backup restored")
 		d.Run(0, "precious", "follow", "diary", "--once")
 		if identity() != original {
@@ -74,7 +74,8 @@ func TestBackUpAndRestore(t *testing.T) {
 	check(os.Rename(files[0], filepath.Join(d.home, "copy.age")))
 	check(os.RemoveAll(d.Folder))
 	d.open()
-	d.click("Restore a backup")
+	d.click("Restore without a recovery file")
+	d.click("Backup file")
 	enterPath("Choose a backup file", "copy.age")
 	restore()
 	d.click("Dismiss")

@@ -13,8 +13,6 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const restoreBucketLabel = "Restore from a bucket…"
-
 const savedKeyNote = "If the backup has no working key, Hearth saves this one, so that off-site backups continue."
 
 // OpenBucket asks for a bucket and the recovery file. b is empty, or names an off-site backup.
