@@ -20,6 +20,8 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 		return &guard.RefusedError{Code: string(protocol.MethodNotAllowed), Message: "this route requires GET"}
 	}
 
+	c, _ := access.FromContext(req.Context())
+
 	var answer protocol.Recovery
 	if text := req.URL.Query().Get("stream"); text != "" {
 		name, err := protocol.ParseName(text)
@@ -27,7 +29,6 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 			return &guard.RefusedError{Code: string(protocol.BadRequest), Message: err.Error()}
 		}
 
-		c, _ := access.FromContext(req.Context())
 		answer, err = r.streamOrigin(req, console.StreamRef{Space: c.Space, Name: string(name)})
 		if err != nil {
 			return err
@@ -39,6 +40,7 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 		return err
 	}
 	answer.Recipient = backups.Recipient
+	answer.ReadOnly = c.Grant.ReadOnly()
 
 	w.Header().Set("Content-Type", protocol.MediaType)
 	w.Header().Set("Cache-Control", "no-store")

@@ -10,6 +10,9 @@ import (
 	"hearth/relay/protocol"
 )
 
+// ErrWrongKind means that [Plain.Append] has found an event stream, which takes no entries.
+var ErrWrongKind = errors.New("the stream holds events")
+
 // Plain reads and appends the entries of a stream as they are, without encryption, state or queue.
 // The relay and every client of the space can read them. It is safe for concurrent use.
 type Plain struct{ remote *remote }
@@ -44,9 +47,14 @@ func (p *Plain) Entries(ctx context.Context, limit int) iter.Seq2[Entry, error] 
 func (p *Plain) Append(ctx context.Context, data []byte) error {
 	b := protocol.Batch{Entries: protocol.NewEntries(data)}
 	_, err := p.remote.append(ctx, b)
-	if refusal, ok := errors.AsType[*refusalError](err); ok && errors.Is(err, ErrNewerEpoch) {
+
+	refusal, refused := errors.AsType[*refusalError](err)
+	switch {
+	case refused && errors.Is(err, ErrNewerEpoch):
 		b.Epoch = refusal.epoch
 		_, err = p.remote.append(ctx, b)
+	case refused && refusal.status == http.StatusConflict: // b has no other condition
+		refusal.kind = ErrWrongKind
 	}
 	return err
 }

@@ -14,4 +14,5 @@ type Recovery struct {
 	Recipient string `cbor:"0,keyasint,omitempty"` // the age public key of the relay's backups
 	Created   int64  `cbor:"1,keyasint,omitempty"` // when the stream's first entry was written, in Unix milliseconds
 	Creator   string `cbor:"2,keyasint,omitempty"` // the name of the access key that wrote it, if any
+	ReadOnly  bool   `cbor:"3,keyasint,omitempty"` // the client may not append
 }

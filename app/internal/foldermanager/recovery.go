@@ -69,6 +69,10 @@ func (m *Manager) SealedFolders(ctx context.Context, recoveryFile string) (list 
 
 // JoinSealed implements [admin.Folders].
 func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown admin.SealedFolder, dir string) error {
+	if _, err := m.find(foldersync.Resolve(dir)); err == nil {
+		return fmt.Errorf("%s is already synced. If it asks for a passphrase, remove it here, which keeps its files, and join it again", dir)
+	}
+
 	relay, identities, err := m.openRecoveryFile(recoveryFile)
 	if err != nil {
 		return err

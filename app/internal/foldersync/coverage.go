@@ -74,7 +74,9 @@ func (r Remembered) seal(ctx context.Context, data, publicKey string) error {
 
 // Coverage reports which folders of a data folder the recovery file covers. It reads no folder's
 // key and appends nothing. A relay that cannot be asked causes no error.
-func Coverage(ctx context.Context, data string) (admin.Coverage, error) { return coverage(ctx, data, nil) }
+func Coverage(ctx context.Context, data string) (admin.Coverage, error) {
+	return coverage(ctx, data, nil)
+}
 
 // coverage explains uncovered folders with the errors of attempts to seal them, by state directory.
 func coverage(ctx context.Context, data string, failures map[string]error) (admin.Coverage, error) {
@@ -99,6 +101,12 @@ func coverage(ctx context.Context, data string, failures map[string]error) (admi
 	for _, r := range folders {
 		state, reason := s.judge(ctx, r, failures[r.state])
 		result.Folders = append(result.Folders, admin.FolderCoverage{Dir: r.Dir, Stream: r.Stream, State: state, Reason: reason})
+	}
+
+	if len(s.relays) == 1 { // it may be one that only the folders' flags name
+		for _, only := range s.relays {
+			result.Recipient = only.recipient
+		}
 	}
 	return result, ctx.Err()
 }

@@ -33,8 +33,9 @@ const (
 
 var (
 	errVeto     = errors.New("the relay does not encrypt its backups to the key that was chosen on this computer")
+	errReadOnly = errors.New("this computer may only read; choose the recovery file on a computer that may write to the folder")
 	errReserved = fmt.Errorf("the name %q is reserved for the recovery file; choose another name for the stream", recovery.Stream)
-	errUnusable = fmt.Errorf(`the stream %[1]q is full of other data; on the relay's computer, run "hearth erase %[1]s" and then "hearth erase %[1]s --release"`,
+	errUnusable = fmt.Errorf(`the stream %[1]q holds other data; on the relay's computer, run "hearth erase %[1]s" and then "hearth erase %[1]s --release"`,
 		recovery.Stream)
 )
 
@@ -80,7 +81,7 @@ func (f *Folder) sealIfDue(ctx context.Context) {
 	}
 
 	delay := sealInterval
-	if isAny(err, errVeto, client.ErrUnavailable, client.ErrQuota) {
+	if isAny(err, errVeto, client.ErrUnavailable, client.ErrQuota, context.DeadlineExceeded) {
 		delay = sealRetry
 	}
 	f.sealing = sealSchedule{chosen: chosen, next: time.Now().Add(delay)}
@@ -220,6 +221,15 @@ func (s sealer) appendMissing(ctx context.Context, e recovery.Entry, keys recove
 		return err
 	}
 
+	// A sync with a read key must not add a refusal to the relay's list each time.
+	answer, err := plain.Recovery(ctx)
+	if err != nil {
+		return err
+	}
+	if answer.ReadOnly {
+		return errReadOnly
+	}
+
 	if e, err = e.Seal(keys); err != nil {
 		return err
 	}
@@ -264,9 +274,11 @@ func scanEntries(ctx context.Context, plain *client.Plain, visit func(recovery.E
 
 // explainSealFailure says why the relay has not taken an entry.
 func explainSealFailure(err error) string {
-	if errors.Is(err, client.ErrForbidden) {
-		return fmt.Sprintf(`this computer may only read, or the stream %[1]q was erased; choose the recovery file on a computer that may write, `+
-			`or run "hearth erase %[1]s --release" on the relay's computer`, recovery.Stream)
+	switch {
+	case errors.Is(err, client.ErrWrongKind):
+		return errUnusable.Error()
+	case errors.Is(err, client.ErrForbidden):
+		return fmt.Sprintf(`the relay refuses the stream %[1]q; if it was erased, run "hearth erase %[1]s --release" on the relay's computer`, recovery.Stream)
 	}
 	return err.Error()
 }

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -34,7 +35,7 @@ type SealedKey struct {
 	From     []string // the streams from which the folder claims to have moved
 	Key      []byte   // for [Options.Key]
 
-	earlier streamKeys // that the stream's start entry lacks
+	earlier streamKeys // from the entries and the stream's start entry
 }
 
 // SealedKeys returns the keys that the identities open and that fit their streams, in the order of
@@ -44,16 +45,26 @@ func SealedKeys(ctx context.Context, relay client.Relay, identities []age.Identi
 	list, err := readSealedKeys(ctx, relay, identities)
 
 	// A folder keeps its name in a move, and a later one cannot take it.
-	owners := make(map[string]string)
+	owners := make(map[string]SealedKey)
 	for i, k := range list {
 		name := directoryName(k.Name)
-		for owner := owners[strings.ToLower(name)]; owner != "" && !slices.Contains(k.From, owner); owner = owners[strings.ToLower(name)] {
+		for {
+			owner, taken := owners[strings.ToLower(name)]
+			if !taken || k.knows(owner) {
+				break
+			}
 			name += " (" + k.Stream + ")"
 		}
-		owners[strings.ToLower(name)] = k.Stream
+
+		owners[strings.ToLower(name)] = k
 		list[i].Name = name
 	}
 	return list, err
+}
+
+// knows reports whether the author of k had the key of an earlier stream, unlike a stranger.
+func (k SealedKey) knows(earlier SealedKey) bool {
+	return bytes.Equal(k.earlier[earlier.Stream], earlier.Key)
 }
 
 func readSealedKeys(ctx context.Context, relay client.Relay, identities []age.Identity) (list []SealedKey, failure error) {
@@ -78,13 +89,15 @@ func readSealedKeys(ctx context.Context, relay client.Relay, identities []age.Id
 			continue
 		}
 
-		fits, err := k.fits(ctx, relay)
-		if err != nil { // a damaged stream must not hide the others
-			failure = cmp.Or(failure, fmt.Errorf("cannot read the stream %q: %w", k.Stream, err))
-		}
-		if !fits {
+		inherited, err := k.try(ctx, relay)
+		if isAny(err, client.ErrNotFound, client.ErrReplaced, client.ErrWrongPassphrase, client.ErrCorrupt, ErrNotFolder) {
 			continue
 		}
+		if err != nil { // a damaged stream must not hide the others
+			failure = cmp.Or(failure, fmt.Errorf("cannot read the stream %q: %w", k.Stream, err))
+			continue
+		}
+		maps.Copy(k.earlier, inherited)
 
 		if i := slices.IndexFunc(list, func(other SealedKey) bool { return other.Stream == k.Stream }); i >= 0 {
 			maps.Copy(k.earlier, list[i].earlier)
@@ -115,39 +128,35 @@ func openEntry(data []byte, identities []age.Identity) (k SealedKey, opens bool)
 	return k, true
 }
 
-// fits reports whether the key opens its stream, and that holds a folder.
-func (k SealedKey) fits(ctx context.Context, relay client.Relay) (bool, error) {
-	err := k.try(ctx, relay)
-	if isAny(err, client.ErrNotFound, client.ErrReplaced, client.ErrWrongPassphrase, client.ErrCorrupt, ErrNotFolder) {
-		return false, nil
-	}
-	return err == nil, err
-}
-
-func (k SealedKey) try(ctx context.Context, relay client.Relay) error {
+// try checks that the key opens its stream, and that this holds a folder. It returns the earlier
+// keys in the start entry.
+func (k SealedKey) try(ctx context.Context, relay client.Relay) (streamKeys, error) {
 	identity, err := streamIdentity(ctx, relay, k.Stream)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if identity != k.Identity {
-		return client.ErrReplaced
+		return nil, client.ErrReplaced
 	}
 
 	stream, err := openWithKey(ctx, relay, k.Stream, k.Key)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer stream.Close()
 
-	for e, err := range stream.Read(ctx, client.Cursor{}, 2) {
-		if err != nil {
-			return err
+	for stored, err := range stream.Read(ctx, client.Cursor{}, 2) {
+		if err != nil || stored.Foreign {
+			return nil, err
 		}
-		if _, err := decodeEntry(e.Data); err != nil && !e.Foreign && !errors.Is(err, ErrNewerFormat) { // a join reports that
-			return ErrNotFolder
+
+		first, err := decodeEntry(stored.Data)
+		if err != nil && !errors.Is(err, ErrNewerFormat) { // a join reports that
+			return nil, ErrNotFolder
 		}
+		return first.Keys, nil
 	}
-	return nil
+	return nil, nil
 }
 
 // directoryName turns untrusted text into a name that every system allows for a directory.
@@ -212,8 +221,10 @@ func FindSealed(ctx context.Context, relay client.Relay, identities []age.Identi
 // continues reports whether s has moved to k's stream, or by way of others. Only the log of s
 // proves a move, so an entry alone cannot hide a folder.
 func (k SealedKey) continues(s SealedFolder) bool {
-	reached := k.Stream == s.MovedTo || slices.Contains(k.From, s.MovedTo)
-	return reached && k.Stream != s.Stream && slices.Contains(k.From, s.Stream)
+	if k.Stream == s.Stream || !slices.Contains(k.From, s.Stream) {
+		return false
+	}
+	return k.Stream == s.MovedTo || slices.Contains(k.From, s.MovedTo) && k.knows(s.key)
 }
 
 // describe reads the log of k's stream. It prefers the relay's record of the creator to the log's,
@@ -281,7 +292,7 @@ func (f *Folder) adoptSealed(ctx context.Context) error {
 		return nil
 	}
 
-	if err := s.key.try(ctx, f.relay); err != nil {
+	if _, err := s.key.try(ctx, f.relay); err != nil {
 		return err
 	}
 

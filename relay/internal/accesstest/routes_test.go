@@ -43,7 +43,7 @@ var routes = map[policy][]string{
 	keyOptional: {"GET /health"},
 	deviceKeys:  {"GET /device", "DELETE /device"},
 	readers: {
-		"GET /v1/streams/{stream_id}/entries", "GET /v1/wait", "GET /v1/limits", "GET /metrics",
+		"GET /v1/streams/{stream_id}/entries", "GET /v1/wait", "GET /v1/limits", "GET /metrics", "GET /recovery/v1",
 		"GET /blobs/v1/streams", "GET" + blobs, "GET" + blobs + "/{blob_id}", "GET /blobs/v1/checks/{stream_id}/{identity}",
 		"GET" + stream + "/live", "GET" + stream + "/events", "GET" + stream + "/dead-letters",
 		"GET" + stream + "/rules", "POST" + stream + "/rules/test", "GET" + stream + "/rules/{name}/explain",
@@ -87,7 +87,7 @@ func prefixed(prefix, words string) (list []string) {
 // declaredRoutes returns the keys of all route tables in the source, and the endpoints
 // that have no router.
 func declaredRoutes(f fixture) []string {
-	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "GET /device", "DELETE /device", "GET /mcp", "POST /mcp", "DELETE /mcp"}
+	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "GET /device", "DELETE /device", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
 	list = append(list, operationRoutes()...)
 	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "consolehttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)
