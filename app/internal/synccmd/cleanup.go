@@ -90,7 +90,7 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	policy := foldersync.Policy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
-	return withHint(foldersync.WithCleanup(ctx, s.Options, relayFolder(data), func(cleanup *foldersync.Cleanup) error {
+	return withHint(foldersync.WithCleanup(ctx, s.Options, foldersync.RelayFolder(data), func(cleanup *foldersync.Cleanup) error {
 		return c.clean(ctx, cleanup, policy, s.state, out)
 	}))
 }

@@ -13,6 +13,8 @@ import (
 	"hearth/relay/client"
 )
 
+const mergeQuestion = "Merge the folder with it, on all computers?"
+
 // openFirst joins the stream of a new folder or creates it, after it has said which and asked.
 func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*foldersync.Folder, error) {
 	size, err := foldersync.Estimate(ctx, s.Dir, s.MaxFileSize)
@@ -26,6 +28,10 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 		s.printer.warn("warning: " + warning)
 	}
 
+	if s.identities != nil {
+		return c.joinSealed(ctx, s, out)
+	}
+
 	s.Confirm = func(p foldersync.Preview) error { return c.confirmJoin(ctx, s.Stream, p, out) }
 	folder, err := s.openFolder(ctx, false)
 	s.Confirm = nil
@@ -37,7 +43,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 		return folder, err
 	}
 
-	fmt.Fprintf(out, "Creating the stream %q. Keep its passphrase: it cannot be recovered.\n", s.Stream)
+	fmt.Fprintf(out, "Creating the stream %q. Keep its passphrase: only a recovery file can replace it.\n", s.Stream)
 	if relay, err := s.Relay(); err == nil {
 		streams, _ := client.BlobStreams(ctx, relay) // an earlier relay cannot list them
 		var names []string
@@ -59,6 +65,14 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 }
 
 func (c *Sync) confirmJoin(ctx context.Context, stream string, p foldersync.Preview, out io.Writer) error {
+	if err := c.describeJoin(stream, p, out); err != nil {
+		return err
+	}
+	return c.confirm(ctx, mergeQuestion)
+}
+
+// describeJoin says what a join merges. It refuses a default stream that another folder syncs.
+func (c *Sync) describeJoin(stream string, p foldersync.Preview, out io.Writer) error {
 	if p.Elsewhere != nil {
 		err := fmt.Errorf("this computer already syncs the stream %q with %s", stream, cmp.Or(p.Elsewhere.Dir, "another folder"))
 		if c.Stream == "" {
@@ -71,7 +85,7 @@ func (c *Sync) confirmJoin(ctx context.Context, stream string, p foldersync.Prev
 	if len(p.Computers) > 0 {
 		fmt.Fprintf(out, "Written by: %s. Files on both sides: %d.\n", formatNames(p.Computers), p.Shared)
 	}
-	return c.confirm(ctx, "Merge the folder with it, on all computers?")
+	return nil
 }
 
 // confirm asks only in a terminal, so that scripts need no flag.

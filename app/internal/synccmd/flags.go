@@ -7,6 +7,8 @@ import (
 	"errors"
 	"io/fs"
 
+	"filippo.io/age"
+
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folderkey"
@@ -32,7 +34,9 @@ type session struct {
 	state  string
 	chosen client.Relay // an empty URL means the local relay
 
-	filePassphrase string // from --passphrase-file
+	identities     []age.Identity // from --identity
+	filePassphrase string         // from --passphrase-file
+	unsealed       bool           // Key came from the recovery file, and is not stored yet
 	printer        *printer
 	unattended     bool // nothing is asked
 	moving         bool // no weekly clean-up starts during a move
@@ -64,11 +68,10 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 	return s, err
 }
 
-func relayFolder(data string) string { return foldersync.RelayFolder(data) }
-
 // save remembers the relay and the stream's key, so that later runs need no flags.
 func (s *session) save(ctx context.Context, key []byte) (err error) {
-	if !bytes.Equal(key, s.Key) {
+	if s.unsealed || !bytes.Equal(key, s.Key) {
+		s.unsealed = false
 		s.Key, err = key, folderkey.Save(ctx, s.state, key)
 	}
 	return errors.Join(err, appstate.WriteJSON(s.state, foldersync.RelayFile, s.chosen))
@@ -76,7 +79,9 @@ func (s *session) save(ctx context.Context, key []byte) (err error) {
 
 const (
 	startOver = `run "hearth sync --forget DIR", then sync again; this deletes no files`
-	sameData  = `use the same --data as for "hearth sync"; if the folder has a new path, sync it there first`
+	forgotten = `If you forgot it, use "hearth sync DIR --identity RECOVERY_FILE". If no such file covers the folder, first run ` +
+		`"hearth recovery add FILE" or "hearth recovery create FILE" on a computer that still syncs it`
+	sameData = `use the same --data as for "hearth sync"; if the folder has a new path, sync it there first`
 )
 
 var hints = []struct {
@@ -90,7 +95,8 @@ var hints = []struct {
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
 	{foldersync.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
 	{foldersync.ErrState, "make room on the data folder's disk, or for a clean-up in the system's temporary folder. If neither is full, " + startOver},
-	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder. If the stream was created again, " + startOver},
+	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder. If the stream was created again, " +
+		startOver + ".\n        " + forgotten},
 	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},
 	{client.ErrUnavailable, `check the relay with "hearth status"; start the relay or "hearth link", or choose a relay with --relay`},
 	{client.ErrQuota, `on the relay's computer, run "hearth cleanup DIR", free up disk space, or raise the quota. ` +

@@ -11,6 +11,9 @@ import (
 	"hearth/relay/client"
 )
 
+// rejoin follows a move without its passphrase.
+const rejoin = `run "hearth sync --forget DIR", then "hearth sync DIR --identity RECOVERY_FILE"; this deletes no files`
+
 // move moves the folder to a new stream and passphrase.
 func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
 	passphrase, err := s.newPassphrase(ctx)
@@ -37,7 +40,7 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 		return err
 	}
 
-	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: it cannot be recovered. Each computer asks for it once.\n", s.Stream)
+	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: only a recovery file can replace it. Each computer asks for it once.\n", s.Stream)
 	if errors.Is(syncErr, client.ErrForbidden) {
 		return nil // the old stream is already erased
 	}
@@ -52,6 +55,10 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
 	fmt.Fprintf(out, "The folder has moved to the stream %q, with a new passphrase.\n", stream)
 	fmt.Fprintln(out, `If nobody in your household moved it, do not follow: "hearth history DIR" still restores your files on this computer.`)
+	if s.identities != nil {
+		return terminal.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --identity, or "+rejoin)
+	}
+
 	passphrase, err := s.newPassphrase(ctx)
 	if err != nil {
 		return err
@@ -59,7 +66,7 @@ func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream 
 
 	err = s.moveTo(ctx, folder, stream, passphrase)
 	if errors.Is(err, client.ErrWrongPassphrase) {
-		return terminal.WithHint(err, "use the new passphrase that was chosen for the move")
+		return terminal.WithHint(err, "use the new passphrase that was chosen for the move. Without it, "+rejoin)
 	}
 	return err
 }

@@ -16,8 +16,8 @@ import (
 
 const enterPassphrase = `enter the passphrase with "hearth sync DIR --once"; HEARTH_KEYRING=off stores the key where a service can read it`
 
-// askIfNeeded prompts for the passphrase unless the session has one, or the folder is known
-// and its key is saved.
+// askIfNeeded prompts for the passphrase unless the session has one or a recovery file, or the
+// folder is known and its key is saved.
 func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
 	if s.Passphrase != "" {
 		return nil
@@ -30,6 +30,9 @@ func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
 			return terminal.WithHint(err, enterPassphrase)
 		}
 		terminal.PrintError(os.Stderr, err)
+	}
+	if s.identities != nil {
+		return s.unsealKey(ctx)
 	}
 	s.Passphrase, err = s.askPassphrase(ctx, "Passphrase: ")
 	return err

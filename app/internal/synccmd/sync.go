@@ -26,14 +26,16 @@ type Sync struct {
 	Dir    string `arg:"" optional:"" type:"path" help:"The folder to sync."`
 	Stream string `help:"The stream that holds the folder (default: as last time, else the folder's name)." placeholder:"NAME"`
 	Flags
-	MaxFileSize  fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE"`
-	Format       *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
-	UploadPurged []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined (repeatable)." placeholder:"PATH" sep:"none"`
-	MoveTo       *string  `help:"Move the folder to a new stream with a new passphrase, then sync." placeholder:"STREAM" xor:"move,format"`
-	Once         bool     `help:"Sync once and exit; the status is 1 if a file fails." xor:"mode"`
-	All          bool     `help:"Sync every folder that the command or the window has synced, except paused ones."`
-	Yes          bool     `help:"Do not ask before the first sync."`
-	Forget       bool     `help:"Delete this computer's sync state and key, and keep the files." xor:"mode,move"`
+	Identity         string   `help:"Join with the recovery file instead of the passphrase." type:"path" placeholder:"FILE"`
+	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE"`
+	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
+	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined (repeatable)." placeholder:"PATH" sep:"none"`
+	MoveTo           *string  `help:"Move the folder to a new stream with a new passphrase, then sync." placeholder:"STREAM" xor:"move,format"`
+	RecoveryFileLost bool     `help:"With --move-to: the current recovery file was lost or stolen, so it must never open the new stream."`
+	Once             bool     `help:"Sync once and exit; the status is 1 if a file fails." xor:"mode"`
+	All              bool     `help:"Sync every folder that the command or the window has synced, except paused ones."`
+	Yes              bool     `help:"Do not ask before the first sync or a move."`
+	Forget           bool     `help:"Delete this computer's sync state and key, and keep the files." xor:"mode,move"`
 }
 
 // Help returns the command's detailed help.
@@ -44,6 +46,7 @@ Examples:
 
   hearth sync ~/Notes --stream notes
   hearth sync ~/Notes --once
+  hearth sync ~/Notes --identity hearth-recovery.txt
   hearth sync --all
   hearth sync ~/Notes --move-to notes-2`
 }
@@ -56,6 +59,10 @@ func (c *Sync) Validate(k *kong.Context) error {
 		return errors.New("--all takes no folder, and no flags except --data and --once")
 	case !c.All && !hasDir:
 		return errors.New(`expected "<dir>" or --all`)
+	case c.RecoveryFileLost && c.MoveTo == nil:
+		return errors.New("--recovery-file-lost needs --move-to")
+	case c.Identity != "" && c.PassphraseFile != "" && c.MoveTo == nil:
+		return errors.New("use either --identity or --passphrase-file")
 	}
 	return nil
 }
@@ -93,7 +100,7 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 	if err := foldersync.Forget(data, c.Dir); err != nil {
 		return withHint(err)
 	}
-	fmt.Fprintf(out, "%s is no longer synced. Its files and the history on the relay are kept. To join again, you need the passphrase.\n", terminal.Printable(c.Dir))
+	fmt.Fprintf(out, "%s is no longer synced. Its files and the history on the relay are kept. To join again, you need the passphrase or the recovery file.\n", terminal.Printable(c.Dir))
 	return folderkey.Delete(ctx, state)
 }
 
@@ -109,7 +116,7 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 	s.printer.format = s.Format
 	defer s.printer.clear()
 
-	weekly := foldersync.Weekly{RelayData: relayFolder(data), OnResult: s.printer.printWeekly}
+	weekly := foldersync.Weekly{RelayData: foldersync.RelayFolder(data), OnResult: s.printer.printWeekly}
 	defer weekly.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -147,6 +154,9 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 	}
 
 	if c.MoveTo != nil {
+		if err := c.askIfFileWasLost(ctx, s, out); err != nil {
+			return err
+		}
 		if err := s.move(ctx, folder, *c.MoveTo, out); err != nil {
 			return err
 		}
@@ -174,6 +184,11 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 	s.UploadPurged, err = folderPaths(c.Dir, c.UploadPurged)
 	if err != nil {
 		return nil, false, err
+	}
+	if c.Identity != "" {
+		if s.identities, err = readIdentities(c.Identity); err != nil {
+			return nil, false, err
+		}
 	}
 	s.unattended = c.All
 	s.Stream = c.Stream
