@@ -50,9 +50,9 @@ The exit code is 1 if the backup lacks content or its bucket puts it at risk. It
 
 With --incremental, a backup copies only the content of synced folders that is new. It needs the folder backup-blobs beside it, so copy or move the backup folder as a whole.
 
-Without --recipient anyone who has the file can read it, so it omits the relay's key and the secrets in its settings. A relay restored from it elsewhere gets a new key.
+"hearth recovery create FILE" sets the recipient, which applies to the folder and the bucket. Without one, anyone who has a backup can read it, so it omits the relay's key and the secrets in its settings. A relay restored from it elsewhere gets a new key.
 
-A bucket is a second destination with its own schedule. Its backups are incremental and need --recipient. The key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and is stored as a secret if there is a schedule. An interrupted backup resumes.
+A bucket is a second destination with its own schedule. Its backups are incremental and need a recipient. The key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and is stored as a secret if there is a schedule. An interrupted backup resumes.
 
 Examples:
 
@@ -121,11 +121,20 @@ func (c backupCommand) change() console.BackupChange {
 func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer) error {
 	to := c.Folder
 	change := c.change()
+	var a *adviser
 	if change != (console.BackupChange{}) {
+		var err error
+		if a, err = c.newAdviser(ctx, o, out); err != nil {
+			return err
+		}
+
 		if to != "" {
 			change.BackupFolder = &to
 		}
 		if _, err := o.Change(ctx, console.Change{BackupChange: change}); err != nil {
+			return err
+		}
+		if err := a.reportChange(ctx); err != nil {
 			return err
 		}
 		if c.Every != nil && *c.Every == 0 {
@@ -133,6 +142,8 @@ func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer)
 		}
 		to = ""
 	}
+
+	defer a.advise(console.Bucket{}, console.Bucket{}) // also if the backup fails, because the plan is saved
 	bar := terminal.NewProgressBar(os.Stderr)
 	b, err := o.BackUp(ctx, to, bar.Show)
 	bar.Clear()
@@ -232,7 +243,7 @@ func printBackup(t io.Writer, path string, b console.Backup) {
 		fmt.Fprintln(t, "NOT COUNTED\tanother copy of this relay owns the folder: this backup replaces none, and the schedule waits for hearth takeover")
 	}
 	if b.Encrypted {
-		fmt.Fprintln(t, "encrypted\tyes; includes the relay's key; restoring needs your secret key")
+		fmt.Fprintln(t, "encrypted\tyes; includes the relay's key; restoring needs your recovery file")
 	} else {
 		fmt.Fprintln(t, "encrypted\tno: anyone with the file can read it; the relay's key and secrets are omitted")
 	}

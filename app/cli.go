@@ -67,6 +67,7 @@ type commandLine struct {
 	Verify    verifyCommand      `cmd:"" help:"Verify the integrity of stored data."`
 	Backup    backupCommand      `cmd:"" help:"Create or schedule backups."`
 	Restore   restoreCommand     `cmd:"" help:"Restore a backup."`
+	Recovery  recoveryCommand    `cmd:"" help:"Create the recovery file, or show what it covers."`
 	Takeover  takeoverCommand    `cmd:"" help:"Take over the buckets of a restored or copied relay."`
 	Erase     eraseCommand       `cmd:"" help:"Erase a stream and free its space."`
 	Export    exportCommand      `cmd:"" help:"Export streams to a self-verifying file."`

@@ -84,7 +84,12 @@ func (c backupCommand) backUpOffsite(ctx context.Context, o admin.Owner, out io.
 		Limit: (*int64)(c.Limit), Recipient: c.Recipient,
 	}
 	turnOff := c.Every != nil && *c.Every == 0
+	var a *adviser
 	if change != (admin.OffsiteChange{}) {
+		if a, err = c.newAdviser(ctx, o, out); err != nil {
+			return err
+		}
+
 		if !turnOff || b.URL != before.Bucket.URL { // an unreachable bucket can be turned off
 			change.Bucket = &b
 		}
@@ -93,12 +98,16 @@ func (c backupCommand) backUpOffsite(ctx context.Context, o admin.Owner, out io.
 		if err := o.ChangeOffsite(ctx, change); err != nil {
 			return err
 		}
+		if err := a.reportChange(ctx); err != nil {
+			return err
+		}
 	}
 	adjusted := before.Backups.Running && change.Bucket != nil && c.Recipient == nil && b.URL == before.Bucket.URL // it continues
 	if turnOff || adjusted {
 		return c.printOffsite(ctx, out, o, b, nil)
 	}
 
+	defer a.advise(before.Bucket, b) // also if the upload fails, because the plan is saved
 	created, err := backUpWithProgress(ctx, o, b)
 	if err != nil {
 		return err
