@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -88,7 +87,7 @@ func checkRow(f admin.BackupFolder) widgets.RowState {
 		result, color = needsPassphrase, theme.ColorNameWarning
 	}
 	return widgets.RowState{
-		Cells:  []string{escape.TerminalLine(f.Name), files, format.ByteSize(uint64(size)), result},
+		Cells:  []string{oneLine(f.Name), files, format.ByteSize(uint64(size)), result},
 		Colors: []fyne.ThemeColorName{3: color},
 	}
 }
@@ -122,17 +121,17 @@ func describeDamage(c admin.BackupContents) (sentences []string) {
 		sentences = append(sentences, omittedNote(c.Omitted))
 	}
 	for _, f := range c.Folders {
-		name := quoteAll([]string{f.Name})
+		name := quote(f.Name)
 		if f.Problem != "" {
-			sentences = append(sentences, name+" cannot be read.", format.Sentence(escape.TerminalLine(f.Problem)))
+			sentences = append(sentences, name+" cannot be read.", format.Sentence(oneLine(f.Problem)))
 		}
 		if len(f.LostFiles) > 0 {
-			sentences = append(sentences, "Damaged in "+name+": "+quoteAll(f.LostFiles)+".")
+			sentences = append(sentences, "Damaged in "+name+": "+nameList(f.LostFiles)+".")
 		}
 	}
 	return sentences
 }
 
 func omittedNote(streams []string) string {
-	return "The backup omits data that was corrupt: " + quoteAll(streams) + "."
+	return "The backup omits data that was corrupt: " + nameList(streams) + "."
 }

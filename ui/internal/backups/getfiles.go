@@ -10,7 +10,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -140,7 +139,7 @@ func (d *getFilesDialog) askPassphrase(f *admin.BackupFolder, problem error, nex
 	entry.OnSubmitted = widgets.GuardArg(func(string) { submit() })
 
 	d.Show(widgets.Page(
-		text(quoteAll([]string{f.Name})+" needs the passphrase that it had at the time of the backup, or a recovery file that covers it."),
+		text(quote(f.Name)+" needs the passphrase that it had at the time of the backup, or a recovery file that covers it."),
 		widgets.Field("Passphrase", entry), errorText(problem),
 		widgets.HBoxGrow(style.SmallGap, 1,
 			widgets.NewButton("Choose recovery file…", d.chooseRecoveryFile),
@@ -190,7 +189,7 @@ func (d *getFilesDialog) selection(name string) admin.BackupSelection {
 }
 
 func itemRow(name string, size int64, details string) widgets.RowState {
-	return widgets.RowState{Cells: []string{escape.TerminalLine(name), format.ByteSize(uint64(size)), details}}
+	return widgets.RowState{Cells: []string{oneLine(name), format.ByteSize(uint64(size)), details}}
 }
 
 // showItems shows one level of the backup. The first row stands for all others, and is followed
@@ -222,7 +221,7 @@ func (d *getFilesDialog) showItems(location string, rows []widgets.RowState, dir
 		}
 	}
 
-	title := widgets.NewLabel(escape.TerminalLine(location), theme.ColorNameForeground)
+	title := widgets.NewLabel(oneLine(location), theme.ColorNameForeground)
 	title.Truncate, title.TruncateMiddle = true, true
 	d.Show(widgets.Page(
 		title, tableCard(list, itemColumns, 8.5),
@@ -291,7 +290,7 @@ func describeMissing(e admin.Extraction, failed []admin.FileFailure) (sentences 
 		locked = append(locked, f.Name)
 	}
 	if len(locked) > 0 {
-		sentences = append(sentences, "Left out: "+quoteAll(locked)+". Go back and select a folder to enter its passphrase.")
+		sentences = append(sentences, "Left out: "+nameList(locked)+". Go back and select a folder to enter its passphrase.")
 	}
 	if len(e.Omitted) > 0 {
 		sentences = append(sentences, omittedNote(e.Omitted))
@@ -299,7 +298,7 @@ func describeMissing(e admin.Extraction, failed []admin.FileFailure) (sentences 
 
 	const named = 3
 	for _, f := range failed[:min(len(failed), named)] {
-		sentences = append(sentences, quoteAll([]string{f.Path})+" is not saved.", format.Sentence(escape.TerminalLine(f.Reason)))
+		sentences = append(sentences, quote(f.Path)+" is not saved.", format.Sentence(oneLine(f.Reason)))
 	}
 	if more := len(failed) - named; more > 0 {
 		sentences = append(sentences, format.Plural(more, "more file is", "more files are")+" not saved.")

@@ -11,7 +11,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -170,15 +169,6 @@ func (t *tableRows) SelectRow(i int) {
 func tableCard(list *widgets.RowList, columns *widgets.Columns, rows float32) fyne.CanvasObject {
 	height := (style.DenseRowHeight + 1) * (1 + rows)
 	return widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(columns))))
-}
-
-// quoteAll is nameList for untrusted names.
-func quoteAll(names []string) string {
-	lines := make([]string, len(names))
-	for i, name := range names {
-		lines[i] = escape.TerminalLine(name)
-	}
-	return nameList(lines)
 }
 
 // warningText returns a paragraph that is hidden if there are no sentences.
