@@ -181,8 +181,11 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 		d.form.Add(passphraseNote(d.passphrase, newPassphraseNote+" Other computers need it to join.", func() { d.showError(nil) }))
 	}
 
+	useFile := widgets.NewButton("Use the recovery file…", d.chooseRecoveryFile)
+	useFile.Hidden = !join || d.screen.manager == nil
+
 	d.form.Add(d.failure)
-	d.form.Add(widgets.ButtonRow(d.cancelButton(), d.start))
+	d.form.Add(widgets.HBoxGrow(style.SmallGap, 1, useFile, widgets.ButtonRow(d.cancelButton(), d.start)))
 	d.dialog.Show(d.form, d.passphrase)
 }
 
@@ -248,7 +251,7 @@ func (d *addDialog) submit() {
 
 func (d *addDialog) showError(err error) {
 	d.failure.SetOrHide(format.Error(err))
-	d.dialog.Show(d.form, nil)
+	d.dialog.Show(d.form, d.passphrase)
 }
 
 func newEntry(secret bool, submit func()) *widgets.Entry {

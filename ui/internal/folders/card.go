@@ -99,6 +99,7 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 		items = append(items,
 			widgets.NewMenuItem("Free up space…", func() { v.openCleanupDialog(f) }),
 			widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(f) }),
+			widgets.NewMenuItem("Use the recovery file…", v.coverage.choose),
 		)
 	}
 	return append(items, widgets.NewMenuItem("Remove…", func() { v.confirmRemove(f) }))

@@ -1,13 +1,16 @@
 package folders
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/internal/input"
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -19,16 +22,28 @@ const newPassphraseNote = "Write the passphrase down: it cannot be recovered."
 func (v *Screen) openMoveDialog(f console.Folder) {
 	var d *taskDialog
 	var passphrase, repeated *widgets.Entry
+	lost := widgets.NewCheck("", func(bool) {})
 	submit := func() {
 		if passphrase.Text != repeated.Text {
 			d.showError(errors.New("enter the same passphrase twice"))
 			return
 		}
+
 		secret := passphrase.Text
+		fileLost := lost.Checked
 		d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
-			return "Moved. The other computers stop and ask for the new passphrase. Earlier versions and deleted files stay on the relay, " +
+			result := "Moved. The other computers stop and ask for the new passphrase. Earlier versions and deleted files stay on the relay, " +
 				"where History restores them and the old passphrase can read them, until you erase “" + f.Stream + "” under Streams. " +
-				"Erasing destroys them for good, so restore what you need first.", v.manager.Move(ctx, f.Dir, "", secret, progress)
+				"Erasing destroys them for good, so restore what you need first."
+
+			if fileLost {
+				result += " The lost recovery file still opens the old copy, your other folders and your backups. " +
+					"Make a new one under Backups, and then move the other folders too."
+				if err := v.manager.ReportRecoveryFileLost(ctx); err != nil {
+					return "", err
+				}
+			}
+			return result, v.manager.Move(ctx, f.Dir, "", secret, progress)
 		})
 	}
 
@@ -45,12 +60,39 @@ func (v *Screen) openMoveDialog(f console.Folder) {
 	passphrase = newEntry(true, submit)
 	repeated = newEntry(true, submit)
 	d.task.Button.Importance = widget.HighImportance
-	d.setForm(passphrase,
-		widgets.NewParagraph("Hearth copies the current files on the relay and encrypts them with a new key, which a lost or stolen computer does not have. "+
-			history+" stay in the old copy. History restores them until you erase it.", style.ColorMuted),
-		widgets.VBox(style.SmallGap, widgets.Field("Passphrase", passphrase), widgets.Field("Repeat", repeated)),
-		passphraseNote(passphrase, newPassphraseNote, func() { d.showError(nil) }),
-	)
+	showForm := func(key string) {
+		lost.Text = "The recovery file with the key " + recovery.KeyID(key) + " was lost or stolen too"
+		question := widgets.VBox(0, lost, widgets.SmallPrint("Otherwise that file also opens the moved folder. If you tick this, Hearth never uses that file for a folder again."))
+		question.Hidden = key == ""
+
+		d.setForm(passphrase,
+			widgets.NewParagraph("Hearth copies the current files on the relay and encrypts them with a new key, which a lost or stolen computer does not have. "+
+				history+" stay in the old copy. History restores them until you erase it.", style.ColorMuted),
+			widgets.VBox(style.SmallGap, widgets.Field("Passphrase", passphrase), widgets.Field("Repeat", repeated)),
+			passphraseNote(passphrase, newPassphraseNote, func() { d.showError(nil) }),
+			question,
+		)
+	}
+
+	d.showCancelOnly("Checking the recovery file…")
+	d.preparing.Start(v.env, func(ctx context.Context) (func(), error) {
+		c, err := v.manager.Coverage(ctx)
+		return func() {
+			d.message.Hide()
+			showForm(coveringKey(c, f))
+		}, err
+	}, d.showError, func() {})
+}
+
+// coveringKey returns the public key of the recovery file that opens f or may do so, or "".
+func coveringKey(c admin.Coverage, f console.Folder) string {
+	for _, folder := range c.Folders {
+		mayOpen := folder.State == admin.Covered || folder.State == admin.CoveragePending || folder.State == admin.CoverageUnknown
+		if folder.Dir == f.Dir && mayOpen {
+			return cmp.Or(c.Recipient, c.Chosen)
+		}
+	}
+	return ""
 }
 
 // passphraseNote returns a note that gains a warning while a new passphrase is short.

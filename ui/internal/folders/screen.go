@@ -26,6 +26,7 @@ type Screen struct {
 	manager admin.Folders // nil if env.Folders has only the released methods
 
 	cards     []*card
+	coverage  *coverageNotice
 	joinable  []admin.RelayFolder
 	dismissed time.Time // when the notice of a restored relay was last dismissed
 
@@ -41,6 +42,7 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	v := &Screen{env: env, window: w, list: widgets.VBox(style.SmallGap), onRelay: widgets.VBox(style.SmallGap)}
 	v.manager, _ = env.Folders.(admin.Folders)
 	v.add = widgets.PrimaryButton("Add folder…", v.openAddDialog)
+	v.coverage = newCoverageNotice(v)
 	v.onRelay.Hide()
 	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No synced folders yet",
 		widgets.NewParagraph("Keep documents, photos and videos equal on your computers, with their earlier versions. "+
@@ -51,7 +53,7 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 		"Add it as a device. It can then join your folders.", widgets.PrimaryButton("Add device…", func() { env.AddDevice() })), style.Gap, 12)))
 
 	byName := widgets.NewClickable(widgets.Padded(widgets.Caption("Join by name…"), style.SmallGap, 4), v.askName)
-	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.empty, v.list, v.invite, v.onRelay, widgets.ButtonRow(byName)))
+	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(byName)))
 	v.slot = container.NewStack(v.content)
 	return v
 }
@@ -105,6 +107,8 @@ func (v *Screen) Update() {
 		v.add.Refresh()
 		v.content.Refresh()
 	}
+
+	v.coverage.update(folders)
 	if v.history != nil {
 		v.history.update()
 	}
@@ -170,6 +174,7 @@ func (v *Screen) askPassphrase(f console.Folder) {
 	passphrase = newEntry(true, submit)
 	d.Show(widgets.Page(
 		widgets.Field("Passphrase", passphrase),
+		widgets.SmallPrint("If you have forgotten it, remove the folder here, which keeps its files, and join it again with the recovery file."),
 		widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), widgets.PrimaryButton("Unlock", submit)),
 	), passphrase)
 }
@@ -190,7 +195,7 @@ func (v *Screen) confirmUploadPurged(f console.Folder) {
 }
 
 func (v *Screen) confirmRemove(f console.Folder) {
-	text := "This computer stops syncing " + quotedName(f) + ". The files and their history are kept. To join again, you need the passphrase."
+	text := "This computer stops syncing " + quotedName(f) + ". The files and their history are kept. To join again, you need the passphrase, or a recovery file that covers it."
 	shell.Confirm(v.window, "Remove this folder?", text, "Stop syncing", func() {
 		v.run("Cannot remove the folder", func(ctx context.Context) error { return v.env.Folders.Remove(ctx, f.Dir) })
 	})

@@ -24,6 +24,9 @@ type State struct {
 	Announced     []string        `json:"announced,omitempty"`      // mass changes that had a notification
 	Welcomed      bool            `json:"welcomed,omitempty"`       // the first start is over
 
+	// RecoveryDeclined lists the directories of the folders that the recovery file need not cover.
+	RecoveryDeclined []string `json:"recovery_declined,omitempty"`
+
 	path    string
 	latest  atomic.Pointer[[]byte] // the newest snapshot
 	writing sync.Mutex

@@ -17,6 +17,7 @@ type FakeHistory struct {
 	OnRelay  []admin.RelayFolder
 	Timeline []admin.Change
 	Plan     admin.RewindPlan
+	Covers   admin.Coverage
 	Surveys  int // calls of Joinable
 }
 
@@ -36,6 +37,9 @@ func (f *FakeHistory) Joinable() []admin.RelayFolder {
 	f.Surveys++
 	return f.OnRelay
 }
+
+// Coverage returns Covers.
+func (f *FakeHistory) Coverage(context.Context) (admin.Coverage, error) { return f.Covers, nil }
 
 // Changes returns Timeline.
 func (f *FakeHistory) Changes(string) ([]admin.Change, error) { return slices.Clone(f.Timeline), f.Err }

@@ -1,0 +1,178 @@
+package folders
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
+)
+
+// sealingManager is a manager whose recovery file opens the folders in sealed.
+type sealingManager struct {
+	*fakeManager
+	sealed []admin.SealedFolder
+}
+
+func (m *sealingManager) SealedFolders(context.Context, string) ([]admin.SealedFolder, error) {
+	return m.sealed, nil
+}
+
+func (m *sealingManager) JoinSealed(_ context.Context, file string, f admin.SealedFolder, dir string) error {
+	return m.record("join %s %s %s", filepath.Base(file), f.Creator, filepath.Base(dir))
+}
+
+func (m *sealingManager) ReportRecoveryFileLost(context.Context) error { return m.record("lost") }
+
+func openSealing(t *testing.T, state admin.CoverageState) (fixture, *sealingManager) {
+	s, fake := openManaged(t, console.Folder{Dir: "/photos", Stream: "photos"})
+	m := &sealingManager{fakeManager: fake}
+	m.Covers = admin.Coverage{
+		Recipient: "age1relayskey",
+		Folders:   []admin.FolderCoverage{{Dir: "/photos", Stream: "photos", State: state, Reason: "the reason"}},
+	}
+	s.View.manager = m
+	s.Env.Console = nil // no administrator
+	s.poll()
+	return s, m
+}
+
+func (s fixture) poll() {
+	s.Now = s.Now.Add(coverageInterval)
+	s.Reload()
+}
+
+func TestCoverageNotice(t *testing.T) {
+	for state, want := range map[admin.CoverageState]string{
+		admin.CoverageUnchosen: "If you forget the passphrase",
+		admin.CoverageLost:     "The reason.",
+		admin.CoverageRefused:  "The reason.",
+		admin.Covered:          "",
+		admin.CoverageNoKey:    "",
+		admin.CoveragePending:  "",
+		admin.CoverageUnknown:  "",
+	} {
+		s, _ := openSealing(t, state)
+		if want == "" {
+			uitest.WantNoText(t, s.View.content, "recovery file")
+		} else {
+			uitest.WantText(t, s.View.content, "The recovery file does not cover “photos”.", want)
+		}
+	}
+}
+
+func TestCoverageNoticeEndsWithDialog(t *testing.T) {
+	s, m := openSealing(t, admin.CoverageUnchosen)
+	s.tap("Use the recovery file…")
+	uitest.WantNoText(t, s.Dialog(), "age1relayskey")
+
+	m.Covers.Folders[0].State = admin.Covered
+	widgets.CloseTopDialog(s.Canvas)
+	s.Reload()
+	uitest.WantNoText(t, s.View.content, "does not cover")
+}
+
+// decliningRelay is a relay that lists uncovered folders until they are declined.
+type decliningRelay struct {
+	admin.Owner
+	uncovered []admin.UncoveredFolder
+}
+
+func (r *decliningRelay) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
+	return admin.Protection{Uncovered: slices.Clone(r.uncovered)}, nil
+}
+
+func (r *decliningRelay) DeclineRecovery(_ context.Context, folders []admin.UncoveredFolder) error {
+	r.uncovered = slices.DeleteFunc(r.uncovered, func(f admin.UncoveredFolder) bool { return slices.Contains(folders, f) })
+	return nil
+}
+
+func TestDeclineLasts(t *testing.T) {
+	s, _ := openSealing(t, admin.CoverageUnchosen)
+	s.tap("No, thanks…")
+	s.TapDialog("Do not ask again")
+	uitest.WantNoText(t, s.View.content, "does not cover")
+	s.poll()
+	uitest.WantNoText(t, s.View.content, "does not cover")
+
+	s.chooseMore("Use the recovery file…")
+	uitest.WantText(t, s.Dialog(), "ecovery file")
+}
+
+func TestAdministratorDeclinesOnRelay(t *testing.T) {
+	s, _ := openSealing(t, admin.CoverageUnchosen)
+	other := admin.UncoveredFolder{StreamName: admin.StreamName{Name: "music"}}
+	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {StreamName: admin.StreamName{Name: "photos"}}}}
+	s.Env.Console = relay
+	s.poll()
+	s.tap("No, thanks…")
+	s.TapDialog("Do not ask again")
+	if !slices.Equal(relay.uncovered, []admin.UncoveredFolder{other}) {
+		t.Errorf("uncovered = %v, want only the other computer's folder", relay.uncovered)
+	}
+
+	s.Env.State.RecoveryDeclined = nil // as on another administrator's computer
+	s.poll()
+	uitest.WantNoText(t, s.View.content, "does not cover")
+}
+
+func TestJoinWithRecoveryFile(t *testing.T) {
+	file := filepath.Join(useHome(t, "recovery.txt"), "recovery.txt")
+	s, m := openSealing(t, admin.Covered)
+	notes := admin.RelayFolder{Name: "Notes", Stream: "notes"}
+	m.OnRelay = []admin.RelayFolder{notes}
+	s.Reload()
+	s.tap("Join…")
+	useFile := func() {
+		s.TapDialog("Use the recovery file…")
+		s.Submit(file)
+	}
+
+	useFile()
+	uitest.WantText(t, s.Dialog(), "This recovery file does not open the folder.", "Passphrase")
+	m.sealed = []admin.SealedFolder{{RelayFolder: notes, MovedTo: "notes--2"}}
+	useFile()
+	uitest.WantText(t, s.Dialog(), "has moved to a new passphrase")
+
+	m.sealed = []admin.SealedFolder{{RelayFolder: notes, Creator: "Laptop", Created: time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local)}}
+	useFile()
+	uitest.WantText(t, s.Dialog(), "Created by “Laptop” on 2026-03-04 12:00.")
+	s.wantCalls()
+	s.TapDialog("Join")
+	s.wantCalls("join recovery.txt Laptop Notes")
+	if s.Dialog() != nil {
+		t.Error("the dialog is still open")
+	}
+}
+
+func TestMoveAsksAboutRecoveryFile(t *testing.T) {
+	s, _ := openSealing(t, admin.CoverageUnchosen)
+	s.chooseMore("Move to a new passphrase…")
+	uitest.WantNoText(t, s.Dialog(), "recovery file")
+
+	s, m := openSealing(t, admin.Covered)
+	s.chooseMore("Move to a new passphrase…")
+	uitest.WantText(t, s.Dialog(), "The recovery file with the key ayskey was lost or stolen too")
+	for _, entry := range uitest.FindAll[*widgets.Entry](s.Dialog()) {
+		entry.SetText("new")
+	}
+	test.Tap(uitest.FindAll[*widget.Check](s.Dialog())[0])
+
+	m.Err = errors.New("the relay is full")
+	s.TapDialog("Move folder")
+	s.wantCalls("lost") // a move would seal the new key to the lost file
+
+	m.Err = nil
+	s.TapDialog("Move folder")
+	s.wantCalls("lost", "lost", "move  new")
+	uitest.WantText(t, s.Dialog(), "Make a new one under Backups")
+}
