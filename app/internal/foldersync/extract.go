@@ -149,6 +149,3 @@ func isDiskFull(err error) bool {
 	const windowsDiskFull = syscall.Errno(112)
 	return isAny(err, syscall.ENOSPC, syscall.EDQUOT) || runtime.GOOS == "windows" && errors.Is(err, windowsDiskFull)
 }
-
-// DirName turns untrusted text into a name that every system allows for a directory.
-func DirName(text string) string { return directoryName(text) }

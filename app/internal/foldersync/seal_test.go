@@ -509,16 +509,16 @@ func TestFolderCannotTakeTheRecoveryStream(t *testing.T) {
 	wantError(t, err, errReserved)
 }
 
-func TestDirectoryName(t *testing.T) {
+func TestDirName(t *testing.T) {
 	for text, want := range map[string]string{
 		"Family photos": "Family photos", "../../etc": "_.._etc", "..": "folder", `C:\x`: "C__x", "NUL": "folder NUL",
 		"con.txt": "folder con.txt", ".config": "config", strings.Repeat("é", 127): strings.Repeat("é", 63),
 	} {
-		if got := directoryName(text); got != want {
-			t.Errorf("directoryName(%q) = %q, want %q", text, got, want)
+		if got := DirName(text); got != want {
+			t.Errorf("DirName(%q) = %q, want %q", text, got, want)
 		}
 	}
-	if got := directoryName("a\x00\x1b[2J\nb"); strings.ContainsAny(got, "\x00\x1b\n") {
+	if got := DirName("a\x00\x1b[2J\nb"); strings.ContainsAny(got, "\x00\x1b\n") {
 		t.Errorf("control characters stay: %q", got)
 	}
 }

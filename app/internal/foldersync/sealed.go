@@ -47,7 +47,7 @@ func SealedKeys(ctx context.Context, relay client.Relay, identities []age.Identi
 	// A folder keeps its name in a move, and a later one cannot take it.
 	owners := make(map[string]SealedKey)
 	for i, k := range list {
-		name := directoryName(k.Name)
+		name := DirName(k.Name)
 		for {
 			owner, taken := owners[strings.ToLower(name)]
 			if !taken || k.knows(owner) {
@@ -159,8 +159,8 @@ func (k SealedKey) try(ctx context.Context, relay client.Relay) (streamKeys, err
 	return nil, nil
 }
 
-// directoryName turns untrusted text into a name that every system allows for a directory.
-func directoryName(text string) string {
+// DirName turns untrusted text into a name that every system allows for a directory.
+func DirName(text string) string {
 	const maxLength = maxName / 2 // leaves room for the stream
 	name := strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`<>:"/\|?*`, r) {
