@@ -118,6 +118,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 
 	home.press("ctrl+8")
 	home.click("Restore another backup")
+	home.click("Backup file")
 	home.waitForText("Choose a backup file")
 	backups, _ := filepath.Glob(filepath.Join(home.Folder, "backups", "*.backup"))
 	home.submitText(backups[0])

@@ -81,10 +81,10 @@ func (p preview) content() fyne.CanvasObject {
 		page.Add(newChangeTable(p))
 	}
 	page.Add(text("This computer has no relay data to replace. It becomes the relay, with the backup's data, history, rules and devices. " + p.joinNote()))
-	page.Add(warning)
 	if p.hasRecoveryFile {
 		page.Add(widgets.SmallPrint("While backups use this recovery file, it also opens the folders that you add on this computer."))
 	}
+	page.Add(warning)
 	return page
 }
 

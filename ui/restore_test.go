@@ -1,0 +1,49 @@
+package ui
+
+import (
+	"context"
+	"testing"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/settings"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// Any linked computer finds the steps, but only while the relay is out of reach.
+func TestRelayIsLost(t *testing.T) {
+	const label = "The relay is lost…"
+	connection := shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
+	for _, isAdmin := range []bool{false, true} {
+		h, l := screentest.New(t), newFakeLink()
+		if isAdmin {
+			l.remote = h.Env.Console
+		}
+
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel() // see newModes
+		runner := shell.NewTaskRunner(ctx)
+		m := newModeSwitcher(fyne.CurrentApp(), h.Frame, runner, screentest.DefaultSettings, Options{Link: l, Restorer: struct{ console.Restorer }{}})
+		m.enter(nil)
+		reload := func() {
+			runner.Group.Wait()
+			m.main.load(t.Context())()
+		}
+
+		for _, show := range []func(){func() { m.main.showTitle(backupsTitle) }, func() { m.main.navigate(connection) }} {
+			l.released.Current.Status = console.LinkConnected
+			show()
+			reload()
+			uitest.WantNoText(t, h.Frame.Content(), label)
+
+			l.released.Current.Status = console.LinkUnreachable
+			reload()
+			uitest.TapText(t, h.Frame.Content(), label)
+			uitest.WantText(t, h.Dialog(), "If “shelf” is only switched off", "Restore here…")
+			h.TapDialog("Cancel")
+		}
+	}
+}
