@@ -25,6 +25,7 @@ func TestClockJumps(t *testing.T) {
 		check func(*clockTest)
 	}{
 		{"backups", (*clockTest).backups},
+		{"nightly backups", (*clockTest).nightlyBackups},
 		{"schedules", (*clockTest).schedules},
 		{"absences", (*clockTest).absences},
 		{"throttles", (*clockTest).throttles},

@@ -89,7 +89,7 @@ func intervalWarning(text, atName string) string {
 // FormatSchedule returns text such as "every 12h" or "daily at 03:00".
 func FormatSchedule(every time.Duration, at string) string {
 	switch {
-	case at == "":
+	case at == "" || every == 0:
 		return fmt.Sprintf("every %v", Interval(every))
 	case every == day:
 		return "daily at " + at

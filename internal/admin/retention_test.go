@@ -1,0 +1,42 @@
+package admin
+
+import (
+	"testing"
+	"time"
+
+	"hearth/relay/console"
+)
+
+func TestDescribeExpiry(t *testing.T) {
+	const (
+		day    = 24 * time.Hour
+		pauses = " Pauses between backups extend that."
+	)
+	some := make([]console.Backup, 1)
+	plan := func(every time.Duration, keep, weekly, monthly int) console.Backups {
+		return console.Backups{Every: every, Keep: keep, KeepWeekly: weekly, KeepMonthly: monthly, Kept: some}
+	}
+
+	for _, test := range []struct {
+		folder, offsite console.Backups
+		want            string
+	}{
+		{want: "The relay lists no backup that keeps the data."},
+		{folder: plan(0, 7, 0, 0), want: "Backups keep the data until you have made 7 more."},
+		{folder: plan(6*time.Hour, 3, 0, 0), want: "Backups keep the data for up to 18h." + pauses},
+		{folder: plan(time.Hour, 60, 4, 0), want: "Backups keep the data for up to 60 days." + pauses},
+		{folder: plan(day, 7, 60, 12), want: "Backups keep the data for up to 60 weeks." + pauses},
+		{folder: plan(90*day, 1, 0, 4), want: "Backups keep the data for up to 360 days." + pauses},
+		{folder: plan(365*day, 1000, 0, 0), want: "Backups keep the data for up to 365000 days." + pauses},
+		{
+			folder: plan(day, 7, 0, 0), offsite: plan(day, 7, 4, 12),
+			want: "Backups keep the data for up to 7 days. Off-site backups keep the data for up to 12 months." + pauses,
+		},
+		{offsite: console.Backups{Keep: 2, Failed: "unreachable"}, want: "Off-site backups keep the data until you have made 2 more."},
+		{folder: console.Backups{Others: some}, want: "Backups from before a restore or a lost database stay until you delete them."},
+	} {
+		if got := DescribeExpiry(test.folder, test.offsite); got != test.want {
+			t.Errorf("got  %q\nwant %q", got, test.want)
+		}
+	}
+}

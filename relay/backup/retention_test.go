@@ -1,0 +1,98 @@
+package backup_test
+
+import (
+	"errors"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"hearth/internal/bucket"
+	"hearth/relay/backup"
+)
+
+// The first backup of a month keeps its blobs through later backups and a full disk.
+func TestMonthlyBackupStays(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const month = 31 * 24 * time.Hour
+		l := newLibrary(t, backup.Plan{Keep: 1, KeepMonthly: 2, Incremental: true})
+		deleted, current := l.put(100), l.put(100)
+		l.backUp()
+		l.delete(deleted)
+		time.Sleep(month)
+		for range 3 {
+			l.backUp()
+		}
+		l.wantCopies(deleted, current)
+
+		l.free = 1
+		_, err := l.mgr.BackUp(t.Context(), "", nil)
+		wantError[*backup.NoSpaceError](t, err)
+		if !strings.Contains(err.Error(), "1 day and 2 months stay until you lower") || len(l.mgr.State().Kept) != 3 {
+			t.Errorf("got %v and %+v, want advice and three backups", err, l.mgr.State().Kept)
+		}
+		l.wantCopies(deleted, current)
+
+		l.free = 0
+		l.must(l.mgr.Change(backup.Plan{Folder: l.folder, Keep: 1, Incremental: true}, false))
+		l.backUp()
+		l.wantCopies(current)
+	})
+}
+
+func TestFullBucketKeepsMonthlyBackup(t *testing.T) {
+	const size = 100_000
+	s := newSite(t, newProvider(t), 1)
+	s.plan.KeepMonthly = 12
+	s.must(s.mgr.Change(s.plan, false))
+	old := s.put(2 * size)
+	first := s.backUp()
+	s.delete(old)
+	s.backUp()
+
+	s.locked(func() { s.quota = s.size() + size + 10 })
+	s.put(size)
+	_, err := s.mgr.BackUp(t.Context(), "", nil)
+	if !errors.Is(err, bucket.ErrFull) || !strings.Contains(err.Error(), "--keep-monthly") || !s.has(old) {
+		t.Fatalf("got %v and %q, want a full bucket with the first backup", err, s.names(""))
+	}
+	s.wantRestorable(first.Name)
+
+	s.plan.KeepMonthly = 0
+	s.must(s.mgr.Change(s.plan, false))
+	s.wantRestorable(s.backUp().Name)
+}
+
+// A missed backup is caught up once. Neither that nor a backup by hand moves a later one.
+func TestScheduleAt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		at := func(day, hour, minute int) time.Time { return time.Date(2000, 1, day, hour, minute, 0, 0, time.Local) }
+		plan := backup.Plan{Folder: filepath.Join(t.TempDir(), "own"), Own: true, Every: 24 * time.Hour, At: "03:00", Keep: 100}
+		s := newStore(t)
+		time.Sleep(time.Until(at(2, 12, 0)))
+
+		mgr := newManager(t, s, plan)
+		stop := start(t, mgr)
+		advance(mgr, time.Until(at(4, 2, 50).Add(time.Second/2)))
+		backUp(t, mgr, "")
+		advance(mgr, time.Until(at(4, 20, 0)))
+		stop()
+		time.Sleep(time.Until(at(8, 9, 0)))
+
+		mgr = newManager(t, s, plan)
+		stop = start(t, mgr)
+		defer stop()
+		advance(mgr, time.Until(at(9, 12, 0)))
+
+		state := mgr.State()
+		want := []time.Time{at(9, 3, 0), at(8, 9, 2), at(4, 3, 0), at(4, 2, 50), at(3, 3, 0), at(2, 12, 2)}
+		if !slices.EqualFunc(state.Kept, want, func(k backup.Kept, made time.Time) bool { return k.Made.Equal(made) }) {
+			t.Errorf("got %+v, want backups from %v", state.Kept, want)
+		}
+		if !state.Next.Equal(at(10, 3, 0)) {
+			t.Errorf("the next backup is at %v", state.Next)
+		}
+	})
+}
