@@ -40,6 +40,7 @@ type household struct {
 	plugged     bool
 	names       int // makes names unique
 
+	calendar calendar
 	oracle
 }
 
@@ -54,10 +55,11 @@ type computer struct {
 func newHousehold(t *testing.T, seed uint64) *household {
 	h := &household{
 		t: t, root: t.TempDir(), rand: rand.New(rand.NewPCG(seed, 0)), incremental: seed%2 == 1,
-		desktop: &computer{dir: "desktop", data: relayData},
-		laptop:  &computer{dir: "laptop", data: "laptop-data"},
-		readers: make(map[string]*computer),
-		oracle:  newOracle(),
+		desktop:  &computer{dir: "desktop", data: relayData},
+		laptop:   &computer{dir: "laptop", data: "laptop-data"},
+		readers:  make(map[string]*computer),
+		calendar: calendar{monthly: seed%4 < 2},
+		oracle:   newOracle(),
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -215,7 +217,8 @@ func (h *household) plugIn() {
 
 // backupCommand returns the line that the household has in its crontab.
 func (h *household) backupCommand(data string) []string {
-	return []string{"backup", "--data", data, "--keep", fmt.Sprint(keep), fmt.Sprint("--incremental=", h.incremental), h.path(mountPoint)}
+	args := []string{"backup", "--data", data, "--keep", fmt.Sprint(keep), fmt.Sprint("--incremental=", h.incremental), h.path(mountPoint)}
+	return append(args, h.calendar.flags()...)
 }
 
 // backupFiles returns the names of the backups on the disk.
@@ -227,6 +230,10 @@ func (h *household) backupFiles() []string {
 
 // backUp backs the relay up. That may fail only without the disk, or after damage.
 func (h *household) backUp() {
+	if h.calendar.made%3 != 0 { // some periods have two backups
+		h.passPeriod()
+	}
+
 	before := h.backupFiles()
 	r := h.try(h.backupCommand(relayData)...)
 	made := slices.DeleteFunc(h.backupFiles(), func(name string) bool { return slices.Contains(before, name) })
@@ -237,7 +244,8 @@ func (h *household) backUp() {
 	case h.plugged && len(made) == 0, h.plugged && !r.ok && h.flips == 0:
 		h.t.Fatalf("the backup failed:\n%s", r.output)
 	case len(made) > 0:
-		h.addBackup(made[0])
+		h.addBackup(made[0], h.periodOf(made[0]), h.calendar.periodic())
+		h.calendar.made++
 	}
 	h.auditBackupFiles()
 }

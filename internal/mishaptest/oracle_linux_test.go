@@ -42,6 +42,8 @@ type oracle struct {
 	backups []*copyOfRelay // those that the household keeps, oldest first
 	asides  []*copyOfRelay // the previous data of each restore
 
+	periods map[int]int // the week or month of each lineage's last backup
+
 	// A flipped bit may cost one content in backups and previous data, where it is found late.
 	flips    int
 	forgiven contents
@@ -53,25 +55,32 @@ type copyOfRelay struct {
 	lineage int
 	holds   contents
 	spares  contents // damaged on the relay, so the last backup with them must not go
+
+	period int  // its week or month
+	first  bool // it is a weekly or monthly backup
+	later  int  // backups of its lineage since
 }
 
 func newOracle() oracle {
 	return oracle{
-		sums: make(map[content][sha256.Size]byte), paths: make(map[content][]string),
+		sums: make(map[content][sha256.Size]byte), paths: make(map[content][]string), periods: make(map[int]int),
 		offered: contents{}, named: contents{}, onRelay: contents{}, damaged: contents{}, forgiven: contents{},
 	}
 }
 
-// addBackup records a backup, which replaces the oldest of the same database.
-func (o *oracle) addBackup(name string) {
-	made := &copyOfRelay{name: name, lineage: o.lineage, holds: maps.Clone(o.onRelay), spares: contents{}}
-	var same []*copyOfRelay
+// addBackup records a backup. It replaces the oldest of the same database, except for the first
+// of each recent period if periodic is set.
+func (o *oracle) addBackup(name string, period int, periodic bool) {
+	made := &copyOfRelay{name: name, lineage: o.lineage, holds: maps.Clone(o.onRelay), spares: contents{}, period: period}
+	made.first = periodic && o.periods[o.lineage] != period
+	o.periods[o.lineage] = period
+
 	for _, b := range o.backups {
 		if b.lineage != o.lineage {
 			continue
 		}
 
-		same = append(same, b)
+		b.later++
 		for c := range o.damaged {
 			if b.holds[c] || b.spares[c] {
 				made.spares[c] = true
@@ -79,9 +88,10 @@ func (o *oracle) addBackup(name string) {
 		}
 	}
 
-	if len(same) == keep {
-		o.backups = slices.DeleteFunc(o.backups, func(b *copyOfRelay) bool { return b == same[0] })
-	}
+	o.backups = slices.DeleteFunc(o.backups, func(b *copyOfRelay) bool {
+		keptForPeriod := b.first && period-b.period < keptPeriods
+		return b.lineage == o.lineage && b.later >= keep && !keptForPeriod
+	})
 	o.backups = append(o.backups, made)
 }
 
@@ -139,7 +149,7 @@ func (h *household) auditBackupFiles() {
 	files := h.backupFiles()
 	for _, b := range h.backups {
 		if !slices.Contains(files, b.name) {
-			h.t.Fatalf("LOST: the backup %s is gone, and no newer one of its database replaces it", b.name)
+			h.t.Fatalf("LOST: the backup %s is gone, although the plan keeps it", b.name)
 		}
 	}
 }

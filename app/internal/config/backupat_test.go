@@ -64,7 +64,7 @@ func TestTimeOfDay(t *testing.T) {
 
 func TestScheduleWarnings(t *testing.T) {
 	for saved, want := range map[string]string{
-		`{"backup_every": "03:00"}`:                    "for a time of day, use backup_at 03:00",
+		`{"backup_every": "03:00"}`:                     "for a time of day, use backup_at 03:00",
 		`{"offsite_every": "1h", "offsite_at": "3:00"}`: `key "offsite_at": ignored: a time of day needs an interval of whole days`,
 	} {
 		f, err := ParseFile([]byte(saved))
