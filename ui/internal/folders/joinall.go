@@ -1,7 +1,6 @@
 package folders
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -174,17 +173,21 @@ func (d *joinAllDialog) show() {
 		note.SetOrHide("The recovery file does not cover " + format.Plural(d.locked, "more folder", "more folders") + ". Use the passphrase to join on the Folders screen.")
 	}
 
+	later := widgets.NewButton("Not now", d.dialog.Close)
+	focus := action
+	if slices.ContainsFunc(d.choices, func(c *joinChoice) bool { return c.present.Files > 0 }) {
+		focus = later // the key that chose a directory must not also merge it
+	}
 	d.dialog.Show(widgets.Page(
 		intro, widgets.ScrolledUpTo(maxJoinListHeight, rows), note,
-		widgets.ButtonRow(widgets.NewButton("Not now", d.dialog.Close), action),
-	), action)
+		widgets.ButtonRow(later, action),
+	), focus)
 }
 
 func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 	check := widgets.NewCheck(format.ShortenMiddle(printable(c.Name), format.MaxTitleLen), func(on bool) { c.selected = on })
 	check.Checked = c.selected
-	creator := format.ShortenMiddle(printable(cmp.Or(c.Creator, "an unknown computer")), format.MaxTitleLen)
-	origin := mutedLine("Created " + format.Date(c.Created) + " by " + creator + " · " + size(c.Size) + " with history")
+	origin := widgets.NewParagraph(describeCreation(c.SealedFolder)+" "+size(c.Size)+" with its history.", style.ColorMuted)
 
 	change := widgets.NewButton("Change…", func() {
 		widgets.FileDialog{Title: "Choose a folder, or type a new one", Path: c.dir}.ChooseFolder(d.screen.window, func(dir string) { d.change(c, dir) })

@@ -85,7 +85,7 @@ func TestJoinRestored(t *testing.T) {
 	fillDir(t, filepath.Join(home, "notes"))
 	s.View.JoinRestored("key.txt", backupFolders("here", "notes", "notes 2", "photos", "unknown", "uncovered"))
 	s.Drain()
-	uitest.WantText(t, s.Dialog(), "by desktop · 3.0 MB", "The name is taken", "does not cover 1 more folder")
+	uitest.WantText(t, s.Dialog(), "Created by “desktop”. 3.0 MB", "The name is taken", "does not cover 1 more folder")
 	checks := uitest.FindAll[*widget.Check](s.Dialog())
 	checks[len(checks)-1].SetChecked(false)
 
