@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"slices"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -48,7 +49,7 @@ func (d *readDialog) showCheck(c admin.BackupContents) {
 	locked := 0
 	for _, f := range c.Folders {
 		table.rows = append(table.rows, checkRow(f))
-		if !f.Covered {
+		if !f.Covered && !f.Unlisted || f.MovedTo != "" {
 			locked++
 		}
 	}
@@ -57,11 +58,11 @@ func (d *readDialog) showCheck(c admin.BackupContents) {
 		list := widgets.NewRowList(checkColumns, style.DenseRowHeight, table)
 		page.Add(tableCard(list, checkColumns, min(float32(len(c.Folders)), maxRows)))
 	}
-	page.Add(text(describeCoverage(len(c.Folders), locked, d.request.RecoveryFile != "")))
+	page.Add(text(describeCoverage(c.Folders, locked, d.request.RecoveryFile != "")))
 	page.Add(warningText(describeDamage(c)))
 
 	choose := widgets.NewButton("Choose recovery file…", d.chooseRecoveryFile)
-	choose.Hidden = locked == 0
+	choose.Hidden = !slices.ContainsFunc(c.Folders, func(f admin.BackupFolder) bool { return !f.Covered })
 	done := widgets.PrimaryButton("Done", d.Close)
 	page.Add(widgets.HBoxGrow(style.SmallGap, 1, choose, widgets.ButtonRow(done)))
 	d.Show(page, done)
@@ -83,6 +84,10 @@ func checkRow(f admin.BackupFolder) widgets.RowState {
 		result, color = "Earlier versions are damaged", theme.ColorNameError
 	case f.LostBlobs > 0:
 		result, color = "Damaged", theme.ColorNameError
+	case f.MovedTo != "":
+		result, color = "Opens only up to its move", theme.ColorNameWarning
+	case f.Unlisted:
+		result, color = needsPassphrase, style.ColorMuted
 	case !f.Covered:
 		result, color = needsPassphrase, theme.ColorNameWarning
 	}
@@ -93,12 +98,14 @@ func checkRow(f admin.BackupFolder) widgets.RowState {
 }
 
 // describeCoverage says how many folders the recovery file opens. hasFile reports that one was chosen.
-func describeCoverage(folders, locked int, hasFile bool) string {
+func describeCoverage(folders []admin.BackupFolder, locked int, hasFile bool) string {
 	switch {
-	case folders == 0:
+	case len(folders) == 0:
 		return "It has no synced folders."
 	case !hasFile:
 		return "Choose your recovery file to see which folders it opens."
+	case locked == 0 && slices.ContainsFunc(folders, func(f admin.BackupFolder) bool { return f.Unlisted }):
+		return "The gray entries need a passphrase. They are folders of an earlier version of Hearth, or the data of other apps."
 	case locked == 0:
 		return "The recovery file opens every folder, without a passphrase."
 	default:
@@ -116,6 +123,9 @@ func describeDamage(c admin.BackupContents) (sentences []string) {
 	sentences = append(sentences, "Keep your other backups, and make a new one.")
 	if c.DamagedFile {
 		sentences = append(sentences, "The backup's file is damaged.")
+	}
+	if c.LostBlobs > 0 {
+		sentences = append(sentences, format.Plural(c.LostBlobs, "stored file is", "stored files are")+" missing or damaged.")
 	}
 	if len(c.Omitted) > 0 {
 		sentences = append(sentences, omittedNote(c.Omitted))

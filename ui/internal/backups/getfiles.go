@@ -292,6 +292,11 @@ func describeMissing(e admin.Extraction, failed []admin.FileFailure) (sentences 
 	if len(locked) > 0 {
 		sentences = append(sentences, "Left out: "+nameList(locked)+". Go back and select a folder to enter its passphrase.")
 	}
+	for _, f := range e.Folders {
+		if f.MovedTo != "" {
+			sentences = append(sentences, quote(f.Name)+" is as it was before its move to a new passphrase. For later changes, select "+quote(f.MovedTo)+".")
+		}
+	}
 	if len(e.Omitted) > 0 {
 		sentences = append(sentences, omittedNote(e.Omitted))
 	}

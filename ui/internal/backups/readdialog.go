@@ -59,8 +59,12 @@ func (d *readDialog) open() {
 	if key := d.backup.Recipient; key != "" {
 		intro += " with the key " + keyID(key)
 	}
+	d.askRecoveryFile(text(intro + ". The file stays on this computer."))
+}
+
+func (d *readDialog) askRecoveryFile(reason fyne.CanvasObject) {
 	choose := widgets.PrimaryButton("Choose recovery file…", d.chooseRecoveryFile)
-	d.Show(widgets.Page(text(intro+". The file stays on this computer."), widgets.ButtonRow(d.cancelButton(), choose)), choose)
+	d.Show(widgets.Page(reason, widgets.ButtonRow(d.cancelButton(), choose)), choose)
 }
 
 func (d *readDialog) cancelButton() *widgets.Button { return widgets.NewButton("Cancel", d.Close) }
@@ -91,8 +95,15 @@ func (d *readDialog) run(status string, work func(context.Context, func(done, to
 // showProblem explains why the backup cannot be read, and offers another recovery file, the
 // bucket's key, or another path to the backup folder.
 func (d *readDialog) showProblem(err error) {
-	if errors.Is(err, context.Canceled) {
+	switch {
+	case errors.Is(err, context.Canceled):
 		d.Close()
+		return
+	case errors.Is(err, admin.ErrNoBucketKey):
+		d.askBucketKey()
+		return
+	case errors.Is(err, admin.ErrWrongRecoveryFile), errors.Is(err, console.ErrRecoveryFileNeeded):
+		d.askRecoveryFile(errorText(err))
 		return
 	}
 

@@ -122,11 +122,42 @@ func TestCheck(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "is damaged or incomplete.", "1 file is damaged", "“tax/b.pdf”", "Keep your other backups")
 }
 
+func TestCheckAsksForAnotherRecoveryFile(t *testing.T) {
+	s := openReader(t)
+	s.reader.err = admin.ErrWrongRecoveryFile
+	s.start("Check")
+	uitest.WantText(t, s.Dialog(), "does not have the backup's key")
+
+	s.reader.err = nil
+	s.press(fyne.KeySpace)
+	s.Submit(s.recoveryFile)
+	uitest.WantText(t, s.Dialog(), "is sound.")
+}
+
+func TestCheckClaimsOnlyWhatOpens(t *testing.T) {
+	for want, f := range map[string]admin.BackupFolder{
+		"opens every folder":        {Covered: true, Open: true},
+		"Opens only up to its move": {Covered: true, Open: true, MovedTo: "notes--2"},
+		"The gray entries":          {Unlisted: true},
+	} {
+		s := openReader(t)
+		s.reader.contents.Folders = []admin.BackupFolder{f}
+		s.start("Check")
+		uitest.WantText(t, s.Dialog(), want)
+		if want != "opens every folder" {
+			uitest.WantNoText(t, s.Dialog(), "every folder")
+		}
+	}
+}
+
 func TestLinkedComputerReadsBucketWithKey(t *testing.T) {
 	s := openReader(t)
-	s.reader.err = errors.New("the bucket needs a key")
+	s.reader.err = admin.ErrNoBucketKey
 	s.start("Check")
-	uitest.WantText(t, s.Dialog(), "The bucket needs a key.")
+	s.reader.err = errors.New("the key is wrong")
+	s.Submit("id")
+	s.Submit("typo")
+	uitest.WantText(t, s.Dialog(), "The key is wrong.")
 
 	s.reader.err = nil
 	s.TapDialog("Enter bucket key…")
