@@ -19,8 +19,8 @@ type BackupReader interface {
 	// ListBackup verifies a backup's file and lists its folders. It reads no blob beside the file.
 	ListBackup(ctx context.Context, r console.RestoreRequest, progress func(done, total uint64)) (BackupContents, error)
 
-	// CheckBackup is like ListBackup, but also reads and verifies every blob. Damage to those is
-	// part of the result, and no error.
+	// CheckBackup is like ListBackup, but reads the file anew, and verifies every blob. Damage to
+	// those is part of the result, and no error.
 	CheckBackup(ctx context.Context, r console.RestoreRequest, progress func(done, total uint64)) (BackupContents, error)
 
 	// ListBackupFiles returns the files that s selects in its stream, sorted by path.

@@ -90,7 +90,14 @@ func testReleasedBackups(t *testing.T, d destination) {
 		t.Helper()
 		restored := current.on(t.TempDir())
 		restored.env = bucketKey
-		restored.run(t, slices.Concat([]string{"restore", d.address + "/" + names[i], "--identity", recoveryFile}, d.flags)...)
+		command := slices.Concat([]string{"restore", d.address + "/" + names[i], "--identity", recoveryFile}, d.flags)
+
+		files := t.TempDir()
+		restored.run(t, slices.Concat(command, []string{"--dry-run"})...)
+		restored.run(t, slices.Concat(command, []string{"--to", files, "--passphrase-file", secretFile(t, passphrase)})...)
+		wantTree(t, files, map[string]string{"notes/photo.jpg": photos[i]})
+
+		restored.run(t, command...)
 
 		stop := restored.serve(t)
 		defer stop()

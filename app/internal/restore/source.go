@@ -159,7 +159,7 @@ func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest
 
 // newer returns the later of two backups, unless it may be of a database that has started empty.
 func newer(a, b Source) (Source, error) {
-	if b.choice.Made.After(a.choice.Made) {
+	if cmp.Or(b.choice.Made.Compare(a.choice.Made), cmp.Compare(b.choice.Entries, a.choice.Entries)) > 0 {
 		a, b = b, a
 	}
 

@@ -1,0 +1,170 @@
+package restore
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/internal/bucket/buckettest"
+	"hearth/internal/recovery"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+)
+
+func (h *home) locate(r console.RestoreRequest) (Source, error) {
+	return Locate(h.Context(), h.reader.folder, r)
+}
+
+func (h *home) wantSource(r console.RestoreRequest, prefix string, notes ...string) {
+	h.Helper()
+	s, err := h.locate(r)
+	if err != nil || !strings.HasPrefix(s.Location(), prefix) || !backup.HasBackupSuffix(s.Location()) || len(s.Notes()) != len(notes) {
+		h.Fatalf("got %s, %q, %v; want %s, %q", s.Location(), s.Notes(), err, prefix, notes)
+	}
+	for i, note := range notes {
+		if !strings.Contains(s.Notes()[i], note) {
+			h.Errorf("got the note %q, want %q", s.Notes()[i], note)
+		}
+	}
+}
+
+func TestFolderMeansItsNewestBackup(t *testing.T) {
+	h := newHome(t)
+	r := h.backUp(backup.Plan{})
+	first := backup.Newest(r.File)
+	h.backUp(backup.Plan{Folder: r.File})
+	second := backup.Newest(r.File)
+	h.wantSource(r, second)
+
+	h.must(os.Truncate(second, 10))
+	h.wantSource(r, first, filepath.Base(second)+" is damaged")
+	if c := h.check(r); c.Sound() {
+		t.Errorf("got %+v, want the damage of the newest backup", c)
+	}
+
+	h.must(os.Remove(filepath.Join(r.File, "hearth-backups.json")))
+	_, err := h.locate(r)
+	h.wantError(err, filepath.Base(first))
+
+	_, err = h.locate(console.RestoreRequest{File: t.TempDir()})
+	h.wantError(err, "has no backups")
+}
+
+func TestCopyOfBucketIsBackupFolder(t *testing.T) {
+	h := newHome(t)
+	h.covered("notes", "Notes", files{"a": "1"})
+	server := buckettest.Start(t)
+	h.backUpOffsite(server)
+
+	copied := t.TempDir()
+	for name, data := range server.Objects("hearth/") {
+		h.write(copied, files{name: string(data)})
+	}
+
+	dir := t.TempDir()
+	h.get(console.RestoreRequest{File: copied, RecoveryFile: h.key}, admin.BackupSelection{}, dir)
+	h.wantFiles(dir, files{"Notes/a": "1"})
+}
+
+func TestPlacesOfRecoveryFile(t *testing.T) {
+	h := newHome(t)
+	r := console.RestoreRequest{RecoveryFile: h.key}
+	_, err := h.locate(r)
+	h.wantError(err, "does not say where the backups are")
+
+	notes := h.covered("notes", "Notes", files{"a": "1"})
+	server := buckettest.Start(t)
+	folder := h.backUp(backup.Plan{}).File
+	h.change(notes, files{"b": "2"})
+	address := h.backUpOffsite(server).Bucket.URL
+	_, err = recovery.Update(h.key, recovery.Places{Folder: folder, Bucket: address, Endpoint: server.URL})
+	h.must(err)
+	h.wantSource(r, folder, "credentials are missing")
+
+	r.Bucket = console.Bucket{KeyID: buckettest.KeyID, Secret: buckettest.Secret}
+	h.wantSource(r, address)
+	h.change(notes, files{"c": "3"})
+	h.backUp(backup.Plan{Folder: folder})
+	h.wantSource(r, folder)
+
+	// The file supplies the endpoint of its bucket, and the prefix is found.
+	named := r
+	named.Bucket.URL = "s3://" + buckettest.Name
+	h.wantSource(named, address)
+
+	h.must(os.RemoveAll(folder))
+	h.wantSource(r, address, "does not exist on this computer")
+	if _, err := h.locate(console.RestoreRequest{RecoveryFile: h.key}); !errors.Is(err, admin.ErrNoBucketKey) {
+		t.Errorf("got %v, want the missing key", err)
+	}
+
+	// A new, empty relay has the same backup folder. The times of backups are in seconds.
+	time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
+	h.startRelay()
+	h.must(os.Mkdir(folder, 0o700))
+	h.backUp(backup.Plan{Folder: folder})
+	if _, err := h.locate(r); !errors.Is(err, backup.ErrSeveralDatabases) {
+		t.Errorf("got %v, want a choice", err)
+	}
+}
+
+func TestStoredKeyStaysWithItsEndpoint(t *testing.T) {
+	h := newHome(t)
+	own := buckettest.Start(t)
+	r := h.backUpOffsite(own)
+	r.Bucket = console.Bucket{URL: r.Bucket.URL, Endpoint: own.URL}
+
+	other := buckettest.Start(t)
+	var requests atomic.Int64
+	other.Intercept(func(http.ResponseWriter, *http.Request) bool { requests.Add(1); return false })
+	_, err := recovery.Update(h.key, recovery.Places{Bucket: r.Bucket.URL, Endpoint: other.URL})
+	h.must(err)
+
+	secrets := fmt.Sprintf(`"automations": {"secrets": {"offsite_key_id": %q, "offsite_secret": %q}}`, buckettest.KeyID, buckettest.Secret)
+	h.write(h.reader.folder, files{"settings.json": "{" + secrets + "}"})
+	h.wantSource(r, r.Bucket.URL)
+
+	h.write(h.reader.folder, files{"settings.json": fmt.Sprintf(`{"offsite_bucket": %q, "offsite_endpoint": %q, %s}`, r.Bucket.URL, own.URL, secrets)})
+	h.wantSource(r, r.Bucket.URL)
+
+	for _, b := range []console.Bucket{{}, {URL: r.Bucket.URL, Endpoint: other.URL}, {URL: r.Bucket.URL + "/x.backup", Endpoint: other.URL}} {
+		_, err := h.reader.ListBackup(t.Context(), console.RestoreRequest{RecoveryFile: h.key, Bucket: b}, nil)
+		h.wantError(err, "the stored key is for another endpoint")
+	}
+	if n := requests.Load(); n > 0 {
+		t.Errorf("the other server got %d requests", n)
+	}
+}
+
+func TestStaleTemporaryDataIsRemoved(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Setenv("TMP", os.Getenv("TMPDIR"))
+	h := home{T: t}
+
+	var dirs [3]*tempDir // in use, left by a crash, and the next
+	for i := range dirs {
+		d, err := newTempDir()
+		h.must(err)
+		defer d.remove() //nolint:errcheck // the test's folder goes anyway
+		dirs[i] = d
+
+		earlier := time.Now().Add(-time.Hour)
+		h.must(os.Chtimes(d.lock.Path(), earlier, earlier))
+		if i == 1 {
+			h.must(d.lock.Unlock())
+		}
+	}
+
+	for i, d := range dirs {
+		if _, err := os.Stat(d.path); (err != nil) != (i == 1) {
+			t.Errorf("directory %d: %v", i, err)
+		}
+	}
+}
