@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: bench-buckets.sh [-mb N] [-rounds N] HEARTH WEED SCRATCH_DIR
+# Usage: bench-buckets.sh [-mb N] [-rounds N] [-only files|events] HEARTH WEED SCRATCH_DIR
 # Benchmarks off-site backups beside restic, and content in a bucket beside the
 # local store. docs/performance.md describes the method. Run it under confine.sh.
 set -euo pipefail
@@ -10,16 +10,18 @@ fail() {
 	exit 1
 }
 
-mb=1000 rounds=3
+mb=1000 rounds=3 only=""
 while (($# > 3)); do
 	case $1 in
 	-mb) mb=$2 ;;
 	-rounds) rounds=$2 ;;
-	*) fail "unknown flag $1: use -mb or -rounds" ;;
+	-only) only=$2 ;;
+	*) fail "unknown flag $1: use -mb, -rounds or -only" ;;
 	esac
 	shift 2
 done
 [[ $mb =~ ^[1-9][0-9]{1,4}$ && $rounds =~ ^[1-9][0-9]?$ ]] || fail "-mb takes 10 to 99999, and -rounds 1 to 99"
+[[ $only =~ ^(files|events|)$ ]] || fail "-only takes files or events"
 [[ $# == 3 && -x $1 && -x $2 ]] || fail "expected the programs hearth and weed, and a folder; install micromamba, or set HEARTH_WEED"
 [[ $(ip -oneline link show up | wc -l) == 1 ]] || fail 'this network namespace has more than loopback; use "make bench-buckets"'
 
@@ -31,7 +33,7 @@ unset "${!AWS_@}" "${!HEARTH_@}" "${!RESTIC_@}"
 export AWS_ACCESS_KEY_ID=bench AWS_SECRET_ACCESS_KEY=benchmark AWS_ENDPOINT_URL=http://127.0.0.1:9000 HEARTH_KEYRING=off
 export RESTIC_REPOSITORY=s3:$AWS_ENDPOINT_URL/bench/restic RESTIC_PASSWORD=benchmark RESTIC_CACHE_DIR=cache RESTIC_COMPRESSION=off
 
-declare -A port=([local]=2451 [bucket]=2452) pid=()
+declare -A port=([local]=2451 [bucket]=2452 [readings]=2453 [noise]=2454) pid=()
 
 # random FILE BYTES writes an old file, because Hearth would wait for a large new one.
 random() {
@@ -42,13 +44,13 @@ random() {
 # timed STEP SIDE COMMAND... records the seconds until the command's files are on disk, and its
 # peak memory in KiB. If $relay names a relay, that one's peak is added.
 timed() {
-	local result=../times/$1-$2 proc=${relay:+/proc/${pid[$relay]}} start end kib=0
+	local result=../times/$1-$2 output=$2.out proc=${relay:+/proc/${pid[$relay]}} start end kib=0
 	shift 2
 	sync --file-system .
 	[[ -z $proc ]] || echo 5 >"$proc/clear_refs" # resets the peak
 
 	start=$EPOCHREALTIME
-	command time --format %M --output peak "$@" >/dev/null
+	command time --format %M --output peak "$@" >"$output"
 	sync --file-system .
 	end=$EPOCHREALTIME
 
@@ -62,14 +64,13 @@ sync_folder() {
 		--data "$3-data" --relay "http://127.0.0.1:${port[$2]}"
 }
 
-# back_up STEP FLAG... backs up the relay "local" with both programs.
+# back_up STEP RELAY FLAG... backs up a relay with both programs.
 back_up() {
-	local step=$1 program
-	shift
+	local program
 	for program in "${programs[@]}"; do
 		case $program in
-		hearth) relay=local timed "$step" hearth "$hearth" backup s3://bench/hearth --data local "$@" ;;
-		restic) timed "$step" restic restic backup local ;;
+		hearth) relay=$2 timed "$1" hearth "$hearth" backup "s3://bench/hearth-$2" --data "$2" --json "${@:3}" ;;
+		restic) timed "$1" restic restic backup "$2" ;;
 		esac
 	done
 }
@@ -80,10 +81,10 @@ start_servers() {
 	timeout 2m sh -c 'until ss -Hltn sport = 9000 | grep -q .; do sleep 0.2; done' || fail "SeaweedFS did not start: $(tail seaweedfs.log)"
 	restic init >/dev/null # creates the bucket
 
-	mkdir local bucket
+	mkdir "${!port[@]}"
 	echo '{"blob_store": "s3://bench/content"}' >bucket/settings.json
-	for store in local bucket; do
-		"$hearth" serve --data $store --listen "127.0.0.1:${port[$store]}" --log-level error >/dev/null &
+	for store in "${!port[@]}"; do
+		"$hearth" serve --data "$store" --listen "127.0.0.1:${port[$store]}" --log-level error >/dev/null &
 		pid[$store]=$!
 	done
 	sleep 12 # a relay verifies itself after ten seconds
@@ -109,28 +110,35 @@ measure_content() {
 }
 
 measure_backups() {
-	back_up first --recipient "$(age-keygen -y ../key.txt)"
-	back_up unchanged
+	back_up first local --recipient "$recipient"
+	back_up unchanged local
 	timed open restic restic cat config
 
 	random local-sender/new $((mb * 10000))
 	sync_folder untimed local local-sender
-	back_up changed
+	back_up changed local
 
 	for program in "${programs[@]}"; do
 		case $program in
-		hearth) timed restore hearth "$hearth" restore s3://bench/hearth --identity ../key.txt --data hearth/local ;;
+		hearth) timed restore hearth "$hearth" restore s3://bench/hearth-local --identity ../key.txt --data hearth/local ;;
 		restic) timed restore restic restic restore latest --target restic ;;
 		esac
 		diff --recursive --brief --exclude=tmp local/blobs "$program/local/blobs"
 		"$hearth" verify --data "$program/local" >/dev/null
 	done
-
-	"$hearth" publish events - --data local <../events >/dev/null
-	back_up untimed
-	"$hearth" publish events '{"type": "bench"}' --data local >/dev/null
-	back_up entries
 }
+
+# measure_events KIND fills the relay of that name with the events in the file of that name.
+measure_events() {
+	"$hearth" publish events - --data "$1" <"../$1" >/dev/null
+	back_up untimed "$1" --recipient "$recipient"
+	"$hearth" publish events '{"type": "bench"}' --data "$1" >/dev/null
+	back_up "$1" "$1"
+	grep --only-matching --perl-regexp '"bytes": ?\K\d+' hearth.out >"../times/$1-bytes"
+}
+
+# batches groups the events on its input by 100.
+batches() { awk '{ printf "%s{\"event\": %s}%s", NR % 100 == 1 ? "{\"events\": [" : ",", $0, NR % 100 ? "" : "]}\n" }'; }
 
 # median STEP-SIDE prints the median of the seconds.
 median() { sort --general-numeric-sort "times/$1" | awk -v n="$rounds" 'NR == int(n / 2) + 1 { print $1 }'; }
@@ -152,12 +160,19 @@ trap 'stop_servers; rm -rf "$scratch"' EXIT
 mkdir library times
 echo correct horse battery staple >passphrase
 age-keygen -o key.txt 2>/dev/null
-for ((i = 0; i < mb / 5; i++)); do random library/photo$i 3000000; done
-for i in 1 2; do random library/video$i $((mb * 200000)); done
+recipient=$(age-keygen -y key.txt)
 
-# Events of 1 kB in batches of 100, a fifth of the library's size.
-head --bytes $((mb * 150000)) /dev/urandom | base64 --wrap 1000 |
-	awk '{ printf "%s{\"event\": {\"type\": \"bench\", \"text\": \"%s\"}}%s", NR % 100 == 1 ? "{\"events\": [" : ",", $0, NR % 100 ? "" : "]}\n" }' >events
+if [[ $only != events ]]; then
+	for ((i = 0; i < mb / 5; i++)); do random library/photo$i 3000000; done
+	for i in 1 2; do random library/video$i $((mb * 200000)); done
+fi
+
+# Each kind of events has a fifth of the library's size. A reading takes 275 bytes with its envelope.
+if [[ $only != files ]]; then
+	seq $((mb * 200000 / 27500 * 100)) |
+		awk '{ printf "{\"type\": \"reading\", \"sensor\": \"room%d\", \"celsius\": %.1f}\n", NR % 8, 18 + 6 * rand() }' | batches >readings
+	head --bytes $((mb * 150000)) /dev/urandom | base64 --wrap 1000 | sed 's/.*/{"type": "bench", "text": "&"}/' | batches >noise
+fi
 
 for ((round = 1; round <= rounds; round++)); do
 	echo "Round $round of $rounds" >&2
@@ -167,19 +182,32 @@ for ((round = 1; round <= rounds; round++)); do
 	mkdir round
 	cd round
 	start_servers
-	measure_content
-	measure_backups
+	if [[ $only != events ]]; then
+		measure_content
+		measure_backups
+	fi
+	if [[ $only != files ]]; then
+		measure_events readings
+		measure_events noise
+	fi
 	stop_servers
 	cd ..
 	rm -rf round
 done
+
+if [[ $only != files ]]; then
+	heading restic Hearth
+	for kind in readings noise; do
+		row "second backup, $((mb / 5)) MB of $kind: $(numfmt --to=si --format='%.1f' --suffix=B <times/$kind-bytes) uploaded" $kind restic hearth –
+	done
+fi
+[[ $only != events ]] || exit 0
 
 heading restic Hearth
 row "first backup of $mb MB" first restic hearth "1.0 ×"
 row "second backup, unchanged" unchanged restic hearth "1.0 ×"
 row "second backup, 1 % new" changed restic hearth "1.0 ×"
 row "restore" restore restic hearth –
-row "second backup, $((mb / 5)) MB of events and one new" entries restic hearth –
 printf "\nEach of restic's times includes %.2f s to open its repository.\n" "$(median open-restic)"
 
 heading "Local store" Bucket
