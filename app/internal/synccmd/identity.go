@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
 	"hearth/internal/recovery"
+	"hearth/relay/durable"
 )
 
 func readIdentities(path string) (identities []age.Identity, err error) {
@@ -59,6 +60,10 @@ func (s *session) findSealed(ctx context.Context, stream string, byName bool) (f
 
 // joinSealed joins a folder with the recovery file. It never creates a stream.
 func (c *Sync) joinSealed(ctx context.Context, s *session, out io.Writer) (*foldersync.Folder, error) {
+	if err := durable.MakeFolder(s.state); err != nil { // finding the local relay records it there
+		return nil, err
+	}
+
 	sealed, err := s.findSealed(ctx, s.Stream, c.Stream == "")
 	if err != nil {
 		return nil, err
