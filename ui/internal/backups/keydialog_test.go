@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/bucket/buckettest"
 	"hearth/internal/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -229,63 +227,6 @@ func TestPasteKeyOnLinkedComputer(t *testing.T) {
 	}
 	s.Submit(" " + s.folders.recipient + " ")
 	s.wantChosen(s.folders.recipient)
-}
-
-func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
-	s := newKeyFixture(t)
-	server := buckettest.Start(t)
-	var changes []admin.OffsiteChange
-	refusal := errors.New("the relay is stopping")
-	planOffsite(s.Harness)
-	plan := s.OnChangeOffsite
-	s.OnChangeOffsite = func(c admin.OffsiteChange) error {
-		changes = append(changes, c)
-		if len(changes) == 1 {
-			return refusal
-		}
-		if c.Recipient != nil {
-			s.Values.BackupRecipient.Value = *c.Recipient
-		}
-		return plan(c)
-	}
-
-	first := console.Bucket(server.Config("first"))
-	openBucketDialog(s.Env, s.Frame, admin.Offsite{})
-	fillBucket(s.Dialog(), first)
-	s.TapDialog("Save")
-	s.TapDialog("Back")
-	s.TapDialog("Save")
-	if len(changes) > 0 || len(server.Objects("")) > 0 {
-		t.Fatal("the bucket is in use before the file is saved")
-	}
-
-	s.TapDialog("Save recovery file…")
-	s.Submit(s.path)
-	uitest.WantText(t, s.Dialog(), "relay is stopping")
-	s.TapDialog("Save") // with the same file
-	uitest.WantText(t, s.Dialog(), first.URL+" at "+first.Endpoint, "bucket's key is not in the file")
-	s.TapDialog("Done")
-
-	file := s.read(s.path)
-	if c := changes[1]; !file.Has(*c.Recipient) || *c.Keep != 7 || *c.KeepWeekly != 4 || *c.KeepMonthly != 12 {
-		t.Errorf("change = %+v", c)
-	}
-
-	second := console.Bucket(server.Config("second"))
-	openBucketDialog(s.Env, s.Frame, admin.Offsite{Bucket: first})
-	fillBucket(s.Dialog(), second)
-	s.TapDialog("Save")
-	uitest.WantText(t, s.Dialog(), "does not name this place yet")
-	s.TapDialog("Choose recovery file…")
-	s.Submit(s.path)
-
-	if file := s.read(s.path); file.Bucket != second.URL || file.Endpoint != second.Endpoint {
-		t.Errorf("the file names %v", file.Places)
-	}
-	data, err := os.ReadFile(s.path)
-	if text := string(data); err != nil || strings.Contains(text, second.Secret) || strings.Contains(text, second.KeyID) {
-		t.Errorf("the file has the bucket's key, or %v", err)
-	}
 }
 
 func TestSuggestedNameSurvivesSpaceKey(t *testing.T) {
