@@ -93,6 +93,8 @@ func TestAdministratorCommands(t *testing.T) {
 	startShared(nas)
 	awaitStatus(t, laptop, `"status": "connected"`, true)
 	laptop.Run(0, "Freed 1", "cleanup", photos, "--keep", "0", "--yes")
+	recoveryFile := filepath.Join(files, "recovery.txt")
+	laptop.Run(0, backups, "recovery", "create", recoveryFile, "--backups-only")
 
 	laptop.Run(0, "is not an administrator", "keys", "admin", saved.Name, "--off")
 	laptop.Run(1, "hearth keys admin", "cleanup", photos, "--keep", "0", "--yes")
@@ -101,10 +103,14 @@ func TestAdministratorCommands(t *testing.T) {
 	laptop.Run(0, "bell", "rules", "list")
 	laptop.Run(0, "", "sync", photos, "--once")
 	laptop.Run(0, "link", "status")
+	laptop.Run(1, "is not an administrator", "recovery", "create", recoveryFile+".new")
+	laptop.Run(0, `"state": "not_chosen"`, "recovery", "--json")
+	laptop.Run(0, "the file is unchanged", "recovery", "add", recoveryFile)
 
 	nas.Run(0, "is an administrator", "keys", "admin", saved.Name)
 	laptop.Run(0, "Revoked", "keys", "revoke", saved.Name)
 	laptop.Run(1, "revoked", "keys", "list")
 	stopGracefully(t, running)
 	laptop.Run(1, "the link is not running", "keys", "list")
+	laptop.Run(1, "the link is not running", "recovery", "create", recoveryFile+".new")
 }

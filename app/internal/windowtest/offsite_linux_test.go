@@ -2,6 +2,7 @@ package windowtest
 
 import (
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/bucket/buckettest"
+	"hearth/internal/recovery"
 )
 
 // TestMain keeps the developer's bucket key away from the programs that the tests start.
@@ -22,8 +24,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// The mouse buttons of X that turn the wheel.
-const wheelUp, wheelDown = "4", "5"
+// wheelDown is the mouse button of X that turns the wheel down.
+const wheelDown = "5"
 
 // scroll turns the wheel over the screen until it reaches an end.
 func (d *desktop) scroll(wheel string) {
@@ -61,36 +63,33 @@ func TestOffsiteBackup(t *testing.T) {
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
 	b := startBucket(t, network).Config("my relay")
-	fillBucket := func() {
-		d.waitForText("Endpoint")
-		d.fill(b.URL, b.Endpoint, "", b.KeyID, b.Secret)
-	}
 
 	d.Run(0, "", "publish", "diary", `{"type":"precious"}`)
 	d.press("ctrl+8")
-	d.waitForText("At home")
-	d.scroll(wheelDown)
 	d.click("Set up")
+	d.waitForText("Endpoint")
+	d.fill(b.URL, b.Endpoint, "", b.KeyID, b.Secret)
+	d.click("Test connection")
+	d.waitForText("The connection works")
+	d.click("Optional")
+	d.press("Return")
+
 	d.waitForText("Hearth keeps no copy")
 	d.press("space")
 	d.waitForText("Save the recovery file")
 	d.submitText("my key.txt")
 	d.waitForText("New backups are encrypted")
 	d.press("space")
-	fillBucket()
-	d.click("Test connection")
-	d.waitForText("The connection works")
-	d.click("Optional")
-	d.press("Return")
-	d.waitForText("Last backup: never. Next")
-	d.scroll(wheelDown)
-	d.waitForText("Every day")
-	d.clickLast("Back up now")
-	d.waitForText("Last backup: just now")
-	d.scroll(wheelDown)
-	d.waitForText("Off-site backups")
+	if file, err := recovery.Read(filepath.Join(d.home, "my key.txt")); err != nil || file.Bucket != b.URL || file.Endpoint != b.Endpoint {
+		t.Fatalf("the recovery file does not name the bucket: %v", err)
+	}
 
-	d.scroll(wheelUp)
+	d.click("Back up now")
+	d.waitForText("just now")
+
+	d.click("Backup settings")
+	d.waitForText("Schedule")
+	d.scroll(wheelDown)
 	d.click("Turn off")
 	d.waitForText("Anyone who has a new backup")
 	d.press("Tab", "Tab", "space")
