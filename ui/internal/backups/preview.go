@@ -20,7 +20,6 @@ const foldersNote = "Files in synced folders do not change. To get earlier files
 type preview struct {
 	console.RestorePreview
 	folders     []admin.BackupFolder // empty if unknown
-	unreachable []string             // see [admin.BackupContents]
 	replaces    string               // see [RestoreDialog]
 
 	hasRecoveryFile bool
@@ -35,10 +34,9 @@ func (p *preview) load(ctx context.Context, r console.Restorer, request console.
 	}
 
 	defer reader.CloseBackup()
-	contents, err := reader.ListBackup(ctx, request, progress)
-	if err == nil && contents.Made.Equal(p.Made) {
+	contents, err := reader.ListBackup(ctx, p.Request, progress)
+	if err == nil {
 		p.folders = contents.Folders
-		p.unreachable = contents.Unreachable
 	}
 	return ctx.Err()
 }
@@ -62,8 +60,8 @@ func (p preview) content() fyne.CanvasObject {
 	warning.SetOrHide(strings.TrimSpace(p.linkNote() + " " + consequences(p.RestoreSummary)))
 
 	other := widgets.NewMessage(theme.ColorNameWarning)
-	if len(p.unreachable) > 0 {
-		other.SetOrHide("A newer backup may be in a place that Hearth could not read. " + oneLine(strings.Join(p.unreachable, " ")))
+	if len(p.SourceNotes) > 0 {
+		other.SetOrHide("This may not be the newest backup: " + oneLine(strings.TrimSuffix(strings.Join(p.SourceNotes, "; "), ".")) + ".")
 	}
 
 	page := widgets.Page(text(p.verdict()), other)

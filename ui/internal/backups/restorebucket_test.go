@@ -21,6 +21,10 @@ func (bucketRestorer) PreviewRestore(_ context.Context, r console.RestoreRequest
 		err = errors.New("the key is wrong")
 	}
 	p.URL = sampleBucket.URL + "/newest.backup.age"
+	if r.Bucket.URL == "" { // the recovery file names the places
+		p = console.RestorePreview{SourceNotes: []string{"a newer backup is damaged"}}
+		p.Request = console.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: r.RecoveryFile}
+	}
 	return p, err
 }
 

@@ -131,7 +131,7 @@ func (d *RestoreDialog) preview() {
 
 // confirm shows a preview. Its button is red if the restore can cost data.
 func (d *RestoreDialog) confirm(p preview) {
-	request := d.pin(p.URL)
+	request := d.pin(p.RestorePreview)
 	button := widgets.PrimaryButton("Restore", func() { d.restore(request, p) })
 	switch {
 	case p.incomplete():

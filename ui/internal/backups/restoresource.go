@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"strings"
@@ -141,20 +142,19 @@ func (d *RestoreDialog) isService() bool {
 	return command != ""
 }
 
-// pin returns the request for the backup that a preview has chosen, because a newer one may
+// pin returns the request for the backup that a preview has shown, because a newer one may
 // appear meanwhile.
-func (d *RestoreDialog) pin(source string) console.RestoreRequest {
-	r := d.request
-	switch {
-	case source == "":
-	case !strings.HasPrefix(source, "s3://"):
-		r.File = source
-	case d.usesPlaces():
-		r.Bucket.URL = source
-		r.Bucket.Endpoint = d.places.Endpoint
-		r.Bucket.Region = d.places.Region
-	default:
-		r.Bucket.URL = source
+func (d *RestoreDialog) pin(p console.RestorePreview) console.RestoreRequest {
+	r := p.Request
+	if r == (console.RestoreRequest{}) { // another program's restorer names only the URL
+		r = d.request
+		r.Bucket.URL = cmp.Or(p.URL, r.Bucket.URL)
+	}
+
+	// The schedule needs the typed key even if the backup folder had the newest backup.
+	if r.Bucket.KeyID == "" {
+		r.Bucket.KeyID = d.request.Bucket.KeyID
+		r.Bucket.Secret = d.request.Bucket.Secret
 	}
 	return r
 }

@@ -77,7 +77,7 @@ func TestRestoreFromRecoveryFile(t *testing.T) {
 		{Name: "taxes", Stored: 2e6},
 	}
 	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer {
-		return listingRestorer{Restorer: bucketRestorer{r}, contents: admin.BackupContents{Folders: folders, Unreachable: []string{"/mnt/nas is missing."}}}
+		return listingRestorer{Restorer: bucketRestorer{r}, contents: admin.BackupContents{Folders: folders}}
 	})
 	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas", Bucket: sampleBucket.URL, Endpoint: sampleBucket.Endpoint, Region: sampleBucket.Region})
 	f.dialog.OpenRecoveryFile()
@@ -89,30 +89,26 @@ func TestRestoreFromRecoveryFile(t *testing.T) {
 	f.enterKey("id", "typo")
 	uitest.WantText(t, f.Dialog(), "The key is wrong.")
 	f.enterKey(" id ", sampleBucket.Secret)
-	uitest.WantText(t, f.Dialog(), "Pictures 20 60 MB desk", "taxes locked 2.0 MB", "covers them: “taxes”", "/mnt/nas is missing.")
+	uitest.WantText(t, f.Dialog(), "Pictures 20 60 MB desk", "taxes locked 2.0 MB", "covers them: “taxes”", "newest backup: a newer backup is damaged.")
 	uitest.WantNoText(t, f.Dialog(), "do not change")
 	if slices.ContainsFunc(uitest.FindAll[*widgets.Button](f.Dialog()), func(b *widgets.Button) bool { return b.Importance == widget.DangerImportance }) {
 		t.Error("an empty computer has a red button")
 	}
 
 	f.TapDialog("Restore")
-	want := console.RestoreRequest{Bucket: sampleBucket, RecoveryFile: path}
-	want.Bucket.URL += "/newest.backup.age"
+	want := console.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: path, Bucket: console.Bucket{KeyID: "id", Secret: sampleBucket.Secret}}
 	if f.request != want || f.restored.RecoveryFile != path || !f.restored.NewRelay || len(f.restored.Folders) != 2 {
 		t.Errorf("request = %#v, result %+v; want %#v", f.request, f.restored, want)
 	}
 }
 
 func TestRecoveryFileWithoutBucket(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer {
-		r.preview.URL = "/mnt/nas/newest.backup.age"
-		return r
-	})
+	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return r })
 	named := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"})
 	f.dialog.OpenRecoveryFile()
 	f.Submit(named)
 	f.TapDialog("Restore")
-	if want := (console.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: named}); f.request != want {
+	if want := (console.RestoreRequest{RecoveryFile: named}); f.request != want {
 		t.Errorf("request = %#v, want %#v", f.request, want)
 	}
 
