@@ -29,3 +29,27 @@ func TestCompression(t *testing.T) {
 		}
 	}
 }
+
+// A backup needs room for what the previous one took, and for the new entries in full.
+func TestRoomForCompressedBackup(t *testing.T) {
+	l := newLibrary(t, backup.Plan{Keep: 1, Incremental: true})
+	l.writeZeros(2_000_000)
+	wantNoSpace := func() {
+		t.Helper()
+		_, err := l.mgr.BackUp(t.Context(), "", nil)
+		wantError[*backup.NoSpaceError](t, err)
+	}
+
+	l.free = 500_000
+	wantNoSpace()
+
+	l.free = 0
+	l.backUp()
+
+	l.free = 500_000
+	write(t, l.db, "notes", 1, 300_000)
+	l.backUp()
+
+	write(t, l.db, "notes", 1, 300_000)
+	wantNoSpace()
+}

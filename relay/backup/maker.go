@@ -91,6 +91,8 @@ type job struct {
 
 	compressed bool
 	entryBytes uint64 // of the entries' data when the backup starts
+	plainSize  uint64 // see entry.PlainSize
+	previous   entry  // the destination's newest backup, if any
 
 	streams int
 	entries uint64
@@ -154,6 +156,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			recipients: recipients,
 			progress:   progress,
 			compressed: p.Incremental,
+			previous:   marker.last(),
 			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: marker.last().DamagedCopies},
 		}
 		k, err := j.attempt(ctx, copies)
@@ -265,6 +268,9 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 		Loss:          j.blobs.loss,
 		DamagedCopies: j.blobs.damaged,
 	}
+	if j.compressed {
+		e.PlainSize = j.plainSize
+	}
 	if j.latest.Head > 0 {
 		e.Latest = protocol.Cursor{Stream: j.latest.Identity, Seq: j.latest.Head, Link: j.latest.Link}.String()
 	}
@@ -288,15 +294,27 @@ func (j *job) plan(ctx context.Context, copies *copyIndex) (totals store.Totals,
 
 	j.total = 2 * (totals.Bytes + blobBytes)
 	j.entryBytes = totals.Bytes
+	j.plainSize = totals.Bytes + entryOverhead*totals.Entries
 	j.throttle = j.newThrottle()
 	if j.Free != nil {
-		need := totals.Bytes + entryOverhead*totals.Entries + blobBytes
+		need := j.estimateFile() + blobBytes
 		free := j.Free(j.folder)
 		if free > 0 && free < need {
 			return totals, &NoSpaceError{Folder: j.folder, Need: need, Free: free}
 		}
 	}
 	return totals, nil
+}
+
+// estimateFile returns the size of the backup's file without blobs. It expects only the entries of
+// the previous backup to shrink, and by as much as they did then.
+func (j *job) estimateFile() uint64 {
+	previous := j.previous
+	hasGrown := !previous.Other && previous.PlainSize > 0 && previous.PlainSize <= j.plainSize
+	if !j.compressed || !hasGrown {
+		return j.plainSize
+	}
+	return min(j.plainSize, uint64(previous.Bytes)+j.plainSize-previous.PlainSize)
 }
 
 // write writes the backup file. The relay does not have the owner's secret key, so an
