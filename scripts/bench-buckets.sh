@@ -134,7 +134,7 @@ measure_events() {
 	back_up untimed "$1" --recipient "$recipient"
 	"$hearth" publish events '{"type": "bench"}' --data "$1" >/dev/null
 	back_up "$1" "$1"
-	grep --only-matching --perl-regexp '"bytes": ?\K\d+' hearth.out >"../times/$1-bytes"
+	grep --only-matching --perl-regexp '"bytes": ?\K\d+' hearth.out | sed -n 1p >"../times/$1-bytes"
 }
 
 # batches groups the events on its input by 100.

@@ -34,6 +34,7 @@ const (
 	kindStream     = 'S'
 	kindBlob       = 'B'
 	kindSegment    = 'R'
+	kindBare       = 'L'
 	kindAutomation = 'A'
 	kindBlock      = 'Z'
 	kindEnd        = 'E'

@@ -284,6 +284,7 @@ func FuzzReader(f *testing.F) {
 	f.Add(contents{}.write(f))
 	f.Add(withBlobs().write(f))
 	f.Add(compressed(withBlobs()).write(f))
+	f.Add(zeroEntries(3).write(f))
 	f.Add(withFile(make([]byte, 10_000)).write(f))
 	for _, data := range invalidBlocks(f) {
 		f.Add(data)

@@ -43,11 +43,7 @@ var ErrNoBlobs = errors.New("an archive whose manifest counts no blobs cannot ho
 var ErrBlobContent = errors.New("its content does not match its hash")
 
 // BlobStream is like [Writer.Stream] for a stream that has blobs enabled.
-func (w *Writer) BlobStream(s store.Stream) error {
-	record := recordOf(s)
-	record.Blobs = true
-	return w.writeJSON(kindStream, record)
-}
+func (w *Writer) BlobStream(s store.Stream) error { return w.startStream(s, true) }
 
 // Blob writes a blob. A stream's blobs precede its segments, in ascending order of ID.
 func (w *Writer) Blob(b Blob) error {

@@ -15,7 +15,7 @@ const (
 	maxBlock = recordHeaderLen + maxRecord
 
 	// maxExpansion limits the ratio of a block's records to its body, so that a small file cannot
-	// fill a disk. Events reach about 7.
+	// fill a disk. Events reach about 20.
 	maxExpansion = 100
 
 	// blockHeaderLen covers the size of a block's records.
@@ -37,7 +37,7 @@ type compressor struct {
 }
 
 func newCompressor() (*compressor, error) {
-	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedDefault), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(blockSize))
+	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(blockSize))
 	return &compressor{encoder: encoder}, err
 }
 

@@ -13,6 +13,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"hearth/relay/archive"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
 )
 
 // The limits in docs/archive-format.md.
@@ -59,6 +61,75 @@ func TestCompressionExtremes(t *testing.T) {
 	}
 }
 
+// Entries that compress well take less room than their links would.
+func TestLinksTakeNoRoom(t *testing.T) {
+	const entries = 1000
+	m := zeroEntries(entries)
+	file := m.write(t)
+	got, err := read(bytes.NewReader(file))
+	if err != nil || !bytes.Equal(got.Segments[0][0].Wire, m.Segments[0][0].Wire) || len(file) > 8*entries {
+		t.Errorf("%d entries take %d bytes, or do not read back: %v", entries, len(file), err)
+	}
+}
+
+// zeroEntries returns a compressed archive with one stream and one segment.
+func zeroEntries(count int) contents {
+	s, r := oneEntryStream()
+	chain := protocol.NewChain(0, protocol.Genesis(s.Identity))
+	data := make([]byte, 100)
+	r.Wire = nil
+	for range count {
+		link := chain.Next(s.Epoch, data)
+		r.Wire = protocol.Entry{Seq: chain.Seq(), Epoch: s.Epoch, Link: link, Data: data, EndsBatch: true}.Append(r.Wire)
+	}
+
+	r.Count = count
+	r.Bytes = count * len(data)
+	s.Head = chain.Seq()
+	s.Link = chain.Link()
+	s.Bytes = uint64(r.Bytes)
+	return compressed(contents{Streams: []store.Stream{s}, Segments: [][]store.Segment{{r}}, Automation: make([][]store.AutomationRecord, 1)})
+}
+
+// Leaving out the links hides no corruption of the source.
+func TestCorruptSourceIsNotHealed(t *testing.T) {
+	for at := range zeroEntries(3).Segments[0][0].Wire {
+		m := zeroEntries(3)
+		m.Segments[0][0].Wire[at] ^= 1
+		_, err := read(bytes.NewReader(m.write(t)))
+		if _, ok := errors.AsType[*archive.CorruptError](err); !ok {
+			t.Errorf("byte %d: got %v, want a *CorruptError", at, err)
+		}
+	}
+}
+
+// The link in the stream's record proves a bare segment, even if all checksums are right.
+func TestForgedBareSegment(t *testing.T) {
+	m := zeroEntries(1)
+	m.Manifest.Compressed = false
+	file := m.write(t)
+	stream := bytes.Index(file, []byte(`{"space"`)) - 5
+	records := file[stream : len(file)-45]
+	wire := len(records) - len(m.Segments[0][0].Wire)
+	link := bytes.Index(records, m.Streams[0].Link[:])
+	records[bytes.LastIndexByte(records[:wire], '}')+1] = 'L'
+
+	want := func(valid bool, version byte, manifest string) {
+		t.Helper()
+		if _, err := read(bytes.NewReader(sealRecords(version, manifest, records, 2))); valid != (err == nil) {
+			t.Errorf("got %v, want valid = %v", err, valid)
+		}
+	}
+	want(false, 4, compressedManifest) // it has a link
+
+	clear(records[link : link+32])
+	want(true, 4, compressedManifest)
+	want(false, 2, `{}`)
+
+	records[link+50] ^= 1 // in the data
+	want(false, 4, compressedManifest)
+}
+
 func TestSizeIgnoresCompression(t *testing.T) {
 	file := withFile(make([]byte, 1<<20)).write(t)
 	r, err := archive.NewReader(bytes.NewReader(file))
@@ -92,8 +163,12 @@ func block(t fataler, size int, records []byte) []byte {
 
 // seal returns an archive with a valid checksum, in which records stands for one record.
 func seal(version byte, manifest string, records []byte) []byte {
+	return sealRecords(version, manifest, records, 1)
+}
+
+func sealRecords(version byte, manifest string, records []byte, count uint64) []byte {
 	data := slices.Concat([]byte("HEARTH-ARCHIVE"), []byte{version, '\n'}, record('M', []byte(manifest)), records)
-	data = binary.BigEndian.AppendUint64(append(data, 'E', 0, 0, 0, 40), 2)
+	data = binary.BigEndian.AppendUint64(append(data, 'E', 0, 0, 0, 40), 1+count)
 	sum := sha256.Sum256(data)
 	return append(data, sum[:]...)
 }

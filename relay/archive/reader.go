@@ -11,6 +11,7 @@ import (
 	"hash"
 	"io"
 
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -171,8 +172,8 @@ func (r *Reader) Next() (Record, error) {
 		return r.readStream(body)
 	case kindBlob:
 		return r.readBlob(body)
-	case kindSegment:
-		return r.readSegment(body)
+	case kindSegment, kindBare:
+		return r.readSegment(body, kind == kindBare)
 	case kindAutomation:
 		return r.readAutomation(body)
 	default:
@@ -250,14 +251,21 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 	return Record{Stream: &stream, BlobsEnabled: s.Blobs}, nil
 }
 
-func (r *Reader) readSegment(body []byte) (Record, error) {
+func (r *Reader) readSegment(body []byte, bare bool) (Record, error) {
 	segment, ok := parseSegment(body)
 	if !ok || r.verifier == nil || r.segmentsDone {
 		return Record{}, r.corrupt(nil, "invalid or misplaced segment")
 	}
 
+	if bare {
+		chain := protocol.NewChain(r.verifier.Seq(), r.verifier.Link())
+		if !r.manifest.Compressed || !fillLinks(segment.Wire, chain) {
+			return Record{}, r.corrupt(nil, "invalid or misplaced bare segment")
+		}
+	}
+
 	hashJob, err := r.verifier.Take([]store.Segment{segment})
-	if err == nil {
+	if err == nil && !bare { // checkStreamEnd checks the links that were just computed
 		err = hashJob.Check()
 	}
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"hash"
 	"io"
 
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -22,7 +23,8 @@ type Writer struct {
 	buffer   []byte
 	hasBlobs bool
 
-	compressor *compressor // nil unless the archive is compressed
+	compressor *compressor     // nil unless the archive is compressed
+	chain      *protocol.Chain // of the current stream; nil unless its segments are bare
 }
 
 // NewWriter writes the archive header and manifest to out.
@@ -67,10 +69,28 @@ func (w *Writer) Command(c store.SavedResult) error {
 }
 
 // Stream starts a stream. s is its state after the last segment.
-func (w *Writer) Stream(s store.Stream) error { return w.writeJSON(kindStream, recordOf(s)) }
+func (w *Writer) Stream(s store.Stream) error { return w.startStream(s, false) }
+
+func (w *Writer) startStream(s store.Stream, blobs bool) error {
+	if w.compressor != nil {
+		w.chain = protocol.NewChain(0, protocol.Genesis(s.Identity))
+	}
+
+	record := recordOf(s)
+	record.Blobs = blobs
+	return w.writeJSON(kindStream, record)
+}
 
 // Run writes a segment of the current stream.
 func (w *Writer) Run(r store.Segment) error {
+	if w.chain != nil {
+		w.buffer = appendSegment(w.buffer[:0], r)
+		if clearLinks(w.buffer[len(w.buffer)-len(r.Wire):], w.chain) {
+			return w.writeRecord(kindBare, w.buffer)
+		}
+		w.chain = nil // the stream is corrupt, and a reader must see that
+	}
+
 	w.buffer = appendSegment(w.buffer[:0], r)
 	return w.writeRecord(kindSegment, w.buffer)
 }

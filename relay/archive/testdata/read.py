@@ -121,7 +121,7 @@ class Stream:
             require(embedded == 0 and not content, "unexpected blob content")
         self.last_blob = blob_id
 
-    def segment(self, record: bytes) -> None:
+    def segment(self, record: bytes, bare: bool) -> None:
         b = Reader(record)
         first, count, size, written = struct.unpack(">QQQQ", b.take(32))
         require(first == self.seq + 1 and count > 0 and written < 253402300800000, "invalid segment header")
@@ -132,8 +132,9 @@ class Stream:
             require(seq == self.seq + 1, "wrong position")
             require(epoch == self.epoch or epoch > self.epoch and self.batch_ended, "wrong epoch")
             head = struct.pack(">QIQ", seq, epoch, len(data))
-            require(link == hashlib.sha256(self.link + head + data).digest(), "wrong link")
-            self.seq, self.epoch, self.link, self.batch_ended = seq, epoch, link, ends
+            computed = hashlib.sha256(self.link + head + data).digest()
+            require(link == (bytes(32) if bare else computed), "wrong link")
+            self.seq, self.epoch, self.link, self.batch_ended = seq, epoch, computed, ends
             if self.record["kind"] == "events":
                 self.event(envelope(data))
             self.bytes += len(data)
@@ -191,7 +192,7 @@ def read(data: bytes) -> list[list[str | int]]:
     b = Reader(data)
     require(re.fullmatch(b"HEARTH-ARCHIVE[\1-\4]\n", b.take(16)), "invalid archive")
     version = data[14]
-    known = {1: "MFSR", 2: "MFTCSRA", 3: "MFTCSBRA", 4: "MFTCSBRA"}[version]
+    known = {1: "MFSR", 2: "MFTCSRA", 3: "MFTCSBRA", 4: "MFTCSBRLA"}[version]
     streams, kinds, types, spaces = [], "", set(), False
     for kind, body in records(b, version):
         if kind == "E":
@@ -228,7 +229,7 @@ def read(data: bytes) -> list[list[str | int]]:
             streams.append(Stream(body))
         else:
             require(streams and kinds[-2:-1] != "A", "misplaced segment")
-            streams[-1].segment(body)
+            streams[-1].segment(body, kind == "L")
     if streams:
         streams[-1].end()
     require(len(body) == 40 and Reader(body).number(8) == len(kinds), "records are missing")
