@@ -119,7 +119,7 @@ func (v *Screen) listJoinable(list []admin.RelayFolder) {
 	v.onRelay.Hidden = len(list) == 0
 	v.onRelay.Objects = []fyne.CanvasObject{widgets.Bold("On the relay")}
 	if len(v.cards) == 0 {
-		v.onRelay.Add(widgets.NewParagraph("Join to get your files back, or to share them. You need the folder's passphrase or the recovery file.", style.ColorMuted))
+		v.onRelay.Add(widgets.NewParagraph("To get a folder's files, you need its passphrase or the recovery file.", style.ColorMuted))
 	}
 	for _, f := range list {
 		name := widgets.Bold(printable(f.Name))
