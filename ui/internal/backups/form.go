@@ -107,7 +107,7 @@ func (f *form) showSchedule() {
 	f.schedule.show(console.Backups{
 		Every: v.BackupEvery.Value, At: v.BackupAt.Value,
 		Keep: v.BackupKeep.Value, KeepWeekly: v.BackupKeepWeekly.Value, KeepMonthly: v.BackupKeepMonthly.Value,
-		Kept: f.state.Kept,
+		Kept: f.state.Kept, Failed: f.state.Failed,
 	}, supportsPeriods(v))
 }
 

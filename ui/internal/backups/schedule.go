@@ -124,20 +124,32 @@ func (f *scheduleForm) changePolicy(p retention.Policy) {
 		change.KeepMonthly = &p.Monthly
 	}
 
-	now := f.env.Now()
-	deleted := deletedByNextBackup(p, f.plan.Kept, now)
-	anyway := deletedByNextBackup(admin.RetentionOf(f.plan), f.plan.Kept, now)
-	if !slices.ContainsFunc(deleted, func(made time.Time) bool { return !slices.Contains(anyway, made) }) {
+	loss := describeLoss(p, f.plan, f.env.Now())
+	if loss == "" {
 		f.save(change)
 		return
 	}
 
 	// The list shows the saved policy until the user has answered.
 	f.reset()
-	title := "Delete " + format.Plural(len(deleted), "backup?", "backups?")
-	text := "With “" + keepLabel(p) + "”, the next backup deletes " + format.Number(len(deleted)) + " of the " + format.Number(len(f.plan.Kept)) +
-		" saved ones. The oldest of these is from " + format.Date(deleted[len(deleted)-1]) + ". You cannot get them back."
-	shell.Confirm(f.window, title, text, "Keep fewer", func() { f.save(change) })
+	shell.Confirm(f.window, keepLabel(p)+"?", loss+" You cannot get them back.", "Keep fewer", func() { f.save(change) })
+}
+
+// describeLoss says what the next backup deletes under p, or returns "" if the plan's policy deletes that too.
+func describeLoss(p retention.Policy, plan console.Backups, now time.Time) string {
+	current := admin.RetentionOf(plan)
+	shorter := p.Keep < current.Keep || p.Weekly < current.Weekly || p.Monthly < current.Monthly
+	if shorter && len(plan.Kept) == 0 && plan.Failed != "" {
+		return "Hearth cannot list the saved backups now. The next backup deletes any others."
+	}
+
+	deleted := deletedByNextBackup(p, plan.Kept, now)
+	anyway := deletedByNextBackup(current, plan.Kept, now)
+	if !slices.ContainsFunc(deleted, func(made time.Time) bool { return !slices.Contains(anyway, made) }) {
+		return ""
+	}
+	return fmt.Sprintf("The next backup deletes %d of the %d saved backups. The oldest of these is from %s.",
+		len(deleted), len(plan.Kept), format.Date(deleted[len(deleted)-1]))
 }
 
 // deletedByNextBackup returns the times of the backups that p deletes after a backup at now, newest first.

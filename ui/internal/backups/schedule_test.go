@@ -92,7 +92,7 @@ func TestShorterRetentionAsksFirst(t *testing.T) {
 	keep := v.form.schedule.keep
 
 	keep.SetSelected("Keep the last 3")
-	uitest.WantText(t, s.Dialog(), "Delete 5 backups?", "5 of the 7", format.Date(kept[6].Made))
+	uitest.WantText(t, s.Dialog(), "Keep the last 3?", "deletes 5 of the 7", format.Date(kept[6].Made))
 	s.TapDialog("Cancel")
 	uitest.WantText(t, v.content, "Keep the last 7")
 	wantChanges(t, s.Harness)
@@ -104,4 +104,12 @@ func TestShorterRetentionAsksFirst(t *testing.T) {
 	wantChanges(t, s.Harness,
 		console.BackupChange{BackupKeep: new(3), BackupKeepWeekly: new(0), BackupKeepMonthly: new(0)},
 		console.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(12)})
+}
+
+func TestShorterRetentionAsksWithoutList(t *testing.T) {
+	s, v := openSettings(t)
+	v.form.show(s.Values, console.Backups{Failed: "The share is not mounted."})
+	v.form.schedule.keep.SetSelected("Keep the last 1")
+	uitest.WantText(t, s.Dialog(), "cannot list the saved backups now")
+	wantChanges(t, s.Harness)
 }
