@@ -23,10 +23,12 @@ const (
 	// MaxFrom is the number of earlier streams that an entry can name.
 	MaxFrom = 64
 
-	// MaxStreamEntries and MaxStreamBytes limit how much of the stream a search for coverage reads.
-	// They fit hundreds of folders on each of a dozen computers.
+	// MaxStreamEntries limits how much of the stream a search for coverage reads. It fits hundreds
+	// of folders on each of a dozen computers.
 	MaxStreamEntries = 10_000
-	MaxStreamBytes   = 32 << 20
+
+	// MaxStreamBytes limits that search in bytes.
+	MaxStreamBytes = 32 << 20
 
 	maxEntry     = 64 << 10 // bytes; about twice the size with a post-quantum key and MaxFrom keys
 	maxRecipient = 4096     // bytes; a post-quantum key has 1,959

@@ -19,7 +19,7 @@ import (
 // pinFile, in the state directory, holds the [remote.RunFile.Upstream] of the folder's relay.
 const pinFile = "upstream"
 
-// RelayFile, in the state directory, holds the [client.Relay] that the flags of "hearth sync" have chosen.
+// RelayFile is the file in the state directory that holds the [client.Relay] that the flags of "hearth sync" have chosen.
 const RelayFile = "relay.json"
 
 // ErrOtherRelay means that a link has started, ended or changed since the last sync.

@@ -90,8 +90,8 @@ func (c *computer) syncNextDay() {
 	syncAll(c)
 }
 
-func (c *computer) plain(stream string) *client.Plain {
-	plain, err := client.OpenPlain(c.address(), stream)
+func (c *computer) recoveryStream() *client.Plain {
+	plain, err := client.OpenPlain(c.address(), recovery.Stream)
 	check(c.t, err)
 	c.t.Cleanup(plain.Close)
 	return plain
@@ -99,7 +99,7 @@ func (c *computer) plain(stream string) *client.Plain {
 
 func (c *computer) wantEntries(want uint64) {
 	c.t.Helper()
-	head, err := c.plain(recovery.Stream).Head(c.t.Context())
+	head, err := c.recoveryStream().Head(c.t.Context())
 	if err != nil || head.Head != want {
 		c.t.Fatalf("the recovery stream has %d entries, want %d; %v", head.Head, want, err)
 	}
@@ -115,7 +115,7 @@ func (c *computer) entryOf(file recoveryFile) recovery.Entry {
 func (c *computer) appendEntry(e recovery.Entry, key []byte) {
 	e, err := e.Seal(recovery.Keys{Key: key})
 	check(c.t, err)
-	check(c.t, c.plain(recovery.Stream).Append(c.t.Context(), e.Encode()))
+	check(c.t, c.recoveryStream().Append(c.t.Context(), e.Encode()))
 }
 
 // wantSealed checks the folders that a file opens. One that has ended is written as "old>new".
@@ -285,8 +285,8 @@ func TestForgedEntriesDoNotReplaceTheRealOne(t *testing.T) {
 
 	junk := a.entryOf(file)
 	junk.Sealed = []byte("junk")
-	check(t, a.plain(recovery.Stream).Append(t.Context(), junk.Encode()))
-	check(t, a.plain(recovery.Stream).Append(t.Context(), []byte("hearth-recovery\x01\xff")))
+	check(t, a.recoveryStream().Append(t.Context(), junk.Encode()))
+	check(t, a.recoveryStream().Append(t.Context(), []byte("hearth-recovery\x01\xff")))
 	a.appendEntry(a.entryOf(file), bytes.Repeat([]byte{1}, 32))
 	a.appendEntry(a.entryOf(file), []byte("short"))
 	a.appendEntry(recovery.Entry{Recipient: file.publicKey, Name: "x", Stream: "missing"}, a.Key())
@@ -390,11 +390,11 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 		}, "erase"},
 		"many bytes": {func(_ *world, c *computer) {
 			for range 4 {
-				check(c.t, c.plain(recovery.Stream).Append(c.t.Context(), make([]byte, recovery.MaxStreamBytes/4)))
+				check(c.t, c.recoveryStream().Append(c.t.Context(), make([]byte, recovery.MaxStreamBytes/4)))
 			}
 		}, "erase"},
 		"erased": {func(w *world, c *computer) {
-			check(c.t, c.plain(recovery.Stream).Append(c.t.Context(), []byte("x")))
+			check(c.t, c.recoveryStream().Append(c.t.Context(), []byte("x")))
 			w.stop()
 			check(c.t, relay.EditKeys(c.t.Context(), w.dir, func(keys console.Devices) error {
 				return keys.(admin.StoppedEditor).EraseStream(c.t.Context(), console.StreamRef{Space: "default", Name: recovery.Stream})
@@ -407,7 +407,7 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 			w, a, b := pair(t, files{"a": "1"})
 			file := w.protect()
 			test.spoil(w, a)
-			before, err := a.plain(recovery.Stream).Head(t.Context())
+			before, err := a.recoveryStream().Head(t.Context())
 			check(t, err)
 
 			a.choose(file)
