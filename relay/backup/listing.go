@@ -20,6 +20,8 @@ type Listing struct {
 	InsideData bool // it is a part of the data folder
 	SameDisk   bool // it is on the file system of the database
 	BlobsGone  bool // its incremental backups have lost backup-blobs
+
+	periods periods // of the marker
 }
 
 // snapshot is what a destination holds.
@@ -52,6 +54,7 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 	m, err := d.readMarker(ctx)
 	found.kept, found.others = m.split()
 	found.Listed = true
+	found.periods = m.periods
 
 	f, isFolder := d.(folder)
 	if !isFolder || f.maker.Dir == "" {

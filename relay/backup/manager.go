@@ -72,7 +72,7 @@ func (mgr *Manager) State() State {
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
 	s := State{
-		Plan: mgr.plan, Next: mgr.next, Failed: mgr.failed, Running: mgr.running != nil, Done: mgr.done, Total: mgr.total,
+		Plan: mgr.plan.inherit(mgr.listing.periods), Next: mgr.next, Failed: mgr.failed, Running: mgr.running != nil, Done: mgr.done, Total: mgr.total,
 		Kept: slices.Clone(mgr.kept), Others: slices.Clone(mgr.others), Note: mgr.note,
 		Listing: mgr.listing, ProgressAt: mgr.notifiedAt,
 	}

@@ -33,6 +33,8 @@ type marker struct {
 
 	// Runs counts the incremental backups. It selects the copies that the next one rechecks.
 	Runs uint64 `json:"incremental_runs,omitzero"`
+
+	periods // of the last pruning
 }
 
 // entry is a backup in a marker. Earlier versions write only Kept, and drop the rest when they

@@ -44,6 +44,10 @@ type Plan struct {
 	// either, the first backup of each of Keep days stays too.
 	KeepWeekly, KeepMonthly int
 
+	// InheritWeekly and InheritMonthly replace a number that the owner has not set by the one that
+	// last applied to the destination. A relay that has lost its settings then keeps those backups.
+	InheritWeekly, InheritMonthly bool
+
 	// Incremental copies each blob once into the folder's backup-blobs instead of
 	// embedding it in every backup. Recipient does not apply to these copies.
 	Incremental bool

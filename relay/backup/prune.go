@@ -26,13 +26,26 @@ type pruner struct {
 	deleted int // backups and copies so far
 }
 
-// pruneBackups deletes the backups of the relay's lineage that a policy does not keep.
-func (p *pruner) pruneBackups(ctx context.Context, policy retention.Policy) error {
+// pruneBackups deletes the backups of the relay's lineage that a plan does not keep. The marker
+// records the plan's periods last, because a full disk may have no room for that before.
+func (p *pruner) pruneBackups(ctx context.Context, plan Plan) error {
 	m, err := p.dest.readMarker(ctx)
 	if err != nil {
 		return err
 	}
-	return p.deleteBackups(ctx, superseded(m, policy))
+
+	plan = plan.inherit(m.periods)
+	err = p.deleteBackups(ctx, superseded(m, plan.retention()))
+	if m.periods == plan.periods() {
+		return err
+	}
+
+	m, recordErr := p.dest.readMarker(ctx)
+	if recordErr == nil {
+		m.periods = plan.periods()
+		recordErr = p.dest.writeMarker(ctx, m)
+	}
+	return cmp.Or(err, recordErr)
 }
 
 // superseded returns the names of the backups that may go, oldest first. While the newest lacks

@@ -11,14 +11,33 @@ func (p Plan) retention() retention.Policy {
 	return retention.Policy{Keep: p.Keep, Weekly: p.KeepWeekly, Monthly: p.KeepMonthly}
 }
 
-// retentionFor returns the policy by which r prunes. A number may have been raised since r began.
-func (mgr *Manager) retentionFor(r *run) retention.Policy {
-	now := mgr.State().Plan
-	return retention.Policy{
-		Keep:    max(r.plan.Keep, now.Keep),
-		Weekly:  max(r.plan.KeepWeekly, now.KeepWeekly),
-		Monthly: max(r.plan.KeepMonthly, now.KeepMonthly),
+// periods is the part of a plan that a marker records.
+type periods struct {
+	Weekly  int `json:"keep_weekly,omitzero"`
+	Monthly int `json:"keep_monthly,omitzero"`
+}
+
+func (p Plan) periods() periods { return periods{Weekly: p.KeepWeekly, Monthly: p.KeepMonthly} }
+
+// inherit fills in the numbers that the owner has not set.
+func (p Plan) inherit(recorded periods) Plan {
+	if p.InheritWeekly {
+		p.KeepWeekly = max(p.KeepWeekly, recorded.Weekly)
 	}
+	if p.InheritMonthly {
+		p.KeepMonthly = max(p.KeepMonthly, recorded.Monthly)
+	}
+	return p
+}
+
+// prunePlan returns the plan by which r prunes. A number may have been raised since r began.
+func (mgr *Manager) prunePlan(r *run) Plan {
+	now := mgr.State().Plan
+	p := r.plan
+	p.Keep = max(p.Keep, now.Keep)
+	p.KeepWeekly = max(p.KeepWeekly, now.KeepWeekly)
+	p.KeepMonthly = max(p.KeepMonthly, now.KeepMonthly)
+	return p
 }
 
 // history returns the backups that the relay's database continues, newest first.
@@ -33,8 +52,8 @@ func (m marker) history() (backups []retention.Backup) {
 
 // explainFull adds to the error of a full destination that its weekly and monthly backups stay.
 // Only the owner gives them up.
-func (r *run) explainFull(err error) error {
-	policy := r.plan.retention()
+func (mgr *Manager) explainFull(r *run, err error) error {
+	policy := mgr.prunePlan(r).retention()
 	if r.chosen || !policy.Periodic() || !r.dest.isFull(err) {
 		return err
 	}

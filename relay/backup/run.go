@@ -173,7 +173,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	default:
 		mgr.finish(ctx, r, created)
 	}
-	return created, r.explainFull(err)
+	return created, mgr.explainFull(r, err)
 }
 
 // create prepares the destination if needed and writes one backup.
@@ -237,7 +237,7 @@ func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobst
 	p := pruner{dest: r.dest}
 	var backupsErr error
 	if !r.chosen {
-		backupsErr = p.pruneBackups(ctx, mgr.retentionFor(r))
+		backupsErr = p.pruneBackups(ctx, mgr.prunePlan(r))
 	}
 	if backupsErr != nil {
 		mgr.log.Warn("pruning backups failed", "folder", r.plan.Folder, "error", backupsErr)

@@ -64,6 +64,7 @@ func (s Settings) OffsitePlan() backup.Plan {
 	p := backup.Plan{
 		Every: *cmp.Or(f.OffsiteEvery, new(defaultEvery(f.OffsiteAt))), At: valueOf(f.OffsiteAt),
 		Keep: cmp.Or(valueOf(f.OffsiteKeep), backup.DefaultKeep), KeepWeekly: valueOf(f.OffsiteKeepWeekly), KeepMonthly: valueOf(f.OffsiteKeepMonthly),
+		InheritWeekly: f.OffsiteKeepWeekly == nil, InheritMonthly: f.OffsiteKeepMonthly == nil,
 		Limit: int64(valueOf(f.OffsiteLimit)), Recipient: valueOf(f.BackupRecipient), Incremental: true,
 	}
 	p.Bucket, _ = cleanBucket(f.OffsiteBucket, f.OffsiteEndpoint, f.OffsiteRegion) // checkBuckets reports the error
