@@ -1,0 +1,32 @@
+package compat
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// A release restores the current program's plain backups, and asks for an update for a compressed one.
+func TestReleaseReadsOnlyPlainBackups(t *testing.T) {
+	t.Parallel()
+	released, current := programs(t)
+	stop := current.serve(t)
+	current.run(t, "publish", "house", `{"type":"door.opened"}`)
+	stop()
+
+	backUp := func(flag string) (file string) {
+		dir := t.TempDir()
+		current.run(t, "backup", flag, dir)
+		files, err := filepath.Glob(filepath.Join(dir, "*.backup"))
+		check(t, err)
+		return files[0]
+	}
+
+	restore := released.command(t, "restore", backUp("--incremental"))
+	restore.Stderr = nil
+	output, err := restore.CombinedOutput()
+	if err == nil || !strings.Contains(string(output), "newer version") {
+		t.Errorf("got %v and %q, want advice to update", err, output)
+	}
+	released.run(t, "restore", backUp("--no-incremental"))
+}

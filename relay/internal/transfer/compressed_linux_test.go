@@ -1,0 +1,57 @@
+package transfer_test
+
+import (
+	"fmt"
+	"os"
+	"syscall"
+	"testing"
+
+	"hearth/relay"
+	"hearth/relay/backup"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/relaytest"
+	"hearth/relay/store"
+)
+
+// backUpZeros returns a compressed backup of some entries of a megabyte.
+func backUpZeros(t *testing.T, entries int) (file string) {
+	from := newBlobRelay(t)
+	srv := relaytest.Start(t, from.dir)
+	for range entries {
+		srv.Append(t, "zeros", 0, make([]byte, 1_000_000))
+	}
+	srv.Stop(t)
+	return from.backUp(backup.Plan{Incremental: true})
+}
+
+// The progress of a restore counts the entries, not the much smaller file.
+func TestProgressOfCompressedRestore(t *testing.T) {
+	var first float64
+	progress := func(done, total uint64) {
+		if first == 0 {
+			first = float64(done) / float64(total)
+		}
+	}
+
+	relaytest.Restore(t, relay.Restore{File: backUpZeros(t, 4), Progress: progress}, t.TempDir())
+	if first < 0.08 || first > 0.09 {
+		t.Errorf("the first of four entries in three passes counts %.2f, want a twelfth", first)
+	}
+}
+
+// An import needs room for the entries, however small their file is.
+func TestImportOfCompressedBackupNeedsRoom(t *testing.T) {
+	if testing.Short() || os.Geteuid() != 0 {
+		t.Skip("mounts a tmpfs: needs root and no -short")
+	}
+	to := newBlobRelay(t)
+	file, err := os.ReadFile(backUpZeros(t, 12))
+	to.must(err)
+
+	to.must(syscall.Mount("tmpfs", to.dir, "tmpfs", 0, fmt.Sprint("size=", datadir.LowSpace+6<<20)))
+	t.Cleanup(func() { to.must(syscall.Unmount(to.dir, 0)) })
+	if err := to.load(file); !relaytest.IsError[*store.FullError](err) {
+		t.Errorf("got %v, want a *store.FullError", err)
+	}
+	to.must(newBlobRelay(t).load(file))
+}
