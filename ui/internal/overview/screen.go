@@ -221,7 +221,7 @@ func (v *Screen) showFolders() {
 func (v *Screen) showStorage() {
 	o := v.health.Overview
 	current, earlier := folders.Usage(v.env.Folders)
-	v.bar.show(o.DiskUsed+o.BlobBytes, uint64(current), uint64(earlier))
+	v.bar.show(o.DiskUsed+o.BlobBytes, uint64(current), uint64(earlier), uint64(folders.Unjoined(v.env.Folders)))
 
 	note := format.ByteSize(o.DiskUsed+o.BlobBytes) + " used"
 	if o.DiskFree > 0 {

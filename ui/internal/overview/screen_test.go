@@ -175,9 +175,9 @@ func TestUnchangedRowsAreNotRedrawn(t *testing.T) {
 func TestStorageBar(t *testing.T) {
 	uitest.UseApp()
 	b := newStorageBar()
-	b.bar.Resize(fyne.NewSize(100, 10))
-	for used, want := range map[uint64][]float32{1000: {50, 25, 25}, 600: {100 * 500 / 750., 100 * 250 / 750., 0}} {
-		b.show(used, 500, 250)
+	for used, want := range map[uint64][]float32{1000: {50, 25, 0, 25}, 600: {100 * 500 / 750., 100 * 250 / 750., 0, 0}} {
+		b.show(used, 500, 250, 0)
+		b.bar.Resize(fyne.NewSize(100, 10))
 		var got []float32
 		for _, segment := range b.bar.Objects {
 			got = append(got, segment.Size().Width)

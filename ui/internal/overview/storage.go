@@ -18,6 +18,7 @@ var storageParts = [...]struct {
 }{
 	{"Current files", theme.ColorNamePrimary},
 	{"Earlier versions", theme.ColorNameSelection},
+	{"Not joined", theme.ColorNameForeground},
 	{"Other data", style.ColorMuted},
 }
 
@@ -26,37 +27,47 @@ type storageBar struct {
 	bytes    [len(storageParts)]uint64
 	sizes    [len(storageParts)]*widgets.Label
 	bar      *fyne.Container
+	legend   *fyne.Container
+	join     *widgets.Paragraph
 	forecast *widgets.Paragraph
 	content  fyne.CanvasObject
 }
 
 func newStorageBar() *storageBar {
-	b := &storageBar{forecast: widgets.SmallPrint("")}
+	b := &storageBar{forecast: widgets.SmallPrint(""), legend: container.NewGridWithRows(1)}
+	b.join = widgets.SmallPrint("Join a folder under Folders to get its files on this computer.")
+	b.join.Hide()
 	b.bar = widgets.NewContainer(b)
-	legend := container.NewGridWithColumns(len(storageParts))
 	for i, part := range storageParts {
 		dot := widgets.NewDot()
 		dot.SetFill(part.color)
 		b.sizes[i] = widgets.Bold("unknown")
 		b.bar.Add(widgets.NewPanel(part.color, style.ColorNone, 2, container.NewStack()))
-		legend.Add(widgets.VBox(2, widgets.Caption(part.name), widgets.HBox(6, dot, b.sizes[i])))
+		b.legend.Add(widgets.VBox(2, widgets.Caption(part.name), widgets.HBox(6, dot, b.sizes[i])))
 	}
 	b.content = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(
-		widgets.VBox(style.SmallGap, b.bar, legend, b.forecast), style.Gap, 10))
+		widgets.VBox(style.SmallGap, b.bar, b.legend, b.join, b.forecast), style.Gap, 10))
 	return b
 }
 
-// show divides the used bytes. The folders' figures can be ahead of the relay's.
-func (b *storageBar) show(used, current, earlier uint64) {
-	bytes := [...]uint64{current, earlier, used - min(used, current+earlier)}
+// show divides the used bytes. The folders' figures can be ahead of the relay's. Only a computer
+// that has joined a folder can tell its current files from its earlier versions.
+func (b *storageBar) show(used, current, earlier, unjoined uint64) {
+	bytes := [...]uint64{current, earlier, unjoined, used - min(used, current+earlier+unjoined)}
+	unknown := unjoined > 0 && current+earlier == 0
+	hidden := [...]bool{unknown, unknown, unjoined == 0, false}
+
 	changed := false
 	for i, n := range bytes {
-		changed = changed || b.sizes[i].Text != format.ByteSize(n)
+		entry := b.legend.Objects[i].(*fyne.Container)
+		changed = changed || b.sizes[i].Text != format.ByteSize(n) || entry.Hidden != hidden[i]
+		entry.Hidden = hidden[i]
 		b.sizes[i].Set(format.ByteSize(n))
 	}
 	if changed {
 		b.bytes = bytes
-		b.bar.Refresh()
+		b.join.Hidden = unjoined == 0
+		b.content.Refresh()
 	}
 }
 
