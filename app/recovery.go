@@ -20,9 +20,10 @@ import (
 )
 
 type recoveryCommand struct {
-	Show   recoveryShowCommand   `cmd:"" default:"withargs" help:"Show the public key, and which folders the recovery file covers (default)."`
-	Create recoveryCreateCommand `cmd:"" help:"Create a recovery file, encrypt backups to it, and cover this computer's folders."`
-	Add    recoveryAddCommand    `cmd:"" help:"Use an existing recovery file on this computer, and update where it says the backups are."`
+	Show    recoveryShowCommand    `cmd:"" default:"withargs" help:"Show the public key, and which folders the recovery file covers (default)."`
+	Create  recoveryCreateCommand  `cmd:"" help:"Create a recovery file, encrypt backups to it, and cover this computer's folders."`
+	Add     recoveryAddCommand     `cmd:"" help:"Use an existing recovery file on this computer, and update where it says the backups are."`
+	Decline recoveryDeclineCommand `cmd:"" help:"Stop the reminders of folders that the recovery file does not cover."`
 }
 
 // Help returns the detailed help text.
