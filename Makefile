@@ -36,7 +36,7 @@ TEST_TAGS := ci,migrated_fynedo
 RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d=checkptr=0
 
 # These tests do heavy work in one goroutine, so they run without the race detector.
-NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser)$$
+NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser|TestYearsOfBackups)$$
 
 # So do these, but they drive a relay. With -short they also run with the race detector.
 RACE_SHORT := ^(TestModel|TestMerge)$$
@@ -46,6 +46,7 @@ RACE_SHORT := ^(TestModel|TestMerge)$$
 # test creates would keep in use, or which only the host's root may mount.
 ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
 ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestUnpluggedAfterUpgrade|TestKeepFewerOnFullDisk
+ALONE := $(ALONE)|TestShareThatHangs|TestSlowShare
 ALONE := $(ALONE)|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT)$$
 
 # These packages mount, fork or create namespaces throughout, so each has its own

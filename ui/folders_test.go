@@ -46,6 +46,11 @@ func (c systemConsole) Streams(ctx context.Context, after console.StreamRef, lim
 	return list, err
 }
 
+// Protection fails as that of an older relay does, so the window judges the streams itself.
+func (systemConsole) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
+	return admin.Protection{}, console.ErrNotFound
+}
+
 func TestSystemEventsAreNotUserData(t *testing.T) {
 	h := screentest.New(t)
 	h.Env.Console, h.Env.Folders = systemConsole{h.Env.Console}, &screentest.FakeFolders{}

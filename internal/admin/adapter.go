@@ -40,6 +40,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
 		Blobs:          part[Blobs](c, client, new(bool)),
 		Repairer:       part[Repairer](c, client, new(bool)),
+		Protector:      part[Protector](c, client, new(bool)),
 		Administrators: part[Administrators](c, client, new(bool)),
 		fallback:       fallback{client},
 	}
@@ -71,6 +72,7 @@ type adapter struct {
 	console.Sharing
 	Blobs
 	Repairer
+	Protector
 	Administrators
 	fallback
 }

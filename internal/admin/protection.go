@@ -3,7 +3,10 @@ package admin
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
+
+	"hearth/relay/console"
 )
 
 // Protector is the operations on the protection of a running or stopped relay's data.
@@ -57,6 +60,17 @@ const (
 	ProtectionUnscheduled = "unscheduled"
 	ProtectionNoBackup    = "no_backup"
 )
+
+// NeedsAttention reports whether data is unprotected, and the relay is not about to change that.
+func (p Protection) NeedsAttention() bool {
+	return !p.Protected && !slices.Contains([]string{"", ProtectionEmpty, ProtectionPending}, p.State)
+}
+
+// WarnsOfBackups reports whether o says that backups fail, are overdue or wait for a takeover.
+func WarnsOfBackups(o console.Overview) bool {
+	codes := []string{console.WarningOffsiteFailed, console.WarningBackupOverdue, console.WarningTakeover}
+	return o.BackupFailed != "" || slices.ContainsFunc(o.Warnings, func(w console.Warning) bool { return slices.Contains(codes, w.Code) })
+}
 
 // UncoveredFolder is a synced folder that the recovery file does not open.
 type UncoveredFolder struct {

@@ -70,7 +70,8 @@ func TestTwoNewComputers(t *testing.T) {
 	// The guest is no administrator, but knows the state of the relay.
 	guest.click("Overview")
 	guest.waitForText("has no backup")
-	home.Run(0, "", "backup")
+	home.Run(0, "", "backup", "--every", "24h", t.TempDir())
+	home.Run(0, "Declined", "recovery", "decline")
 	guest.waitForText("Running normally")
 	guest.click("Devices")
 	guest.waitForText("needs an administrator")

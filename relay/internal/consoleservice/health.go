@@ -57,7 +57,7 @@ func (svc *Service) Health(ctx context.Context, owner console.Relay, failure err
 	}
 
 	// A failing database is reported above.
-	hasData, _ := svc.hasData(ctx)
+	protection, _ := svc.Protection(ctx, admin.ProtectionQuery{})
 	deadLetters, _ := svc.DeadLetters(ctx, 0, 1)
 	held, _ := svc.RuleRuns(ctx, console.RunQuery{Held: true, Limit: 1})
 
@@ -75,7 +75,9 @@ func (svc *Service) Health(ctx context.Context, owner console.Relay, failure err
 		add(true, cmp.Or(warningSummaries[w.Code], "The relay has a warning."))
 	}
 	add(o.BackupFailed != "", "The last backup failed.")
-	add(o.BackupFailed == "" && svc.offsite.State().Failed == nil && o.BackedUp.IsZero() && hasData, "The relay's data has no backup.")
+	unprotected := protection.NeedsAttention() && !admin.WarnsOfBackups(o)
+	add(unprotected && o.BackedUp.IsZero(), "The relay's data has no backup.")
+	add(unprotected && !o.BackedUp.IsZero(), "No recent, scheduled backup protects the relay's data.")
 	add(len(deadLetters) > 0, "Some automations failed.")
 	add(len(held.Runs) > 0, "Some automations are on hold since a restore.")
 	return list

@@ -19,8 +19,8 @@ import (
 
 const (
 	// recheckWait is how long a query waits for the lists of backups. A sleeping disk needs most
-	// of it to spin up.
-	recheckWait = 10 * time.Second
+	// of it to spin up, and a client gives up after ten seconds.
+	recheckWait = 8 * time.Second
 
 	// maxSystemStreams is the number of streams above which some must hold user data.
 	maxSystemStreams = 16

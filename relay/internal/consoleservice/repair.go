@@ -28,8 +28,24 @@ func (svc *Service) RepairBlobs(ctx context.Context, r admin.RepairRequest) (adm
 	}
 
 	r.Bucket = console.Bucket(offsite)
-	r.Paths = append(slices.Clip(r.Paths), svc.backups.State().Folder)
-	return Repair(ctx, svc.dir, svc.relay.Blobs, r)
+
+	// A search of a folder that hangs would never end, and clean-ups wait for it.
+	select {
+	case <-svc.backups.Recheck(svc.relay.Context):
+	case <-ctx.Done():
+		return admin.Repair{}, ctx.Err()
+	}
+	saved := svc.backups.State()
+	hangs := isError[*backup.HangError](saved.Unlisted)
+	if !hangs {
+		r.Paths = append(slices.Clip(r.Paths), saved.Folder)
+	}
+
+	result, err := Repair(ctx, svc.dir, svc.relay.Blobs, r)
+	if hangs && len(result.Streams) > 0 {
+		result.Sources = append(result.Sources, admin.RepairSource{Location: saved.Folder, Problem: "it is not responding"})
+	}
+	return result, err
 }
 
 // VerifyStopped is [StoreView.Verify] for a stopped relay that is open for writing. It records

@@ -29,6 +29,10 @@ const (
 
 	// opHang is a write that blocks until the fault is cleared.
 	opHang diskOp = "hang"
+
+	// These are like opHang. Each path starts with a lookup, and a rename has the new name.
+	opHangLookup diskOp = "hang lookup"
+	opHangRename diskOp = "hang rename"
 )
 
 // fault makes an operation fail with errno.
@@ -45,6 +49,8 @@ type faultDisk struct {
 	mu     sync.Mutex
 	faults []fault
 	hits   atomic.Int64 // faults triggered since the last call to fail
+
+	hanging atomic.Int64 // requests that are blocked
 }
 
 // mountFaultDisk mounts a faultDisk for the duration of the test.
@@ -98,11 +104,30 @@ func (d *faultDisk) inject(op diskOp, name string) syscall.Errno {
 	return 0
 }
 
+// hang blocks while an operation on a file has a fault.
+func (d *faultDisk) hang(op diskOp, name string) {
+	for d.inject(op, name) != 0 {
+		d.hanging.Add(1)
+		time.Sleep(10 * time.Millisecond)
+		d.hanging.Add(-1)
+	}
+}
+
 // diskNode is a file or folder on a faultDisk.
 type diskNode struct {
 	fs.LoopbackNode
 	disk *faultDisk
 	name string
+}
+
+func (n *diskNode) Lookup(ctx context.Context, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	n.disk.hang(opHangLookup, name)
+	return n.LoopbackNode.Lookup(ctx, name, out)
+}
+
+func (n *diskNode) Rename(ctx context.Context, name string, parent fs.InodeEmbedder, newName string, flags uint32) syscall.Errno {
+	n.disk.hang(opHangRename, newName)
+	return n.LoopbackNode.Rename(ctx, name, parent, newName, flags)
 }
 
 func (n *diskNode) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
@@ -165,9 +190,7 @@ func (f *diskFile) Read(ctx context.Context, buf []byte, off int64) (fuse.ReadRe
 }
 
 func (f *diskFile) Write(ctx context.Context, data []byte, off int64) (uint32, syscall.Errno) {
-	for f.disk.inject(opHang, f.name) != 0 {
-		time.Sleep(10 * time.Millisecond)
-	}
+	f.disk.hang(opHang, f.name)
 	if errno := f.disk.inject(opWrite, f.name); errno != 0 {
 		return 0, errno
 	}

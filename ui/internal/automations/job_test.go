@@ -211,6 +211,9 @@ func TestJobWithPhone(t *testing.T) {
 	uitest.WantText(t, f.Dialog(), "Test sent.")
 	f.create("first")
 	f.TapDialog("Done")
+	if !f.Actions.Saved.Channels["phone"].Problems {
+		t.Error("the new phone does not get Hearth's problems")
+	}
 	if topic := f.Actions.Saved.Channels["phone"].Topic; len(topic) != 23 || !strings.Contains(<-f.messages, topic) {
 		t.Errorf("the test did not go to the saved topic %q", topic)
 	}

@@ -3,7 +3,6 @@ package overview
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -37,21 +36,20 @@ func (h Health) backupIssues() (list issues) {
 
 	p := h.Protection
 	if p == nil {
-		if h.HasData && o.BackedUp.IsZero() && o.BackupFailed == "" && !h.warns(console.WarningOffsiteFailed) { // a bucket may hold unlisted backups
+		if h.HasData && o.BackedUp.IsZero() && !admin.WarnsOfBackups(o) { // a bucket may hold unlisted backups
 			list.add(shell.Warning, "Your data has no backup.", "Make one now and choose a schedule, preferably with a folder on another disk.",
 				"Set up backups", toBackups)
 		}
 		return list
 	}
 
-	explained := o.BackupFailed != "" || h.warns(console.WarningOffsiteFailed, console.WarningBackupOverdue, console.WarningTakeover)
 	switch {
-	case p.Protected, p.State == admin.ProtectionEmpty, p.State == admin.ProtectionPending:
+	case !p.NeedsAttention():
 	case p.State == admin.ProtectionNoBackup:
 		list.add(shell.Warning, "Your data has no backup.", p.Advice, "Set up backups", toBackups)
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
 		list.add(shell.Warning, p.Summary, p.Advice, "Set up backups", toBackups)
-	case !explained:
+	case !admin.WarnsOfBackups(o):
 		list.add(shell.Warning, p.Summary, p.Advice, "Open Backups", toBackups)
 	}
 
@@ -61,18 +59,13 @@ func (h Health) backupIssues() (list issues) {
 	return list
 }
 
-// warns reports whether the relay has a warning with one of the codes.
-func (h Health) warns(codes ...string) bool {
-	return slices.ContainsFunc(h.Overview.Warnings, func(w console.Warning) bool { return slices.Contains(codes, w.Code) })
-}
-
 func uncoveredIssue(p admin.Protection) shell.Issue {
 	const effect = "A backup brings such a folder back only with its passphrase. "
 	issue := shell.Issue{
 		Severity: shell.Warning, Title: p.UncoveredSummary(),
-		Advice: effect + "To cover it, choose the recovery file in Folders, on a computer that has the folder.",
+		Advice: effect + "To cover it, choose “Use the recovery file” in Folders, on a computer that has the folder.",
 		Button: "Open Folders", Link: shell.Link{To: shell.ToSyncedFolders},
-		OtherButton: "Don't cover…", OtherLink: shell.Link{To: shell.DeclineRecovery},
+		OtherButton: "No, thanks…", OtherLink: shell.Link{To: shell.DeclineRecovery},
 	}
 	if !p.HasRecoveryKey {
 		issue.Advice = effect + "Create a recovery file in Backups, then choose it on each other computer that has folders."

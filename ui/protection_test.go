@@ -1,0 +1,97 @@
+package ui
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/relay/backup"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func TestOverviewKeepsIssueUntilProtected(t *testing.T) {
+	s := newFixture(t)
+	content := s.window.content
+	backUp := func(p backup.Plan) string {
+		t.Helper()
+		if err := s.Relay.PlanBackups(p, true); err != nil {
+			t.Fatal(err)
+		}
+		b, err := s.Env.Console.BackUp(t.Context(), "", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.Reload()
+		return filepath.Join(p.Folder, b.Name)
+	}
+
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	uitest.WantText(t, content, "Running normally", "There is no data to back up yet.")
+
+	s.Write("tasks", "one")
+	backUp(backup.Plan{})
+	uitest.WantText(t, content, "1 issue needs attention", "Not protected: the backups are inside the data folder.", "Set up backups")
+
+	disk := t.TempDir()
+	backUp(backup.Plan{Folder: disk})
+	uitest.WantText(t, content, "1 issue needs attention", "backups are not scheduled")
+
+	file := backUp(backup.Plan{Folder: disk, Every: time.Hour, Keep: 1})
+	uitest.WantText(t, content, "Running normally", "Protected: the last backup", "on the same disk")
+
+	// The next visit finds that the backup is gone.
+	s.Drain()
+	s.window.showTitle(streamsTitle)
+	s.Reload()
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	s.Drain()
+	s.Reload()
+	uitest.WantText(t, content, "1 issue needs attention", "has no backup")
+}
+
+// uncoveredConsole is a protected relay with uncovered folders.
+type uncoveredConsole struct {
+	admin.Owner
+	folders []admin.UncoveredFolder
+}
+
+func (c *uncoveredConsole) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
+	return admin.Protection{
+		Protected: true, State: admin.ProtectionOK, Summary: "Protected: the last backup in /mnt/nas/hearth is 7 hours old.",
+		HasRecoveryKey: true, Uncovered: c.folders,
+	}, nil
+}
+
+func (c *uncoveredConsole) DeclineRecovery(_ context.Context, folders []admin.UncoveredFolder) error {
+	c.folders = c.folders[len(folders):]
+	return nil
+}
+
+func TestDeclineUncoveredFolders(t *testing.T) {
+	h := screentest.New(t)
+	relay := &uncoveredConsole{Owner: h.Env.Console, folders: []admin.UncoveredFolder{{Folder: "Photos"}, {Folder: "Notes"}}}
+	h.Env.Console = relay
+	h.Env.Folders = &screentest.FakeFolders{}
+	s := openWindow(t, h, Options{})
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "The recovery file does not cover “Photos”, “Notes”.", "on a computer that has the folder")
+
+	// A folder that appears during the question is not declined.
+	uitest.TapText(t, s.window.content, "No, thanks…")
+	relay.folders = append(relay.folders, admin.UncoveredFolder{Folder: "Taxes"})
+	s.Reload()
+	s.TapDialog("Don't cover")
+	s.Drain()
+	s.Reload()
+	uitest.WantText(t, s.window.content, "The recovery file does not cover “Taxes”.")
+}
