@@ -20,8 +20,13 @@ const (
 	mountPoint = "usb"  // where Hearth sees that disk while it is plugged in
 )
 
-// keep is the number of backups that the household keeps.
-const keep = 2
+const (
+	// keep is the number of newest backups that the household keeps.
+	keep = 2
+
+	// unencryptedBackups is the number of backups that it makes before it has a recovery file.
+	unencryptedBackups = 4
+)
 
 // household is a relay, two computers with one folder, and a disk for backups.
 type household struct {
@@ -38,7 +43,8 @@ type household struct {
 	stream      string
 	incremental bool
 	plugged     bool
-	names       int // makes names unique
+	identity    []string // the flags for the recovery file, once there is one
+	names       int      // makes names unique
 
 	calendar calendar
 	oracle
@@ -199,7 +205,13 @@ func (h *household) sync(c *computer, flags ...string) (r result) {
 		h.t.Fatalf("%s failed to sync:\n%s", c.dir, r.output)
 	}
 
-	for name, content := range h.read(c.dir) {
+	files := h.read(c.dir)
+	h.current = nil
+	if r.ok && c == h.desktop && h.identity != nil {
+		h.current = &state{stream: h.stream, files: files}
+	}
+
+	for name, content := range files {
 		dir, _, _ := strings.Cut(name, "/")
 		if r.ok && !h.offered[content] && !strings.Contains(r.output, dir) {
 			h.onRelay[content] = true
@@ -223,13 +235,16 @@ func (h *household) backupCommand(data string) []string {
 
 // backupFiles returns the names of the backups on the disk.
 func (h *household) backupFiles() []string {
-	names, err := fs.Glob(os.DirFS(h.path(backupDisk)), "*.backup")
+	names, err := fs.Glob(os.DirFS(h.path(backupDisk)), "*.backup*")
 	h.check(err)
-	return names
+	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, ".") || strings.HasSuffix(name, ".blobs") })
 }
 
 // backUp backs the relay up. That may fail only without the disk, or after damage.
 func (h *household) backUp() {
+	if h.calendar.made == unencryptedBackups && h.identity == nil {
+		h.createRecoveryFile()
+	}
 	if h.calendar.made%3 != 0 { // some periods have two backups
 		h.passPeriod()
 	}

@@ -20,12 +20,13 @@ type step struct {
 	do    func(*household)
 }
 
-// steps are shuffled into rounds of 50, so that a short test meets every mishap too.
+// steps are shuffled into rounds of 51, so that a short test meets every mishap too.
 var steps = []step{
 	{"import photos", 4, func(h *household) { h.importPhotos(pick(h, h.computers())) }},
 	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
 	{"sync", 13, func(h *household) { h.sync(pick(h, h.computers())) }},
 	{"back up", 6, (*household).backUp},
+	{"get files from a backup", 1, (*household).getFiles},
 	{"go back in history", 2, (*household).goBack},
 	{"repair", 1, (*household).repair},
 	{"tidy up after restores", 1, (*household).tidy},
@@ -50,7 +51,7 @@ func TestMishaps(t *testing.T) {
 	}
 
 	seeds := number(t, "HEARTH_MISHAP_SEEDS", 2)
-	count := number(t, "HEARTH_MISHAP_STEPS", 50)
+	count := number(t, "HEARTH_MISHAP_STEPS", 51)
 	for seed := 1; seed <= seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
@@ -91,11 +92,12 @@ func (h *household) live(count int) {
 	h.note("== the end")
 	h.auditRelay()
 	h.auditBackups()
+	h.getFiles()
 	h.tidy()
 	h.eraseOldStreams()
 	h.repair()
 	h.run("verify", "--data", relayData)
-	h.run(h.backupCommand(relayData)...)
+	h.recoverFromFire()
 	h.t.Logf("%d contents: %d named by plans, %d on the relay; %d flipped bits, %d lost databases",
 		len(h.sums), len(h.named), len(h.onRelay), h.flips, h.database)
 }
@@ -148,6 +150,7 @@ func (h *household) goBack() {
 	for _, name := range h.someFiles(c, 1) {
 		choices = append(choices, []string{c.dir + "/" + name, "--restore", "1"})
 	}
+	h.current = nil
 	h.watchFiles(func() { h.try(slices.Concat([]string{"history"}, pick(h, choices), c.flags(h.relay))...) })
 }
 
@@ -276,6 +279,7 @@ func (h *household) loseDatabase() {
 	h.database++
 	h.lineage = h.database
 	h.onRelay = contents{}
+	h.current = nil
 	h.damaged = contents{}
 	h.relay = h.serve(relayData)
 
@@ -390,7 +394,7 @@ func (h *household) restore() {
 
 	pattern := h.path(relayData, "before-restore-*")
 	before, _ := filepath.Glob(pattern)
-	h.run("restore", "--data", relayData, "--force", h.path(mountPoint, b.name))
+	h.run(h.restoreCommand("--data", relayData, "--force", h.path(mountPoint, b.name))...)
 	after, _ := filepath.Glob(pattern)
 	for _, dir := range after {
 		if !slices.Contains(before, dir) {
@@ -400,6 +404,7 @@ func (h *household) restore() {
 
 	h.lineage = b.lineage
 	h.onRelay = maps.Clone(b.holds)
+	h.current = nil
 	h.damaged = contents{}
 	h.relay = h.serve(relayData)
 	h.forgive(h.survey(), b.name)
@@ -410,6 +415,7 @@ func (h *household) moveStream() {
 	h.changeFiles(h.desktop, 3)
 	name := h.newStream()
 	r := h.sync(h.desktop, "--move-to", name, "--passphrase-file", name)
+	h.current = nil
 	if !strings.Contains(r.stdout, "Moved to") {
 		return
 	}

@@ -36,6 +36,7 @@ type oracle struct {
 
 	onRelay  contents
 	damaged  contents // on the relay, by a flipped bit
+	current  *state   // of the relay, after the desktop's sync; nil if it is not known
 	database int      // counts the databases that were lost
 	lineage  int      // the database from which the relay's descends
 
@@ -55,6 +56,7 @@ type copyOfRelay struct {
 	lineage int
 	holds   contents
 	spares  contents // damaged on the relay, so the last backup with them must not go
+	state   *state   // nil if it is not known
 
 	period int  // its week or month
 	first  bool // it is a weekly or monthly backup
@@ -71,7 +73,7 @@ func newOracle() oracle {
 // addBackup records a backup. It replaces the oldest of the same database, except for the first
 // of each recent period if periodic is set.
 func (o *oracle) addBackup(name string, period int, periodic bool) {
-	made := &copyOfRelay{name: name, lineage: o.lineage, holds: maps.Clone(o.onRelay), spares: contents{}, period: period}
+	made := &copyOfRelay{name: name, lineage: o.lineage, holds: maps.Clone(o.onRelay), spares: contents{}, state: o.current, period: period}
 	made.first = periodic && o.periods[o.lineage] != period
 	o.periods[o.lineage] = period
 
@@ -183,6 +185,8 @@ func (h *household) auditAsides() {
 		h.check(os.Mkdir(h.path(dir), 0o700))
 		h.try("backup", "--data", aside.name, dir) // damage makes it fail, but not stop
 		files, _ := filepath.Glob(h.path(dir, "*.backup"))
+		encrypted, _ := filepath.Glob(h.path(dir, "*.backup.age"))
+		files = append(files, encrypted...)
 		if len(files) != 1 {
 			h.t.Fatalf("LOST: %s cannot be backed up", aside.name)
 		}
@@ -198,7 +202,7 @@ func (h *household) fetchBackup(file string, wanted contents) contents {
 
 	data := h.newName("restored")
 	h.writeFile(data+"/settings.json", []byte(`{"interfaces": ["lo"]}`))
-	h.run("restore", "--data", data, "--force", file)
+	h.run(h.restoreCommand("--data", data, "--force", file)...)
 
 	r := h.serve(data)
 	defer r.stop()
