@@ -68,7 +68,8 @@ func (h household) addFolder(c apptest.Computer, parent, name string) {
 // last backup holds a key for the bucket that no longer works.
 func (h household) setUpAndDestroy(relay, laptop apptest.Computer) {
 	h.t.Helper()
-	serve, servePrints := relay.Start("serve", "--share", "--name", "Shelf")
+	h.writeFile(relay.Folder, config.FileName, `{"name": "Shelf", "share": true}`)
+	serve, servePrints := relay.Start("serve")
 	servePrints("listening on")
 	var pairing struct{ Code string }
 	h.check(json.Unmarshal(relay.Run(0, "code", "pair", "--json"), &pairing))
@@ -127,6 +128,7 @@ func TestRecoverFromDisaster(t *testing.T) {
 	h.withKey(d.Computer).Run(0, "", "restore", "--identity", h.recoveryFile, "--to", plain)
 	h.wantFiles(plain)
 
+	h.writeFile(d.Folder, config.FileName, "{}") // as after "Start Hearth when I log in"
 	d.open()
 	d.click("Restore my Hearth")
 	d.click("recovery.txt")
@@ -142,6 +144,7 @@ func TestRecoverFromDisaster(t *testing.T) {
 	d.clickLast("Join")
 	h.wantFiles(d.home)
 	d.waitForText("Up to date")
+	d.waitForText("Shared on this network")
 	t.Logf("%d clicks and %d fields", d.clicks, d.fields)
 	if d.clicks > 8 || d.fields > 2 {
 		t.Error("want at most 8 clicks, and only the key's ID and secret")

@@ -62,12 +62,13 @@ func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder
 	if len(d.expected) > 0 {
 		v.env.Navigate(shell.Link{To: shell.ToSyncedFolders})
 	}
-	if v.manager == nil || recoveryFile == "" {
-		return
-	}
 
 	d.dialog = widgets.NewPagedDialog(v.window, "Join to get your files back", 620, func() { d.job.Cancel() })
-	if d.dialog.Open() {
+	switch {
+	case !d.dialog.Open():
+	case v.manager == nil || recoveryFile == "":
+		d.showLocked()
+	default:
 		d.list()
 	}
 }
@@ -127,9 +128,11 @@ func (d *joinAllDialog) list() {
 			d.choices = choices
 			d.locked = max(0, len(d.expected)-len(choices))
 			d.listErr = err
-			if len(choices) > 0 {
-				d.screen.env.Navigate(shell.Link{To: shell.ToSyncedFolders})
+			if len(choices) == 0 && err == nil {
+				d.showLocked()
+				return
 			}
+			d.screen.env.Navigate(shell.Link{To: shell.ToSyncedFolders})
 			d.show()
 		}
 	})
@@ -142,6 +145,19 @@ func proposeDir(name string, others []*joinChoice) string {
 		dir = unusedDir(name + " " + strconv.Itoa(n))
 	}
 	return dir
+}
+
+// showLocked says how to join without a recovery file, or closes the dialog if no folder is missing.
+func (d *joinAllDialog) showLocked() {
+	if len(d.expected) == 0 {
+		d.dialog.Close()
+		return
+	}
+
+	text := "The backup is restored. The relay has " + format.Plural(len(d.expected), "folder", "folders") + " that this computer lacks. " +
+		"Choose Join beside a folder, and enter its passphrase or choose a recovery file that covers it. For a folder that is not listed, use Join by name."
+	done := widgets.PrimaryButton("Close", d.dialog.Close)
+	d.dialog.Show(widgets.Page(widgets.NewParagraph(text, theme.ColorNameForeground), widgets.ButtonRow(done)), done)
 }
 
 // show lists the folders that remain, or closes the dialog if there are none.
@@ -187,7 +203,11 @@ func (d *joinAllDialog) show() {
 func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 	check := widgets.NewCheck(format.ShortenMiddle(printable(c.Name), format.MaxTitleLen), func(on bool) { c.selected = on })
 	check.Checked = c.selected
-	origin := widgets.NewParagraph(describeCreation(c.SealedFolder)+" "+size(c.Size)+" with its history.", style.ColorMuted)
+	amount := size(c.Size) + " on the relay."
+	if i := slices.IndexFunc(d.expected, func(f admin.BackupFolder) bool { return f.Open && f.Stream.Name == c.Stream }); i >= 0 {
+		amount = size(d.expected[i].Bytes) + " in " + format.Plural(d.expected[i].Files, "file.", "files.")
+	}
+	origin := widgets.NewParagraph(describeCreation(c.SealedFolder)+" "+amount, style.ColorMuted)
 
 	change := widgets.NewButton("Change…", func() {
 		widgets.FileDialog{Title: "Choose a folder, or type a new one", Path: c.dir}.ChooseFolder(d.screen.window, func(dir string) { d.change(c, dir) })

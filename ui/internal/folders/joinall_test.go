@@ -118,9 +118,14 @@ func TestJoinRestoredWithoutSealedFolders(t *testing.T) {
 		t.Error("a computer that has every folder is asked to join")
 	}
 
-	s.View.JoinRestored("", backupFolders("uncovered"))
-	if s.Dialog() != nil || len(s.Links) != 1 {
-		t.Errorf("links = %v, want the Folders screen without a dialog", s.Links)
+	for i, recoveryFile := range []string{"", "key.txt"} {
+		s.View.JoinRestored(recoveryFile, backupFolders("here", "uncovered"))
+		s.Drain()
+		uitest.WantText(t, s.Dialog(), "Join to get your files back", "has 1 folder that", "enter its passphrase")
+		s.TapDialog("Close")
+		if len(s.Links) != i+1 {
+			t.Errorf("links = %v, want the Folders screen", s.Links)
+		}
 	}
 
 	r.listErr = errors.New("the file is gone")
