@@ -76,7 +76,7 @@ func (*storageBar) MinSize([]fyne.CanvasObject) fyne.Size { return fyne.NewSize(
 
 // Layout implements fyne.Layout.
 func (b *storageBar) Layout(segments []fyne.CanvasObject, size fyne.Size) {
-	total, x := float32(max(1, b.bytes[0]+b.bytes[1]+b.bytes[2])), float32(0)
+	total, x := float32(max(1, b.bytes[0]+b.bytes[1]+b.bytes[2]+b.bytes[3])), float32(0)
 	for i, segment := range segments {
 		width := size.Width * float32(b.bytes[i]) / total
 		segment.Move(fyne.NewPos(x, 0))
