@@ -93,6 +93,7 @@ func TestAdministratorCommands(t *testing.T) {
 	startShared(nas)
 	awaitStatus(t, laptop, `"status": "connected"`, true)
 	laptop.Run(0, "Freed 1", "cleanup", photos, "--keep", "0", "--yes")
+	laptop.Run(0, "hearth recovery create", "backup", "--keep", "7", backups)
 	recoveryFile := filepath.Join(files, "recovery.txt")
 	laptop.Run(0, backups, "recovery", "create", recoveryFile, "--backups-only")
 
