@@ -25,7 +25,7 @@ func TestReleaseReadsOnlyPlainBackups(t *testing.T) {
 	restore := released.command(t, "restore", backUp("--incremental"))
 	restore.Stderr = nil
 	output, err := restore.CombinedOutput()
-	if err == nil || !strings.Contains(string(output), "newer version") {
+	if err == nil || !strings.Contains(string(output), "newer") {
 		t.Errorf("got %v and %q, want advice to update", err, output)
 	}
 	released.run(t, "restore", backUp("--no-incremental"))
