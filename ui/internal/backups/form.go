@@ -104,11 +104,20 @@ func (f *form) show(v console.Values, state console.Backups) {
 
 func (f *form) showSchedule() {
 	v := f.values
-	f.schedule.show(console.Backups{
+	plan := console.Backups{
 		Every: v.BackupEvery.Value, At: v.BackupAt.Value,
 		Keep: v.BackupKeep.Value, KeepWeekly: v.BackupKeepWeekly.Value, KeepMonthly: v.BackupKeepMonthly.Value,
 		Kept: f.state.Kept, Failed: f.state.Failed,
-	}, supportsPeriods(v))
+	}
+
+	// The folder remembers the numbers that the settings lack.
+	if v.BackupKeepWeekly.Origin == console.OriginDefault {
+		plan.KeepWeekly = max(plan.KeepWeekly, f.state.KeepWeekly)
+	}
+	if v.BackupKeepMonthly.Origin == console.OriginDefault {
+		plan.KeepMonthly = max(plan.KeepMonthly, f.state.KeepMonthly)
+	}
+	f.schedule.show(plan, supportsPeriods(v))
 }
 
 // hasPlan reports whether the user has ever set up backups at home.
@@ -126,7 +135,7 @@ func (f *form) saveThen(change console.BackupChange, onSaved func(), onError fun
 		change.BackupIncremental = new(true)
 
 		v := f.values
-		chosen := v.BackupKeep.Origin != console.OriginDefault ||
+		chosen := admin.RetentionOf(f.state).Periodic() || v.BackupKeep.Origin != console.OriginDefault ||
 			v.BackupKeepWeekly.Origin != console.OriginDefault || v.BackupKeepMonthly.Origin != console.OriginDefault
 		if !chosen {
 			change.BackupKeep = new(retention.Recommended.Keep)

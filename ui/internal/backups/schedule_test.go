@@ -113,3 +113,15 @@ func TestShorterRetentionAsksWithoutList(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "cannot list the saved backups now")
 	wantChanges(t, s.Harness)
 }
+
+func TestRememberedRetentionStays(t *testing.T) {
+	s, v := openSettings(t)
+	s.Values.BackupFolder.Origin = console.OriginDefault
+	s.Values.BackupIncremental.Origin = console.OriginDefault
+	v.form.show(s.Values, console.Backups{Keep: 7, KeepWeekly: 4, KeepMonthly: 36})
+	uitest.WantText(t, v.content, "Keep 7 days, 4 weeks and 36 months")
+
+	v.form.schedule.every.SetSelected("Every day")
+	s.Drain()
+	wantChanges(t, s.Harness, console.BackupChange{BackupEvery: new(format.Day), BackupIncremental: new(true)})
+}
