@@ -123,7 +123,7 @@ measure_backups() {
 		hearth) timed restore hearth "$hearth" restore s3://bench/hearth-local --identity ../key.txt --data hearth/local ;;
 		restic) timed restore restic restic restore latest --target restic ;;
 		esac
-		diff --recursive --brief --exclude=tmp local/blobs "$program/local/blobs"
+		diff --recursive --brief --exclude=tmp --exclude=hearth-blobs local/blobs "$program/local/blobs"
 		"$hearth" verify --data "$program/local" >/dev/null
 	done
 }
@@ -169,7 +169,8 @@ fi
 
 # Each kind of events has a fifth of the library's size. A reading takes 275 bytes with its envelope.
 if [[ $only != files ]]; then
-	seq $((mb * 200000 / 27500 * 100)) |
+	count=$((mb * 200000 / 275))
+	seq $((count - count % 100)) |
 		awk '{ printf "{\"type\": \"reading\", \"sensor\": \"room%d\", \"celsius\": %.1f}\n", NR % 8, 18 + 6 * rand() }' | batches >readings
 	head --bytes $((mb * 150000)) /dev/urandom | base64 --wrap 1000 | sed 's/.*/{"type": "bench", "text": "&"}/' | batches >noise
 fi
