@@ -45,7 +45,7 @@ RACE_SHORT := ^(TestModel|TestMerge)$$
 # a time limit. The others mount a file system, which a namespace that another
 # test creates would keep in use, or which only the host's root may mount.
 ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
-ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestUnpluggedAfterUpgrade|TestKeepFewerOnFullDisk
+ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestUnpluggedAfterUpgrade|TestKeepFewerOnFullDisk|TestImportOfCompressedBackupNeedsRoom
 ALONE := $(ALONE)|TestShareThatHangs|TestSlowShare
 ALONE := $(ALONE)|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT)$$
 
