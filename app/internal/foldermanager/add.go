@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/console"
@@ -107,9 +108,9 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 	}
 
 	name := filepath.Base(dir)
-	own := []string{streamName(name, 1), baseName(foldersync.StreamName(dir))} // the second as in "hearth sync"
+	own := []string{streamName(name, 1), foldername.Base(foldersync.StreamName(dir))} // the second as in "hearth sync"
 	for _, f := range m.joinable(streams) {
-		if slices.Contains(own, baseName(f.Stream)) {
+		if slices.Contains(own, foldername.Base(f.Stream)) {
 			existing = f.Stream
 		}
 	}
@@ -118,7 +119,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 	taken := append(slices.Clone(m.taken), recovery.Stream)
 	m.mu.Unlock()
 	for _, s := range streams {
-		taken = append(taken, baseName(s.Name))
+		taken = append(taken, foldername.Base(s.Name))
 	}
 	remembered, _ := foldersync.List(m.data) // Add reports the error
 	for _, r := range remembered {
@@ -174,7 +175,7 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *fol
 			"In that case add it again, and it gets a number"}
 	case errors.Is(err, client.ErrNotFound):
 		return fmt.Errorf("this relay has no folder %q: use the name that Folders shows on the other computer, and connect both to the same relay", o.Stream)
-	case errors.Is(err, client.ErrWrongPassphrase) && generation(o.Stream) > 1:
+	case errors.Is(err, client.ErrWrongPassphrase) && foldername.Generation(o.Stream) > 1:
 		return fmt.Errorf("%w: this folder has moved to a new one. If that move was stopped, finish it first. %s", admin.ErrWrongPassphrase, forgottenPassphrase)
 	case err != nil:
 		return err

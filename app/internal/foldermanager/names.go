@@ -14,7 +14,7 @@ import (
 )
 
 func nextGeneration(stream string) string {
-	return baseName(stream) + "--" + strconv.Itoa(generation(stream)+1)
+	return foldername.Base(stream) + "--" + strconv.Itoa(foldername.Generation(stream)+1)
 }
 
 // latest returns the last generation of a stream.
@@ -38,16 +38,8 @@ func streamName(name string, n int) string {
 
 	for ; ; name = escape.Truncate(name, len(name)-1) {
 		stream, err := idna.Punycode.ToASCII(cmp.Or(strings.Trim(name, "-_."), "folder") + suffix)
-		if err == nil && len(stream) <= maxBaseName {
+		if err == nil && len(stream) <= foldername.MaxBase {
 			return stream
 		}
 	}
 }
-
-const maxBaseName = foldername.MaxBase
-
-var (
-	baseName    = foldername.Base
-	generation  = foldername.Generation
-	displayName = foldername.Display
-)

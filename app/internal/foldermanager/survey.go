@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/console"
@@ -42,14 +43,14 @@ func (m *Manager) joinable(streams []client.BlobStream) (list []admin.RelayFolde
 	var former []string
 	for _, f := range m.List() {
 		if f.State != console.FolderOtherRelay {
-			here[baseName(f.Stream)] = true
+			here[foldername.Base(f.Stream)] = true
 			former = append(former, m.Details(f.Dir).Former...)
 		}
 	}
 
 	for _, s := range streams {
-		if !here[baseName(s.Name)] && !slices.Contains(former, s.Name) && latest(streams, s.Name) == s.Name {
-			list = append(list, admin.RelayFolder{Name: displayName(s.Name), Stream: s.Name, Size: s.Size})
+		if !here[foldername.Base(s.Name)] && !slices.Contains(former, s.Name) && latest(streams, s.Name) == s.Name {
+			list = append(list, admin.RelayFolder{Name: foldername.Display(s.Name), Stream: s.Name, Size: s.Size})
 		}
 	}
 	return list

@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/internal/pairing"
 	"hearth/relay/client"
 	"hearth/relay/console"
@@ -125,19 +126,19 @@ func TestMassChangeShowsWhileUploadsAreRefused(t *testing.T) {
 func TestNames(t *testing.T) {
 	for name, want := range map[string]string{
 		"Documents": "Documents", "My Photos (old)": "My photos old", "Bücher": "Bücher", "фото 2024": "Фото 2024", "家族の写真": "家族の写真",
-		".config": "Config", "a--2": "A 2", "🙂": "Folder", "v1.2": "V1.2", strings.Repeat("x", 200): "X" + strings.Repeat("x", maxBaseName-1),
+		".config": "Config", "a--2": "A 2", "🙂": "Folder", "v1.2": "V1.2", strings.Repeat("x", 200): "X" + strings.Repeat("x", foldername.MaxBase-1),
 	} {
 		stream := streamName(name, 1)
 		moved := nextGeneration(stream)
-		if _, err := protocol.ParseName(moved); err != nil || generation(stream) != 1 || displayName(stream) != want || displayName(moved) != want {
-			t.Errorf("%q has the stream %q, shown as %q, want %q: %v", name, stream, displayName(stream), want, err)
+		if _, err := protocol.ParseName(moved); err != nil || foldername.Generation(stream) != 1 || foldername.Display(stream) != want || foldername.Display(moved) != want {
+			t.Errorf("%q has the stream %q, shown as %q, want %q: %v", name, stream, foldername.Display(stream), want, err)
 		}
-		if second := streamName(name, 2); !strings.HasSuffix(displayName(second), " 2") || second == stream {
+		if second := streamName(name, 2); !strings.HasSuffix(foldername.Display(second), " 2") || second == stream {
 			t.Errorf("a second %q has the stream %q", name, second)
 		}
 	}
 	for _, stream := range []string{"xn--..", "xn--", "xn--99999999", "a..b", "nul", "com1.txt", "a:b", "xn--ab-g4t", "xn--a-la"} {
-		name := displayName(stream)
+		name := foldername.Display(stream)
 		unsafe := strings.ContainsFunc(name, func(r rune) bool { return r == ':' || !unicode.IsPrint(r) })
 		if unsafe || !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
 			t.Errorf("%q is shown as %q", stream, name)
