@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -71,4 +72,13 @@ func TestAdministratorBacksUpOffsite(t *testing.T) {
 	if backups := s3.Objects("nas/hearth-2"); len(backups) != 2 {
 		t.Errorf("the bucket has %d backups, want 2", len(backups))
 	}
+
+	// A linked computer reads a backup itself.
+	share := t.TempDir()
+	recoveryFile := filepath.Join(t.TempDir(), "key.txt")
+	if err := os.WriteFile(recoveryFile, []byte(identity.String()), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	nas.Run(0, "backed up", "backup", share)
+	laptop.Run(0, "intact", "restore", share, "--dry-run", "--identity", recoveryFile)
 }

@@ -124,7 +124,7 @@ func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.B
 	switch {
 	case ctx.Err() != nil && err != nil:
 		return errors.New("interrupted; repeat the command to continue")
-	case err != nil && len(e.Folders) > 0:
+	case err != nil && slices.ContainsFunc(e.Folders, func(f admin.ExtractedFolder) bool { return f.Written+f.Present > 0 }):
 		return terminal.WithHint(err, "the files that were written stay; repeat the command to continue")
 	case err != nil:
 		return err

@@ -151,13 +151,15 @@ func (v *BackupView) List(ctx context.Context) (list []ViewedStream, err error) 
 	}
 
 	for _, s := range v.view.Contents.Streams {
-		if s.Kind == store.Entries {
-			viewed := withBlobs[s.Ref]
-			viewed.StreamRef = console.StreamRef(s.Ref)
-			viewed.Created = s.CreatedAt
-			viewed.Bytes += s.Bytes
-			list = append(list, viewed)
+		if s.Kind != store.Entries {
+			continue
 		}
+
+		viewed := withBlobs[s.Ref]
+		viewed.StreamRef = console.StreamRef(s.Ref)
+		viewed.Created = s.CreatedAt
+		viewed.Bytes += s.Bytes
+		list = append(list, viewed)
 	}
 	return list, nil
 }

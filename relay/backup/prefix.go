@@ -18,7 +18,7 @@ const maxSearchedPrefixes = 100
 func findPrefix(ctx context.Context, client *bucket.Client) (string, error) {
 	var found []string
 	queue := []string{""}
-	for i := 0; i < min(len(queue), maxSearchedPrefixes); i++ {
+	for i := 0; i < len(queue) && i < maxSearchedPrefixes; i++ {
 		dir := queue[i]
 		sizes, err := client.List(ctx, dir, false)
 		if err != nil {
@@ -26,7 +26,7 @@ func findPrefix(ctx context.Context, client *bucket.Client) (string, error) {
 		}
 
 		names := slices.Sorted(maps.Keys(sizes))
-		if i > 0 && slices.ContainsFunc(names, isBackupName) {
+		if slices.ContainsFunc(names, isBackupName) {
 			found = append(found, client.String()+"/"+strings.TrimSuffix(dir, "/"))
 			continue
 		}

@@ -118,9 +118,9 @@ func (b *Backup) open(ctx context.Context, f *folder, passphrase string) error {
 		return nil
 	case ctx.Err() != nil && err != nil, errors.Is(err, foldersync.ErrState), errors.Is(err, client.ErrUnavailable):
 		return b.temp.explain(b.explain(err))
-	case err != nil: // one folder does not stop the others
+	case err != nil:
 		f.Problem = err.Error()
-		return nil
+		return nil //nolint:nilerr // one folder does not stop the others
 	}
 
 	f.Open = true

@@ -118,11 +118,12 @@ func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest
 	var found []Source
 	var failures []error
 	add := func(place string, s Source, err error) {
-		if err == nil {
+		switch {
+		case err == nil:
 			found = append(found, s)
-		} else if strings.Contains(err.Error(), place) {
+		case strings.Contains(err.Error(), place):
 			failures = append(failures, err)
-		} else {
+		default:
 			failures = append(failures, fmt.Errorf("%s: %w", place, err))
 		}
 	}

@@ -152,7 +152,7 @@ func TestStaleTemporaryDataIsRemoved(t *testing.T) {
 	for i := range dirs {
 		d, err := newTempDir()
 		h.must(err)
-		defer d.remove() //nolint:errcheck // the test's folder goes anyway
+		defer d.remove()
 		dirs[i] = d
 
 		earlier := time.Now().Add(-time.Hour)
