@@ -21,7 +21,7 @@ var checkColumns = &widgets.Columns{List: []widgets.Column{
 	{Title: "Result", Width: 190, Color: theme.ColorNameForeground},
 }}
 
-const needsPassphrase = "Needs its passphrase"
+const lockedLabel = "Needs its passphrase"
 
 func openCheckDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b listedBackup) {
 	d := newReadDialog(env, w, "Check a backup", reader, b)
@@ -87,9 +87,9 @@ func checkRow(f admin.BackupFolder) widgets.RowState {
 	case f.MovedTo != "":
 		result, color = "Opens only up to its move", theme.ColorNameWarning
 	case f.Unlisted:
-		result, color = needsPassphrase, style.ColorMuted
+		result, color = lockedLabel, style.ColorMuted
 	case !f.Covered:
-		result, color = needsPassphrase, theme.ColorNameWarning
+		result, color = lockedLabel, theme.ColorNameWarning
 	}
 	return widgets.RowState{
 		Cells:  []string{oneLine(f.Name), files, format.ByteSize(uint64(size)), result},

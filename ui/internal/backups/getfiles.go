@@ -69,7 +69,7 @@ func (d *getFilesDialog) showFolders() {
 	for _, f := range folders {
 		size, details := f.Bytes, format.Plural(f.Files, "file", "files")
 		if !f.Open {
-			size, details = f.Stored, needsPassphrase
+			size, details = f.Stored, lockedLabel
 		}
 		if f.Problem != "" {
 			details = "Cannot be read"
