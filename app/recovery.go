@@ -107,6 +107,7 @@ func (f recoveryFlags) finish(ctx context.Context, out io.Writer, r recoveryRepo
 		r.Coverage, err = foldersync.Coverage(ctx, data)
 	} else {
 		r.Coverage, err = foldersync.ChooseRecoveryKey(ctx, data, publicKey)
+		r.Advice = append(r.Advice, "keep the file private: with a backup or an access key, it opens this computer's folders, which cannot be undone")
 	}
 	if err != nil {
 		return err
@@ -129,7 +130,7 @@ func (c recoveryCreateCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	var before recoveryReport
-	if err := before.askRelay(ctx, c.FolderFlag, false); err != nil {
+	if err := before.askOwner(ctx, c.FolderFlag, false); err != nil {
 		return terminal.WithHint(err, "create the file on the relay or an administrator's computer, with its --data; "+useAdd)
 	}
 

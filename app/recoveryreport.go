@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/cause"
 	"hearth/internal/recovery"
 	"hearth/relay/console"
 )
@@ -28,6 +29,7 @@ type recoveryReport struct {
 	Elsewhere []admin.UncoveredFolder `json:"uncovered_elsewhere,omitempty"` // that this computer does not sync
 	Earlier   []earlierBackups        `json:"earlier_backups,omitempty"`
 	places    recovery.Places
+	asked     bool // the relay has answered the owner
 
 	Advice   []string `json:"advice,omitempty"`
 	previous string   // the recipient that the command has replaced, if any
@@ -41,8 +43,22 @@ type earlierBackups struct {
 	Newest    string `json:"newest"`
 }
 
-// askRelay adds what the owner knows of a running or stopped relay.
+// askRelay is like askOwner, but spares the relay a refusal if the link knows that it has no rights.
 func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag, keyChanged bool) error {
+	data, err := f.Path()
+	if err != nil {
+		return err
+	}
+
+	linked := findLink(ctx, data)
+	if linked != nil && !linked.State.Report.Time.IsZero() && !linked.State.Report.Admin {
+		return errors.New("it " + cause.NotAdmin)
+	}
+	return r.askOwner(ctx, f, keyChanged)
+}
+
+// askOwner adds what the owner knows of a running or stopped relay.
+func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag, keyChanged bool) error {
 	data, err := f.Path()
 	if err != nil {
 		return err
@@ -61,6 +77,7 @@ func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag, keyC
 			return err
 		}
 
+		r.asked = true
 		r.Recipient = recipientOf(values)
 		r.places = recovery.PlacesOf(values, offsite.Bucket)
 		r.Earlier = countEarlier(r.Recipient, keyChanged, local, offsite.Backups)
@@ -134,7 +151,7 @@ func countEarlier(recipient string, keyChanged bool, places ...console.Backups) 
 	return groups
 }
 
-// printKeyChange prints the rows that say what a new recipient means. It may be empty.
+// printKeyChange prints the row that says what a new recipient means, or its removal.
 func printKeyChange(t io.Writer, previous, recipient string) {
 	change := "is now " + recovery.KeyID(recipient) + ", for both the backup folder and the bucket"
 	if recipient == "" {
@@ -168,7 +185,9 @@ func (r recoveryReport) print(out io.Writer, asJSON bool) error {
 	switch {
 	case r.Recipient != "":
 		row("public key", r.Recipient)
-	case r.Chosen == "":
+	case !r.asked:
+		row("public key", "unknown: the relay has none, or cannot be asked")
+	default:
 		row("public key", `none; create a recovery file with "hearth recovery create FILE"`)
 	}
 	if r.Chosen != "" && r.Chosen != r.Recipient {

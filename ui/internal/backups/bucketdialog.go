@@ -131,7 +131,7 @@ func (d *bucketDialog) askKey(state keyState, change admin.OffsiteChange) {
 		d.key.apply(d.key.saved, d.showError)
 		return
 	}
-	d.key.showStart(nil)
+	d.key.showStart()
 }
 
 // finish offers to update the recovery file, unless only the bucket's key has changed.
@@ -145,7 +145,7 @@ func (d *bucketDialog) finish(state keyState, b console.Bucket) {
 	d.key.state = state
 	d.key.bucket = nil
 	d.key.back = nil
-	d.key.showStart(nil)
+	d.key.showStart()
 }
 
 func (d *bucketDialog) showError(err error) { d.showOutcome(format.Error(err), theme.ColorNameError) }

@@ -53,7 +53,7 @@ func startKeyDialog(env *shell.Env, w fyne.Window, newPlace bool) {
 		state, err := loadKeyState(ctx, env)
 		return func() {
 			d.state = state
-			d.showStart(nil)
+			d.showStart()
 		}, err
 	}, d.showFailure)
 }
@@ -74,11 +74,11 @@ func (d *keyDialog) showFailure(err error) {
 	d.show(done, errorText(err), widgets.ButtonRow(done))
 }
 
-func (d *keyDialog) showStart(err error) {
+func (d *keyDialog) showStart() {
 	if d.state.recipient == "" && d.env.Console != nil {
-		d.showCreate(err)
+		d.showCreate(nil)
 	} else {
-		d.showChoose(err)
+		d.showChoose(nil)
 	}
 }
 
@@ -94,7 +94,7 @@ func (d *keyDialog) leaveButton() *widgets.Button {
 }
 
 func (d *keyDialog) backButton() *widgets.Button {
-	return widgets.NewButton("Back", func() { d.showStart(nil) })
+	return widgets.NewButton("Back", d.showStart)
 }
 
 // consent asks whether the file may cover this computer's folders. It is hidden if the program
