@@ -17,4 +17,6 @@ type activity struct {
 
 func (a *activity) note() { a.latest.Store(int64(time.Since(a.started))) }
 
-func (a *activity) idle() bool { return time.Since(a.started)-time.Duration(a.latest.Load()) >= idleAfter }
+func (a *activity) idle() bool {
+	return time.Since(a.started)-time.Duration(a.latest.Load()) >= idleAfter
+}

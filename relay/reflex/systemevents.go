@@ -162,7 +162,7 @@ type LeftOut struct {
 }
 
 func (StreamCreated) typeAndKind() (string, SystemEventKind) { return "stream_created", StreamsCreated }
-func (StreamMoved) typeAndKind() (string, SystemEventKind)   { return StreamMovedType, StreamsMoved }
+func (StreamMoved) typeAndKind() (string, SystemEventKind)   { return "stream_moved", StreamsMoved }
 func (DeviceRefused) typeAndKind() (string, SystemEventKind) { return "device_refused", Refusals }
 func (BackupDone) typeAndKind() (string, SystemEventKind)    { return "backup_done", Backups }
 func (BackupFailed) typeAndKind() (string, SystemEventKind)  { return "backup_failed", Backups }

@@ -117,7 +117,9 @@ func CheckEnvelope(data []byte) (Envelope, error) {
 	if err != nil {
 		return e, err
 	}
-	return e, e.check(data)
+
+	err = e.check(data)
+	return e, err
 }
 
 // check validates the values of an envelope that was read from data.
