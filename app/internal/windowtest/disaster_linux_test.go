@@ -14,7 +14,7 @@ import (
 	"hearth/internal/bucket"
 )
 
-// household is what remains after the loss of all computers, and what they had.
+// household holds the bucket and the recovery file, which survive the computers, and the expected files.
 type household struct {
 	t            *testing.T
 	bucket       bucket.Config
@@ -42,7 +42,7 @@ func (h household) withKey(c apptest.Computer) apptest.Computer {
 	return c
 }
 
-// addFolder syncs a new folder with a passphrase that nobody knows. Its draft.txt has two
+// addFolder syncs a new folder with a random passphrase. Its draft.txt has two
 // versions, and deleted.txt is only in the history.
 func (h household) addFolder(c apptest.Computer, parent, name string) {
 	h.t.Helper()

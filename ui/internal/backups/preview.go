@@ -19,8 +19,8 @@ const foldersNote = "Files in synced folders do not change. To get earlier files
 // preview is what a restore would do.
 type preview struct {
 	console.RestorePreview
-	folders     []admin.BackupFolder // empty if unknown
-	replaces    string               // see [RestoreDialog]
+	folders  []admin.BackupFolder // empty if unknown
+	replaces string               // see [RestoreDialog]
 
 	hasRecoveryFile bool
 }

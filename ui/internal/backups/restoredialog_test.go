@@ -43,9 +43,11 @@ func (r fakeRestorer) RestoreCommand(request console.RestoreRequest) (string, er
 func TestPreviewText(t *testing.T) {
 	uitest.UseApp()
 	p := console.RestorePreview{
-		RestoreSummary: console.RestoreSummary{Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"},
-			OmittedSettings: []string{"offsite_bucket", "share"}},
-		Streams:        []console.StreamChange{{StreamRef: console.StreamRef{Space: "work", Name: "notes"}, Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
+		RestoreSummary: console.RestoreSummary{
+			Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"},
+			OmittedSettings: []string{"offsite_bucket", "share"},
+		},
+		Streams: []console.StreamChange{{StreamRef: console.StreamRef{Space: "work", Name: "notes"}, Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
 	}
 	w := uitest.NewWindow(t)
 	w.SetContent(preview{RestorePreview: p}.content())

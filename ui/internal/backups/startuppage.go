@@ -29,13 +29,13 @@ const (
 
 // startupPage explains a failed start and offers remedies.
 type startupPage struct {
-	env             *shell.Env
-	window          fyne.Window
-	startup         console.Startup
-	restore         *RestoreDialog
-	restored *Restored // nil until a restore succeeds
+	env       *shell.Env
+	window    fyne.Window
+	startup   console.Startup
+	restore   *RestoreDialog
+	restored  *Restored // nil until a restore succeeds
 	onStarted func(*Restored)
-	quit func()
+	quit      func()
 }
 
 // ShowStartupProblem fills the window with the problem of s. It calls onStarted when a

@@ -68,7 +68,7 @@ func openRestored(t *testing.T, sealed ...string) (s *screentest.Fixture[*Screen
 
 func backupFolders(streams ...string) (list []admin.BackupFolder) {
 	for _, name := range streams {
-		list = append(list, admin.BackupFolder{Stream: console.StreamRef{Name: name}})
+		list = append(list, admin.BackupFolder{Stream: console.StreamRef{Space: "default", Name: name}})
 	}
 	return list
 }

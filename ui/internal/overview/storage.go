@@ -34,7 +34,7 @@ type storageBar struct {
 }
 
 func newStorageBar() *storageBar {
-	b := &storageBar{forecast: widgets.SmallPrint(""), legend: container.NewGridWithRows(1)}
+	b := &storageBar{forecast: widgets.SmallPrint(""), legend: container.NewGridWithColumns(3)}
 	b.join = widgets.SmallPrint("Join a folder under Folders to get its files on this computer.")
 	b.join.Hide()
 	b.bar = widgets.NewContainer(b)

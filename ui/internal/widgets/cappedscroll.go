@@ -1,14 +1,11 @@
 package widgets
 
-import (
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
-)
+import "fyne.io/fyne/v2"
 
 // ScrolledUpTo is like [Scrolled], but is as high as o until that exceeds height. It keeps the
 // buttons of a dialog on screen.
 func ScrolledUpTo(height float32, o fyne.CanvasObject) fyne.CanvasObject {
-	return container.New(cappedLayout{content: o, height: height}, Scrolled(o))
+	return NewContainer(cappedLayout{content: o, height: height}, Scrolled(o))
 }
 
 type cappedLayout struct {
