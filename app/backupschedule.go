@@ -1,8 +1,10 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"hearth/app/internal/config"
@@ -11,6 +13,13 @@ import (
 	"hearth/internal/retention"
 	"hearth/relay/console"
 )
+
+// scheduledPlans returns the plans of the folder and the bucket, if they have a schedule.
+func scheduledPlans(ctx context.Context, o admin.Owner) []console.Backups {
+	folder, _ := o.Backups(ctx)  // the rest of a status does not need it
+	offsite, _ := o.Offsite(ctx) // an earlier release has none
+	return slices.DeleteFunc([]console.Backups{folder, offsite.Backups}, func(b console.Backups) bool { return b.Every == 0 })
+}
 
 // printSchedule prints a plan, and why its backups are kept.
 func printSchedule(t io.Writer, all console.Backups) {

@@ -41,6 +41,8 @@ type statusJSON struct {
 
 	// Protection is nil for a relay of an earlier version.
 	Protection *admin.Protection `json:"protection,omitempty"`
+
+	plans []console.Backups // the scheduled ones of a running relay
 }
 
 // maxHeldRuns caps the count of held runs; the advice is the same for any number.
@@ -87,6 +89,8 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 		if !state.Running {
 			return nil
 		}
+
+		state.plans = scheduledPlans(ctx, owner)
 
 		held, err := owner.RuleRuns(ctx, console.RunQuery{Held: true, Limit: maxHeldRuns})
 		if err != nil {
@@ -189,6 +193,9 @@ func printStatus(out io.Writer, state *statusJSON) error {
 	}
 	if !o.BackedUp.IsZero() {
 		line("backed up", "%s", terminal.FormatTime(o.BackedUp))
+	}
+	for _, plan := range state.plans {
+		printSchedule(t, plan)
 	}
 	line("data", "%s", terminal.Printable(state.Folder))
 	line("id", "%s", o.ID)
