@@ -1,7 +1,6 @@
 package backups
 
 import (
-	"context"
 	"slices"
 
 	"fyne.io/fyne/v2"
@@ -25,16 +24,8 @@ const lockedLabel = "Needs its passphrase"
 
 func openCheckDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b listedBackup) {
 	d := newReadDialog(env, w, "Check a backup", reader, b)
-	d.start = d.check
+	d.start = func() { d.read("Reading the whole backup…", reader.CheckBackup, d.showCheck) }
 	d.open()
-}
-
-func (d *readDialog) check() {
-	request := d.request
-	d.run("Reading the whole backup…", func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		contents, err := d.reader.CheckBackup(ctx, request, progress)
-		return func() { d.showCheck(contents) }, err
-	}, d.showProblem)
 }
 
 func (d *readDialog) showCheck(c admin.BackupContents) {

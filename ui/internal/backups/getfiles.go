@@ -45,14 +45,10 @@ func openGetFilesDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader
 }
 
 func (d *getFilesDialog) load() {
-	request := d.request
-	d.run("Opening the backup…", func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		contents, err := d.reader.ListBackup(ctx, request, progress)
-		return func() {
-			d.contents = contents
-			d.showFolders()
-		}, err
-	}, d.showProblem)
+	d.read("Opening the backup…", d.reader.ListBackup, func(contents admin.BackupContents) {
+		d.contents = contents
+		d.showFolders()
+	})
 }
 
 func (d *getFilesDialog) showFolders() {

@@ -3,7 +3,7 @@ package backups
 import (
 	"context"
 	"errors"
-	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -92,6 +92,28 @@ func (d *readDialog) run(status string, work func(context.Context, func(done, to
 	d.Show(widgets.Page(message, d.task.ProgressRow), nil)
 }
 
+// unreadableError is a failure to read a backup whose file this computer cannot open.
+type unreadableError struct{ error }
+
+// read reads the backup with the reader's ListBackup or CheckBackup, and shows the result.
+func (d *readDialog) read(status string, list listFunc, show func(admin.BackupContents)) {
+	request := d.request
+	d.run(status, func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		contents, err := list(ctx, request, progress)
+		if err != nil && request.File != "" && !canOpen(request.File) {
+			err = unreadableError{err}
+		}
+		return func() { show(contents) }, err
+	}, d.showProblem)
+}
+
+type listFunc func(context.Context, console.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error)
+
+func canOpen(path string) bool {
+	f, err := os.Open(path)
+	return err == nil && f.Close() == nil
+}
+
 // showProblem explains why the backup cannot be read, and offers another recovery file, the
 // bucket's key, or another path to the backup folder.
 func (d *readDialog) showProblem(err error) {
@@ -110,7 +132,7 @@ func (d *readDialog) showProblem(err error) {
 	retry := widgets.PrimaryButton("Try again", d.start)
 	page := widgets.Page(errorText(err))
 	remedies := widgets.HBox(style.SmallGap)
-	unreadable := errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)
+	_, unreadable := errors.AsType[unreadableError](err)
 	switch {
 	case d.request.Bucket.URL != "":
 		remedies.Add(widgets.NewButton("Enter bucket key…", d.askBucketKey))

@@ -3,7 +3,6 @@ package backups
 import (
 	"context"
 	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -173,7 +172,7 @@ func TestLinkedComputerLocatesFolder(t *testing.T) {
 	s := openReader(t)
 	s.Env.Link = struct{ admin.Link }{}
 	s.View.list.SelectRow(1)
-	s.reader.err = fs.ErrNotExist
+	s.reader.err = errors.New("the file does not exist on this computer")
 	s.start("Get files…")
 	uitest.WantText(t, s.Dialog(), "on the relay's computer", "hearth restore")
 
