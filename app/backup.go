@@ -92,9 +92,9 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
 		case c.DeleteOthers:
 			return c.deleteOthers(ctx, o, out)
 		case bucket.IsURL(c.Folder):
-			return c.backUpOffsite(ctx, o, out)
+			return explainOldRelay(c.backUpOffsite(ctx, o, out))
 		}
-		return c.backUp(ctx, o, out)
+		return explainOldRelay(c.backUp(ctx, o, out))
 	})
 }
 

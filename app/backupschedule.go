@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -12,7 +13,17 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/retention"
 	"hearth/relay/console"
+	"hearth/relay/consolehttp"
 )
+
+// explainOldRelay adds a hint if a relay has refused a setting that it does not know.
+func explainOldRelay(err error) error {
+	refusal, ok := errors.AsType[*consolehttp.Refusal](err)
+	if !ok || !strings.Contains(refusal.Message, "unknown field") {
+		return err
+	}
+	return terminal.WithHint(err, "the running relay is too old for --at, --keep-weekly and --keep-monthly: update Hearth there, and restart it")
+}
 
 // scheduledPlans returns the plans of the folder and the bucket, if they have a schedule.
 func scheduledPlans(ctx context.Context, o admin.Owner) []console.Backups {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"hearth/internal/input"
 	"hearth/internal/retention"
 	"hearth/relay/console"
 )
@@ -77,8 +76,8 @@ func longestAge(p retention.Policy, every time.Duration) string {
 	weeks := float64(p.Weekly) * max(7, every.Hours()/24)
 	months := float64(p.Monthly) * max(365.25/12, every.Hours()/24)
 	switch longest := max(days, weeks, months); {
-	case longest < 2:
-		return input.FormatDuration(time.Duration(p.Keep) * every)
+	case longest < 2: // days
+		return english.Plural(int(math.Ceil(float64(p.Keep)*every.Hours())), "hour", "")
 	case longest == months && every <= 31*day:
 		return english.Plural(p.Monthly, "month", "")
 	case longest == weeks && every <= 7*day:

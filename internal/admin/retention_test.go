@@ -23,7 +23,7 @@ func TestDescribeExpiry(t *testing.T) {
 	}{
 		{want: "The relay lists no backup that keeps the data."},
 		{folder: plan(0, 7, 0, 0), want: "Backups keep the data until you have made 7 more."},
-		{folder: plan(6*time.Hour, 3, 0, 0), want: "Backups keep the data for up to 18h." + pauses},
+		{folder: plan(6*time.Hour, 3, 0, 0), want: "Backups keep the data for up to 18 hours." + pauses},
 		{folder: plan(time.Hour, 60, 4, 0), want: "Backups keep the data for up to 60 days." + pauses},
 		{folder: plan(day, 7, 60, 12), want: "Backups keep the data for up to 60 weeks." + pauses},
 		{folder: plan(90*day, 1, 0, 4), want: "Backups keep the data for up to 360 days." + pauses},
