@@ -55,7 +55,7 @@ type joinChoice struct {
 func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder) {
 	d := &joinAllDialog{screen: v, recoveryFile: recoveryFile}
 	for _, f := range restored {
-		if f.Stream.Space == "default" && !v.syncs(f.Stream.Name) { // the relay's computer joins only in that space
+		if f.Stream.Space == format.DefaultSpace && !v.syncs(f.Stream.Name) { // the relay's computer joins only in that space
 			d.expected = append(d.expected, f)
 		}
 	}
