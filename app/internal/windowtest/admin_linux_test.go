@@ -96,6 +96,8 @@ func TestAdministerNAS(t *testing.T) {
 	third.waitForText("No access to the relay")
 	third.Run(1, "was revoked", "publish", "door", `{"type":"refused"}`)
 	laptop.press("ctrl+1")
+	laptop.waitForText("No recovery file covers")
+	laptop.Run(0, "Declined", "recovery", "decline")
 	laptop.waitForText("Running normally")
 }
 
