@@ -15,11 +15,11 @@ import (
 	"golang.org/x/net/idna"
 
 	"hearth/internal/escape"
-	"hearth/relay/protocol"
 )
 
-// MaxBase is the longest result of [Base] in bytes. It leaves room for the generation.
-const MaxBase = protocol.MaxName - len("--9999")
+// MaxBase is the longest result of [Base] in bytes. It leaves room for the generation within the
+// protocol's limit.
+const MaxBase = 64 - len("--9999")
 
 // Separators matches what stands between the words of a name.
 var Separators = regexp.MustCompile(`[^\pL\pM\pN_.]+`)

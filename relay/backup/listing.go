@@ -8,8 +8,10 @@ import (
 
 	"hearth/internal/input"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
 )
+
+// databaseName is the database in the data folder. It may be a link to another disk.
+const databaseName = "hearth.db"
 
 // Listing is the result of the last attempt to list the backups of the plan's destination.
 type Listing struct {
@@ -68,7 +70,7 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 	}
 
 	found.InsideData = contains(f.maker.Dir, path)
-	found.SameDisk = sameDisk(filepath.Join(f.maker.Dir, datadir.DatabaseFile), path)
+	found.SameDisk = sameDisk(filepath.Join(f.maker.Dir, databaseName), path)
 	if n := len(found.kept); n > 0 && found.kept[n-1].Incremental {
 		found.BlobsGone = errors.Is(f.copies().Check(ctx), blobstore.ErrOffline)
 	}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"hearth/internal/testhook"
-	"hearth/relay/internal/datadir"
 )
 
 // A system call on a share whose server is off may never return, and cannot be canceled. So each
@@ -118,11 +117,13 @@ func (w *watchdog) wait(done <-chan struct{}) bool {
 func (w *watchdog) probe() {
 	defer w.probing.Store(false)
 
-	datadir.DiskSpace(w.plan.Folder) // reaches the server of a read-only mount
-	w.answered.Store(true)
+	if free := w.mgr.maker.Free; free != nil {
+		free(w.plan.Folder) // reaches the server of a read-only mount
+		w.answered.Store(true)
+	}
 
 	path := filepath.Join(w.plan.Folder, probeName)
-	defer os.Remove(path) // also the one that a crash has left
+	defer func() { _ = os.Remove(path) }() // also the one that a crash has left
 
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	w.answered.Store(true)

@@ -93,7 +93,11 @@ func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries 
 			return nil, err
 		}
 
-		for stored := range page.All() {
+		for stored, err := range page.All() {
+			if err != nil {
+				break
+			}
+
 			size += len(stored.Data)
 			if e, err := recovery.Decode(stored.Data); err == nil {
 				e.Sealed = nil
