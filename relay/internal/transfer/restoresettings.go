@@ -69,7 +69,7 @@ func (r *RestoreJob) hasFile(name string) bool {
 // because the window starts the relay before it offers a restore.
 func (r *RestoreJob) isNewRelay(current *currentData) bool {
 	for ref := range current.streams {
-		if string(ref.Name) != reflex.RelayStream {
+		if ref.Name != reflex.RelayStream {
 			return false
 		}
 	}
