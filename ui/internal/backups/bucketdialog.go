@@ -8,7 +8,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
-	"hearth/internal/retention"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -76,14 +75,14 @@ func (d *bucketDialog) save() {
 		return
 	}
 
+	change := admin.OffsiteChange{Bucket: &b}
+	if d.current.URL == "" {
+		change.Every = new(format.Day)
+	}
+
 	d.Locked = true
 	d.Show(text("Checking the bucket…"), nil)
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
-		change, err := d.change(ctx, b)
-		if err != nil {
-			return nil, err
-		}
-
 		state, err := loadKeyState(ctx, d.env)
 		if err != nil {
 			return nil, err
@@ -93,33 +92,11 @@ func (d *bucketDialog) save() {
 			return func() { d.askKey(state, change) }, err
 		}
 
-		if err := d.env.Console.ChangeOffsite(ctx, change); err != nil {
+		if err := saveBucket(ctx, d.env.Console, change); err != nil {
 			return nil, err
 		}
 		return func() { d.finish(state, b) }, nil
 	}, d.showError)
-}
-
-// change returns the change that saves b. A new plan is daily, and has the recommended retention.
-func (d *bucketDialog) change(ctx context.Context, b console.Bucket) (admin.OffsiteChange, error) {
-	change := admin.OffsiteChange{Bucket: &b}
-	if d.current.URL != "" {
-		return change, nil
-	}
-
-	values, err := d.env.Console.Settings(ctx)
-	if err != nil {
-		return change, err
-	}
-
-	policy := retention.Recommended
-	change.Every = new(format.Day)
-	change.Keep = &policy.Keep
-	if values.BackupKeepWeekly.Origin != "" { // an earlier relay refuses these fields
-		change.KeepWeekly = &policy.Weekly
-		change.KeepMonthly = &policy.Monthly
-	}
-	return change, nil
 }
 
 // askKey continues with the recovery file. The plan is saved together with its key.

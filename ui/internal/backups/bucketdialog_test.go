@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
@@ -85,8 +86,11 @@ func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
 	s.TapDialog("Done")
 
 	file := s.read(s.path)
-	if c := changes[1]; !file.Has(*c.Recipient) || *c.Keep != 7 || *c.KeepWeekly != 4 || *c.KeepMonthly != 12 {
+	if c := changes[1]; !file.Has(*c.Recipient) {
 		t.Errorf("change = %+v", c)
+	}
+	if c := changes[2]; *c.Keep != 7 || *c.KeepWeekly != 4 || *c.KeepMonthly != 12 {
+		t.Errorf("retention = %+v", c)
 	}
 
 	second := console.Bucket(server.Config("second"))
@@ -103,5 +107,24 @@ func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
 	data, err := os.ReadFile(s.path)
 	if text := string(data); err != nil || strings.Contains(text, second.Secret) || strings.Contains(text, second.KeyID) {
 		t.Errorf("the file has the bucket's key, or %v", err)
+	}
+}
+
+// Removing a bucket leaves its retention in the settings, and its backups in the bucket.
+func TestNewBucketPlanNeverKeepsLess(t *testing.T) {
+	s := openOffsite(t)
+	plan := s.OnChangeOffsite
+	s.OnChangeOffsite = func(c admin.OffsiteChange) error {
+		if c.Bucket != nil {
+			c.Keep = cmp.Or(c.Keep, new(30))
+			c.KeepMonthly = cmp.Or(c.KeepMonthly, new(36))
+		}
+		return plan(c)
+	}
+	s.setUp()
+
+	offsite, err := s.Env.Console.Offsite(t.Context())
+	if got := admin.RetentionOf(offsite.Backups).String(); err != nil || got != "30 days, 4 weeks and 36 months" {
+		t.Errorf("retention = %s, %v", got, err)
 	}
 }

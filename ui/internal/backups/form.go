@@ -1,10 +1,12 @@
 package backups
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -12,7 +14,6 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/retention"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
@@ -131,23 +132,28 @@ func (f *form) save(change console.BackupChange) { f.saveThen(change, func() {},
 // saveThen applies a change. The first folder or schedule starts a new plan, which is incremental.
 // It gets the recommended retention unless the user has chosen one.
 func (f *form) saveThen(change console.BackupChange, onSaved func(), onError func(error)) {
-	if !f.hasPlan() && (change.BackupFolder != nil || change.BackupEvery != nil) {
+	isNew := !f.hasPlan() && (change.BackupFolder != nil || change.BackupEvery != nil)
+	if isNew {
 		change.BackupIncremental = new(true)
-
-		v := f.values
-		chosen := admin.RetentionOf(f.state).Periodic() || v.BackupKeep.Origin != console.OriginDefault ||
-			v.BackupKeepWeekly.Origin != console.OriginDefault || v.BackupKeepMonthly.Origin != console.OriginDefault
-		if !chosen {
-			change.BackupKeep = new(retention.Recommended.Keep)
-			change.BackupKeepWeekly = new(retention.Recommended.Weekly)
-			change.BackupKeepMonthly = new(retention.Recommended.Monthly)
-		}
 	}
+
+	origins := []console.Origin{f.values.BackupKeep.Origin, f.values.BackupKeepWeekly.Origin, f.values.BackupKeepMonthly.Origin}
+	chosen := slices.ContainsFunc(origins, func(o console.Origin) bool { return o != console.OriginDefault })
 
 	f.env.ChangeSettings(console.Change{BackupChange: change}, func(v console.Values, _ string) {
 		f.show(v, f.state)
+		if isNew && !chosen {
+			f.recommendRetention()
+		}
 		onSaved()
 	}, onError)
+}
+
+func (f *form) recommendRetention() {
+	f.env.RunAsync(func(ctx context.Context) (func(), error) {
+		change, err := folderRetention(ctx, f.env.Console)
+		return func() { f.save(change) }, err
+	}, f.showError)
 }
 
 func (f *form) showError(err error) {

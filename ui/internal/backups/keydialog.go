@@ -258,7 +258,7 @@ func (d *keyDialog) apply(c keyChoice, onError func(error)) {
 		change := *d.bucket
 		change.Recipient = &c.publicKey
 		d.env.RunAsync(func(ctx context.Context) (func(), error) {
-			return func() { d.adopt(c) }, d.env.Console.ChangeOffsite(ctx, change)
+			return func() { d.adopt(c) }, saveBucket(ctx, d.env.Console, change)
 		}, d.back)
 	case d.env.Console != nil && c.publicKey != d.state.recipient:
 		change := console.Change{BackupChange: console.BackupChange{BackupRecipient: &c.publicKey}}

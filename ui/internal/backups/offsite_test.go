@@ -59,7 +59,7 @@ func openOffsite(t *testing.T) offsiteFixture {
 
 // planOffsite makes the harness apply changes to its relay, as the program does.
 func planOffsite(h *screentest.Harness) {
-	var saved backup.Plan
+	saved := backup.Plan{Keep: backup.DefaultKeep}
 	h.OnChangeOffsite = func(c admin.OffsiteChange) error {
 		p := saved
 		p.Every = *cmp.Or(c.Every, &p.Every)
@@ -73,7 +73,7 @@ func planOffsite(h *screentest.Harness) {
 			p.Bucket = bucket.Config(*c.Bucket).OrKey(p.Bucket)
 		}
 		if p.Bucket.URL == "" {
-			p = backup.Plan{}
+			p = backup.Plan{Keep: p.Keep}
 		}
 
 		if err := h.Relay.PlanOffsite(p, c.Bucket != nil); err != nil {

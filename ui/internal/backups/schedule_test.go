@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -34,17 +35,17 @@ func TestSchedule(t *testing.T) {
 
 func TestNewPlan(t *testing.T) {
 	daily := console.BackupChange{BackupEvery: new(format.Day), BackupIncremental: new(true)}
-	recommended := daily
-	recommended.BackupKeep, recommended.BackupKeepWeekly, recommended.BackupKeepMonthly = new(7), new(4), new(12)
+	recommended := console.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(12)}
 
+	type changes = []console.BackupChange
 	for name, c := range map[string]struct {
 		edit func(*console.Values)
-		want console.BackupChange
+		want changes
 	}{
-		"first":            {func(*console.Values) {}, recommended},
-		"chosen retention": {func(v *console.Values) { v.BackupKeep.Origin = console.OriginFile }, daily},
-		"earlier relay":    {func(v *console.Values) { v.BackupKeepWeekly.Origin = "" }, daily},
-		"existing plan":    {func(v *console.Values) { v.BackupFolder.Origin = console.OriginFile }, console.BackupChange{BackupEvery: new(format.Day)}},
+		"first":            {func(*console.Values) {}, changes{daily, recommended}},
+		"chosen retention": {func(v *console.Values) { v.BackupKeep.Origin = console.OriginFile }, changes{daily}},
+		"earlier relay":    {func(v *console.Values) { v.BackupKeepWeekly.Origin = "" }, changes{daily}},
+		"existing plan":    {func(v *console.Values) { v.BackupFolder.Origin = console.OriginFile }, changes{{BackupEvery: new(format.Day)}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, v := openSettings(t)
@@ -55,7 +56,7 @@ func TestNewPlan(t *testing.T) {
 
 			v.form.schedule.every.SetSelected("Every day")
 			s.Drain()
-			wantChanges(t, s.Harness, c.want)
+			wantChanges(t, s.Harness, c.want...)
 		})
 	}
 }
@@ -118,10 +119,25 @@ func TestRememberedRetentionStays(t *testing.T) {
 	s, v := openSettings(t)
 	s.Values.BackupFolder.Origin = console.OriginDefault
 	s.Values.BackupIncremental.Origin = console.OriginDefault
-	v.form.show(s.Values, console.Backups{Keep: 7, KeepWeekly: 4, KeepMonthly: 36})
-	uitest.WantText(t, v.content, "Keep 7 days, 4 weeks and 36 months")
+	folder := t.TempDir()
+	if err := s.Relay.PlanBackups(backup.Plan{Folder: folder, Keep: 7, KeepMonthly: 36}, true); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Env.Console.BackUp(t.Context(), "", func(_, _ uint64) {}); err != nil {
+		t.Fatal(err)
+	}
 
-	v.form.schedule.every.SetSelected("Every day")
+	// The settings are lost, and the user chooses the folder again.
+	if err := s.Relay.PlanBackups(backup.Plan{Folder: folder, Keep: 7, InheritWeekly: true, InheritMonthly: true}, true); err != nil {
+		t.Fatal(err)
+	}
+	v.form.show(s.Values, console.Backups{})
+	v.form.save(console.BackupChange{BackupFolder: &folder})
 	s.Drain()
-	wantChanges(t, s.Harness, console.BackupChange{BackupEvery: new(format.Day), BackupIncremental: new(true)})
+	wantChanges(t, s.Harness,
+		console.BackupChange{BackupFolder: &folder, BackupIncremental: new(true)},
+		console.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(36)})
+
+	s.Reload()
+	uitest.WantText(t, v.content, "Keep 7 days and 36 months")
 }

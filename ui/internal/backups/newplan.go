@@ -1,0 +1,63 @@
+package backups
+
+import (
+	"context"
+	"errors"
+
+	"hearth/internal/admin"
+	"hearth/internal/retention"
+	"hearth/relay/console"
+)
+
+// A new plan gets its retention after its destination is saved. The destination may hold the
+// backups of an earlier plan, and remember to keep them longer.
+
+// atLeastRecommended returns the policy of a plan, raised to the recommended numbers.
+func atLeastRecommended(plan console.Backups) retention.Policy {
+	return retention.Policy{
+		Keep:    max(plan.Keep, retention.Recommended.Keep),
+		Weekly:  max(plan.KeepWeekly, retention.Recommended.Weekly),
+		Monthly: max(plan.KeepMonthly, retention.Recommended.Monthly),
+	}
+}
+
+// readDestinations makes the relay read what its destinations remember. An earlier relay returns
+// [console.ErrNotFound].
+func readDestinations(ctx context.Context, relay admin.Owner) error {
+	_, err := relay.Protection(ctx, admin.ProtectionQuery{Recheck: true})
+	return err
+}
+
+// folderRetention returns the change that completes a new plan for the backup folder.
+func folderRetention(ctx context.Context, relay admin.Owner) (console.BackupChange, error) {
+	if err := readDestinations(ctx, relay); err != nil {
+		return console.BackupChange{}, err
+	}
+
+	plan, err := relay.Backups(ctx)
+	p := atLeastRecommended(plan)
+	return console.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}, err
+}
+
+// saveBucket applies a change of the bucket. One with a schedule starts a new plan.
+func saveBucket(ctx context.Context, relay admin.Owner, change admin.OffsiteChange) error {
+	if err := relay.ChangeOffsite(ctx, change); err != nil || change.Every == nil {
+		return err
+	}
+
+	err := readDestinations(ctx, relay)
+	if errors.Is(err, console.ErrNotFound) { // the relay keeps only a number of backups
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	offsite, err := relay.Offsite(ctx)
+	if err != nil {
+		return err
+	}
+
+	p := atLeastRecommended(offsite.Backups)
+	return relay.ChangeOffsite(ctx, admin.OffsiteChange{Keep: &p.Keep, KeepWeekly: &p.Weekly, KeepMonthly: &p.Monthly})
+}
