@@ -12,6 +12,6 @@ var ClockOffset atomic.Int64
 // middle of a test. It is a string so that the linker can set it in a program under test.
 var NoVerify string
 
-// HangTimeout, unless it is 0, replaces the time that a backup folder may go without answering, in
-// nanoseconds. Such a test must not run in parallel with others.
+// HangTimeout replaces the time that a backup folder may go without answering, in nanoseconds,
+// unless it is 0. Such a test must not run in parallel with others.
 var HangTimeout atomic.Int64
