@@ -221,7 +221,7 @@ func (folder) setLimit(int64) {}
 
 func (folder) isFull(err error) bool {
 	_, noSpace := errors.AsType[*NoSpaceError](err)
-	return noSpace || blobstore.DiskFull(err)
+	return noSpace || durable.DiskFull(err)
 }
 
 func (folder) risk() bucket.Risk { return "" }

@@ -13,7 +13,6 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/relay/durable"
-	"hearth/relay/internal/blobstore"
 )
 
 // A backup folder belongs to one data folder. Another copy of the relay is a guest there: it may
@@ -148,7 +147,7 @@ func isGuestPart(name string) bool {
 func (f folder) excludeGuests() (release func(), err error) {
 	path := filepath.Join(f.path, pruningName)
 	err = os.WriteFile(path, nil, 0o600)
-	if err != nil && !blobstore.DiskFull(err) { // then no guest can start either
+	if err != nil && !durable.DiskFull(err) { // then no guest can start either
 		return nil, err
 	}
 	return func() { _ = os.Remove(path) }, nil // the next pruning tries again

@@ -10,7 +10,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/durable"
 )
 
 const (
@@ -65,7 +65,7 @@ func (f *partFile) explain(err error, unwritten int) error {
 
 	var limit string
 	switch {
-	case atFAT32 && (tooLarge || blobstore.DiskFull(err)):
+	case atFAT32 && (tooLarge || durable.DiskFull(err)):
 		limit = "4 GiB, as on FAT32"
 	case tooLarge:
 		limit = humanize.IBytes(f.size)

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/durable"
 )
 
 // Windows reports the limit of FAT32 as a full disk.
@@ -25,7 +25,7 @@ func TestLimitOfFAT32(t *testing.T) {
 	} {
 		f := partFile{File: os.Stdin, size: c.size}
 		err := f.explain(c.cause, 100)
-		named := strings.Contains(err.Error(), "4 GiB, as on FAT32") && !blobstore.DiskFull(err)
+		named := strings.Contains(err.Error(), "4 GiB, as on FAT32") && !durable.DiskFull(err)
 		if !errors.Is(err, c.want) || named != errors.Is(c.want, syscall.EFBIG) {
 			t.Errorf("%v after %d bytes: got %v", c.cause, c.size, err)
 		}

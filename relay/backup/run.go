@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/relay/durable"
 	"hearth/relay/internal/blobstore"
 )
 
@@ -165,7 +166,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	}
 
 	switch {
-	case blobstore.DiskFull(err) && d.isFull(err):
+	case durable.DiskFull(err) && d.isFull(err):
 		err = fullError{err}
 	case err != nil || r.chosen:
 	case created.Guest:

@@ -4,10 +4,9 @@ import (
 	"context"
 	"errors"
 	"os"
-	"runtime"
-	"syscall"
 
 	"hearth/internal/admin"
+	"hearth/relay/durable"
 )
 
 var (
@@ -130,7 +129,7 @@ func (e *extraction) report(v record, err error) {
 		return
 	case err == nil:
 		return
-	case isDiskFull(err):
+	case durable.DiskFull(err):
 		e.full = err
 		return
 	case errors.Is(err, errLost):
@@ -143,9 +142,4 @@ func (e *extraction) report(v record, err error) {
 		err = failure.err
 	}
 	e.result.Failed = append(e.result.Failed, admin.FileFailure{Path: v.Path, Reason: err.Error()})
-}
-
-func isDiskFull(err error) bool {
-	const windowsDiskFull = syscall.Errno(112)
-	return isAny(err, syscall.ENOSPC, syscall.EDQUOT) || runtime.GOOS == "windows" && errors.Is(err, windowsDiskFull)
 }

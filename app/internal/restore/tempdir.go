@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/gofrs/flock"
+
+	"hearth/relay/durable"
 )
 
 const (
@@ -93,8 +95,7 @@ func (d *tempDir) explain(err error) error {
 	}
 
 	// SQLite has errors of its own.
-	text := err.Error()
-	if errors.Is(err, syscall.ENOSPC) || strings.Contains(text, "disk is full") || strings.Contains(text, "not enough space") {
+	if durable.DiskFull(err) || strings.Contains(err.Error(), "disk is full") {
 		return fmt.Errorf("%s has no room for the backup's logs; %s: %w", filepath.Dir(d.path), tempAdvice(), err)
 	}
 	return err

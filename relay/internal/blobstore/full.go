@@ -1,31 +1,13 @@
 package blobstore
 
 import (
-	"errors"
-	"runtime"
-	"syscall"
-
+	"hearth/relay/durable"
 	"hearth/relay/store"
 )
 
-// Windows has its own codes for a full disk, which do not match ENOSPC.
-const (
-	windowsHandleDiskFull = syscall.Errno(39)
-	windowsDiskFull       = syscall.Errno(112)
-	windowsQuotaExceeded  = syscall.Errno(1295)
-)
-
-// DiskFull reports whether err comes from a full disk or an exhausted quota.
-func DiskFull(err error) bool {
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
-		return true
-	}
-	return runtime.GOOS == "windows" && (errors.Is(err, windowsDiskFull) || errors.Is(err, windowsHandleDiskFull) || errors.Is(err, windowsQuotaExceeded))
-}
-
 // mapFull turns the error of a full disk into a *store.FullError.
 func mapFull(err error) error {
-	if DiskFull(err) {
+	if durable.DiskFull(err) {
 		return &store.FullError{Err: err}
 	}
 	return err
