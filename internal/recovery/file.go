@@ -47,7 +47,7 @@ func Parse(data []byte) (*File, error) {
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded))
 
 	missing := "it has no key"
-	for i, line := range strings.Split(text, "\n") {
+	for i, line := range splitLines(text) {
 		switch bare := trimKey(line); {
 		case bare == "":
 			f.lines = append(f.lines, "")

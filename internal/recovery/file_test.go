@@ -137,6 +137,35 @@ func TestUpdateKeepsKeysAndComments(t *testing.T) {
 	}
 }
 
+func TestFileWithoutLineBreaks(t *testing.T) {
+	original, err := Generate()
+	if err != nil {
+		t.Fatal(err)
+	}
+	original.Places = homePlaces
+	original.Folder = "/mnt/C# disk #2"
+	text := string(original.encode()) + "# ask Zoë\n"
+
+	for _, separator := range []string{" ", "  ", "\t", "\u00a0", ""} {
+		flat := strings.ReplaceAll(text, "\n", separator)
+		path := saveText(t, flat)
+		if f, err := Read(path); err != nil || f.Places != original.Places {
+			t.Fatalf("%q: got %+v, %v", separator, f, err)
+		}
+
+		mustUpdate(t, path, Places{Relay: "new"}, true)
+		f, updated := readBack(t, path)
+		if !slices.Equal(f.PublicKeys, original.PublicKeys) || f.Bucket != homePlaces.Bucket || !strings.Contains(updated, "\n# ask Zoë") {
+			t.Errorf("%q: got\n%s", separator, updated)
+		}
+
+		_, err := Parse([]byte(strings.Replace(flat, secretKeyPrefix+"1", secretKeyPrefix+"1Q", 1)))
+		if err == nil || !strings.HasPrefix(err.Error(), "line 1: the key is incomplete or mistyped") {
+			t.Errorf("%q: got %v for a mistyped key", separator, err)
+		}
+	}
+}
+
 func TestUpdateForgetsNoPlace(t *testing.T) {
 	path := saveText(t, releasedFile(generateKey(t)))
 	mustUpdate(t, path, homePlaces, true)
@@ -205,6 +234,7 @@ func FuzzFile(f *testing.F) {
 	for _, place := range []string{"x\n" + other, "x\r# Hearth bucket: s3://thief", ` "a" `, `"a"`, "'a'", "\u2028\x00\xff", `C:\a:b\`} {
 		f.Add([]byte(releasedFile(secret, public)), place)
 	}
+	f.Add([]byte("# Hearth relay: a "+secret+" #b # Hearth bucket: c "+other), "x")
 	f.Add([]byte("\xff\xfe#\x00\n\x00"), "x")
 	f.Add([]byte("# Hearth bucket: \"\n# Hearth relay:\n'#\n"+secret+"\r"+other), "x")
 
