@@ -187,6 +187,8 @@ func (d *download) open() (err error) {
 		options.Set("Range", fmt.Sprintf("bytes=%d-", d.offset))
 	}
 
+	stop := d.client.watchSilence(d.ctx)
+	defer stop()
 	d.body, _, _, err = d.client.core.GetObject(d.ctx, d.client.name, d.client.prefix+d.name, options)
 	return err
 }
@@ -200,7 +202,9 @@ func (d *download) Read(p []byte) (n int, err error) {
 			}
 		}
 
+		stop := d.client.watchSilence(d.ctx)
 		n, err = d.body.Read(p)
+		stop()
 		d.offset += int64(n)
 		ended = errors.Is(err, io.EOF)
 		if ended || n > 0 { // the next read repeats an error

@@ -14,15 +14,48 @@ const (
 	// longPatience covers a restart of the server or the router.
 	longPatience = 5 * time.Minute
 
+	// An outage is reported to [OnOutage] once requests have failed, or a download has been silent, this long.
+	failingNotice = 3 * time.Second
+	silentNotice  = 15 * time.Second
+
 	firstDelay = 100 * time.Millisecond
 	maxDelay   = 10 * time.Second
 )
 
-type patientKey struct{}
+var errSilent = errors.New("it sends nothing")
+
+type (
+	patientKey struct{}
+	outageKey  struct{}
+)
 
 // Patient returns a context whose requests are retried for minutes instead of a second. A
 // client that has never had an answer still fails at once, because its endpoint may be mistyped.
 func Patient(ctx context.Context) context.Context { return context.WithValue(ctx, patientKey{}, true) }
+
+// OnOutage returns a context whose requests pass the cause to notify while they wait for the
+// server, repeatedly and from any goroutine. Functions of the parent context are called too.
+func OnOutage(ctx context.Context, notify func(cause error)) context.Context {
+	return context.WithValue(ctx, outageKey{}, func(cause error) {
+		notify(cause)
+		reportOutage(ctx, cause)
+	})
+}
+
+func reportOutage(ctx context.Context, cause error) {
+	if notify, ok := ctx.Value(outageKey{}).(func(error)); ok {
+		notify(cause)
+	}
+}
+
+// watchSilence reports an outage unless stop is called soon. A server that has lost power refuses
+// nothing, so its first error takes minutes.
+func (c *Client) watchSilence(ctx context.Context) (stop func() bool) {
+	if ctx.Value(outageKey{}) == nil {
+		return func() bool { return false }
+	}
+	return time.AfterFunc(silentNotice, func() { reportOutage(ctx, c.explain(errSilent)) }).Stop
+}
 
 // retry repeats a request while it fails for a temporary cause, and explains its last error.
 // The library's retries last only seconds, and cover no response body.
@@ -46,6 +79,9 @@ func (c *Client) retry(ctx context.Context, request func() error) error {
 		}
 		if time.Since(failingSince) >= patience || patience == shortPatience && time.Since(start) >= dialTimeout {
 			return err
+		}
+		if time.Since(start) >= failingNotice {
+			reportOutage(ctx, err)
 		}
 
 		select {

@@ -62,6 +62,38 @@ func TestStallIsNotRepeated(t *testing.T) {
 	})
 }
 
+func TestOutageIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var c Client
+		c.answered.Store(true)
+		causes := make(chan error, 100)
+		ctx := OnOutage(Patient(t.Context()), func(cause error) { causes <- cause })
+
+		for outage, want := range map[time.Duration]bool{time.Second: false, 10 * time.Second: true} {
+			end := time.Now().Add(outage)
+			err := c.retry(ctx, func() error {
+				if time.Now().Before(end) {
+					return io.ErrUnexpectedEOF
+				}
+				return nil
+			})
+			if err != nil || len(causes) > 0 != want {
+				t.Errorf("after %v: got %v and %d reports", outage, err, len(causes))
+			}
+			for len(causes) > 0 {
+				<-causes
+			}
+		}
+
+		body, server := io.Pipe()
+		time.AfterFunc(time.Minute, func() { server.Close() })
+		_, err := io.ReadAll(&download{ctx: ctx, client: &c, body: body})
+		if err != nil || len(causes) != 1 || !errors.Is(<-causes, ErrUnreachable) {
+			t.Errorf("got %v, want one report of the silent server", err)
+		}
+	})
+}
+
 func TestRetryEndsWithContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var c Client
