@@ -57,7 +57,7 @@ Examples:
   hearth restore /mnt/nas/hearth/hearth-20261130T081500Z.backup
   hearth restore --identity key.txt --endpoint https://s3.example.com s3://my-bucket/hearth
   hearth restore --identity key.txt /mnt/nas/hearth --dry-run
-  hearth restore --identity key.txt --to ~/Rescued --stream notes --path Letters/tax.odt`
+  hearth restore --identity key.txt --to ~/Rescued --stream Notes --path Letters/tax.odt`
 }
 
 // Validate refuses flags that do not go together.
@@ -92,23 +92,23 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 	}
 
-	source, err := restore.Locate(ctx, folder, request)
+	bar := terminal.NewProgressBar(os.Stderr)
+	ctx = warnOfOutages(ctx, bar)
+	source, err := locateBackup(ctx, folder, request)
 	if err != nil {
 		return err
 	}
-	for _, note := range source.Notes() {
-		terminal.PrintWarning(os.Stderr, "there may be a newer backup: "+note)
-	}
 
 	if c.readOnly() {
-		return c.read(ctx, out, folder, source)
+		err = c.read(ctx, out, folder, source, bar)
+	} else {
+		err = c.restore(ctx, out, folder, source, bar)
 	}
-	return c.restore(ctx, out, folder, source)
+	return c.explainSource(folder, source, err)
 }
 
-func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder string, source restore.Source) error {
-	bar := terminal.NewProgressBar(os.Stderr)
-	r, err := restore.Open(folder, source.Request, bar.Show)
+func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) error {
+	r, err := restore.Open(folder, source, bar.ShowPercent) // it counts several passes over the data
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,11 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, name)), terminal.FormatTime(result.Made))
 	fmt.Fprintf(t, "to\t%s\n", folder)
-	if result.Aside != "" {
+	summary := restore.Summarize(result, folder)
+	switch {
+	case summary.OnlySettingsAside:
+		fmt.Fprintf(t, "old settings\tmoved to %s\n", result.Aside)
+	case result.Aside != "":
 		fmt.Fprintf(t, "old data\tmoved to %s\n", result.Aside)
 	}
 	switch {
@@ -139,6 +143,9 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	}
 	if result.PairAgain {
 		fmt.Fprintln(t, "devices\tmust pair again or install the new CA; only encrypted backups keep the relay's identity")
+	}
+	if summary.NotShared {
+		fmt.Fprintln(t, "sharing\tis off in the settings, but the backup has keys of devices; to admit them, start with: hearth serve --share")
 	}
 	saved, err := config.ReadFile(folder)
 	if result.ID != result.OldID && (saved.OffsiteBucket != nil || saved.BlobStore != nil) {
@@ -182,7 +189,7 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but check the settings, keys and rules")
 	}
 	if slices.ContainsFunc(result.Streams, func(s relay.RestoredStream) bool { return s.Name == recovery.Stream && s.Fate == relay.FateNew }) {
-		fmt.Fprintf(t, "folders\tstart the relay, and join each with: hearth sync DIR --identity %s\n", terminal.Printable(cmp.Or(c.Identity, "RECOVERY_FILE")))
+		fmt.Fprintf(t, "folders\tstart the relay, and join each with: hearth sync DIR --identity %s\n", terminal.Printable(cmp.Or(c.reusableIdentity(), recoveryFileWord)))
 	}
 	if err := t.Flush(); err != nil {
 		return err

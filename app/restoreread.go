@@ -19,16 +19,13 @@ import (
 // maxListedFiles limits the lost files that a check lists for each folder.
 const maxListedFiles = 20
 
-var (
-	errBackupDamaged = errors.New("the backup is damaged")
-	errFilesLeftOut  = errors.New("some files were not written")
-)
+var errFilesLeftOut = errors.New("some files were not written")
 
 // readFlags are the flags of "hearth restore" that read a backup without restoring it.
 type readFlags struct {
 	DryRun         bool     `help:"Only verify the backup and the recovery file, and list the folders."`
 	To             *string  `help:"Only write the files of the backup's folders into this directory." placeholder:"DIR" type:"path"`
-	Stream         *string  `help:"With --to: only this folder, into DIR itself." placeholder:"NAME"`
+	Stream         *string  `help:"With --to: only the folder of this name or stream, into DIR itself." placeholder:"NAME"`
 	Space          string   `help:"Space of --stream." default:"default" placeholder:"SPACE"`
 	Paths          []string `help:"With --to: only this file or directory within a folder; repeatable." name:"path" sep:"none" placeholder:"PATH"`
 	PassphraseFile string   `help:"File whose first line is the passphrase of folders that the recovery file does not cover." placeholder:"FILE" type:"path"`
@@ -54,7 +51,7 @@ func (f readFlags) validate() error {
 }
 
 // read checks a backup or writes its files.
-func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, source restore.Source) (err error) {
+func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) (err error) {
 	var passphrase string
 	if c.PassphraseFile != "" {
 		if passphrase, err = terminal.ReadSecret(c.PassphraseFile); err != nil {
@@ -62,8 +59,7 @@ func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, 
 		}
 	}
 
-	bar := terminal.NewProgressBar(os.Stderr)
-	job, err := restore.Open(folder, source.Request, bar.Show)
+	job, err := restore.Open(folder, source, bar.Show)
 	if err != nil {
 		return err
 	}
@@ -84,14 +80,30 @@ func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, 
 		if c.To != nil {
 			return c.extract(ctx, out, b, passphrase, bar)
 		}
-
-		contents, err := b.Check(ctx, passphrase, bar.Show)
-		bar.Clear()
-		if err != nil {
-			return err
-		}
-		return c.printCheck(out, contents)
+		return c.checkBackup(ctx, out, b, passphrase, bar)
 	})
+}
+
+// checkBackup verifies a backup, even if the passphrase is wrong.
+func (c restoreCommand) checkBackup(ctx context.Context, out io.Writer, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) error {
+	_, passphraseErr := b.List(ctx, passphrase)
+	switch {
+	case errors.Is(passphraseErr, admin.ErrFolderLocked): // the check may take hours
+		terminal.PrintWarning(os.Stderr, passphraseErr.Error()+"; checking the backup without it")
+	case passphraseErr != nil:
+		return passphraseErr
+	}
+
+	contents, err := b.Check(ctx, bar.Show)
+	bar.Clear()
+	if err != nil {
+		return err
+	}
+
+	if err := c.printCheck(out, contents, b.LacksBlobFolder()); err != nil {
+		return err
+	}
+	return passphraseErr
 }
 
 func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) error {
@@ -128,6 +140,8 @@ func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.B
 		return terminal.WithHint(err, "the files that were written stay; repeat the command to continue")
 	case err != nil:
 		return err
+	case len(e.Omitted) > 0 || slices.ContainsFunc(e.Folders, func(f admin.ExtractedFolder) bool { return f.Damaged }):
+		return fmt.Errorf("%w: %w", errFilesLeftOut, restore.ErrDamaged)
 	case printErr == nil && !e.Complete():
 		return errFilesLeftOut
 	}
@@ -177,7 +191,7 @@ func printOmitted(t io.Writer, streams []string) {
 	}
 }
 
-func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents) error {
+func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFolder bool) error {
 	t := terminal.NewTable(out)
 	printSource(t, b)
 	fmt.Fprintf(t, "checked\t%s, %s and all blobs\n", terminal.Plural(uint64(b.Streams), "stream", "streams"), terminal.Plural(b.Entries, "entry", "entries"))
@@ -187,9 +201,15 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents) error 
 	printDamage(t, b)
 
 	locked := slices.ContainsFunc(b.Folders, func(f admin.BackupFolder) bool { return !f.Open && !f.Unlisted })
+	checked := b
+	checked.NewerDamaged = nil
 	switch {
+	case b.LostBlobs > 0 && lacksBlobFolder:
+		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
+	case !checked.Sound():
+		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
 	case !b.Sound():
-		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files. An incremental backup needs backup-blobs beside it")
+		fmt.Fprintln(t, "result\tthis backup is intact, but a newer one is damaged")
 	case locked:
 		fmt.Fprintln(t, "result\tintact, but the files of some folders cannot be read without their passphrases")
 	default:
@@ -202,7 +222,7 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents) error 
 	if err := printBackupFolders(out, b.Folders); err != nil || b.Sound() {
 		return err
 	}
-	return &terminal.PrintedError{Err: errBackupDamaged}
+	return &terminal.PrintedError{Err: restore.ErrDamaged}
 }
 
 func printDamage(t io.Writer, b admin.BackupContents) {

@@ -30,6 +30,7 @@ type BackupView struct {
 	Source      string // path or URL of the backup
 	Made        time.Time
 	Encrypted   bool
+	Incremental bool
 	Streams     int // with those of events
 	Entries     uint64
 	Lacking     []string // see [Restored]
@@ -88,6 +89,7 @@ func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error
 	contents := v.view.Contents
 	v.Made = contents.Made
 	v.Encrypted = v.view.Encrypted
+	v.Incremental = contents.Incremental
 	v.Streams = len(contents.Streams)
 	v.Entries = contents.Entries()
 	v.Lacking = contents.Lacking
@@ -129,10 +131,13 @@ func (v *BackupView) serve(ctx context.Context) error {
 		return err
 	}
 
+	// A client gives up on a request before the bucket's retries end, so no refusal has their cause.
+	ctx = bucket.OnOutage(ctx, func(cause error) { v.observer.failure.Store(&cause) })
+
 	v.URL = "http://" + listener.Addr().String()
 	v.server.Handler = auth.Handler(streams, streams.Refuse)
 	v.server.ReadHeaderTimeout = viewHeaderTimeout
-	v.server.BaseContext = func(net.Listener) context.Context { return bucket.Patient(context.Background()) }
+	v.server.BaseContext = func(net.Listener) context.Context { return bucket.Patient(context.WithoutCancel(ctx)) }
 	v.server.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
 	go v.server.Serve(listener) //nolint:errcheck // its clients report a failure
 	return nil
@@ -195,7 +200,7 @@ func (v *BackupView) Close() error {
 type viewObserver struct{ failure atomic.Pointer[error] }
 
 func (o *viewObserver) Refused(_ context.Context, r streamhttp.Refusal) {
-	if r.Status >= http.StatusInternalServerError {
+	if r.Status >= http.StatusInternalServerError && !errors.Is(r.Err, context.Canceled) {
 		o.failure.Store(&r.Err)
 	}
 }

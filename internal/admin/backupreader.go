@@ -133,6 +133,7 @@ type ExtractedFolder struct {
 	Bytes   int64 // of these
 	Present int   // files that Dir already held, with the same content
 	Failed  []FileFailure
+	Damaged bool // the backup lacks the content of some of those
 }
 
 // FileFailure says why a path was not written. Both are untrusted text.

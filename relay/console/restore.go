@@ -47,6 +47,13 @@ type RestoreSummary struct {
 	Restored time.Time `json:"restored"`        // zero in a preview
 	Aside    string    `json:"aside,omitempty"` // folder with the replaced data, if any
 
+	// OnlySettingsAside reports that Aside holds nothing but the earlier settings.json.
+	OnlySettingsAside bool `json:"only_settings_aside,omitempty"`
+
+	// NotShared reports that the restored relay has active keys, but settings that admit no device.
+	// A backup does not hold the flag --share.
+	NotShared bool `json:"not_shared,omitempty"`
+
 	// Affected counts the streams that lose entries, except for system events.
 	Affected int `json:"affected"`
 
@@ -80,6 +87,9 @@ type RestorePreview struct {
 
 	// SourceNotes has a sentence for each place or newer backup that could not be read.
 	SourceNotes []string
+
+	// OtherBackup says how to use the backup in the recovery file's other place, if this one is damaged.
+	OtherBackup string
 }
 
 // StreamChange is the effect of a restore on one stream.

@@ -14,7 +14,8 @@ var _ admin.Eraser = restorer{} // the window finds it in ui.Options.Restorer
 
 // EraseStream implements [admin.Eraser].
 func (r restorer) EraseStream(ctx context.Context, stream console.StreamRef) error {
-	return r.whileStopped(ctx, "the stream is erased", func() error { return server.Erase(ctx, r.folder, stream) })
+	erase := func() error { return server.Erase(ctx, r.folder, stream) }
+	return r.whileStopped(ctx, "the stream is erased", erase, r.backend.startRelay)
 }
 
 // EraseCommand implements [admin.Eraser].

@@ -5,8 +5,8 @@ package desktop
 import (
 	"context"
 	"errors"
+	"fmt"
 
-	"hearth/app/internal/foldersync"
 	"hearth/app/internal/link"
 	"hearth/relay/console"
 )
@@ -33,14 +33,12 @@ func (r restorer) whileLinkStopped(ctx context.Context, read func() error) error
 	})
 }
 
-// becomeRelay ends the link, if any, after a restore. The folders that synced with the relay of
-// the given ID continue here. Any others ask the user first.
-func (r restorer) becomeRelay(id string) error {
-	if err := foldersync.RepinToLocal(r.folder, id+"/default"); err != nil {
-		return err
+// becomeRelay ends the link, if any, and starts the restored relay.
+func (r restorer) becomeRelay(ctx context.Context) error {
+	if r.linked() {
+		if err := link.Delete(r.folder); err != nil {
+			return fmt.Errorf("ending the link to the lost relay: %w", err)
+		}
 	}
-	if !r.linked() {
-		return nil
-	}
-	return link.Delete(r.folder)
+	return r.backend.startRelay(ctx)
 }

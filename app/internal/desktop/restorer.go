@@ -9,7 +9,9 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"time"
 
+	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
@@ -48,7 +50,29 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 	preview.Request = source.Request
 	preview.Request.Bucket.URL = result.URL
 	preview.SourceNotes = source.Notes()
-	return preview, restore.ExplainKey(request, err)
+	if err == nil && (result.DamagedFile || len(result.LackingBlobs) > 0) {
+		preview.OtherBackup = describeOther(source)
+	}
+
+	explained := restore.ExplainKey(request, err)
+	if source.OtherMayHelp(err) {
+		explained = fmt.Errorf("%w; %s", explained, describeOther(source))
+	}
+	return preview, explained
+}
+
+// describeOther says how to choose the backup in the recovery file's other place, if there is one.
+func describeOther(source restore.Source) string {
+	other := source.Other
+	if other == nil {
+		return ""
+	}
+
+	made := other.Made().Local().Format(time.DateTime)
+	if other.Request.Bucket.URL != "" {
+		return "the bucket has a backup from " + made + ": choose “Other backup…”, then “Bucket…”"
+	}
+	return filepath.Dir(other.Location()) + " has a backup from " + made + ": choose “Other backup…”, then “Backup folder…”"
 }
 
 // open finds and opens the backup of a request. The caller must close the job's Source.
@@ -58,7 +82,7 @@ func (r restorer) open(ctx context.Context, request console.RestoreRequest, prog
 		return source, relay.Restore{}, err
 	}
 
-	job, err := restore.Open(r.folder, source.Request, progress)
+	job, err := restore.Open(r.folder, source, progress)
 	return source, job, err
 }
 
@@ -98,27 +122,32 @@ func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, p
 		if err != nil {
 			slog.Warn("the bucket's key is not saved for off-site backups", "error", err)
 		}
-		return r.becomeRelay(result.ID)
+
+		// The folders that synced with the restored relay continue here. Any others ask the user first.
+		if err := foldersync.RepinToLocal(r.folder, result.ID+"/default"); err != nil {
+			slog.Warn("a folder will ask before it syncs with the restored relay", "error", err)
+		}
+		return nil
 	}
 
 	_, running := r.console().(*server.Server)
 	switch {
 	case running, r.relayLost():
-		return r.whileStopped(ctx, "the backup is restored", run)
+		return r.whileStopped(ctx, "the backup is restored", run, r.becomeRelay)
 	case r.linked():
 		return errRelayIsBack
 	}
 	return run()
 }
 
-// whileStopped stops the relay, calls change and starts the relay again. done describes
-// the change.
-func (r restorer) whileStopped(ctx context.Context, done string, change func() error) error {
+// whileStopped stops the relay, calls change and starts the relay again with start. done describes
+// the change, which a failure of start does not undo.
+func (r restorer) whileStopped(ctx context.Context, done string, change func() error, start func(context.Context) error) error {
 	return r.backend.replace(ctx, func(startCtx context.Context) error {
 		if err := change(); err != nil {
 			return err
 		}
-		if err := r.backend.startRelay(startCtx); err != nil {
+		if err := start(startCtx); err != nil {
 			r.backend.fail(fmt.Errorf("%s, but the relay cannot start: %w", done, err))
 		}
 		return nil

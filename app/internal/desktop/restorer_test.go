@@ -16,6 +16,8 @@ import (
 	"filippo.io/age"
 
 	"hearth/app/internal/server"
+	"hearth/internal/bucket/buckettest"
+	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
@@ -145,5 +147,44 @@ func TestRestoreOnAnotherComputer(t *testing.T) {
 	check(t, fresh.Restore(t.Context(), request, nil))
 	if fresh.LastRestore().PairAgain || relayID(t, fresh.backend) != relayID(t, old.backend) {
 		t.Error("the encrypted backup did not keep the relay's identity")
+	}
+}
+
+func TestCommittedRestoreDoesNotFail(t *testing.T) {
+	r := startRestorer(t)
+	request := backUp(t, r.backend)
+	wantAppendAt(t, r.backend, 2)
+
+	check(t, os.WriteFile(filepath.Join(r.folder, "folders"), nil, 0o600)) // so they cannot be listed
+	check(t, r.Restore(t.Context(), request, nil))
+	wantAppendAt(t, r.backend, 2)
+}
+
+func TestDamagedBackupNamesOtherPlace(t *testing.T) {
+	r := startRestorer(t)
+	wantAppendAt(t, r.backend, 1)
+	path, recipient := newRecoveryFile(t)
+	_, err := r.console().Change(t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &recipient}})
+	check(t, err)
+
+	s3 := buckettest.Start(t)
+	b := console.Bucket(s3.Config("hearth"))
+	_, err = r.console().(*server.Server).BackUpOffsite(t.Context(), b)
+	check(t, err)
+	local, err := r.console().BackUp(t.Context(), "", nil)
+	check(t, err)
+	folder := relay.BackupFolder(r.folder)
+	_, err = recovery.Update(path, recovery.Places{Folder: folder, Bucket: b.URL, Endpoint: s3.URL})
+	check(t, err)
+
+	file := filepath.Join(folder, local.Name)
+	data, err := os.ReadFile(file)
+	check(t, err)
+	data[len(data)-1] ^= 1
+	check(t, os.WriteFile(file, data, 0o600))
+
+	request := console.RestoreRequest{RecoveryFile: path, Bucket: console.Bucket{KeyID: b.KeyID, Secret: b.Secret}}
+	if _, err := r.PreviewRestore(t.Context(), request, nil); err == nil || !strings.Contains(err.Error(), "the bucket has a backup from") {
+		t.Errorf("got %v, want the bucket's backup", err)
 	}
 }

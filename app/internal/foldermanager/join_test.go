@@ -37,7 +37,7 @@ func TestJoinAfterRestore(t *testing.T) {
 		f.waitUntil(func() bool { return f.Details(f.dir).Size == 4 })
 
 		check(t, f.server.Close())
-		job, err := restore.Open(data, console.RestoreRequest{File: filepath.Join(relay.BackupFolder(data), backup.Name)}, nil)
+		job, err := restore.Open(data, restore.Source{Request: console.RestoreRequest{File: filepath.Join(relay.BackupFolder(data), backup.Name)}}, nil)
 		check(t, err)
 		job.Force = true
 		_, err = restore.Run(t.Context(), job, f.data)

@@ -133,6 +133,7 @@ func (e *extraction) report(v record, err error) {
 		e.full = err
 		return
 	case errors.Is(err, errLost):
+		e.result.Damaged = true
 		err = errUnreadable
 	case isAny(err, errChanged, errCollision, os.ErrExist): // on some disks, names that differ in case are the same
 		err = errExists

@@ -5,13 +5,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"hearth/internal/admin"
+	"hearth/internal/bucket"
 	"hearth/relay"
+	"hearth/relay/backup"
 	"hearth/relay/client"
+	"hearth/relay/durable"
 )
 
 // Backup is an open backup whose folders can be read without restoring it. It changes neither the
@@ -75,6 +80,20 @@ func (b *Backup) Describe() admin.BackupContents {
 	}
 }
 
+// LacksBlobFolder reports whether an incremental backup's file has no folder of blobs beside it.
+func (b *Backup) LacksBlobFolder() bool {
+	if b.file == nil || !b.view.Incremental {
+		return false
+	}
+
+	path, err := durable.Resolve(b.file.Name())
+	if err != nil {
+		return false
+	}
+	_, err = os.Stat(filepath.Join(filepath.Dir(path), backup.BlobsFolder))
+	return errors.Is(err, fs.ErrNotExist)
+}
+
 // List describes the backup. It tries the passphrase, if any, on the folders that are not covered.
 func (b *Backup) List(ctx context.Context, passphrase string) (admin.BackupContents, error) {
 	c := b.Describe()
@@ -92,9 +111,9 @@ func (b *Backup) List(ctx context.Context, passphrase string) (admin.BackupConte
 	return c, err
 }
 
-// Check is like List, but verifies all blobs first.
-func (b *Backup) Check(ctx context.Context, passphrase string, progress func(done, total uint64)) (admin.BackupContents, error) {
-	if _, err := b.openAll(ctx, passphrase); err != nil { // a wrong passphrase must not cost hours
+// Check is like List, but verifies all blobs first. Folders that List has opened stay open.
+func (b *Backup) Check(ctx context.Context, progress func(done, total uint64)) (admin.BackupContents, error) {
+	if _, err := b.openAll(ctx, ""); err != nil {
 		return admin.BackupContents{}, err
 	}
 
@@ -130,6 +149,8 @@ func (b *Backup) explain(err error) error {
 	switch {
 	case !errors.Is(err, client.ErrUnavailable):
 		return err
+	case errors.Is(cause, bucket.ErrUnreachable): // it names the bucket
+		return cause
 	case cause == nil:
 		return fmt.Errorf("cannot read from %s: it does not answer", b.view.Source)
 	}

@@ -13,11 +13,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
+	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/recovery"
 	"hearth/relay/backup"
@@ -91,7 +93,7 @@ func TestSelectionAndPassphrase(t *testing.T) {
 		"opens none":                 {Passphrase: "wrong"},
 		"the passphrase is wrong":    {Stream: stream("photos"), Passphrase: "wrong"},
 		"needs its passphrase":       {Stream: stream("photos")},
-		"it has: notes, photos, old": {Stream: stream("Notes")},
+		"it has: notes, photos, old": {Stream: stream("letters")},
 		`has "missing"`:              {Paths: []string{"a", "missing"}},
 		`"../a" is not a path`:       {Paths: []string{"../a"}},
 		`"/a" is not a path`:         {Paths: []string{"/a"}},
@@ -243,6 +245,54 @@ func TestMovedFolderIsWrittenOnce(t *testing.T) {
 	dir = t.TempDir()
 	h.get(h.backUp(backup.Plan{}), admin.BackupSelection{}, dir)
 	h.wantFiles(dir, files{"Notes/a": "newer"})
+}
+
+func TestStreamByFolderName(t *testing.T) {
+	h := newHome(t)
+	notes := h.covered("notes", "Notes", files{"a": "old"})
+	h.must(notes.Move(t.Context(), "notes-2", "another passphrase"))
+	h.change(notes, files{"a": "newer"})
+	list := func(name string) error {
+		_, err := h.reader.ListBackupFiles(t.Context(), h.backUp(backup.Plan{}), admin.BackupSelection{Stream: stream(name)})
+		return err
+	}
+	h.wantError(list("missing"), "it has: notes (outdated: moved to notes-2), notes-2")
+
+	h.cover(notes, "Notes")
+	h.wantError(list("missing"), "it has: notes-2 (Notes)")
+	dir := t.TempDir()
+	h.get(h.backUp(backup.Plan{}), admin.BackupSelection{Stream: stream("Notes")}, dir)
+	h.wantFiles(dir, files{"a": "newer"})
+
+	h.sync(foldersync.Options{Stream: "photos"}, files{"b": "1"})
+	h.covered("pictures", "Photos", files{"c": "2"})
+	h.wantError(list("Photos"), "choose a stream: photos, pictures (Photos)")
+}
+
+func TestOutageKeepsItsCause(t *testing.T) {
+	h := newHome(t)
+	h.covered("notes", "Notes", files{"a": random(1, 20_000)})
+	server := buckettest.Start(t)
+	r := h.backUpOffsite(server)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	explained := make(chan error, 1) // what a client that gave up now would report
+	giveUp := sync.OnceFunc(func() {
+		explained <- h.reader.backup.explain(client.ErrUnavailable)
+		cancel()
+	})
+	ctx = bucket.OnOutage(ctx, func(error) { giveUp() })
+	_, err := h.reader.ListBackup(ctx, r, nil)
+	h.must(err)
+
+	server.Intercept(buckettest.Down)
+	if _, err := h.reader.GetFiles(ctx, r, admin.BackupSelection{}, t.TempDir(), nil); !errors.Is(err, context.Canceled) {
+		t.Fatalf("got %v, want the outage to be reported", err)
+	}
+	if err := <-explained; !errors.Is(err, bucket.ErrUnreachable) {
+		t.Errorf("got %v, want the bucket's error", err)
+	}
 }
 
 func TestUnfinishedMoveHidesNoFile(t *testing.T) {

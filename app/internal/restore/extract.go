@@ -39,11 +39,13 @@ func (b *Backup) Files(ctx context.Context, s admin.BackupSelection) ([]admin.Ba
 	return files, err
 }
 
-// openOne opens the stream that s names, and reads no other log.
-func (b *Backup) openOne(ctx context.Context, s admin.BackupSelection) (*folder, error) {
-	f := b.find(s.Stream)
-	if f == nil {
-		return nil, b.noFolder(s.Stream)
+// openOne opens the stream that s names, and then reads no other log. Without such a stream, s may
+// have the name of a folder.
+func (b *Backup) openOne(ctx context.Context, s admin.BackupSelection) (f *folder, err error) {
+	if f = b.find(s.Stream); f == nil {
+		if f, err = b.findByName(ctx, s); err != nil {
+			return nil, err
+		}
 	}
 	if err := b.open(ctx, f, s.Passphrase); err != nil {
 		return nil, err
@@ -62,22 +64,53 @@ func (b *Backup) openOne(ctx context.Context, s admin.BackupSelection) (*folder,
 	return nil, fmt.Errorf("no recovery file opens %q: %w", f.Name, admin.ErrFolderLocked)
 }
 
-func (b *Backup) noFolder(stream console.StreamRef) error {
-	if slices.Contains(b.view.Lacking, stream.Name) {
-		return fmt.Errorf("the stream %q was corrupt when this backup was made: choose an earlier backup", stream.Name)
+// findByName returns the only current folder that has the name in s.Stream.
+func (b *Backup) findByName(ctx context.Context, s admin.BackupSelection) (*folder, error) {
+	name := s.Stream.Name
+	if slices.Contains(b.view.Lacking, name) {
+		return nil, fmt.Errorf("the stream %q was corrupt when this backup was made: choose an earlier backup", name)
 	}
 
-	var names []string
-	for _, f := range b.folders {
-		switch {
-		case f.foreign || len(names) == maxNamed:
-		case f.Stream.Space == stream.Space:
-			names = append(names, f.Stream.Name)
-		default:
-			names = append(names, f.Stream.Name+" in the space "+f.Stream.Space)
-		}
+	if err := b.openEach(ctx, s.Passphrase); err != nil { // only the logs tell of moves
+		return nil, err
 	}
-	return fmt.Errorf("the backup has no folder in a stream %q; it has: %s", stream.Name, cmp.Or(strings.Join(names, ", "), "none"))
+	folders, err := b.current()
+	if err != nil {
+		return nil, err
+	}
+
+	named := slices.DeleteFunc(slices.Clone(folders), func(f *folder) bool {
+		return f.Stream.Space != s.Stream.Space || !strings.EqualFold(norm.NFC.String(f.Name), norm.NFC.String(name))
+	})
+	switch len(named) {
+	case 0:
+		return nil, fmt.Errorf("the backup has no folder or stream %q; it has: %s", name, listStreams(folders, s.Stream.Space))
+	case 1:
+		return named[0], nil
+	}
+	return nil, fmt.Errorf("several folders have the name %q; choose a stream: %s", name, listStreams(named, s.Stream.Space))
+}
+
+// listStreams names the streams of folders for a user who has selected a space.
+func listStreams(folders []*folder, space string) string {
+	var names []string
+	for _, f := range folders[:min(len(folders), maxNamed)] {
+		name := f.Stream.Name
+		if f.Stream.Space != space {
+			name += " in the space " + f.Stream.Space
+		}
+
+		switch {
+		case f.MovedTo != "":
+			name += " (outdated: moved to " + f.MovedTo + ")"
+		case f.superseded:
+			name += " (outdated: moved)"
+		case !strings.EqualFold(f.Name, f.Stream.Name):
+			name += " (" + f.Name + ")"
+		}
+		names = append(names, name)
+	}
+	return cmp.Or(strings.Join(names, ", "), "none")
 }
 
 // cleanPaths converts paths to the form that streams use.
@@ -200,7 +233,7 @@ func (f *folder) extractBelow(ctx context.Context, paths []string, dir string, a
 	}
 
 	if problem != "" {
-		return admin.ExtractedFolder{Dir: dir, Failed: []admin.FileFailure{{Path: ".", Reason: problem}}}, nil
+		return admin.ExtractedFolder{Dir: dir, Damaged: f.Problem != "", Failed: []admin.FileFailure{{Path: ".", Reason: problem}}}, nil
 	}
 	return f.reader.Extract(ctx, paths, dir, advance)
 }

@@ -3,7 +3,6 @@ package restore
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,7 +23,13 @@ type folder struct {
 	foreign bool               // the stream has turned out to hold other data
 
 	byPassphrase bool // it was opened without a key
+	superseded   bool // it is locked, and an open folder has moved from it
 }
+
+type wrongPassphraseError struct{}
+
+func (wrongPassphraseError) Error() string { return "the passphrase opens none of the locked folders" }
+func (wrongPassphraseError) Unwrap() error { return admin.ErrFolderLocked }
 
 func (b *Backup) relay(space string) client.Relay {
 	return client.Relay{URL: b.view.URL, AccessKey: b.view.Keys[space]}
@@ -152,7 +157,7 @@ func (b *Backup) openAll(ctx context.Context, passphrase string) ([]*folder, err
 	needed := slices.ContainsFunc(folders, func(f *folder) bool { return f.locked() && !f.Unlisted })
 	accepted := slices.ContainsFunc(b.folders, func(f *folder) bool { return f.byPassphrase })
 	if passphrase != "" && needed && !accepted {
-		return nil, fmt.Errorf("the passphrase opens none of the locked folders: %w", admin.ErrFolderLocked)
+		return nil, wrongPassphraseError{}
 	}
 	return folders, nil
 }
@@ -198,6 +203,7 @@ func (b *Backup) current() ([]*folder, error) {
 		for _, earlier := range b.predecessors(f) {
 			if !earlier.Open {
 				earlier.Unlisted = true // a move by an earlier release has not passed its key on
+				earlier.superseded = true
 				continue
 			}
 

@@ -52,7 +52,7 @@ func (r *Reader) open(ctx context.Context, request console.RestoreRequest, progr
 		return nil, err
 	}
 
-	job, err := Open(r.folder, source.Request, progress)
+	job, err := Open(r.folder, source, progress)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (r *Reader) ListBackup(ctx context.Context, request console.RestoreRequest,
 // CheckBackup implements [admin.BackupReader].
 func (r *Reader) CheckBackup(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
 	r.Close(ctx) // the result must hold now
-	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) { return b.Check(ctx, "", orIgnore(progress)) })
+	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) { return b.Check(ctx, orIgnore(progress)) })
 }
 
 // ListBackupFiles implements [admin.BackupReader].

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -24,22 +25,18 @@ const (
 	summaryName = "restored.json"
 )
 
-// Open opens the files of a request that [Locate] has returned. The caller must close the result's
-// Source, which is nil for a bucket. The data folder may supply the bucket's key.
-func Open(folder string, request console.RestoreRequest, progress func(done, total uint64)) (r relay.Restore, err error) {
+// Open opens the backup that [Locate] has found. The caller must close the result's Source, which
+// is nil for a bucket. The data folder may supply the bucket's key.
+func Open(folder string, s Source, progress func(done, total uint64)) (r relay.Restore, err error) {
 	r.Progress = progress
 	r.AsCaller = runas.Caller
-	if request.RecoveryFile != "" {
-		if r.Identities, err = ReadIdentity(request.RecoveryFile); err != nil {
-			return r, err
-		}
-	}
-	if request.Bucket.URL != "" {
-		c, err := withKey(folder, request.Bucket)
+	r.Identities = s.identities
+	if s.Request.Bucket.URL != "" {
+		c, err := withKey(folder, s.Request.Bucket)
 		r.Bucket = console.Bucket(c)
 		return r, err
 	}
-	r.Source, err = runas.Open(request.File)
+	r.Source, err = runas.Open(s.Request.File)
 	return r, err
 }
 
@@ -70,12 +67,24 @@ func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, e
 	if err != nil {
 		return result, err
 	}
-	summary := Describe(result).RestoreSummary
-	summary.Restored = time.Now()
-	if err := appstate.WriteJSON(folder, summaryName, summary); err != nil {
+	if err := appstate.WriteJSON(folder, summaryName, Summarize(result, folder)); err != nil {
 		slog.Warn("the backup is restored, but its summary cannot be saved", "error", err)
 	}
 	return result, nil
+}
+
+// Summarize describes a restore that has just finished.
+func Summarize(result relay.Restored, folder string) console.RestoreSummary {
+	summary := Describe(result).RestoreSummary
+	summary.Restored = time.Now()
+
+	aside, _ := os.ReadDir(result.Aside) // there may be none
+	summary.OnlySettingsAside = len(aside) == 1 && aside[0].Name() == config.FileName
+
+	saved, err := config.ReadFile(folder)
+	shared := saved.Share != nil && *saved.Share || saved.Open != nil && *saved.Open
+	summary.NotShared = err == nil && !shared && result.ActiveKeys > 0
+	return summary
 }
 
 // Last returns the summary of the latest restore, or the zero value if none can be read.

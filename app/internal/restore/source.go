@@ -33,11 +33,18 @@ type Source struct {
 	// Damaged lists the newer backups that were passed over, because their size has changed.
 	Damaged []string
 
-	choice backup.Choice // zero if the request has named the backup
+	// Other is the newest backup in the recovery file's other place, or nil.
+	Other *Source
+
+	choice     backup.Choice // zero if the request has named the backup
+	identities []byte        // the content of the recovery file
 }
 
 // Location returns the path or URL of the backup.
 func (s Source) Location() string { return cmp.Or(s.Request.Bucket.URL, s.Request.File) }
+
+// Made returns when a backup that the request has not named was created.
+func (s Source) Made() time.Time { return s.choice.Made }
 
 // Notes returns a sentence for each reason why a newer backup may exist.
 func (s Source) Notes() []string {
@@ -50,13 +57,19 @@ func (s Source) Notes() []string {
 
 // Locate finds the backup of a request: the one that it names, the newest in its folder or bucket,
 // or else the newest in the places that its recovery file names. The data folder may supply the
-// bucket's key.
+// bucket's key. Only Locate reads the recovery file, which may be a pipe.
 func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Source, error) {
-	places, err := readPlaces(r.RecoveryFile)
+	identities, places, err := readRecoveryFile(r.RecoveryFile)
 	if err != nil {
 		return Source{}, err
 	}
 
+	s, err := locate(ctx, folder, r, places)
+	s.identities = identities
+	return s, err
+}
+
+func locate(ctx context.Context, folder string, r console.RestoreRequest, places recovery.Places) (Source, error) {
 	switch {
 	case r.Bucket.URL != "":
 		r.Bucket = completeBucket(r.Bucket, places)
@@ -74,21 +87,21 @@ func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Sourc
 	return locateInPlaces(ctx, folder, r, places)
 }
 
-func readPlaces(path string) (recovery.Places, error) {
+func readRecoveryFile(path string) ([]byte, recovery.Places, error) {
 	if path == "" {
-		return recovery.Places{}, nil
+		return nil, recovery.Places{}, nil
 	}
 
 	data, err := ReadIdentity(path)
 	if err != nil || len(data) == 0 { // only an encrypted backup needs a key
-		return recovery.Places{}, err
+		return nil, recovery.Places{}, err
 	}
 
 	file, err := recovery.Parse(data)
 	if err != nil {
-		return recovery.Places{}, fmt.Errorf("%s: %w: %w", path, backup.ErrKeyFile, err)
+		return nil, recovery.Places{}, fmt.Errorf("%s: %w: %w", path, backup.ErrKeyFile, err)
 	}
-	return file.Places, nil
+	return data, file.Places, nil
 }
 
 // completeBucket adds the endpoint and region of the recovery file, if that names the same bucket.
@@ -172,6 +185,7 @@ func newer(a, b Source) (Source, error) {
 	}
 
 	a.Damaged = append(a.Damaged, b.Damaged...)
+	a.Other = &b
 	return a, nil
 }
 
@@ -248,14 +262,13 @@ func withKey(folder string, b console.Bucket) (bucket.Config, error) {
 
 	saved := bucket.Config(SavedBucket(folder))
 	server, _ := saved.OrEnvironment().Clean() // it fails without a bucket
-	advice := "enter one, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 	switch {
 	case saved.HasKey() && (saved.URL == "" || server.Endpoint == c.Endpoint):
 		return bucket.Config(b).WithKey(saved).OrEnvironment().Clean()
 	case c.HasKey():
 		return c, nil
 	case saved.HasKey():
-		advice = "the stored key is for another endpoint; " + advice
+		return c, fmt.Errorf("%s: %w: the stored key is for another endpoint", c.URL, admin.ErrNoBucketKey)
 	}
-	return c, fmt.Errorf("%s: %w: %s", c.URL, admin.ErrNoBucketKey, advice)
+	return c, fmt.Errorf("%s: %w", c.URL, admin.ErrNoBucketKey)
 }

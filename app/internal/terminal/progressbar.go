@@ -4,15 +4,18 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 )
 
 // redrawInterval is the minimum time between progress updates.
 const redrawInterval = 100 * time.Millisecond
 
-// ProgressBar shows progress on one terminal line.
+// ProgressBar shows progress on one terminal line. It is safe for concurrent use.
 type ProgressBar struct {
-	out      io.Writer
+	out io.Writer
+
+	mu       sync.Mutex
 	lastDraw time.Time
 }
 
@@ -25,7 +28,15 @@ func NewProgressBar(f *os.File) *ProgressBar {
 }
 
 // Show displays done out of total bytes.
-func (b *ProgressBar) Show(done, total uint64) {
+func (b *ProgressBar) Show(done, total uint64) { b.draw(done, total, true) }
+
+// ShowPercent is like Show for work that is not measured in bytes.
+func (b *ProgressBar) ShowPercent(done, total uint64) { b.draw(done, total, false) }
+
+func (b *ProgressBar) draw(done, total uint64, inBytes bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
 	if b.out == nil || time.Since(b.lastDraw) < redrawInterval {
 		return
 	}
@@ -34,11 +45,19 @@ func (b *ProgressBar) Show(done, total uint64) {
 	if total > 0 {
 		percent = 100 * float64(done) / float64(total)
 	}
-	fmt.Fprintf(b.out, "\r%3.0f %%  %s of %s  ", percent, FormatSize(done), FormatSize(total))
+
+	line := fmt.Sprintf("\r%3.0f %%  ", percent)
+	if inBytes {
+		line += FormatSize(done) + " of " + FormatSize(total) + "  "
+	}
+	fmt.Fprint(b.out, line)
 }
 
 // Clear erases the line.
 func (b *ProgressBar) Clear() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
 	if b.out != nil && !b.lastDraw.IsZero() {
 		fmt.Fprint(b.out, "\r\x1b[K")
 	}

@@ -98,6 +98,9 @@ func (p preview) verdict() string {
 		verdict = "The backup from " + made + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
 	}
 
+	if p.OtherBackup != "" {
+		verdict += " " + format.Sentence(oneLine(p.OtherBackup))
+	}
 	if p.Unreadable {
 		verdict += " The current data cannot be read for comparison."
 	}

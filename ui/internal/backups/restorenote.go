@@ -40,7 +40,13 @@ func (n *RestoreNote) Load() (show func()) {
 	}
 	s := n.env.Restorer.LastRestore()
 	note := strings.TrimSpace("The backup from " + format.DateTime(s.Made) + " was restored on " + format.DateTime(s.Restored) + ". " + consequences(s))
-	if s.Aside != "" {
+	if s.NotShared {
+		note += " The restored settings admit no devices; if yours cannot connect, turn on “Share on this network”."
+	}
+	switch {
+	case s.OnlySettingsAside:
+		note += " The earlier settings are kept in the data folder, in " + filepath.Base(s.Aside) + "."
+	case s.Aside != "":
 		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."
 	}
 	return func() {

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"hearth/app/internal/restore"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/bucket"
+	"hearth/internal/escape"
+	"hearth/relay/console"
+)
+
+// recoveryFileWord stands for the recovery file in a suggested command.
+const recoveryFileWord = "RECOVERY_FILE"
+
+// locateBackup is like [restore.Locate], and warns of the places and backups that it passes over.
+func locateBackup(ctx context.Context, folder string, request console.RestoreRequest) (restore.Source, error) {
+	const setKey = "set the bucket's key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+	source, err := restore.Locate(ctx, folder, request)
+	if errors.Is(err, admin.ErrNoBucketKey) {
+		return source, terminal.WithHint(err, setKey)
+	}
+	if err != nil {
+		return source, err
+	}
+
+	for _, note := range source.Notes() {
+		if strings.Contains(note, admin.ErrNoBucketKey.Error()) {
+			note += "; " + setKey
+		}
+		terminal.PrintWarning(os.Stderr, "there may be a newer backup: "+note)
+	}
+	return source, nil
+}
+
+// warnOfOutages returns a context that says once a minute why the command waits for a bucket.
+func warnOfOutages(ctx context.Context, bar *terminal.ProgressBar) context.Context {
+	sometimes := rate.Sometimes{Interval: time.Minute}
+	return bucket.OnOutage(ctx, func(cause error) {
+		sometimes.Do(func() {
+			bar.Clear()
+			terminal.PrintWarning(os.Stderr, cause.Error()+"; retrying for some minutes")
+		})
+	})
+}
+
+// explainSource adds what to do if err lies with the backup or its place.
+func (c restoreCommand) explainSource(folder string, source restore.Source, err error) error {
+	if errors.Is(err, bucket.ErrUnreachable) && !c.DryRun {
+		err = terminal.WithHint(err, "repeat the command when the bucket is back; it keeps what it has downloaded, and resumes")
+	}
+
+	if source.OtherMayHelp(err) {
+		other := source.Other
+		fmt.Fprintf(os.Stderr, "The recovery file's other place has a backup too, created %s. To use it:\n    %s\n",
+			terminal.FormatTime(other.Made()), terminal.Printable(c.commandFor(folder, other.Request)))
+	}
+	return err
+}
+
+// commandFor returns this command for another backup, without --force.
+func (c restoreCommand) commandFor(folder string, r console.RestoreRequest) string {
+	r.RecoveryFile = c.reusableIdentity()
+	command := restore.Service{GOOS: runtime.GOOS, Program: "hearth", Folder: folder}.Command(r)
+	add := func(flag, value string) { command += " " + flag + " " + escape.ShellWord(runtime.GOOS, value) }
+
+	if c.DryRun {
+		command += " --dry-run"
+	}
+	if c.To != nil {
+		add("--to", *c.To)
+	}
+	if c.Stream != nil {
+		add("--stream", *c.Stream)
+	}
+	if c.Space != defaultSpace {
+		add("--space", c.Space)
+	}
+	for _, path := range c.Paths {
+		add("--path", path)
+	}
+	if c.PassphraseFile != "" {
+		add("--passphrase-file", c.PassphraseFile)
+	}
+	return command
+}
+
+// reusableIdentity returns the recovery file's path for a later command, or a placeholder for a pipe.
+func (c restoreCommand) reusableIdentity() string {
+	if strings.HasPrefix(c.Identity, "/dev/fd/") || strings.HasPrefix(c.Identity, "/proc/self/") || c.Identity == "/dev/stdin" {
+		return recoveryFileWord
+	}
+	return c.Identity
+}
