@@ -31,8 +31,9 @@ type backupCommand struct {
 	bucketFlags
 	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE"`
 	Forget       bool         `help:"Remove the bucket and its key from the settings. Its backups stay."`
+	Reread       bool         `help:"Read every copy in backup-blobs, and replace the damaged ones. From a bucket, this downloads them all."`
 	DeleteOthers bool         `help:"Make no backup. List the backups that hold data which this relay lacks, and delete them after confirmation."`
-	Yes          bool         `help:"With --delete-others, do not ask for confirmation."`
+	Yes          bool         `help:"Do not ask for confirmation."`
 	JSON         bool         `help:"Print JSON."`
 }
 
@@ -42,7 +43,7 @@ func (backupCommand) Help() string {
 
 --every, --at, the --keep flags, --recipient and --incremental are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
 
-With --keep-weekly or --keep-monthly, the first backup of each of --keep days stays too, so many backups in one day replace no earlier day. The current day, week and month count. A backup that is missed at the time of --at runs as soon as possible, and moves no later one.
+With --keep-weekly or --keep-monthly, the first backup of each of --keep days stays too, so many backups in one day replace no earlier day. The current day, week and month count. A backup that is missed at the time of --at runs as soon as possible, and moves no later one. If lower numbers delete backups that the saved plan keeps, the command says so, and asks in a terminal.
 
 A backup only replaces backups that the relay's data continues. Those of a lost database, and those that are newer than a restored backup, stay until you restore one or pass --delete-others. In a folder that another copy of the relay owns, a backup replaces none; see "hearth takeover".
 
@@ -119,6 +120,10 @@ func (c backupCommand) change() console.BackupChange {
 }
 
 func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer) error {
+	if err := c.confirmRetention(ctx, o, c.Folder); err != nil {
+		return err
+	}
+
 	to := c.Folder
 	change := c.change()
 	var a *adviser
@@ -144,6 +149,10 @@ func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer)
 	}
 
 	defer a.advise(console.Bucket{}, console.Bucket{}) // also if the backup fails, because the plan is saved
+	if err := c.requestReread(ctx, o); err != nil {
+		return err
+	}
+
 	bar := terminal.NewProgressBar(os.Stderr)
 	b, err := o.BackUp(ctx, to, bar.Show)
 	bar.Clear()
@@ -154,6 +163,19 @@ func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer)
 		return err
 	}
 	return checkComplete(b)
+}
+
+// requestReread applies --reread to the backup that follows.
+func (c backupCommand) requestReread(ctx context.Context, o admin.Owner) error {
+	if !c.Reread {
+		return nil
+	}
+
+	err := o.RereadCopies(ctx, admin.Reread{Offsite: bucket.IsURL(c.Folder)})
+	if errors.Is(err, console.ErrNotFound) {
+		return errors.New("the running relay is too old for --reread: update Hearth there, and restart it")
+	}
+	return err
 }
 
 // checkComplete fails for a backup that cannot bring everything back.

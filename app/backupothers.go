@@ -12,13 +12,10 @@ import (
 	"hearth/relay/console"
 )
 
-// checkDeleteOthers refuses flags that contradict --delete-others, or need it.
+// checkDeleteOthers refuses flags that contradict --delete-others.
 func (c backupCommand) checkDeleteOthers() error {
 	settings := c.change() != (console.BackupChange{}) || c.Limit != nil
-	switch {
-	case c.Yes && !c.DeleteOthers:
-		return errors.New("--yes needs --delete-others")
-	case c.DeleteOthers && (settings || c.Forget || c.JSON):
+	if c.DeleteOthers && (settings || c.Forget || c.JSON || c.Reread) {
 		return errors.New("--delete-others takes only a destination and --yes")
 	}
 	return nil

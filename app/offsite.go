@@ -79,6 +79,10 @@ func (c backupCommand) backUpOffsite(ctx context.Context, o admin.Owner, out io.
 		return c.printOffsite(ctx, out, o, b, nil)
 	}
 
+	if err := c.confirmRetention(ctx, o, b.URL); err != nil {
+		return err
+	}
+
 	change := admin.OffsiteChange{
 		Every: c.Every, At: (*string)(c.At), Keep: c.Keep, KeepWeekly: c.KeepWeekly, KeepMonthly: c.KeepMonthly,
 		Limit: (*int64)(c.Limit), Recipient: c.Recipient,
@@ -108,6 +112,10 @@ func (c backupCommand) backUpOffsite(ctx context.Context, o admin.Owner, out io.
 	}
 
 	defer a.advise(before.Bucket, b) // also if the upload fails, because the plan is saved
+	if err := c.requestReread(ctx, o); err != nil {
+		return err
+	}
+
 	created, err := backUpWithProgress(ctx, o, b)
 	if err != nil {
 		return err

@@ -72,10 +72,14 @@ type recoveryFlags struct {
 	JSON        bool `help:"Print JSON."`
 }
 
-// confirm prints a warning, and asks only in a terminal.
 func (f recoveryFlags) confirm(ctx context.Context, warning, question string) error {
+	return confirmInTerminal(ctx, f.Yes, warning, question)
+}
+
+// confirmInTerminal prints a warning, and asks unless confirmed is set or there is no terminal.
+func confirmInTerminal(ctx context.Context, confirmed bool, warning, question string) error {
 	terminal.PrintWarning(os.Stderr, warning)
-	if f.Yes {
+	if confirmed {
 		return nil
 	}
 
@@ -113,6 +117,7 @@ func (f recoveryFlags) finish(ctx context.Context, out io.Writer, r recoveryRepo
 		return err
 	}
 
+	r.Advice = append(r.Advice, `only later backups have a new key or a newly covered folder: back up now, with "hearth backup" on the relay`)
 	_ = r.askRelay(ctx, f.FolderFlag, keyChanged) // only an administrator learns more
 	return r.print(out, f.JSON)
 }

@@ -3,7 +3,9 @@ package relay_test
 import (
 	"encoding/hex"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"filippo.io/age"
 
@@ -13,25 +15,32 @@ import (
 	"hearth/relay/backup"
 )
 
+func (r blobRelay) newKey() string {
+	key, err := age.GenerateX25519Identity()
+	r.check(err)
+	return key.Recipient().String()
+}
+
+func (r blobRelay) addFolder(t *testing.T, stream string) {
+	r.Append(t, stream, 0, []byte("x"))
+	r.path = "/blobs/v1/streams/" + stream + "/" + r.Stream(t, stream).Identity
+	r.put("content", "200")
+}
+
+func (r blobRelay) seal(t *testing.T, key, stream, identityOf string, from ...string) {
+	identity, err := hex.DecodeString(r.Stream(t, identityOf).Identity)
+	r.check(err)
+	e := recovery.Entry{Recipient: key, Name: "any", Stream: stream, Identity: [16]byte(identity), From: from, Sealed: []byte("sealed")}
+	r.Append(t, recovery.Stream, 0, []byte("no entry"), e.Encode())
+}
+
 func TestUncoveredFolders(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
 	newKey := func() string {
-		key, err := age.GenerateX25519Identity()
-		r.check(err)
-		r.check(r.PlanBackups(backup.Plan{Recipient: key.Recipient().String()}, false))
-		return key.Recipient().String()
-	}
-	addFolder := func(stream string) {
-		r.Append(t, stream, 0, []byte("x"))
-		r.path = "/blobs/v1/streams/" + stream + "/" + r.Stream(t, stream).Identity
-		r.put("content", "200")
-	}
-	seal := func(key, stream, identityOf string, from ...string) {
-		identity, err := hex.DecodeString(r.Stream(t, identityOf).Identity)
-		r.check(err)
-		e := recovery.Entry{Recipient: key, Name: "any", Stream: stream, Identity: [16]byte(identity), From: from, Sealed: []byte("sealed")}
-		r.Append(t, recovery.Stream, 0, []byte("no entry"), e.Encode())
+		key := r.newKey()
+		r.check(r.PlanBackups(backup.Plan{Recipient: key}, false))
+		return key
 	}
 	want := func(names ...string) []admin.UncoveredFolder {
 		t.Helper()
@@ -43,8 +52,8 @@ func TestUncoveredFolders(t *testing.T) {
 		return p.Uncovered
 	}
 
-	addFolder("photos")
-	addFolder("xn--bcher-kva")
+	r.addFolder(t, "photos")
+	r.addFolder(t, "xn--bcher-kva")
 	want() // setting up backups comes first
 
 	_, err := r.owner.BackUp(t.Context(), "", nil)
@@ -52,19 +61,19 @@ func TestUncoveredFolders(t *testing.T) {
 	want("Photos", "Bücher")
 
 	key := newKey()
-	seal(key, "photos", "photos")
-	seal(key, "xn--bcher-kva", "photos") // as of an erased stream
+	r.seal(t, key, "photos", "photos")
+	r.seal(t, key, "xn--bcher-kva", "photos") // as of an erased stream
 	want("Bücher")
 
 	key = newKey()
 	want("Photos", "Bücher")
 
-	addFolder("pictures")
-	seal(key, "pictures", "pictures", "photos")
-	addFolder("xn--bcher-kva--2")
+	r.addFolder(t, "pictures")
+	r.seal(t, key, "pictures", "pictures", "photos")
+	r.addFolder(t, "xn--bcher-kva--2")
 	shown := want("Bücher")
 
-	addFolder("taxes")
+	r.addFolder(t, "taxes")
 	unknown := admin.UncoveredFolder{StreamName: admin.StreamName{Space: "default", Name: "unknown"}}
 	r.wantError(r.owner.DeclineRecovery(t.Context(), append(shown, unknown)), `"unknown"`)
 	want("Taxes", "Bücher")
@@ -72,4 +81,48 @@ func TestUncoveredFolders(t *testing.T) {
 	r.check(r.owner.DeclineRecovery(t.Context(), shown))
 	r.check(r.owner.DeclineRecovery(t.Context(), want("Taxes")))
 	want()
+}
+
+func TestProtectionWaitsForKeys(t *testing.T) {
+	t.Parallel()
+	r := startBlobRelay(t, t.TempDir(), relay.Options{})
+	plan := backup.Plan{Folder: t.TempDir(), Every: 24 * time.Hour, Keep: 1, Incremental: true}
+	r.check(r.PlanBackups(plan, true))
+	want := func(text string) {
+		t.Helper()
+		p, err := r.owner.Protection(t.Context(), admin.ProtectionQuery{Recheck: true})
+		r.check(err)
+		if !strings.Contains(p.Summary, text) || p.Protected != (text == "Protected") {
+			t.Fatalf("got %+v, want %q", p, text)
+		}
+	}
+	backUp := func() {
+		t.Helper()
+		_, err := r.owner.BackUp(t.Context(), "", nil)
+		r.check(err)
+		want("Protected")
+	}
+
+	r.addFolder(t, "work")
+	backUp()
+	plan.Recipient = r.newKey()
+	r.check(r.PlanBackups(plan, false))
+	want("not encrypted to the recovery file yet")
+	backUp()
+
+	r.seal(t, plan.Recipient, "work", "work")
+	want("does not open “Work” in the last backup")
+	backUp()
+
+	// Neither a second entry nor a folder that the backup lacks is a gap.
+	r.seal(t, plan.Recipient, "work", "work")
+	r.addFolder(t, "photos")
+	r.seal(t, plan.Recipient, "photos", "photos")
+	want("Protected")
+
+	for _, plan.Recipient = range []string{r.newKey(), ""} {
+		r.check(r.PlanBackups(plan, false))
+		want("needs the earlier recovery file")
+		backUp()
+	}
 }

@@ -17,6 +17,15 @@ type Protector interface {
 	// DeclineRecovery removes folders from [Protection.Uncovered] for good. It changes nothing if
 	// one of them does not exist.
 	DeclineRecovery(ctx context.Context, folders []UncoveredFolder) error
+
+	// RereadCopies makes the next incremental backup read every copy of a blob, and replace the
+	// damaged ones. The relay forgets it when it stops.
+	RereadCopies(ctx context.Context, r Reread) error
+}
+
+// Reread selects the backup that rereads its copies: the next to a folder, or the next to a bucket.
+type Reread struct {
+	Offsite bool `json:"offsite,omitempty"`
 }
 
 // ProtectionQuery selects how current a [Protection] is.
@@ -36,6 +45,10 @@ type Protection struct {
 	// ProtectedBy lists the folder and the bucket that protect the data.
 	ProtectedBy []string `json:"protected_by,omitempty"`
 
+	// Gap is a sentence about a loss or a missing key in one destination, while the other protects
+	// the data. A backup there ends it.
+	Gap string `json:"gap,omitempty"`
+
 	// Uncovered lists the folders whose backups are useless without their passphrases, except
 	// those that the owner has declined.
 	Uncovered []UncoveredFolder `json:"uncovered,omitempty"`
@@ -48,6 +61,7 @@ type Protection struct {
 const (
 	ProtectionOK          = "ok"
 	ProtectionSameDisk    = "same_disk"   // protected, but not against the failure of the data's disk
+	ProtectionKeyPending  = "key_pending" // the recovery file does not open the last backup, or a covered folder in it
 	ProtectionEmpty       = "empty"       // the relay has no data
 	ProtectionPending     = "pending"     // the relay has just started or woken, and is catching up
 	ProtectionFirstBackup = "first"       // the first backup is due or running
@@ -78,19 +92,24 @@ type UncoveredFolder struct {
 	Folder string `json:"folder,omitempty"` // the name that the window shows
 }
 
-// UncoveredSummary names the first uncovered folders in a sentence, or returns "" if there are none.
-func (p Protection) UncoveredSummary() string {
+// ListFolders quotes the names of the first folders, and counts the rest.
+func ListFolders(folders []UncoveredFolder) string {
 	const maxNames = 5
 	var names []string
-	for _, f := range p.Uncovered[:min(len(p.Uncovered), maxNames)] {
+	for _, f := range folders[:min(len(folders), maxNames)] {
 		names = append(names, "“"+f.Folder+"”")
 	}
 
 	list := strings.Join(names, ", ")
-	if more := len(p.Uncovered) - maxNames; more > 0 {
+	if more := len(folders) - maxNames; more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}
+	return list
+}
 
+// UncoveredSummary names the first uncovered folders in a sentence, or returns "" if there are none.
+func (p Protection) UncoveredSummary() string {
+	list := ListFolders(p.Uncovered)
 	switch {
 	case list == "":
 		return ""
@@ -116,3 +135,8 @@ var declineRecovery = declareCommand(Route{Pattern: "POST /protection/decline", 
 func (c Client) DeclineRecovery(ctx context.Context, folders []UncoveredFolder) error {
 	return declineRecovery.do(ctx, c, folders)
 }
+
+var rereadCopies = declareCommand(Route{Pattern: "POST /protection/reread", MaxBody: maxSmallRequest}, Owner.RereadCopies)
+
+// RereadCopies implements [Owner].
+func (c Client) RereadCopies(ctx context.Context, r Reread) error { return rereadCopies.do(ctx, c, r) }

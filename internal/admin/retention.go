@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,6 +29,38 @@ func SelectBackups(p retention.Policy, kept []console.Backup) []retention.Reason
 		backups[i] = retention.Backup{Made: b.Made, Skew: b.Skew, Incomplete: b.LostBlobs > 0 || len(b.Lacking) > 0}
 	}
 	return p.Select(backups)
+}
+
+// DescribeLoss says what the next backup deletes under p, or returns "" if the plan's policy deletes that too.
+func DescribeLoss(p retention.Policy, plan console.Backups, now time.Time, formatDate func(time.Time) string) string {
+	current := RetentionOf(plan)
+	unlisted := len(plan.Kept) == 0 && plan.Failed != ""
+	if unlisted && p.Shorter(current) {
+		return "Hearth cannot list the saved backups now. The next backup deletes any others."
+	}
+
+	deleted := deletedByNextBackup(p, plan.Kept, now)
+	anyway := deletedByNextBackup(current, plan.Kept, now)
+	if !slices.ContainsFunc(deleted, func(made time.Time) bool { return !slices.Contains(anyway, made) }) {
+		return ""
+	}
+	return fmt.Sprintf("The next backup deletes %d of the %d saved backups. The oldest of these is from %s.",
+		len(deleted), len(plan.Kept), formatDate(deleted[len(deleted)-1]))
+}
+
+// deletedByNextBackup returns the times of the backups that p deletes after a backup at now, newest first.
+func deletedByNextBackup(p retention.Policy, kept []console.Backup, now time.Time) (deleted []time.Time) {
+	if len(kept) == 0 {
+		return nil
+	}
+
+	backups := slices.Concat([]console.Backup{{Made: now, Skew: kept[0].Skew}}, kept)
+	for i, reason := range SelectBackups(p, backups) {
+		if reason == "" {
+			deleted = append(deleted, backups[i].Made)
+		}
+	}
+	return deleted
 }
 
 // DescribeExpiry says in sentences how long the backups in the folder and in the bucket keep data

@@ -55,6 +55,11 @@ func (p Policy) Check() error {
 // Periodic reports whether the policy keeps daily, weekly or monthly backups.
 func (p Policy) Periodic() bool { return p.Weekly > 0 || p.Monthly > 0 }
 
+// Shorter reports whether any number of p is lower than that of other.
+func (p Policy) Shorter(other Policy) bool {
+	return p.Keep < other.Keep || p.Weekly < other.Weekly || p.Monthly < other.Monthly
+}
+
 // String returns text such as "the last 7" or "7 days, 4 weeks and 12 months".
 func (p Policy) String() string {
 	if !p.Periodic() {

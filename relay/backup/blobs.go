@@ -93,6 +93,7 @@ type blobJob struct {
 	inventory blobstore.Inventory // nil if the source has none
 	copies    *copyIndex          // nil unless the backup is incremental
 	runs      uint64              // number of earlier incremental backups
+	reread    bool                // all older copies are due
 	buffer    bytes.Buffer
 	list      []byte // lines of the blob list
 
@@ -145,7 +146,7 @@ func (b *blobJob) due(id protocol.BlobID) bool {
 	if blobstore.PropertiesOf(b.copies.Store).MeteredReads {
 		period = max(remoteRecheckRuns, b.size/remoteRecheck)
 	}
-	return binary.BigEndian.Uint64(id[:])%period == b.runs%period || slices.Contains(b.recheck, id)
+	return b.reread || binary.BigEndian.Uint64(id[:])%period == b.runs%period || slices.Contains(b.recheck, id)
 }
 
 // startStream writes the record of a stream and its blobs. Read s first: a client stores a
@@ -159,6 +160,7 @@ func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream
 		return archive.ErrNoBlobs
 	}
 
+	j.recordHead(s, enabled)
 	return blobstore.Archive(ctx, w, s, blobs, enabled, func(dir string, b blobstore.Blob) (data []byte, err error) {
 		if j.blobs.copies == nil {
 			data, err = blobstore.Read(ctx, j.Blobs, dir, b.ID, &j.blobs.buffer)

@@ -2,16 +2,20 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
+	"time"
 
 	"hearth/internal/input"
-	"hearth/relay/internal/blobstore"
 )
 
-// databaseName is the database in the data folder. It may be a link to another disk.
-const databaseName = "hearth.db"
+const (
+	// databaseName is the database in the data folder. It may be a link to another disk.
+	databaseName = "hearth.db"
+
+	// comparisonWait is the time after which a recheck no longer waits for its comparison.
+	comparisonWait = 5 * time.Second
+)
 
 // Listing is the result of the last attempt to list the backups of the plan's destination.
 type Listing struct {
@@ -21,9 +25,9 @@ type Listing struct {
 	// These describe a folder, after resolving links.
 	InsideData bool // it is a part of the data folder
 	SameDisk   bool // it is on the file system of the database
-	BlobsGone  bool // its incremental backups have lost backup-blobs
 
 	periods periods // of the marker
+	newest  entry   // zero if there is no backup
 }
 
 // snapshot is what a destination holds.
@@ -47,6 +51,10 @@ func (mgr *Manager) list(ctx context.Context, p Plan) (snapshot, error) {
 
 // setSnapshot records what the plan's destination holds. mgr.mu must be held.
 func (mgr *Manager) setSnapshot(found snapshot) {
+	if mgr.compared.backup != found.newest.Name {
+		mgr.compared = comparison{}
+	}
+
 	mgr.kept = found.kept
 	mgr.others = found.others
 	mgr.listing = found.Listing
@@ -57,6 +65,7 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 	found.kept, found.others = m.split()
 	found.Listed = true
 	found.periods = m.periods
+	found.newest = m.lastOwn()
 
 	f, isFolder := d.(folder)
 	if !isFolder || f.maker.Dir == "" {
@@ -71,9 +80,6 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 
 	found.InsideData = contains(f.maker.Dir, path)
 	found.SameDisk = sameDisk(filepath.Join(f.maker.Dir, databaseName), path)
-	if n := len(found.kept); n > 0 && found.kept[n-1].Incremental {
-		found.BlobsGone = errors.Is(f.copies().Check(ctx), blobstore.ErrOffline)
-	}
 	return found, err
 }
 
@@ -94,7 +100,8 @@ func contains(dir, path string) bool {
 	}
 }
 
-// Recheck lists the backups again, unless that is in progress. The channel is closed at the end.
+// Recheck lists the backups again, unless that is in progress, and looks for the blobs of the newest.
+// The channel is closed at the end, or earlier if the blobs take long; see [State.Comparing].
 // A failure shows only in [Listing], because no backup has failed.
 func (mgr *Manager) Recheck(ctx context.Context) <-chan struct{} {
 	mgr.mu.Lock()
@@ -107,12 +114,40 @@ func (mgr *Manager) Recheck(ctx context.Context) <-chan struct{} {
 	mgr.rechecked = done
 	go func() {
 		defer close(done)
+		timeout := time.After(comparisonWait)
 		mgr.refresh(ctx, false)
+
+		select {
+		case <-mgr.startComparison(ctx):
+		case <-timeout:
+		}
 
 		mgr.mu.Lock()
 		mgr.rechecked = nil
 		mgr.mu.Unlock()
 		mgr.reschedule()
+	}()
+	return done
+}
+
+// startComparison runs compareNewest, unless that is in progress. The channel is closed at the end.
+func (mgr *Manager) startComparison(ctx context.Context) <-chan struct{} {
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	if mgr.comparing != nil {
+		return mgr.comparing
+	}
+
+	done := make(chan struct{})
+	mgr.comparing = done
+	go func() {
+		defer close(done)
+		mgr.compareNewest(ctx)
+
+		mgr.mu.Lock()
+		mgr.comparing = nil
+		mgr.mu.Unlock()
+		mgr.changed()
 	}()
 	return done
 }

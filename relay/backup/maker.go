@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"filippo.io/age"
@@ -69,6 +70,8 @@ type Maker struct {
 
 	// Idle, if not nil, reports that no client needs the relay now. A backup then does not pause.
 	Idle func() bool
+
+	reread *atomic.Bool // see Manager.Reread
 }
 
 // Progress receives the completed and total bytes. It may be nil.
@@ -99,6 +102,7 @@ type job struct {
 	latest  store.Stream // the one that was written last
 	hasData bool         // see entry.Empty
 	omitted []Lacking
+	heads   map[string]uint64 // see entry.Heads
 	blobs   blobJob
 }
 
@@ -145,6 +149,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	defer release()
 	context.AfterFunc(ctx, release) // the work may hang on a share
 
+	reread := m.reread.Swap(false)
 	for {
 		j := &job{
 			Maker:      m,
@@ -157,7 +162,8 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			progress:   progress,
 			compressed: p.Incremental,
 			previous:   marker.last(),
-			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: marker.last().DamagedCopies},
+			heads:      make(map[string]uint64),
+			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: marker.last().DamagedCopies, reread: reread},
 		}
 		k, err := j.attempt(ctx, copies)
 		switch {
@@ -267,6 +273,7 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 		Empty:         !j.hasData && len(j.omitted) == 0,
 		Loss:          j.blobs.loss,
 		DamagedCopies: j.blobs.damaged,
+		Heads:         j.heads,
 	}
 	if j.compressed {
 		e.PlainSize = j.plainSize

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"hearth/internal/bucket"
@@ -38,6 +39,8 @@ type Manager struct {
 	others     []Kept // those that the database does not continue
 	listing    Listing
 	rechecked  chan struct{}  // closed when the running Recheck ends; nil if there is none
+	comparing  chan struct{}  // likewise for a comparison
+	compared   comparison     // of the newest backup
 	abandoned  map[string]int // accesses that hang, by folder
 }
 
@@ -53,6 +56,11 @@ type State struct {
 	Kept        []Kept    // newest first
 	Note        string    // why the destination does not give space back, in sentences
 
+	// Loss is what a recheck has found the newest backup to have lost. Comparing means that the
+	// first comparison of its blobs has no result yet.
+	Loss      Loss
+	Comparing bool
+
 	// Others lists the backups that hold data which the relay lacks, newest first: those of a lost
 	// database, and those made after a backup that was restored. They are never pruned.
 	Others []Kept
@@ -64,6 +72,7 @@ func NewManager(m Maker, p Plan, log *slog.Logger, changed func()) *Manager {
 	if changed == nil {
 		changed = func() {}
 	}
+	m.reread = new(atomic.Bool)
 	return &Manager{maker: m, plan: p, log: log, changed: changed, replan: make(chan struct{}, 1), abandoned: make(map[string]int)}
 }
 
@@ -75,6 +84,7 @@ func (mgr *Manager) State() State {
 		Plan: mgr.plan.inherit(mgr.listing.periods), Next: mgr.next, Failed: mgr.failed, Running: mgr.running != nil, Done: mgr.done, Total: mgr.total,
 		Kept: slices.Clone(mgr.kept), Others: slices.Clone(mgr.others), Note: mgr.note,
 		Listing: mgr.listing, ProgressAt: mgr.notifiedAt,
+		Loss: mgr.compared.loss, Comparing: mgr.comparing != nil && mgr.compared.backup == "" && mgr.listing.newest.Incremental,
 	}
 	slices.Reverse(s.Kept)
 	slices.Reverse(s.Others)
@@ -106,6 +116,7 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 		mgr.kept = nil
 		mgr.others = nil
 		mgr.listing = Listing{}
+		mgr.compared = comparison{}
 		mgr.failed = nil
 		mgr.note = ""
 	}

@@ -67,6 +67,9 @@ type entry struct {
 
 	// DamagedCopies lists lost blobs whose copy in backup-blobs is damaged too.
 	DamagedCopies []protocol.BlobID `json:"damaged_copies,omitempty"`
+
+	// Heads has the backup's synced folders, and its recovery streams with their heads, by headKey.
+	Heads map[string]uint64 `json:"heads,omitzero"`
 }
 
 func (m marker) encode(note string) ([]byte, error) {
@@ -87,6 +90,16 @@ func (m marker) split() (own, others []Kept) {
 		}
 	}
 	return own, others
+}
+
+// lastOwn returns the newest backup that the relay's database continues, or a zero entry.
+func (m marker) lastOwn() entry {
+	for _, e := range slices.Backward(m.Backups) {
+		if !e.Other {
+			return e
+		}
+	}
+	return entry{}
 }
 
 func (m marker) lists(name string) bool {
@@ -127,5 +140,8 @@ func addToMarker(ctx context.Context, d destination, e entry, runs uint64) error
 	e.Skew = retention.NextSkew(m.history(), e.Made)
 	m.Runs = runs
 	m.Backups = append(m.Backups, e)
+	for i := range len(m.Backups) - backupsWithHeads {
+		m.Backups[i].Heads = nil
+	}
 	return d.writeMarker(ctx, m)
 }

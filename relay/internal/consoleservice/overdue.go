@@ -81,7 +81,7 @@ func catchingUp(s backup.State, awake time.Duration) bool {
 func (svc *Service) overdueBackups(ctx context.Context) []backup.State {
 	states := svc.backupStates()
 	awake := svc.uptime.get()
-	protected := bestProtection(states, awake).Protected
+	protected := slices.ContainsFunc(states, func(s backup.State) bool { return judge(s, awake).Protected })
 
 	overdue := slices.DeleteFunc(states, func(s backup.State) bool {
 		stuck := s.Running && !progressing(s)

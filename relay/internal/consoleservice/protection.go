@@ -30,7 +30,8 @@ var errNoAnswer = errors.New("there is no answer")
 
 // protectionRanks orders the states of the two destinations. The first one describes the relay.
 var protectionRanks = []string{
-	admin.ProtectionOK, admin.ProtectionSameDisk, admin.ProtectionPending, admin.ProtectionFirstBackup, admin.ProtectionTakeover,
+	admin.ProtectionOK, admin.ProtectionSameDisk, admin.ProtectionKeyPending,
+	admin.ProtectionPending, admin.ProtectionFirstBackup, admin.ProtectionTakeover,
 	admin.ProtectionUnavailable, admin.ProtectionOverdue, admin.ProtectionIncomplete, admin.ProtectionFailed,
 	admin.ProtectionInsideData, admin.ProtectionUnscheduled, admin.ProtectionNoBackup,
 }
@@ -86,17 +87,22 @@ func (sv StoreView) protection(ctx context.Context, states []backup.State, awake
 		return admin.Protection{}, err
 	}
 
-	p := bestProtection(states, awake)
+	recipient := states[0].Recipient
+	covered, uncovered, err := sv.coverage(ctx, recipient)
+	if err != nil {
+		return admin.Protection{}, err
+	}
+
+	p := bestProtection(states, awake, covered...)
 	if !hasData && !p.Protected {
 		p = admin.Protection{State: admin.ProtectionEmpty, Summary: "There is no data to back up yet."}
 	}
 
-	recipient := states[0].Recipient
 	p.HasRecoveryKey = recipient != ""
 	if p.State != admin.ProtectionNoBackup || p.HasRecoveryKey { // setting up backups comes first
-		p.Uncovered, err = sv.uncovered(ctx, recipient)
+		p.Uncovered = uncovered
 	}
-	return p, err
+	return p, nil
 }
 
 // hasData reports whether the relay has a stream that is not its own.
@@ -107,14 +113,19 @@ func (sv StoreView) hasData(ctx context.Context) (bool, error) {
 }
 
 // bestProtection judges each destination, and returns the best result.
-func bestProtection(states []backup.State, awake time.Duration) admin.Protection {
+func bestProtection(states []backup.State, awake time.Duration, covered ...coveredFolder) admin.Protection {
 	var all []admin.Protection
 	var places []string
+	var gap string
 	for _, s := range states {
-		p := judge(s, awake)
+		p := judgeKeys(judge(s, awake), s, covered)
 		all = append(all, p)
 		if p.Protected {
 			places = append(places, s.Folder)
+		}
+		if p.State == admin.ProtectionKeyPending || p.State == admin.ProtectionIncomplete && s.Loss != "" {
+			_, reason, _ := strings.Cut(p.Summary, ": ")
+			gap = strings.ToUpper(reason[:1]) + reason[1:]
 		}
 	}
 
@@ -122,6 +133,9 @@ func bestProtection(states []backup.State, awake time.Duration) admin.Protection
 		return slices.Index(protectionRanks, a.State) - slices.Index(protectionRanks, b.State)
 	})
 	best.ProtectedBy = places
+	if best.Protected {
+		best.Gap = gap
+	}
 	return best
 }
 
@@ -160,14 +174,17 @@ func judge(s backup.State, awake time.Duration) admin.Protection {
 
 	last := s.Kept[0]
 	switch {
-	case s.BlobsGone:
-		return no(admin.ProtectionIncomplete, s.Folder+" has lost its folder "+backup.BlobsFolder, "Put it back, or back up now.")
+	case s.Loss != "":
+		return no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" has lost "+string(s.Loss), "Back up now, which copies what is missing.")
 	case len(last.Lacking) > 0 || last.LostBlobs > 0 || last.Risk != "":
 		s.Failed = nil // describe the backup, not a later attempt
 		return no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" is incomplete or at risk", backupProblem(s))
 	}
 
 	summary := fmt.Sprintf("Protected: the last backup in %s %s", s.Folder, describeAge(s))
+	if s.Comparing {
+		summary += " (the check of its files has not finished)"
+	}
 	if s.SameDisk {
 		return admin.Protection{
 			Protected: true, State: admin.ProtectionSameDisk, Summary: summary + ", but on the same disk as the data.",
@@ -203,3 +220,13 @@ func describeProgress(s backup.State) string {
 
 // sentence reports an error as a sentence. It keeps the case of its first word, which may be a name.
 func sentence(err error) string { return "Cause: " + strings.TrimSuffix(err.Error(), ".") + "." }
+
+// RereadCopies implements [admin.Reader].
+func (sv StoreView) RereadCopies(_ context.Context, r admin.Reread) error {
+	if r.Offsite {
+		sv.offsite.Reread()
+	} else {
+		sv.backups.Reread()
+	}
+	return nil
+}

@@ -22,12 +22,26 @@ const recoveryPageBytes = 1 << 20
 // declineMu serializes the updates of the declined folders.
 var declineMu sync.Mutex
 
-// uncovered lists the folders that have no entry for recipient, except the declined ones and the
-// streams that a move has replaced.
-func (sv StoreView) uncovered(ctx context.Context, recipient string) (list []admin.UncoveredFolder, err error) {
+// coveredFolder is a folder whose first entry for the recipient is at position seq of the stream keys.
+type coveredFolder struct {
+	blobstore.Stream
+	keys blobstore.Stream
+	seq  uint64
+}
+
+// storedEntry is an entry with its place in a recovery stream.
+type storedEntry struct {
+	recovery.Entry
+	keys blobstore.Stream
+	seq  uint64
+}
+
+// coverage lists the folders that have an entry for recipient, and those that have none, except
+// the declined ones and the streams that a move has replaced.
+func (sv StoreView) coverage(ctx context.Context, recipient string) (covered []coveredFolder, uncovered []admin.UncoveredFolder, err error) {
 	all, err := sv.store.BlobStreams(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 
 	spaces := make(map[string][]blobstore.Stream)
@@ -40,32 +54,38 @@ func (sv StoreView) uncovered(ctx context.Context, recipient string) (list []adm
 		folders := spaces[space]
 		entries, err := sv.recoveryEntries(ctx, space)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 
 		for _, f := range folders {
-			covers := func(e recovery.Entry) bool { return e.Recipient == recipient && describes(e, f) }
-			if slices.ContainsFunc(entries, covers) || slices.Contains(declined, f.Dir()) || sv.hasMoved(ctx, f, folders, entries) {
-				continue
+			i := slices.IndexFunc(entries, func(e storedEntry) bool { return e.Recipient == recipient && describes(e, f) })
+			switch {
+			case i >= 0:
+				covered = append(covered, coveredFolder{Stream: f, keys: entries[i].keys, seq: entries[i].seq})
+			case !slices.Contains(declined, f.Dir()) && !sv.hasMoved(ctx, f, folders, entries):
+				uncovered = append(uncovered, nameFolder(f))
 			}
-			list = append(list, admin.UncoveredFolder{StreamName: admin.StreamName(f.Ref), Folder: foldername.Display(f.Name)})
 		}
 	}
-	return list, nil
+	return covered, uncovered, nil
 }
 
-func describes(e recovery.Entry, f blobstore.Stream) bool {
+func nameFolder(f blobstore.Stream) admin.UncoveredFolder {
+	return admin.UncoveredFolder{StreamName: admin.StreamName(f.Ref), Folder: foldername.Display(f.Name)}
+}
+
+func describes(e storedEntry, f blobstore.Stream) bool {
 	return e.Stream == f.Name && protocol.Identity(e.Identity) == f.Identity
 }
 
 // hasMoved reports whether another folder of the space continues f.
-func (sv StoreView) hasMoved(ctx context.Context, f blobstore.Stream, folders []blobstore.Stream, entries []recovery.Entry) bool {
+func (sv StoreView) hasMoved(ctx context.Context, f blobstore.Stream, folders []blobstore.Stream, entries []storedEntry) bool {
 	for _, next := range folders {
 		if foldername.Replaces(next.Name, f.Name) {
 			return true
 		}
 
-		continues := func(e recovery.Entry) bool { return describes(e, next) && slices.Contains(e.From, f.Name) }
+		continues := func(e storedEntry) bool { return describes(e, next) && slices.Contains(e.From, f.Name) }
 		if next == f || !slices.ContainsFunc(entries, continues) {
 			continue
 		}
@@ -81,7 +101,7 @@ func (sv StoreView) hasMoved(ctx context.Context, f blobstore.Stream, folders []
 }
 
 // recoveryEntries returns the plain parts of a space's entries. It stops at damage.
-func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries []recovery.Entry, err error) {
+func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries []storedEntry, err error) {
 	read := store.Read{Ref: store.Ref{Space: space, Name: recovery.Stream}, Bytes: recoveryPageBytes}
 	for size := 0; read.Behind < recovery.MaxStreamEntries && size < recovery.MaxStreamBytes; {
 		read.Entries = recovery.MaxStreamEntries - int(read.Behind)
@@ -93,6 +113,7 @@ func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries 
 			return nil, err
 		}
 
+		keys := blobstore.Stream{Ref: read.Ref, Identity: page.Stream}
 		for stored, err := range page.All() {
 			if err != nil {
 				break
@@ -101,7 +122,7 @@ func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries 
 			size += len(stored.Data)
 			if e, err := recovery.Decode(stored.Data); err == nil {
 				e.Sealed = nil
-				entries = append(entries, e)
+				entries = append(entries, storedEntry{Entry: e, keys: keys, seq: stored.Seq})
 			}
 		}
 

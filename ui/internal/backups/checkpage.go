@@ -117,6 +117,7 @@ func describeDamage(c admin.BackupContents) (sentences []string) {
 	}
 	if c.LostBlobs > 0 {
 		sentences = append(sentences, format.Plural(c.LostBlobs, "stored file is", "stored files are")+" missing or damaged.")
+		sentences = append(sentences, "A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket.")
 	}
 	if len(c.Omitted) > 0 {
 		sentences = append(sentences, omittedNote(c.Omitted))

@@ -126,6 +126,7 @@ func (r keyResult) coverageNote() string {
 	if names := folderNames(r.coverage, covered); len(names) > 0 {
 		sentences = append(sentences, "It opens "+listNames(names)+" without a passphrase.")
 	}
+	sentences = append(sentences, "Only later backups have a new key or a newly covered folder, so back up now.")
 
 	if i := slices.IndexFunc(r.coverage.Folders, uncovered); i >= 0 {
 		sentences = append(sentences, "A restore still needs the passphrase of "+listNames(folderNames(r.coverage, uncovered))+".")

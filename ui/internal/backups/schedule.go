@@ -124,7 +124,7 @@ func (f *scheduleForm) changePolicy(p retention.Policy) {
 		change.KeepMonthly = &p.Monthly
 	}
 
-	loss := describeLoss(p, f.plan, f.env.Now())
+	loss := admin.DescribeLoss(p, f.plan, f.env.Now(), format.Date)
 	if loss == "" {
 		f.save(change)
 		return
@@ -133,38 +133,6 @@ func (f *scheduleForm) changePolicy(p retention.Policy) {
 	// The list shows the saved policy until the user has answered.
 	f.reset()
 	shell.Confirm(f.window, keepLabel(p)+"?", loss+" You cannot get them back.", "Keep fewer", func() { f.save(change) })
-}
-
-// describeLoss says what the next backup deletes under p, or returns "" if the plan's policy deletes that too.
-func describeLoss(p retention.Policy, plan console.Backups, now time.Time) string {
-	current := admin.RetentionOf(plan)
-	shorter := p.Keep < current.Keep || p.Weekly < current.Weekly || p.Monthly < current.Monthly
-	if shorter && len(plan.Kept) == 0 && plan.Failed != "" {
-		return "Hearth cannot list the saved backups now. The next backup deletes any others."
-	}
-
-	deleted := deletedByNextBackup(p, plan.Kept, now)
-	anyway := deletedByNextBackup(current, plan.Kept, now)
-	if !slices.ContainsFunc(deleted, func(made time.Time) bool { return !slices.Contains(anyway, made) }) {
-		return ""
-	}
-	return fmt.Sprintf("The next backup deletes %d of the %d saved backups. The oldest of these is from %s.",
-		len(deleted), len(plan.Kept), format.Date(deleted[len(deleted)-1]))
-}
-
-// deletedByNextBackup returns the times of the backups that p deletes after a backup at now, newest first.
-func deletedByNextBackup(p retention.Policy, kept []console.Backup, now time.Time) (deleted []time.Time) {
-	if len(kept) == 0 {
-		return nil
-	}
-
-	backups := slices.Concat([]console.Backup{{Made: now, Skew: kept[0].Skew}}, kept)
-	for i, reason := range admin.SelectBackups(p, backups) {
-		if reason == "" {
-			deleted = append(deleted, backups[i].Made)
-		}
-	}
-	return deleted
 }
 
 func presets[T comparable](label func(T) string, values ...T) (list []widgets.Option[T]) {

@@ -53,6 +53,9 @@ func (h Health) backupIssues() (list issues) {
 		list.add(shell.Warning, p.Summary, p.Advice, "Open Backups", toBackups)
 	}
 
+	if p.Gap != "" {
+		list.add(shell.Warning, p.Gap, "Back up there now.", "Open Backups", toBackups)
+	}
 	if len(p.Uncovered) > 0 {
 		list = append(list, uncoveredIssue(*p))
 	}
