@@ -208,6 +208,7 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
 	case !checked.Sound():
 		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
+		fmt.Fprintln(t, "advice\tif the relay still has the data, run \"hearth backup --reread\" there, with this folder or bucket. It replaces damaged copies. Then check again")
 	case !b.Sound():
 		fmt.Fprintln(t, "result\tthis backup is intact, but a newer one is damaged")
 	case locked:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 
@@ -64,15 +65,35 @@ func TestIncompleteBackupNeedsConsent(t *testing.T) {
 	h := screentest.New(t)
 	restorer := fakeRestorer{request: new(console.RestoreRequest), restore: func(context.Context) error { return nil }}
 	restorer.preview.LackingBlobs = []string{"photos"}
+	restorer.preview.OtherBackup = "the bucket has a backup from 2026-12-25 03:00:00: choose “Other backup…”, then “Bucket…”"
 	h.Env.Restorer = restorer
 	NewRestoreDialog(h.Env, h.Frame, func() {}, func(*Restored) {}).Open("a.backup")
 	h.Drain()
 
-	uitest.WantText(t, h.Dialog(), "is incomplete", "these folders: “photos”")
+	uitest.WantText(t, h.Dialog(), "is incomplete", "these folders: “photos”", "The bucket has a backup")
 	h.TapDialog("Restore anyway")
 	if restorer.request.File != "a.backup" {
 		t.Error("the backup was not restored")
 	}
+}
+
+type summaryRestorer struct {
+	console.Restorer
+	summary console.RestoreSummary
+}
+
+func (r summaryRestorer) LastRestore() console.RestoreSummary { return r.summary }
+
+func TestNoteNamesSharingAndSettings(t *testing.T) {
+	h := screentest.New(t)
+	h.Env.Restorer = summaryRestorer{summary: console.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1", OnlySettingsAside: true, NotShared: true}}
+	note := NewRestoreNote(h.Env)
+	note.Load()()
+
+	w := uitest.NewWindow(t)
+	w.SetContent(note.Content)
+	w.Resize(fyne.NewSize(dialogWidth, 200))
+	uitest.WantText(t, w.Content(), "Share on this network", "The earlier settings are kept")
 }
 
 // The outcome decides what the dialog says, because Cancel can come too late.
