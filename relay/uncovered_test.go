@@ -10,6 +10,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/backup"
@@ -30,7 +31,11 @@ func (r blobRelay) addFolder(t *testing.T, stream string) {
 func (r blobRelay) seal(t *testing.T, key, stream, identityOf string, from ...string) {
 	identity, err := hex.DecodeString(r.Stream(t, identityOf).Identity)
 	r.check(err)
-	e := recovery.Entry{Recipient: key, Name: "any", Stream: stream, Identity: [16]byte(identity), From: from, Sealed: []byte("sealed")}
+	name := foldername.Display(stream)
+	if len(from) > 0 { // a folder keeps its name in a move
+		name = foldername.Display(from[0])
+	}
+	e := recovery.Entry{Recipient: key, Name: name, Stream: stream, Identity: [16]byte(identity), From: from, Sealed: []byte("sealed")}
 	r.Append(t, recovery.Stream, 0, []byte("no entry"), e.Encode())
 }
 
@@ -81,6 +86,9 @@ func TestUncoveredFolders(t *testing.T) {
 	r.check(r.owner.DeclineRecovery(t.Context(), shown))
 	r.check(r.owner.DeclineRecovery(t.Context(), want("Taxes")))
 	want()
+
+	newKey()
+	want("Photos") // in the stream pictures
 }
 
 func TestProtectionWaitsForKeys(t *testing.T) {

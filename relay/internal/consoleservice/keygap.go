@@ -28,7 +28,7 @@ func describeKeyGap(s backup.State, covered []coveredFolder) string {
 	var locked []admin.UncoveredFolder
 	for _, f := range covered {
 		if s.LacksEntry(f.Stream, f.keys, f.seq) {
-			locked = append(locked, nameFolder(f.Stream))
+			locked = append(locked, f.name)
 		}
 	}
 

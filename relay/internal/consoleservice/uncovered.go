@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/internal/foldername"
 	"hearth/internal/recovery"
 	"hearth/relay/internal/blobstore"
@@ -25,6 +26,7 @@ var declineMu sync.Mutex
 // coveredFolder is a folder whose first entry for the recipient is at position seq of the stream keys.
 type coveredFolder struct {
 	blobstore.Stream
+	name admin.UncoveredFolder
 	keys blobstore.Stream
 	seq  uint64
 }
@@ -61,17 +63,22 @@ func (sv StoreView) coverage(ctx context.Context, recipient string) (covered []c
 			i := slices.IndexFunc(entries, func(e storedEntry) bool { return e.Recipient == recipient && describes(e, f) })
 			switch {
 			case i >= 0:
-				covered = append(covered, coveredFolder{Stream: f, keys: entries[i].keys, seq: entries[i].seq})
+				covered = append(covered, coveredFolder{Stream: f, name: nameFolder(f, entries), keys: entries[i].keys, seq: entries[i].seq})
 			case !slices.Contains(declined, f.Dir()) && !sv.hasMoved(ctx, f, folders, entries):
-				uncovered = append(uncovered, nameFolder(f))
+				uncovered = append(uncovered, nameFolder(f, entries))
 			}
 		}
 	}
 	return covered, uncovered, nil
 }
 
-func nameFolder(f blobstore.Stream) admin.UncoveredFolder {
-	return admin.UncoveredFolder{StreamName: admin.StreamName(f.Ref), Folder: foldername.Display(f.Name)}
+// nameFolder prefers the name in an entry for any key, because a move may have changed the stream's.
+func nameFolder(f blobstore.Stream, entries []storedEntry) admin.UncoveredFolder {
+	name := foldername.Display(f.Name)
+	if i := slices.IndexFunc(entries, func(e storedEntry) bool { return describes(e, f) }); i >= 0 {
+		name = escape.StripControls(entries[i].Name)
+	}
+	return admin.UncoveredFolder{StreamName: admin.StreamName(f.Ref), Folder: name}
 }
 
 func describes(e storedEntry, f blobstore.Stream) bool {
