@@ -62,12 +62,13 @@ func TestOverviewKeepsIssueUntilProtected(t *testing.T) {
 type uncoveredConsole struct {
 	admin.Owner
 	folders []admin.UncoveredFolder
+	gap     string
 }
 
 func (c *uncoveredConsole) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
 	return admin.Protection{
 		Protected: true, State: admin.ProtectionOK, Summary: "Protected: the last backup in /mnt/nas/hearth is 7 hours old.",
-		HasRecoveryKey: true, Uncovered: c.folders,
+		HasRecoveryKey: true, Uncovered: c.folders, Gap: c.gap,
 	}, nil
 }
 
@@ -94,4 +95,14 @@ func TestDeclineUncoveredFolders(t *testing.T) {
 	s.Drain()
 	s.Reload()
 	uitest.WantText(t, s.window.content, "The recovery file does not cover “Taxes”.")
+}
+
+func TestOverviewShowsGapOfOtherDestination(t *testing.T) {
+	const gap = "The last backup in s3://home/r needs the earlier recovery file."
+	h := screentest.New(t)
+	h.Env.Console = &uncoveredConsole{Owner: h.Env.Console, gap: gap}
+	s := openWindow(t, h, Options{})
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "Protected: the last backup", gap, "Back up there now.")
 }

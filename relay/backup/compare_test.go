@@ -84,11 +84,12 @@ func TestRecheckFindsLossInBucket(t *testing.T) {
 	// A backup replaces the one that is being compared, and prunes its blob.
 	s.library.delete(id)
 	id = s.put(10)
+	other := backup.NewManager(s.maker(relayID, "original"), s.plan, discard(), nil)
 	var started atomic.Bool
 	var pruning sync.WaitGroup
 	s.setFault(func(_ http.ResponseWriter, r *http.Request) bool {
 		if isBlobListing(r) && !started.Swap(true) {
-			pruning.Go(func() { backUp(t, s.manager(relayID, "original"), "") })
+			pruning.Go(func() { backUp(t, other, "") })
 			pruning.Wait()
 		}
 		return false

@@ -100,7 +100,8 @@ func TestCreateRecoveryFile(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "can then read “Notes”, “Photos” and later folders", "cannot be undone")
 	s.TapDialog("Save recovery file…")
 	s.Submit(s.path)
-	uitest.WantText(t, s.Dialog(), "It names /srv/backups.", "It opens “Notes”", "still needs the passphrase of “Photos”. Its key is missing.", "is on this computer")
+	uitest.WantText(t, s.Dialog(), "It names /srv/backups.", "It opens “Notes”", "Only later backups",
+		"still needs the passphrase of “Photos”. Its key is missing.", "is on this computer")
 
 	file := s.read(s.path)
 	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new(file.PublicKey(""))})
