@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hearth/internal/clock"
+	"hearth/internal/recovery"
 )
 
 const (
@@ -101,6 +102,9 @@ func (mgr *Manager) untilDue(now time.Time) time.Duration {
 	}
 
 	last := mgr.kept[len(mgr.kept)-1]
+	if mgr.plan.hasNewKey(last) {
+		return 0
+	}
 	if mgr.plan.At != "" {
 		return mgr.untilAt(now, last)
 	}
@@ -113,6 +117,13 @@ func (mgr *Manager) untilDue(now time.Time) time.Duration {
 		return 0
 	}
 	return wait
+}
+
+// hasNewKey reports whether the plan has a recipient that k is known not to be encrypted to.
+func (p Plan) hasNewKey(k Kept) bool {
+	recipient, _ := recovery.CleanPublicKey(p.Recipient) // it is valid or empty
+	unknown := k.Encrypted && k.Recipient == ""
+	return recipient != "" && recipient != k.Recipient && !unknown
 }
 
 // sleep blocks until wait elapses or reschedule is called. A negative wait has no

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"filippo.io/age"
+
 	"hearth/relay/backup"
 )
 
@@ -160,6 +162,30 @@ func TestClockSetBack(t *testing.T) {
 		}
 		if n := advance(mgr, 24*time.Hour); n != 3 {
 			t.Errorf("after a day: got %d backups, want 3", n)
+		}
+	})
+}
+
+func TestNewKeyMakesBackupDue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		plan := backup.Plan{Folder: filepath.Join(t.TempDir(), "own"), Own: true, Every: 24 * time.Hour, Keep: 100}
+		mgr := newManager(t, newStore(t), plan)
+		defer start(t, mgr)()
+		advance(mgr, time.Hour+time.Second)
+
+		for want := 2; want <= 3; want++ {
+			key, err := age.GenerateX25519Identity()
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			plan.Recipient = key.Recipient().String()
+			if err := mgr.Change(plan, false); err != nil {
+				t.Fatal(err)
+			}
+			if soon, later := advance(mgr, time.Minute), advance(mgr, time.Hour); soon != want || later != want {
+				t.Fatalf("got %d and then %d backups, want %d", soon, later, want)
+			}
 		}
 	})
 }
