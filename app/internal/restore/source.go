@@ -158,6 +158,8 @@ func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest
 		return Source{}, ctx.Err()
 	case errors.Is(failure, backup.ErrSeveralDatabases): // the other place may have only the wrong one
 		return Source{}, failure
+	case len(found) == 0 && len(failures) == 1:
+		return Source{}, failure
 	case len(found) == 0:
 		return Source{}, fmt.Errorf("no backup is reachable in the places that %s names:\n%w", r.RecoveryFile, failure)
 	case len(found) == 2:
