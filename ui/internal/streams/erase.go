@@ -88,7 +88,6 @@ func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
 
 		e.OnFinish()
 		closeButton := widgets.PrimaryButton("Close", d.Close)
-		d.Locked = false
 		d.Show(widgets.Page(text(result), widgets.ButtonRow(closeButton)), closeButton)
 	}
 
@@ -96,6 +95,5 @@ func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
 	cancel := e.Env.RunCancellable(func(ctx context.Context) (func(), error) {
 		return func() { finish(nil) }, e.Eraser.EraseStream(ctx, ref)
 	}, finish)
-	d.Locked = true
-	d.Show(widgets.Page(text("Erasing… Devices cannot sync until this is finished."), widgets.ButtonRow(widgets.NewButton("Cancel", cancel))), nil)
+	d.ShowCancellable(text("Erasing… Devices cannot sync until this is finished."), cancel)
 }

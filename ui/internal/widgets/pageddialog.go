@@ -20,6 +20,7 @@ type PagedDialog struct {
 
 	dialog *Dialog // nil while closed
 	slot   *fyne.Container
+	cancel func() // stops the work of the current page; may be nil
 }
 
 // NewPagedDialog returns a closed dialog.
@@ -33,10 +34,13 @@ func (d *PagedDialog) Open() bool {
 		return false
 	}
 	d.window.Canvas().Unfocus() // so that Esc reaches the window
+	d.cancel = nil
 	d.slot = container.NewStack(layout.NewSpacer())
 	d.dialog = ShowDialog(d.window, d.title, fyne.NewSize(d.width, 0), d.slot)
 	d.dialog.OnEscape = func() {
-		if !d.Locked {
+		if d.cancel != nil {
+			d.cancel()
+		} else if !d.Locked {
 			d.Close()
 		}
 	}
@@ -55,12 +59,20 @@ func (d *PagedDialog) Show(page fyne.CanvasObject, focus fyne.Focusable) {
 	if d.slot.Objects[0] != page {
 		d.window.Canvas().Unfocus()
 		d.slot.Objects[0] = page
+		d.cancel = nil
 		if focus != nil {
 			defer d.window.Canvas().Focus(focus)
 		}
 	}
 	d.slot.Refresh()
 	d.dialog.resize(fyne.NewSize(d.width, 0))
+}
+
+// ShowCancellable displays the status of running work above a Cancel button. That button and Esc
+// call cancel, and leave the dialog open for the outcome.
+func (d *PagedDialog) ShowCancellable(status fyne.CanvasObject, cancel func()) {
+	d.Show(Page(status, ButtonRow(NewButton("Cancel", cancel))), nil)
+	d.cancel = cancel
 }
 
 // Close hides the dialog if it is open.
