@@ -20,7 +20,7 @@ import (
 // Causes that callers act on. The errors of a [Client] wrap them.
 var (
 	ErrNotFound    = errors.New("the object does not exist")
-	ErrUnreachable = errors.New("the server is unreachable or failing")
+	ErrUnreachable = errors.New("the server is unreachable or failing: check the network, the endpoint and the provider's status")
 	ErrFull        = errors.New("the bucket is full: raise its quota or the account's cap, or keep less in it")
 	ErrLocked      = errors.New("a retention lock refuses to change or delete the object")
 	ErrDenied      = errors.New("access is denied: check the key, and allow it to list, read, write and delete under this prefix")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"hearth/internal/bucket"
+	"hearth/internal/escape"
 )
 
 // maxSearchedPrefixes limits the listings of findPrefix, because requests cost money.
@@ -43,5 +44,7 @@ func findPrefix(ctx context.Context, client *bucket.Client) (string, error) {
 	case 1:
 		return found[0], nil
 	}
-	return "", fmt.Errorf("%s has backups under several prefixes; use one of these addresses: %q", client, found[:min(len(found), maxNamed)])
+
+	addresses := strings.Join(found[:min(len(found), maxNamed)], ", ")
+	return "", fmt.Errorf("%s has backups under several prefixes; use one of these addresses: %s", client, escape.StripControls(addresses))
 }

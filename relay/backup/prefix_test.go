@@ -23,7 +23,7 @@ func TestDownloadFindsPrefix(t *testing.T) {
 
 	s.Put("office/"+kept.Name, []byte("x"))
 	_, err = backup.NewDownload(t.Context(), top, s.dir)
-	if err == nil || !strings.Contains(err.Error(), `"s3://home/office"`) || !strings.Contains(err.Error(), s.plan.Bucket.URL) {
+	if err == nil || !strings.Contains(err.Error(), " s3://home/office") || !strings.Contains(err.Error(), " "+s.plan.Bucket.URL) {
 		t.Errorf("got %v, want both prefixes", err)
 	}
 }

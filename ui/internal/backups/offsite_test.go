@@ -269,7 +269,7 @@ func TestTakeOver(t *testing.T) {
 	uitest.WantNoText(t, s.View.content, "paused")
 
 	old.backUp()
-	uitest.WantText(t, old.View.content, "Take over…")
+	uitest.WantText(t, old.View.content, "Take over…", "Not backed up: this relay needs the takeover")
 }
 
 // foreignContent is a relay whose content bucket belongs to another copy, and is incomplete.

@@ -89,7 +89,7 @@ func (r *statusRow) problem() string {
 	failed := r.result != "" && r.resultColor == theme.ColorNameError
 	switch {
 	case r.foreign && failed:
-		return "Not backed up."
+		return "Not backed up: this relay needs the takeover above first."
 	case failed:
 		return r.result
 	case r.foreign:

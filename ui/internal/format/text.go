@@ -25,10 +25,11 @@ var (
 	netPrefix   = regexp.MustCompile(`(?:dial|read|write) tcp \S+: (?:(?:connect|connectex|read|write): )?`)
 	pathError   = regexp.MustCompile(`(^|: )(?:open|l?stat|mkdir|remove|read|write) ((?:/|[A-Z]:\\)[^:]*): ([a-z ]+)$`)
 	failedChain = regexp.MustCompile(`^(cannot (?:[^:"“]|"[^"]*"|“[^”]*”)*|[Bb]ackup failed): (.*: .*)$`)
+	leadingName = regexp.MustCompile(`^\S*(?:://|\w\.\w)`) // an address or a file name
 )
 
-// Sentence capitalizes a message and ends it with a period. It shortens the chain of colons
-// in a wrapped error.
+// Sentence capitalizes a message, unless it begins with an address or a file name, and ends it
+// with a period. It shortens the chain of colons in a wrapped error.
 func Sentence(s string) string {
 	if s == "" {
 		return s
@@ -41,8 +42,13 @@ func Sentence(s string) string {
 		return Sentence(parts[1]) + " " + Sentence(parts[2])
 	}
 
+	s = strings.TrimSuffix(s, ".") + "."
+	if leadingName.MatchString(s) {
+		return s
+	}
+
 	_, n := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(s[:n]) + strings.TrimSuffix(s[n:], ".") + "."
+	return strings.ToUpper(s[:n]) + s[n:]
 }
 
 // Shorten truncates s to n characters and an ellipsis.
