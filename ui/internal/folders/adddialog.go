@@ -178,7 +178,7 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 		d.offerJoin(p.Existing)
 		fields.Add(widgets.Field("Repeat", d.repeated))
 		d.form.Add(fields)
-		d.form.Add(passphraseNote(d.passphrase, newPassphraseNote+" Other computers need it to join.", func() { d.showError(nil) }))
+		d.form.Add(passphraseNote(d.passphrase, newPassphraseNote, func() { d.showError(nil) }))
 	}
 
 	useFile := widgets.NewButton("Use the recovery file…", d.chooseRecoveryFile)

@@ -17,7 +17,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const newPassphraseNote = "Write the passphrase down: it cannot be recovered."
+const newPassphraseNote = "Write the passphrase down: other computers need it to join."
 
 func (v *Screen) openMoveDialog(f console.Folder) {
 	var d *taskDialog

@@ -72,7 +72,7 @@ func TestAdd(t *testing.T) {
 	s.Drain()
 
 	s.Submit("secret")
-	uitest.WantText(t, s.Dialog(), "3.0 kB in 2 files", "cannot be recovered", "same passphrase twice", "Line 1 matches nothing.", "And 1 more.")
+	uitest.WantText(t, s.Dialog(), "3.0 kB in 2 files", "other computers need it to join", "same passphrase twice", "Line 1 matches nothing.", "And 1 more.")
 	uitest.WantNoText(t, s.Dialog(), "secret")
 	uitest.FindAll[*widgets.Entry](s.Dialog())[1].SetText("secret")
 	s.TapDialog("Add")
