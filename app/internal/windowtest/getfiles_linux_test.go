@@ -65,7 +65,7 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 
 	home.click("Check")
 	chooseRecoveryFile(home, "Choose recovery file")
-	home.waitForText("is sound")
+	home.waitForText("is intact")
 	home.waitForText("opens every folder")
 	home.press("space")
 

@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -16,7 +17,7 @@ import (
 var checkColumns = &widgets.Columns{List: []widgets.Column{
 	{Title: "Folder", Color: theme.ColorNameForeground, TruncateMiddle: true},
 	{Title: "Files", Width: 65, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
-	{Title: "Size", Width: 60, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+	{Title: "Size", Width: 105, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
 	{Title: "Result", Width: 190, Color: theme.ColorNameForeground},
 }}
 
@@ -30,7 +31,7 @@ func openCheckDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b
 
 func (d *readDialog) showCheck(c admin.BackupContents) {
 	verdict := widgets.Bold("")
-	verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is sound.", theme.ColorNameSuccess)
+	verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is intact.", theme.ColorNameSuccess)
 	if !c.Sound() {
 		verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is damaged or incomplete.", theme.ColorNameError)
 	}
@@ -60,9 +61,9 @@ func (d *readDialog) showCheck(c admin.BackupContents) {
 }
 
 func checkRow(f admin.BackupFolder) widgets.RowState {
-	files, size := format.Number(f.Files), f.Bytes
-	if !f.Open {
-		files, size = "", f.Stored
+	files := ""
+	if f.Open {
+		files = format.Number(f.Files)
 	}
 
 	result, color := "The recovery file opens it", theme.ColorNameForeground
@@ -83,9 +84,29 @@ func checkRow(f admin.BackupFolder) widgets.RowState {
 		result, color = lockedLabel, theme.ColorNameWarning
 	}
 	return widgets.RowState{
-		Cells:  []string{oneLine(f.Name), files, format.ByteSize(uint64(size)), result},
+		Cells:  []string{oneLine(folderName(f)), files, labelledSize(f), result},
 		Colors: []fyne.ThemeColorName{3: color},
 	}
+}
+
+// folderName returns the name that Folders shows. Only the recovery file reveals the exact one.
+// A later generation also has its stream's name, because the backup may hold the earlier one too.
+func folderName(f admin.BackupFolder) string {
+	switch {
+	case f.Covered, f.Unlisted:
+		return f.Name
+	case foldername.Generation(f.Name) > 1:
+		return foldername.Display(f.Name) + " (" + f.Name + ")"
+	}
+	return foldername.Display(f.Name)
+}
+
+// labelledSize marks the size of a locked folder, which is not that of its current files.
+func labelledSize(f admin.BackupFolder) string {
+	if f.Open {
+		return folderSize(f)
+	}
+	return folderSize(f) + " stored"
 }
 
 // describeCoverage says how many folders the recovery file opens. hasFile reports that one was chosen.
@@ -105,33 +126,33 @@ func describeCoverage(folders []admin.BackupFolder, locked int, hasFile bool) st
 	}
 }
 
-// describeDamage returns sentences about what a check found, and what to do.
-func describeDamage(c admin.BackupContents) (sentences []string) {
+// describeDamage returns what to do after a check, and a paragraph for each problem.
+func describeDamage(c admin.BackupContents) (paragraphs []string) {
 	if c.Sound() {
 		return nil
 	}
 
-	sentences = append(sentences, "Keep your other backups, and make a new one.")
+	paragraphs = append(paragraphs, "Keep your other backups, and make a new one.")
 	if c.DamagedFile {
-		sentences = append(sentences, "The backup's file is damaged.")
+		paragraphs = append(paragraphs, "The backup's file is damaged.")
 	}
 	if c.LostBlobs > 0 {
-		sentences = append(sentences, format.Plural(c.LostBlobs, "stored file is", "stored files are")+" missing or damaged.")
-		sentences = append(sentences, "A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket.")
+		paragraphs = append(paragraphs, format.Plural(c.LostBlobs, "stored file is", "stored files are")+" missing or damaged. "+
+			"A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket.")
 	}
 	if len(c.Omitted) > 0 {
-		sentences = append(sentences, omittedNote(c.Omitted))
+		paragraphs = append(paragraphs, omittedNote(c.Omitted))
 	}
 	for _, f := range c.Folders {
-		name := quote(f.Name)
+		name := quote(folderName(f))
 		if f.Problem != "" {
-			sentences = append(sentences, name+" cannot be read.", format.Sentence(oneLine(f.Problem)))
+			paragraphs = append(paragraphs, name+" cannot be read. "+format.Sentence(oneLine(f.Problem)))
 		}
 		if len(f.LostFiles) > 0 {
-			sentences = append(sentences, "Damaged in "+name+": "+nameList(f.LostFiles)+".")
+			paragraphs = append(paragraphs, "Damaged in "+name+": "+nameList(f.LostFiles)+".")
 		}
 	}
-	return sentences
+	return paragraphs
 }
 
 func omittedNote(streams []string) string {

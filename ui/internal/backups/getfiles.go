@@ -20,7 +20,7 @@ import (
 
 var itemColumns = &widgets.Columns{List: []widgets.Column{
 	{Title: "Name", Color: theme.ColorNameForeground, TruncateMiddle: true},
-	{Title: "Size", Width: 60, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+	{Title: "Size", Width: 105, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
 	{Title: "Details", Width: 150, Color: style.ColorMuted},
 }}
 
@@ -71,7 +71,7 @@ func (d *getFilesDialog) showFolders() {
 			details = "Cannot be read"
 		}
 		total += size
-		rows = append(rows, itemRow(f.Name+"/", size, details))
+		rows = append(rows, widgets.RowState{Cells: []string{oneLine(folderName(f)) + "/", labelledSize(f), details}})
 	}
 	rows[0] = itemRow("All folders", total, format.Plural(len(folders), "folder", "folders"))
 
@@ -135,7 +135,7 @@ func (d *getFilesDialog) askPassphrase(f *admin.BackupFolder, problem error, nex
 	entry.OnSubmitted = widgets.GuardArg(func(string) { submit() })
 
 	d.Show(widgets.Page(
-		text(quote(f.Name)+" needs the passphrase that it had at the time of the backup, or a recovery file that covers it."),
+		text(quote(folderName(*f))+" needs the passphrase that it had at the time of the backup, or a recovery file that covers it."),
 		widgets.Field("Passphrase", entry), errorText(problem),
 		widgets.HBoxGrow(style.SmallGap, 1,
 			widgets.NewButton("Choose recovery file…", d.chooseRecoveryFile),
@@ -172,7 +172,7 @@ func (d *getFilesDialog) showDirectory() {
 			d.chooseTarget(d.selection(path.Join(d.dir, items[i-1].name)))
 		}
 	}
-	d.showItems(path.Join(d.folder.Name, d.dir), rows, directories, open, get)
+	d.showItems(path.Join(folderName(*d.folder), d.dir), rows, directories, open, get)
 }
 
 // selection selects a file or directory of the open folder.
@@ -260,7 +260,6 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 		sum.Written += f.Written
 		sum.Bytes += f.Bytes
 		sum.Present += f.Present
-		sum.Failed = append(sum.Failed, f.Failed...)
 	}
 
 	verdict := widgets.Bold("")
@@ -276,35 +275,41 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 	if sum.Written+sum.Present == 0 {
 		dir = "" // it may not exist
 	}
-	d.showEnd(widgets.Page(verdict, text(summary), warningText(describeMissing(e, sum.Failed))), dir)
+	d.showEnd(widgets.Page(verdict, text(summary), warningText(describeMissing(e))), dir)
 }
 
-// describeMissing returns sentences about the files that were not written.
-func describeMissing(e admin.Extraction, failed []admin.FileFailure) (sentences []string) {
+// describeMissing returns a paragraph for each reason why files were not written.
+func describeMissing(e admin.Extraction) (paragraphs []string) {
 	var locked []string
 	for _, f := range e.Locked {
-		locked = append(locked, f.Name)
+		locked = append(locked, folderName(f))
 	}
 	if len(locked) > 0 {
-		sentences = append(sentences, "Left out: "+nameList(locked)+". Go back and select a folder to enter its passphrase.")
+		paragraphs = append(paragraphs, "Left out: "+nameList(locked)+". Go back and select a folder to enter its passphrase.")
 	}
 	for _, f := range e.Folders {
 		if f.MovedTo != "" {
-			sentences = append(sentences, quote(f.Name)+" is as it was before its move to a new passphrase. For later changes, select "+quote(f.MovedTo)+".")
+			paragraphs = append(paragraphs, quote(f.Name)+" is as it was before its move to a new passphrase. For later changes, select "+quote(f.MovedTo)+".")
 		}
 	}
 	if len(e.Omitted) > 0 {
-		sentences = append(sentences, omittedNote(e.Omitted))
+		paragraphs = append(paragraphs, omittedNote(e.Omitted))
 	}
 
 	const named = 3
-	for _, f := range failed[:min(len(failed), named)] {
-		sentences = append(sentences, quote(f.Path)+" is not saved.", format.Sentence(oneLine(f.Reason)))
+	failed := 0
+	for _, f := range e.Folders {
+		for _, file := range f.Failed {
+			failed++
+			if failed <= named {
+				paragraphs = append(paragraphs, quote(path.Join(f.Name, file.Path))+" is not saved. "+format.Sentence(oneLine(file.Reason)))
+			}
+		}
 	}
-	if more := len(failed) - named; more > 0 {
-		sentences = append(sentences, format.Plural(more, "more file is", "more files are")+" not saved.")
+	if more := failed - named; more > 0 {
+		paragraphs = append(paragraphs, format.Plural(more, "more file is", "more files are")+" not saved.")
 	}
-	return sentences
+	return paragraphs
 }
 
 // showEnd shows a result, with a button that opens dir unless that is empty.

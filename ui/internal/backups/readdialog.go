@@ -204,9 +204,17 @@ func tableCard(list *widgets.RowList, columns *widgets.Columns, rows float32) fy
 	return widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(columns))))
 }
 
-// warningText returns a paragraph that is hidden if there are no sentences.
-func warningText(sentences []string) *widgets.Paragraph {
-	p := widgets.NewMessage(theme.ColorNameError)
-	p.SetOrHide(format.Shorten(strings.Join(sentences, " "), maxMessageLen))
-	return p
+// warningText shows each problem as a paragraph. It is hidden if there is none.
+func warningText(problems []string) fyne.CanvasObject {
+	list := widgets.VBox(style.SmallGap)
+	for _, problem := range problems {
+		list.Add(widgets.NewParagraph(format.Shorten(problem, maxMessageLen), theme.ColorNameError))
+	}
+
+	const maxHeight = 170 // leaves room for a table in a window of 800×600
+	scrolled := widgets.ScrolledUpTo(maxHeight, list)
+	if len(problems) == 0 {
+		scrolled.Hide()
+	}
+	return scrolled
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -106,7 +107,7 @@ func (s readFixture) press(keys ...fyne.KeyName) {
 func TestCheck(t *testing.T) {
 	s := openReader(t)
 	s.start("Check")
-	uitest.WantText(t, s.Dialog(), "is sound.", "Notes 4 6.0 kB The recovery file opens it", "photos 9.0 GB Needs its passphrase", "does not open 1 folder")
+	uitest.WantText(t, s.Dialog(), "is intact.", "Notes 4 6.0 kB The recovery file opens it", "Photos 9.0 GB stored Needs its passphrase", "does not open 1 folder")
 	want := console.RestoreRequest{RecoveryFile: s.recoveryFile, Bucket: console.Bucket{URL: "s3://home/x/" + s.View.list.backups[0].Name}}
 	if s.reader.request != want {
 		t.Errorf("request = %+v, want %+v", s.reader.request, want)
@@ -121,6 +122,20 @@ func TestCheck(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "is damaged or incomplete.", "1 file is damaged", "“tax/b.pdf”", "Keep your other backups")
 }
 
+func TestFolderName(t *testing.T) {
+	for want, f := range map[string]admin.BackupFolder{
+		"my notes":           {Name: "my notes", Covered: true},
+		"School":             {Name: "school"},
+		"Bücher":             {Name: "xn--bcher-kva"},
+		"School (school--2)": {Name: "school--2"},
+		"app-data":           {Name: "app-data", Unlisted: true},
+	} {
+		if got := folderName(f); got != want {
+			t.Errorf("folderName(%+v) = %q, want %q", f, got, want)
+		}
+	}
+}
+
 func TestCheckAsksForAnotherRecoveryFile(t *testing.T) {
 	s := openReader(t)
 	s.reader.err = admin.ErrWrongRecoveryFile
@@ -130,7 +145,7 @@ func TestCheckAsksForAnotherRecoveryFile(t *testing.T) {
 	s.reader.err = nil
 	s.press(fyne.KeySpace)
 	s.Submit(s.recoveryFile)
-	uitest.WantText(t, s.Dialog(), "is sound.")
+	uitest.WantText(t, s.Dialog(), "is intact.")
 }
 
 func TestCheckClaimsOnlyWhatOpens(t *testing.T) {
@@ -162,7 +177,7 @@ func TestLinkedComputerReadsBucketWithKey(t *testing.T) {
 	s.TapDialog("Enter bucket key…")
 	s.Submit("id ")
 	s.Submit("secret")
-	uitest.WantText(t, s.Dialog(), "is sound.")
+	uitest.WantText(t, s.Dialog(), "is intact.")
 	if b := s.reader.request.Bucket; b.KeyID != "id" || b.Secret != "secret" {
 		t.Errorf("key = %q, %q", b.KeyID, b.Secret)
 	}
@@ -235,11 +250,14 @@ func TestGetFilesOfUncoveredFolder(t *testing.T) {
 	s := openReader(t)
 	complete := s.reader.result
 	s.reader.result.Locked = s.reader.contents.Folders[1:]
-	s.reader.result.Folders = []admin.ExtractedFolder{{Failed: []admin.FileFailure{{Path: "a.txt", Reason: "another file has this name"}}}}
+	s.reader.result.Folders = []admin.ExtractedFolder{{Name: "Notes", Failed: []admin.FileFailure{{Path: "a.txt", Reason: "another file has this name"}}}}
 	s.start("Get files…")
 	s.TapDialog("Save to…")
 	s.Submit(t.TempDir())
-	uitest.WantText(t, s.Dialog(), "Some files are not saved.", "Left out: “photos”", "“a.txt” is not saved. Another file has this name.")
+	uitest.WantText(t, s.Dialog(), "Some files are not saved.", "Left out: “Photos”", "“Notes/a.txt” is not saved. Another file has this name.")
+	if shown := uitest.VisibleText(s.Dialog()); !strings.Contains(shown, "\n“Notes/a.txt”") {
+		t.Errorf("the second problem does not begin a line:\n%s", shown)
+	}
 	uitest.WantNoText(t, s.Dialog(), "Open folder")
 
 	s.reader.result = complete
