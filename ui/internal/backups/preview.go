@@ -112,7 +112,7 @@ func (p preview) joinNote() string {
 	var locked []string
 	for _, f := range p.folders {
 		if !f.Covered {
-			locked = append(locked, f.Name)
+			locked = append(locked, folderName(f))
 		}
 	}
 

@@ -53,7 +53,7 @@ func newChangeTable(p preview) fyne.CanvasObject {
 func newFolderTable(folders []admin.BackupFolder) fyne.CanvasObject {
 	var rows []widgets.RowState
 	for _, f := range folders {
-		cells := []string{oneLine(f.Name), "locked", folderSize(f), "unknown", format.Date(f.Created)}
+		cells := []string{oneLine(folderName(f)), "locked", folderSize(f), "unknown", format.Date(f.Created)}
 		if f.Open {
 			cells[1] = format.Number(f.Files)
 			cells[3] = oneLine(f.Creator)

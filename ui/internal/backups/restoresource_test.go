@@ -89,7 +89,7 @@ func TestRestoreFromRecoveryFile(t *testing.T) {
 	f.enterKey("id", "typo")
 	uitest.WantText(t, f.Dialog(), "The key is wrong.")
 	f.enterKey(" id ", sampleBucket.Secret)
-	uitest.WantText(t, f.Dialog(), "Pictures 20 60 MB desk", "taxes locked 2.0 MB", "covers them: “taxes”", "newest backup: a newer backup is damaged.")
+	uitest.WantText(t, f.Dialog(), "Pictures 20 60 MB desk", "Taxes locked 2.0 MB", "covers them: “Taxes”", "newest backup: a newer backup is damaged.")
 	uitest.WantNoText(t, f.Dialog(), "do not change")
 	if slices.ContainsFunc(uitest.FindAll[*widgets.Button](f.Dialog()), func(b *widgets.Button) bool { return b.Importance == widget.DangerImportance }) {
 		t.Error("an empty computer has a red button")
