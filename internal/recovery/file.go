@@ -5,6 +5,7 @@
 package recovery
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -31,9 +32,11 @@ type File struct {
 
 	lines []string // all but those that [File.encode] generates
 	crlf  bool
+	prose bool // the file has other text too, which lines lacks
 }
 
-// Parse parses a recovery file or any other age identity file. Errors never quote it.
+// Parse parses a recovery file or any other age identity file, also within other text. Errors never
+// quote it.
 func Parse(data []byte) (*File, error) {
 	if len(data) > MaxFileSize {
 		return nil, fmt.Errorf("it is larger than %d bytes, so it is no recovery file", MaxFileSize)
@@ -45,8 +48,13 @@ func Parse(data []byte) (*File, error) {
 	}
 	f := &File{crlf: strings.Contains(string(decoded), "\r\n")}
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded))
+	if strings.HasPrefix(text, `{\rtf`) {
+		text = stripRTF(text)
+		f.prose = true
+	}
 
 	missing := "it has no key"
+	var unexpected error
 	for i, line := range splitLines(text) {
 		switch bare := trimKey(line); {
 		case bare == "":
@@ -64,13 +72,14 @@ func Parse(data []byte) (*File, error) {
 			f.Identities = append(f.Identities, identity)
 			f.PublicKeys = append(f.PublicKeys, publicKey)
 			f.lines = append(f.lines, bare)
-		default:
-			return nil, fmt.Errorf("line %d: expected a key that begins with %s, saved as plain UTF-8 text", i+1, secretKeyPrefix)
+		case unexpected == nil:
+			f.prose = true
+			unexpected = fmt.Errorf("line %d: expected a key that begins with %s, saved as plain UTF-8 text", i+1, secretKeyPrefix)
 		}
 	}
 
 	if len(f.Identities) == 0 {
-		return nil, fmt.Errorf("%s: the secret key begins with %s", missing, secretKeyPrefix)
+		return nil, cmp.Or(unexpected, fmt.Errorf("%s: the secret key begins with %s", missing, secretKeyPrefix))
 	}
 	return f, nil
 }
@@ -155,6 +164,10 @@ func Update(path string, p Places) (changed bool, err error) {
 	}
 	if !f.setPlaces(p) {
 		return false, nil
+	}
+
+	if f.prose {
+		return false, fmt.Errorf("%s has other text than keys and comments: save it as plain text, and begin the other lines with #", path)
 	}
 
 	data := f.encode()

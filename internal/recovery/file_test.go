@@ -166,6 +166,36 @@ func TestFileWithoutLineBreaks(t *testing.T) {
 	}
 }
 
+func TestKeyWithinOtherText(t *testing.T) {
+	original, err := Generate()
+	if err != nil {
+		t.Fatal(err)
+	}
+	original.Places = Places{Folder: `\\nas\parts`, Bucket: "s3://home/hearth"}
+	text := string(original.encode())
+	rtf := func(newline string) string {
+		body := strings.NewReplacer(`\`, `\\`, "\n", newline).Replace(text)
+		return `{\rtf1\ansi{\fonttbl\f0\fswiss Helvetica;}` + "\n" + `\pard\f0\fs24 ` + body + "}"
+	}
+
+	for name, note := range map[string]string{
+		"title":    "Hearth, from Zoë\n\n" + text + "Do not lose it.",
+		"one line": "Hearth: " + strings.ReplaceAll(text, "\n", " ") + "Do not lose it.",
+		"TextEdit": rtf("\\\n"),
+		"WordPad":  rtf("\\par\r\n"),
+	} {
+		path := saveText(t, note)
+		if f, err := Read(path); err != nil || !slices.Equal(f.PublicKeys, original.PublicKeys) || f.Places != original.Places {
+			t.Errorf("%s: got %+v, %v", name, f, err)
+		}
+
+		_, updateErr := Update(path, homePlaces)
+		if data, err := os.ReadFile(path); updateErr == nil || string(data) != note {
+			t.Errorf("%s: the file has changed: %v", name, err)
+		}
+	}
+}
+
 func TestUpdateForgetsNoPlace(t *testing.T) {
 	path := saveText(t, releasedFile(generateKey(t)))
 	mustUpdate(t, path, homePlaces, true)
@@ -211,7 +241,7 @@ func TestUpdateLeavesFileAlone(t *testing.T) {
 		"permission denied":    {released, 0o400},
 		"shorten its comments": {released + strings.Repeat("#", MaxFileSize-len(released)), 0o600},
 		"no recovery file":     {released + strings.Repeat("#", MaxFileSize), 0o600},
-		"line 7: expected":     {released + "a shopping list", 0o600},
+		"has other text":       {released + "a shopping list", 0o600},
 	} {
 		path := saveText(t, c.text)
 		if err := os.Chmod(path, c.mode); err != nil {
@@ -235,6 +265,7 @@ func FuzzFile(f *testing.F) {
 		f.Add([]byte(releasedFile(secret, public)), place)
 	}
 	f.Add([]byte("# Hearth relay: a "+secret+" #b # Hearth bucket: c "+other), "x")
+	f.Add([]byte(`{\rtf1 title\par key: `+secret+`\\}`), "x")
 	f.Add([]byte("\xff\xfe#\x00\n\x00"), "x")
 	f.Add([]byte("# Hearth bucket: \"\n# Hearth relay:\n'#\n"+secret+"\r"+other), "x")
 

@@ -12,29 +12,45 @@ var (
 
 	// commentStart matches where a comment begins after its line break has become a space or is lost.
 	commentStart = regexp.MustCompile(`\s#\s|# (Hearth|Earlier Hearth|public key:) `)
+
+	rtfMarkup = regexp.MustCompile(`\\[a-z]+-?\d* ?|(?s:\\.)|[{}\n]`)
 )
 
-// splitLines returns the lines of text with their indexes. If no key has a line of its own, as
-// after a stay in a password manager's field, it splits the lines that contain a key.
+// stripRTF returns the text of an RTF document. Only its ASCII characters are right.
+func stripRTF(document string) string {
+	return rtfMarkup.ReplaceAllStringFunc(document, func(markup string) string {
+		switch strings.TrimSuffix(markup, " ") {
+		case `\par`, `\line`, "\\\n":
+			return "\n"
+		case `\\`, `\{`, `\}`:
+			return markup[1:]
+		}
+		return ""
+	})
+}
+
+// splitLines returns the lines of text with their indexes, and splits those that have a key within
+// other text. It splits a comment only if no key has a line of its own: then the file has lost its
+// line breaks, as in a password manager's field.
 func splitLines(text string) iter.Seq2[int, string] {
 	lines := strings.Split(text, "\n")
-	isKey := func(line string) bool {
+	hasKeyLine := slices.ContainsFunc(lines, func(line string) bool {
 		_, _, ok := parseIdentity(trimKey(line))
 		return ok
-	}
-	if slices.ContainsFunc(lines, isKey) {
-		return slices.All(lines)
-	}
+	})
 
 	return func(yield func(int, string) bool) {
 		for i, line := range lines {
-			if secretKeyPattern.MatchString(line) {
+			comment := hasKeyLine && strings.HasPrefix(trimKey(line), "#")
+			split := !comment && secretKeyPattern.MatchString(line)
+			if split {
 				line = secretKeyPattern.ReplaceAllString(line, "\n$0\n")
 				line = commentStart.ReplaceAllString(line, "\n$0")
 			}
 
 			for part := range strings.SplitSeq(line, "\n") {
-				if !yield(i, strings.TrimSpace(part)) {
+				part = strings.TrimSpace(part)
+				if (part != "" || !split) && !yield(i, part) {
 					return
 				}
 			}
