@@ -357,7 +357,7 @@ func TestOffsiteOwners(t *testing.T) {
 
 	other := s.maker("another", "elsewhere")
 	other.Source = newStore(t)
-	stranger, twin := backup.NewManager(other, s.plan, discard(), nil), s.manager(relayID, "copy")
+	stranger, twin := backup.NewManager(other, s.plan, discard(), nil), s.manager("copy")
 	s.wantFailure(stranger, "another relay")
 	s.wantFailure(twin, "another copy")
 	if err := stranger.TakeOver(t.Context(), s.plan.Bucket); !errors.Is(err, bucket.ErrOtherRelay) {

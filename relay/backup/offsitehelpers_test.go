@@ -148,13 +148,13 @@ func newSite(t *testing.T, p *provider, keep int) *site {
 	c.Region = "us-east-1"
 	s.plan = backup.Plan{Folder: c.URL, Bucket: c, Keep: keep, Incremental: true, Recipient: s.identity.Recipient().String()}
 	s.local = s.mgr
-	s.mgr = s.manager(relayID, "original")
+	s.mgr = s.manager("original")
 	return s
 }
 
-// manager returns the manager of a relay and data folder with the site's data.
-func (s *site) manager(relay, folderID string) *backup.Manager {
-	return backup.NewManager(s.maker(relay, folderID), s.plan, discard(), nil)
+// manager returns the manager of a data folder with the site's data.
+func (s *site) manager(folderID string) *backup.Manager {
+	return backup.NewManager(s.maker(relayID, folderID), s.plan, discard(), nil)
 }
 
 func (s *site) maker(relay, folderID string) backup.Maker {

@@ -20,7 +20,7 @@ const day = 24 * time.Hour
 // scheduleDaily starts daily backups to the site's bucket and folder.
 func (s *site) scheduleDaily() (stop func()) {
 	s.plan.Every = day
-	s.mgr = s.manager(relayID, "original")
+	s.mgr = s.manager("original")
 	local := s.local.State().Plan
 	local.Every = day
 	s.must(s.local.Change(local, false))
