@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
@@ -26,12 +27,14 @@ type takeoverStep struct {
 	env    *shell.Env
 	dialog *widgets.PagedDialog
 	job    *shell.Job
+	login  *widget.Check // hidden and unchecked unless start at login is off
 }
 
-// OfferTakeover asks whether a restored relay takes over its storage, if another copy owns it. It
-// calls next afterwards, whatever the answer.
+// OfferTakeover asks whether a restored relay takes over its storage, if another copy owns it. A
+// takeover can also turn on start at login, which a restore for a test must not. It calls next
+// afterwards, whatever the answer.
 func OfferTakeover(env *shell.Env, w fyne.Window, next func()) {
-	s := &takeoverStep{env: env}
+	s := &takeoverStep{env: env, login: widgets.NewCheck("Start Hearth when I log in", func(bool) {})}
 	s.dialog = widgets.NewPagedDialog(w, "Continue the backups", dialogWidth, func() {
 		s.job.Cancel()
 		next()
@@ -45,7 +48,14 @@ func OfferTakeover(env *shell.Env, w fyne.Window, next func()) {
 		if len(places) == 0 {
 			return s.dialog.Close, err
 		}
-		return func() { s.ask(places, nil) }, err
+
+		settings, err := env.Console.Settings(ctx)
+		offerLogin := err == nil && !env.Missing.Settings && !settings.Login.Value
+		return func() {
+			s.login.Checked = offerLogin
+			s.login.Hidden = !offerLogin
+			s.ask(places, nil)
+		}, nil
 	}, func(error) { s.dialog.Close() }) // Overview reports it
 }
 
@@ -58,7 +68,15 @@ func (s *takeoverStep) start(status string, work func(context.Context) (func(), 
 
 func (s *takeoverStep) ask(places []string, problem error) {
 	takeOver := func() {
+		login := s.login.Checked
 		s.start("Taking over…", func(ctx context.Context) (func(), error) {
+			if login {
+				change := console.Change{DesktopChange: console.DesktopChange{Login: &login}}
+				if _, err := s.env.Console.Change(ctx, change); err != nil {
+					return nil, err
+				}
+			}
+
 			_, err := s.env.Console.TakeOver(ctx, admin.Takeover{})
 			return s.dialog.Close, err
 		}, func(err error) { s.ask(places, err) })
@@ -71,7 +89,7 @@ func (s *takeoverStep) ask(places []string, problem error) {
 		text("If the earlier relay still runs, a takeover stops its backups there, and it can delete nothing there. "+
 			"Turn it off, because devices cannot tell the two apart."),
 		text("If this restore is only a test, choose Not now. The Backups screen offers the takeover again."),
-		errorText(problem),
+		s.login, errorText(problem),
 		widgets.ButtonRow(later, widgets.PrimaryButton("Take over", takeOver)),
 	), later)
 }

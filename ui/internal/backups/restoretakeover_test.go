@@ -5,6 +5,8 @@ import (
 	"errors"
 	"testing"
 
+	"fyne.io/fyne/v2/widget"
+
 	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
@@ -64,6 +66,38 @@ func TestOfferTakeover(t *testing.T) {
 		}
 		if continued != 1 || owner.takeovers != c.takeovers || h.Dialog() != nil {
 			t.Errorf("%+v: continued %d times after %d takeovers", c, continued, owner.takeovers)
+		}
+	}
+}
+
+func TestTakeoverStartsAtLogin(t *testing.T) {
+	const label = "Start Hearth when I log in"
+	for _, c := range []struct {
+		on, untick bool
+		button     string
+		changes    int
+	}{
+		{button: "Take over", changes: 1},
+		{button: "Take over", untick: true},
+		{button: "Take over", on: true},
+		{button: "Not now"},
+	} {
+		h := screentest.New(t)
+		h.Values.BackupFolder.Origin = console.OriginDefault
+		h.Values.Login.Value = c.on
+		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true}
+		OfferTakeover(h.Env, h.Frame, func() {})
+		h.Drain()
+		if c.on {
+			uitest.WantNoText(t, h.Dialog(), label)
+		}
+		if c.untick {
+			uitest.FindAll[*widget.Check](h.Dialog())[0].SetChecked(false)
+		}
+
+		h.TapDialog(c.button)
+		if len(h.Applied) != c.changes || c.changes > 0 && !*h.Applied[0].Login {
+			t.Errorf("%+v: changes = %+v", c, h.Applied)
 		}
 	}
 }
