@@ -104,7 +104,7 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	} else {
 		err = c.restore(ctx, out, folder, source, bar)
 	}
-	return c.explainSource(folder, source, err)
+	return c.explainSource(ctx, folder, source, err)
 }
 
 func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) error {
@@ -128,6 +128,7 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, name)), terminal.FormatTime(result.Made))
 	fmt.Fprintf(t, "to\t%s\n", folder)
+	printNewer(t, source.Newer(ctx, folder, result.OmittedSettings))
 	summary := restore.Summarize(result, folder)
 	switch {
 	case summary.OnlySettingsAside:
@@ -174,6 +175,9 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	}
 	for _, key := range result.ActivatedKeys {
 		fmt.Fprintf(t, "activated key\t%s; if you revoked it after the backup, revoke it again\n", describeKey(key))
+	}
+	for _, key := range result.DemotedKeys {
+		fmt.Fprintf(t, "administrator\t%s has lost these rights; to grant them again, run: hearth keys admin NAME\n", describeKey(key))
 	}
 	for _, hook := range result.LostHooks {
 		fmt.Fprintf(t, "lost hook\t%s is not in the backup; add it again and update its sender\n", describeHook(hook))

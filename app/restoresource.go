@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"runtime"
 	"strings"
@@ -54,17 +55,31 @@ func warnOfOutages(ctx context.Context, bar *terminal.ProgressBar) context.Conte
 }
 
 // explainSource adds what to do if err lies with the backup or its place.
-func (c restoreCommand) explainSource(folder string, source restore.Source, err error) error {
+func (c restoreCommand) explainSource(ctx context.Context, folder string, source restore.Source, err error) error {
 	if errors.Is(err, bucket.ErrUnreachable) && !c.DryRun {
 		err = terminal.WithHint(err, "repeat the command when the bucket is back; it keeps what it has downloaded, and resumes")
 	}
 
-	if source.OtherMayHelp(err) {
+	if older, found := source.NewestOpenable(ctx, folder, err); found {
+		fmt.Fprintf(os.Stderr, "The newest backup that this recovery file opens was created %s. To use it:\n    %s\n",
+			terminal.FormatTime(older.Made), terminal.Printable(c.commandFor(folder, older.Request)))
+	} else if source.OtherMayHelp(err) {
 		other := source.Other
 		fmt.Fprintf(os.Stderr, "The recovery file's other place has a backup too, created %s. To use it:\n    %s\n",
 			terminal.FormatTime(other.Made()), terminal.Printable(c.commandFor(folder, other.Request)))
 	}
 	return err
+}
+
+// printNewer adds the rows about later backups to the result of a restore.
+func printNewer(table io.Writer, newer console.NewerBackups) {
+	if newer.Count > 0 {
+		fmt.Fprintf(table, "newer backups\t%d in the same place, the newest created %s\n", newer.Count, terminal.FormatTime(newer.Newest))
+	}
+	if newer.OldKey {
+		fmt.Fprintln(table, "OLD KEY\tthe newest backup has another key, but new backups use this backup's old key again")
+		fmt.Fprintln(table, "\tif its recovery file may have leaked, change the key before you start the relay: hearth recovery create NEW_FILE")
+	}
 }
 
 // commandFor returns this command for another backup, without --force.

@@ -76,6 +76,9 @@ type Restored struct {
 	// or unreadable, they may include keys that were revoked after the backup.
 	ActivatedKeys []console.Key
 
+	// DemotedKeys lists the backup's administrators that lose these rights. A restore grants none.
+	DemotedKeys []console.Key
+
 	ActiveKeys int // the number of keys that work after the restore
 
 	// LostKeys lists the keys that no longer work. Their devices must pair again.
@@ -285,6 +288,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 	if slices.ContainsFunc(job.Contents.Files, func(f archive.File) bool { return f.Name == datadir.IdentityFile }) {
 		r.ID = job.Contents.Relay
 	}
+	r.DemotedKeys = job.Keys.Demoted
 	r.ActiveKeys = job.Keys.Active
 	r.PairAgain = job.Keys.Active > 0 && r.ID != job.Contents.Relay
 	return r

@@ -118,15 +118,23 @@ func (m marker) newest() (string, error) {
 	}
 
 	var choices []string
+	for _, k := range m.latest() {
+		choices = append(choices, fmt.Sprintf("%s (%s, %d streams, %d entries)", k.Name, k.Made.Local().Format(time.DateTime), k.Streams, k.Entries))
+	}
+	return "", fmt.Errorf("%w; add one of these names to the address: %s", ErrSeveralDatabases, strings.Join(choices, ", "))
+}
+
+// latest returns the newest backup of each lineage, newest first and at most maxNamed.
+func (m marker) latest() (list []Kept) {
 	seen := make(map[string]bool)
 	for _, e := range slices.Backward(m.Backups) {
 		lineage := fmt.Sprint(e.Timeline, e.Other)
-		if !seen[lineage] && len(choices) < maxNamed {
-			choices = append(choices, fmt.Sprintf("%s (%s, %d streams, %d entries)", e.Name, e.Made.Local().Format(time.DateTime), e.Streams, e.Entries))
+		if !seen[lineage] && len(list) < maxNamed {
+			list = append(list, e.Kept)
 		}
 		seen[lineage] = true
 	}
-	return "", fmt.Errorf("%w; add one of these names to the address: %s", ErrSeveralDatabases, strings.Join(choices, ", "))
+	return list
 }
 
 // addToMarker lists a backup before its file appears. After a crash, a listed but missing

@@ -30,6 +30,10 @@ type Choice struct {
 
 	// Damaged lists the newer backups whose files no longer have the size that they were written with.
 	Damaged []string
+
+	// Listed has the place's backups, oldest first. Latest has those to choose from: this one, or
+	// the newest of each database. They and Place are also set with [ErrSeveralDatabases].
+	Listed, Latest []Kept
 }
 
 // ChooseInFolder returns the newest backup in a backup folder, or in a copy of a bucket's prefix.
@@ -104,9 +108,16 @@ func choose(place string, sizes map[string]int64, markers []string, read func(na
 
 	var whole marker
 	whole.Backups = slices.DeleteFunc(slices.Clone(all.Backups), func(e entry) bool { return sizes[e.Name] != e.Bytes })
+	var listed []Kept
+	for _, e := range whole.Backups {
+		if !e.Other || !e.Empty {
+			listed = append(listed, e.Kept)
+		}
+	}
+
 	name, err := whole.newest()
 	if err != nil {
-		return Choice{}, fmt.Errorf("%s: %w", place, err)
+		return Choice{Place: place, Listed: listed, Latest: whole.latest()}, fmt.Errorf("%s: %w", place, err)
 	}
 	if name == "" {
 		return Choice{}, needsName(place, sizes, "no backup matches the list of backups")
@@ -115,6 +126,8 @@ func choose(place string, sizes map[string]int64, markers []string, read func(na
 	at := slices.IndexFunc(all.Backups, func(e entry) bool { return e.Name == name })
 	chosen := all.Backups[at]
 	c := Choice{Place: place, Name: name, Made: chosen.Made, Entries: chosen.Entries, Timeline: chosen.Timeline}
+	c.Listed = listed
+	c.Latest = []Kept{chosen.Kept}
 	for _, e := range all.Backups[at+1:] {
 		if !whole.lists(e.Name) {
 			c.Damaged = append(c.Damaged, e.Name)

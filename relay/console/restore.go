@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 )
 
@@ -62,6 +63,9 @@ type RestoreSummary struct {
 	ActivatedKeys []string `json:"activated_keys,omitempty"` // names of keys that the replaced data lacks
 	Lacking       []string `json:"lacking,omitempty"`        // corrupt streams that the backup omits
 
+	// DemotedKeys names the backup's administrators that lose these rights.
+	DemotedKeys []string `json:"demoted_keys,omitempty"`
+
 	// LackingBlobs names the folders with files that neither the backup nor the relay has.
 	LackingBlobs []string `json:"lacking_blobs,omitempty"`
 
@@ -90,6 +94,16 @@ type RestorePreview struct {
 
 	// OtherBackup says how to use the backup in the recovery file's other place, if this one is damaged.
 	OtherBackup string
+
+	Newer NewerBackups // in the same place
+}
+
+// Unused reports whether the relay has no data that the restore would replace.
+func (p RestorePreview) Unused() bool {
+	hasData := slices.ContainsFunc(p.Streams, func(s StreamChange) bool {
+		return s.Name != RelayStream && (s.Before > 0 || s.Affected)
+	})
+	return !hasData && !p.Unreadable && len(p.LostKeys)+len(p.LostHooks) == 0
 }
 
 // StreamChange is the effect of a restore on one stream.

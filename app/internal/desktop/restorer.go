@@ -54,7 +54,14 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 		preview.OtherBackup = describeOther(source)
 	}
 
+	if err == nil {
+		preview.Newer = source.Newer(ctx, r.folder, result.OmittedSettings)
+	}
+
 	explained := restore.ExplainKey(request, err)
+	if older, found := source.NewestOpenable(ctx, r.folder, err); found {
+		return preview, &console.ChoiceError{Err: explained, Choices: []console.BackupChoice{older}}
+	}
 	if source.OtherMayHelp(err) {
 		explained = fmt.Errorf("%w; %s", explained, describeOther(source))
 	}

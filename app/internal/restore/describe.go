@@ -35,7 +35,7 @@ func Describe(r relay.Restored) console.RestorePreview {
 			Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
 			LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
 			LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
-			OmittedSettings: r.OmittedSettings,
+			OmittedSettings: r.OmittedSettings, DemotedKeys: keyNames(r.DemotedKeys),
 		},
 		URL:        r.URL,
 		Streams:    append(affected, others...),

@@ -75,11 +75,15 @@ func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, e
 
 // Summarize describes a restore that has just finished.
 func Summarize(result relay.Restored, folder string) console.RestoreSummary {
-	summary := Describe(result).RestoreSummary
+	preview := Describe(result)
+	summary := preview.RestoreSummary
 	summary.Restored = time.Now()
 
 	aside, _ := os.ReadDir(result.Aside) // there may be none
 	summary.OnlySettingsAside = len(aside) == 1 && aside[0].Name() == config.FileName
+	if preview.Unused() {
+		summary.Aside = ""
+	}
 
 	saved, err := config.ReadFile(folder)
 	shared := saved.Share != nil && *saved.Share || saved.Open != nil && *saved.Open

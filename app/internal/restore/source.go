@@ -66,6 +66,9 @@ func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Sourc
 
 	s, err := locate(ctx, folder, r, places)
 	s.identities = identities
+	if _, offered := errors.AsType[*console.ChoiceError](err); !offered {
+		err = offerDatabases(err, s)
+	}
 	return s, err
 }
 
@@ -128,9 +131,10 @@ func locateInPath(ctx context.Context, r console.RestoreRequest) (Source, error)
 }
 
 func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest, p recovery.Places) (Source, error) {
-	var found []Source
+	var found, all []Source
 	var failures []error
 	add := func(place string, s Source, err error) {
+		all = append(all, s)
 		switch {
 		case err == nil:
 			found = append(found, s)
@@ -157,7 +161,7 @@ func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest
 	case ctx.Err() != nil:
 		return Source{}, ctx.Err()
 	case errors.Is(failure, backup.ErrSeveralDatabases): // the other place may have only the wrong one
-		return Source{}, failure
+		return Source{}, offerDatabases(failure, all...)
 	case len(found) == 0 && len(failures) == 1:
 		return Source{}, failure
 	case len(found) == 0:
@@ -183,7 +187,8 @@ func newer(a, b Source) (Source, error) {
 		describe := func(s Source) string {
 			return fmt.Sprintf("%s (%s, %d entries)", s.Location(), s.choice.Made.Local().Format(time.DateTime), s.choice.Entries)
 		}
-		return Source{}, fmt.Errorf("%w; name one of these: %s, %s", backup.ErrSeveralDatabases, describe(a), describe(b))
+		err := fmt.Errorf("%w; name one of these: %s, %s", backup.ErrSeveralDatabases, describe(a), describe(b))
+		return Source{}, offerDatabases(err, a, b)
 	}
 
 	a.Damaged = append(a.Damaged, b.Damaged...)

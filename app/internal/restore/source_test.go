@@ -110,9 +110,13 @@ func TestPlacesOfRecoveryFile(t *testing.T) {
 	h.startRelay()
 	h.must(os.Mkdir(folder, 0o700))
 	h.backUp(backup.Plan{Folder: folder})
-	if _, err := h.locate(r); !errors.Is(err, backup.ErrSeveralDatabases) {
-		t.Errorf("got %v, want a choice", err)
+	_, err = h.locate(r)
+	offer, ok := errors.AsType[*console.ChoiceError](err)
+	if !ok || !errors.Is(err, backup.ErrSeveralDatabases) || len(offer.Choices) != 2 {
+		t.Fatalf("got %v, want a choice of two", err)
 	}
+	h.wantSource(offer.Choices[0].Request, folder)
+	h.wantSource(offer.Choices[1].Request, address)
 }
 
 func TestStoredKeyStaysWithItsEndpoint(t *testing.T) {

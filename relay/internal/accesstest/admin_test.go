@@ -247,8 +247,13 @@ func TestRestoreMakesNoAdministrator(t *testing.T) {
 	for _, step := range []struct {
 		file          string
 		kept, demoted int
-	}{{full, 200, 403}, {empty, 401, 401}, {full, 403, 403}} {
-		relaytest.Restore(t, relay.Restore{File: step.file}, dir)
+		reported      int
+	}{{full, 200, 403, 1}, {empty, 401, 401, 0}, {full, 403, 403, 2}} {
+		done := relaytest.Restore(t, relay.Restore{File: step.file}, dir)
+		if len(done.DemotedKeys) != step.reported {
+			t.Errorf("demoted keys = %v, want %d", done.DemotedKeys, step.reported)
+		}
+
 		f = start(t, dir, relay.Options{}).pinned()
 		f.want(f.do(kept.AdminKey, "GET /admin/keys", ""), step.kept, "")
 		f.want(f.do(demoted.AdminKey, "GET /admin/keys", ""), step.demoted, "")

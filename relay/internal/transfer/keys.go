@@ -30,6 +30,7 @@ func BackUpKeys(ctx context.Context, r *sqlite.Reader) (archive.File, error) {
 type KeyDiff struct {
 	Activated []console.Key // active only after the restore
 	Lost      []console.Key // active only before the restore
+	Demoted   []console.Key // administrators in the backup, but not after the restore
 	Active    int           // number of active keys after the restore
 
 	keys []store.AccessKey // to store
@@ -60,12 +61,16 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 		if existed {
 			key.AdminDigest = before.AdminDigest
 		}
+		demoted := key.Admin && !before.Admin
 		key.Admin = before.Admin
 		d.keys = append(d.keys, key)
 		if k := keyring.Describe(key); k.Active(now) {
 			d.Active++
 			if !existed {
 				d.Activated = append(d.Activated, k)
+			}
+			if demoted {
+				d.Demoted = append(d.Demoted, k)
 			}
 		}
 	}

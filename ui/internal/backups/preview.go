@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -41,19 +40,11 @@ func (p *preview) load(ctx context.Context, r console.Restorer, request console.
 	return ctx.Err()
 }
 
-// unused reports whether the relay has no data that the restore would replace.
-func (p preview) unused() bool {
-	hasData := slices.ContainsFunc(p.Streams, func(s console.StreamChange) bool {
-		return s.Name != console.RelayStream && (s.Before > 0 || s.Affected)
-	})
-	return !hasData && !p.Unreadable && len(p.LostKeys)+len(p.LostHooks) == 0
-}
-
 func (p preview) incomplete() bool { return len(p.LackingBlobs) > 0 || p.DamagedFile }
 
 func (p preview) content() fyne.CanvasObject {
 	color := theme.ColorNameWarning
-	if p.incomplete() || !p.unused() {
+	if p.incomplete() || !p.Unused() {
 		color = theme.ColorNameError
 	}
 	warning := widgets.NewMessage(color)
@@ -64,8 +55,11 @@ func (p preview) content() fyne.CanvasObject {
 		other.SetOrHide("This may not be the newest backup: " + oneLine(strings.TrimSuffix(strings.Join(p.SourceNotes, "; "), ".")) + ".")
 	}
 
-	page := widgets.Page(text(p.verdict()), other)
-	if !p.unused() {
+	newer := widgets.NewMessage(theme.ColorNameWarning)
+	newer.SetOrHide(p.newerNote())
+
+	page := widgets.Page(text(p.verdict()), other, newer)
+	if !p.Unused() {
 		page.Add(newChangeTable(p))
 		page.Add(warning)
 		page.Add(text("The relay's data, rules and devices return to that time. Its current data is kept in a before-restore folder inside the data folder."))
@@ -105,6 +99,20 @@ func (p preview) verdict() string {
 		verdict += " The current data cannot be read for comparison."
 	}
 	return verdict
+}
+
+// newerNote describes the later backups in the same place, if any.
+func (p preview) newerNote() string {
+	if p.Newer.Count == 0 {
+		return ""
+	}
+
+	note := "This place has " + format.Plural(p.Newer.Count, "newer backup", "newer backups") + ", up to " + format.DateTime(p.Newer.Newest) + "."
+	if p.Newer.OldKey {
+		note += " The key has changed since, and after this restore new backups use the old key again. " +
+			"If the old recovery file may have leaked, then choose Backup settings > Recovery file… > New file… on the Backups screen."
+	}
+	return note
 }
 
 // joinNote says how the files get from the restored relay into folders.
@@ -147,6 +155,9 @@ func consequences(s console.RestoreSummary) string {
 	}
 	if len(s.ActivatedKeys) > 0 {
 		parts = append(parts, "The backup gives access to "+nameList(s.ActivatedKeys)+". If you revoked a device since, revoke it again.")
+	}
+	if len(s.DemotedKeys) > 0 {
+		parts = append(parts, "Administrators must be chosen again under Devices; the backup had "+nameList(s.DemotedKeys)+".")
 	}
 	if len(s.LostHooks) > 0 {
 		parts = append(parts, "These hooks are not in the backup and must be added again: "+nameList(s.LostHooks)+".")

@@ -137,7 +137,7 @@ func (d *RestoreDialog) confirm(p preview) {
 	case p.incomplete():
 		button.Text = "Restore anyway"
 		button.Importance = widget.DangerImportance
-	case !p.unused():
+	case !p.Unused():
 		button.Text = "Restore and restart"
 		button.Importance = widget.DangerImportance
 	}
@@ -146,7 +146,7 @@ func (d *RestoreDialog) confirm(p preview) {
 
 func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
 	status := "Restoring… Devices cannot sync until this is finished."
-	if p.unused() {
+	if p.Unused() {
 		status = "Restoring… A large backup can take hours. If it is interrupted, restore it again."
 	}
 
@@ -156,7 +156,7 @@ func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
 	}, func(err error) {
 		if err == nil {
 			d.dialog.Close()
-			d.onFinish(&Restored{RecoveryFile: request.RecoveryFile, Folders: p.folders, NewRelay: p.unused()})
+			d.onFinish(&Restored{RecoveryFile: request.RecoveryFile, Folders: p.folders, NewRelay: p.Unused()})
 			return
 		}
 
@@ -194,7 +194,11 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 
 // showProblem explains why the chosen files cannot be used.
 func (d *RestoreDialog) showProblem(err error) {
+	offer, hasChoices := errors.AsType[*console.ChoiceError](err)
 	switch {
+	case hasChoices:
+		d.offerBackups(offer)
+		return
 	case d.request.Bucket.URL != "":
 		d.askBucket(err)
 		return

@@ -84,16 +84,17 @@ type summaryRestorer struct {
 
 func (r summaryRestorer) LastRestore() console.RestoreSummary { return r.summary }
 
-func TestNoteNamesSharingAndSettings(t *testing.T) {
+func TestNoteNamesSharingAndAdministrators(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Restorer = summaryRestorer{summary: console.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1", OnlySettingsAside: true, NotShared: true}}
+	h.Env.Restorer = summaryRestorer{summary: console.RestoreSummary{Restored: time.Now(), DemotedKeys: []string{"laptop"}, NotShared: true}}
 	note := NewRestoreNote(h.Env)
 	note.Load()()
 
 	w := uitest.NewWindow(t)
 	w.SetContent(note.Content)
 	w.Resize(fyne.NewSize(dialogWidth, 200))
-	uitest.WantText(t, w.Content(), "Share on this network", "The earlier settings are kept")
+	uitest.WantText(t, w.Content(), "Share on this network", "chosen again under Devices; the backup had “laptop”")
+	uitest.WantNoText(t, w.Content(), "kept")
 }
 
 // The outcome decides what the dialog says, because Cancel can come too late.

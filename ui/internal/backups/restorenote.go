@@ -43,10 +43,7 @@ func (n *RestoreNote) Load() (show func()) {
 	if s.NotShared {
 		note += " The restored settings admit no devices; if yours cannot connect, turn on “Share on this network”."
 	}
-	switch {
-	case s.OnlySettingsAside:
-		note += " The earlier settings are kept in the data folder, in " + filepath.Base(s.Aside) + "."
-	case s.Aside != "":
+	if s.Aside != "" {
 		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."
 	}
 	return func() {

@@ -1,0 +1,115 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"hearth/internal/recovery"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+)
+
+// listTimeout limits the search for a backup's neighbors, which only adds advice.
+const listTimeout = 20 * time.Second
+
+// Newer describes the later backups in the place of a restored or previewed one. omitted lists the
+// backup's settings that do not apply. The result is zero if the place's list is unreadable.
+func (s Source) Newer(ctx context.Context, folder string, omitted []string) console.NewerBackups {
+	listed := s.place(ctx, folder).choice.Listed
+	at := slices.IndexFunc(listed, func(k backup.Kept) bool { return k.Name == filepath.Base(s.Location()) })
+	if at < 0 || at == len(listed)-1 {
+		return console.NewerBackups{}
+	}
+
+	own := listed[at]
+	newest := listed[len(listed)-1]
+	keyChanged := own.Encrypted && newest.Recipient != "" && newest.Recipient != own.Recipient
+	if own.Recipient == "" { // earlier versions record none
+		keyChanged = keyChanged && !s.opens(newest)
+	}
+	return console.NewerBackups{
+		Count:  len(listed) - 1 - at,
+		Newest: newest.Made,
+		OldKey: keyChanged && !slices.Contains(omitted, "backup_recipient"),
+	}
+}
+
+// NewestOpenable returns the newest backup in the places of s that the recovery file opens, if err
+// means that it does not open the backup of s.
+func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (newest console.BackupChoice, found bool) {
+	if _, locked := errors.AsType[*backup.DecryptError](err); !locked {
+		return newest, false
+	}
+
+	places := []Source{s.place(ctx, folder)}
+	if s.Other != nil {
+		places = append(places, *s.Other)
+	}
+
+	for _, place := range places {
+		for _, k := range place.choice.Listed {
+			if s.opens(k) && !k.Made.Before(newest.Made) {
+				newest = place.choose(k)
+				found = true
+			}
+		}
+	}
+	return newest, found
+}
+
+// opens reports whether the recovery file has the key that is recorded for a backup.
+func (s Source) opens(k backup.Kept) bool {
+	file, err := recovery.Parse(s.identities)
+	return err == nil && file.Has(k.Recipient)
+}
+
+// place returns a source with the list of backups in the folder or bucket of s, if it has one.
+func (s Source) place(ctx context.Context, folder string) Source {
+	if s.choice.Listed != nil {
+		return s
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+
+	r := s.Request
+	if r.Bucket.URL != "" {
+		r.Bucket.URL, _ = path.Split(r.Bucket.URL)
+		s, _ = newestInBucket(ctx, folder, r) // it lists several databases too
+	} else {
+		r.File = filepath.Dir(r.File)
+		s, _ = locateInPath(ctx, r)
+	}
+	return s
+}
+
+// choose returns the choice of a backup in the place of s.
+func (s Source) choose(k backup.Kept) console.BackupChoice {
+	r := s.Request
+	if r.Bucket.URL != "" {
+		r.Bucket.URL = s.choice.Place + "/" + k.Name
+	} else {
+		r.File = filepath.Join(s.choice.Place, k.Name)
+	}
+	return console.BackupChoice{Request: r, Made: k.Made, Entries: k.Entries}
+}
+
+// offerDatabases adds the newest backup of each database in the places to err, if that is
+// [backup.ErrSeveralDatabases].
+func offerDatabases(err error, places ...Source) error {
+	if !errors.Is(err, backup.ErrSeveralDatabases) {
+		return err
+	}
+
+	offer := &console.ChoiceError{Err: err}
+	for _, place := range places {
+		for _, k := range place.choice.Latest {
+			offer.Choices = append(offer.Choices, place.choose(k))
+		}
+	}
+	return offer
+}

@@ -1,0 +1,38 @@
+package backups
+
+import (
+	"cmp"
+	"errors"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// offerBackups explains a failure, with a button for each backup that avoids it.
+func (d *RestoreDialog) offerBackups(offer *console.ChoiceError) {
+	page := widgets.Page()
+	action := widgets.PrimaryButton("Try again", d.check)
+	if errors.Is(offer, admin.ErrWrongRecoveryFile) {
+		page.Add(errorText(offer))
+		page.Add(text("If you have lost that file, this is the newest backup that yours opens. It lacks the later changes."))
+		action = widgets.PrimaryButton("Choose recovery file…", d.chooseRecoveryFile)
+	} else {
+		page.Add(text("The backups are of several databases, as after a loss or a restore. These are the newest of each. " +
+			"Choose one to see what it holds. One with few entries may be of a relay that started empty."))
+	}
+
+	for _, c := range offer.Choices {
+		name := widgets.Mono(format.ShortenMiddle(oneLine(cmp.Or(c.Request.Bucket.URL, c.Request.File)), format.MaxLineLen))
+		name.Truncate, name.TruncateMiddle = true, true
+		title := widgets.Bold(format.DateTime(c.Made) + ", " + format.Plural(c.Entries, "entry", "entries"))
+		use := widgets.NewButton("Use this backup", func() {
+			d.request = d.pin(console.RestorePreview{Request: c.Request})
+			d.check()
+		})
+		page.Add(widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, title, name), use))
+	}
+	d.showPage(d.request, page, action)
+}
