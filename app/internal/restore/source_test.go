@@ -119,6 +119,18 @@ func TestPlacesOfRecoveryFile(t *testing.T) {
 	h.wantSource(offer.Choices[1].Request, address)
 }
 
+func TestOnlyPlaceGivesItsCause(t *testing.T) {
+	h := newHome(t)
+	const address = "s3://family/hearth"
+	_, err := recovery.Update(h.key, recovery.Places{Bucket: address, Endpoint: buckettest.Start(t).URL})
+	h.must(err)
+
+	_, err = h.locate(console.RestoreRequest{RecoveryFile: h.key})
+	if !errors.Is(err, admin.ErrNoBucketKey) || strings.Contains(err.Error(), h.key) {
+		t.Errorf("got %v, want only the missing key", err)
+	}
+}
+
 func TestStoredKeyStaysWithItsEndpoint(t *testing.T) {
 	h := newHome(t)
 	own := buckettest.Start(t)
