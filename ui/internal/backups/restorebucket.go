@@ -65,7 +65,6 @@ func (d *RestoreDialog) askKey(problem error) {
 		note += " Without a key, Hearth can still use the backup folder " + quote(d.places.Folder) + " if this computer has it."
 	}
 
-	d.dialog.Locked = false
 	d.dialog.Show(widgets.Page(
 		text("Enter the key of the bucket that holds your backups."),
 		place("Bucket", d.places.Bucket), place("Endpoint", cmp.Or(d.places.Endpoint, "Amazon S3")),
@@ -110,7 +109,6 @@ func (d *RestoreDialog) askBucket(problem error) {
 		})
 	})
 
-	d.dialog.Locked = false
 	d.dialog.Show(widgets.Page(
 		text("Hearth restores the newest backup, unless the address ends with the name of one."),
 		form.content, note, widgets.Field("Recovery", widgets.HBoxGrow(style.SmallGap, 0, file, choose)), errorText(problem),

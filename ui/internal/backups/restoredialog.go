@@ -185,11 +185,7 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 	cancel := d.env.RunCancellable(func(ctx context.Context) (func(), error) {
 		return func() { onDone(nil) }, work(ctx, progress)
 	}, onDone)
-	d.dialog.Locked = true
-	d.dialog.Show(widgets.Page(
-		text(status), widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar),
-		widgets.ButtonRow(widgets.NewButton("Cancel", cancel)),
-	), nil)
+	d.dialog.ShowCancellable(widgets.Page(text(status), widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar)), cancel)
 }
 
 // showProblem explains why the chosen files cannot be used.
@@ -244,7 +240,6 @@ func (d *RestoreDialog) showPage(r console.RestoreRequest, body fyne.CanvasObjec
 		focus = cancel
 	}
 
-	d.dialog.Locked = false
 	d.dialog.Show(widgets.Page(name, widgets.ScrolledUpTo(maxBodyHeight, body), d.buttonRow(cancel, action)), focus)
 }
 

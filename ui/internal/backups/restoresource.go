@@ -72,7 +72,6 @@ func (d *RestoreDialog) askSource(problem error) {
 		d.fillBucket()
 		d.askBucket(nil)
 	}
-	d.dialog.Locked = false
 	d.dialog.Show(widgets.Page(
 		text(intro), widgets.HBoxLeft(choose), errorText(problem),
 		text(others),
