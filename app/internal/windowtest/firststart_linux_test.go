@@ -9,6 +9,7 @@ import (
 )
 
 // A new installation runs before any choice. It shows its screens and asks for a backup once it has data.
+// One in the data folder does not end that.
 func TestFirstStart(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
@@ -22,7 +23,7 @@ func TestFirstStart(t *testing.T) {
 	d.click("Back up now")
 	d.waitForText("Backed up and verified")
 	d.press("ctrl+1")
-	d.waitForText("Running normally")
+	d.waitForText("the backups are inside the data folder")
 }
 
 // Two new computers share a folder within ten clicks and four typed fields.
