@@ -167,7 +167,7 @@ func printStatus(out io.Writer, state *statusJSON) error {
 	if p := state.Protection; p != nil {
 		line("protection", "%s", terminal.Printable(strings.TrimSpace(p.Summary+" "+p.Advice)))
 		if p.Gap != "" {
-			line("warning", "%s Back up there now.", terminal.Printable(p.Gap))
+			line("warning", "%s", terminal.Printable(p.Gap+" "+p.GapAdvice))
 		}
 		if len(p.Uncovered) > 0 {
 			line("not covered", "%s", terminal.Printable(p.UncoveredSummary()+" "+uncoveredAdvice(*p)))

@@ -68,7 +68,7 @@ type uncoveredConsole struct {
 func (c *uncoveredConsole) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
 	return admin.Protection{
 		Protected: true, State: admin.ProtectionOK, Summary: "Protected: the last backup in /mnt/nas/hearth is 7 hours old.",
-		HasRecoveryKey: true, Uncovered: c.folders, Gap: c.gap,
+		HasRecoveryKey: true, Uncovered: c.folders, Gap: c.gap, GapAdvice: "Back up there now.",
 	}, nil
 }
 

@@ -45,9 +45,13 @@ type Protection struct {
 	// ProtectedBy lists the folder and the bucket that protect the data.
 	ProtectedBy []string `json:"protected_by,omitempty"`
 
-	// Gap is a sentence about a loss or a missing key in one destination, while the other protects
-	// the data. A backup there ends it.
-	Gap string `json:"gap,omitempty"`
+	// Loss means that the state is incomplete because the backup has lost data, which no warning reports.
+	Loss bool `json:"loss,omitempty"`
+
+	// Gap is a sentence about the destination that Summary does not describe: a loss, a missing
+	// key, or a bucket whose backups are gone or not available. GapAdvice is the next step.
+	Gap       string `json:"gap,omitempty"`
+	GapAdvice string `json:"gap_advice,omitempty"`
 
 	// Uncovered lists the folders whose backups are useless without their passphrases, except
 	// those that the owner has declined.

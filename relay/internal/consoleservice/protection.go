@@ -116,16 +116,11 @@ func (sv StoreView) hasData(ctx context.Context) (bool, error) {
 func bestProtection(states []backup.State, awake time.Duration, covered ...coveredFolder) admin.Protection {
 	var all []admin.Protection
 	var places []string
-	var gap string
 	for _, s := range states {
 		p := judgeKeys(judge(s, awake), s, covered)
 		all = append(all, p)
 		if p.Protected {
 			places = append(places, s.Folder)
-		}
-		if p.State == admin.ProtectionKeyPending || p.State == admin.ProtectionIncomplete && s.Loss != "" {
-			_, reason, _ := strings.Cut(p.Summary, ": ")
-			gap = strings.ToUpper(reason[:1]) + reason[1:]
 		}
 	}
 
@@ -133,10 +128,39 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 		return slices.Index(protectionRanks, a.State) - slices.Index(protectionRanks, b.State)
 	})
 	best.ProtectedBy = places
-	if best.Protected {
-		best.Gap = gap
+
+	for i, p := range all {
+		if p.State == best.State || !isGap(p, states[i], awake) {
+			continue
+		}
+
+		_, reason, _ := strings.Cut(p.Summary, ": ")
+		best.Gap = strings.ToUpper(reason[:1]) + reason[1:]
+		best.GapAdvice = "Back up there now."
+		switch p.State {
+		case admin.ProtectionFirstBackup:
+			best.Gap = "There is no backup in " + states[i].Folder + "." // a URL keeps its case
+		case admin.ProtectionUnavailable:
+			best.GapAdvice = p.Advice + " Check the connection, the bucket and its key."
+		}
 	}
 	return best
+}
+
+// isGap reports whether the verdict p on a destination is a problem that no warning covers.
+func isGap(p admin.Protection, s backup.State, awake time.Duration) bool {
+	if p.State != admin.ProtectionUnavailable && p.State != admin.ProtectionFirstBackup {
+		return p.State == admin.ProtectionKeyPending || p.Loss
+	}
+	if s.Bucket.URL == "" || len(offsiteWarnings(s)) > 0 {
+		return false
+	}
+	if awake == stopped {
+		return true
+	}
+
+	firstIsDue := len(s.Kept) == 0 && (s.Running || !s.Next.After(clock.Now()))
+	return !firstIsDue && !late(s) && awake >= wakeGrace
 }
 
 // judge says whether one destination protects the data.
@@ -175,7 +199,9 @@ func judge(s backup.State, awake time.Duration) admin.Protection {
 	last := s.Kept[0]
 	switch {
 	case s.Loss != "":
-		return no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" has lost "+string(s.Loss), "Back up now, which copies what is missing.")
+		p := no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" has lost "+string(s.Loss), "Back up now, which copies what is missing.")
+		p.Loss = true
+		return p
 	case len(last.Lacking) > 0 || last.LostBlobs > 0 || last.Risk != "":
 		s.Failed = nil // describe the backup, not a later attempt
 		return no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" is incomplete or at risk", backupProblem(s))

@@ -67,3 +67,49 @@ func TestJudgeDestination(t *testing.T) {
 		}
 	}
 }
+
+func TestGapNamesBucket(t *testing.T) {
+	kept := []backup.Kept{{Made: time.Now()}}
+	folder := backup.State{Plan: backup.Plan{Folder: "/nas", Every: day}, Listing: backup.Listing{Listed: true}, Kept: kept}
+	gone := errors.New("no such bucket")
+	unlist := func(s *backup.State) { s.Unlisted, s.Kept = gone, kept }
+	for name, c := range map[string]struct {
+		change func(s *backup.State)
+		awake  time.Duration
+		want   string
+	}{
+		"unlisted":      {unlist, day, "The backups in s3://b are not available. Cause: no such bucket. Check the connection, the bucket and its key."},
+		"emptied":       {func(*backup.State) {}, day, "There is no backup in s3://b. Back up there now."},
+		"stopped":       {func(s *backup.State) { s.Next = time.Time{} }, stopped, "There is no backup in s3://b. Back up there now."},
+		"just started":  {unlist, time.Minute, ""},
+		"has a warning": {func(s *backup.State) { s.Unlisted, s.Failed = gone, gone }, day, ""},
+		"running":       {func(s *backup.State) { s.Running = true }, day, ""},
+		"due":           {func(s *backup.State) { s.Next = time.Now().Add(-time.Minute) }, day, ""},
+		"unscheduled":   {func(s *backup.State) { s.Every = 0 }, day, ""},
+	} {
+		s := backup.State{Plan: backup.Plan{Folder: "s3://b", Every: day}, Listing: folder.Listing, Next: time.Now().Add(day)}
+		s.Bucket.URL = s.Folder
+		c.change(&s)
+
+		p := bestProtection([]backup.State{folder, s}, c.awake)
+		if got := strings.TrimSpace(p.Gap + " " + p.GapAdvice); !p.Protected || got != c.want {
+			t.Errorf("%s: got %+v, want the gap %q", name, p, c.want)
+		}
+	}
+}
+
+func TestLossIsReportedBesideFailure(t *testing.T) {
+	lost := backup.State{
+		Plan: backup.Plan{Folder: "s3://b", Every: day}, Listing: backup.Listing{Listed: true},
+		Kept: []backup.Kept{{Made: time.Now()}}, Loss: "a blob",
+	}
+	folder := backup.State{Plan: backup.Plan{Folder: "/nas", Every: day}, Listing: lost.Listing, Failed: errors.New("full")}
+	if p := bestProtection([]backup.State{folder, lost}, day); !p.Loss || p.Gap != "" {
+		t.Errorf("beside a failed folder: got %+v", p)
+	}
+
+	folder.Unlisted = errors.New("not mounted")
+	if p := bestProtection([]backup.State{folder, lost}, day); !strings.Contains(p.Gap, "has lost a blob") {
+		t.Errorf("beside a missing folder: got %+v", p)
+	}
+}
