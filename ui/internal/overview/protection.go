@@ -49,12 +49,12 @@ func (h Health) backupIssues() (list issues) {
 		list.add(shell.Warning, "Your data has no backup.", p.Advice, "Set up backups", toBackups)
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
 		list.add(shell.Warning, p.Summary, p.Advice, "Set up backups", toBackups)
-	case !admin.WarnsOfBackups(o):
+	case p.Loss, p.State == admin.ProtectionKeyPending, !admin.WarnsOfBackups(o):
 		list.add(shell.Warning, p.Summary, p.Advice, "Open Backups", toBackups)
 	}
 
 	if p.Gap != "" {
-		list.add(shell.Warning, p.Gap, "Back up there now.", "Open Backups", toBackups)
+		list.add(shell.Warning, p.Gap, p.GapAdvice, "Open Backups", toBackups)
 	}
 	if len(p.Uncovered) > 0 {
 		list = append(list, uncoveredIssue(*p))
