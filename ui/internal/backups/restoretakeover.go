@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
+	"hearth/internal/bucket"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -28,6 +29,8 @@ type takeoverStep struct {
 	dialog *widgets.PagedDialog
 	job    *shell.Job
 	login  *widget.Check // hidden and unchecked unless start at login is off
+
+	blobsForeign bool // the relay's content is in a bucket that it cannot use yet
 }
 
 // OfferTakeover asks whether a restored relay takes over its storage, if another copy owns it. A
@@ -49,9 +52,16 @@ func OfferTakeover(env *shell.Env, w fyne.Window, next func()) {
 			return s.dialog.Close, err
 		}
 
+		offsite, err := env.Console.Offsite(ctx)
+		if err != nil {
+			return nil, err
+		}
+		isBlobStore := func(place string) bool { return bucket.IsURL(place) && place != offsite.Bucket.URL }
+
 		settings, err := env.Console.Settings(ctx)
 		offerLogin := err == nil && !env.Missing.Settings && !settings.Login.Value
 		return func() {
+			s.blobsForeign = slices.ContainsFunc(places, isBlobStore)
 			s.login.Checked = offerLogin
 			s.login.Hidden = !offerLogin
 			s.ask(places, nil)
@@ -82,13 +92,19 @@ func (s *takeoverStep) ask(places []string, problem error) {
 		}, func(err error) { s.ask(places, err) })
 	}
 
+	effect := "Automatic backups there are paused until this computer takes over."
+	forTest := "If this restore is only a test, choose Not now."
+	if s.blobsForeign {
+		effect = "Until this computer takes over, the folders' files cannot be downloaded, and automatic backups there are paused."
+		forTest = "If this restore is only a test, choose Not now, and read the files with “Get files…” in Backups."
+	}
+
 	later := widgets.NewButton("Not now", s.dialog.Close)
 	s.dialog.Show(widgets.Page(
-		text("The backup is restored, but the earlier relay still owns "+oneLine(strings.Join(places, " and "))+
-			". Automatic backups there are paused until this computer takes over."),
+		text("The backup is restored, but the earlier relay still owns "+oneLine(strings.Join(places, " and "))+". "+effect),
 		text("If the earlier relay still runs, a takeover stops its backups there, and it can delete nothing there. "+
 			"Turn it off, because devices cannot tell the two apart."),
-		text("If this restore is only a test, choose Not now. The Backups screen offers the takeover again."),
+		text(forTest+" The Backups screen offers the takeover again."),
 		s.login, errorText(problem),
 		widgets.ButtonRow(later, widgets.PrimaryButton("Take over", takeOver)),
 	), later)

@@ -17,6 +17,7 @@ import (
 type restoredOwner struct {
 	admin.Owner
 	foreign          bool
+	others           []string // more foreign places
 	calls, takeovers int
 	err              error
 }
@@ -28,7 +29,7 @@ func (o *restoredOwner) Offsite(context.Context) (admin.Offsite, error) {
 		state.Backups.Kept = []console.Backup{{Name: "a"}}
 	}
 	if o.calls >= 3 && o.foreign {
-		state.Foreign = []string{sampleBucket.URL}
+		state.Foreign = append([]string{sampleBucket.URL}, o.others...)
 	}
 	return state, nil
 }
@@ -98,6 +99,23 @@ func TestTakeoverStartsAtLogin(t *testing.T) {
 		h.TapDialog(c.button)
 		if len(h.Applied) != c.changes || c.changes > 0 && !*h.Applied[0].Login {
 			t.Errorf("%+v: changes = %+v", c, h.Applied)
+		}
+	}
+}
+
+func TestTakeoverExplainsBlobStore(t *testing.T) {
+	for place, blocked := range map[string]bool{"s3://content/blobs": true, "/mnt/nas": false} {
+		h := screentest.New(t)
+		h.Values.BackupFolder.Origin = console.OriginDefault
+		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true, others: []string{place}}
+		OfferTakeover(h.Env, h.Frame, func() {})
+		h.Drain()
+
+		uitest.WantText(t, h.Dialog(), place)
+		if blocked {
+			uitest.WantText(t, h.Dialog(), "files cannot be downloaded", "Get files…")
+		} else {
+			uitest.WantNoText(t, h.Dialog(), "files cannot be downloaded")
 		}
 	}
 }
