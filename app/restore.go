@@ -22,6 +22,8 @@ import (
 	"hearth/relay/console"
 )
 
+var errInterrupted = errors.New("interrupted; repeat the command to continue")
+
 type restoreCommand struct {
 	config.FolderFlag
 	File *string `arg:"" optional:"" name:"source" help:"Backup, backup folder or s3://BUCKET/PREFIX[/NAME] (default: the places that the recovery file names)." type:"path"`
@@ -75,6 +77,14 @@ func (c restoreCommand) Validate() error {
 
 // Run restores or reads a backup.
 func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
+	err := c.run(ctx, out)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !c.DryRun { // a dry run starts over
+		return errInterrupted
+	}
+	return err
+}
+
+func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err

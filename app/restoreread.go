@@ -135,7 +135,7 @@ func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.B
 	printErr := printExtraction(out, b.Describe(), e)
 	switch {
 	case ctx.Err() != nil && err != nil:
-		return errors.New("interrupted; repeat the command to continue")
+		return errInterrupted
 	case err != nil && slices.ContainsFunc(e.Folders, func(f admin.ExtractedFolder) bool { return f.Written+f.Present > 0 }):
 		return terminal.WithHint(err, "the files that were written stay; repeat the command to continue")
 	case err != nil:
