@@ -97,7 +97,7 @@ func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
 	openBucketDialog(s.Env, s.Frame, admin.Offsite{Bucket: first})
 	fillBucket(s.Dialog(), second)
 	s.TapDialog("Save")
-	uitest.WantText(t, s.Dialog(), "does not name this place yet")
+	uitest.WantText(t, s.Dialog(), "may not name this place yet")
 	s.TapDialog("Choose recovery file…")
 	s.Submit(s.path)
 

@@ -142,7 +142,7 @@ func (d *keyDialog) showChoose(err error) {
 	intro := "Choose your recovery file, or a key file of the age tool."
 	switch {
 	case current != "" && d.newPlace:
-		intro = "Your recovery file does not name this place yet. Choose the file of key " + keyID(current) + ", and Hearth adds it."
+		intro = "Your recovery file may not name this place yet. Choose the file of key " + keyID(current) + ", and Hearth adds it."
 	case current != "":
 		intro = "Backups are encrypted to key " + keyID(current) + ". Choose its recovery file to use it on this computer, and to update where it says the backups are."
 	}
