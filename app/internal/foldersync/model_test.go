@@ -211,8 +211,14 @@ func recordOf(content string) record {
 func (m *model) noteRemoved(r *replica) {
 	check(m.t, r.pull(m.t.Context()))
 	r = newReplica(r.index, r.stream)
-	_, err := r.listBlobs(m.t.Context())
+	listed, err := r.listBlobs(m.t.Context())
 	check(m.t, err)
+
+	// A killed clean-up leaves retired blobs. Their content is still on the relay, and a computer
+	// that has not confirmed the purge copies it.
+	retired, err := r.index.retiredPlaces(func(id client.BlobID) bool { _, ok := listed[id]; return ok })
+	check(m.t, err)
+	r.retired = retired
 
 	for content := range m.purged {
 		exists, err := r.index.hasChunks(recordOf(content), nil)
@@ -224,7 +230,7 @@ func (m *model) noteRemoved(r *replica) {
 		}
 		purged, err := r.index.isPurged(recordOf(content))
 		check(m.t, err)
-		m.removed[content] = purged && !exists
+		m.removed[content] = purged && !exists && !stored
 	}
 }
 
