@@ -76,7 +76,7 @@ func (a *adviser) advise(bucketBefore, bucketAfter console.Bucket) {
 	case recipient != recipientOf(a.before):
 		advice = `Run "hearth recovery add FILE", so that the file says where the backups are and covers this computer's folders. Then ` + keepAdvice(after) + "."
 	case after != before:
-		advice = "The recovery file does not name " + after.Describe() + ` yet. Run "hearth recovery add FILE". Then ` + keepAdvice(after) + "."
+		advice = "The recovery file may not name " + after.Describe() + ` yet. Run "hearth recovery add FILE". Then ` + keepAdvice(after) + "."
 	default:
 		advice = "A restore needs key " + recovery.KeyID(recipient) + ": " + keepAdvice(after) + "."
 	}
