@@ -34,11 +34,13 @@ func TestRelayIsLost(t *testing.T) {
 		}
 
 		for _, show := range []func(){func() { m.main.showTitle(backupsTitle) }, func() { m.main.navigate(connection) }} {
+			runner.Group.Wait() // background work reads the status
 			l.released.Current.Status = console.LinkConnected
 			show()
 			reload()
 			uitest.WantNoText(t, h.Frame.Content(), label)
 
+			runner.Group.Wait()
 			l.released.Current.Status = console.LinkUnreachable
 			reload()
 			uitest.TapText(t, h.Frame.Content(), label)
