@@ -187,7 +187,9 @@ for theme in light dark; do
 	data=$scratch/$theme-folders
 	open_window
 	sync_folders
-	"$hearth" backup --data "$data" --every 1d >/dev/null
+	mkdir "/srv/backups$suffix"
+	"$hearth" recovery create --data "$data" "$scratch/recovery$suffix.txt" >/dev/null
+	"$hearth" backup --data "$data" --every 1d --incremental "/srv/backups$suffix" >/dev/null
 	close_window
 	open_window
 	for name in Laptop "Kitchen display"; do
