@@ -13,17 +13,13 @@ import (
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
+	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/console"
 )
 
-const (
-	// maxIdentity limits the secret key file, in bytes. A typical one has a few hundred.
-	maxIdentity = 64 << 10
-
-	// summaryName is the file in the data folder that describes the latest restore.
-	summaryName = "restored.json"
-)
+// summaryName is the file in the data folder that describes the latest restore.
+const summaryName = "restored.json"
 
 // Open opens the backup that [Locate] has found. The caller must close the result's Source, which
 // is nil for a bucket. The data folder may supply the bucket's key.
@@ -53,9 +49,9 @@ func ReadIdentity(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxIdentity+1))
-	if err == nil && len(data) > maxIdentity {
-		err = fmt.Errorf("%s is larger than %d bytes", path, maxIdentity)
+	data, err := io.ReadAll(io.LimitReader(f, recovery.MaxFileSize+1))
+	if err == nil && len(data) > recovery.MaxFileSize {
+		err = fmt.Errorf("%s is larger than %d bytes", path, recovery.MaxFileSize)
 	}
 	return data, err
 }

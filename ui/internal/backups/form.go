@@ -14,6 +14,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
@@ -97,7 +98,7 @@ func (f *form) show(v console.Values, state console.Backups) {
 
 	f.encryption.Set("Off")
 	if key := v.BackupRecipient.Value; key != "" {
-		f.encryption.Set("On, key " + keyID(key))
+		f.encryption.Set("On, key " + recovery.KeyID(key))
 	}
 	f.turnOff.Hidden = v.BackupRecipient.Value == ""
 	f.encryptionCard.Refresh()

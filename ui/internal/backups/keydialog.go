@@ -105,7 +105,7 @@ func (d *keyDialog) consent(publicKey string) fyne.CanvasObject {
 
 	folders := "the folders that you add"
 	if names := folderNames(d.state.coverage, func(admin.FolderCoverage) bool { return true }); len(names) > 0 {
-		folders = listNames(names) + " and later folders"
+		folders = folderList(names) + " and later folders"
 	}
 	box := widgets.VBox(2, check, widgets.NewParagraph("Anyone who gets the file and a backup or an access key can then read "+
 		folders+", with all history. This cannot be undone.", style.ColorMuted))
@@ -142,9 +142,9 @@ func (d *keyDialog) showChoose(err error) {
 	intro := "Choose your recovery file, or a key file of the age tool."
 	switch {
 	case current != "" && d.newPlace:
-		intro = "Your recovery file may not name this place yet. Choose the file of key " + keyID(current) + ", and Hearth adds it."
+		intro = "Your recovery file may not name this place yet. Choose the file of key " + recovery.KeyID(current) + ", and Hearth adds it."
 	case current != "":
-		intro = "Backups are encrypted to key " + keyID(current) + ". Choose its recovery file to use it on this computer, and to update where it says the backups are."
+		intro = "Backups are encrypted to key " + recovery.KeyID(current) + ". Choose its recovery file to use it on this computer, and to update where it says the backups are."
 	}
 
 	create := widgets.NewButton("New file…", func() { d.showCreate(nil) })
@@ -208,7 +208,7 @@ func (d *keyDialog) create() {
 // askNewPath asks where to save a recovery file. It warns of a bad place before the file is
 // there, because a synced folder uploads it at once.
 func (d *keyDialog) askNewPath(publicKey string, onPath func(string)) {
-	name := "~/hearth-recovery-" + keyID(publicKey) + ".txt"
+	name := "~/hearth-recovery-" + recovery.KeyID(publicKey) + ".txt"
 	widgets.FileDialog{Title: "Save the recovery file", Path: name, KeepExisting: true}.Save(d.window, func(path string) {
 		if warning := recovery.Exposure(path); warning != "" {
 			shell.Confirm(d.window, "Save it there?", warning, "Save anyway", func() { onPath(path) })
@@ -235,7 +235,7 @@ func (d *keyDialog) review(c keyChoice, onError func(error)) {
 		return
 	}
 
-	mismatch := fmt.Errorf("this is key %s, but the relay's backups are encrypted to key %s", keyID(c.publicKey), keyID(current))
+	mismatch := fmt.Errorf("this is key %s, but the relay's backups are encrypted to key %s", recovery.KeyID(c.publicKey), recovery.KeyID(current))
 	if d.env.Console == nil {
 		onError(fmt.Errorf("%w: choose that file, or change the key on the relay", mismatch))
 		return

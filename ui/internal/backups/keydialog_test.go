@@ -190,7 +190,7 @@ func TestChangeOfKeyNamesEarlierBackups(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	note := []string{"both the backup folder and the bucket", "key " + keyID(earlier) + ", for the backups made until now: 1 backup in the folder."}
+	note := []string{"both the backup folder and the bucket", "key " + recovery.KeyID(earlier) + ", for the backups made until now: 1 backup in the folder."}
 
 	s.open()
 	s.TapDialog("New file…")
@@ -206,7 +206,7 @@ func TestChangeOfKeyNamesEarlierBackups(t *testing.T) {
 
 	s.TapDialog("Change the key")
 	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: &key})
-	if keyNote(made, earlier) != "" || !strings.HasSuffix(keyNote(made, key), keyID(earlier)) {
+	if keyNote(made, earlier) != "" || !strings.HasSuffix(keyNote(made, key), recovery.KeyID(earlier)) {
 		t.Errorf("notes = %q and %q, want only the second to name the key", keyNote(made, earlier), keyNote(made, key))
 	}
 }

@@ -102,7 +102,7 @@ func (r keyResult) copyTo(path string) (keyResult, error) {
 
 // fileNote says where the file is, and which places it names.
 func (r keyResult) fileNote() string {
-	note := "Restoring needs the recovery file of key " + keyID(r.publicKey) + "."
+	note := "Restoring needs the recovery file of key " + recovery.KeyID(r.publicKey) + "."
 	if r.path != "" {
 		note = "The recovery file is " + format.ShortenMiddle(r.path, format.MaxNoticeLen) + "."
 	}
@@ -124,19 +124,19 @@ func (r keyResult) coverageNote() string {
 
 	var sentences []string
 	if names := folderNames(r.coverage, covered); len(names) > 0 {
-		sentences = append(sentences, "It opens "+listNames(names)+" without a passphrase.")
+		sentences = append(sentences, "It opens "+folderList(names)+" without a passphrase.")
 	}
 	sentences = append(sentences, "Only later backups have a new key or a newly covered folder, so back up now.")
 
 	if i := slices.IndexFunc(r.coverage.Folders, uncovered); i >= 0 {
-		sentences = append(sentences, "A restore still needs the passphrase of "+listNames(folderNames(r.coverage, uncovered))+".")
+		sentences = append(sentences, "A restore still needs the passphrase of "+folderList(folderNames(r.coverage, uncovered))+".")
 		if r.cover && r.sealErr == nil {
 			sentences = append(sentences, format.Sentence(format.ShortenMiddle(r.coverage.Folders[i].Reason, format.MaxNoticeLen)))
 		}
 	}
 
 	if len(r.elsewhere) > 0 {
-		sentences = append(sentences, "It does not open "+listNames(r.elsewhere)+": keep the passphrase, or choose this file on the computer that has the folder.")
+		sentences = append(sentences, "It does not open "+folderList(r.elsewhere)+": keep the passphrase, or choose this file on the computer that has the folder.")
 	}
 	return strings.Join(sentences, " ")
 }

@@ -166,7 +166,7 @@ func consequences(s console.RestoreSummary) string {
 		parts = append(parts, "The backup activates these hooks: "+nameList(s.ActivatedHooks)+". If you deleted one since, delete it again.")
 	}
 	if len(s.Lacking) > 0 {
-		parts = append(parts, "The backup omits data that was corrupt: "+nameList(s.Lacking)+".")
+		parts = append(parts, omittedNote(s.Lacking))
 	}
 	if len(s.LackingBlobs) > 0 {
 		parts = append(parts, "The backup lacks files of these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again.")
@@ -179,9 +179,12 @@ func consequences(s console.RestoreSummary) string {
 }
 
 // nameList quotes the first few names and counts the rest.
-func nameList(names []string) string {
+func nameList(names []string) string { return quoteNames(names, 4) }
+
+// quoteNames quotes up to limit names, and counts the rest.
+func quoteNames(names []string, limit int) string {
 	var quoted []string
-	for _, name := range names[:min(len(names), 4)] {
+	for _, name := range names[:min(len(names), limit)] {
 		quoted = append(quoted, quote(name))
 	}
 	list := strings.Join(quoted, ", ")

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -57,7 +58,7 @@ func (d *readDialog) open() {
 
 	intro := "The backup from " + format.DateTime(d.backup.Made) + " is encrypted. It needs your recovery file"
 	if key := d.backup.Recipient; key != "" {
-		intro += " with the key " + keyID(key)
+		intro += " with the key " + recovery.KeyID(key)
 	}
 	d.askRecoveryFile(text(intro + ". The file stays on this computer."))
 }

@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,15 +16,12 @@ import (
 // maxNamedFolders keeps a dialog within a small window.
 const maxNamedFolders = 6
 
-// keyID abbreviates a public key, so that users can match it with a recovery file.
-func keyID(recipient string) string { return recovery.KeyID(recipient) }
-
 // keyNote says if a backup needs another recovery file than new backups do.
 func keyNote(b console.Backup, recipient string) string {
-	if b.Recipient == "" || keyID(b.Recipient) == keyID(recipient) {
+	if b.Recipient == "" || recovery.KeyID(b.Recipient) == recovery.KeyID(recipient) {
 		return ""
 	}
-	return "needs the earlier recovery file, key " + keyID(b.Recipient)
+	return "needs the earlier recovery file, key " + recovery.KeyID(b.Recipient)
 }
 
 // keyState is what the relay and this computer know of the recovery file.
@@ -84,7 +80,7 @@ func (s keyState) changeNote(publicKey string) string {
 	count("folder", s.local)
 	count("bucket", s.remote)
 
-	note += " Keep the earlier file, key " + keyID(s.recipient) + ", for the backups made until now"
+	note += " Keep the earlier file, key " + recovery.KeyID(s.recipient) + ", for the backups made until now"
 	if len(parts) > 0 {
 		note += ": " + strings.Join(parts, " and ")
 	}
@@ -111,15 +107,4 @@ func folderNames(c admin.Coverage, match func(admin.FolderCoverage) bool) (names
 	return names
 }
 
-func listNames(names []string) string {
-	var quoted []string
-	for _, name := range names[:min(len(names), maxNamedFolders)] {
-		quoted = append(quoted, "“"+format.ShortenMiddle(name, format.MaxTitleLen)+"”")
-	}
-
-	list := strings.Join(quoted, ", ")
-	if more := len(names) - maxNamedFolders; more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	return list
-}
+func folderList(names []string) string { return quoteNames(names, maxNamedFolders) }
