@@ -12,7 +12,7 @@ import (
 	"hearth/relay/console"
 )
 
-// adviser tells what a change of the backup settings means for the recovery file.
+// adviser explains what a change of the backup settings means for the recovery file.
 type adviser struct {
 	owner admin.Owner
 	data  string

@@ -256,7 +256,7 @@ func (c recoveryAddCommand) read(recipient string) (path, publicKey string, err 
 	}
 
 	if publicKey, err = recovery.CleanPublicKey(c.Key); err != nil {
-		return "", "", fmt.Errorf("the argument is no file, so it %w", err)
+		return "", "", fmt.Errorf("the argument is not a file, so it %w", err)
 	}
 	return "", publicKey, nil
 }

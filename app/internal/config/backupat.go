@@ -66,7 +66,7 @@ func completeSchedule(oldEvery time.Duration, oldAt string, every *time.Duration
 	return every, at, backup.Plan{Keep: 1, Every: *every, At: *at}.Check()
 }
 
-// dropUnusableAt ignores a time of day that does not fit its interval, with a warning. That is no error,
+// dropUnusableAt ignores a time of day that does not fit its interval, with a warning. It does not fail,
 // because an earlier version changes the interval without knowing the time.
 func (f *File) dropUnusableAt(key string, at **string, every *time.Duration) {
 	err := backup.Plan{Keep: 1, Every: valueOf(every), At: valueOf(*at)}.Check()

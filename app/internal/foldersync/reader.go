@@ -152,7 +152,7 @@ func (r *Reader) Includes(other *Reader) (bool, error) {
 }
 
 // IsEncrypted reports whether package client has written a stream. Without the key, nothing more
-// tells a folder of format 1 from other data.
+// distinguishes a folder of format 1 from other data.
 func IsEncrypted(ctx context.Context, relay client.Relay, stream string) (bool, error) {
 	const keySize = 32
 	s, err := client.Open(ctx, client.Options{Relay: relay, Stream: stream, Key: make([]byte, keySize)})

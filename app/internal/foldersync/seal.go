@@ -40,7 +40,7 @@ var (
 )
 
 // sealState is what a computer remembers of its last attempt to seal a folder's key. Without the
-// secret key, only the hash tells its own entry from a forged one.
+// secret key, only the hash distinguishes its own entry from a forged one.
 type sealState struct {
 	Entry   hash `json:"entry"`
 	Earlier int  `json:"earlier"` // the number of earlier keys in that entry

@@ -13,7 +13,7 @@ import (
 // ErrDamaged reports that a backup was read to its end, but lacks data.
 var ErrDamaged = errors.New("the backup is damaged")
 
-// OtherMayHelp reports whether s.Other exists, and err lies with the backup of s or with its place.
+// OtherMayHelp reports whether s.Other exists, and the backup of s or its place has caused err.
 func (s Source) OtherMayHelp(err error) bool {
 	_, corrupt := errors.AsType[*archive.CorruptError](err)
 	_, incomplete := errors.AsType[*relay.IncompleteError](err)
