@@ -41,23 +41,24 @@ func DescribeLoss(p retention.Policy, plan console.Backups, now time.Time, forma
 
 	deleted := deletedByNextBackup(p, plan.Kept, now)
 	anyway := deletedByNextBackup(current, plan.Kept, now)
-	if !slices.ContainsFunc(deleted, func(made time.Time) bool { return !slices.Contains(anyway, made) }) {
+	if !slices.ContainsFunc(deleted, func(i int) bool { return !slices.Contains(anyway, i) }) {
 		return ""
 	}
 	return fmt.Sprintf("The next backup deletes %d of the %d saved backups. The oldest of these is from %s.",
-		len(deleted), len(plan.Kept), formatDate(deleted[len(deleted)-1]))
+		len(deleted), len(plan.Kept), formatDate(plan.Kept[slices.Max(deleted)].Made))
 }
 
-// deletedByNextBackup returns the times of the backups that p deletes after a backup at now, newest first.
-func deletedByNextBackup(p retention.Policy, kept []console.Backup, now time.Time) (deleted []time.Time) {
+// deletedByNextBackup returns the indexes of the backups that p deletes after a backup at now.
+// Times would not tell apart two backups of the same second.
+func deletedByNextBackup(p retention.Policy, kept []console.Backup, now time.Time) (deleted []int) {
 	if len(kept) == 0 {
 		return nil
 	}
 
 	backups := slices.Concat([]console.Backup{{Made: now, Skew: kept[0].Skew}}, kept)
-	for i, reason := range SelectBackups(p, backups) {
+	for i, reason := range SelectBackups(p, backups)[1:] {
 		if reason == "" {
-			deleted = append(deleted, backups[i].Made)
+			deleted = append(deleted, i)
 		}
 	}
 	return deleted

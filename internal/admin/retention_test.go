@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/retention"
 	"hearth/relay/console"
 )
 
@@ -38,5 +39,16 @@ func TestDescribeExpiry(t *testing.T) {
 		if got := DescribeExpiry(test.folder, test.offsite); got != test.want {
 			t.Errorf("got  %q\nwant %q", got, test.want)
 		}
+	}
+}
+
+func TestDescribeLossOfBackupsInOneSecond(t *testing.T) {
+	made := time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
+	plan := console.Backups{Keep: 1, KeepMonthly: 6, Kept: []console.Backup{{Made: made}, {Made: made}}}
+	date := func(t time.Time) string { return t.Format(time.DateOnly) }
+
+	got := DescribeLoss(retention.Policy{Keep: 1}, plan, made.Add(time.Second), date)
+	if want := "The next backup deletes 2 of the 2 saved backups. The oldest of these is from 2026-03-04."; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
