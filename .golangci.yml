@@ -168,7 +168,7 @@ linters:
           deny: [{pkg: fyne.io}]
         sql-only-in-store:
           list-mode: lax
-          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/foldersync/*index.go", "!${config-path}/relay/client/internal/state/**", "!$test"]
+          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/foldersync/index*.go", "!${config-path}/relay/client/internal/state/**", "!$test"]
           deny: [{pkg: database/sql}, {pkg: modernc.org/sqlite}, {pkg: zombiezen.com/go/sqlite}]
         s3-only-in-bucket:
           list-mode: lax
