@@ -3,8 +3,8 @@ package relay
 import (
 	"context"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/protocol"
 	"hearth/relay/store/sqlite"
@@ -15,7 +15,7 @@ func newBlobService(ctx context.Context, dir string, live *transfer.LiveBlobs, d
 	disk := func() (free, total uint64) { return 0, 0 }
 	if files, ok := live.Store.(*blobstore.Directory); ok {
 		_ = files.RemoveTemp(ctx)
-		disk = func() (free, total uint64) { return datadir.DiskSpace(live.Path("")) }
+		disk = func() (free, total uint64) { return diskspace.Of(live.Path("")) }
 	}
 
 	return &blobstore.Service{

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 )
@@ -50,7 +51,7 @@ func CheckLinks(dir string) error {
 
 // FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
 func FreeBytes(dir string) uint64 {
-	free, _ := DiskSpace(dir)
+	free, _ := diskspace.Of(dir)
 	return free
 }
 
@@ -60,7 +61,7 @@ func DiskLow(dir string) bool {
 	if err != nil {
 		return false
 	}
-	free, total := DiskSpace(filepath.Dir(path))
+	free, total := diskspace.Of(filepath.Dir(path))
 	return total > 0 && free < LowSpace
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
@@ -228,7 +229,7 @@ func (r *RestoreJob) prepareBlobs(ctx context.Context) error {
 	if err := r.blobs.local.Create(ctx); err != nil {
 		return err
 	}
-	if free, total := datadir.DiskSpace(root); total > 0 && free < r.blobs.need {
+	if free, total := diskspace.Of(root); total > 0 && free < r.blobs.need {
 		return fmt.Errorf("the backup's blobs need %s, but %s has only %s free: free some space, or make it a link to a larger disk",
 			humanize.Bytes(r.blobs.need), root, humanize.Bytes(free))
 	}

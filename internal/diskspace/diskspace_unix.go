@@ -1,13 +1,13 @@
 //go:build unix
 
-package datadir
+package diskspace
 
 import (
 	"golang.org/x/sys/unix"
 )
 
-// DiskSpace returns the available and total bytes of dir's disk, or zeros if they are unknown.
-func DiskSpace(dir string) (free, total uint64) {
+// Of returns the available and total bytes of dir's disk, or zeros if they are unknown.
+func Of(dir string) (free, total uint64) {
 	var s unix.Statfs_t
 	if unix.Statfs(dir, &s) != nil {
 		return 0, 0

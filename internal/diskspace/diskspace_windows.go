@@ -1,11 +1,11 @@
-package datadir
+package diskspace
 
 import (
 	"golang.org/x/sys/windows"
 )
 
-// DiskSpace returns the available and total bytes of dir's disk, or zeros if they are unknown.
-func DiskSpace(dir string) (free, total uint64) {
+// Of returns the available and total bytes of dir's disk, or zeros if they are unknown.
+func Of(dir string) (free, total uint64) {
 	path, err := windows.UTF16PtrFromString(dir)
 	if err != nil {
 		return 0, 0

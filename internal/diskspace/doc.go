@@ -1,0 +1,2 @@
+// Package diskspace measures the disk that holds a directory.
+package diskspace
