@@ -9,14 +9,6 @@ import (
 )
 
 const (
-	// Full scans find changes that raise no event, and retry problems. They are more
-	// frequent if not all directories are watched.
-	scanInterval = time.Minute
-	pollInterval = 2 * time.Second
-
-	// pollShare keeps frequent scans of a large folder below 1/20 of the time.
-	pollShare = 20
-
 	minBackoff = 250 * time.Millisecond
 	maxBackoff = 10 * time.Second
 )
@@ -63,14 +55,6 @@ func (f *Folder) Run(ctx context.Context) error {
 		dirty = everything()
 		backoff = min(2*backoff, maxBackoff)
 	}
-}
-
-// scanDelay returns the time until the next full scan, given the duration of the last.
-func (w *watcher) scanDelay(last time.Duration) time.Duration {
-	if w.partial.Load() {
-		return min(max(pollInterval, pollShare*last), scanInterval)
-	}
-	return scanInterval
 }
 
 // wait blocks until a pass is due, and returns the paths to scan.

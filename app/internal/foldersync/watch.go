@@ -13,6 +13,14 @@ import (
 )
 
 const (
+	// Full scans find changes that raise no event, and retry problems. They are more
+	// frequent if not all directories are watched.
+	scanInterval = time.Minute
+	pollInterval = 2 * time.Second
+
+	// pollShare keeps frequent scans of a large folder below 1/20 of the time.
+	pollShare = 20
+
 	// Changes are reported after a pause, so that a save in several steps is one version.
 	writePause    = 100 * time.Millisecond
 	maxWriteDelay = 2 * time.Second
@@ -62,6 +70,14 @@ func (w *watcher) add(dir string) {
 		return
 	}
 	w.watched.Store(name, nil)
+}
+
+// scanDelay returns the time until the next full scan, given the duration of the last.
+func (w *watcher) scanDelay(last time.Duration) time.Duration {
+	if w.partial.Load() {
+		return min(max(pollInterval, pollShare*last), scanInterval)
+	}
+	return scanInterval
 }
 
 // forget removes the watches within a directory that is gone. After a rename, they would
