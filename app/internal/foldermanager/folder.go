@@ -84,21 +84,16 @@ func (m *Manager) restart(f *folder, r request) {
 
 // run syncs until ctx is canceled or an error needs the user.
 func (f *folder) run(ctx context.Context, r request) {
-	for ctx.Err() == nil {
-		err := f.sync(ctx, r)
-		if ctx.Err() != nil {
-			return
-		}
+	sync := func() error { return f.sync(ctx, r) }
+	Retry(ctx, sync, func(err error) time.Duration {
 		f.fail(err)
-		if !isOffline(err) && !errors.Is(err, foldersync.ErrMissing) && !errors.Is(err, foldersync.ErrOtherRelay) {
-			slog.Warn("a folder has stopped syncing", "folder", f.options.Dir, "error", err)
-			return
+		if isOffline(err) || errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrOtherRelay) {
+			return reopenInterval
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(reopenInterval):
-		}
-	}
+
+		slog.Warn("a folder has stopped syncing", "folder", f.options.Dir, "error", err)
+		return 0
+	})
 }
 
 func (f *folder) sync(ctx context.Context, r request) error {

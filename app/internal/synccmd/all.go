@@ -100,33 +100,25 @@ func supervise(ctx context.Context, data string, out, errs io.Writer) {
 				group.Go(func() { keepSyncing(ctx, data, dir, labeledPrinter(out, errs, dir)) })
 			}
 		}
-		sleep(ctx, listInterval)
+
+		select {
+		case <-ctx.Done():
+		case <-time.After(listInterval):
+		}
 	}
 }
 
 // keepSyncing opens a folder again after each failure, until ctx is canceled.
 func keepSyncing(ctx context.Context, data, dir string, p *printer) {
-	for ctx.Err() == nil {
-		err := (&Sync{Dir: dir, All: true}).sync(ctx, data, p)
-		if ctx.Err() != nil || err == nil {
-			return
-		}
-
+	sync := func() error { return (&Sync{Dir: dir, All: true}).sync(ctx, data, p) }
+	foldermanager.Retry(ctx, sync, func(err error) time.Duration {
 		p.recovered = time.Time{} // as in the next status
 		p.printStatus(foldersync.Status{Phase: foldersync.Retrying, Err: err})
 		if errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrInUse) {
-			sleep(ctx, listInterval)
-		} else {
-			sleep(ctx, failureInterval)
+			return listInterval
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
+		return failureInterval
+	})
 }
 
 // labeledPrinter returns a printer that names the folder in each message, and shows no progress.
