@@ -83,7 +83,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 	case source != nil:
 		r.inheritDirectories(source.Path, l.Path)
 		r.staged = append(r.staged, &stagedFile{version: head, target: l, temp: source.disk, source: source})
-		r.advance(head.size())
+		r.progress.advance(head.size())
 		return nil
 	case resumable(head):
 		r.staged = append(r.staged, r.tree.stagePart(head, l))
@@ -97,7 +97,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 
 // installStaged downloads the batch's files and puts them in place.
 func (r *round) installStaged(ctx context.Context) error {
-	if err := r.fill(ctx, r.tree, r.staged, r.advance); err != nil {
+	if err := r.fill(ctx, r.tree, r.staged, r.progress.advance); err != nil {
 		return err
 	}
 	r.tree.syncStaged(r.staged...)
@@ -126,7 +126,7 @@ func (r *round) installStaged(ctx context.Context) error {
 		}
 	}
 
-	r.status.Done = min(r.status.Done+len(r.staged), r.status.Total)
+	r.progress.complete(len(r.staged))
 	r.staged = nil
 	return nil
 }
@@ -160,7 +160,7 @@ func (r *round) keepDirectory(ctx context.Context, l local, f fileState) error {
 		}
 		s := stage(f.head, target)
 		defer r.tree.discard(s)
-		if err := r.fill(ctx, r.tree, []*stagedFile{s}, r.advance); err != nil {
+		if err := r.fill(ctx, r.tree, []*stagedFile{s}, r.progress.advance); err != nil {
 			return err
 		}
 		r.tree.syncStaged(s)

@@ -42,10 +42,10 @@ type Folder struct {
 	mass     massWatch
 	sealing  sealSchedule
 	disk     disk
-	reported time.Time // of the last progress report
-	cleaned  bool      // no temporary files are left over
-	runID    uint16    // see record.Run
-	running  bool      // in Run, where a large file can wait until it is complete
+	progress progress
+	cleaned  bool   // no temporary files are left over
+	runID    uint16 // see record.Run
+	running  bool   // in Run, where a large file can wait until it is complete
 
 	parts     map[string]bool // partial downloads, by their path on disk
 	postponed map[string]postponement
@@ -128,6 +128,8 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		postponed: make(map[string]postponement), growing: make(map[string]time.Time), damagedBlobs: make(map[client.BlobID]bool),
 		runID: newRun(), crashPoint: func() {},
 	}
+	f.progress = progress{status: &f.status, notify: f.notify}
+
 	if err := durable.MakeFolder(f.state); err != nil {
 		return nil, err
 	}

@@ -225,7 +225,7 @@ func (r *round) readForUpload(ctx context.Context, l local, f fileState) (local,
 		if !direct || ctx.Err() != nil {
 			return ctx.Err()
 		}
-		r.advance(int64(c.Size))
+		r.progress.advance(int64(c.Size))
 		if lacks, err := r.lacks(c); !lacks {
 			return err
 		}

@@ -304,8 +304,8 @@ func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
 		return err
 	}
 
-	m.status.DoneBytes, m.status.TotalBytes = 0, 0
-	if err := m.db.heads(func(head record) error { m.status.TotalBytes += head.size(); return nil }); err != nil {
+	m.progress.restart()
+	if err := m.db.heads(func(head record) error { m.progress.expect(0, head.size()); return nil }); err != nil {
 		return err
 	}
 
@@ -402,7 +402,7 @@ func (m *mover) copyLocal(ctx context.Context, head record) (missing []hash, err
 			return nil, err
 		}
 		if found {
-			m.advance(int64(c.Size))
+			m.progress.advance(int64(c.Size))
 			continue
 		}
 
@@ -416,6 +416,6 @@ func (m *mover) copyLocal(ctx context.Context, head record) (missing []hash, err
 }
 
 func (m *mover) store(ctx context.Context, h hash, data []byte) error {
-	m.advance(int64(len(data)))
+	m.progress.advance(int64(len(data)))
 	return m.packer.add(ctx, h, data)
 }

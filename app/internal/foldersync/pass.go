@@ -113,7 +113,7 @@ func (f *Folder) newReplica() *replica {
 	}
 	f.previewed = nil
 	r.damaged = f.damagedBlobs
-	r.onPull = func() { f.report(Syncing) }
+	r.onPull = func() { f.progress.report(Syncing) }
 	r.onForeign = func() { f.foreign = time.Now() }
 	return r
 }
@@ -149,7 +149,7 @@ func (p *pass) resetStream(ctx context.Context) error {
 		return err
 	}
 	p.status.Recovered = time.Now()
-	p.report(Syncing)
+	p.progress.report(Syncing)
 	if err != nil {
 		return err
 	}

@@ -44,12 +44,7 @@ type round struct {
 
 // runRound reports whether another round is needed.
 func (p *pass) runRound(ctx context.Context) (again bool, err error) {
-	p.status.Earlier += p.status.Done
-	p.status.EarlierBytes += p.status.DoneBytes
-	p.status.From = ""
-	p.status.Done, p.status.Total = 0, 0
-	p.status.DoneBytes, p.status.TotalBytes = 0, 0
-	p.reported = time.Time{}
+	p.progress.restart()
 	p.evidence = newEvidence()
 	if err := p.flushQueue(ctx); err != nil {
 		return false, err
@@ -161,7 +156,7 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 	r.upcoming = names
 	for _, name := range names {
-		r.advance(0)
+		r.progress.advance(0)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -175,13 +170,12 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 
 		switch size := r.work[name].size; {
 		case len(r.failed) > failed: // it counts when it is retried
-			r.status.Total--
-			r.status.TotalBytes -= size
-			r.status.DoneBytes = min(before, r.status.TotalBytes)
+			r.progress.advance(before - r.status.DoneBytes)
+			r.progress.expect(-1, -size)
 		case len(r.staged) > staged: // installStaged counts the file and its bytes
 		default:
-			r.status.Done = min(r.status.Done+1, r.status.Total)
-			r.advance(max(before+size-r.status.DoneBytes, 0))
+			r.progress.complete(1)
+			r.progress.advance(max(before+size-r.status.DoneBytes, 0))
 		}
 
 		if len(r.bases)+len(r.versions)+len(r.staged) >= batchFiles || r.batchBytes >= maxBatchBytes {

@@ -46,7 +46,7 @@ func (f *Folder) Run(ctx context.Context) error {
 			return err
 		}
 		f.status.Err = err
-		f.report(Retrying)
+		f.progress.report(Retrying)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()

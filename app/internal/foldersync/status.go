@@ -10,8 +10,6 @@ import (
 	"hearth/internal/admin"
 )
 
-const progressInterval = 100 * time.Millisecond
-
 // Phase is a folder's current activity.
 type Phase int
 
@@ -73,20 +71,9 @@ func newProblem(name string, err error) Problem {
 	}
 }
 
-func (f *Folder) report(phase Phase) {
-	f.status.Phase = phase
+func (f *Folder) notify(s Status) {
 	if f.options.OnStatus != nil {
-		f.options.OnStatus(f.status)
-	}
-	f.status.Downloaded = false
-}
-
-// advance counts bytes as done, and reports the progress now and then.
-func (f *Folder) advance(bytes int64) {
-	f.status.DoneBytes = min(f.status.DoneBytes+bytes, f.status.TotalBytes)
-	if time.Since(f.reported) >= progressInterval {
-		f.reported = time.Now()
-		f.report(Syncing)
+		f.options.OnStatus(s)
 	}
 }
 
@@ -112,6 +99,6 @@ func (f *Folder) reportIdle() error {
 	f.status.Problems = limitUnsent(f.status.Problems, problems)
 
 	f.status.LastSync = time.Now()
-	f.report(Idle)
+	f.progress.report(Idle)
 	return nil
 }

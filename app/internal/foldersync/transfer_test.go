@@ -70,7 +70,7 @@ func TestTransfersResume(t *testing.T) {
 
 	ctx, cancel := context.WithCancel(t.Context())
 	b.options.OnStatus = func(s Status) {
-		b.reported = b.reported.Add(-progressInterval) // report every step
+		b.progress.reported = b.progress.reported.Add(-progressInterval) // report every step
 		if s.DoneBytes > size/2 && s.TotalBytes == size {
 			if s.Done != 0 {
 				t.Errorf("%d files count as done during their download", s.Done)
@@ -189,7 +189,7 @@ func TestDeletingAFileStopsItsUpload(t *testing.T) {
 	check(t, os.Truncate(a.path("video"), 10*recheckChunks*maxChunk2))
 	var read int64
 	a.options.OnStatus = func(s Status) {
-		a.reported = time.Time{} // report every step
+		a.progress.reported = time.Time{} // report every step
 		if s.DoneBytes > 0 && s.DoneBytes < s.TotalBytes {
 			read = s.DoneBytes
 			a.apply(files{"video": gone})

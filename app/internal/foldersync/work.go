@@ -44,7 +44,7 @@ func (r *round) findWork(ctx context.Context) (early, late []string, err error) 
 	var incoming int64
 	for _, name := range slices.Sorted(maps.Keys(r.work)) {
 		t := r.work[name]
-		r.status.TotalBytes += t.size
+		r.progress.expect(1, t.size)
 		if t.from != "" {
 			incoming += t.size
 			r.status.From = t.from
@@ -63,7 +63,6 @@ func (r *round) findWork(ctx context.Context) (early, late []string, err error) 
 	if incoming < r.status.TotalBytes/2 {
 		r.status.From = ""
 	}
-	r.status.Total = len(r.work)
 	slices.Reverse(early)
 	slices.Reverse(late)
 	return append(early, others...), late, nil
