@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -53,7 +53,7 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	var r recoveryReport
-	if r.Coverage, err = foldersync.Coverage(ctx, data); err != nil {
+	if r.Coverage, err = folderrelay.Coverage(ctx, data); err != nil {
 		return err
 	}
 
@@ -108,9 +108,9 @@ func (f recoveryFlags) finish(ctx context.Context, out io.Writer, r recoveryRepo
 	}
 
 	if f.BackupsOnly {
-		r.Coverage, err = foldersync.Coverage(ctx, data)
+		r.Coverage, err = folderrelay.Coverage(ctx, data)
 	} else {
-		r.Coverage, err = foldersync.ChooseRecoveryKey(ctx, data, publicKey)
+		r.Coverage, err = folderrelay.ChooseRecoveryKey(ctx, data, publicKey)
 		r.Advice = append(r.Advice, "keep the file private: with a backup or an access key, it opens this computer's folders, which cannot be undone")
 	}
 	if err != nil {
@@ -202,7 +202,7 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	var before recoveryReport
-	if before.Coverage, err = foldersync.Coverage(ctx, data); err != nil {
+	if before.Coverage, err = folderrelay.Coverage(ctx, data); err != nil {
 		return err
 	}
 	relayErr := before.askRelay(ctx, c.FolderFlag, false)

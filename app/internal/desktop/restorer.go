@@ -11,7 +11,7 @@ import (
 	"runtime"
 	"time"
 
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
@@ -131,7 +131,7 @@ func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, p
 		}
 
 		// The folders that synced with the restored relay continue here. Any others ask the user first.
-		if err := foldersync.RepinToLocal(r.folder, result.ID+"/default"); err != nil {
+		if err := folderrelay.RepinToLocal(r.folder, result.ID+"/default"); err != nil {
 			slog.Warn("a folder will ask before it syncs with the restored relay", "error", err)
 		}
 		return nil

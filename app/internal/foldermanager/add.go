@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/foldername"
@@ -154,7 +155,7 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *fol
 		}
 	}
 	if !known {
-		if err := errors.Join(durable.MakeFolder(f.state), foldersync.UnpinRelay(f.state)); err != nil {
+		if err := errors.Join(durable.MakeFolder(f.state), folderrelay.UnpinRelay(f.state)); err != nil {
 			return err
 		}
 	}
@@ -162,7 +163,7 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *fol
 	// Unrelated folders with the same name and passphrase must not merge.
 	o.Exclusive = o.Create && !known
 	_, err = o.Relay()
-	if errors.Is(err, foldersync.ErrOtherRelay) {
+	if errors.Is(err, folderrelay.ErrOtherRelay) {
 		return fmt.Errorf(`%w: switch back, or run "hearth sync --forget DIR" and add it again`, err)
 	}
 

@@ -5,13 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 )
 
 // WeeklyPeriod implements [admin.Folders].
 func (m *Manager) WeeklyPeriod(dir string) (*time.Duration, error) {
-	return foldersync.WeeklyPeriod(foldersync.StateDir(m.data, dir))
+	return folderrelay.WeeklyPeriod(foldersync.StateDir(m.data, dir))
 }
 
 // SetWeeklyPeriod implements [admin.Folders].
@@ -20,7 +21,7 @@ func (m *Manager) SetWeeklyPeriod(dir string, keep *time.Duration) error {
 	if err != nil {
 		return err
 	}
-	if err := foldersync.SetWeeklyPeriod(f.state, keep); err != nil {
+	if err := folderrelay.SetWeeklyPeriod(f.state, keep); err != nil {
 		return err
 	}
 
@@ -81,6 +82,6 @@ func (m *Manager) withCleanup(ctx context.Context, dir string, do func(*folder, 
 
 	f.cleaning.Lock()
 	defer f.cleaning.Unlock()
-	err = foldersync.WithCleanup(ctx, o, m.data, func(c *foldersync.Cleanup) error { return do(f, c) })
+	err = folderrelay.WithCleanup(ctx, o, m.data, func(c *foldersync.Cleanup) error { return do(f, c) })
 	return reword(err)
 }

@@ -13,6 +13,7 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/relay/client"
@@ -56,7 +57,7 @@ type request struct {
 
 func (m *Manager) newFolder(s savedFolder) *folder {
 	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, paused: s.Paused, stop: func() {}}
-	f.options = foldersync.Options{Dir: s.Dir, Data: m.data, KDF: m.kdf, Relay: foldersync.LocalRelay(m.data, f.state), Computer: foldersync.DeviceName(m.data)}
+	f.options = foldersync.Options{Dir: s.Dir, Data: m.data, KDF: m.kdf, Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data)}
 	f.status.Store(&console.Folder{Dir: s.Dir, Stream: s.Stream})
 	return f
 }
@@ -87,7 +88,7 @@ func (f *folder) run(ctx context.Context, r request) {
 	sync := func() error { return f.sync(ctx, r) }
 	Retry(ctx, sync, func(err error) time.Duration {
 		f.fail(err)
-		if isOffline(err) || errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrOtherRelay) {
+		if isOffline(err) || errors.Is(err, foldersync.ErrMissing) || errors.Is(err, folderrelay.ErrOtherRelay) {
 			return reopenInterval
 		}
 
@@ -108,7 +109,7 @@ func (f *folder) sync(ctx context.Context, r request) error {
 	}
 	o.UploadPurged = r.uploadPurged
 
-	weekly := foldersync.Weekly{RelayData: o.Data, OnResult: f.reportWeekly}
+	weekly := folderrelay.Weekly{RelayData: o.Data, OnResult: f.reportWeekly}
 	defer weekly.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -235,7 +236,7 @@ func (f *folder) fail(err error) {
 		state = console.FolderOffline
 	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
 		state = console.FolderLocked
-	case errors.Is(err, foldersync.ErrOtherRelay):
+	case errors.Is(err, folderrelay.ErrOtherRelay):
 		state = console.FolderOtherRelay
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +

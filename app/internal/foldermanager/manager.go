@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
@@ -141,7 +142,7 @@ func (m *Manager) Resume(dir string, o console.FolderResume) error {
 			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {})
 		}
 		if o.AcceptRelay {
-			if err := foldersync.UnpinRelay(f.state); err != nil {
+			if err := folderrelay.UnpinRelay(f.state); err != nil {
 				return err
 			}
 		}

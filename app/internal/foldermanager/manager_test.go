@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
@@ -253,7 +254,7 @@ func TestAddKeepsPinnedRelay(t *testing.T) {
 	other.Upstream = "other/default"
 	check(t, other.Write(f.data))
 	request := console.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}
-	if err := f.Add(t.Context(), request); !errors.Is(err, foldersync.ErrOtherRelay) {
+	if err := f.Add(t.Context(), request); !errors.Is(err, folderrelay.ErrOtherRelay) {
 		t.Fatalf("got %v, want ErrOtherRelay", err)
 	}
 	check(t, run.Write(f.data))

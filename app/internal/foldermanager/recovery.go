@@ -8,6 +8,7 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/recovery"
@@ -19,7 +20,7 @@ var errNoRelay = fmt.Errorf("%w: it is not running", client.ErrUnavailable)
 
 // Coverage implements [admin.Folders].
 func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
-	c, err := foldersync.Coverage(ctx, m.data)
+	c, err := folderrelay.Coverage(ctx, m.data)
 	for i, folder := range c.Folders {
 		f, missing := m.find(folder.Dir)
 		if missing != nil || folder.State != admin.CoveragePending {
@@ -36,7 +37,7 @@ func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
 
 // UseRecoveryKey implements [admin.Folders].
 func (m *Manager) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
-	return foldersync.ChooseRecoveryKey(ctx, m.data, publicKey)
+	return folderrelay.ChooseRecoveryKey(ctx, m.data, publicKey)
 }
 
 // ReportRecoveryFileLost implements [admin.Folders].

@@ -12,6 +12,7 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
@@ -198,7 +199,7 @@ func TestTransferIsSteady(t *testing.T) {
 func TestLinkedComputerUsesItsDeviceName(t *testing.T) {
 	data := t.TempDir()
 	check(t, remote.RunFile{Name: "NAS", Link: true}.Write(data))
-	name := foldersync.DeviceName(data)
+	name := folderrelay.DeviceName(data)
 	for _, want := range []string{"Laptop", "Work laptop"} {
 		grant := pairing.Grant{Name: want, Key: "key", RelayID: strings.Repeat("0", 64)}
 		check(t, appstate.WriteJSON(data, "link.json", grant))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -33,6 +34,9 @@ type Owner interface {
 
 	// DeleteBlobs deletes blobs if the stream contains the cursor of their retirement.
 	DeleteBlobs(ctx context.Context, stream string, retirement client.Cursor, ids []client.BlobID) (freed int64, err error)
+
+	// BackupExpiry says in sentences how long the relay's backups keep what is deleted now.
+	BackupExpiry(ctx context.Context) string
 }
 
 // Cleanup frees space on the relay. It works on a copy of the folder's index, so the folder
@@ -44,8 +48,7 @@ type Cleanup struct {
 	lock    *flock.Flock
 	log     *replica
 
-	// checkRelay fails if log is not on the relay with which the folder syncs.
-	checkRelay func(ctx context.Context, log *replica) error
+	folderRelay func() (client.Relay, error) // see RequireRelay; may be nil
 
 	crashPoint func() // as in Folder
 }
@@ -64,7 +67,6 @@ func OpenCleanup(ctx context.Context, o Options, owner Owner) (*Cleanup, error) 
 	}
 
 	c := &Cleanup{name: m.Stream, options: o, owner: owner, crashPoint: func() {}}
-	c.checkRelay = func(context.Context, *replica) error { return nil }
 	if c.lock, err = lockState(StateDir(o.Data, o.Dir), cleanupLock); err != nil {
 		return nil, err
 	}
@@ -77,6 +79,12 @@ func OpenCleanup(ctx context.Context, o Options, owner Owner) (*Cleanup, error) 
 
 // Close deletes the copy of the index.
 func (c *Cleanup) Close() error { return errors.Join(c.log.Close(), c.lock.Unlock()) }
+
+// RequireRelay makes Run return [ErrNotOwner] unless the clean-up works on the relay at the folder's own address.
+func (c *Cleanup) RequireRelay(relay func() (client.Relay, error)) { c.folderRelay = relay }
+
+// BackupExpiry says in sentences how long the relay's backups keep what the clean-up removes.
+func (c *Cleanup) BackupExpiry(ctx context.Context) string { return c.owner.BackupExpiry(ctx) }
 
 // Deleted returns the deleted files whose content the relay still has, largest first. Time is
 // that of the deletion. Size covers all versions, without what current files hold too.
@@ -216,13 +224,51 @@ func (c *Cleanup) begin(ctx context.Context, d *decision) error {
 		return errStalePlan
 	}
 
-	if err := c.checkRelay(ctx, c.log); err != nil {
+	if err := c.checkRelay(ctx); err != nil {
 		return err
 	}
 	if _, err := c.refresh(ctx); err != nil {
 		return err
 	}
 	return c.keepNewVersions(d)
+}
+
+// checkRelay appends an empty entry to the log, and looks for it at the folder's own address. A
+// restored copy of the relay has the same identities, so nothing else tells the two apart.
+func (c *Cleanup) checkRelay(ctx context.Context) error {
+	if c.folderRelay == nil {
+		return nil
+	}
+
+	o := c.options
+	o.Relay = c.folderRelay
+	o.Space = ""
+	stream, err := o.openStream(ctx, c.name)
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+
+	if err := c.log.stream.Push(encodeEntry(entry{format: format2})); err != nil {
+		return err
+	}
+	if err := c.log.stream.Flush(ctx); err != nil {
+		return err
+	}
+	if err := c.log.update(ctx); err != nil {
+		return err
+	}
+
+	cursor, err := c.log.index.cursor()
+	if err != nil {
+		return err
+	}
+
+	found, err := hasCursor(ctx, stream, cursor)
+	if err == nil && !found {
+		return fmt.Errorf("%w, and the relay here is only a copy of the one with which the folder syncs", ErrNotOwner)
+	}
+	return err
 }
 
 // hasCursor reports whether a stream's log leads through a cursor.
@@ -401,4 +447,25 @@ func (c *Cleanup) delete(ctx context.Context, ids []client.BlobID) (freed int64,
 
 	c.crashPoint()
 	return c.owner.DeleteBlobs(ctx, c.name, cursor, ids)
+}
+
+// RunUnattended applies a saved period, which counts as confirmed. notice says what it has left
+// for the user, which another attempt would not change.
+func (c *Cleanup) RunUnattended(ctx context.Context, keep time.Duration) (freed int64, notice, err error) {
+	plan, err := c.Plan(ctx, Policy{Keep: &keep})
+	if err != nil {
+		return 0, nil, err
+	}
+
+	if len(plan.Marked) > 0 {
+		notice = fmt.Errorf(`the weekly clean-up has kept versions that were marked for removal elsewhere, such as of %q; `+
+			`review them with "hearth cleanup" or Free up space`, plan.Marked[0])
+	}
+
+	plan.decision.EndsMassChanges = false // nobody has seen them
+	freed, err = c.Run(ctx, plan, nil)
+	if errors.Is(err, errPurgeIncomplete) {
+		return freed, errors.Join(notice, err), nil
+	}
+	return freed, notice, err
 }

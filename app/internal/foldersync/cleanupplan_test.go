@@ -145,7 +145,7 @@ func TestOthersRemovalsNeedConfirmation(t *testing.T) {
 			syncAll(a)
 
 			cleanup := w.openCleanup(a)
-			freed, notice, err := cleanup.runUnattended(t.Context(), 365*day)
+			freed, notice, err := cleanup.RunUnattended(t.Context(), 365*day)
 			check(t, errors.Join(err, cleanup.Close()))
 			if freed != 0 || notice == nil || !strings.Contains(notice.Error(), "photo") || w.blobBytes() == 0 {
 				t.Fatalf("freed %d bytes, with the notice %v", freed, notice)

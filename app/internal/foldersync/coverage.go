@@ -14,6 +14,15 @@ import (
 	"hearth/relay/protocol"
 )
 
+// RelayFinder finds the relays that the folders of one data folder use.
+type RelayFinder interface {
+	// Running returns the relay or link that runs on this computer.
+	Running() (client.Relay, error)
+
+	// ForFolder returns the relay of the folder with a state directory.
+	ForFolder(state string) (client.Relay, error)
+}
+
 // cover is what an entry claims: that a public key opens a stream.
 type cover struct {
 	recipient, stream string
@@ -26,7 +35,7 @@ func coveredBy(e recovery.Entry) cover { return cover{e.Recipient, e.Stream, e.I
 // stored keys of all its folders to it, whatever the relay's recipient is. The key must come from
 // the user, never from the relay. A folder that cannot be sealed now causes no error: the result
 // says why, and its next sync tries again.
-func ChooseRecoveryKey(ctx context.Context, data, publicKey string) (admin.Coverage, error) {
+func ChooseRecoveryKey(ctx context.Context, data string, finder RelayFinder, publicKey string) (admin.Coverage, error) {
 	publicKey, err := recovery.CleanPublicKey(publicKey)
 	if err != nil {
 		return admin.Coverage{}, fmt.Errorf("the recovery key %w", err)
@@ -43,9 +52,9 @@ func ChooseRecoveryKey(ctx context.Context, data, publicKey string) (admin.Cover
 
 	failures := make(map[string]error)
 	for _, r := range folders {
-		failures[r.state] = r.seal(ctx, data, publicKey)
+		failures[r.state] = sealStoredKey(ctx, data, finder, r, publicKey)
 	}
-	return coverage(ctx, data, failures)
+	return coverage(ctx, data, finder, failures)
 }
 
 // listSynced returns the folders that have joined a stream, sorted by directory.
@@ -56,8 +65,8 @@ func listSynced(data string) ([]Remembered, error) {
 	return list, err
 }
 
-func (r Remembered) seal(ctx context.Context, data, publicKey string) error {
-	relay, err := r.relay(data)
+func sealStoredKey(ctx context.Context, data string, finder RelayFinder, r Remembered, publicKey string) error {
+	relay, err := finder.ForFolder(r.state)
 	if err != nil {
 		return err
 	}
@@ -74,18 +83,18 @@ func (r Remembered) seal(ctx context.Context, data, publicKey string) error {
 
 // Coverage reports which folders of a data folder the recovery file covers. It reads no folder's
 // key and appends nothing. A relay that cannot be asked causes no error.
-func Coverage(ctx context.Context, data string) (admin.Coverage, error) {
-	return coverage(ctx, data, nil)
+func Coverage(ctx context.Context, data string, finder RelayFinder) (admin.Coverage, error) {
+	return coverage(ctx, data, finder, nil)
 }
 
 // coverage explains uncovered folders with the errors of attempts to seal them, by state directory.
-func coverage(ctx context.Context, data string, failures map[string]error) (admin.Coverage, error) {
+func coverage(ctx context.Context, data string, finder RelayFinder, failures map[string]error) (admin.Coverage, error) {
 	folders, err := listSynced(data)
 	if err != nil {
 		return admin.Coverage{}, err
 	}
 
-	s := coverageSurvey{data: data, relays: make(map[client.Relay]relayCovers)}
+	s := coverageSurvey{finder: finder, relays: make(map[client.Relay]relayCovers)}
 	if s.chosen, err = ChosenKey(data); err != nil {
 		return admin.Coverage{}, err
 	}
@@ -94,7 +103,7 @@ func coverage(ctx context.Context, data string, failures map[string]error) (admi
 	}
 
 	result := admin.Coverage{Chosen: s.chosen, Folders: []admin.FolderCoverage{}}
-	if relay, _, err := runningRelay(RelayFolder(data)); err == nil {
+	if relay, err := finder.Running(); err == nil {
 		result.Recipient = s.ask(ctx, relay).recipient
 	}
 
@@ -113,7 +122,7 @@ func coverage(ctx context.Context, data string, failures map[string]error) (admi
 
 // coverageSurvey reads the recovery stream of each relay once.
 type coverageSurvey struct {
-	data   string
+	finder RelayFinder
 	chosen string
 	lost   []hash
 	relays map[client.Relay]relayCovers
@@ -154,7 +163,7 @@ func readCovers(ctx context.Context, relay client.Relay) (r relayCovers) {
 
 // judge returns the coverage of a folder. failure is the error of an attempt to seal it, or nil.
 func (s *coverageSurvey) judge(ctx context.Context, r Remembered, failure error) (admin.CoverageState, string) {
-	relay, err := r.relay(s.data)
+	relay, err := s.finder.ForFolder(r.state)
 	if err != nil {
 		return admin.CoverageUnknown, err.Error()
 	}

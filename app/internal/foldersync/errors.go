@@ -22,6 +22,7 @@ var (
 	ErrNotFolder   = errors.New("the stream holds another app's data; choose another name")
 	ErrNewerFormat = errors.New("a newer version of Hearth has synced this folder; update Hearth")
 	ErrOldFormat   = errors.New("the folder has format 1, which cannot free space")
+	ErrNotOwner    = errors.New("only the relay's computer or an administrator can free up space")
 	ErrState       = errors.New("cannot use the sync state")
 )
 

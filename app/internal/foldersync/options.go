@@ -60,7 +60,7 @@ type Options struct {
 	// OnStatus receives progress and results, on the goroutine that syncs.
 	OnStatus func(Status)
 
-	space string // on the relay, if the access key is the owner's token
+	Space string // on the relay, if the access key is the owner's token
 }
 
 func (o Options) withDefaults() Options {
@@ -106,7 +106,7 @@ func (o Options) openStream(ctx context.Context, name string) (*client.Stream, e
 
 	c := o.clientOptions(relay, name, nil)
 	c.UseReserve = true // only a clean-up puts blobs this way
-	c.Space = o.space
+	c.Space = o.Space
 	return client.Open(ctx, c)
 }
 

@@ -15,6 +15,8 @@ func (w *world) ProtectedBlobs(ctx context.Context, stream string) ([]client.Blo
 	return w.owner().ProtectedBlobs(ctx, admin.StreamName{Space: "default", Name: stream})
 }
 
+func (w *world) BackupExpiry(context.Context) string { return admin.UnknownExpiry }
+
 func TestPurgeWaitsForProtectedBlobs(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, photos(2))

@@ -97,7 +97,7 @@ func TestChoiceNeedsNoRecipient(t *testing.T) {
 	a.choose(file)
 	a.wantSealed(file, "moved")
 
-	_, err := ChooseRecoveryKey(t.Context(), a.o.Data, "age1typo")
+	_, err := ChooseRecoveryKey(t.Context(), a.o.Data, a, "age1typo")
 	if chosen, _ := ChosenKey(a.o.Data); err == nil || chosen != file.publicKey {
 		t.Errorf("an invalid key: error %v, and the choice is %q", err, chosen)
 	}
@@ -110,7 +110,7 @@ func TestSyncSealsWhatTheChoiceCouldNot(t *testing.T) {
 
 	a.remember()
 	check(t, os.WriteFile(filepath.Join(a.state, "key"), nil, 0o600))
-	coverage, err := ChooseRecoveryKey(t.Context(), a.o.Data, file.publicKey)
+	coverage, err := ChooseRecoveryKey(t.Context(), a.o.Data, a, file.publicKey)
 	if err != nil || coverage.Folders[0].State != admin.CoverageLocked || coverage.Recipient != file.publicKey {
 		t.Fatalf("without a stored key: %+v, %v", coverage, err)
 	}
@@ -327,7 +327,7 @@ func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
 	b.move(w, "moved")
 	syncAll(a, b)
 	b.wantCoverage(admin.CoverageLost, "create a new one")
-	_, err = ChooseRecoveryKey(t.Context(), b.o.Data, lost.publicKey)
+	_, err = ChooseRecoveryKey(t.Context(), b.o.Data, b, lost.publicKey)
 	wantError(t, err, errLostFile)
 
 	c := w.computer("c")

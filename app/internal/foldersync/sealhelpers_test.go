@@ -11,7 +11,6 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/app/internal/appstate"
 	"hearth/internal/admin"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
@@ -53,17 +52,19 @@ func (c *computer) address() client.Relay {
 	return address
 }
 
-// remember saves what "hearth sync" saves.
+// Running and ForFolder implement [RelayFinder].
+func (c *computer) Running() (client.Relay, error)         { return client.Relay{}, client.ErrUnavailable }
+func (c *computer) ForFolder(string) (client.Relay, error) { return c.o.Relay() }
+
+// remember saves the key, as "hearth sync" does.
 func (c *computer) remember() {
-	check(c.t, os.WriteFile(filepath.Join(c.o.Data, "hearth.lock"), nil, 0o600)) // keeps the default data folder out
 	check(c.t, os.WriteFile(filepath.Join(c.state, "key"), c.Key(), 0o600))
-	check(c.t, appstate.WriteJSON(c.state, RelayFile, c.address()))
 }
 
 func (c *computer) choose(file recoveryFile) admin.FolderCoverage {
 	c.t.Helper()
 	c.remember()
-	coverage, err := ChooseRecoveryKey(c.t.Context(), c.o.Data, file.publicKey)
+	coverage, err := ChooseRecoveryKey(c.t.Context(), c.o.Data, c, file.publicKey)
 	check(c.t, err)
 	return coverage.Folders[0]
 }
@@ -71,7 +72,7 @@ func (c *computer) choose(file recoveryFile) admin.FolderCoverage {
 func (c *computer) wantCoverage(state admin.CoverageState, reason string) {
 	c.t.Helper()
 	c.remember()
-	coverage, err := Coverage(c.t.Context(), c.o.Data)
+	coverage, err := Coverage(c.t.Context(), c.o.Data, c)
 	check(c.t, err)
 	if got := coverage.Folders[0]; got.State != state || !strings.Contains(got.Reason, reason) {
 		c.t.Fatalf("coverage = %+v, want %s with %q", got, state, reason)

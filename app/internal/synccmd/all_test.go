@@ -16,6 +16,7 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/internal/waittest"
@@ -108,7 +109,7 @@ func TestWeeklyCleanupRunsOnFullRelay(t *testing.T) {
 	dir := addFolder(t, data)
 	run, err := remote.ReadRunFile(data)
 	check(t, err)
-	check(t, appstate.WriteJSON(foldersync.StateDir(data, dir), foldersync.RelayFile, client.Relay{URL: run.URL})) // the owner has no quota for blobs
+	check(t, appstate.WriteJSON(foldersync.StateDir(data, dir), folderrelay.RelayFile, client.Relay{URL: run.URL})) // the owner has no quota for blobs
 	content := make([]byte, 200_000)
 	rand.Read(content)
 	check(t, os.WriteFile(filepath.Join(dir, "large"), content, 0o600))

@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/input"
@@ -90,7 +91,7 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	policy := foldersync.Policy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
-	return withHint(foldersync.WithCleanup(ctx, s.Options, foldersync.RelayFolder(data), func(cleanup *foldersync.Cleanup) error {
+	return withHint(folderrelay.WithCleanup(ctx, s.Options, folderrelay.RelayFolder(data), func(cleanup *foldersync.Cleanup) error {
 		return c.clean(ctx, cleanup, policy, s.state, out)
 	}))
 }
@@ -100,7 +101,7 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	if err != nil {
 		return err
 	}
-	saved, err := foldersync.WeeklyPeriod(state)
+	saved, err := folderrelay.WeeklyPeriod(state)
 	if err != nil {
 		return terminal.WithHint(err, "reset it with --no-weekly")
 	}
@@ -207,7 +208,7 @@ func askYes(ctx context.Context, question string) error {
 }
 
 func setWeekly(out io.Writer, state string, keep *time.Duration) error {
-	if err := foldersync.SetWeeklyPeriod(state, keep); err != nil {
+	if err := folderrelay.SetWeeklyPeriod(state, keep); err != nil {
 		return err
 	}
 	printWeekly(out, keep)

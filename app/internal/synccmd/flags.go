@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/relay/client"
@@ -44,7 +45,7 @@ type session struct {
 
 func (f Flags) load(data, dir string) (s *session, err error) {
 	s = &session{Options: foldersync.Options{Dir: dir, Data: data}, state: foldersync.StateDir(data, dir)}
-	if err := appstate.ReadJSON(s.state, foldersync.RelayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := appstate.ReadJSON(s.state, folderrelay.RelayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	switch f.Relay {
@@ -59,8 +60,8 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 			return nil, err
 		}
 	}
-	s.Computer = foldersync.DeviceName(foldersync.RelayFolder(data))
-	s.Relay = foldersync.FindRelay(s.chosen, data, s.state)
+	s.Computer = folderrelay.DeviceName(folderrelay.RelayFolder(data))
+	s.Relay = folderrelay.FindRelay(s.chosen, data, s.state)
 	if f.PassphraseFile != "" {
 		s.Passphrase, err = terminal.ReadSecret(f.PassphraseFile)
 		s.filePassphrase = s.Passphrase
@@ -74,7 +75,7 @@ func (s *session) save(ctx context.Context, key []byte) (err error) {
 		s.unsealed = false
 		s.Key, err = key, folderkey.Save(ctx, s.state, key)
 	}
-	return errors.Join(err, appstate.WriteJSON(s.state, foldersync.RelayFile, s.chosen))
+	return errors.Join(err, appstate.WriteJSON(s.state, folderrelay.RelayFile, s.chosen))
 }
 
 const (
@@ -93,7 +94,7 @@ var hints = []struct {
 	{foldersync.ErrNested, `choose another folder, or first run "hearth sync --forget DIR" for the other one`},
 	{foldersync.ErrInUse, `pause the folder in the window, or stop the other "hearth sync" or the service hearth-sync`},
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
-	{foldersync.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
+	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
 	{foldersync.ErrState, "make room on the data folder's disk, or for a clean-up in the system's temporary folder. If neither is full, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder. If the stream was created again, " +
 		startOver + ".\n        " + forgotten},

@@ -11,6 +11,7 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
@@ -127,7 +128,7 @@ func (s *session) unsealKey(ctx context.Context) error {
 
 // askIfFileWasLost keeps the key of the next stream from a recovery file that a stranger may have.
 func (c *Sync) askIfFileWasLost(ctx context.Context, s *session, out io.Writer) error {
-	coverage, err := foldersync.Coverage(ctx, s.Data)
+	coverage, err := folderrelay.Coverage(ctx, s.Data)
 	if err != nil {
 		return err
 	}

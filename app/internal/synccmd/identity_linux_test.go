@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/recovery"
 )
@@ -19,7 +20,7 @@ func chooseRecoveryFile(t *testing.T, data string) (path, publicKey string) {
 	check(t, err)
 	check(t, file.Create(path))
 
-	_, err = foldersync.ChooseRecoveryKey(t.Context(), data, file.PublicKey(""))
+	_, err = folderrelay.ChooseRecoveryKey(t.Context(), data, file.PublicKey(""))
 	check(t, err)
 	return path, file.PublicKey("")
 }
@@ -57,7 +58,7 @@ func TestMoveAsksWhetherRecoveryFileWasLost(t *testing.T) {
 		c := Sync{Dir: dir, MoveTo: new("moved"), Once: true, Flags: Flags{PassphraseFile: passphrase}}
 		check(t, c.sync(t.Context(), data, newPrinter(io.Discard, os.Stderr)))
 
-		if _, err := foldersync.ChooseRecoveryKey(t.Context(), data, publicKey); (err != nil) != wantLost {
+		if _, err := folderrelay.ChooseRecoveryKey(t.Context(), data, publicKey); (err != nil) != wantLost {
 			t.Errorf("answer %q: choosing the file again: %v", answer, err)
 		}
 	}

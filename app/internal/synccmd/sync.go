@@ -16,6 +16,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/relay/protocol"
@@ -116,7 +117,7 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 	s.printer.format = s.Format
 	defer s.printer.clear()
 
-	weekly := foldersync.Weekly{RelayData: foldersync.RelayFolder(data), OnResult: s.printer.printWeekly}
+	weekly := folderrelay.Weekly{RelayData: folderrelay.RelayFolder(data), OnResult: s.printer.printWeekly}
 	defer weekly.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -219,7 +220,7 @@ func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) 
 		return nil, terminal.WithHint(errors.New("the folder has to join its stream again"), enterPassphrase)
 	}
 	if !known || c.Relay == localRelay {
-		if err := foldersync.UnpinRelay(s.state); err != nil {
+		if err := folderrelay.UnpinRelay(s.state); err != nil {
 			return nil, err
 		}
 	}
@@ -235,7 +236,7 @@ func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) 
 	return folder, err
 }
 
-func (c *Sync) run(ctx context.Context, s *session, folder *foldersync.Folder, weekly *foldersync.Weekly) error {
+func (c *Sync) run(ctx context.Context, s *session, folder *foldersync.Folder, weekly *folderrelay.Weekly) error {
 	if c.Once {
 		defer weekly.Wait()
 		err := syncOnce(ctx, folder)

@@ -1,4 +1,4 @@
-package foldersync
+package folderrelay
 
 import (
 	"errors"

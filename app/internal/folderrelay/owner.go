@@ -1,4 +1,4 @@
-package foldersync
+package folderrelay
 
 import (
 	"context"
@@ -7,31 +7,29 @@ import (
 	"net/http"
 	"time"
 
+	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
 	"hearth/relay/client"
 	"hearth/relay/consolehttp"
 )
 
-// ErrNotOwner means that the given data folder has no owner's rights on the folder's relay.
-var ErrNotOwner = errors.New("only the relay's computer or an administrator can free up space")
-
 // WithCleanup calls do with a clean-up that has the owner's rights of the relay or link that
 // runs on the data folder relayData.
-func WithCleanup(ctx context.Context, o Options, relayData string, do func(*Cleanup) error) error {
+func WithCleanup(ctx context.Context, o foldersync.Options, relayData string, do func(*foldersync.Cleanup) error) error {
 	relay, run, err := remote.AttachOwner(ctx, relayData)
 	if err != nil {
 		return err
 	}
 	if relay == nil {
-		return fmt.Errorf("%w, and no relay is running on %s", ErrNotOwner, relayData)
+		return fmt.Errorf("%w, and no relay is running on %s", foldersync.ErrNotOwner, relayData)
 	}
 	defer relay.Close()
 
 	owner, _ := admin.Adapt(relay)
 	space, err := findSpace(ctx, owner, o)
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); ok && refusal.Status == http.StatusForbidden {
-		return fmt.Errorf("%w; %w", ErrNotOwner, err)
+		return fmt.Errorf("%w; %w", foldersync.ErrNotOwner, err)
 	}
 	if err != nil {
 		return err
@@ -46,10 +44,10 @@ func WithCleanup(ctx context.Context, o Options, relayData string, do func(*Clea
 	// the address in the run file.
 	asOwner := o
 	asOwner.Relay = func() (client.Relay, error) { return client.Relay{URL: run.URL, AccessKey: run.OwnerToken()}, nil }
-	asOwner.space = space
+	asOwner.Space = space
 
-	c, err := OpenCleanup(ctx, asOwner, localOwner{owner: owner, space: space})
-	if errors.Is(err, ErrInUse) {
+	c, err := foldersync.OpenCleanup(ctx, asOwner, localOwner{owner: owner, space: space})
+	if errors.Is(err, foldersync.ErrInUse) {
 		return errors.New("another clean-up of this folder is running")
 	}
 	if err != nil {
@@ -57,82 +55,30 @@ func WithCleanup(ctx context.Context, o Options, relayData string, do func(*Clea
 	}
 
 	if chosen.AccessKey != run.Token {
-		c.checkRelay = func(ctx context.Context, log *replica) error { return checkSameRelay(ctx, o, c.name, log) }
+		c.RequireRelay(o.Relay)
 	}
 
 	err = do(c)
 	return errors.Join(err, c.Close())
 }
 
-// checkSameRelay appends an empty entry to log, and looks for it at the folder's own address. A
-// restored copy of the relay has the same identities, so nothing else tells the two apart.
-func checkSameRelay(ctx context.Context, o Options, name string, log *replica) error {
-	stream, err := o.withDefaults().openStream(ctx, name)
-	if err != nil {
-		return err
-	}
-	defer stream.Close()
-
-	if err := log.stream.Push(encodeEntry(entry{format: format2})); err != nil {
-		return err
-	}
-	if err := log.stream.Flush(ctx); err != nil {
-		return err
-	}
-	if err := log.update(ctx); err != nil {
-		return err
-	}
-
-	cursor, err := log.index.cursor()
-	if err != nil {
-		return err
-	}
-
-	found, err := hasCursor(ctx, stream, cursor)
-	if err == nil && !found {
-		return fmt.Errorf("%w, and the relay here is only a copy of the one with which the folder syncs", ErrNotOwner)
-	}
-	return err
-}
-
 // findSpace returns the space that holds the folder's stream. It compares identities,
 // because the folder may use another space's key, or another relay with a stream of its name.
-func findSpace(ctx context.Context, owner admin.Owner, o Options) (string, error) {
-	x, m, err := openHistory(o.Data, o.Dir)
-	if err != nil {
-		return "", err
-	}
-	defer x.Close()
-
-	cursor, err := x.cursor()
+func findSpace(ctx context.Context, owner admin.Owner, o foldersync.Options) (string, error) {
+	stream, identity, err := foldersync.SyncedStream(o.Data, o.Dir)
 	if err != nil {
 		return "", err
 	}
 
 	for s, err := range admin.AllStreams(ctx, owner) {
-		if err != nil || s.Name == m.Stream && s.Identity == cursor.Stream.String() {
+		if err != nil || s.Name == stream && s.Identity == identity.String() {
 			return s.Space, err
 		}
 	}
-	return "", fmt.Errorf("%w, and the relay here does not hold the folder %q as it was last synced", ErrNotOwner, m.Stream)
+	return "", fmt.Errorf("%w, and the relay here does not hold the folder %q as it was last synced", foldersync.ErrNotOwner, stream)
 }
 
-// BackupExpiry says in sentences how long the relay's backups keep what the clean-up removes.
-func (c *Cleanup) BackupExpiry(ctx context.Context) string {
-	l, ok := c.owner.(localOwner)
-	if !ok {
-		return admin.UnknownExpiry
-	}
-
-	folder, folderErr := l.owner.Backups(ctx)
-	offsite, offsiteErr := l.owner.Offsite(ctx)
-	if folderErr != nil || offsiteErr != nil {
-		return admin.UnknownExpiry
-	}
-	return admin.DescribeExpiry(folder, offsite.Backups)
-}
-
-// localOwner implements [Owner] for one space.
+// localOwner implements [foldersync.Owner] for one space.
 type localOwner struct {
 	owner admin.Owner
 	space string
@@ -157,4 +103,13 @@ func (l localOwner) ProtectedBlobs(ctx context.Context, stream string) ([]client
 		return nil, nil // an earlier release does not tell
 	}
 	return ids, err
+}
+
+func (l localOwner) BackupExpiry(ctx context.Context) string {
+	folder, folderErr := l.owner.Backups(ctx)
+	offsite, offsiteErr := l.owner.Offsite(ctx)
+	if folderErr != nil || offsiteErr != nil {
+		return admin.UnknownExpiry
+	}
+	return admin.DescribeExpiry(folder, offsite.Backups)
 }

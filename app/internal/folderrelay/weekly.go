@@ -1,4 +1,4 @@
-package foldersync
+package folderrelay
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/app/internal/appstate"
+	"hearth/app/internal/foldersync"
 	"hearth/internal/clock"
 	"hearth/relay/client"
 )
@@ -72,8 +73,8 @@ type Weekly struct {
 
 // Start begins a clean-up if one is due, and s follows a pass that has succeeded or has only
 // found the relay full. Call it with each status, and the folder's current stream and key.
-func (w *Weekly) Start(ctx context.Context, o Options, s Status) {
-	synced := s.Phase == Idle || errors.Is(s.Err, client.ErrQuota)
+func (w *Weekly) Start(ctx context.Context, o foldersync.Options, s foldersync.Status) {
+	synced := s.Phase == foldersync.Idle || errors.Is(s.Err, client.ErrQuota)
 	if !synced || time.Now().Before(w.next) || w.running.Load() {
 		return
 	}
@@ -85,9 +86,9 @@ func (w *Weekly) Start(ctx context.Context, o Options, s Status) {
 		defer w.running.Store(false)
 		var freed int64
 		var notice error
-		due, err := applyWeekly(StateDir(o.Data, o.Dir), clock.Now(), func(keep time.Duration) error {
-			return WithCleanup(ctx, o, w.RelayData, func(c *Cleanup) (err error) {
-				freed, notice, err = c.runUnattended(ctx, keep)
+		due, err := applyWeekly(foldersync.StateDir(o.Data, o.Dir), clock.Now(), func(keep time.Duration) error {
+			return WithCleanup(ctx, o, w.RelayData, func(c *foldersync.Cleanup) (err error) {
+				freed, notice, err = c.RunUnattended(ctx, keep)
 				return err
 			})
 		})
@@ -102,27 +103,6 @@ func (w *Weekly) Start(ctx context.Context, o Options, s Status) {
 			w.OnResult(freed, nil)
 		}
 	})
-}
-
-// runUnattended applies a saved period, which counts as confirmed. notice says what it has left
-// for the user, which another attempt would not change.
-func (c *Cleanup) runUnattended(ctx context.Context, keep time.Duration) (freed int64, notice, err error) {
-	plan, err := c.Plan(ctx, Policy{Keep: &keep})
-	if err != nil {
-		return 0, nil, err
-	}
-
-	if len(plan.Marked) > 0 {
-		notice = fmt.Errorf(`the weekly clean-up has kept versions that were marked for removal elsewhere, such as of %q; `+
-			`review them with "hearth cleanup" or Free up space`, plan.Marked[0])
-	}
-
-	plan.decision.EndsMassChanges = false // nobody has seen them
-	freed, err = c.Run(ctx, plan, nil)
-	if errors.Is(err, errPurgeIncomplete) {
-		return freed, errors.Join(notice, err), nil
-	}
-	return freed, notice, err
 }
 
 // Wait waits for a running clean-up.

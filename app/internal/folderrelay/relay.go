@@ -1,7 +1,10 @@
-package foldersync
+// Package folderrelay connects a synced folder to the relay or link that runs on this computer,
+// also with the owner's rights for a clean-up.
+package folderrelay
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,8 +13,10 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
+	"hearth/app/internal/foldersync"
 	"hearth/app/internal/link"
 	"hearth/app/internal/remote"
+	"hearth/internal/admin"
 	"hearth/relay/client"
 	"hearth/relay/durable"
 )
@@ -25,7 +30,7 @@ const RelayFile = "relay.json"
 // ErrOtherRelay means that a link has started, ended or changed since the last sync.
 var ErrOtherRelay = errors.New("this computer now uses a different relay than the folder, or other data on it")
 
-// LocalRelay returns an [Options.Relay] for the relay or link that runs on a data folder.
+// LocalRelay returns an [foldersync.Options.Relay] for the relay or link that runs on a data folder.
 // It pins the first relay in the existing directory state, and returns [ErrOtherRelay] for
 // any other, which would look wiped and receive the whole folder. A pass cannot cross over
 // either, because the token changes with the relay.
@@ -58,7 +63,7 @@ func runningRelay(data string) (relay client.Relay, upstream string, err error) 
 	return client.Relay{URL: run.URL, AccessKey: run.Token}, run.Upstream, nil
 }
 
-// FindRelay returns an [Options.Relay] for the chosen URL, else for the relay or link of
+// FindRelay returns an [foldersync.Options.Relay] for the chosen URL, else for the relay or link of
 // [RelayFolder], else for the default port. It never falls back from a stopped relay to another one.
 func FindRelay(chosen client.Relay, data, state string) func() (client.Relay, error) {
 	folder := RelayFolder(data)
@@ -85,20 +90,37 @@ func hasRunRelay(folder string) bool {
 	return err == nil
 }
 
-// relay returns the relay with which the folder syncs.
-func (r Remembered) relay(data string) (client.Relay, error) {
+// Coverage calls [foldersync.Coverage] with the relays of this computer.
+func Coverage(ctx context.Context, data string) (admin.Coverage, error) {
+	return foldersync.Coverage(ctx, data, finder{data})
+}
+
+// ChooseRecoveryKey calls [foldersync.ChooseRecoveryKey] with the relays of this computer.
+func ChooseRecoveryKey(ctx context.Context, data, publicKey string) (admin.Coverage, error) {
+	return foldersync.ChooseRecoveryKey(ctx, data, finder{data}, publicKey)
+}
+
+// finder implements [foldersync.RelayFinder] for a data folder.
+type finder struct{ data string }
+
+func (f finder) Running() (client.Relay, error) {
+	relay, _, err := runningRelay(RelayFolder(f.data))
+	return relay, err
+}
+
+func (f finder) ForFolder(state string) (client.Relay, error) {
 	var chosen client.Relay
-	err := appstate.ReadJSON(r.state, RelayFile, &chosen)
+	err := appstate.ReadJSON(state, RelayFile, &chosen)
 	if errors.Is(err, fs.ErrNotExist) { // only the window has synced it
-		return LocalRelay(data, r.state)()
+		return LocalRelay(f.data, state)()
 	}
 	if err != nil {
 		return client.Relay{}, err
 	}
-	return FindRelay(chosen, data, r.state)()
+	return FindRelay(chosen, f.data, state)()
 }
 
-// DeviceName returns an [Options.Computer] for the name that the relay on a data folder has in
+// DeviceName returns an [foldersync.Options.Computer] for the name that the relay on a data folder has in
 // its settings, or that the linked relay has for this device.
 func DeviceName(data string) func() string {
 	return func() string {
@@ -113,3 +135,17 @@ func DeviceName(data string) func() string {
 
 // UnpinRelay lets [LocalRelay] accept the next relay that it finds.
 func UnpinRelay(state string) error { return appstate.Remove(filepath.Join(state, pinFile)) }
+
+// RepinToLocal makes [LocalRelay] accept the data folder's own relay for the folders that are
+// pinned to upstream. Call it after that relay was restored there.
+func RepinToLocal(data, upstream string) error {
+	folders, err := foldersync.List(data)
+	for _, f := range folders {
+		file := filepath.Join(f.StateDir(), pinFile)
+		pinned, _ := durable.ReadFile(file) // LocalRelay reports the error
+		if string(pinned) == upstream {
+			err = errors.Join(err, durable.WriteFile(file, nil))
+		}
+	}
+	return err
+}
