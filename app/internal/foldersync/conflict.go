@@ -4,12 +4,28 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 	"time"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/relay/console"
+)
+
+const (
+	// conflictTag identifies conflict copies. The index's schema depends on it.
+	conflictTag = " (conflict from "
+
+	maxNamePart = 32 // bytes of the computer name and of the extension in a copy's name
+)
+
+var (
+	notPortable  = regexp.MustCompile(`[^\pL\pN_.-]+`)
+	conflictPart = regexp.MustCompile(` \(conflict from [^ /]* \d+-\d\d-\d\d \d\d\.\d\d(?: #\d+)?\)(\.[^./]*)?$`)
 )
 
 // Conflicts describes the copies from [Status.Conflicts] that still exist. It needs no relay,
@@ -40,7 +56,7 @@ func describeConflict(x *index, t *tree, name string) (c admin.Conflict, err err
 		return c, err
 	}
 
-	original, err := t.findOriginal(name)
+	original, err := findOriginal(t, name)
 	if err != nil {
 		return c, err
 	}
@@ -79,7 +95,7 @@ func ResolveConflict(ctx context.Context, o Options, name string, keepCopy bool)
 	}
 	defer t.root.Close()
 
-	original, err := t.findOriginal(name)
+	original, err := findOriginal(t, name)
 	if err != nil {
 		return err
 	}
@@ -135,7 +151,7 @@ func (r *replica) isRestorable(ctx context.Context, l local, next record) (bool,
 }
 
 // findOriginal is like conflictOriginal, but completes a truncated name from the directory.
-func (t *tree) findOriginal(name string) (string, error) {
+func findOriginal(t *tree, name string) (string, error) {
 	original := conflictOriginal(name)
 	if original == name {
 		return "", fmt.Errorf("%s is not a conflict copy", name)
@@ -189,4 +205,32 @@ func openSynced(data, dir string, x *index) (*tree, error) {
 		return nil, err
 	}
 	return openTree(dir, MaxFileSizeLimit, x.chunking)
+}
+
+// conflictName returns the nth candidate, from 1, for the path of a conflict copy of r.
+func conflictName(r record, n int) string {
+	dir, name := path.Split(r.Path)
+	ext := path.Ext(name)
+	if ext == name || len(ext) > maxNamePart {
+		ext = ""
+	}
+	suffix := conflictTag + escape.Truncate(notPortable.ReplaceAllString(r.Computer, "-"), maxNamePart) +
+		time.Unix(0, r.Modified).Format(" 2006-01-02 15.04")
+	if n > 1 {
+		suffix += fmt.Sprintf(" #%d", n)
+	}
+	suffix += ")" + ext
+	return norm.NFC.String(dir + escape.Truncate(strings.TrimSuffix(name, ext), maxName-len(suffix)) + suffix)
+}
+
+// conflictOriginal returns the path of the file of which name is a conflict copy, or else name.
+// The result can be a prefix of a very long name.
+func conflictOriginal(name string) string { return conflictPart.ReplaceAllString(name, "$1") }
+
+// firstOriginal is like conflictOriginal, but also follows a copy of a copy.
+func firstOriginal(name string) string {
+	for strings.Contains(name, conflictTag) && conflictPart.MatchString(name) {
+		name = conflictOriginal(name)
+	}
+	return name
 }

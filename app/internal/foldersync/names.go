@@ -9,12 +9,9 @@ import (
 	"path"
 	"regexp"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
-
-	"hearth/internal/escape"
 )
 
 const (
@@ -22,19 +19,11 @@ const (
 	tempPrefix = markerName + "-tmp-"
 	partPrefix = tempPrefix + "part-" // of a download that can be resumed
 
-	// conflictTag identifies conflict copies. The index's schema depends on it.
-	conflictTag = " (conflict from "
-
-	maxName     = 255  // bytes; the limit of common file systems
-	maxPath     = 4096 // bytes
-	maxNamePart = 32   // bytes of the computer name and of the extension in a copy's name
+	maxName = 255  // bytes; the limit of common file systems
+	maxPath = 4096 // bytes
 )
 
-var (
-	windowsInvalid = regexp.MustCompile(`(?i)[<>:"\\|?*\x00-\x1f]|[. ](/|$)|(^|/)(con|prn|aux|nul|conin\$|conout\$|(com|lpt)[1-9¹²³]) *(\.|/|$)`)
-	notPortable    = regexp.MustCompile(`[^\pL\pN_.-]+`)
-	conflictPart   = regexp.MustCompile(` \(conflict from [^ /]* \d+-\d\d-\d\d \d\d\.\d\d(?: #\d+)?\)(\.[^./]*)?$`)
-)
+var windowsInvalid = regexp.MustCompile(`(?i)[<>:"\\|?*\x00-\x1f]|[. ](/|$)|(^|/)(con|prn|aux|nul|conin\$|conout\$|(com|lpt)[1-9¹²³]) *(\.|/|$)`)
 
 // isReserved reports whether name is a marker or a temporary file. These are never synced.
 func isReserved(name string) bool {
@@ -68,36 +57,8 @@ func checkPath(name string) error {
 	return nil
 }
 
-// conflictName returns the nth candidate, from 1, for the path of a conflict copy of r.
-func conflictName(r record, n int) string {
-	dir, name := path.Split(r.Path)
-	ext := path.Ext(name)
-	if ext == name || len(ext) > maxNamePart {
-		ext = ""
-	}
-	suffix := conflictTag + escape.Truncate(notPortable.ReplaceAllString(r.Computer, "-"), maxNamePart) +
-		time.Unix(0, r.Modified).Format(" 2006-01-02 15.04")
-	if n > 1 {
-		suffix += fmt.Sprintf(" #%d", n)
-	}
-	suffix += ")" + ext
-	return norm.NFC.String(dir + escape.Truncate(strings.TrimSuffix(name, ext), maxName-len(suffix)) + suffix)
-}
-
 // within reports whether name is dir or is below it.
 func within(name, dir string) bool {
 	rest, ok := strings.CutPrefix(name, dir)
 	return dir == "." || ok && (rest == "" || rest[0] == '/')
-}
-
-// conflictOriginal returns the path of the file of which name is a conflict copy, or else name.
-// The result can be a prefix of a very long name.
-func conflictOriginal(name string) string { return conflictPart.ReplaceAllString(name, "$1") }
-
-// firstOriginal is like conflictOriginal, but also follows a copy of a copy.
-func firstOriginal(name string) string {
-	for strings.Contains(name, conflictTag) && conflictPart.MatchString(name) {
-		name = conflictOriginal(name)
-	}
-	return name
 }
