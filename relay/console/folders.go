@@ -78,6 +78,7 @@ type FileProblem struct {
 	Purged        bool // the content was purged, so it is not uploaded automatically
 	TooLarge      bool // skipped for its size
 	OnlyHere      bool // skipped although the user may believe that the relay has its content
+	NoSpace       bool // a notice about the files that do not fit on the disk; Path is "."
 }
 
 // FileVersion is a version of a file. Path is relative and uses slashes.

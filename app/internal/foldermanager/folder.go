@@ -177,6 +177,16 @@ func (f *folder) report(s foldersync.Status) {
 		next.Conflicts = s.Conflicts
 	}
 
+	// A pass can end while large files still move. A failed pass lists no problems.
+	if s.Phase == foldersync.Idle || s.Phase == foldersync.Syncing && s.Downloaded {
+		next.Problems = nil
+		for _, p := range s.Problems {
+			next.Problems = append(next.Problems, console.FileProblem{
+				Path: p.Path, Message: p.Message, Skipped: p.Skipped, Purged: p.Purged, TooLarge: p.TooLarge, OnlyHere: p.OnlyHere,
+			})
+		}
+	}
+
 	switch s.Phase {
 	case foldersync.Syncing:
 		f.track(s, time.Now())
@@ -184,10 +194,6 @@ func (f *folder) report(s foldersync.Status) {
 	case foldersync.Idle:
 		f.track(s, time.Now())
 		next.LastSync = s.LastSync
-		next.Problems = nil
-		for _, p := range s.Problems {
-			next.Problems = append(next.Problems, console.FileProblem(p))
-		}
 		f.publish(next, console.FolderUpToDate, "")
 	case foldersync.Retrying:
 		f.status.Store(&next)

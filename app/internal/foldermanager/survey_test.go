@@ -184,16 +184,30 @@ func TestTransferIsSteady(t *testing.T) {
 		}
 		s.DoneBytes += []int64{100, 10}[min(second/60, 1)]
 	}
+}
 
-	// The buffers take 2,000 bytes at once, and the line 100 per second.
-	f.endTransfer()
-	f.track(foldersync.Status{TotalBytes: 8500}, at(200))
-	for second := range 6 {
-		f.track(foldersync.Status{DoneBytes: 2000 + 100*int64(second), TotalBytes: 8500}, at(200.1+float64(second)))
+func TestPassEndsDuringTransfer(t *testing.T) {
+	f := newFixture(t)
+	check(t, f.Pause(f.dir))
+	folder := f.folders[0]
+	want := func(n int) {
+		t.Helper()
+		got := f.List()[0]
+		details := f.Details(f.dir)
+		if len(got.Problems) != n || len(got.Conflicts) != n || len(details.MassChanges) != n {
+			t.Errorf("got %+v and %+v, want %d of each notice", got, details, n)
+		}
 	}
-	if left := f.transfer.left(at(205.1)).Round(time.Second); left != time.Minute {
-		t.Errorf("after a burst: %v left, want a minute", left)
-	}
+
+	folder.report(foldersync.Status{
+		Phase: foldersync.Syncing, TotalBytes: 100, Downloaded: true,
+		Problems: []foldersync.Problem{{Path: "link"}}, Conflicts: []string{"copy"}, MassChanges: []admin.MassChange{{Number: 1}},
+	})
+	want(1)
+	folder.report(foldersync.Status{Phase: foldersync.Syncing, DoneBytes: 10, TotalBytes: 100})
+	want(1)
+	folder.report(foldersync.Status{Phase: foldersync.Syncing, DoneBytes: 20, TotalBytes: 100, Downloaded: true})
+	want(0)
 }
 
 func TestLinkedComputerUsesItsDeviceName(t *testing.T) {

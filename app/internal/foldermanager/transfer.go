@@ -76,12 +76,9 @@ func (t *transfer) advance(s foldersync.Status, now time.Time) {
 	t.last = s
 	t.end = time.Time{}
 
-	latest := sample{now, s.EarlierBytes + s.DoneBytes}
-	switch {
-	case t.older.time.Sub(t.start) < showAfter: // the first bytes only fill the upload's buffers
-		t.older, t.newer = latest, latest
-	case now.Sub(t.newer.time) >= speedPeriod:
-		t.older, t.newer = t.newer, latest
+	if now.Sub(t.newer.time) >= speedPeriod {
+		t.older = t.newer
+		t.newer = sample{now, s.EarlierBytes + s.DoneBytes}
 	}
 }
 
