@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -227,17 +226,6 @@ func (f *Folder) LeftBehind() (versions, deleted int, err error) {
 	return versions, deleted, err
 }
 
-// mover copies a folder from one stream to another.
-type mover struct {
-	*Folder
-	from, to *replica
-	tree     *tree
-	packer   *packer
-	entries  *entryWriter
-	heads    []record // the current batch
-	bytes    int64
-}
-
 // copyTo copies the folder until the entry that ends the old stream follows all copied ones.
 func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream) error {
 	if err := target.EnableBlobs(ctx); err != nil {
@@ -261,7 +249,10 @@ func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream)
 	}
 	defer t.root.Close()
 
-	m := &mover{Folder: f, from: f.newReplica(), to: newReplica(x, target), tree: t, entries: newEntryWriter(format2)}
+	m := &mover{
+		from: f.newReplica(), to: newReplica(x, target), tree: t, entries: newEntryWriter(format2),
+		progress: &f.progress, crashPoint: f.crashPoint,
+	}
 	m.packer = newPacker(m.to, blobSize)
 	defer m.packer.wait()
 
@@ -283,139 +274,4 @@ func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream)
 		}
 	}
 	return errBusy
-}
-
-// copyAfter copies the versions after a position, and the heads that the new stream lacks.
-func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
-	if err := m.from.pull(ctx); err != nil {
-		return err
-	}
-	if err := m.to.pull(ctx); err != nil {
-		return err
-	}
-
-	purges, err := m.db.purges("true")
-	if err != nil {
-		return err
-	}
-	m.entries.addPurges(purges)
-
-	if err := m.copyHistory(ctx, seq); err != nil {
-		return err
-	}
-
-	m.progress.restart()
-	if err := m.db.heads(func(head record) error { m.progress.expect(0, head.size()); return nil }); err != nil {
-		return err
-	}
-
-	err = m.db.heads(func(head record) error {
-		if f, err := m.to.index.file(head.Path); err != nil || f.head.Vector.includes(head.Vector) {
-			return err
-		}
-		m.heads = append(m.heads, head)
-		m.bytes += head.size()
-		if len(m.heads) < batchFiles && m.bytes < maxBatchBytes {
-			return nil
-		}
-		return m.copyHeads(ctx)
-	})
-	if err != nil {
-		return err
-	}
-	return m.copyHeads(ctx)
-}
-
-// copyHistory copies the versions after a position. It keeps those of different entries apart,
-// because changes and mass changes are derived from positions.
-func (m *mover) copyHistory(ctx context.Context, after uint64) error {
-	size := 0
-	return m.db.versionsAfter(after, func(v record, seq uint64) error {
-		if seq != after {
-			m.entries.closeEntry()
-			after = seq
-		}
-
-		m.entries.addHistory(v)
-		size += len(v.Path) + (1+len(v.Chunks))*pieceBytes
-		if size < batchEntries*entrySize {
-			return nil
-		}
-
-		size = 0
-		return m.to.send(ctx, m.entries)
-	})
-}
-
-// copyHeads copies the batch. It takes the content from the folder where it can.
-func (m *mover) copyHeads(ctx context.Context) error {
-	var missing []hash
-	for _, head := range m.heads {
-		hashes, err := m.copyLocal(ctx, head)
-		if err != nil {
-			return err
-		}
-		missing = append(missing, hashes...)
-	}
-
-	if err := m.from.fetch(ctx, missing, func(h hash, data []byte) error { return m.store(ctx, h, data) }); err != nil {
-		return err
-	}
-	if err := m.packer.finish(ctx); err != nil {
-		return err
-	}
-
-	for _, head := range m.heads {
-		complete, err := m.to.index.hasChunks(head, m.packer.chunks)
-		if err != nil {
-			return err
-		}
-		if !complete {
-			return failFile(head.Path, errLost)
-		}
-		m.entries.addRecord(head)
-	}
-
-	m.crashPoint()
-	if err := m.to.send(ctx, m.entries); err != nil {
-		return err
-	}
-
-	m.heads = nil
-	m.bytes = 0
-	clear(m.packer.chunks)
-	return m.to.pull(ctx)
-}
-
-// copyLocal copies the chunks of head that its file still holds, and returns the others.
-func (m *mover) copyLocal(ctx context.Context, head record) (missing []hash, err error) {
-	var file *os.File // reading fails while it is nil
-	if at, _ := m.tree.lookup(head.Path); at.isFile() && !isPlaceholder(at.info) {
-		file, _ = m.tree.root.Open(at.disk)
-		defer file.Close()
-	}
-
-	var data []byte
-	for offset, c := range head.extents() {
-		_, found, err := m.to.locate(c.Hash)
-		if err != nil {
-			return nil, err
-		}
-		if found {
-			m.progress.advance(int64(c.Size))
-			continue
-		}
-
-		if data, err = readChunk(data, file, offset, c); err != nil {
-			missing = append(missing, c.Hash)
-		} else if err := m.store(ctx, c.Hash, data); err != nil {
-			return nil, err
-		}
-	}
-	return missing, nil
-}
-
-func (m *mover) store(ctx context.Context, h hash, data []byte) error {
-	m.progress.advance(int64(len(data)))
-	return m.packer.add(ctx, h, data)
 }
