@@ -54,39 +54,6 @@ func readSealState(state string) (s sealState) {
 	return s
 }
 
-// sealSchedule says when a sync next looks for its entry. The zero value means now.
-type sealSchedule struct {
-	chosen string // the public key of the last attempt
-	next   time.Time
-}
-
-// sealIfDue seals the folder's key to the chosen public key while that is the relay's recipient.
-// A failure only leaves the folder uncovered, which [Coverage] reports.
-func (f *Folder) sealIfDue(ctx context.Context) {
-	chosen, _ := ChosenKey(f.options.Data)
-	if chosen == "" || chosen == f.sealing.chosen && time.Now().Before(f.sealing.next) {
-		return
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
-	defer cancel()
-
-	recipient, err := relayRecipient(ctx, f.relay)
-	if err == nil && recipient != chosen {
-		err = errVeto
-	}
-	if err == nil {
-		s := sealer{data: f.options.Data, state: f.state, dir: f.options.Dir, stream: f.options.Stream, relay: f.relay}
-		err = s.seal(ctx, f.Key(), chosen)
-	}
-
-	delay := sealInterval
-	if isAny(err, errVeto, client.ErrUnavailable, client.ErrQuota, context.DeadlineExceeded) {
-		delay = sealRetry
-	}
-	f.sealing = sealSchedule{chosen: chosen, next: time.Now().Add(delay)}
-}
-
 // relayRecipient returns the public key of the relay's backups, or "" if it names none.
 func relayRecipient(ctx context.Context, relay client.Relay) (string, error) {
 	answer, err := askRecovery(ctx, relay, recovery.Stream)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -24,8 +23,6 @@ import (
 
 // ErrNotCovered means that the recovery file does not open a folder.
 var ErrNotCovered = errors.New("the recovery file does not open this folder")
-
-var errUnconfirmed = errors.New("the directory is not empty, and anyone with write access can have created the folder; confirm its creator first")
 
 // SealedKey is the key of a stream, from an entry that a recovery file opens.
 type SealedKey struct {
@@ -280,35 +277,6 @@ func (s *SealedFolder) readLog(ctx context.Context, relay client.Relay) error {
 		if s.Created.IsZero() && len(e.Records) > 0 && decoding.Unmarshal(e.Records[0], &first) == nil {
 			s.Creator = first.Computer
 			s.Created = time.Unix(first.Synced, 0)
-		}
-	}
-	return nil
-}
-
-// adoptSealed completes a join with [Options.Sealed], before anything is written to the folder.
-func (f *Folder) adoptSealed(ctx context.Context) error {
-	s := f.options.Sealed
-	if s == nil {
-		return nil
-	}
-
-	if _, err := s.key.try(ctx, f.relay); err != nil {
-		return err
-	}
-
-	if f.options.Confirm == nil {
-		entries, err := os.ReadDir(f.options.Dir)
-		if err != nil {
-			return err
-		}
-		if slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() != markerName }) {
-			return errUnconfirmed
-		}
-	}
-
-	for name, key := range s.key.earlier {
-		if err := saveKey(f.state, s.Stream, f.client, name, key); err != nil {
-			return err
 		}
 	}
 	return nil

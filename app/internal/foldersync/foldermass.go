@@ -1,0 +1,131 @@
+package foldersync
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"hearth/app/internal/appstate"
+	"hearth/internal/admin"
+)
+
+// massWatch remembers the last search for mass changes.
+type massWatch struct {
+	announced, end uint64
+	suspects       []admin.MassChange
+}
+
+// findMassChanges updates [Status.MassChanges]. It looks at the files with recent versions
+// first. Only the whole log tells renames and the numbers of changes.
+func (f *Folder) findMassChanges() error {
+	if err := f.restoreUnannounced(); err != nil {
+		return err
+	}
+
+	announced, end, err := f.db.announced()
+	if err != nil || announced == f.mass.announced && end == f.mass.end {
+		return err
+	}
+
+	recent, err := f.db.readTimeline(recentlyReplaced, announced)
+	if err != nil {
+		return err
+	}
+
+	suspects, err := recent.massChanges(f.db, announced)
+	if err != nil {
+		return err
+	}
+
+	if len(suspects) == 0 {
+		f.status.MassChanges = nil
+	} else if !slices.Equal(suspects, f.mass.suspects) {
+		all, err := f.db.timeline()
+		if err != nil {
+			return err
+		}
+		found, err := all.massChanges(f.db, announced)
+		if err != nil {
+			return err
+		}
+		f.status.MassChanges = found
+	}
+
+	next := end
+	for _, b := range recent.bursts(announced) {
+		if len(f.status.MassChanges) > 0 || time.Since(time.Unix(b.last.Synced, 0)) < burstPatience {
+			next = min(next, b.first.seq-1)
+		}
+	}
+
+	f.mass = massWatch{announced: next, end: end, suspects: suspects}
+	return f.db.setAnnounced(next)
+}
+
+// unannouncedFile, in the state directory, carries the notices across a move, which changes all
+// positions. It names the first version that may belong to one.
+const unannouncedFile = "unannounced.json"
+
+type versionRef struct {
+	Path   string `json:"path"`
+	Vector vector `json:"vector"`
+}
+
+func (f *Folder) saveUnannounced() error {
+	announced, _, err := f.db.announced()
+	if err != nil {
+		return err
+	}
+
+	var first versionRef
+	err = f.db.versionsAfter(announced, func(v record, _ uint64) error {
+		first = versionRef{Path: v.Path, Vector: v.Vector}
+		return fs.SkipAll
+	})
+	if !errors.Is(err, fs.SkipAll) {
+		return err
+	}
+	return appstate.WriteJSON(f.state, unannouncedFile, first)
+}
+
+func (f *Folder) restoreUnannounced() error {
+	var first versionRef
+	err := appstate.ReadJSON(f.state, unannouncedFile, &first)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrState, err)
+	}
+
+	err = f.db.versions(first.Path, func(v record, seq uint64) error {
+		if !maps.Equal(v.Vector, first.Vector) {
+			return nil
+		}
+		return f.db.exec("UPDATE folder SET announced = min(announced, ?)", seq-1)
+	})
+	if err != nil {
+		return err
+	}
+	return appstate.Remove(filepath.Join(f.state, unannouncedFile))
+}
+
+// DismissMassChanges ends the announcement of the mass changes so far. It works during a sync,
+// whose status follows at the next pass.
+func DismissMassChanges(data, dir string) error {
+	x, _, err := openHistory(data, dir)
+	if err != nil {
+		return err
+	}
+	defer x.Close()
+
+	cursor, err := x.cursor()
+	if err != nil {
+		return err
+	}
+	return x.setAnnounced(cursor.Seq)
+}

@@ -1,0 +1,75 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"hearth/relay/client"
+)
+
+// sealSchedule says when a sync next looks for its entry. The zero value means now.
+type sealSchedule struct {
+	chosen string // the public key of the last attempt
+	next   time.Time
+}
+
+// sealIfDue seals the folder's key to the chosen public key while that is the relay's recipient.
+// A failure only leaves the folder uncovered, which [Coverage] reports.
+func (f *Folder) sealIfDue(ctx context.Context) {
+	chosen, _ := ChosenKey(f.options.Data)
+	if chosen == "" || chosen == f.sealing.chosen && time.Now().Before(f.sealing.next) {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+	defer cancel()
+
+	recipient, err := relayRecipient(ctx, f.relay)
+	if err == nil && recipient != chosen {
+		err = errVeto
+	}
+	if err == nil {
+		s := sealer{data: f.options.Data, state: f.state, dir: f.options.Dir, stream: f.options.Stream, relay: f.relay}
+		err = s.seal(ctx, f.Key(), chosen)
+	}
+
+	delay := sealInterval
+	if isAny(err, errVeto, client.ErrUnavailable, client.ErrQuota, context.DeadlineExceeded) {
+		delay = sealRetry
+	}
+	f.sealing = sealSchedule{chosen: chosen, next: time.Now().Add(delay)}
+}
+
+var errUnconfirmed = errors.New("the directory is not empty, and anyone with write access can have created the folder; confirm its creator first")
+
+// adoptSealed completes a join with [Options.Sealed], before anything is written to the folder.
+func (f *Folder) adoptSealed(ctx context.Context) error {
+	s := f.options.Sealed
+	if s == nil {
+		return nil
+	}
+
+	if _, err := s.key.try(ctx, f.relay); err != nil {
+		return err
+	}
+
+	if f.options.Confirm == nil {
+		entries, err := os.ReadDir(f.options.Dir)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() != markerName }) {
+			return errUnconfirmed
+		}
+	}
+
+	for name, key := range s.key.earlier {
+		if err := saveKey(f.state, s.Stream, f.client, name, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,109 @@
+package foldersync
+
+import (
+	"slices"
+
+	"hearth/internal/admin"
+)
+
+// bursts returns the bursts after a position.
+func (t *timeline) bursts(after uint64) (bursts []*burst) {
+	open := make(map[uint64]*burst)     // by device, because computers can share a name
+	losers := make(map[string][]*burst) // by path
+	for _, s := range t.steps {
+		returns := false
+		for _, b := range losers[s.Path] {
+			if l := b.lost[s.Path]; l != nil && (s.Restored || s.sameContent(l.content)) {
+				delete(b.lost, s.Path)
+				returns = true
+			}
+		}
+		if s.seq <= after || s.Restored || returns || len(s.previous.Chunks) == 0 || s.sameContent(s.previous.record) {
+			continue
+		}
+
+		b := open[s.device()]
+		if b == nil || b.endsBefore(s) {
+			b = &burst{first: s, lost: make(map[string]*loss)}
+			open[s.device()] = b
+			bursts = append(bursts, b)
+		}
+
+		b.last = s
+		if b.lost[s.Path] == nil && !s.renamed {
+			b.lost[s.Path] = &loss{content: s.previous.record}
+			losers[s.Path] = append(losers[s.Path], b)
+		}
+		if l := b.lost[s.Path]; l != nil {
+			l.deleted = s.Kind != kindFile
+		}
+	}
+	return bursts
+}
+
+// series returns the changes that an undo of first covers: all of the mass change that it starts,
+// or else only itself.
+func (t *timeline) series(x *index, first *change) (map[*change]bool, error) {
+	series := map[*change]bool{first: true}
+	rest := &timeline{steps: t.steps[first.steps[0].index:]}
+	bursts := rest.bursts(0)
+	i := slices.IndexFunc(bursts, func(b *burst) bool { return b.first.change == first })
+	if i < 0 {
+		return series, nil
+	}
+
+	b := bursts[i]
+	_, mass, err := b.massChange(x)
+	if !mass {
+		return series, err
+	}
+
+	changes := []*change{first}
+	for _, s := range t.steps[b.first.index : b.last.index+1] {
+		if !series[s.change] && s.device() == b.first.device() {
+			series[s.change] = true
+			changes = append(changes, s.change)
+		}
+	}
+
+	for _, c := range laterWork(changes) {
+		delete(series, c)
+	}
+	return series, nil
+}
+
+// laterWork returns the last changes of a burst if they are a few edits that follow a large change
+// after a pause. They are ordinary work, like those before one.
+func laterWork(changes []*change) (work []*change) {
+	if !slices.ContainsFunc(changes, func(c *change) bool { return c.replaced >= minMassFiles }) {
+		return nil
+	}
+
+	replaced := 0
+	for i := len(changes) - 1; i > 0; i-- {
+		replaced += changes[i].replaced
+		if replaced >= minMassFiles {
+			break
+		}
+
+		previous := changes[i-1].steps
+		if changes[i].steps[0].isApartFrom(previous[len(previous)-1]) {
+			work = changes[i:]
+		}
+	}
+	return work
+}
+
+// massChanges returns the mass changes after a position.
+func (t *timeline) massChanges(x *index, after uint64) (found []admin.MassChange, err error) {
+	for _, b := range t.bursts(after) {
+		m, mass, err := b.massChange(x)
+		if err != nil {
+			return nil, err
+		}
+		if mass {
+			found = append(found, m)
+		}
+	}
+	return found, nil
+}
