@@ -1,12 +1,17 @@
 package client
 
 import (
+	"bufio"
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -165,4 +170,41 @@ func FuzzBlobPage(f *testing.F) {
 			last = b.ID.String()
 		}
 	})
+}
+
+// A body that stalls or is cut off on the way says nothing against the request.
+func TestIncompleteBodyIsTemporary(t *testing.T) {
+	f := newFixture(t)
+	s := open(t, f.options("secret"))
+	f.inject(func(w http.ResponseWriter, r *http.Request, _ http.Handler) {
+		conn, err := net.Dial("tcp", strings.TrimPrefix(f.relay.Load().URL, "http://"))
+		check(t, err)
+		defer conn.Close()
+
+		var request bytes.Buffer
+		check(t, r.Write(&request))
+		_, err = conn.Write(request.Bytes()[:request.Len()-1])
+		check(t, err)
+		check(t, conn.(*net.TCPConn).CloseWrite())
+
+		resp, err := http.ReadResponse(bufio.NewReader(conn), r)
+		check(t, err)
+		defer resp.Body.Close()
+		w.WriteHeader(resp.StatusCode)
+		_, err = io.Copy(w, resp.Body)
+		check(t, err)
+	})
+
+	_, putErr := s.PutBlob(t.Context(), make([]byte, 1000))
+	appendErr := s.remote.call(t.Context(), http.MethodPost, s.remote.entriesPath(), make([]byte, 1000), nil)
+	for _, err := range []error{putErr, appendErr} {
+		if !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "incomplete") {
+			t.Errorf("got %v, want an incomplete body as ErrUnavailable", err)
+		}
+	}
+
+	invalid := newRefusal(http.StatusBadRequest, protocol.Encode(protocol.Problem{Code: protocol.BadRequest, Message: "invalid batch"}))
+	if errors.Is(invalid, ErrUnavailable) {
+		t.Errorf("%v counts as temporary", invalid)
+	}
 }

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"strings"
 	"time"
 
+	"hearth/internal/cause"
 	"hearth/internal/escape"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
@@ -38,7 +40,7 @@ var (
 	// unsupported format.
 	ErrCorrupt = errors.New("invalid stream data")
 
-	// ErrUnavailable means that the relay is unreachable or busy. A retry may succeed.
+	// ErrUnavailable means that the relay is unreachable or busy, or that a request has timed out. A retry may succeed.
 	ErrUnavailable = errors.New("the relay is unavailable")
 
 	// ErrForbidden means that the access key lacks the permission, or that the relay's owner
@@ -99,11 +101,22 @@ func newRefusal(status int, body []byte) *refusalError {
 	if p.Epoch != nil {
 		e.epoch = *p.Epoch
 	}
-	temporary := status >= http.StatusInternalServerError || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
-	if e.kind == nil && temporary {
+	if e.kind == nil && isTemporary(status, p) {
 		e.kind = ErrUnavailable
 	}
 	return e
+}
+
+// isTemporary reports whether the same request may succeed later. The protocol has no code for a
+// body that stalled or was cut off, so the relay calls it a bad request.
+func isTemporary(status int, p protocol.Problem) bool {
+	switch status {
+	case http.StatusTooManyRequests, http.StatusRequestTimeout:
+		return true
+	case http.StatusBadRequest:
+		return strings.Contains(p.Message, cause.IncompleteBody)
+	}
+	return status >= http.StatusInternalServerError
 }
 
 func (e *refusalError) Error() string {
@@ -115,6 +128,6 @@ func (e *refusalError) Error() string {
 
 func (e *refusalError) Unwrap() error { return e.kind }
 
-func corruptEntry(seq uint64, cause error) error {
-	return fmt.Errorf("%w: entry %d: %w", ErrCorrupt, seq, cause)
+func corruptEntry(seq uint64, err error) error {
+	return fmt.Errorf("%w: entry %d: %w", ErrCorrupt, seq, err)
 }
