@@ -18,3 +18,19 @@ func Dial(ctx context.Context, addr, pin string) (net.Conn, error) {
 	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: DialTimeout}, Config: certs.Pinned(pin)}
 	return dialer.DialContext(ctx, "tcp", addr)
 }
+
+// ResetOnClose sets whether closing a TCP or TLS connection discards its unsent data. By default
+// the system keeps sending it, which takes many seconds on a slow line.
+func ResetOnClose(conn net.Conn, reset bool) {
+	if secure, ok := conn.(*tls.Conn); ok {
+		conn = secure.NetConn()
+	}
+
+	linger := -1
+	if reset {
+		linger = 0
+	}
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		_ = tcp.SetLinger(linger) // fails only after Close
+	}
+}

@@ -27,6 +27,7 @@ func dialTCP(ctx context.Context, network, addr string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	locate.ResetOnClose(conn, true)
 	if locate.IsLoopback(addr) {
 		return &loopbackConn{Conn: conn}, nil
 	}
@@ -40,6 +41,7 @@ func dialPinned(addr, id string) dialFunc {
 	return func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if last := moved.Load(); last != nil {
 			if conn, err := locate.Dial(ctx, *last, id); err == nil {
+				locate.ResetOnClose(conn, true)
 				return stallConn{conn}, nil
 			}
 			moved.Store(nil)
@@ -54,6 +56,7 @@ func dialPinned(addr, id string) dialFunc {
 		if err != nil {
 			return nil, err
 		}
+		locate.ResetOnClose(conn, true)
 		return stallConn{conn}, nil
 	}
 }

@@ -102,7 +102,7 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 	l.server = &http.Server{
 		Handler:           requestGuard.Handler(http.HandlerFunc(l.serveHTTP), refuseGuarded),
 		ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
-		ErrorLog: slog.NewLogLogger(o.Logger.Handler(), slog.LevelDebug),
+		ErrorLog: slog.NewLogLogger(o.Logger.Handler(), slog.LevelDebug), ConnContext: withConn,
 	}
 	if l.lock, err = lockFolder(ctx, l.folder); err != nil {
 		return nil, err

@@ -117,6 +117,10 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(s.upstream.ctx, cancel)()
+	if r.ContentLength > bufferSize {
+		ctx = watchUpload(ctx)
+	}
+
 	proxy := httputil.ReverseProxy{
 		Transport: s.upstream.requests, BufferPool: &buffers, ErrorLog: l.server.ErrorLog,
 		Rewrite: func(p *httputil.ProxyRequest) { rewrite(p, authorization) },
