@@ -32,6 +32,11 @@ var (
 type ignoreRules struct {
 	tree   *tree
 	scopes map[string]scope // by directory, since the last load
+
+	leaving []string // the directories that [Folder.LeaveOff] is uploading; see staysOff
+	lifted  []string // those, and their parents that are left off
+
+	followed []Problem // see [Folder.followRenames]
 }
 
 // scope holds the rules for the children of a directory.
@@ -53,7 +58,9 @@ func (r *ignoreRules) load(t *tree) (changed bool, err error) {
 	}
 
 	old := r.scopes["."]
-	*r = ignoreRules{tree: t, scopes: make(map[string]scope)}
+	r.tree = t
+	r.scopes = make(map[string]scope)
+	r.lifted = slices.Clone(r.leaving)
 	top := r.enter(".", ".", names)
 	same := func(a, b ignoreFile) bool { return a.name == b.name && a.text == b.text }
 	return !slices.EqualFunc(old.files, top.files, same), top.err
@@ -99,6 +106,9 @@ func (r *ignoreRules) enter(dir, disk string, names map[string]string) scope {
 			continue
 		}
 		f, err := readIgnoreFile(r.tree, path.Join(dir, child), path.Join(disk, names[child]))
+		if f.name == localIgnoreName && len(r.leaving) > 0 {
+			f = r.lift(f)
+		}
 		if err == nil {
 			s.files = append(slices.Clip(s.files), f)
 		} else if !errors.Is(err, fs.ErrNotExist) {
@@ -167,6 +177,8 @@ func (r *ignoreRules) check(name string, isDir bool) error {
 	switch {
 	case s.err != nil:
 		return s.err
+	case r.staysOff(actual):
+		return errIgnored
 	case isStub(base), isIgnoreLike(base) && strings.Contains(strings.ToLower(base), "local"):
 		return errIgnored
 	case slices.ContainsFunc(s.files, func(f ignoreFile) bool { return f.exact.MatchPath(name, isDir) }):

@@ -67,7 +67,12 @@ func parseIgnoreFile(name, text, folder string) ignoreFile {
 	}
 
 	dir := strings.ToLower(strings.TrimSuffix(name[:len(name)-len(path.Base(name))], "/"))
-	for i, line := range strings.Split(strings.ReplaceAll(strings.ToLower(text), "\r", "\n"), "\n") {
+	lines := strings.Split(strings.ReplaceAll(strings.ToLower(text), "\r", "\n"), "\n")
+	for i, line := range lines {
+		if name == localIgnoreName && i > 0 && strings.EqualFold(lines[i-1], leftOffComment) && literalRule.MatchString(line) {
+			continue
+		}
+
 		patterns := probablePattern(line, strings.ToLower(norm.NFC.String(folder)))
 		if rest, ok := strings.CutPrefix(line, "!"); ok {
 			patterns = line + "\n!" + probablePattern(rest, "")

@@ -61,6 +61,8 @@ type Options struct {
 	OnStatus func(Status)
 
 	Space string // on the relay, if the access key is the owner's token
+
+	leaving []string // see [ignoreRules.leaving]
 }
 
 func (o Options) withDefaults() Options {

@@ -14,6 +14,8 @@ type Preview struct {
 	Computers []string // that wrote the current versions, sorted; untrusted text
 
 	Elsewhere *Remembered // another folder of the data folder that syncs the stream, or nil
+
+	Listing Listing
 }
 
 // confirmJoin reads the log and calls [Options.Confirm]. The first pass continues from there.
@@ -49,6 +51,10 @@ func (f *Folder) confirmJoin(ctx context.Context) error {
 		return ctx.Err()
 	})
 	if err != nil {
+		return err
+	}
+
+	if p.Listing, err = listDirectories(f.db, t); err != nil {
 		return err
 	}
 

@@ -1,0 +1,215 @@
+package foldersync
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path"
+	"slices"
+)
+
+// An eviction reads back at most this many files or bytes, plus one file, before it deletes.
+const (
+	evictionFiles = 1000
+	evictionBytes = 64 << 20
+)
+
+// eviction deletes the local copies of files that the relay has just returned. It drops a path's
+// base before it deletes the path, so no later sync can take that for a deletion, even without the rule.
+type eviction struct {
+	log      *replica
+	rules    *ignoreRules
+	reasons  map[string]string // why the sync has skipped a path
+	unsent   string            // the reason for any other file that differs from its head
+	progress func(Freed)
+	freed    Freed
+}
+
+func (e *eviction) run(ctx context.Context, dirs []string) error {
+	defer func() {
+		slices.SortFunc(e.freed.Kept, func(a, b Problem) int { return cmp.Compare(a.Path, b.Path) })
+	}()
+
+	if err := dropMissingBases(e.log.index, e.rules.tree, dirs); err != nil {
+		return err
+	}
+
+	files, subdirs, err := e.find(ctx, dirs)
+	if err != nil {
+		return err
+	}
+
+	var size int64
+	start := 0
+	for i, head := range files {
+		size += head.size()
+		if i+1 < len(files) && i+1-start < evictionFiles && size < evictionBytes {
+			continue
+		}
+
+		if err := e.evict(ctx, files[start:i+1]); err != nil {
+			return err
+		}
+		start = i + 1
+		size = 0
+	}
+
+	if err := e.log.index.dropBases(subdirs); err != nil {
+		return err
+	}
+	for _, name := range slices.Backward(subdirs) {
+		if l, err := e.rules.tree.stat(name); err == nil && l.Kind == kindDir {
+			_ = e.rules.tree.remove(l) // it stays unless it is empty
+		}
+	}
+	return nil
+}
+
+// find returns the heads of the files that the relay may have, and its directories with parents first.
+func (e *eviction) find(ctx context.Context, dirs []string) (files []record, subdirs []string, err error) {
+	found := make(map[string]location)
+	var names []string
+	w := walker{
+		tree: e.rules.tree, ignore: e.rules, removeTemps: true,
+		visit: func(name string, at location) {
+			found[name] = at
+			names = append(names, name)
+		},
+		skip: func(name string, err error) { e.keep(name, err.Error(), true) },
+		ignored: func(name string, _ location) {
+			if !caches.MatchPath(path.Base(name), false) {
+				e.keep(name, "it is ignored, so it is not uploaded", true)
+			}
+		},
+	}
+
+	for i, dir := range dirs {
+		at, err := w.tree.lookup(dir)
+		if err != nil {
+			return nil, nil, err
+		}
+		if at.info != nil && !withinOne(path.Dir(dir), dirs) && slices.Index(dirs, dir) == i {
+			w.walk(ctx, dir, at)
+		}
+	}
+
+	for _, name := range names {
+		f, err := e.log.index.file(name)
+		_, unreadable := e.rules.tree.stat(name)
+		switch at := found[name]; {
+		case err != nil:
+			return nil, nil, err
+		case unreadable != nil:
+			e.fail(name, unreadable)
+		case at.info.IsDir() && f.head.Kind == kindDir:
+			subdirs = append(subdirs, name)
+		case at.info.IsDir():
+		case f.head.Kind == kindFile && f.head.size() == at.info.Size():
+			files = append(files, f.head)
+			e.freed.Total += f.head.size()
+		default:
+			e.keep(name, cmp.Or(e.reasons[name], e.unsent), false)
+		}
+	}
+	return files, subdirs, ctx.Err()
+}
+
+// evict reads heads back from the relay, and then deletes the files that equal them.
+func (e *eviction) evict(ctx context.Context, heads []record) error {
+	if e.progress != nil {
+		e.progress(Freed{Files: e.freed.Files, Bytes: e.freed.Bytes, Total: e.freed.Total})
+	}
+
+	unread, err := e.readBack(ctx, heads)
+	if err != nil {
+		return err
+	}
+
+	t := e.rules.tree
+	var equal []local
+	var names []string
+	for _, head := range heads {
+		l, err := t.stat(head.Path)
+		if err == nil {
+			l.Chunks, err = t.split(l, func(chunk, []byte) error { return ctx.Err() })
+		}
+
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err != nil:
+			e.fail(l.Path, err)
+		case l.Kind == kindNone:
+		case !l.sameContent(head):
+			e.keep(l.Path, cmp.Or(e.reasons[l.Path], e.unsent), false)
+		case slices.ContainsFunc(head.Chunks, func(c chunk) bool { return unread[c.Hash] }):
+			e.keep(l.Path, "the relay cannot return its content", false)
+		default:
+			equal = append(equal, l)
+			names = append(names, l.Path)
+		}
+	}
+
+	if err := e.log.index.dropBases(names); err != nil {
+		return err
+	}
+
+	for _, l := range equal {
+		if err := t.remove(l); err != nil {
+			e.fail(l.Path, err)
+			continue
+		}
+		e.freed.Files++
+		e.freed.Bytes += l.size()
+	}
+	return nil
+}
+
+// readBack downloads and verifies the chunks of heads, and returns those that the relay lacks.
+func (e *eviction) readBack(ctx context.Context, heads []record) (unread map[hash]bool, err error) {
+	unread = make(map[hash]bool)
+	var hashes []hash
+	for _, head := range heads {
+		for _, c := range head.Chunks {
+			if !unread[c.Hash] {
+				unread[c.Hash] = true
+				hashes = append(hashes, c.Hash)
+			}
+		}
+	}
+
+	err = e.log.fetch(ctx, hashes, func(h hash, _ []byte) error {
+		delete(unread, h)
+		return nil
+	})
+	return unread, err
+}
+
+func (e *eviction) keep(name, reason string, skipped bool) {
+	e.freed.Kept = append(e.freed.Kept, Problem{Path: name, Message: reason, Skipped: skipped})
+}
+
+func (e *eviction) fail(name string, err error) {
+	if failure, ok := errors.AsType[*fileError](err); ok {
+		err = failure.err
+	}
+	e.keep(name, err.Error(), false)
+}
+
+// dropMissingBases forgets the paths within dirs that are not here, so that a sync does not send their deletion.
+func dropMissingBases(x *index, t *tree, dirs []string) error {
+	var missing []string
+	for _, dir := range dirs {
+		stamps, err := x.stamps(dir)
+		if err != nil {
+			return err
+		}
+
+		for name := range stamps {
+			if at, _ := t.lookup(name); at.info == nil {
+				missing = append(missing, name)
+			}
+		}
+	}
+	return x.dropBases(missing)
+}

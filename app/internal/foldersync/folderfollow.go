@@ -1,0 +1,121 @@
+package foldersync
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+
+	"hearth/app/internal/appstate"
+)
+
+// followedFile, in the state directory, holds the position up to which followRenames has read the log.
+const followedFile = "followed.json"
+
+// loadRules is [ignoreRules.load] for a sync, which calls it after each pull and before any download.
+func (f *Folder) loadRules(rules *ignoreRules, t *tree) (changed bool, err error) {
+	rules.leaving = nil // followRenames needs the whole file
+	changed, err = rules.load(t)
+	if err == nil {
+		err = f.followRenames(rules)
+	}
+	if err == nil && len(f.options.leaving) > 0 {
+		rules.leaving = f.options.leaving
+		_, err = rules.load(t)
+	}
+	return changed, err
+}
+
+// followRenames leaves off the new name of a directory that is left off. The old rule stays,
+// because the rename may be incomplete, a copy, or undone later.
+func (f *Folder) followRenames(rules *ignoreRules) error {
+	rules.followed = slices.DeleteFunc(rules.followed, func(p Problem) bool { return !rules.match(p.Path, true) })
+	text := rules.localFile().text
+	leftOff := leftOffRules(text)
+	if len(leftOff) == 0 {
+		return nil
+	}
+
+	cursor, err := f.db.cursor()
+	if err != nil {
+		return err
+	}
+
+	var seen uint64
+	if appstate.ReadJSON(f.state, followedFile, &seen) != nil || seen > cursor.Seq { // as after a restore of the relay
+		seen = 0
+	}
+	seen = max(seen, f.db.joined)
+	if seen >= cursor.Seq {
+		return nil
+	}
+
+	renamed, err := findRenamed(f.db, rules, leftOff, seen)
+	if err != nil {
+		return err
+	}
+
+	for _, dir := range slices.Sorted(maps.Keys(renamed)) {
+		text = addRules(text, dir)
+		message := fmt.Sprintf("it is left off this computer too, because it holds the files of %s. To download it, bring it back", renamed[dir])
+		rules.followed = append(rules.followed, Problem{Path: dir, Message: message, Skipped: true})
+	}
+	return f.saveRules(rules, text)
+}
+
+// saveRules replaces the local ignore file. followRenames does not revise it for what the index has now.
+func (f *Folder) saveRules(rules *ignoreRules, text string) error {
+	cursor, err := f.db.cursor()
+	if err != nil {
+		return err
+	}
+	if err := rules.writeLocal(text); err != nil {
+		return err
+	}
+	return appstate.WriteJSON(f.state, followedFile, cursor.Seq)
+}
+
+// findRenamed returns the old names of left-off directories by their new ones. A new name has no
+// synced file here, and most of its bytes after a position were at the same paths in the old one.
+// It cannot wait for the deletions, which a sender logs last.
+func findRenamed(x *index, rules *ignoreRules, leftOff []leftOffRule, after uint64) (map[string]string, error) {
+	type rename struct{ from, to string }
+	matching := make(map[rename]int64)
+	total := make(map[string]int64)
+	err := x.versionsAfter(after, func(v record, _ uint64) error {
+		if v.size() == 0 || rules.excludes(v) {
+			return nil
+		}
+
+		for dir := path.Dir(v.Path); dir != "."; dir = path.Dir(dir) {
+			total[dir] += v.size()
+			for _, rule := range leftOff {
+				found, err := x.hasVersion(rule.dir+v.Path[len(dir):], v.sameContent)
+				if err != nil {
+					return err
+				}
+				if found {
+					matching[rename{rule.dir, dir}] += v.size()
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	renamed := make(map[string]string)
+	for r, size := range matching {
+		stamps, err := x.stamps(r.to)
+		if err != nil {
+			return nil, err
+		}
+
+		maps.DeleteFunc(stamps, func(_ string, s stamp) bool { return s.isDir() })
+		if len(stamps) == 0 && 2*size > total[r.to] && checkLeavable(r.to) == nil {
+			renamed[r.to] = max(renamed[r.to], r.from)
+		}
+	}
+	return renamed, nil
+}

@@ -1,0 +1,202 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"hearth/relay/client"
+)
+
+// Freed is the progress or the result of [Folder.LeaveOff].
+type Freed struct {
+	Files int   // deleted on this computer
+	Bytes int64 // of these files
+	Total int64 // the bytes to read back
+
+	// Kept lists what stays on this computer and why, sorted by path. A later LeaveOff may free
+	// those that are not Skipped.
+	Kept []Problem
+}
+
+// LeaveOff keeps directories off this computer, and deletes nothing elsewhere. dirs are relative
+// to the folder and use slashes. It syncs the folder once, without downloading into dirs, and adds
+// rules to the local ignore file. It then deletes each file whose content it has read back from
+// the relay, and calls progress, which may be nil. If no dir exists here, as after a join, it only
+// adds the rules.
+//
+// It does not ask: show folderrelay.DescribeBackup first. Repeating it completes an interrupted call, and
+// uploads and frees the files that are new since.
+func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Freed)) (Freed, error) {
+	unreceived, present, err := f.checkLeaveOff(ctx, dirs)
+	if err != nil {
+		return Freed{}, err
+	}
+
+	// The other rules follow the upload, so that a failure does not stop later uploads.
+	if err := f.editRules(func(text string) string { return addRules(text, unreceived...) }); err != nil {
+		return Freed{}, err
+	}
+
+	e := &eviction{reasons: make(map[string]string), progress: progress, unsent: "the relay does not have this version"}
+	if present {
+		f.options.leaving = dirs
+		status, err := f.Sync(ctx)
+		f.options.leaving = nil
+		if isAny(err, client.ErrForbidden, client.ErrQuota) { // the files that it has can still go
+			e.unsent += ": " + err.Error()
+		} else if err != nil {
+			return Freed{}, err
+		}
+
+		for _, p := range status.Problems {
+			e.reasons[p.Path] = p.Message
+		}
+	}
+
+	if err := f.editRules(func(text string) string { return addRules(text, dirs...) }); err != nil {
+		return Freed{}, err
+	}
+
+	err = f.withRules(dirs, func(rules *ignoreRules) error {
+		e.rules = rules
+		e.log = newReplica(f.db, f.client) // its cache is empty, so every chunk comes from the relay
+		return e.run(ctx, dirs)
+	})
+	return e.freed, err
+}
+
+// checkLeaveOff validates dirs. It returns those that only the relay has had, and whether any exists here.
+func (f *Folder) checkLeaveOff(ctx context.Context, dirs []string) (unreceived []string, present bool, err error) {
+	for _, dir := range dirs {
+		if err := checkLeavable(dir); err != nil {
+			return nil, false, err
+		}
+	}
+
+	if err := f.withRules(nil, func(rules *ignoreRules) error { return f.checkPrivate(rules, dirs) }); err != nil {
+		return nil, false, err
+	}
+
+	err = f.withRules(dirs, func(rules *ignoreRules) error {
+		for _, dir := range dirs {
+			at, err := rules.tree.lookup(dir)
+			if err != nil {
+				return err
+			}
+
+			state, err := f.findDirectory(ctx, dir, at)
+			if err != nil {
+				return err
+			}
+			if state.head.Kind == kindDir && state.base.Kind == kindNone {
+				unreceived = append(unreceived, dir)
+			}
+
+			if at.info != nil && rules.match(dir, true) {
+				return fmt.Errorf("%s is not synced, because another rule ignores it; see %s and %s", dir, ignoreName, localIgnoreName)
+			}
+			present = present || at.info != nil
+		}
+		return nil
+	})
+	return unreceived, present, err
+}
+
+// checkPrivate refuses to upload a directory that a hand-written rule has kept from the relay.
+func (f *Folder) checkPrivate(rules *ignoreRules, dirs []string) error {
+	for _, rule := range leftOffRules(rules.localFile().text) {
+		if rule.generated || !slices.ContainsFunc(dirs, func(dir string) bool { return within(dir, rule.dir) }) {
+			continue
+		}
+
+		state, err := f.db.file(rule.dir)
+		if err != nil {
+			return err
+		}
+		if state.head.Kind != kindDir {
+			return fmt.Errorf("a rule in %s keeps %s from the relay; to upload it, delete that line first", localIgnoreName, rule.dir)
+		}
+	}
+	return nil
+}
+
+// findDirectory returns the state of a directory that exists here or on the relay.
+func (f *Folder) findDirectory(ctx context.Context, dir string, at location) (fileState, error) {
+	state, err := f.db.file(dir)
+	if err == nil && at.info == nil && state.head.Kind != kindDir { // it may be new
+		if err := f.connect(ctx); err != nil {
+			return state, err
+		}
+		if err := newReplica(f.db, f.client).update(ctx); err != nil {
+			return state, err
+		}
+		state, err = f.db.file(dir)
+	}
+
+	isDir := at.info == nil && state.head.Kind == kindDir || at.info != nil && at.info.IsDir()
+	if err == nil && !isDir {
+		err = fmt.Errorf("the folder has no directory %q", dir)
+	}
+	return state, err
+}
+
+// BringBack removes the rules that leave dirs off, so that the next sync downloads them. Directories
+// within them that have their own rules stay off. It needs no relay. It changes nothing if one of
+// dirs is unknown, or stays excluded by a parent or another rule.
+func (f *Folder) BringBack(dirs []string) error {
+	return f.withRules(nil, func(rules *ignoreRules) error {
+		old := rules.localFile().text
+		text := filterRules(old, func(r leftOffRule) bool { return slices.Contains(dirs, r.dir) })
+		for _, dir := range dirs {
+			if err := f.checkBringBack(rules, dir, text); err != nil {
+				return err
+			}
+		}
+
+		// No sync may have seen the rule since the user deleted the files.
+		if err := dropMissingBases(f.db, rules.tree, dirs); err != nil {
+			return err
+		}
+		return f.saveRules(rules, text)
+	})
+}
+
+// checkBringBack fails unless dir is synced once the local ignore file holds text.
+func (f *Folder) checkBringBack(rules *ignoreRules, dir, text string) error {
+	for _, rule := range leftOffRules(text) {
+		if within(dir, rule.dir) {
+			return fmt.Errorf("%s is in %s, which is left off as a whole; bring that back, and leave off its other directories", dir, rule.dir)
+		}
+	}
+
+	if newMatcher(text).MatchPath(dir, true) || rules.scope(".").ignoresEverywhere(dir) {
+		return fmt.Errorf("a hand-written rule ignores %s; change it in %s or %s", dir, localIgnoreName, ignoreName)
+	}
+
+	state, err := f.db.file(dir)
+	if err == nil && state.head.Kind != kindDir && !rules.match(dir, true) {
+		return errors.New(dir + " is not left off")
+	}
+	return err
+}
+
+// withRules calls do with the folder's current rules. See [ignoreRules.leaving].
+func (f *Folder) withRules(leaving []string, do func(*ignoreRules) error) error {
+	t, err := openSynced(f.options.Data, f.options.Dir, f.db)
+	if err != nil {
+		return err
+	}
+	defer t.root.Close()
+
+	rules := &ignoreRules{leaving: leaving}
+	if _, err := rules.load(t); err != nil {
+		return err
+	}
+	return do(rules)
+}
+
+func (f *Folder) editRules(edit func(text string) string) error {
+	return f.withRules(nil, func(rules *ignoreRules) error { return f.saveRules(rules, edit(rules.localFile().text)) })
+}

@@ -1,0 +1,149 @@
+package foldersync
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+)
+
+// Directory describes a directory of a folder on the relay. Its figures include subdirectories.
+type Directory struct {
+	Path    string // with slashes; untrusted text
+	Files   int
+	Bytes   int64
+	Absent  int64 // of Bytes, those of the files that this computer lacks
+	LeftOff bool  // it or a parent is left off this computer
+
+	due int64 // of Absent, those that a sync downloads
+}
+
+// Listing describes the directories of a folder, and the room for them.
+type Listing struct {
+	// Directories has parents before their children, and siblings by name. It lacks the folder
+	// itself, and the directories that all computers ignore.
+	Directories []Directory
+
+	Due  int64 // the bytes that a sync has yet to download
+	Room int64 // the bytes that downloads may add to the disk
+}
+
+// Shortfall returns the bytes that do not fit on the disk if dirs are left off too, or 0.
+func (l Listing) Shortfall(dirs []string) int64 {
+	due := l.Due
+	for _, d := range l.Directories {
+		if slices.Contains(dirs, d.Path) && !withinOne(path.Dir(d.Path), dirs) {
+			due -= d.due
+		}
+	}
+	return max(due-l.Room, 0)
+}
+
+// ListDirectories describes a folder as of the last sync. It needs no relay, and works during a sync.
+func ListDirectories(data, dir string) (Listing, error) {
+	x, _, err := openHistory(data, dir)
+	if err != nil {
+		return Listing{}, err
+	}
+	defer x.Close()
+
+	t, err := openSynced(data, dir, x)
+	if err != nil {
+		return Listing{}, err
+	}
+	defer t.root.Close()
+	return listDirectories(x, t)
+}
+
+func listDirectories(x *index, t *tree) (Listing, error) {
+	var rules ignoreRules
+	if _, err := rules.load(t); err != nil {
+		return Listing{}, err
+	}
+
+	dirs := make(map[string]Directory)
+	err := x.heads(func(head record) error {
+		if head.Kind == kindNone {
+			return nil
+		}
+
+		var file Directory
+		name := head.Path
+		if head.Kind == kindFile {
+			name = path.Dir(name)
+			file = measureFile(&rules, head)
+		}
+
+		for ; ; name = path.Dir(name) {
+			d := dirs[name]
+			d.Files += file.Files
+			d.Bytes += file.Bytes
+			d.Absent += file.Absent
+			d.due += file.due
+			dirs[name] = d
+			if name == "." {
+				return nil
+			}
+		}
+	})
+
+	l := Listing{Due: dirs["."].due, Room: max(roomAt(t.root.Name()), 0)}
+	delete(dirs, ".")
+
+	local := rules.localFile()
+	byElement := func(a, b string) int { return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/")) }
+	for _, name := range slices.SortedFunc(maps.Keys(dirs), byElement) {
+		d := dirs[name]
+		d.Path = name
+		d.LeftOff = dirs[path.Dir(name)].LeftOff || local.exact != nil && local.exact.MatchPath(name, true)
+		dirs[name] = d
+		if d.LeftOff || !rules.match(name, true) {
+			l.Directories = append(l.Directories, d)
+		}
+	}
+	return l, err
+}
+
+// measureFile returns what a file adds to its directories.
+func measureFile(rules *ignoreRules, head record) Directory {
+	file := Directory{Files: 1, Bytes: head.size()}
+	if at, _ := rules.tree.lookup(head.Path); at.info == nil {
+		file.Absent = file.Bytes
+		if !rules.excludes(head) {
+			file.due = file.Bytes
+		}
+	}
+	return file
+}
+
+// LeftOff returns the directories of the folder that the local ignore file names. It is much
+// faster than [ListDirectories], but misses those that only a pattern such as Vid*/ matches.
+func LeftOff(data, dir string) (dirs []string, err error) {
+	x, _, err := openHistory(data, dir)
+	if err != nil {
+		return nil, err
+	}
+	defer x.Close()
+
+	t, err := openSynced(data, dir, x)
+	if err != nil {
+		return nil, err
+	}
+	defer t.root.Close()
+
+	var rules ignoreRules
+	if _, err := rules.load(t); err != nil {
+		return nil, err
+	}
+
+	for _, rule := range leftOffRules(rules.localFile().text) {
+		f, err := x.file(rule.dir)
+		if err != nil {
+			return nil, err
+		}
+		if f.head.Kind == kindDir {
+			dirs = append(dirs, rule.dir)
+		}
+	}
+	return dirs, nil
+}
