@@ -15,10 +15,6 @@ import (
 	"hearth/relay/client"
 )
 
-// repackBytes limits the new blobs that are stored before the old ones are deleted, so
-// that a clean-up works on a full relay.
-const repackBytes = 16 << 20
-
 var errStalePlan = errors.New("the relay was restored or the folder has moved since this clean-up was planned, so nothing was removed; start it again")
 
 // Owner is the operations of the relay's owner that a clean-up needs.
@@ -100,7 +96,7 @@ func (c *Cleanup) Deleted() (files []Version, err error) {
 		return nil, err
 	}
 
-	err = c.log.index.eachHistory(func(head record, all []loggedVersion) error {
+	err = eachHistory(c.log.index, func(head record, all []loggedVersion) error {
 		chunks := make(map[chunk]bool)
 		for _, v := range all {
 			for _, c := range v.Chunks {
@@ -280,21 +276,6 @@ func hasCursor(ctx context.Context, stream *client.Stream, cursor client.Cursor)
 		return true, err
 	}
 	return true, nil
-}
-
-// repackSteps groups the blobs that are copied before they are deleted. Each damaged blob has
-// its own step, because the deletions of its lost files must fit in one entry.
-func (d *decision) repackSteps() (steps [][]announcement) {
-	var size int64
-	for _, a := range d.repack {
-		size += a.size()
-		if len(steps) == 0 || size > repackBytes || len(steps[len(steps)-1]) == admin.MaxDeletion {
-			steps = append(steps, nil)
-			size = a.size()
-		}
-		steps[len(steps)-1] = append(steps[len(steps)-1], a)
-	}
-	return slices.AppendSeq(steps, slices.Chunk(d.salvage, 1))
 }
 
 // repack copies the readable pieces that stay into new blobs. It returns the IDs of the old blobs

@@ -42,7 +42,7 @@ func (c *Cleanup) chooseLost(ctx context.Context, d *decision) error {
 	}
 
 	d.lost = make(map[hash][]record)
-	return c.log.index.eachHistory(func(head record, all []loggedVersion) error {
+	return eachHistory(c.log.index, func(head record, all []loggedVersion) error {
 		file := admin.LostFile{Path: head.Path}
 		for _, v := range all {
 			lost := false
@@ -54,7 +54,7 @@ func (c *Cleanup) chooseLost(ctx context.Context, d *decision) error {
 				}
 			}
 
-			if lost && v.isHead(head) {
+			if lost && isHead(v.record, head) {
 				file.Current = true
 			} else if lost {
 				file.Earlier++
@@ -111,7 +111,7 @@ func (c *Cleanup) giveUp(ctx context.Context, d *decision, ids []client.BlobID) 
 		if err != nil {
 			return nil, err
 		}
-		if v.isHead(f.head) {
+		if isHead(v, f.head) {
 			deletion.Path = v.Path
 			deletion.Vector = successor(v.Vector, nil, device)
 			deletion.Lost = new(v.contentID())

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/relay/client"
 )
 
 // Policy selects the versions that a clean-up removes. Only GiveUp affects a current one.
@@ -32,59 +31,6 @@ type Policy struct {
 type Plan struct {
 	admin.CleanupEffect
 	decision *decision
-}
-
-// chunkState is what a clean-up knows about a chunk.
-type chunkState uint8
-
-const (
-	chunkUsed      chunkState = 1 << iota // by any version
-	chunkCurrent                          // by a head
-	chunkKept                             // by a version that stays
-	chunkPurged                           // by a purged version
-	chunkStored                           // in a blob that the relay has or has lost
-	chunkPlaced                           // one of its copies has been chosen to stay
-	chunkGivenUp                          // it is kept only if a copy can be read
-	chunkProtected                        // in a protected blob
-)
-
-// decision is the steps of a plan. A run can only take steps away.
-type decision struct {
-	admin.CleanupEffect
-	policy   Policy
-	cursor   client.Cursor // the end of the log that the plan describes
-	now      time.Time     // by the relay's clock
-	spare    time.Duration // see sparePeriod
-	purgedAt int64         // when the last of the purged paths was deleted, in Unix seconds
-	examined uint64        // the position up to which versions are in chunks
-	chunks   map[int64]chunkState
-
-	purges    []record               // whose purge is still to be logged and confirmed
-	lost      map[hash][]record      // the versions that are given up, by their unreadable chunks
-	protected map[client.BlobID]bool // see Owner.ProtectedBlobs
-	purging   []client.BlobID        // the blobs with purged content
-
-	drop    []client.BlobID
-	repack  []announcement // with the pieces that stay
-	salvage []announcement // like repack, for damaged and then for retired blobs
-}
-
-func (d *decision) mark(r record, state chunkState) {
-	for _, c := range r.Chunks {
-		d.chunks[prefix(c.Hash)] |= state | chunkUsed
-	}
-}
-
-func (d *decision) has(h hash, state chunkState) bool { return d.chunks[prefix(h)]&state != 0 }
-
-// all reports whether every chunk of r has a state.
-func (d *decision) all(r record, state chunkState) bool {
-	return !slices.ContainsFunc(r.Chunks, func(c chunk) bool { return !d.has(c.Hash, state) })
-}
-
-// removes reports whether r can be restored now, but not after the clean-up.
-func (d *decision) removes(r record) bool {
-	return d.all(r, chunkStored) && !d.all(r, chunkKept|chunkProtected)
 }
 
 // Plan decides what p removes from the folder as it is now. It changes nothing.
@@ -142,7 +88,7 @@ type loggedVersion struct {
 }
 
 // eachHistory visits the head and the other versions of each path.
-func (x *index) eachHistory(visit func(head record, all []loggedVersion) error) error {
+func eachHistory(x *index, visit func(head record, all []loggedVersion) error) error {
 	return x.heads(func(head record) error {
 		var all []loggedVersion
 		err := x.versions(head.Path, func(r record, seq uint64) error {
@@ -187,7 +133,7 @@ func (c *Cleanup) chooseVersions(ctx context.Context, d *decision) (*choice, err
 	}
 
 	s := new(choice)
-	err = c.log.index.eachHistory(func(head record, all []loggedVersion) error {
+	err = eachHistory(c.log.index, func(head record, all []loggedVersion) error {
 		d.mark(head, chunkCurrent|chunkKept)
 		if head.Kind != kindFile {
 			s.deleted = append(s.deleted, all)
@@ -200,7 +146,7 @@ func (c *Cleanup) chooseVersions(ctx context.Context, d *decision) (*choice, err
 			}
 
 			switch {
-			case len(v.Chunks) == 0 || v.isHead(head):
+			case len(v.Chunks) == 0 || isHead(v.record, head):
 			case confirmed[id]:
 				d.mark(v.record, chunkPurged)
 				s.repeated = append(s.repeated, v.record)
@@ -224,7 +170,7 @@ func (c *Cleanup) chooseVersions(ctx context.Context, d *decision) (*choice, err
 	return s, err
 }
 
-func (r record) isHead(head record) bool {
+func isHead(r, head record) bool {
 	return maps.Equal(r.Vector, head.Vector) && r.sameContent(head)
 }
 

@@ -33,3 +33,13 @@ func (x *index) retiredPlaces(stored func(client.BlobID) bool) (map[hash][]place
 	})
 	return places, err
 }
+
+func (x *index) anyRetired(blobs map[client.BlobID]client.Blob) (bool, error) {
+	for id := range blobs {
+		_, retired, err := x.blob(id)
+		if retired || err != nil {
+			return retired, err
+		}
+	}
+	return false, nil
+}
