@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 )
 
 // The network namespace belongs to the benchmark, so these ports are free.
@@ -14,13 +15,28 @@ const (
 	linkAddr  = "127.0.0.1:2452"
 )
 
+const (
+	markerName = ".hearth-sync"
+
+	// processNames lists the processes in the order in which they start.
+	processNames = "relay, link, sender and receiver"
+)
+
 // hearth runs a household with default settings. The first computer has the relay, and the
 // second reaches it through a link, over TLS.
-type hearth struct{ program string }
+type hearth struct {
+	program string
+	far     bool // the second computer is behind the line of [bench.transfer]
+}
 
 // command returns a command that runs on the computer of a side.
 func (h hearth) command(ctx context.Context, t *trial, side string, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, h.program, append(args, "--data", t.path(side+"-data"))...)
+	args = slices.Concat([]string{h.program}, args, []string{"--data", t.path(side + "-data")})
+	if h.far && side == "b" {
+		args = append([]string{"ip", "netns", "exec", "far"}, args...)
+	}
+
+	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.Env = append(os.Environ(), "HEARTH_KEYRING=off")
 	return cmd
 }
@@ -34,10 +50,16 @@ func (h hearth) startRelay(ctx context.Context, t *trial) error {
 	if err := os.WriteFile(t.path("passphrase"), []byte("benchmark"), 0o600); err != nil {
 		return err
 	}
-	return t.spawn(ctx, h.command(ctx, t, "a", "serve", "--share", "--listen", relayAddr), "a-data/run.json")
+
+	listen := relayAddr
+	if h.far {
+		listen = ":2451"
+	}
+	return t.spawn(ctx, h.command(ctx, t, "a", "serve", "--share", "--listen", listen), "a-data/run.json")
 }
 
-func (h hearth) start(ctx context.Context, t *trial) error {
+// startLinked starts the relay, and links the second computer to it.
+func (h hearth) startLinked(ctx context.Context, t *trial) error {
 	if err := h.startRelay(ctx, t); err != nil {
 		return err
 	}
@@ -51,13 +73,46 @@ func (h hearth) start(ctx context.Context, t *trial) error {
 		return fmt.Errorf("pairing: %w", err)
 	}
 
-	link := h.command(ctx, t, "b", "link", pairing.Code, "--relay", relayAddr, "--listen", linkAddr)
-	if err := t.spawn(ctx, link, "b-data/run.json"); err != nil {
+	relay := relayAddr
+	if h.far {
+		relay = lineRelayAddr
+	}
+	link := h.command(ctx, t, "b", "link", pairing.Code, "--relay", relay, "--listen", linkAddr)
+	return t.spawn(ctx, link, "b-data/run.json")
+}
+
+func (h hearth) start(ctx context.Context, t *trial) error {
+	if err := h.startLinked(ctx, t); err != nil {
 		return err
 	}
 
 	for _, side := range sides {
-		if err := t.spawn(ctx, h.sync(ctx, t, side), side+"/.hearth-sync"); err != nil {
+		if err := t.spawn(ctx, h.sync(ctx, t, side), side+"/"+markerName); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// startFolders syncs n empty folders, named by their numbers, in one process on each side.
+func (h hearth) startFolders(ctx context.Context, t *trial, n int) error {
+	if err := h.startLinked(ctx, t); err != nil {
+		return err
+	}
+
+	for _, side := range sides {
+		for i := range n {
+			dir := t.path(side, fmt.Sprint(i))
+			if err := os.Mkdir(dir, 0o700); err != nil {
+				return err
+			}
+
+			join := h.command(ctx, t, side, "sync", dir, "--once", "--stream", fmt.Sprint("bench-", i), "--passphrase-file", t.path("passphrase"))
+			if _, err := output(join); err != nil {
+				return err
+			}
+		}
+		if err := t.spawn(ctx, h.command(ctx, t, side, "sync", "--all"), side); err != nil {
 			return err
 		}
 	}

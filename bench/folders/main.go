@@ -1,5 +1,6 @@
 // Command folders benchmarks "hearth sync": speed beside Syncthing, bytes transferred and
-// stored, memory and scaling. It needs Linux and a network namespace with only loopback.
+// stored, slow lines, CPU time, memory and scaling. It needs Linux and a network namespace
+// with only loopback.
 //
 // A timed trial starts two connected, idle computers, moves files into the first folder,
 // and waits until the second folder has them all.
@@ -15,6 +16,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"time"
 )
 
 func main() {
@@ -27,15 +29,18 @@ func main() {
 	only := flag.String("only", strings.Join(names, ","), "scenarios to run")
 	flag.IntVar(&b.rounds, "rounds", 3, "rounds of each comparison; the median counts")
 	flag.IntVar(&b.shrink, "shrink", 1, "divide each workload by this, for a quick check")
+	flag.StringVar(&b.earlier.program, "earlier", "", "an earlier Hearth `program`, which joins the comparisons with Syncthing")
+	flag.DurationVar(&b.idle, "idle", 2*time.Minute, "idle time to measure; less than an hour is extrapolated")
 	flag.Parse()
 
 	selected := strings.Split(*only, ",")
 	unknown := slices.ContainsFunc(selected, func(name string) bool { return !slices.Contains(names, name) })
-	if flag.NArg() != 2 || b.rounds < 1 || b.shrink < 1 || unknown {
-		fmt.Fprintf(os.Stderr, "Usage: folders [-only %s] [-rounds N] [-shrink N] HEARTH SCRATCH_DIR\n", strings.Join(names, ","))
+	outOfRange := b.rounds < 1 || b.shrink < 1 || b.idle <= 0
+	if flag.NArg() != 2 || outOfRange || unknown {
+		fmt.Fprintf(os.Stderr, "Usage: folders [-only %s] [-rounds N] [-shrink N] [-earlier PROGRAM] [-idle DURATION] HEARTH SCRATCH_DIR\n", strings.Join(names, ","))
 		os.Exit(2)
 	}
-	b.hearth = hearth{flag.Arg(0)}
+	b.hearth = hearth{program: flag.Arg(0)}
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := b.run(ctx, flag.Arg(1), selected)
@@ -48,9 +53,10 @@ func main() {
 
 // bench is one run of the benchmark.
 type bench struct {
-	hearth         hearth
-	rounds, shrink int
-	scratch        string
+	hearth, earlier hearth
+	idle            time.Duration
+	rounds, shrink  int
+	scratch         string
 }
 
 func (b *bench) run(ctx context.Context, parent string, selected []string) (err error) {

@@ -10,6 +10,8 @@ var (
 	photos = workload{200, 3e6}
 	video  = workload{1, 250e6}
 	notes  = workload{5000, 2e3}
+	movie  = workload{1, 1e9}
+	clip   = workload{1, 30e6}
 )
 
 // scenarios lists the measurements, each of which prints its rows.
@@ -20,48 +22,85 @@ var scenarios = []struct {
 }{
 	{"photos", photos, compare("≥ 1.0 ×")},
 	{"video", video, compare("≥ 1.0 ×")},
-	{"notes", notes, compare("≥ 10 ×")},
+	{"notes", notes, compare("–")},
 	{"edit", notes, (*bench).edit},
+	{"edit-fast", movie, editDuring(0, "≤ 1 s")},
+	{"edit-slow", movie, editDuring(8, "≤ 5 s")},
+	{"drops-up", clip, countWithDrops(upload)},
+	{"drops-down", clip, countWithDrops(download)},
 	{"bytes", photos, (*bench).countBytes},
 	{"saves", workload{1, 20e6}, (*bench).countSaves},
 	{"scaling", video, (*bench).scaling},
 	{"large", workload{1, 4 << 30}, (*bench).memory},
-	{"many", workload{100_000, 1e3}, (*bench).memory},
+	{"folders", workload{6, 250e6}, (*bench).folders},
+	{"many", workload{100_000, 1e3}, (*bench).many},
 }
 
-// compare times the first sync with both programs.
+// compare times the first sync with Syncthing, Hearth and the earlier Hearth, if there is one.
 func compare(goal string) func(*bench, context.Context, workload) error {
 	return func(b *bench, ctx context.Context, w workload) error {
-		ratio, details, err := b.alternate(ctx, trial{system: syncthing{}, workload: w}, trial{system: b.hearth, workload: w})
-		if err == nil {
-			fmt.Printf("| first sync of %s | %.2f × Syncthing | %s | Syncthing and Hearth: %s |\n", w, ratio, goal, details)
+		trials := []trial{{system: b.hearth, workload: w}, {system: syncthing{}, workload: w}}
+		if b.earlier.program != "" {
+			trials = append(trials, trial{system: b.earlier, workload: w})
 		}
-		return err
+		times, err := b.alternate(ctx, trials...)
+		if err != nil {
+			return err
+		}
+
+		const row = "| first sync of %s | %.2f × %s | %s | Hearth: %s; %[3]s: %[6]s |\n"
+		fmt.Printf(row, w, times[1].ratio(times[0]), "Syncthing", goal, times[0], times[1])
+		if b.earlier.program != "" {
+			fmt.Printf(row, w, times[2].ratio(times[0]), "the earlier Hearth", "≥ 1.0 ×", times[0], times[2])
+		}
+		return nil
 	}
 }
 
 func (b *bench) scaling(ctx context.Context, w workload) error {
 	tenfold := workload{w.files, 10 * w.size}
-	ratio, details, err := b.alternate(ctx, trial{system: b.hearth, workload: tenfold}, trial{system: b.hearth, workload: w})
+	times, err := b.alternate(ctx, trial{system: b.hearth, workload: tenfold}, trial{system: b.hearth, workload: w})
 	if err == nil {
-		fmt.Printf("| time for ten times the bytes of %s | %.1f × | ≤ 12 × | %s |\n", w, ratio, details)
+		fmt.Printf("| time for ten times the bytes of %s | %.1f × | ≤ 12 × | %s; %s |\n", w, times[0].ratio(times[1]), times[0], times[1])
 	}
 	return err
 }
 
-// alternate runs two trials in turns. It returns the ratio of their median times for the
-// first sync, and all times.
-func (b *bench) alternate(ctx context.Context, first, second trial) (ratio float64, details string, err error) {
-	var seconds [2][]float64
-	for range b.rounds {
-		for i, t := range []trial{first, second} {
+// timing holds the seconds of a first sync in each round.
+type timing struct {
+	elapsed []float64
+	cpu     [][]float64 // by process, then by round
+}
+
+func (t timing) ratio(to timing) float64 { return median(t.elapsed) / median(to.elapsed) }
+
+func (t timing) String() string {
+	var cpu []float64
+	for _, rounds := range t.cpu {
+		cpu = append(cpu, median(rounds))
+	}
+	return fmt.Sprintf("%.2f s, CPU by process %.2f s", t.elapsed, cpu)
+}
+
+// alternate times the first sync of the trials in turns.
+func (b *bench) alternate(ctx context.Context, trials ...trial) ([]timing, error) {
+	times := make([]timing, len(trials))
+	for round := range b.rounds {
+		for i, t := range trials {
 			if err := t.run(ctx, b.scratch, t.measureFirstSync); err != nil {
-				return 0, "", err
+				return nil, err
 			}
-			seconds[i] = append(seconds[i], t.firstSync.Seconds())
+
+			if round == 0 {
+				times[i].cpu = make([][]float64, len(t.cpu))
+			}
+			times[i].elapsed = append(times[i].elapsed, t.firstSync.Seconds())
+			for process, seconds := range t.cpu {
+				times[i].cpu[process] = append(times[i].cpu[process], seconds)
+			}
 		}
 	}
-	return median(seconds[0]) / median(seconds[1]), fmt.Sprintf("%.2f s and %.2f s", seconds[0], seconds[1]), nil
+	return times, nil
 }
 
 func (b *bench) edit(ctx context.Context, w workload) error {
@@ -75,12 +114,7 @@ func (b *bench) edit(ctx context.Context, w workload) error {
 
 func (b *bench) memory(ctx context.Context, w workload) error {
 	t := trial{system: b.hearth, workload: w}
-	err := t.run(ctx, b.scratch, t.measureFirstSync, t.measureMemory)
-	if err == nil {
-		fmt.Printf("| peak memory with %s | %d MiB | ≤ 200 MiB | relay, link, sender and receiver: %d MiB; first sync: %.1f s |\n",
-			w, slices.Max(t.peakMiB), t.peakMiB, t.firstSync.Seconds())
-	}
-	return err
+	return t.run(ctx, b.scratch, t.measureFirstSync, t.reportMemory)
 }
 
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }

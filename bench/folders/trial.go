@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -51,7 +50,8 @@ func (w workload) shrunk(by int) workload {
 // trial is one workload on one system, and its results.
 type trial struct {
 	workload
-	system system
+	system    system
+	extraTime time.Duration // beyond trialTimeout
 
 	dir  string
 	pids []int
@@ -59,8 +59,8 @@ type trial struct {
 	fail context.CancelCauseFunc
 
 	firstSync time.Duration
+	cpu       []float64 // seconds of the first sync, in the order of pids
 	edits     []float64 // seconds
-	peakMiB   []int     // in the order of pids
 }
 
 func (t *trial) path(parts ...string) string { return filepath.Join(t.dir, filepath.Join(parts...)) }
@@ -69,7 +69,7 @@ func fileName(i int) string { return fmt.Sprintf("tree/%04d/%06d.dat", i/filesPe
 
 // run generates the workload in a new directory and runs the steps.
 func (t *trial) run(ctx context.Context, scratch string, steps ...func(context.Context) error) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
+	ctx, cancel := context.WithTimeout(ctx, trialTimeout+t.extraTime)
 	defer cancel()
 	ctx, t.fail = context.WithCancelCause(ctx)
 
@@ -110,32 +110,47 @@ func (t *trial) generate(ctx context.Context) error {
 	)
 }
 
-// measureFirstSync starts both sides and times the workload's way from one to the other.
-// Both programs give a file its name only when it is complete.
-func (t *trial) measureFirstSync(ctx context.Context) error {
+// connect starts both sides and waits until a file has passed between them.
+func (t *trial) connect(ctx context.Context) error {
 	if err := t.system.start(ctx, t); err != nil {
 		return err
 	}
-	if err := t.waitForFile(ctx, "b/note", 1); err != nil { // both sides are connected
+	return t.waitForFile(ctx, "b/note", 1)
+}
+
+// measureFirstSync starts both sides and times the workload's way from one to the other.
+func (t *trial) measureFirstSync(ctx context.Context) (err error) {
+	if err := t.connect(ctx); err != nil {
 		return err
 	}
 
 	start := time.Now()
+	t.cpu, err = t.cpuDuring(func() error { return t.sendWorkload(ctx) })
+	if err != nil {
+		return err
+	}
+	t.firstSync = time.Since(start)
+
+	_, err = output(t.diff(ctx, "b"))
+	return err
+}
+
+// sendWorkload moves the workload into the first folder and waits until the second has it.
+// Both programs give a file its name only when it is complete.
+func (t *trial) sendWorkload(ctx context.Context) error {
 	if err := os.Rename(t.path("tree"), t.path("a/tree")); err != nil {
 		return err
 	}
 	if err := t.system.scan(ctx); err != nil {
 		return err
 	}
+
 	for i := range t.files {
 		if err := t.waitForFile(ctx, "b/"+fileName(i), t.size); err != nil {
 			return err
 		}
 	}
-	t.firstSync = time.Since(start)
-
-	_, err := output(t.diff(ctx, "b"))
-	return err
+	return nil
 }
 
 // measureEdits times changes to one small file in the synced folder.
@@ -154,23 +169,6 @@ func (t *trial) measureEdits(ctx context.Context) error {
 
 	_, err := output(t.diff(ctx, "b"))
 	return err
-}
-
-func (t *trial) measureMemory(context.Context) error {
-	for _, pid := range t.pids {
-		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-		if err != nil {
-			return err
-		}
-
-		var kib int
-		_, peak, _ := strings.Cut(string(status), "VmHWM:")
-		if _, err := fmt.Sscan(peak, &kib); err != nil {
-			return err
-		}
-		t.peakMiB = append(t.peakMiB, kib>>10)
-	}
-	return nil
 }
 
 // spawn runs a program until the trial ends, and waits until the file ready exists. If the
@@ -212,6 +210,15 @@ func (t *trial) waitForFile(ctx context.Context, name string, size int) error {
 		time.Sleep(5 * time.Millisecond)
 	}
 	return context.Cause(ctx)
+}
+
+// arrivesWithin is like waitForFile, but reports false after a timeout.
+func (t *trial) arrivesWithin(ctx context.Context, timeout time.Duration, name string, size int) (bool, error) {
+	limited, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+
+	err := t.waitForFile(limited, name, size)
+	return err == nil, context.Cause(ctx)
 }
 
 // output runs cmd. Its error includes what the command printed.
