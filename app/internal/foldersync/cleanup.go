@@ -416,8 +416,12 @@ func (c *Cleanup) delete(ctx context.Context, ids []client.BlobID) (freed int64,
 	}
 
 	for _, id := range ids {
-		if _, retired, err := c.log.index.blob(id); !retired {
-			return 0, cmp.Or(err, errors.New("a current file needs content that the clean-up was about to remove; run it again"))
+		_, retired, err := c.log.index.blob(id)
+		if err != nil {
+			return 0, err
+		}
+		if !retired {
+			return 0, errors.New("a current file needs content that the clean-up was about to remove; run it again")
 		}
 	}
 

@@ -15,7 +15,9 @@ func (c *Cleanup) findMassChanges(d *decision) error {
 	if err != nil {
 		return err
 	}
-	if suspects, err := recent.massChanges(x, announced); len(suspects) == 0 {
+
+	suspects, err := recent.massChanges(x, announced)
+	if err != nil || len(suspects) == 0 {
 		return err
 	}
 

@@ -80,7 +80,8 @@ func failFile(name string, err error) error {
 		err = errChanged
 	}
 	const accessDenied, sharingViolation, lockViolation syscall.Errno = 5, 32, 33
-	if runtime.GOOS == "windows" && (err == accessDenied || err == sharingViolation || err == lockViolation) { //nolint:errorlint // only once
+	inUse := err == accessDenied || err == sharingViolation || err == lockViolation //nolint:errorlint // only once
+	if runtime.GOOS == "windows" && inUse {
 		err = fmt.Errorf("%w: %w", errOpen, err)
 	}
 	return &fileError{name, err}

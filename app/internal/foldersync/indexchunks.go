@@ -40,7 +40,8 @@ func (x *index) hasChunks(r record, known map[hash]bool) (bool, error) {
 		if known[c.Hash] {
 			continue
 		}
-		if places, err := x.places(c.Hash); len(places) == 0 {
+		places, err := x.places(c.Hash)
+		if err != nil || len(places) == 0 {
 			return false, err
 		}
 	}

@@ -191,7 +191,7 @@ func (r *rewind) await(ctx context.Context, steps []*step, patience time.Duratio
 		before := len(left)
 		left = slices.DeleteFunc(left, func(s *step) bool {
 			f, err := x.file(s.Path)
-			return err == nil && f.base.Vector.includes(f.head.Vector) && cursor.Seq >= r.newest
+			return err == nil && f.hasApplied() && cursor.Seq >= r.newest
 		})
 		progress(int64(len(steps)-len(left)), int64(len(steps)))
 

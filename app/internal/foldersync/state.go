@@ -141,8 +141,12 @@ func Locate(data, file string) (dir, name string, err error) {
 
 func lockState(state, name string) (*flock.Flock, error) {
 	lock := flock.New(filepath.Join(state, name))
-	if locked, err := lock.TryLock(); !locked {
-		return nil, cmp.Or(err, ErrInUse)
+	locked, err := lock.TryLock()
+	if err != nil {
+		return nil, err
+	}
+	if !locked {
+		return nil, ErrInUse
 	}
 	return lock, nil
 }

@@ -18,7 +18,10 @@ func (t *timeline) bursts(after uint64) (bursts []*burst) {
 				returns = true
 			}
 		}
-		if s.seq <= after || s.Restored || returns || len(s.previous.Chunks) == 0 || s.sameContent(s.previous.record) {
+
+		restores := s.Restored || returns
+		replacesContent := len(s.previous.Chunks) > 0 && !s.sameContent(s.previous.record)
+		if s.seq <= after || restores || !replacesContent {
 			continue
 		}
 
