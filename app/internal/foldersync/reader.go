@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"time"
 
@@ -165,4 +166,26 @@ func IsEncrypted(ctx context.Context, relay client.Relay, stream string) (bool, 
 		return false, nil
 	}
 	return false, err
+}
+
+// Extract is like [CopyEarlier] for the current files within paths, or for all if there are none.
+// They keep their paths. It skips the files that to already holds, so it also resumes. The failure
+// of a file is part of the result, which is valid after an error too. advance receives bytes.
+func (r *Reader) Extract(ctx context.Context, paths []string, to string, advance func(bytes int64)) (admin.ExtractedFolder, error) {
+	e := &extraction{source: &rewind{replica: r.log}, advance: advance, result: admin.ExtractedFolder{Dir: to}}
+	heads, err := r.selectHeads(paths)
+	if err != nil {
+		return e.result, err
+	}
+
+	if err := os.MkdirAll(to, 0o700); err != nil {
+		return e.result, err
+	}
+	if e.tree, err = openTree(to, MaxFileSizeLimit, r.log.index.chunking); err != nil {
+		return e.result, err
+	}
+	defer e.tree.root.Close()
+
+	err = e.run(ctx, heads)
+	return e.result, err
 }

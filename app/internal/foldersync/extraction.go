@@ -16,7 +16,7 @@ var (
 
 // extraction is the state of [Reader.Extract].
 type extraction struct {
-	*rewind // of the current state
+	source  *rewind // of the current state
 	tree    *tree
 	advance func(bytes int64)
 	result  admin.ExtractedFolder
@@ -24,33 +24,11 @@ type extraction struct {
 	full    error // set once the disk is full
 }
 
-// Extract is like [CopyEarlier] for the current files within paths, or for all if there are none.
-// They keep their paths. It skips the files that to already holds, so it also resumes. The failure
-// of a file is part of the result, which is valid after an error too. advance receives bytes.
-func (r *Reader) Extract(ctx context.Context, paths []string, to string, advance func(bytes int64)) (admin.ExtractedFolder, error) {
-	e := &extraction{rewind: &rewind{replica: r.log}, advance: advance, result: admin.ExtractedFolder{Dir: to}}
-	heads, err := r.selectHeads(paths)
-	if err != nil {
-		return e.result, err
-	}
-
-	if err := os.MkdirAll(to, 0o700); err != nil {
-		return e.result, err
-	}
-	if e.tree, err = openTree(to, MaxFileSizeLimit, r.log.index.chunking); err != nil {
-		return e.result, err
-	}
-	defer e.tree.root.Close()
-
-	err = e.run(ctx, heads)
-	return e.result, err
-}
-
 func (e *extraction) run(ctx context.Context, heads []record) (err error) {
 	var batch, dirs []*step
 	var bytes int64
 	for i, head := range heads {
-		if head.Privacy, err = e.index.privacy(head); err != nil {
+		if head.Privacy, err = e.source.index.privacy(head); err != nil {
 			return err
 		}
 
@@ -70,7 +48,7 @@ func (e *extraction) run(ctx context.Context, heads []record) (err error) {
 		if len(batch) < batchFiles && bytes < maxBatchBytes && i < len(heads)-1 {
 			continue
 		}
-		if err := e.copyBatch(ctx, e.tree, batch, e.advance, e.report); err != nil {
+		if err := e.source.copyBatch(ctx, e.tree, batch, e.advance, e.report); err != nil {
 			return err
 		}
 		if e.full != nil {
