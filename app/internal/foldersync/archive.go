@@ -26,7 +26,7 @@ func (o Options) openArchive(ctx context.Context, log *replica, listed map[clien
 		return nil, err
 	}
 
-	streams, err := o.openEarlier(ctx, log)
+	streams, err := openEarlier(ctx, o, log)
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ type earlierStream struct {
 
 // openEarlier opens the earlier streams of the folder whose replica is log, newest first. It
 // leaves out the erased ones. The caller must close the others.
-func (o Options) openEarlier(ctx context.Context, log *replica) (streams []earlierStream, err error) {
+func openEarlier(ctx context.Context, o Options, log *replica) (streams []earlierStream, err error) {
 	if log.index.start == nil || len(log.index.start.From) == 0 {
 		return nil, nil
 	}
@@ -126,14 +126,14 @@ func saveKey(state, name string, stream *client.Stream, earlier string, key []by
 }
 
 // withEarlier calls do with the folder's replica and its earlier streams.
-func (o Options) withEarlier(ctx context.Context, do func(*replica, []earlierStream) error) error {
+func withEarlier(ctx context.Context, o Options, do func(*replica, []earlierStream) error) error {
 	log, err := o.openReadOnly(ctx)
 	if err != nil {
 		return err
 	}
 	defer log.Close()
 
-	streams, err := o.openEarlier(ctx, log)
+	streams, err := openEarlier(ctx, o, log)
 	if err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (o Options) withEarlier(ctx context.Context, do func(*replica, []earlierStr
 // EarlierStreams returns the streams from which a folder has moved and that are not known to be
 // erased, newest first. No clean-up removes content from them.
 func EarlierStreams(ctx context.Context, o Options) (names []string, err error) {
-	err = o.withDefaults().withEarlier(ctx, func(_ *replica, streams []earlierStream) error {
+	err = withEarlier(ctx, o.withDefaults(), func(_ *replica, streams []earlierStream) error {
 		for _, s := range streams {
 			names = append(names, s.name)
 		}
@@ -166,7 +166,7 @@ func UnlockEarlier(ctx context.Context, o Options, passphrase string) error {
 	state := StateDir(o.Data, o.Dir)
 	old := Options{Relay: o.Relay, Passphrase: normalizePassphrase(passphrase)}
 
-	return o.withEarlier(ctx, func(log *replica, streams []earlierStream) error {
+	return withEarlier(ctx, o, func(log *replica, streams []earlierStream) error {
 		var refusal error
 		for _, s := range streams {
 			if !errors.Is(s.err, errNeedsPassphrase) {

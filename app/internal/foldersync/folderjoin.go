@@ -68,7 +68,10 @@ func (f *Folder) findSibling() *Remembered {
 	found, _ := readMarker(f.options.Dir)
 	for _, r := range list {
 		itself := r.state == f.state || r.Dir == "" && r.device == found.Device // moved before its path was recorded
-		if !itself && r.Stream == f.options.Stream && (r.Dir == "" || !f.hasOtherIdentity(r.Dir)) {
+		if itself || r.Stream != f.options.Stream {
+			continue
+		}
+		if r.Dir == "" || !f.hasOtherIdentity(r.Dir) {
 			return &r
 		}
 	}
