@@ -20,6 +20,7 @@ import (
 
 	"hearth/internal/certs"
 	"hearth/internal/locate"
+	"hearth/internal/throttle"
 	"hearth/relay/protocol"
 )
 
@@ -50,7 +51,8 @@ type remote struct {
 	accessKey string
 	userAgent string
 	space     string
-	transport *http.Transport // used directly, so that no redirect is followed
+	transport *http.Transport   // used directly, so that no redirect is followed
+	limiter   *throttle.Limiter // may be nil
 
 	ctx    context.Context // ends the requests in flight
 	cancel context.CancelFunc
@@ -207,6 +209,42 @@ func (r *remote) roundTrip(ctx context.Context, method, path string, header http
 		header.Set("Authorization", "Bearer "+r.accessKey)
 	}
 
+	if r.limiter != nil {
+		return r.exchangeLimited(req, read)
+	}
+	return r.exchange(req, read)
+}
+
+// exchangeLimited is like exchange, within the speed limit.
+func (r *remote) exchangeLimited(req *http.Request, read func(*http.Response) error) error {
+	ctx := req.Context()
+	release, err := r.limiter.Admit(ctx, int(req.ContentLength))
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	if getBody := req.GetBody; req.ContentLength > 0 {
+		req.GetBody = func() (io.ReadCloser, error) {
+			body, err := getBody()
+			return io.NopCloser(r.limiter.Upload(ctx, body, release)), err
+		}
+		req.Body, _ = req.GetBody() // never fails
+	}
+
+	var received countingBody
+	err = r.exchange(req, func(resp *http.Response) error {
+		received.ReadCloser = resp.Body
+		resp.Body = &received
+		return read(resp)
+	})
+	if err != nil {
+		return err
+	}
+	return r.limiter.Downloaded(ctx, received.size)
+}
+
+func (r *remote) exchange(req *http.Request, read func(*http.Response) error) error {
 	resp, err := r.transport.RoundTrip(req)
 	if err != nil {
 		return err
@@ -229,6 +267,18 @@ func readResponse(resp *http.Response) ([]byte, error) {
 	buf := bytes.NewBuffer(make([]byte, 0, min(resp.ContentLength, maxResponse)+bytes.MinRead))
 	_, err := buf.ReadFrom(io.LimitReader(resp.Body, maxResponse+1))
 	return buf.Bytes(), err
+}
+
+// countingBody counts the bytes that are read.
+type countingBody struct {
+	io.ReadCloser
+	size int
+}
+
+func (b *countingBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	b.size += n
+	return n, err
 }
 
 // loan is the time during which the transport may read a caller's buffer.

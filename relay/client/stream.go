@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"hearth/internal/throttle"
 	"hearth/relay/client/internal/seal"
 	"hearth/relay/client/internal/state"
 )
@@ -137,6 +138,7 @@ func Open(ctx context.Context, o Options) (*Stream, error) {
 	}
 	s.remote.userAgent = o.UserAgent
 	s.remote.space = o.Space
+	s.remote.limiter = throttle.FromContext(ctx)
 
 	if s.state, err = state.Open(o.State); err != nil {
 		s.remote.close()
