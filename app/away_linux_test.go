@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/remote"
 )
 
@@ -42,6 +43,9 @@ func awaitLinkAt(t *testing.T, c apptest.Computer, host string) {
 		s := linkState(t, c)
 		return s.Status == "connected" && s.Address == host+":2451"
 	})
+	if away := folderrelay.Away(c.Folder); away != (host == relayVPNAddr) {
+		t.Errorf("at %s, away is %v", host, away)
+	}
 }
 
 // A laptop leaves home during an upload, continues over a VPN, and returns during the same upload.
@@ -160,4 +164,21 @@ func TestLinkAwayFromHome(t *testing.T) {
 	stopGracefully(t, link)
 	laptop.Run(0, "The relay has revoked it.", "link", "--disconnect")
 	relayPrints("change=revoked")
+}
+
+// A VPN to the router keeps the relay's home address, even beside a network with the same subnet.
+func TestHomeAddressThroughVPNIsAway(t *testing.T) {
+	t.Parallel()
+	lan := apptest.NewSwitch(t)
+	home := apptest.NewComputer(t, headlessBinary(t), lan.NewHost(apptest.HomeAddr))
+	laptop := apptest.NewComputer(t, headlessBinary(t), apptest.NewSwitch(t).NewHost("10.78.0.2"))
+	connectVPN(t, home, laptop)
+	apptest.IP(t, "-n", laptop.Namespace, "route", "add", apptest.HomeAddr, "dev", "away0")
+	startShared(home)
+
+	_, linkPrints := laptop.Start("link", pairingCode(t, home), "--relay", apptest.HomeAddr)
+	linkPrints("msg=connected")
+	if s := linkState(t, laptop); s.Address != apptest.HomeAddr+":2451" || !folderrelay.Away(laptop.Folder) {
+		t.Errorf("the link at %s is not away at the home address", s.Address)
+	}
 }

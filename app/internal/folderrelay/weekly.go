@@ -78,6 +78,10 @@ func (w *Weekly) Start(ctx context.Context, o foldersync.Options, s foldersync.S
 	if !synced || time.Now().Before(w.next) || w.running.Load() {
 		return
 	}
+	if o.Metered != nil && o.Metered() {
+		return // a clean-up copies what stays
+	}
+
 	w.next = time.Now().Add(weeklyRetry)
 	w.running.Store(true)
 	o.OnStatus = nil

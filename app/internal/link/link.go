@@ -66,6 +66,7 @@ type Link struct {
 	saved  atomic.Pointer[Credentials] // the contents of the file
 	saveMu sync.Mutex                  // serializes changes to saved
 	closed bool                        // guarded by saveMu; the file may belong to another link
+	run    *remote.RunFile             // guarded by saveMu; nil once the file is removed
 
 	homing      homing
 	status      atomic.Pointer[status]
@@ -127,6 +128,7 @@ func (l *Link) Start(c Credentials) error {
 	if err := c.save(l.folder); err != nil {
 		return err
 	}
+	l.run = &run
 	l.saved.Store(&c)
 	l.status.Store(&status{
 		LinkState: console.LinkState{
@@ -158,6 +160,10 @@ func (l *Link) Failed() <-chan error { return l.failed }
 
 // Close stops serving and unlocks the data folder. It must be called only once.
 func (l *Link) Close() error {
+	l.saveMu.Lock()
+	l.run = nil
+	l.saveMu.Unlock()
+
 	err := remote.RemoveRunFile(l.folder)
 	l.stopMonitor()
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)

@@ -187,7 +187,7 @@ func (h *homing) lost(now time.Time) {
 	h.returned = time.Time{}
 }
 
-// remember saves the report of a connected relay, and the address of a new connection.
+// remember saves the report of a connected relay, and the address and route of a new connection.
 func (l *Link) remember(s status) {
 	moved := s.upstream != l.status.Load().upstream
 	err := l.update(func(c *Credentials) {
@@ -199,6 +199,7 @@ func (l *Link) remember(s status) {
 		c.Admin = s.report.Admin
 		c.Reported = s.report.Addresses
 	})
+	err = errors.Join(err, l.recordHome(s.upstream.home.Load()))
 	if err != nil && moved { // each probe tries again
 		l.log.Warn("cannot save the relay's addresses", "error", err)
 	}

@@ -48,6 +48,7 @@ type upstream struct {
 	progress progress
 	requests *http.Transport
 	active   atomic.Int64 // requests in flight
+	home     atomic.Bool  // whether the newest connection stays on the home network
 
 	reports bool               // whether the relay serves [admin.DevicePath]
 	report  admin.DeviceStatus // from the last probe that got one
@@ -88,6 +89,7 @@ func (u *upstream) dial() (net.Conn, error) {
 		return nil, dialError{err}
 	}
 	u.progress.track(conn.(*tls.Conn).NetConn().(*net.TCPConn))
+	u.home.Store(staysHome(conn))
 	return conn, nil
 }
 

@@ -37,6 +37,9 @@ type RunFile struct {
 
 	// Upstream identifies the relay and space behind a link. It is empty for a relay.
 	Upstream string `json:"upstream,omitempty"`
+
+	// Home means that a link last reached its relay on the home network.
+	Home bool `json:"home,omitempty"`
 }
 
 // OwnerToken returns the token for a request that needs the owner's rights.
