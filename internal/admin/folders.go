@@ -73,6 +73,19 @@ type Folders interface {
 	// JoinSealed joins a folder from SealedFolders without its passphrase. The user must have seen
 	// its creator and date. It creates dir, whose parent must exist.
 	JoinSealed(ctx context.Context, recoveryFile string, shown SealedFolder, dir string) error
+
+	// Traffic returns the settings for all folders, and whether the link is away from the home
+	// network. It does not block.
+	Traffic() (settings Traffic, away bool)
+
+	// SetTraffic checks, saves and applies the settings.
+	SetTraffic(settings Traffic) error
+}
+
+// Traffic restricts the transfers of this computer's folders.
+type Traffic struct {
+	Limit     int64 `json:"limit"`            // bytes per second in each direction; 0 for none
+	HoldLarge bool  `json:"hold_large_files"` // while the link is away from the home network
 }
 
 // FolderDetails extends the released [console.Folder]. Its slices must not be modified.
@@ -80,6 +93,7 @@ type FolderDetails struct {
 	Revision    int          // grows when the history does
 	MassChanges []MassChange // oldest first
 	Conflicts   []Conflict
+	Held        bool // large files wait for the home network
 
 	// While the folder syncs.
 	From string        // the computer from which it receives, or ""

@@ -37,17 +37,26 @@ func unlessEmpty(s string) *string {
 // Rate is a number of bytes per second, written as text such as "2 MB".
 type Rate int64
 
-// UnmarshalText implements [encoding.TextUnmarshaler].
-func (r *Rate) UnmarshalText(text []byte) error {
-	size := strings.TrimSuffix(strings.TrimSpace(string(text)), "/s")
+// ParseRate parses a number of bytes per second with an optional unit.
+func ParseRate(text string) (int64, error) {
+	size := strings.TrimSuffix(strings.TrimSpace(text), "/s")
 	bytes, err := humanize.ParseBytes(size)
 
 	// ParseBytes ignores commas, and would read the megabits of "Mb" as megabytes.
 	if err != nil || bytes > math.MaxInt64 || strings.Contains(size, ",") || strings.HasSuffix(size, "Mb") {
-		return errors.New(`the limit must be bytes per second, such as "500 kB" or "2 MB", or "0" for none; 8 Mbit/s is 1 MB`)
+		return 0, errors.New(`the limit must be bytes per second, such as "500 kB" or "2 MB", or "0" for none; 8 Mbit/s is 1 MB`)
 	}
-	*r = Rate(bytes)
-	return backup.Plan{Keep: 1, Limit: int64(bytes)}.Check()
+	return int64(bytes), nil
+}
+
+// UnmarshalText implements [encoding.TextUnmarshaler].
+func (r *Rate) UnmarshalText(text []byte) error {
+	limit, err := ParseRate(string(text))
+	if err != nil {
+		return err
+	}
+	*r = Rate(limit)
+	return backup.Plan{Keep: 1, Limit: limit}.Check()
 }
 
 // MarshalText implements [encoding.TextMarshaler].

@@ -79,7 +79,7 @@ func (m *Manager) add(ctx context.Context, r console.FolderRequest, sealed *fold
 	if dirErr != nil && !errors.Is(dirErr, fs.ErrExist) {
 		return dirErr
 	}
-	if err = f.setUp(ctx, r, sealed); err == nil {
+	if err = f.setUp(m.limited(ctx), r, sealed); err == nil {
 		err = m.save(folders)
 	}
 	if err == nil {

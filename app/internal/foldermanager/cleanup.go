@@ -82,6 +82,6 @@ func (m *Manager) withCleanup(ctx context.Context, dir string, do func(*folder, 
 
 	f.cleaning.Lock()
 	defer f.cleaning.Unlock()
-	err = folderrelay.WithCleanup(ctx, o, m.data, func(c *foldersync.Cleanup) error { return do(f, c) })
+	err = folderrelay.WithCleanup(m.limited(ctx), o, m.data, func(c *foldersync.Cleanup) error { return do(f, c) })
 	return reword(err)
 }

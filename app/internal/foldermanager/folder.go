@@ -57,7 +57,10 @@ type request struct {
 
 func (m *Manager) newFolder(s savedFolder) *folder {
 	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, paused: s.Paused, stop: func() {}}
-	f.options = foldersync.Options{Dir: s.Dir, Data: m.data, KDF: m.kdf, Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data)}
+	f.options = foldersync.Options{
+		Dir: s.Dir, Data: m.data, KDF: m.kdf, Metered: m.metered,
+		Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data),
+	}
 	f.status.Store(&console.Folder{Dir: s.Dir, Stream: s.Stream})
 	return f
 }

@@ -56,7 +56,7 @@ func (m *Manager) Restore(ctx context.Context, dir string, v console.FileVersion
 	if err != nil {
 		return "", err
 	}
-	kept, err = foldersync.Restore(ctx, o, v.Path, v.Number)
+	kept, err = foldersync.Restore(m.limited(ctx), o, v.Path, v.Number)
 	return kept, reword(err)
 }
 
@@ -94,7 +94,7 @@ func (m *Manager) Rewind(ctx context.Context, dir string, w admin.Rewind, progre
 		return admin.RewindPlan{}, err
 	}
 
-	plan, err := foldersync.Rewind(ctx, o, w, unsigned(progress))
+	plan, err := foldersync.Rewind(m.limited(ctx), o, w, unsigned(progress))
 	complete := err == nil && w.Path == "." && len(plan.Expired) == 0
 	undone := func(c admin.MassChange) bool { return c.Number == w.Undo || w.Before > 0 && c.Number >= w.Before }
 	f.update(func(d *admin.FolderDetails) { // a paused folder has no worker that would
@@ -118,7 +118,7 @@ func (m *Manager) CopyVersion(ctx context.Context, dir string, v console.FileVer
 		return "", err
 	}
 
-	plan, err := foldersync.CopyEarlier(ctx, o, admin.Rewind{Path: v.Path, Version: v.Number}, to, unsigned(progress))
+	plan, err := foldersync.CopyEarlier(m.limited(ctx), o, admin.Rewind{Path: v.Path, Version: v.Number}, to, unsigned(progress))
 	if err != nil {
 		return "", reword(err)
 	}

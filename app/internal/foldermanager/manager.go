@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/throttle"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -40,6 +41,9 @@ type Manager struct {
 	changed chan struct{}
 	ctx     context.Context // of all workers
 	cancel  context.CancelFunc
+
+	traffic atomic.Pointer[admin.Traffic] // never nil
+	limiter *throttle.Limiter
 
 	wanted   chan struct{} // Joinable was called
 	surveyor sync.WaitGroup
@@ -80,9 +84,15 @@ func Load(data string) (*Manager, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Manager{data: data, changed: make(chan struct{}, 1), wanted: make(chan struct{}, 1)}
+	traffic, err := readTraffic(data)
+	if err != nil {
+		return nil, err
+	}
+
+	m := &Manager{data: data, limiter: throttle.New(traffic.Limit), changed: make(chan struct{}, 1), wanted: make(chan struct{}, 1)}
+	m.traffic.Store(&traffic)
 	m.listed.Store(new([]client.BlobStream))
-	m.ctx, m.cancel = context.WithCancel(context.Background())
+	m.ctx, m.cancel = context.WithCancel(m.limited(context.Background()))
 	for _, s := range saved {
 		m.folders = append(m.folders, m.newFolder(s))
 	}

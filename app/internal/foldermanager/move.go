@@ -12,7 +12,7 @@ import (
 
 // Move implements [admin.Folders].
 func (m *Manager) Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) error {
-	return m.edit(dir, func(f *folder) error { return m.move(ctx, f, stream, passphrase, progress) })
+	return m.edit(dir, func(f *folder) error { return m.move(m.limited(ctx), f, stream, passphrase, progress) })
 }
 
 // move replaces the folder's worker for the duration of the move.

@@ -49,7 +49,7 @@ func newOffsiteForm(env *shell.Env, w fyne.Window, onRemove func()) *offsiteForm
 	f := &offsiteForm{env: env, window: w, onRemove: onRemove, address: widgets.NewLabel("", theme.ColorNameForeground)}
 	f.address.Truncate, f.address.TruncateMiddle = true, true
 	f.schedule = newScheduleForm(env, w, f.save)
-	f.limit = newPresetList(presets(limitLabel, 0, 250e3, 500e3, 1e6, 2e6, 5e6, 10e6), func(n int64) { f.save(admin.OffsiteChange{Limit: &n}) })
+	f.limit = newPresetList(presets(format.SpeedLimit, 0, 250e3, 500e3, 1e6, 2e6, 5e6, 10e6), func(n int64) { f.save(admin.OffsiteChange{Limit: &n}) })
 
 	f.offer = noticeCard(offsiteName, widgets.NewParagraph(offsiteOffer, style.ColorMuted), widgets.NewButton("Set up…", f.editBucket))
 	f.plan = formCard(
@@ -62,13 +62,6 @@ func newOffsiteForm(env *shell.Env, w fyne.Window, onRemove func()) *offsiteForm
 	return f
 }
 
-func limitLabel(n int64) string {
-	if n == 0 {
-		return "No limit"
-	}
-	return format.ByteSize(uint64(n)) + "/s"
-}
-
 func (f *offsiteForm) editBucket() { openBucketDialog(f.env, f.window, f.state) }
 
 func (f *offsiteForm) show(o admin.Offsite, periods bool) {
@@ -78,7 +71,7 @@ func (f *offsiteForm) show(o admin.Offsite, periods bool) {
 
 	f.address.Set(o.Bucket.URL)
 	f.schedule.show(o.Backups, periods)
-	f.limit.show(o.Limit, limitLabel)
+	f.limit.show(o.Limit, format.SpeedLimit)
 }
 
 func (f *offsiteForm) save(change admin.OffsiteChange) {
@@ -86,7 +79,7 @@ func (f *offsiteForm) save(change admin.OffsiteChange) {
 		return f.env.Reload, f.env.Console.ChangeOffsite(ctx, change)
 	}, func(err error) {
 		f.schedule.reset()
-		f.limit.show(f.state.Limit, limitLabel)
+		f.limit.show(f.state.Limit, format.SpeedLimit)
 		widgets.ShowError(f.window, "Cannot change the setting", err)
 	})
 }

@@ -31,6 +31,7 @@ type Screen struct {
 	dismissed time.Time // when the notice of a restored relay was last dismissed
 
 	add                          *widgets.Button
+	traffic                      *widgets.Label
 	list, onRelay, empty, invite *fyne.Container
 	content                      fyne.CanvasObject // the cards
 	history                      *historyPage      // nil while the cards are shown
@@ -53,7 +54,12 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 		"Add it as a device. It can then join your folders.", widgets.PrimaryButton("Add device…", func() { env.AddDevice() })), style.Gap, 12)))
 
 	byName := widgets.NewClickable(widgets.Padded(widgets.Caption("Join by name…"), style.SmallGap, 4), v.askName)
-	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(byName)))
+	v.traffic = widgets.Caption("")
+	links := []fyne.CanvasObject{byName}
+	if v.manager != nil {
+		links = slices.Insert(links, 0, fyne.CanvasObject(widgets.NewClickable(widgets.Padded(v.traffic, style.SmallGap, 4), v.openTrafficDialog)))
+	}
+	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(links...)))
 	v.slot = container.NewStack(v.content)
 	return v
 }
@@ -96,6 +102,11 @@ func (v *Screen) Update() {
 	if list := joinable(v.env.Folders); !slices.Equal(list, v.joinable) {
 		v.listJoinable(list)
 		changed = true
+	}
+	if v.manager != nil {
+		text := describeTraffic(v.manager.Traffic())
+		changed = changed || text != v.traffic.Text
+		v.traffic.Set(text)
 	}
 	v.empty.Hidden = n+len(v.joinable) > 0
 	changed = setVisible(v.invite, n > 0 && v.env.AddDevice != nil && v.env.Connected() && !v.hasOtherDevice()) || changed

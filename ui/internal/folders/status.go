@@ -129,6 +129,7 @@ func Summary(source console.Folders) string {
 	has := func(s console.FolderState) bool {
 		return slices.ContainsFunc(folders, func(f console.Folder) bool { return f.State == s })
 	}
+	holds := func(f console.Folder) bool { return f.State == console.FolderUpToDate && details(source, f).Held }
 	switch {
 	case len(folders) == 0:
 		return ""
@@ -142,6 +143,8 @@ func Summary(source console.Folders) string {
 		return "Folders: syncing"
 	case !Active(folders):
 		return "Folders: paused"
+	case slices.ContainsFunc(folders, holds):
+		return "Folders: large files wait for the home network"
 	case has(console.FolderPaused):
 		return "Folders: some paused"
 	}
@@ -163,6 +166,9 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 	case console.FolderUpToDate:
 		if countFailures(f)+len(f.Conflicts)+len(d.MassChanges) > 0 || hasOnlyHere(f) {
 			return "Needs attention", theme.ColorNameWarning
+		}
+		if d.Held {
+			return "Large files wait", theme.ColorNameWarning
 		}
 		return "Up to date", theme.ColorNameSuccess
 	case console.FolderPaused:

@@ -19,6 +19,8 @@ type FakeHistory struct {
 	Plan     admin.RewindPlan
 	Covers   admin.Coverage
 	Surveys  int // calls of Joinable
+	Settings admin.Traffic
+	Away     bool
 }
 
 // unimplemented supplies the other methods, which panic. It is deep enough for FakeFolders to win.
@@ -56,3 +58,14 @@ func (f *FakeHistory) Rewind(_ context.Context, _ string, w admin.Rewind, _ func
 
 // DismissMassChanges records "dismiss DIR".
 func (f *FakeHistory) DismissMassChanges(dir string) error { return f.record("dismiss " + dir) }
+
+// Traffic returns Settings and Away.
+func (f *FakeHistory) Traffic() (admin.Traffic, bool) { return f.Settings, f.Away }
+
+// SetTraffic changes Settings, unless Err is set.
+func (f *FakeHistory) SetTraffic(t admin.Traffic) error {
+	if f.Err == nil {
+		f.Settings = t
+	}
+	return f.Err
+}

@@ -1,0 +1,9 @@
+package format
+
+// SpeedLimit formats a limit in bytes per second, where 0 means none.
+func SpeedLimit(n int64) string {
+	if n == 0 {
+		return "No limit"
+	}
+	return ByteSize(uint64(n)) + "/s"
+}
