@@ -74,10 +74,10 @@ func (v *Screen) openTrafficDialog() {
 		v.run("Cannot change the setting", func(context.Context) error { return v.manager.SetTraffic(t) })
 	}
 	d.Show(widgets.Page(
-		widgets.Field("Speed limit for all folders together", limit),
-		widgets.SmallPrint("It applies to uploads and to downloads, also at home. 1 MB/s is 8 Mbit/s."),
+		widgets.Field("Speed", limit),
+		widgets.SmallPrint("For all folders together, in each direction, also at home. 1 MB/s is 8 Mbit/s."),
 		hold,
-		widgets.SmallPrint("They wait while the relay is reached through a VPN, a tunnel or the internet, and have no copy on it until then. "+describePlace(link, away)),
+		widgets.SmallPrint("They wait while the relay is reached through a VPN, a tunnel or the internet, and new ones have no copy there yet. "+describePlace(link, away)),
 		widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), widgets.PrimaryButton("Save", save)),
 	), nil)
 }
