@@ -23,6 +23,8 @@ type eviction struct {
 	unsent   string            // the reason for any other file that differs from its head
 	progress func(Freed)
 	freed    Freed
+
+	crashPoint func() // is called between the steps; tests abort there
 }
 
 func (e *eviction) run(ctx context.Context, dirs []string) error {
@@ -58,6 +60,7 @@ func (e *eviction) run(ctx context.Context, dirs []string) error {
 		return err
 	}
 	for _, name := range slices.Backward(subdirs) {
+		e.crashPoint()
 		if l, err := e.rules.tree.stat(name); err == nil && l.Kind == kindDir {
 			_ = e.rules.tree.remove(l) // it stays unless it is empty
 		}
@@ -125,6 +128,7 @@ func (e *eviction) evict(ctx context.Context, heads []record) error {
 		return err
 	}
 
+	e.crashPoint()
 	t := e.rules.tree
 	var equal []local
 	var names []string
@@ -155,6 +159,7 @@ func (e *eviction) evict(ctx context.Context, heads []record) error {
 	}
 
 	for _, l := range equal {
+		e.crashPoint()
 		if err := t.remove(l); err != nil {
 			e.fail(l.Path, err)
 			continue

@@ -2,11 +2,8 @@ package foldersync
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-
-	"hearth/relay/client"
 )
 
 // Freed is the progress or the result of [Folder.LeaveOff].
@@ -39,12 +36,12 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 		return Freed{}, err
 	}
 
-	e := &eviction{reasons: make(map[string]string), progress: progress, unsent: "the relay does not have this version"}
+	e := &eviction{reasons: make(map[string]string), progress: progress, crashPoint: f.crashPoint, unsent: "the relay does not have this version"}
 	if present {
 		f.options.leaving = dirs
 		status, err := f.Sync(ctx)
 		f.options.leaving = nil
-		if isAny(err, client.ErrForbidden, client.ErrQuota) { // the files that it has can still go
+		if err != nil && status.Downloaded { // only uploads were refused
 			e.unsent += ": " + err.Error()
 		} else if err != nil {
 			return Freed{}, err
@@ -65,6 +62,13 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 		return e.run(ctx, dirs)
 	})
 	return e.freed, err
+}
+
+// CheckLeaveOff reports why [Folder.LeaveOff] would refuse dirs, and whether any of them exists on
+// this computer. If none does, LeaveOff deletes nothing and needs no confirmation.
+func (f *Folder) CheckLeaveOff(ctx context.Context, dirs []string) (present bool, err error) {
+	_, present, err = f.checkLeaveOff(ctx, dirs)
+	return present, err
 }
 
 // checkLeaveOff validates dirs. It returns those that only the relay has had, and whether any exists here.
@@ -177,7 +181,7 @@ func (f *Folder) checkBringBack(rules *ignoreRules, dir, text string) error {
 
 	state, err := f.db.file(dir)
 	if err == nil && state.head.Kind != kindDir && !rules.match(dir, true) {
-		return errors.New(dir + " is not left off")
+		return fmt.Errorf("%s is not left off", dir)
 	}
 	return err
 }

@@ -13,9 +13,8 @@ type Directory struct {
 	Files   int
 	Bytes   int64
 	Absent  int64 // of Bytes, those of the files that this computer lacks
+	Due     int64 // of Absent, those that a sync downloads
 	LeftOff bool  // it or a parent is left off this computer
-
-	due int64 // of Absent, those that a sync downloads
 }
 
 // Listing describes the directories of a folder, and the room for them.
@@ -33,7 +32,7 @@ func (l Listing) Shortfall(dirs []string) int64 {
 	due := l.Due
 	for _, d := range l.Directories {
 		if slices.Contains(dirs, d.Path) && !withinOne(path.Dir(d.Path), dirs) {
-			due -= d.due
+			due -= d.Due
 		}
 	}
 	return max(due-l.Room, 0)
@@ -79,7 +78,7 @@ func listDirectories(x *index, t *tree) (Listing, error) {
 			d.Files += file.Files
 			d.Bytes += file.Bytes
 			d.Absent += file.Absent
-			d.due += file.due
+			d.Due += file.Due
 			dirs[name] = d
 			if name == "." {
 				return nil
@@ -87,7 +86,7 @@ func listDirectories(x *index, t *tree) (Listing, error) {
 		}
 	})
 
-	l := Listing{Due: dirs["."].due, Room: max(roomAt(t.root.Name()), 0)}
+	l := Listing{Due: dirs["."].Due, Room: max(roomAt(t.root.Name()), 0)}
 	delete(dirs, ".")
 
 	local := rules.localFile()
@@ -110,7 +109,7 @@ func measureFile(rules *ignoreRules, head record) Directory {
 	if at, _ := rules.tree.lookup(head.Path); at.info == nil {
 		file.Absent = file.Bytes
 		if !rules.excludes(head) {
-			file.due = file.Bytes
+			file.Due = file.Bytes
 		}
 	}
 	return file

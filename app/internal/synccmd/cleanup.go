@@ -130,7 +130,7 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	if c.DryRun || !plan.Removes() && !c.Weekly && !c.Yes {
 		return nil
 	}
-	if err := c.confirm(ctx); err != nil {
+	if err := requireYes(ctx, c.Yes); err != nil {
 		return err
 	}
 	if c.Weekly {
@@ -187,8 +187,9 @@ func printDeleted(out io.Writer, cleanup *foldersync.Cleanup) error {
 	})
 }
 
-func (c *Cleanup) confirm(ctx context.Context) error {
-	if c.Yes {
+// requireYes asks unless yes is set, and fails without a terminal.
+func requireYes(ctx context.Context, yes bool) error {
+	if yes {
 		return nil
 	}
 	err := askYes(ctx, "Continue?")

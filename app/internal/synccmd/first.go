@@ -32,7 +32,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 		return c.joinSealed(ctx, s, out)
 	}
 
-	s.Confirm = func(p foldersync.Preview) error { return c.confirmJoin(ctx, s.Stream, p, out) }
+	s.Confirm = func(p foldersync.Preview) error { return c.confirmJoin(ctx, s, p, out) }
 	folder, err := s.openFolder(ctx, false)
 	s.Confirm = nil
 	if moved, ok := errors.AsType[*foldersync.MovedError](err); ok {
@@ -64,15 +64,16 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 	return foldersync.Open(ctx, s.Options)
 }
 
-func (c *Sync) confirmJoin(ctx context.Context, stream string, p foldersync.Preview, out io.Writer) error {
-	if err := c.describeJoin(stream, p, out); err != nil {
+func (c *Sync) confirmJoin(ctx context.Context, s *session, p foldersync.Preview, out io.Writer) error {
+	if err := c.describeJoin(s, p, out); err != nil {
 		return err
 	}
 	return c.confirm(ctx, mergeQuestion)
 }
 
 // describeJoin says what a join merges. It refuses a default stream that another folder syncs.
-func (c *Sync) describeJoin(stream string, p foldersync.Preview, out io.Writer) error {
+func (c *Sync) describeJoin(s *session, p foldersync.Preview, out io.Writer) error {
+	stream := s.Stream
 	if p.Elsewhere != nil {
 		err := fmt.Errorf("this computer already syncs the stream %q with %s", stream, cmp.Or(p.Elsewhere.Dir, "another folder"))
 		if c.Stream == "" {
@@ -85,7 +86,7 @@ func (c *Sync) describeJoin(stream string, p foldersync.Preview, out io.Writer) 
 	if len(p.Computers) > 0 {
 		fmt.Fprintf(out, "Written by: %s. Files on both sides: %d.\n", formatNames(p.Computers), p.Shared)
 	}
-	return nil
+	return warnIfTooLarge(out, p.Listing, s.leaveOff)
 }
 
 // confirm asks only in a terminal, so that scripts need no flag.

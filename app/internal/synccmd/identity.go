@@ -78,7 +78,7 @@ func (c *Sync) joinSealed(ctx context.Context, s *session, out io.Writer) (*fold
 	options.Sealed = &sealed
 	options.Stream = sealed.Stream
 	options.Confirm = func(p foldersync.Preview) error {
-		if err := c.describeJoin(sealed.Stream, p, out); err != nil {
+		if err := c.describeJoin(s, p, out); err != nil {
 			return err
 		}
 		return c.confirmCreator(ctx, sealed, out)

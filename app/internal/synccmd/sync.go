@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -31,11 +32,14 @@ type Sync struct {
 	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE"`
 	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
 	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined (repeatable)." placeholder:"PATH" sep:"none"`
+	LeaveOff         []string `help:"Upload a directory, free its space on this computer only, and stop downloading it; then sync (repeatable)." placeholder:"PATH" sep:"none"`
+	BringBack        []string `help:"Sync a directory again that was left off (repeatable)." placeholder:"PATH" sep:"none"`
+	Directories      bool     `help:"List the directories with their sizes as of the last sync, and exit." xor:"mode,move"`
 	MoveTo           *string  `help:"Move the folder to a new stream with a new passphrase, then sync." placeholder:"STREAM" xor:"move,format"`
 	RecoveryFileLost bool     `help:"With --move-to: the current recovery file was lost or stolen, so it must never open the new stream."`
 	Once             bool     `help:"Sync once and exit; the status is 1 if a file fails." xor:"mode"`
 	All              bool     `help:"Sync every folder that the command or the window has synced, except paused ones."`
-	Yes              bool     `help:"Do not ask before the first sync or a move."`
+	Yes              bool     `help:"Do not ask before the first sync, a move or --leave-off."`
 	Forget           bool     `help:"Delete this computer's sync state and key, and keep the files." xor:"mode,move"`
 }
 
@@ -48,6 +52,7 @@ Examples:
   hearth sync ~/Notes --stream notes
   hearth sync ~/Notes --once
   hearth sync ~/Notes --identity hearth-recovery.txt
+  hearth sync ~/Photos --leave-off Videos --once
   hearth sync --all
   hearth sync ~/Notes --move-to notes-2`
 }
@@ -60,6 +65,8 @@ func (c *Sync) Validate(k *kong.Context) error {
 		return errors.New("--all takes no folder, and no flags except --data and --once")
 	case !c.All && !hasDir:
 		return errors.New(`expected "<dir>" or --all`)
+	case len(c.LeaveOff)+len(c.BringBack) > 0 && (c.Forget || c.Directories):
+		return errors.New("--leave-off and --bring-back cannot be used with --forget or --directories")
 	case c.RecoveryFileLost && c.MoveTo == nil:
 		return errors.New("--recovery-file-lost needs --move-to")
 	case c.Identity != "" && c.PassphraseFile != "" && c.MoveTo == nil:
@@ -92,6 +99,9 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 	}
 	if c.Dir == "" {
 		return errEmptyDir
+	}
+	if c.Directories {
+		return withHint(listDirectories(out, data, c.Dir))
 	}
 	if !c.Forget {
 		return withHint(c.sync(ctx, data, newPrinter(out, os.Stderr)))
@@ -138,7 +148,7 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 			save()
 		}
 		s.printer.printStatus(status)
-		if !s.moving {
+		if !s.moving && len(s.leaveOff) == 0 {
 			weekly.Start(ctx, s.Options, status)
 		}
 	}
@@ -185,6 +195,15 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 	s.UploadPurged, err = folderPaths(c.Dir, c.UploadPurged)
 	if err != nil {
 		return nil, false, err
+	}
+	if s.leaveOff, err = folderPaths(c.Dir, c.LeaveOff); err != nil {
+		return nil, false, err
+	}
+	if s.bringBack, err = folderPaths(c.Dir, c.BringBack); err != nil {
+		return nil, false, err
+	}
+	if slices.ContainsFunc(s.leaveOff, func(dir string) bool { return slices.Contains(s.bringBack, dir) }) {
+		return nil, false, errors.New("--leave-off and --bring-back name the same directory")
 	}
 	if c.Identity != "" {
 		if s.identities, err = readIdentities(c.Identity); err != nil {
@@ -237,10 +256,17 @@ func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) 
 }
 
 func (c *Sync) run(ctx context.Context, s *session, folder *foldersync.Folder, weekly *folderrelay.Weekly) error {
+	if err := c.selectDirectories(ctx, s, folder); err != nil {
+		return err
+	}
+
 	if c.Once {
 		defer weekly.Wait()
 		err := syncOnce(ctx, folder)
 		weekly.Start(ctx, s.Options, foldersync.Status{Err: err}) // a failed pass reports no status
+		if err == nil && s.unfreed > 0 {
+			return fmt.Errorf("%s could not be freed", terminal.Plural(s.unfreed, "file", "files"))
+		}
 		return err
 	}
 	if !c.All {

@@ -1,0 +1,136 @@
+package synccmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"text/tabwriter"
+
+	"hearth/app/internal/folderrelay"
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/terminal"
+)
+
+const (
+	maxKeptLines   = 50
+	maxLargestDirs = 5
+)
+
+// selectDirectories applies --leave-off and then --bring-back, so that one command can exchange
+// a directory for some of its subdirectories.
+func (c *Sync) selectDirectories(ctx context.Context, s *session, folder *foldersync.Folder) error {
+	if len(s.leaveOff) > 0 {
+		if err := c.leaveOff(ctx, s, folder); err != nil {
+			return err
+		}
+		s.leaveOff = nil
+	}
+
+	if len(s.bringBack) > 0 {
+		if err := folder.BringBack(s.bringBack); err != nil {
+			return err
+		}
+		fmt.Fprintf(s.printer.out, "Bringing back: %s.\n", formatNames(s.bringBack))
+		s.bringBack = nil
+	}
+	return nil
+}
+
+func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Folder) error {
+	p := s.printer
+	names := formatNames(s.leaveOff)
+	present, err := folder.CheckLeaveOff(ctx, s.leaveOff)
+	if err != nil {
+		return err
+	}
+
+	if present {
+		backup, _ := folderrelay.DescribeBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data))
+		fmt.Fprintf(p.out, "This uploads the files in %s, reads them back from the relay, and deletes them on this computer only.\n", names)
+		fmt.Fprintln(p.out, terminal.Printable(backup))
+		if err := requireYes(ctx, c.Yes); err != nil {
+			return err
+		}
+	}
+
+	freed, err := folder.LeaveOff(ctx, s.leaveOff, func(f foldersync.Freed) {
+		p.draw(fmt.Sprintf("Freeing %s of %s", formatSize(f.Bytes), formatSize(f.Total)))
+	})
+	p.clear()
+	if err != nil && freed.Total > 0 {
+		return terminal.WithHint(err, fmt.Sprintf("%s was freed; run the command again for the rest", formatSize(freed.Bytes)))
+	}
+	if err != nil {
+		return err
+	}
+
+	for i, kept := range freed.Kept {
+		if i < maxKeptLines {
+			p.warn("kept " + kept.Path + ": " + kept.Message)
+		}
+		if !kept.Skipped {
+			s.unfreed++
+		}
+	}
+
+	summary := "Left off: " + names + "."
+	if present {
+		summary += " Freed " + formatFiles(freed.Bytes, freed.Files) + "."
+	}
+	if len(freed.Kept) > 0 {
+		summary += fmt.Sprintf(" Kept on this computer: %d.", len(freed.Kept))
+	}
+	fmt.Fprintln(p.out, summary)
+	return nil
+}
+
+// warnIfTooLarge says how much of a folder does not fit, and lists its largest directories.
+func warnIfTooLarge(out io.Writer, l foldersync.Listing, leaveOff []string) error {
+	missing := l.Shortfall(leaveOff)
+	if missing == 0 {
+		return nil
+	}
+
+	fmt.Fprintf(out, "Warning: %s of the folder does not fit on this disk, which has room for %s.\n", formatSize(missing), formatSize(l.Room))
+	largest := slices.DeleteFunc(slices.Clone(l.Directories), func(d foldersync.Directory) bool {
+		return path.Dir(d.Path) != "." || d.Due == 0 || slices.Contains(leaveOff, d.Path)
+	})
+	if len(largest) == 0 {
+		return nil
+	}
+
+	slices.SortStableFunc(largest, func(a, b foldersync.Directory) int { return cmp.Compare(b.Bytes, a.Bytes) })
+	fmt.Fprintln(out, "To leave a directory off this computer, add --leave-off PATH. The largest are:")
+	return printDirectories(out, largest[:min(len(largest), maxLargestDirs)])
+}
+
+func listDirectories(out io.Writer, data, dir string) error {
+	l, err := foldersync.ListDirectories(data, dir)
+	if err != nil {
+		return err
+	}
+
+	if err := printDirectories(out, l.Directories); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "To download: %s. The disk has room for %s.\n", formatSize(l.Due), formatSize(l.Room))
+	return nil
+}
+
+func printDirectories(out io.Writer, dirs []foldersync.Directory) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "SIZE\tFILES\tSTATE\tDIRECTORY")
+	for _, d := range dirs {
+		state := "here"
+		if d.LeftOff {
+			state = "left off"
+		} else if d.Due > 0 {
+			state = "to download"
+		}
+		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", formatSize(d.Bytes), d.Files, state, terminal.Printable(d.Path))
+	}
+	return table.Flush()
+}
