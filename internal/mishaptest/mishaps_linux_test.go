@@ -24,7 +24,7 @@ type step struct {
 var steps = []step{
 	{"import photos", 4, func(h *household) { h.importPhotos(pick(h, h.computers())) }},
 	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
-	{"sync", 13, func(h *household) { h.sync(pick(h, h.computers())) }},
+	{"sync", 12, func(h *household) { h.sync(pick(h, h.computers())) }},
 	{"back up", 6, (*household).backUp},
 	{"get files from a backup", 1, (*household).getFiles},
 	{"go back in history", 2, (*household).goBack},
@@ -41,6 +41,7 @@ var steps = []step{
 	{"move to a new passphrase", 1, (*household).moveStream},
 	{"move the folder", 1, (*household).moveFolder},
 	{"leave a directory off", 1, (*household).leaveOff},
+	{"ignore and delete a directory", 1, (*household).ignoreAndDelete},
 }
 
 // TestMishaps checks that content can be fetched with Hearth's commands, unless a confirmed
@@ -433,13 +434,32 @@ func (h *household) moveFolder() {
 	h.sync(h.laptop)
 }
 
-// leaveOff follows the manual to leave a directory off the laptop: add a rule, sync, and delete
-// the directory unless the sync objects. The directory may hold a file that was not sent yet.
+// bringBack makes the laptop sync all directories again.
+func (h *household) bringBack() {
+	if c := h.laptop; c.off != "" {
+		h.sync(c, "--bring-back", c.off)
+		c.off = ""
+	}
+}
+
+// leaveOff leaves a directory with an unsent file off the laptop. Damage may make that fail.
 func (h *household) leaveOff() {
+	h.bringBack()
+	c := h.laptop
+	dir := h.anyDir(c)
+	h.write(c, dir+"/"+h.newName("unsent"))
+	if r := h.sync(c, "--leave-off", dir, "--yes"); strings.Contains(r.stdout, "Left off") {
+		c.off = dir
+	}
+	h.auditRelay()
+}
+
+// ignoreAndDelete leaves a directory off the laptop by hand: add a rule, sync, and delete the
+// directory unless the sync objects. The directory may hold a file that was not sent yet.
+func (h *household) ignoreAndDelete() {
+	h.bringBack()
 	c := h.laptop
 	rules := c.dir + "/.hearthignore.local"
-	c.off = ""
-	h.writeFile(rules, nil)
 	dir := h.anyDir(c)
 	h.write(c, dir+"/"+h.newName("sent"))
 	h.sync(c)
