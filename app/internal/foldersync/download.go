@@ -117,11 +117,11 @@ func (r *round) installStaged(ctx context.Context) error {
 		r.abandon(s)
 		r.cleaned = false // the temporary file may have moved with its directory
 		if errors.Is(err, errLost) && r.losses() > r.lostBefore {
-			r.dirty[s.target.Path] = true // a clean-up may have moved the content
+			r.queue.dirty[s.target.Path] = true // a clean-up may have moved the content
 		} else if e, ok := errors.AsType[*fileError](err); ok && !errors.Is(err, errChanged) {
-			err = r.postpone(s.target, e.err)
+			err = r.queue.postpone(r.index, s.target, e.err)
 		}
-		if err := r.tolerate(err); err != nil {
+		if err := r.queue.tolerate(err); err != nil {
 			return err
 		}
 	}
@@ -146,7 +146,7 @@ func (r *round) received(f fileState) {
 	r.status.Received++
 	r.dates.receive(f.base)
 	if isIgnoreLike(f.base.Path) {
-		r.dirty[f.base.Path] = true // to apply the new rules
+		r.queue.dirty[f.base.Path] = true // to apply the new rules
 	}
 }
 
@@ -167,7 +167,7 @@ func (r *round) keepDirectory(ctx context.Context, l local, f fileState) error {
 		if _, err := r.tree.install(s); err != nil {
 			return err
 		}
-		r.dirty[target.Path] = true
+		r.queue.dirty[target.Path] = true
 	}
 
 	return r.uploadChange(ctx, l, f)
@@ -208,7 +208,7 @@ func (r *round) makeParents(ctx context.Context, l local) (local, error) {
 		return l, err
 	}
 
-	r.dirty[name] = true
+	r.queue.dirty[name] = true
 	l.disk = path.Join(parent.disk, path.Base(l.Path))
 	return l, nil
 }

@@ -36,8 +36,8 @@ type Folder struct {
 
 	previewed *replica // has read the log for Confirm; the first pass takes it
 
+	queue    *queue
 	ignore   ignoreRules
-	problems map[string]error // by path
 	status   Status
 	mass     massWatch
 	sealing  sealSchedule
@@ -45,13 +45,10 @@ type Folder struct {
 	progress progress
 	cleaned  bool   // no temporary files are left over
 	runID    uint16 // see record.Run
-	running  bool   // in Run, where a large file can wait until it is complete
 
-	parts     map[string]bool // partial downloads, by their path on disk
-	postponed map[string]postponement
-	growing   map[string]time.Time // files that are still being written, and since when
-	repaired  time.Time            // when the relay's blobs were last compared with the log
-	foreign   time.Time            // when a foreign entry was last skipped
+	parts    map[string]bool // partial downloads, by their path on disk
+	repaired time.Time       // when the relay's blobs were last compared with the log
+	foreign  time.Time       // when a foreign entry was last skipped
 
 	damagedBlobs map[client.BlobID]bool // see [replica.damaged]
 
@@ -124,9 +121,9 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 
 	o.Stream = stream
 	f := &Folder{
-		options: o, state: StateDir(o.Data, o.Dir), problems: make(map[string]error), parts: make(map[string]bool),
-		postponed: make(map[string]postponement), growing: make(map[string]time.Time), damagedBlobs: make(map[client.BlobID]bool),
-		runID: newRun(), crashPoint: func() {},
+		options: o, state: StateDir(o.Data, o.Dir), queue: newQueue(), parts: make(map[string]bool),
+		damagedBlobs: make(map[client.BlobID]bool),
+		runID:        newRun(), crashPoint: func() {},
 	}
 	f.progress = progress{status: &f.status, notify: f.notify}
 

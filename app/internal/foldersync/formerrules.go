@@ -46,7 +46,7 @@ func (r *round) dropFormerRules(scanned bool) error {
 	}
 
 	needed := !scanned
-	for name, err := range r.problems {
+	for name, err := range r.queue.problems {
 		if doubt, ok := errors.AsType[*doubtError](err); ok && doubt.file == formerIgnoreName {
 			needed = needed || r.hasUnsynced(name)
 		}
@@ -58,7 +58,7 @@ func (r *round) dropFormerRules(scanned bool) error {
 		return nil
 	}
 
-	r.dirty = everything()
+	r.queue.dirty = everything()
 	if err := r.tree.root.Remove(formerIgnoreName); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

@@ -112,7 +112,7 @@ func (t *tree) checkDatabase(l local) error {
 // reportInUse reports a database that is in use. Its file may be unchanged, so no merge would.
 func (r *round) reportInUse(name string) {
 	if _, err := r.tree.stat(name); errors.Is(err, errDatabaseUse) && !r.ignore.match(name, false) {
-		r.problems[name] = errDatabaseUse
+		r.queue.problems[name] = errDatabaseUse
 	}
 }
 
@@ -131,7 +131,7 @@ func (r *round) forgetJournal(name string) error {
 		return r.index.dropBases([]string{name})
 	}
 
-	r.work[name] = task{deletion: true, late: true}
+	r.queue.work[name] = task{deletion: true, late: true}
 	return nil
 }
 
@@ -144,7 +144,7 @@ func (r *round) install(s *stagedFile) (fileState, error) {
 	}
 
 	if r.tree.isJournal(name) || r.tree.hasJournalMagic(s.temp) {
-		r.dirty[name] = true // the next round decides whether to report it
+		r.queue.dirty[name] = true // the next round decides whether to report it
 		return fileState{}, failFile(name, errJournal)
 	}
 	return r.tree.install(s)

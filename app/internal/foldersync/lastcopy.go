@@ -234,7 +234,7 @@ func (r *round) secure(ctx context.Context, l local, f fileState) error {
 	}
 
 	if refusal != nil {
-		return r.postpone(l, fmt.Errorf("%w: %s", errLastCopy, refusal.Error()))
+		return r.queue.postpone(r.index, l, fmt.Errorf("%w: %s", errLastCopy, refusal.Error()))
 	}
 	return nil
 }
@@ -246,7 +246,7 @@ func (r *round) uploadLastCopy(ctx context.Context, l local, base record) error 
 		return err
 	}
 	if purged {
-		return r.postpone(l, errPurged)
+		return r.queue.postpone(r.index, l, errPurged)
 	}
 
 	logged, err := r.index.hasVersion(l.Path, l.sameContent)
@@ -284,7 +284,7 @@ func (r *round) examineUpcoming(ctx context.Context) error {
 			return err
 		}
 
-		_, waits := r.postponed[name]
+		_, waits := r.queue.postponed[name]
 		if waits || f.hasApplied() || f.base.Kind != kindFile {
 			continue
 		}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"maps"
 	"path"
+
+	"hearth/relay/client"
 )
 
 // hasApplied reports whether the base is the head, or descends from it.
@@ -45,7 +47,10 @@ func (r *round) merge(ctx context.Context, name string) error {
 		return err
 	}
 
-	if err := r.checkDue(l, f); err != nil {
+	if err := r.queue.checkDue(r.replica, l, f); err != nil {
+		if errors.Is(err, client.ErrQuota) && r.refusal == nil {
+			r.refusal = errors.Unwrap(err) // the folder keeps showing it
+		}
 		return err
 	}
 
@@ -151,7 +156,7 @@ func (r *round) mergeConcurrent(ctx context.Context, l local, f fileState) error
 	case c == stored:
 		return r.resolveConflict(ctx, l, f)
 	case r.losses() > r.lostBefore:
-		r.dirty[l.Path] = true // a clean-up may have moved the content
+		r.queue.dirty[l.Path] = true // a clean-up may have moved the content
 		return nil
 	}
 
@@ -166,7 +171,7 @@ func (r *round) mergeConcurrent(ctx context.Context, l local, f fileState) error
 func (r *round) keepDeleted(ctx context.Context, l local, f fileState) error {
 	if len(l.Chunks) > 0 {
 		if current, err := r.isCurrent(l.record); !current {
-			return cmp.Or(err, r.postpone(l, errDeleted))
+			return cmp.Or(err, r.queue.postpone(r.index, l, errDeleted))
 		}
 	}
 	return r.download(ctx, l, f)
@@ -210,7 +215,7 @@ func (r *round) readLocal(ctx context.Context, name string, f fileState) (local,
 func (r *round) readForUpload(ctx context.Context, l local, f fileState) (local, error) {
 	direct := l.Kind == kindFile && r.index.format() == format2 && f.hasApplied()
 	if direct && l.info.Size() > r.uploadLimit && !r.renames.deletes { // saves reading what cannot be sent
-		return l, r.postpone(l, r.refusal)
+		return l, r.queue.postpone(r.index, l, r.refusal)
 	}
 
 	if direct {
@@ -282,7 +287,7 @@ func (r *round) moveAside(l local) error {
 	if err != nil {
 		return err
 	}
-	r.dirty[name] = true
+	r.queue.dirty[name] = true
 	r.crashPoint()
 	return nil
 }

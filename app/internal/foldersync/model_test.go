@@ -320,7 +320,7 @@ func (m *model) rename(c *computer, from, to string) {
 
 func (m *model) sync(c *computer) {
 	for _, p := range c.mustSync().Problems {
-		lost := m.faults.lostBlobs && isAny(c.problems[p.Path], errLost, errRenaming)
+		lost := m.faults.lostBlobs && isAny(c.queue.problems[p.Path], errLost, errRenaming)
 		if !p.Purged && !lost {
 			m.t.Fatalf("%s has the problem %v", c.o.Computer(), p)
 		}
@@ -400,7 +400,7 @@ func (m *model) shared(c *computer) files {
 			found[dir] = emptyDir
 		}
 	}
-	for name, err := range c.problems {
+	for name, err := range c.queue.problems {
 		if isAny(err, errOccupied, errDeleted) || m.purged[found[name]] {
 			delete(found, name)
 		}

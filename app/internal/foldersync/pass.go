@@ -20,7 +20,6 @@ type pass struct {
 	*Folder
 	*replica
 	watch    func(dir string) // receives each scanned directory
-	dirty    map[string]bool  // paths that the next round scans
 	computer string           // see [Options.Computer]
 	checked  bool             // for lost blobs
 
@@ -32,13 +31,10 @@ type pass struct {
 // Sync scans the folder and exchanges all changes with the relay. Files that cannot be
 // synced are listed in [Status.Problems] and cause no error.
 func (f *Folder) Sync(ctx context.Context) (Status, error) {
-	clear(f.postponed)
+	clear(f.queue.postponed)
 	err := f.sync(ctx, everything(), func(string) {})
 	return f.status, err
 }
-
-// everything returns the dirty set for a full scan.
-func everything() map[string]bool { return map[string]bool{".": true} }
 
 // sync runs a pass that looks for local changes within the dirty paths.
 func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
@@ -55,7 +51,8 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 
 	f.sealIfDue(ctx) // before a first upload, which can take days
 
-	p := &pass{Folder: f, replica: f.newReplica(), watch: watch, dirty: dirty, computer: f.options.computer(), uploadLimit: MaxFileSizeLimit}
+	f.queue.dirty = dirty
+	p := &pass{Folder: f, replica: f.newReplica(), watch: watch, computer: f.options.computer(), uploadLimit: MaxFileSizeLimit}
 	for i := range maxRounds {
 		again, err := p.runRound(ctx)
 		if isDataLoss(err) && i < maxRounds-1 { // a pass that ends with a reset has not synced
@@ -92,14 +89,14 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		return f.explainRefusal(refusal)
 	}
 
-	maps.Copy(f.problems, p.invalid)
+	maps.Copy(f.queue.problems, p.invalid)
 	return f.reportIdle()
 }
 
 // explainRefusal names a last copy that a refusal has left here. A failed pass lists no problems.
 func (f *Folder) explainRefusal(refusal error) error {
-	for _, name := range slices.Sorted(maps.Keys(f.problems)) {
-		if errors.Is(f.problems[name], errLastCopy) {
+	for _, name := range slices.Sorted(maps.Keys(f.queue.problems)) {
+		if errors.Is(f.queue.problems[name], errLastCopy) {
 			return fmt.Errorf("%q: %w: %w", name, errLastCopy, refusal)
 		}
 	}
@@ -154,9 +151,9 @@ func (p *pass) resetStream(ctx context.Context) error {
 		return err
 	}
 	p.crashPoint()
-	p.dirty = everything()
+	p.queue.dirty = everything()
 	p.checked = false
 	p.repaired = time.Time{}
-	clear(p.postponed)
+	clear(p.queue.postponed)
 	return p.index.forgetStream()
 }

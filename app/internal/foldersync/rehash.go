@@ -62,7 +62,7 @@ type rehashState struct {
 // keep the stamp. It does so in a folder's first pass, and then once per rehashInterval.
 func (r *round) rehash() error {
 	now := time.Now()
-	if r.disk.changeTimes || !r.dirty["."] || now.Sub(r.disk.rehashed) < rehashInterval {
+	if r.disk.changeTimes || !r.queue.dirty["."] || now.Sub(r.disk.rehashed) < rehashInterval {
 		return nil
 	}
 	r.disk.rehashed = now
@@ -93,7 +93,7 @@ func (r *round) rehash() error {
 		if err != nil {
 			return err
 		}
-		r.work[name] = task{}
+		r.queue.work[name] = task{}
 		s.After = name
 		s.Paid = s.Paid.Add(time.Duration(max(f.base.size(), minRehash)) * (rehashInterval / rehashBytes))
 	}

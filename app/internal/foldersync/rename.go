@@ -138,7 +138,7 @@ func (r *round) inheritDirectories(from, to string) {
 	for runtime.GOOS != "windows" {
 		from = path.Dir(from)
 		to = path.Dir(to)
-		if !r.renames.created[to] || !r.work[from].deletion {
+		if !r.renames.created[to] || !r.queue.work[from].deletion {
 			return
 		}
 		delete(r.renames.created, to)
@@ -190,7 +190,7 @@ func (r *round) remove(l local, head record) error {
 	if err != nil {
 		return err
 	}
-	r.dirty[name] = true
+	r.queue.dirty[name] = true
 	r.renames.sources[l.contentID()] = append(r.renames.sources[l.contentID()], name)
 	return nil
 }
@@ -230,8 +230,8 @@ func (r *round) changeCase(l local) (bool, error) {
 	}
 
 	clear(r.tree.dirs)
-	r.dirty[l.Path] = true
-	r.dirty[via.Path] = true
+	r.queue.dirty[l.Path] = true
+	r.queue.dirty[via.Path] = true
 
 	// FUSE and network shares remember for a moment that the name exists.
 	for start := time.Now(); time.Since(start) < nameCacheTime; time.Sleep(nameCacheTime / 50) {
@@ -251,7 +251,7 @@ type stuck struct {
 
 func (r *round) findStuck() (stuck, error) {
 	s := stuck{received: make(map[int64]string), local: make(map[int64]string)}
-	for _, name := range slices.Concat(slices.Collect(maps.Keys(r.problems)), r.failed) {
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(r.queue.problems)), r.queue.failed) {
 		f, err := r.index.file(name)
 		if err != nil {
 			return s, err
@@ -261,7 +261,7 @@ func (r *round) findStuck() (stuck, error) {
 			for _, end := range ends(f.head) {
 				s.received[end] = name
 			}
-		} else if at, _ := r.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !isAny(r.problems[name], errPurged, errRepository, client.ErrQuota) {
+		} else if at, _ := r.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !isAny(r.queue.problems[name], errPurged, errRepository, client.ErrQuota) {
 			s.local[at.info.Size()] = name
 		}
 	}

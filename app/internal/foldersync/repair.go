@@ -55,7 +55,7 @@ func (r *round) repair(ctx context.Context) error {
 
 	paths, err := r.index.filesNeeding(missing)
 	for _, name := range paths {
-		r.work[name] = task{}
+		r.queue.work[name] = task{}
 	}
 	return err
 }

@@ -20,12 +20,10 @@ const (
 type round struct {
 	*pass
 	tree            *tree
-	work            map[string]task
 	renames         renames
 	dates           dirDates
 	current         map[hash]bool // see isCurrent
 	losesPrivateDir bool          // on a disk without modes, where a new directory may be its new name
-	failed          []string      // paths whose merge failed, perhaps because of a parent
 	upcoming        []string      // paths that are being merged, until examineUpcoming has seen them
 
 	// The current batch.
@@ -70,8 +68,10 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	}
 	defer t.root.Close()
 
+	p.queue.work = make(map[string]task)
+	p.queue.failed = nil
 	r := &round{
-		pass: p, tree: t, work: make(map[string]task), renames: newRenames(), lostBefore: p.losses(),
+		pass: p, tree: t, renames: newRenames(), lostBefore: p.losses(),
 		dates: newDirDates(), current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
 		entries: newEntryWriter(p.index.format()), packer: newPacker(p.replica, int(min(blobSize, max(p.uploadLimit, smallUpload)))),
 	}
@@ -79,7 +79,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 		r.abort()
 		return false, err
 	}
-	return r.again || len(p.dirty) > 0, nil
+	return r.again || len(p.queue.dirty) > 0, nil
 }
 
 // abort keeps what lets the next pass resume the batch's transfers.
@@ -111,7 +111,7 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 
-	full := r.dirty["."]
+	full := r.queue.dirty["."]
 	early, late, err := r.findWork(ctx)
 	if err != nil {
 		return err
@@ -162,14 +162,14 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 		}
 
 		staged := len(r.staged)
-		failed := len(r.failed)
+		failed := len(r.queue.failed)
 		before := r.status.DoneBytes
-		if err := r.tolerate(r.mergeTask(ctx, name, s)); err != nil {
+		if err := r.queue.tolerate(r.mergeTask(ctx, name, s)); err != nil {
 			return err
 		}
 
-		switch size := r.work[name].size; {
-		case len(r.failed) > failed: // it counts when it is retried
+		switch size := r.queue.work[name].size; {
+		case len(r.queue.failed) > failed: // it counts when it is retried
 			r.progress.advance(before - r.status.DoneBytes)
 			r.progress.expect(-1, -size)
 		case len(r.staged) > staged: // installStaged counts the file and its bytes
@@ -189,8 +189,8 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 
 // mergeTask merges a path, unless it is a deletion that has to wait.
 func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error) {
-	deletion := r.work[name].deletion
-	if deletion && errors.Is(r.problems[name], errOccupied) {
+	deletion := r.queue.work[name].deletion
+	if deletion && errors.Is(r.queue.problems[name], errOccupied) {
 		return nil
 	}
 
@@ -201,13 +201,13 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 		err = r.merge(ctx, name)
 	}
 	if err != nil {
-		r.failed = append(r.failed, name)
+		r.queue.failed = append(r.queue.failed, name)
 	}
 
 	// A directory that holds only such files must not return on the other computers.
 	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy) {
-		for dir := path.Dir(name); r.work[dir].deletion; dir = path.Dir(dir) {
-			r.problems[dir] = errOccupied
+		for dir := path.Dir(name); r.queue.work[dir].deletion; dir = path.Dir(dir) {
+			r.queue.problems[dir] = errOccupied
 		}
 	}
 	return err
@@ -224,7 +224,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		if err := r.keepFormerRules(f); err != nil {
 			return err
 		}
-		if err := r.tolerate(r.merge(ctx, ignoreName)); err != nil {
+		if err := r.queue.tolerate(r.merge(ctx, ignoreName)); err != nil {
 			return err
 		}
 		if err := r.commit(ctx); err != nil {
@@ -234,22 +234,9 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 
 	changed, err := r.ignore.load(r.tree)
 	if changed {
-		r.dirty = everything()
+		r.queue.dirty = everything()
 	}
 	return err
-}
-
-// tolerate records a [*fileError] as a problem and returns any other error.
-func (r *round) tolerate(err error) error {
-	e, ok := errors.AsType[*fileError](err)
-	if !ok {
-		return err
-	}
-	r.problems[e.path] = e.err
-	if errors.Is(err, errChanged) {
-		r.dirty[e.path] = true
-	}
-	return nil
 }
 
 // commitAndPull commits, and keeps the memory of a very large upload bounded.

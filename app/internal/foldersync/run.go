@@ -19,8 +19,8 @@ const (
 func (f *Folder) Run(ctx context.Context) error {
 	w := newWatcher(f.options.Dir)
 	defer w.close()
-	f.running = true
-	defer func() { f.running = false }()
+	f.queue.running = true
+	defer func() { f.queue.running = false }()
 
 	var nextScan <-chan time.Time
 	dirty := everything()
@@ -70,14 +70,14 @@ func (f *Folder) wait(ctx context.Context, w *watcher, nextScan <-chan time.Time
 	group.Go(func() { remote <- f.client.Wait(ctx) })
 
 	var settled <-chan time.Time
-	if len(f.growing) > 0 {
+	if len(f.queue.growing) > 0 {
 		settled = time.After(timestampTick / 6)
 	}
 
 	// Closing a file raises no event, and virus scanners open new files for a moment.
 	var retry <-chan time.Time
 	busy := make(map[string]bool)
-	for name, err := range f.problems {
+	for name, err := range f.queue.problems {
 		if errors.Is(err, errOpen) {
 			busy[name] = true
 			retry = time.After(minRetry)
@@ -88,13 +88,13 @@ func (f *Folder) wait(ctx context.Context, w *watcher, nextScan <-chan time.Time
 	case <-retry:
 		return busy, nil
 	case <-settled:
-		return f.takeGrowing(), nil
+		return f.queue.takeGrowing(), nil
 	case dirty := <-w.changes:
-		maps.Copy(dirty, f.takeGrowing())
+		maps.Copy(dirty, f.queue.takeGrowing())
 		return dirty, nil
 	case <-nextScan:
 		return everything(), nil
 	case err := <-remote:
-		return f.takeGrowing(), err
+		return f.queue.takeGrowing(), err
 	}
 }

@@ -95,7 +95,7 @@ func (r *round) scan(ctx context.Context, dir string) error {
 		}
 	}
 
-	maps.DeleteFunc(r.problems, func(name string, _ error) bool { return within(name, dir) })
+	maps.DeleteFunc(r.queue.problems, func(name string, _ error) bool { return within(name, dir) })
 	known, err := r.index.stamps(dir)
 	if err != nil {
 		return err
@@ -109,14 +109,14 @@ func (r *round) scan(ctx context.Context, dir string) error {
 				r.watch(at.disk)
 			}
 			if name != "." && known[name] != stampOf(at.info) {
-				r.work[name] = task{}
+				r.queue.work[name] = task{}
 				if at.isFile() {
-					r.work[name] = task{size: at.info.Size()}
+					r.queue.work[name] = task{size: at.info.Size()}
 				}
 			}
 			delete(known, name)
 		},
-		skip: func(name string, err error) { _ = r.tolerate(failFile(name, err)) }, // file errors are always tolerated
+		skip: func(name string, err error) { _ = r.queue.tolerate(failFile(name, err)) }, // file errors are always tolerated
 		ignored: func(name string, at location) {
 			parent := path.Dir(name)
 			database, isJournal := databaseOf(name)
@@ -132,7 +132,7 @@ func (r *round) scan(ctx context.Context, dir string) error {
 	}
 	at, err := r.tree.lookup(dir)
 	if err != nil {
-		return r.tolerate(err)
+		return r.queue.tolerate(err)
 	}
 	if at.info != nil {
 		w.walk(ctx, dir, at)
@@ -177,7 +177,7 @@ func (r *round) addMissing(ctx context.Context, known map[string]stamp) error {
 
 		switch at, err := r.tree.lookup(name); {
 		case excluded == nil && stamp != stampHidden && !errors.Is(err, errPlaceholder):
-			r.work[name] = task{deletion: true, late: true}
+			r.queue.work[name] = task{deletion: true, late: true}
 			if stamp.isDir() && !r.disk.modes {
 				f, _ := r.index.file(name) // its merge reports a failure
 				r.losesPrivateDir = r.losesPrivateDir || f.base.Privacy == private

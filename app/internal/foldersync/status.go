@@ -86,12 +86,12 @@ func (f *Folder) reportIdle() error {
 	if err != nil {
 		return err
 	}
-	maps.Copy(problems, f.problems)
+	maps.Copy(problems, f.queue.problems)
 
 	f.status.Problems = f.foreignNotice()
 	for _, name := range slices.Sorted(maps.Keys(problems)) {
 		err := problems[name]
-		if errors.Is(err, errOccupied) || errors.Is(err, errGrowing) && time.Since(f.growing[name]) < growingPatience {
+		if errors.Is(err, errOccupied) || errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience {
 			continue
 		}
 		f.status.Problems = append(f.status.Problems, newProblem(name, err))

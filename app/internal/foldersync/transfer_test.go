@@ -125,9 +125,9 @@ func TestRefusedUploadBlocksNoSmallerChange(t *testing.T) {
 
 	// A running sync does not try again at once, but keeps reporting the refusal.
 	w.uploaded.Store(0)
-	for name, p := range a.postponed {
+	for name, p := range a.queue.postponed {
 		p.until = p.until.Add(time.Hour)
-		a.postponed[name] = p
+		a.queue.postponed[name] = p
 	}
 	wantError(t, a.sync(t.Context(), everything(), func(string) {}), client.ErrQuota)
 	wantTraffic(t, "the retry", &w.uploaded, 0)
@@ -149,17 +149,17 @@ func TestGrowingFileWaits(t *testing.T) {
 	a.apply(files{"video": randomText(2 * growingSize)})
 	write := func() { check(t, os.Chtimes(a.path("video"), time.Now(), time.Now())) }
 	a.crashPoint = write // however slow the test is
-	a.running = true
+	a.queue.running = true
 	syncAll(a, b)
 	wantFiles(want, b)
-	if !maps.Equal(a.takeGrowing(), map[string]bool{"video": true}) {
+	if !maps.Equal(a.queue.takeGrowing(), map[string]bool{"video": true}) {
 		t.Error("the file is not retried")
 	}
 
-	a.growing["video"] = time.Now().Add(-growingPatience)
+	a.queue.growing["video"] = time.Now().Add(-growingPatience)
 	a.wantProblems(map[string]string{"video": "still being written"})
 
-	a.running = false // as with --once
+	a.queue.running = false // as with --once
 	a.crashPoint = func() {}
 	write()
 	syncAll(a, b)

@@ -60,7 +60,7 @@ func (r *round) reportUnsent(ctx context.Context, name, disk string) error {
 
 	files, err := r.findUnsent(ctx, name, disk)
 	if len(files) > 0 {
-		r.problems[name] = &unsentError{files: files, leftOff: f.head.Kind == kindDir && !scope.ignoresEverywhere(name)}
+		r.queue.problems[name] = &unsentError{files: files, leftOff: f.head.Kind == kindDir && !scope.ignoresEverywhere(name)}
 	}
 	return err
 }

@@ -26,7 +26,7 @@ func (r *round) upload(ctx context.Context, l local, version record) error {
 		return err
 	}
 	if purged {
-		return r.postpone(l, errPurged)
+		return r.queue.postpone(r.index, l, errPurged)
 	}
 
 	if err := r.uploadChunks(ctx, l); err != nil || r.uploadErr != nil {
@@ -106,7 +106,7 @@ func (r *round) store(ctx context.Context, l local, c chunk, data []byte) error 
 	}
 
 	if l.info.Size() > r.uploadLimit {
-		return r.postpone(l, r.refusal)
+		return r.queue.postpone(r.index, l, r.refusal)
 	}
 
 	r.batchBytes += int64(len(data))
@@ -117,7 +117,7 @@ func (r *round) store(ctx context.Context, l local, c chunk, data []byte) error 
 	if err := r.commit(ctx); err != nil { // handles the failure
 		return err
 	}
-	return r.postpone(l, r.refusal)
+	return r.queue.postpone(r.index, l, r.refusal)
 }
 
 // closeUploads stores the batch's blobs, and adds them and the complete versions to its entries.
@@ -135,7 +135,7 @@ func (r *round) closeUploads(ctx context.Context) error {
 
 	for _, f := range r.versions {
 		if err != nil && slices.ContainsFunc(f.base.Chunks, func(c chunk) bool { lacks, _ := r.lacks(c); return lacks }) {
-			r.problems[f.base.Path] = err
+			r.queue.problems[f.base.Path] = err
 			continue
 		}
 		r.entries.addRecord(f.base)
@@ -155,7 +155,7 @@ func (r *round) limitUploads(refusal error) {
 	r.uploadLimit = 0
 	if first {
 		r.uploadLimit = smallUpload
-		r.dirty["."] = true // to retry the small files that were in the refused blob
+		r.queue.dirty["."] = true // to retry the small files that were in the refused blob
 	}
 	r.refusal = refusal
 	r.packer.size = smallUpload

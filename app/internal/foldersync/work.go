@@ -9,24 +9,16 @@ import (
 	"strings"
 )
 
-// task describes a path that a round merges.
-type task struct {
-	deletion bool   // probably
-	late     bool   // it waits for the new paths, which may be its new name
-	size     int64  // bytes to send or receive, at most
-	from     string // the computer whose version is received, or ""
-}
-
 // findWork returns the paths to merge. Early are received deletions with children first, and
 // then the rest with parents first, so a name is free before it is reused. Late are the other
 // deletions, with children first.
 func (r *round) findWork(ctx context.Context) (early, late []string, err error) {
-	dirty := r.dirty
+	dirty := r.queue.dirty
 	if dirty["."] {
 		dirty = everything()
 	}
 
-	r.dirty = make(map[string]bool)
+	r.queue.dirty = make(map[string]bool)
 	for dir := range dirty {
 		if err := r.scan(ctx, dir); err != nil {
 			return nil, nil, err
@@ -38,12 +30,12 @@ func (r *round) findWork(ctx context.Context) (early, late []string, err error) 
 	if err := r.addPending(); err != nil {
 		return nil, nil, err
 	}
-	r.renames.delay(r.work)
+	r.renames.delay(r.queue.work)
 
 	var others []string
 	var incoming int64
-	for _, name := range slices.Sorted(maps.Keys(r.work)) {
-		t := r.work[name]
+	for _, name := range slices.Sorted(maps.Keys(r.queue.work)) {
+		t := r.queue.work[name]
 		r.progress.expect(1, t.size)
 		if t.from != "" {
 			incoming += t.size
@@ -71,16 +63,16 @@ func (r *round) findWork(ctx context.Context) (early, late []string, err error) 
 // addPending adds the paths whose head differs from their base to the work. It deletes the
 // partial downloads that no head needs any more.
 func (r *round) addPending() error {
-	for name, err := range r.problems {
+	for name, err := range r.queue.problems {
 		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted, errLastCopy) { // cheap to retry, and their parents depend on them
-			delete(r.problems, name)
-			r.work[name] = task{deletion: true, late: true}
+			delete(r.queue.problems, name)
+			r.queue.work[name] = task{deletion: true, late: true}
 		}
 		if isAny(err, errJournal, errRemoteLibrary) { // they last only while their heads do
-			delete(r.problems, name)
+			delete(r.queue.problems, name)
 		}
 		if errors.Is(err, errLost) { // it is postponed until the log has another head or copy
-			delete(r.problems, name)
+			delete(r.queue.problems, name)
 		}
 	}
 
@@ -102,15 +94,15 @@ func (r *round) addPending() error {
 		}
 
 		// A path with a problem is retried when it is scanned.
-		if r.problems[name] == nil {
-			t := r.work[name]
+		if r.queue.problems[name] == nil {
+			t := r.queue.work[name]
 			t.deletion = t.deletion || newer.Kind == kindNone
 			t.late = t.deletion && sending
 			t.size = max(t.size, newer.size())
 			if !sending {
 				t.from = newer.Computer
 			}
-			r.work[name] = t
+			r.queue.work[name] = t
 		}
 	})
 	if err != nil {
@@ -129,14 +121,14 @@ func (r *round) addPending() error {
 // reportNotReceived reports an excluded head that the user has written no rule for, and may miss.
 func (r *round) reportNotReceived(head record) {
 	name := head.Path
-	if r.problems[name] != nil || r.ignore.scope(path.Dir(name)).err != nil {
+	if r.queue.problems[name] != nil || r.ignore.scope(path.Dir(name)).err != nil {
 		return
 	}
 
 	switch {
 	case head.Kind == kindDir && errors.Is(r.ignore.check(name, true), errLibrary):
-		r.problems[name] = errRemoteLibrary
+		r.queue.problems[name] = errRemoteLibrary
 	case strings.HasSuffix(name, "-wal") && head.size() > 0 && errors.Is(r.ignore.check(name, false), errJournal):
-		r.problems[name] = errJournal
+		r.queue.problems[name] = errJournal
 	}
 }
