@@ -103,20 +103,30 @@ func pairWithDatabase(t *testing.T) (w *world, a, b *computer) {
 // sendAsEarlierRelease uploads files whatever the rules say.
 func (c *computer) sendAsEarlierRelease(names ...string) {
 	c.t.Helper()
+	ctx := c.t.Context()
 	tree, err := openTree(c.o.Dir, MaxFileSizeLimit, c.db.chunking)
 	check(c.t, err)
 	defer tree.root.Close()
 
-	p := &pass{Folder: c.Folder, replica: c.newReplica(), uploadLimit: MaxFileSizeLimit}
-	r := &round{pass: p, tree: tree, dates: newDirDates(), entries: newEntryWriter(c.db.format()), packer: newPacker(p.replica, blobSize)}
+	u := &uploader{queue: c.queue, crashPoint: c.crashPoint, limit: MaxFileSizeLimit}
+	u.begin(c.newReplica())
 	for _, name := range names {
 		f, err := c.db.file(name)
 		check(c.t, err)
-		l, err := r.readLocal(c.t.Context(), name, f)
+		l, err := tree.read(name)
 		check(c.t, err)
-		check(c.t, r.uploadChange(c.t.Context(), l, f))
+		check(c.t, u.addChunks(ctx, tree, l))
+
+		version := l.record
+		version.Vector = successor(f.base.Vector, f.head.Vector, c.marker.Device)
+		version.Previous = f.base.Vector[c.marker.Device]
+		version.Computer = c.o.Computer()
+		u.versions = append(u.versions, l.syncedAs(version))
 	}
-	check(c.t, r.commit(c.t.Context()))
+
+	check(c.t, u.flush(ctx))
+	check(c.t, c.db.saveBases(u.complete))
+	check(c.t, u.push(ctx, u.complete...))
 }
 
 func (c *computer) wantNoFile(names ...string) {

@@ -222,17 +222,15 @@ func (r *round) secure(ctx context.Context, l local, f fileState) error {
 		return err
 	}
 
-	refusal := r.uploadErr
-	for _, c := range l.Chunks {
-		lacks, err := r.lacks(c)
-		if err != nil {
-			return err
-		}
-		if lacks {
-			refusal = cmp.Or(r.refusal, errChanged)
-		}
+	lacks, err := r.uploads.lacksAny(l.record)
+	if err != nil {
+		return err
 	}
 
+	refusal := r.uploads.paused
+	if lacks {
+		refusal = cmp.Or(r.uploads.refusal, errChanged)
+	}
 	if refusal != nil {
 		return r.queue.postpone(r.index, l, fmt.Errorf("%w: %s", errLastCopy, refusal.Error()))
 	}
@@ -254,12 +252,12 @@ func (r *round) uploadLastCopy(ctx context.Context, l local, base record) error 
 	case err != nil:
 		return err
 	case logged:
-		err = r.uploadChunks(ctx, l)
+		err = r.uploads.addChunks(ctx, r.tree, l)
 	default:
 		err = r.upload(ctx, l, base)
 	}
 
-	if r.refusal != nil && errors.Is(err, r.refusal) {
+	if r.uploads.refusal != nil && errors.Is(err, r.uploads.refusal) {
 		return nil
 	}
 	return err

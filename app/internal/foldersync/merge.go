@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"path"
+	"slices"
 
 	"hearth/relay/client"
 )
@@ -48,8 +49,8 @@ func (r *round) merge(ctx context.Context, name string) error {
 	}
 
 	if err := r.queue.checkDue(r.replica, l, f); err != nil {
-		if errors.Is(err, client.ErrQuota) && r.refusal == nil {
-			r.refusal = errors.Unwrap(err) // the folder keeps showing it
+		if errors.Is(err, client.ErrQuota) && r.uploads.refusal == nil {
+			r.uploads.refusal = errors.Unwrap(err) // the folder keeps showing it
 		}
 		return err
 	}
@@ -77,7 +78,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 			r.adopt(l, f)
 		}
 		if len(r.damaged) > 0 {
-			return r.uploadChunks(ctx, l)
+			return r.uploads.addChunks(ctx, r.tree, l)
 		}
 		return nil
 	case f.hasApplied() && head.matches(base): // only a local change
@@ -214,8 +215,8 @@ func (r *round) readLocal(ctx context.Context, name string, f fileState) (local,
 // that on the way, so that the file is read once.
 func (r *round) readForUpload(ctx context.Context, l local, f fileState) (local, error) {
 	direct := l.Kind == kindFile && r.index.format() == format2 && f.hasApplied()
-	if direct && l.info.Size() > r.uploadLimit && !r.renames.deletes { // saves reading what cannot be sent
-		return l, r.queue.postpone(r.index, l, r.refusal)
+	if direct && l.info.Size() > r.uploads.limit && !r.renames.deletes { // saves reading what cannot be sent
+		return l, r.uploads.refuse(l)
 	}
 
 	if direct {
@@ -231,10 +232,10 @@ func (r *round) readForUpload(ctx context.Context, l local, f fileState) (local,
 			return ctx.Err()
 		}
 		r.progress.advance(int64(c.Size))
-		if lacks, err := r.lacks(c); !lacks {
+		if lacks, err := r.uploads.lacks(c); !lacks {
 			return err
 		}
-		return r.store(ctx, l, c, data)
+		return r.uploads.store(ctx, l, c, data)
 	})
 }
 
@@ -271,14 +272,14 @@ func (r *round) newVersion(content record, f fileState) record {
 func (r *round) markOutgrown(l local, f fileState) {
 	synced := f.head.Kind == kindFile && maps.Equal(f.base.Vector, f.head.Vector)
 	isNews := !f.head.Outgrown && f.head.size() != l.info.Size()
-	if !synced || !isNews || r.uploadErr != nil {
+	if !synced || !isNews || r.uploads.paused != nil {
 		return
 	}
 
 	f.base = r.newVersion(f.head, f)
 	f.base.Outgrown = true
 	f.stamp = stampUnknown
-	r.versions = append(r.versions, f)
+	r.uploads.versions = append(r.uploads.versions, f)
 }
 
 // moveAside renames a file to a conflict copy, which the next round uploads.
@@ -290,4 +291,39 @@ func (r *round) moveAside(l local) error {
 	r.queue.dirty[name] = true
 	r.crashPoint()
 	return nil
+}
+
+// upload adds a version with the content of l to the batch, and makes it the base.
+func (r *round) upload(ctx context.Context, l local, version record) error {
+	purged, err := r.isPurged(l)
+	if err != nil {
+		return err
+	}
+	if purged {
+		return r.queue.postpone(r.index, l, errPurged)
+	}
+
+	if err := r.uploads.addChunks(ctx, r.tree, l); err != nil || r.uploads.paused != nil {
+		return err
+	}
+
+	r.uploads.versions = append(r.uploads.versions, l.syncedAs(version))
+	return nil
+}
+
+// isPurged reports whether l holds purged content that must not be uploaded. The user can ask
+// for it, and content that was given up as lost is welcome.
+func (r *round) isPurged(l local) (bool, error) {
+	purged, err := r.index.isPurged(l.record)
+	if !purged || r.uploadsAgain(l.Path) {
+		return false, err
+	}
+
+	f, err := r.index.file(l.Path)
+	return !f.head.replacesLost(l.record), err
+}
+
+// uploadsAgain reports whether the user has asked to upload a purged or deleted path.
+func (r *round) uploadsAgain(name string) bool {
+	return slices.ContainsFunc(r.options.UploadPurged, func(dir string) bool { return within(name, dir) })
 }

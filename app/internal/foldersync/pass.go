@@ -22,10 +22,7 @@ type pass struct {
 	watch    func(dir string) // receives each scanned directory
 	computer string           // see [Options.Computer]
 	checked  bool             // for lost blobs
-
-	uploadErr   error // an entry was refused: uploads are paused, but downloads continue
-	refusal     error // a blob was refused: uploads are limited
-	uploadLimit int64 // the size in bytes of the largest file whose content is uploaded
+	uploads  *uploader
 }
 
 // Sync scans the folder and exchanges all changes with the relay. Files that cannot be
@@ -52,7 +49,8 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 	f.sealIfDue(ctx) // before a first upload, which can take days
 
 	f.queue.dirty = dirty
-	p := &pass{Folder: f, replica: f.newReplica(), watch: watch, computer: f.options.computer(), uploadLimit: MaxFileSizeLimit}
+	p := &pass{Folder: f, replica: f.newReplica(), watch: watch, computer: f.options.computer()}
+	p.uploads = &uploader{queue: f.queue, crashPoint: f.crashPoint, limit: MaxFileSizeLimit}
 	for i := range maxRounds {
 		again, err := p.runRound(ctx)
 		if isDataLoss(err) && i < maxRounds-1 { // a pass that ends with a reset has not synced
@@ -81,7 +79,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 	f.status.Position = f.mass.end
 	f.status.Downloaded = true
 
-	refusal := cmp.Or(p.uploadErr, p.refusal)
+	refusal := cmp.Or(p.uploads.paused, p.uploads.refusal)
 	if p.checked && (refusal == nil || len(p.damaged) == 0) {
 		f.repaired = time.Now()
 	}
@@ -113,20 +111,6 @@ func (f *Folder) newReplica() *replica {
 	r.onPull = func() { f.progress.report(Syncing) }
 	r.onForeign = func() { f.foreign = time.Now() }
 	return r
-}
-
-// flushQueue sends the client's queue. A refusal, such as of a full relay or for a read-only
-// access key, pauses uploads for the rest of the pass.
-func (p *pass) flushQueue(ctx context.Context) error {
-	if p.uploadErr != nil {
-		return nil //nolint:nilerr // the pass returns it after the downloads
-	}
-	err := p.stream.Flush(ctx)
-	if !errors.Is(err, client.ErrUnavailable) && !isDataLoss(err) {
-		p.uploadErr = err
-		return nil
-	}
-	return err
 }
 
 // resetStream starts over after the relay was restored or wiped. The index is reset last,

@@ -28,8 +28,8 @@ func (r *round) repair(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.uploadErr == nil {
-		r.entries.addPurges(purges)
+	if r.uploads.paused == nil {
+		r.uploads.entries.addPurges(purges)
 	}
 
 	if _, err := r.listBlobs(ctx); err != nil || len(r.damaged) == 0 {
@@ -47,7 +47,7 @@ func (r *round) repair(ctx context.Context) error {
 			return err
 		}
 		for _, p := range a.Pieces {
-			if missing[p.Hash], err = r.lacks(chunk{Hash: p.Hash}); err != nil {
+			if missing[p.Hash], err = r.uploads.lacks(chunk{Hash: p.Hash}); err != nil {
 				return err
 			}
 		}

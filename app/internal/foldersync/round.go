@@ -28,11 +28,8 @@ type round struct {
 
 	// The current batch.
 	bases      []fileState
-	versions   []fileState // bases that wait for their blobs
 	staged     []*stagedFile
 	batchBytes int64
-	entries    *entryWriter
-	packer     *packer // its chunks are those that the index does not list yet, in either format
 
 	started      time.Time // of the scan; the sync time of all versions
 	pulledBefore uint64    // the position that the index had reached before the round
@@ -44,7 +41,7 @@ type round struct {
 func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	p.progress.restart()
 	p.evidence = newEvidence()
-	if err := p.flushQueue(ctx); err != nil {
+	if err := p.uploads.sendQueue(ctx, p.stream); err != nil {
 		return false, err
 	}
 
@@ -70,16 +67,16 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 
 	p.queue.work = make(map[string]task)
 	p.queue.failed = nil
+	p.uploads.begin(p.replica)
 	r := &round{
 		pass: p, tree: t, renames: newRenames(), lostBefore: p.losses(),
 		dates: newDirDates(), current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
-		entries: newEntryWriter(p.index.format()), packer: newPacker(p.replica, int(min(blobSize, max(p.uploadLimit, smallUpload)))),
 	}
 	if err := r.run(ctx); err != nil {
 		r.abort()
 		return false, err
 	}
-	return r.again || len(p.queue.dirty) > 0, nil
+	return r.again || p.uploads.pushed || len(p.queue.dirty) > 0, nil
 }
 
 // abort keeps what lets the next pass resume the batch's transfers.
@@ -87,10 +84,7 @@ func (r *round) abort() {
 	for _, s := range r.staged {
 		r.abandon(s)
 	}
-
-	w := newEntryWriter(format2)
-	w.addBlobs(append(r.entries.entry.Blobs, r.packer.wait()...))
-	_ = r.stream.Push(w.take()...) // otherwise the blobs are uploaded again
+	r.uploads.abort()
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -178,7 +172,7 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 			r.progress.advance(max(before+size-r.status.DoneBytes, 0))
 		}
 
-		if len(r.bases)+len(r.versions)+len(r.staged) >= batchFiles || r.batchBytes >= maxBatchBytes {
+		if len(r.bases)+len(r.uploads.versions)+len(r.uploads.complete)+len(r.staged) >= batchFiles || r.uploads.bytes+r.batchBytes >= maxBatchBytes {
 			if err := r.commitAndPull(ctx); err != nil {
 				return err
 			}
@@ -241,17 +235,17 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 
 // commitAndPull commits, and keeps the memory of a very large upload bounded.
 func (r *round) commitAndPull(ctx context.Context) error {
-	if err := r.commit(ctx); err != nil || len(r.packer.chunks) < maxUnindexed {
+	if err := r.commit(ctx); err != nil || len(r.uploads.packer.chunks) < maxUnindexed {
 		return err
 	}
-	clear(r.packer.chunks)
+	clear(r.uploads.packer.chunks)
 	return r.pull(ctx)
 }
 
 // transfer completes the batch's uploads and downloads.
 func (r *round) transfer(ctx context.Context) error {
 	r.batchBytes = 0
-	if err := r.closeUploads(ctx); err != nil {
+	if err := r.uploads.flush(ctx); err != nil {
 		return err
 	}
 	return r.installStaged(ctx)
@@ -269,11 +263,18 @@ func (r *round) commit(ctx context.Context) error {
 		return err
 	}
 
+	versions := r.uploads.complete
+	r.uploads.complete = nil
 	r.crashPoint()
-	if err := r.index.saveBases(r.bases); err != nil {
+	if err := r.index.saveBases(append(r.bases, versions...)); err != nil {
 		return err
 	}
-
 	r.bases = nil
-	return r.push(ctx)
+
+	for _, f := range versions {
+		if !r.dates.sent[f.base.Path] {
+			r.status.Sent++
+		}
+	}
+	return r.uploads.push(ctx, versions...)
 }
