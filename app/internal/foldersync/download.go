@@ -82,72 +82,11 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 		return err
 	case source != nil:
 		r.inheritDirectories(source.Path, l.Path)
-		r.staged = append(r.staged, &stagedFile{version: head, target: l, temp: source.disk, source: source})
-		r.progress.advance(head.size())
-		return nil
-	case resumable(head):
-		r.staged = append(r.staged, r.tree.stagePart(head, l))
+		r.downloads.addMove(head, l, source)
 	default:
-		r.staged = append(r.staged, stage(head, l))
+		r.downloads.add(head, l)
 	}
-
-	r.batchBytes += head.size()
 	return nil
-}
-
-// installStaged downloads the batch's files and puts them in place.
-func (r *round) installStaged(ctx context.Context) error {
-	if err := r.fill(ctx, r.tree, r.staged, r.progress.advance); err != nil {
-		return err
-	}
-	r.tree.syncStaged(r.staged...)
-
-	if err := r.marker.check(r.options.Dir); err != nil {
-		return err
-	}
-
-	for _, s := range r.staged {
-		r.crashPoint()
-		state, err := r.install(s)
-		if err == nil {
-			r.received(state)
-			continue
-		}
-
-		r.abandon(s)
-		r.cleaned = false // the temporary file may have moved with its directory
-		if errors.Is(err, errLost) && r.losses() > r.lostBefore {
-			r.queue.dirty[s.target.Path] = true // a clean-up may have moved the content
-		} else if e, ok := errors.AsType[*fileError](err); ok && !errors.Is(err, errChanged) {
-			err = r.queue.postpone(r.index, s.target, e.err)
-		}
-		if err := r.queue.tolerate(err); err != nil {
-			return err
-		}
-	}
-
-	r.progress.complete(len(r.staged))
-	r.staged = nil
-	return nil
-}
-
-// abandon keeps a large download for the next attempt, unless it could not be written.
-func (r *round) abandon(s *stagedFile) {
-	if s.source == nil && resumable(s.version) && (s.err == nil || errors.Is(s.err, errLost)) {
-		r.parts[s.temp] = true
-	} else {
-		r.tree.discard(s)
-	}
-}
-
-// received records that a head has been applied.
-func (r *round) received(f fileState) {
-	r.bases = append(r.bases, f)
-	r.status.Received++
-	r.dates.receive(f.base)
-	if isIgnoreLike(f.base.Path) {
-		r.queue.dirty[f.base.Path] = true // to apply the new rules
-	}
 }
 
 // keepDirectory lets a directory that is not empty win over a deletion or a file. The file
@@ -158,13 +97,7 @@ func (r *round) keepDirectory(ctx context.Context, l local, f fileState) error {
 		if err != nil {
 			return err
 		}
-		s := stage(f.head, target)
-		defer r.tree.discard(s)
-		if err := r.fill(ctx, r.tree, []*stagedFile{s}, r.progress.advance); err != nil {
-			return err
-		}
-		r.tree.syncStaged(s)
-		if _, err := r.tree.install(s); err != nil {
+		if err := r.downloads.copyNow(ctx, f.head, target); err != nil {
 			return err
 		}
 		r.queue.dirty[target.Path] = true
@@ -211,4 +144,14 @@ func (r *round) makeParents(ctx context.Context, l local) (local, error) {
 	r.queue.dirty[name] = true
 	l.disk = path.Join(parent.disk, path.Base(l.Path))
 	return l, nil
+}
+
+// received records that a head has been applied.
+func (r *round) received(f fileState) {
+	r.bases = append(r.bases, f)
+	r.status.Received++
+	r.dates.receive(f.base)
+	if isIgnoreLike(f.base.Path) {
+		r.queue.dirty[f.base.Path] = true // to apply the new rules
+	}
 }

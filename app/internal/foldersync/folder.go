@@ -43,12 +43,11 @@ type Folder struct {
 	sealing  sealSchedule
 	disk     disk
 	progress progress
-	cleaned  bool   // no temporary files are left over
 	runID    uint16 // see record.Run
 
-	parts    map[string]bool // partial downloads, by their path on disk
-	repaired time.Time       // when the relay's blobs were last compared with the log
-	foreign  time.Time       // when a foreign entry was last skipped
+	temps    temps
+	repaired time.Time // when the relay's blobs were last compared with the log
+	foreign  time.Time // when a foreign entry was last skipped
 
 	damagedBlobs map[client.BlobID]bool // see [replica.damaged]
 
@@ -121,7 +120,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 
 	o.Stream = stream
 	f := &Folder{
-		options: o, state: StateDir(o.Data, o.Dir), queue: newQueue(), parts: make(map[string]bool),
+		options: o, state: StateDir(o.Data, o.Dir), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
 		damagedBlobs: make(map[client.BlobID]bool),
 		runID:        newRun(), crashPoint: func() {},
 	}

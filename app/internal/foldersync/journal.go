@@ -134,18 +134,3 @@ func (r *round) forgetJournal(name string) error {
 	r.queue.work[name] = task{deletion: true, late: true}
 	return nil
 }
-
-// install is like [tree.install], but refuses a journal from an earlier release. Before the
-// download, its database may have been missing or unrecognizable.
-func (r *round) install(s *stagedFile) (fileState, error) {
-	name := s.target.Path
-	if _, ok := databaseOf(name); !ok {
-		return r.tree.install(s)
-	}
-
-	if r.tree.isJournal(name) || r.tree.hasJournalMagic(s.temp) {
-		r.queue.dirty[name] = true // the next round decides whether to report it
-		return fileState{}, failFile(name, errJournal)
-	}
-	return r.tree.install(s)
-}

@@ -156,8 +156,8 @@ func (r *round) mergeConcurrent(ctx context.Context, l local, f fileState) error
 		return r.download(ctx, l, f)
 	case c == stored:
 		return r.resolveConflict(ctx, l, f)
-	case r.losses() > r.lostBefore:
-		r.queue.dirty[l.Path] = true // a clean-up may have moved the content
+	case r.downloads.foundLosses():
+		r.queue.dirty[l.Path] = true
 		return nil
 	}
 

@@ -27,13 +27,11 @@ type round struct {
 	upcoming        []string      // paths that are being merged, until examineUpcoming has seen them
 
 	// The current batch.
-	bases      []fileState
-	staged     []*stagedFile
-	batchBytes int64
+	bases     []fileState
+	downloads *downloader
 
 	started      time.Time // of the scan; the sync time of all versions
 	pulledBefore uint64    // the position that the index had reached before the round
-	lostBefore   int       // see [replica.losses]; at the pull
 	again        bool      // another round must follow
 }
 
@@ -69,8 +67,11 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	p.queue.failed = nil
 	p.uploads.begin(p.replica)
 	r := &round{
-		pass: p, tree: t, renames: newRenames(), lostBefore: p.losses(),
+		pass: p, tree: t, renames: newRenames(),
 		dates: newDirDates(), current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
+	}
+	r.downloads = &downloader{
+		log: p.replica, tree: t, queue: p.queue, temps: &p.temps, progress: &p.progress, crashPoint: p.crashPoint, lostBefore: p.losses(),
 	}
 	if err := r.run(ctx); err != nil {
 		r.abort()
@@ -81,9 +82,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 
 // abort keeps what lets the next pass resume the batch's transfers.
 func (r *round) abort() {
-	for _, s := range r.staged {
-		r.abandon(s)
-	}
+	r.downloads.abort()
 	r.uploads.abort()
 }
 
@@ -155,7 +154,7 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 			return err
 		}
 
-		staged := len(r.staged)
+		staged := len(r.downloads.staged)
 		failed := len(r.queue.failed)
 		before := r.status.DoneBytes
 		if err := r.queue.tolerate(r.mergeTask(ctx, name, s)); err != nil {
@@ -166,13 +165,13 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 		case len(r.queue.failed) > failed: // it counts when it is retried
 			r.progress.advance(before - r.status.DoneBytes)
 			r.progress.expect(-1, -size)
-		case len(r.staged) > staged: // installStaged counts the file and its bytes
+		case len(r.downloads.staged) > staged: // the downloader counts the file and its bytes
 		default:
 			r.progress.complete(1)
 			r.progress.advance(max(before+size-r.status.DoneBytes, 0))
 		}
 
-		if len(r.bases)+len(r.uploads.versions)+len(r.uploads.complete)+len(r.staged) >= batchFiles || r.uploads.bytes+r.batchBytes >= maxBatchBytes {
+		if len(r.bases)+len(r.uploads.versions)+len(r.uploads.complete)+len(r.downloads.staged) >= batchFiles || r.uploads.bytes+r.downloads.bytes >= maxBatchBytes {
 			if err := r.commitAndPull(ctx); err != nil {
 				return err
 			}
@@ -244,11 +243,17 @@ func (r *round) commitAndPull(ctx context.Context) error {
 
 // transfer completes the batch's uploads and downloads.
 func (r *round) transfer(ctx context.Context) error {
-	r.batchBytes = 0
 	if err := r.uploads.flush(ctx); err != nil {
 		return err
 	}
-	return r.installStaged(ctx)
+	if err := r.downloads.fill(ctx); err != nil {
+		return err
+	}
+
+	if err := r.marker.check(r.options.Dir); err != nil {
+		return err
+	}
+	return r.downloads.install(r.received)
 }
 
 // commit completes the batch. Files are durable before the index lists them, or a crash

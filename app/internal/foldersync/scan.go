@@ -103,7 +103,7 @@ func (r *round) scan(ctx context.Context, dir string) error {
 
 	ignoredDirs := make(map[string]string) // the paths on disk
 	w := walker{
-		tree: r.tree, ignore: &r.ignore, removeTemps: !r.cleaned, parts: r.parts,
+		tree: r.tree, ignore: &r.ignore, removeTemps: !r.temps.cleaned, parts: r.temps.parts,
 		visit: func(name string, at location) {
 			if at.info.IsDir() {
 				r.watch(at.disk)
@@ -143,7 +143,7 @@ func (r *round) scan(ctx context.Context, dir string) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	r.cleaned = r.cleaned || dir == "."
+	r.temps.cleaned = r.temps.cleaned || dir == "."
 
 	if err := r.addMissing(ctx, known); err != nil {
 		return err

@@ -89,7 +89,7 @@ func (r *round) addPending() error {
 			newer = f.head
 			r.renames.add(f)
 		}
-		if len(r.parts) > 0 && resumable(f.head) {
+		if len(r.temps.parts) > 0 && resumable(f.head) {
 			needed[partName(f.head)] = true
 		}
 
@@ -109,10 +109,10 @@ func (r *round) addPending() error {
 		return err
 	}
 
-	for disk := range r.parts {
+	for disk := range r.temps.parts {
 		if !needed[path.Base(disk)] {
 			_ = r.tree.root.Remove(disk) // a leftover only wastes space
-			delete(r.parts, disk)
+			delete(r.temps.parts, disk)
 		}
 	}
 	return nil
