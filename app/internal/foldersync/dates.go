@@ -43,7 +43,7 @@ func (l local) touched(f fileState) bool {
 func (r *round) adopt(l local, f fileState) {
 	state := l.syncedAs(f.head)
 	if isNew := !maps.Equal(f.head.Vector, f.base.Vector); isNew && l.Kind == kindDir {
-		r.dates.received[l.Path] = true
+		r.batch.dates.received[l.Path] = true
 	} else if isNew && l.Kind == kindFile && l.Modified != f.head.Modified {
 		r.tree.setModified(l.disk, f.head.Modified)
 		if info, err := r.tree.root.Lstat(l.disk); err == nil && info.ModTime().UnixNano() != l.Modified {
@@ -52,15 +52,15 @@ func (r *round) adopt(l local, f fileState) {
 			r.status.Received++
 		}
 	}
-	r.bases = append(r.bases, state)
+	r.batch.bases = append(r.batch.bases, state)
 }
 
 // dateDirectories sends and sets the times of directories, once their files are in place.
 func (r *round) dateDirectories(ctx context.Context) error {
-	names := slices.Collect(maps.Keys(r.dates.changed))
-	names = slices.AppendSeq(names, maps.Keys(r.dates.received))
+	names := slices.Collect(maps.Keys(r.batch.dates.changed))
+	names = slices.AppendSeq(names, maps.Keys(r.batch.dates.received))
 	slices.Sort(names)
-	changed := maps.Clone(r.dates.changed)
+	changed := maps.Clone(r.batch.dates.changed)
 
 	for _, name := range slices.Compact(names) {
 		f, err := r.index.file(name)
@@ -75,11 +75,11 @@ func (r *round) dateDirectories(ctx context.Context) error {
 		switch {
 		case l.Kind != kindDir || l.Modified == f.head.Modified:
 		case changed[name] && maps.Equal(f.head.Vector, f.base.Vector):
-			r.dates.sent[name] = true
+			r.batch.dates.sent[name] = true
 			if err := r.uploadChange(ctx, r.withModes(l, f), f); err != nil {
 				return err
 			}
-		case r.dates.received[name] && f.head.Modified != 0:
+		case r.batch.dates.received[name] && f.head.Modified != 0:
 			r.tree.setModified(l.disk, f.head.Modified)
 		}
 	}

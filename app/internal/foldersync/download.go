@@ -49,7 +49,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 	}
 
 	if head.Kind == kindNone {
-		r.received(fileState{base: head})
+		r.batch.received(fileState{base: head})
 		return nil
 	}
 
@@ -72,7 +72,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 			return failFile(l.Path, err)
 		}
 		r.renames.created[l.Path] = true
-		r.received(fileState{base: head, stamp: stampOf(info), private: isPrivate(info)})
+		r.batch.received(fileState{base: head, stamp: stampOf(info), private: isPrivate(info)})
 		return nil
 	}
 
@@ -144,14 +144,4 @@ func (r *round) makeParents(ctx context.Context, l local) (local, error) {
 	r.queue.dirty[name] = true
 	l.disk = path.Join(parent.disk, path.Base(l.Path))
 	return l, nil
-}
-
-// received records that a head has been applied.
-func (r *round) received(f fileState) {
-	r.bases = append(r.bases, f)
-	r.status.Received++
-	r.dates.receive(f.base)
-	if isIgnoreLike(f.base.Path) {
-		r.queue.dirty[f.base.Path] = true // to apply the new rules
-	}
 }

@@ -230,6 +230,8 @@ func firstEntry(ctx context.Context, stream *client.Stream) (entry, error) {
 	return entry{}, nil
 }
 
+func (f *Folder) checkMarker() error { return f.marker.check(f.options.Dir) }
+
 // connect opens the stream, or reopens it if the relay's address or access key has changed.
 func (f *Folder) connect(ctx context.Context) error {
 	relay, err := f.options.Relay()

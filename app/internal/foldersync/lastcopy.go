@@ -218,7 +218,7 @@ func (r *round) secure(ctx context.Context, l local, f fileState) error {
 	if err := r.uploadLastCopy(ctx, l, f.base); err != nil {
 		return err
 	}
-	if err := r.commit(ctx); err != nil {
+	if err := r.batch.commit(ctx); err != nil {
 		return err
 	}
 

@@ -38,7 +38,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 	l, err := r.tree.stat(name)
 	if l.info == nil && f.isNeedlessDeletion() {
 		// The file never existed here, so it does not matter whether its name is valid.
-		r.bases = append(r.bases, fileState{base: f.head})
+		r.batch.bases = append(r.batch.bases, fileState{base: f.head})
 		return nil
 	}
 	if errors.Is(err, errTooLarge) {
@@ -163,7 +163,7 @@ func (r *round) mergeConcurrent(ctx context.Context, l local, f fileState) error
 
 	version := r.newVersion(l.record, f)
 	version.Lost = new(f.head.contentID())
-	r.dates.changed[path.Dir(l.Path)] = true
+	r.batch.dates.changed[path.Dir(l.Path)] = true
 	return r.upload(ctx, l, version)
 }
 
@@ -251,7 +251,7 @@ func (r *round) readContent(l local, f fileState, visit func(chunk, []byte) erro
 
 // uploadChange uploads l as a new version.
 func (r *round) uploadChange(ctx context.Context, l local, f fileState) error {
-	r.dates.changed[path.Dir(l.Path)] = true
+	r.batch.dates.changed[path.Dir(l.Path)] = true
 	return r.upload(ctx, l, r.newVersion(l.record, f))
 }
 

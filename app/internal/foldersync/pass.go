@@ -38,7 +38,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 	f.status.Sent = 0
 	f.status.Received = 0
 	f.status.Err = nil
-	if err := f.marker.check(f.options.Dir); err != nil {
+	if err := f.checkMarker(); err != nil {
 		return err
 	}
 

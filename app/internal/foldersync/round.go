@@ -7,27 +7,16 @@ import (
 	"time"
 )
 
-const (
-	// batchFiles and maxBatchBytes limit the changes that share one round of disk syncs.
-	batchFiles    = 2000
-	maxBatchBytes = 64 << 20
-
-	// maxUnindexed is the number of uploaded chunks that a round remembers before it pulls.
-	maxUnindexed = 50_000
-)
-
 // round pulls, finds the paths that differ, and merges each of them once.
 type round struct {
 	*pass
 	tree            *tree
 	renames         renames
-	dates           dirDates
 	current         map[hash]bool // see isCurrent
 	losesPrivateDir bool          // on a disk without modes, where a new directory may be its new name
 	upcoming        []string      // paths that are being merged, until examineUpcoming has seen them
 
-	// The current batch.
-	bases     []fileState
+	batch     *batch
 	downloads *downloader
 
 	started      time.Time // of the scan; the sync time of all versions
@@ -68,26 +57,24 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	p.uploads.begin(p.replica)
 	r := &round{
 		pass: p, tree: t, renames: newRenames(),
-		dates: newDirDates(), current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
+		current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
 	}
 	r.downloads = &downloader{
 		log: p.replica, tree: t, queue: p.queue, temps: &p.temps, progress: &p.progress, crashPoint: p.crashPoint, lostBefore: p.losses(),
 	}
+	r.batch = &batch{
+		log: p.replica, tree: t, queue: p.queue, uploads: p.uploads, downloads: r.downloads, dates: newDirDates(),
+		status: &p.status, checkMarker: p.checkMarker, crashPoint: p.crashPoint,
+	}
 	if err := r.run(ctx); err != nil {
-		r.abort()
+		r.batch.abort()
 		return false, err
 	}
 	return r.again || p.uploads.pushed || len(p.queue.dirty) > 0, nil
 }
 
-// abort keeps what lets the next pass resume the batch's transfers.
-func (r *round) abort() {
-	r.downloads.abort()
-	r.uploads.abort()
-}
-
 func (r *round) run(ctx context.Context) error {
-	if err := r.marker.check(r.options.Dir); err != nil {
+	if err := r.checkMarker(); err != nil {
 		return err
 	}
 
@@ -123,19 +110,19 @@ func (r *round) run(ctx context.Context) error {
 		}
 	}
 
-	if err := r.transfer(ctx); err != nil {
+	if err := r.batch.transfer(ctx); err != nil {
 		return err
 	}
 	if err := r.dateDirectories(ctx); err != nil {
 		return err
 	}
-	return r.commit(ctx)
+	return r.batch.commit(ctx)
 }
 
 // mergeLate merges deletions once it is known which new paths have failed. They share a batch
 // with the last new paths, so that a receiver sees both parts of a rename.
 func (r *round) mergeLate(ctx context.Context, names []string) error {
-	if err := r.transfer(ctx); err != nil {
+	if err := r.batch.transfer(ctx); err != nil {
 		return err
 	}
 
@@ -171,10 +158,8 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 			r.progress.advance(max(before+size-r.status.DoneBytes, 0))
 		}
 
-		if len(r.bases)+len(r.uploads.versions)+len(r.uploads.complete)+len(r.downloads.staged) >= batchFiles || r.uploads.bytes+r.downloads.bytes >= maxBatchBytes {
-			if err := r.commitAndPull(ctx); err != nil {
-				return err
-			}
+		if err := r.batch.commitIfFull(ctx); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -220,7 +205,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		if err := r.queue.tolerate(r.merge(ctx, ignoreName)); err != nil {
 			return err
 		}
-		if err := r.commit(ctx); err != nil {
+		if err := r.batch.commit(ctx); err != nil {
 			return err
 		}
 	}
@@ -230,56 +215,4 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		r.queue.dirty = everything()
 	}
 	return err
-}
-
-// commitAndPull commits, and keeps the memory of a very large upload bounded.
-func (r *round) commitAndPull(ctx context.Context) error {
-	if err := r.commit(ctx); err != nil || len(r.uploads.packer.chunks) < maxUnindexed {
-		return err
-	}
-	clear(r.uploads.packer.chunks)
-	return r.pull(ctx)
-}
-
-// transfer completes the batch's uploads and downloads.
-func (r *round) transfer(ctx context.Context) error {
-	if err := r.uploads.flush(ctx); err != nil {
-		return err
-	}
-	if err := r.downloads.fill(ctx); err != nil {
-		return err
-	}
-
-	if err := r.marker.check(r.options.Dir); err != nil {
-		return err
-	}
-	return r.downloads.install(r.received)
-}
-
-// commit completes the batch. Files are durable before the index lists them, or a crash
-// could look like a deletion. Versions are in the index before they are sent, or they could
-// come back as another computer's change.
-func (r *round) commit(ctx context.Context) error {
-	if err := r.transfer(ctx); err != nil {
-		return err
-	}
-
-	if err := r.tree.syncDirs(); err != nil {
-		return err
-	}
-
-	versions := r.uploads.complete
-	r.uploads.complete = nil
-	r.crashPoint()
-	if err := r.index.saveBases(append(r.bases, versions...)); err != nil {
-		return err
-	}
-	r.bases = nil
-
-	for _, f := range versions {
-		if !r.dates.sent[f.base.Path] {
-			r.status.Sent++
-		}
-	}
-	return r.uploads.push(ctx, versions...)
 }

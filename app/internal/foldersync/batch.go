@@ -1,0 +1,101 @@
+package foldersync
+
+import "context"
+
+const (
+	// batchFiles and maxBatchBytes limit the changes that share one round of disk syncs.
+	batchFiles    = 2000
+	maxBatchBytes = 64 << 20
+
+	// maxUnindexed is the number of uploaded chunks that a round remembers before it pulls.
+	maxUnindexed = 50_000
+)
+
+// batch collects the results of merges, and commits them together.
+type batch struct {
+	log         *replica
+	tree        *tree
+	queue       *queue
+	uploads     *uploader
+	downloads   *downloader
+	dates       dirDates
+	status      *Status
+	checkMarker func() error
+	crashPoint  func()
+
+	bases []fileState
+}
+
+// received records that a head has been applied.
+func (b *batch) received(f fileState) {
+	b.bases = append(b.bases, f)
+	b.status.Received++
+	b.dates.receive(f.base)
+	if isIgnoreLike(f.base.Path) {
+		b.queue.dirty[f.base.Path] = true // to apply the new rules
+	}
+}
+
+// commitIfFull keeps the memory of a very large round bounded.
+func (b *batch) commitIfFull(ctx context.Context) error {
+	u, d := b.uploads, b.downloads
+	files := len(b.bases) + len(u.versions) + len(u.complete) + len(d.staged)
+	if files < batchFiles && u.bytes+d.bytes < maxBatchBytes {
+		return nil
+	}
+
+	if err := b.commit(ctx); err != nil || len(u.packer.chunks) < maxUnindexed {
+		return err
+	}
+	clear(u.packer.chunks)
+	return b.log.pull(ctx)
+}
+
+// transfer completes the uploads and downloads.
+func (b *batch) transfer(ctx context.Context) error {
+	if err := b.uploads.flush(ctx); err != nil {
+		return err
+	}
+	if err := b.downloads.fill(ctx); err != nil {
+		return err
+	}
+
+	if err := b.checkMarker(); err != nil {
+		return err
+	}
+	return b.downloads.install(b.received)
+}
+
+// commit completes the batch. Files are durable before the index lists them, or a crash
+// could look like a deletion. Versions are in the index before they are sent, or they could
+// come back as another computer's change.
+func (b *batch) commit(ctx context.Context) error {
+	if err := b.transfer(ctx); err != nil {
+		return err
+	}
+
+	if err := b.tree.syncDirs(); err != nil {
+		return err
+	}
+
+	versions := b.uploads.complete
+	b.uploads.complete = nil
+	b.crashPoint()
+	if err := b.log.index.saveBases(append(b.bases, versions...)); err != nil {
+		return err
+	}
+	b.bases = nil
+
+	for _, f := range versions {
+		if !b.dates.sent[f.base.Path] {
+			b.status.Sent++
+		}
+	}
+	return b.uploads.push(ctx, versions...)
+}
+
+// abort keeps what lets the next pass resume the transfers.
+func (b *batch) abort() {
+	b.downloads.abort()
+	b.uploads.abort()
+}
