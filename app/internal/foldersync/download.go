@@ -19,7 +19,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 	}
 
 	if l.collides && head.Kind != kindNone {
-		changed, err := r.changeCase(l)
+		changed, err := r.renames.changeCase(l, r.computer)
 		if err != nil {
 			return err
 		}
@@ -76,12 +76,12 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 		return nil
 	}
 
-	source, err := r.takeSource(ctx, head)
+	source, err := r.renames.takeSource(ctx, head)
 	switch {
 	case err != nil:
 		return err
 	case source != nil:
-		r.inheritDirectories(source.Path, l.Path)
+		r.renames.inheritDirectories(source.Path, l.Path)
 		r.downloads.addMove(head, l, source)
 	default:
 		r.downloads.add(head, l)
@@ -144,4 +144,35 @@ func (r *round) makeParents(ctx context.Context, l local) (local, error) {
 	r.queue.dirty[name] = true
 	l.disk = path.Join(parent.disk, path.Base(l.Path))
 	return l, nil
+}
+
+// remove removes l to apply head. A file whose new name is below or above its own cannot wait
+// under that name, so it waits as a conflict copy.
+func (r *round) remove(l local, head record) error {
+	if e := ends(l.record); len(e) == 0 || !r.renames.ends[e[0]] || !r.renames.ends[e[1]] {
+		return r.tree.remove(l)
+	}
+
+	for dir := path.Dir(l.Path); head.Kind == kindNone && dir != "."; dir = path.Dir(dir) {
+		parent, err := r.index.file(dir)
+		if err != nil {
+			return err
+		}
+		if parent.head.sameContent(l.record) {
+			head = parent.head
+		}
+	}
+
+	if head.Kind == kindNone {
+		return r.tree.remove(l)
+	}
+
+	l.Path = head.Path
+	name, err := r.tree.moveAside(l)
+	if err != nil {
+		return err
+	}
+	r.queue.dirty[name] = true
+	r.renames.sources[l.contentID()] = append(r.renames.sources[l.contentID()], name)
+	return nil
 }

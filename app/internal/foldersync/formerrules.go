@@ -13,8 +13,16 @@ import (
 // file, which holds paths back like any misnamed ignore file.
 const formerIgnoreName = localIgnoreName + ".former"
 
-// keepFormerRules copies the ignore file before a head replaces it, unless there is a copy.
-func (r *round) keepFormerRules(f fileState) error {
+// formerRules manages that file.
+type formerRules struct {
+	index  *index
+	tree   *tree
+	ignore *ignoreRules
+	queue  *queue
+}
+
+// keep copies the ignore file before a head replaces it, unless there is a copy.
+func (r formerRules) keep(f fileState) error {
 	t := r.tree
 	if _, err := t.root.Lstat(formerIgnoreName); err == nil || f.base.Kind != kindFile || f.head.sameContent(f.base) {
 		return nil
@@ -33,9 +41,9 @@ func (r *round) keepFormerRules(f fileState) error {
 	return t.syncFile(formerIgnoreName)
 }
 
-// dropFormerRules deletes the copy if the ignore file shares a line with it, or if it has held
+// drop deletes the copy if the ignore file shares a line with it, or if it has held
 // no unsynced file back in a full scan.
-func (r *round) dropFormerRules(scanned bool) error {
+func (r formerRules) drop(scanned bool) error {
 	texts := make(map[string]string)
 	for _, f := range r.ignore.scope(".").files {
 		texts[f.name] = f.text
@@ -66,7 +74,7 @@ func (r *round) dropFormerRules(scanned bool) error {
 }
 
 // hasUnsynced reports whether a path may hold a file that is new, or has changed since it was synced.
-func (r *round) hasUnsynced(name string) bool {
+func (r formerRules) hasUnsynced(name string) bool {
 	return fs.WalkDir(r.tree.root.FS(), name, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err

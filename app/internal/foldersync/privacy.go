@@ -82,7 +82,7 @@ func (r *round) withModes(l local, f fileState) local {
 	case l.Kind == kindNone:
 	case newer.Kind == l.Kind && (unchanged || !r.disk.modes):
 		l.Privacy = newer.Privacy
-	case r.disk.modes && isPrivate(l.info), l.Kind == kindDir && r.losesPrivateDir:
+	case r.disk.modes && isPrivate(l.info), l.Kind == kindDir && r.renames.losesPrivateDir:
 		l.Privacy = private
 	case r.disk.modes:
 		l.Privacy = public

@@ -10,11 +10,12 @@ import (
 // round pulls, finds the paths that differ, and merges each of them once.
 type round struct {
 	*pass
-	tree            *tree
-	renames         renames
-	current         map[hash]bool // see isCurrent
-	losesPrivateDir bool          // on a disk without modes, where a new directory may be its new name
-	upcoming        []string      // paths that are being merged, until examineUpcoming has seen them
+	tree     *tree
+	renames  *renames
+	scanner  *scanner
+	former   formerRules
+	current  map[hash]bool // see isCurrent
+	upcoming []string      // paths that are being merged, until examineUpcoming has seen them
 
 	batch     *batch
 	downloads *downloader
@@ -56,7 +57,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	p.queue.failed = nil
 	p.uploads.begin(p.replica)
 	r := &round{
-		pass: p, tree: t, renames: newRenames(),
+		pass: p, tree: t, renames: newRenames(p.index, t, p.queue),
 		current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
 	}
 	r.downloads = &downloader{
@@ -65,6 +66,11 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	r.batch = &batch{
 		log: p.replica, tree: t, queue: p.queue, uploads: p.uploads, downloads: r.downloads, dates: newDirDates(),
 		status: &p.status, checkMarker: p.checkMarker, crashPoint: p.crashPoint,
+	}
+	r.former = formerRules{index: p.index, tree: t, ignore: &p.ignore, queue: p.queue}
+	r.scanner = &scanner{
+		log: p.replica, tree: t, ignore: &p.ignore, disk: &p.disk, queue: p.queue, temps: &p.temps,
+		renames: r.renames, progress: &p.progress, watch: p.watch,
 	}
 	if err := r.run(ctx); err != nil {
 		r.batch.abort()
@@ -83,7 +89,7 @@ func (r *round) run(ctx context.Context) error {
 	}
 
 	r.disk.probe(r.tree)
-	if err := r.rehash(); err != nil {
+	if err := r.disk.rehash(r.queue, r.index, r.state); err != nil {
 		return err
 	}
 
@@ -92,11 +98,11 @@ func (r *round) run(ctx context.Context) error {
 	}
 
 	full := r.queue.dirty["."]
-	early, late, err := r.findWork(ctx)
+	early, late, err := r.scanner.findWork(ctx)
 	if err != nil {
 		return err
 	}
-	if err := r.dropFormerRules(full); err != nil {
+	if err := r.former.drop(full); err != nil {
 		return err
 	}
 
@@ -126,7 +132,7 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 		return err
 	}
 
-	s, err := r.findStuck()
+	s, err := r.renames.findStuck()
 	if err != nil {
 		return err
 	}
@@ -173,7 +179,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 	}
 
 	if deletion {
-		err = r.checkRenamed(name, s)
+		err = r.renames.checkRenamed(name, s)
 	}
 	if err == nil {
 		err = r.merge(ctx, name)
@@ -199,7 +205,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 	}
 
 	if !f.hasApplied() {
-		if err := r.keepFormerRules(f); err != nil {
+		if err := r.former.keep(f); err != nil {
 			return err
 		}
 		if err := r.queue.tolerate(r.merge(ctx, ignoreName)); err != nil {

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -61,10 +62,13 @@ func (t *tree) checkSize(size int64) error {
 
 // read returns the current state of a path. Only a path that certainly does not exist has
 // kindNone; anything unreadable is an error.
-func (t *tree) read(name string) (local, error) {
+func (t *tree) read(name string) (local, error) { return t.readContext(context.Background(), name) }
+
+// readContext is like read, but ends with ctx.
+func (t *tree) readContext(ctx context.Context, name string) (local, error) {
 	l, err := t.stat(name)
 	if err == nil {
-		l.Chunks, err = t.split(l, nil)
+		l.Chunks, err = t.split(l, func(chunk, []byte) error { return ctx.Err() })
 	}
 	return l, err
 }

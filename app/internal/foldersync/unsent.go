@@ -43,31 +43,36 @@ func (e *unsentError) Error() string {
 
 func (e *unsentError) Unwrap() error { return errUnsent }
 
-// reportUnsent reports an ignored directory that the stream has or had, if the relay lacks any of
-// its files. It does not read a directory that was never synced, nor the content of any file.
-func (r *round) reportUnsent(ctx context.Context, name, disk string) error {
-	f, err := r.index.file(name)
-	if err != nil || f.head.Vector == nil && f.base.Vector == nil {
-		return err
-	}
-
-	scope := r.ignore.scope(path.Dir(name))
-	names, _, _ := r.tree.list(disk) // the search reports a failure
-	bare := isRepository(names) && !scope.includes(name, true)
-	if bare || scope.checkDefaults(name, true) != nil {
-		return nil //nolint:nilerr // it would not be synced without the rule either
-	}
-
-	files, err := r.findUnsent(ctx, name, disk)
-	if len(files) > 0 {
-		r.queue.problems[name] = &unsentError{files: files, leftOff: f.head.Kind == kindDir && !scope.ignoresEverywhere(name)}
-	}
-	return err
+// unsentSearch looks for such files.
+type unsentSearch struct {
+	log    *replica
+	tree   *tree
+	ignore *ignoreRules
 }
 
-// findUnsent returns the first files in a directory that the relay lacks or that cannot be examined.
-func (r *round) findUnsent(ctx context.Context, dir, disk string) (files []string, err error) {
-	err = fs.WalkDir(r.tree.root.FS(), disk, func(onDisk string, entry fs.DirEntry, readErr error) error {
+// check describes the files that the relay lacks in an ignored directory that the stream has or
+// had. It does not read a directory that was never synced, nor the content of any file.
+func (u unsentSearch) check(ctx context.Context, name, disk string) (unsent unsentError, err error) {
+	f, err := u.log.index.file(name)
+	if err != nil || f.head.Vector == nil && f.base.Vector == nil {
+		return unsent, err
+	}
+
+	scope := u.ignore.scope(path.Dir(name))
+	names, _, _ := u.tree.list(disk) // the search reports a failure
+	bare := isRepository(names) && !scope.includes(name, true)
+	if bare || scope.checkDefaults(name, true) != nil {
+		return unsent, nil //nolint:nilerr // it would not be synced without the rule either
+	}
+
+	unsent.leftOff = f.head.Kind == kindDir && !scope.ignoresEverywhere(name)
+	unsent.files, err = u.find(ctx, name, disk)
+	return unsent, err
+}
+
+// find returns the first files in a directory that the relay lacks or that cannot be examined.
+func (u unsentSearch) find(ctx context.Context, dir, disk string) (files []string, err error) {
+	err = fs.WalkDir(u.tree.root.FS(), disk, func(onDisk string, entry fs.DirEntry, readErr error) error {
 		relative := norm.NFC.String(cmp.Or(strings.TrimPrefix(onDisk[len(disk):], "/"), "."))
 		name := path.Join(dir, relative)
 
@@ -83,9 +88,9 @@ func (r *round) findUnsent(ctx context.Context, dir, disk string) (files []strin
 		case isScratch(name, info.IsDir()) && info.IsDir():
 			return fs.SkipDir
 		case isScratch(name, false), isReserved(entry.Name()), !isRegular(info):
-		case !r.ignore.match(name, false): // a "!" line includes it
+		case !u.ignore.match(name, false): // a "!" line includes it
 		default:
-			sent, err := r.isSent(name, info)
+			sent, err := u.isSent(name, info)
 			if err != nil {
 				return err
 			}
@@ -103,8 +108,8 @@ func (r *round) findUnsent(ctx context.Context, dir, disk string) (files []strin
 }
 
 // isSent reports whether an ignored file has the size and time of a version that the relay can return.
-func (r *round) isSent(name string, info fs.FileInfo) (bool, error) {
-	f, err := r.index.file(name)
+func (u unsentSearch) isSent(name string, info fs.FileInfo) (bool, error) {
+	f, err := u.log.index.file(name)
 	if err != nil {
 		return false, err
 	}
@@ -119,33 +124,15 @@ func (r *round) isSent(name string, info fs.FileInfo) (bool, error) {
 		return false, nil
 	}
 
-	if maps.Equal(version.Vector, f.head.Vector) && version.sameContent(f.head) && len(r.damaged) == 0 {
+	if maps.Equal(version.Vector, f.head.Vector) && version.sameContent(f.head) && len(u.log.damaged) == 0 {
 		return true, nil // no clean-up removes a head
 	}
 
-	found, err := r.index.hasVersion(name, version.sameContent)
+	found, err := u.log.index.hasVersion(name, version.sameContent)
 	if err != nil || !found {
 		return false, err
 	}
-	return r.canFetch(version)
-}
-
-// hide marks the base of a path that is now excluded. That drops its stamp, so hide first looks
-// for an edit that the size and time do not show.
-func (r *round) hide(ctx context.Context, name string, at location) (fileState, error) {
-	f, err := r.index.file(name)
-	if err != nil {
-		return f, err
-	}
-
-	if at.isFile() && f.stamp != stampOf(at.info) && f.modified == at.info.ModTime().UnixNano() {
-		if l, err := r.readLocal(ctx, name, f); err != nil || !l.sameContent(f.base) {
-			f.modified = modifiedInPlace
-		}
-	}
-
-	f.stamp = stampHidden
-	return f, ctx.Err()
+	return u.log.canFetch(version)
 }
 
 // limitUnsent replaces the ignored directories beyond maxUnsentDirs by their number. A rule for

@@ -108,29 +108,3 @@ func (t *tree) checkDatabase(l local) error {
 	}
 	return nil
 }
-
-// reportInUse reports a database that is in use. Its file may be unchanged, so no merge would.
-func (r *round) reportInUse(name string) {
-	if _, err := r.tree.stat(name); errors.Is(err, errDatabaseUse) && !r.ignore.match(name, false) {
-		r.queue.problems[name] = errDatabaseUse
-	}
-}
-
-// forgetJournal handles a journal that was synced before journals stayed local. Once it is gone
-// here, its deletion is sent: computers with an earlier release would apply it to a newer database.
-func (r *round) forgetJournal(name string) error {
-	if at, err := r.tree.lookup(name); err != nil || at.info != nil {
-		return nil //nolint:nilerr // the scan has reported it
-	}
-
-	f, err := r.index.file(name)
-	if err != nil {
-		return err
-	}
-	if !f.hasApplied() { // its author still changes it
-		return r.index.dropBases([]string{name})
-	}
-
-	r.queue.work[name] = task{deletion: true, late: true}
-	return nil
-}

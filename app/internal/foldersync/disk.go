@@ -60,21 +60,21 @@ type rehashState struct {
 
 // rehash adds the next files in turn to the work of a full scan, on a disk where an edit can
 // keep the stamp. It does so in a folder's first pass, and then once per rehashInterval.
-func (r *round) rehash() error {
+func (d *disk) rehash(q *queue, x *index, state string) error {
 	now := time.Now()
-	if r.disk.changeTimes || !r.queue.dirty["."] || now.Sub(r.disk.rehashed) < rehashInterval {
+	if d.changeTimes || !q.dirty["."] || now.Sub(d.rehashed) < rehashInterval {
 		return nil
 	}
-	r.disk.rehashed = now
+	d.rehashed = now
 
 	var s rehashState
-	_ = appstate.ReadJSON(r.state, rehashFile, &s) // without it, rehashing starts over
+	_ = appstate.ReadJSON(state, rehashFile, &s) // without it, rehashing starts over
 	const longest = MaxFileSizeLimit / rehashBytes * rehashInterval
 	if debt := s.Paid.Sub(now); debt < -rehashInterval || debt > longest { // the latter after a clock change
 		s.Paid = now.Add(-rehashInterval)
 	}
 
-	stamps, err := r.index.stamps(".")
+	stamps, err := x.stamps(".")
 	if err != nil {
 		return err
 	}
@@ -89,15 +89,15 @@ func (r *round) rehash() error {
 			continue
 		}
 
-		f, err := r.index.file(name)
+		f, err := x.file(name)
 		if err != nil {
 			return err
 		}
-		r.queue.work[name] = task{}
+		q.work[name] = task{}
 		s.After = name
 		s.Paid = s.Paid.Add(time.Duration(max(f.base.size(), minRehash)) * (rehashInterval / rehashBytes))
 	}
 
-	_ = appstate.WriteJSON(r.state, rehashFile, s) // a full disk must not stop the sync
+	_ = appstate.WriteJSON(state, rehashFile, s) // a full disk must not stop the sync
 	return nil
 }

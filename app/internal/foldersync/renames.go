@@ -22,6 +22,12 @@ const nameCacheTime = 5 * time.Second
 
 // renames finds the received deletions whose files are about to appear under other names.
 type renames struct {
+	index *index
+	tree  *tree
+	queue *queue
+
+	losesPrivateDir bool // on a disk without modes, where a new directory may be its new name
+
 	deletes   bool              // the round has deletions that wait
 	deletions []record          // the bases of the received deletions
 	ends      map[int64]bool    // see ends; of the files to receive
@@ -32,8 +38,9 @@ type renames struct {
 	oldNames  map[string]string // the deleted paths that wait, by their lowercase form
 }
 
-func newRenames() renames {
-	return renames{
+func newRenames(x *index, t *tree, q *queue) *renames {
+	return &renames{
+		index: x, tree: t, queue: q,
 		ends: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
 	}
@@ -94,14 +101,14 @@ func (n *renames) delay(work map[string]task) {
 }
 
 // takeSource returns a deleted file with the content of head, if this computer still has one.
-func (r *round) takeSource(ctx context.Context, head record) (*local, error) {
-	if len(r.renames.sources) == 0 || len(head.Chunks) == 0 {
+func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
+	if len(n.sources) == 0 || len(head.Chunks) == 0 {
 		return nil, nil
 	}
 
 	content := head.contentID()
-	for i, name := range r.renames.sources[content] {
-		f, err := r.index.file(name)
+	for i, name := range n.sources[content] {
+		f, err := n.index.file(name)
 		if err != nil {
 			return nil, err
 		}
@@ -110,23 +117,23 @@ func (r *round) takeSource(ctx context.Context, head record) (*local, error) {
 		}
 
 		// Moving destroys nothing, so an unchanged stamp is proof enough.
-		l, err := r.tree.stat(name)
+		l, err := n.tree.stat(name)
 		if err == nil && l.stamp != stampUnknown && l.stamp == f.stamp {
 			l.Chunks = f.base.Chunks
 		} else {
-			l, err = r.readLocal(ctx, name, f)
+			l, err = n.tree.readContext(ctx, name)
 		}
 
 		if err == nil && l.sameContent(head) {
-			r.renames.sources[content] = r.renames.sources[content][i+1:]
+			n.sources[content] = n.sources[content][i+1:]
 			return &l, nil
 		}
 	}
 
-	delete(r.renames.sources, content)
+	delete(n.sources, content)
 	for _, end := range ends(head) { // a file that was also edited keeps its metadata
-		if name, ok := r.renames.similar[end]; ok && !r.tree.former[head.Path].isFile() {
-			r.tree.former[head.Path], _ = r.tree.lookup(name)
+		if name, ok := n.similar[end]; ok && !n.tree.former[head.Path].isFile() {
+			n.tree.former[head.Path], _ = n.tree.lookup(name)
 		}
 	}
 	return nil, nil
@@ -134,25 +141,25 @@ func (r *round) takeSource(ctx context.Context, head record) (*local, error) {
 
 // inheritDirectories gives the new directories above a moved file the local metadata of the
 // deleted ones above its old name. It never opens a private one.
-func (r *round) inheritDirectories(from, to string) {
+func (n *renames) inheritDirectories(from, to string) {
 	for runtime.GOOS != "windows" {
 		from = path.Dir(from)
 		to = path.Dir(to)
-		if !r.renames.created[to] || !r.queue.work[from].deletion {
+		if !n.created[to] || !n.queue.work[from].deletion {
 			return
 		}
-		delete(r.renames.created, to)
+		delete(n.created, to)
 
-		old, _ := r.tree.lookup(from)
-		created, _ := r.tree.lookup(to)
+		old, _ := n.tree.lookup(from)
+		created, _ := n.tree.lookup(to)
 		if old.info != nil && created.info != nil && (isPrivate(old.info) || !isPrivate(created.info)) {
-			r.tree.copyDirMetadata(created, old)
+			copyDirMetadata(n.tree, created, old)
 		}
 	}
 }
 
 // copyDirMetadata ignores failures, which leave dir like any new directory.
-func (t *tree) copyDirMetadata(dir, old location) {
+func copyDirMetadata(t *tree, dir, old location) {
 	file, err := t.root.Open(dir.disk)
 	if err != nil {
 		return
@@ -164,64 +171,33 @@ func (t *tree) copyDirMetadata(dir, old location) {
 	}
 }
 
-// remove removes l to apply head. A file whose new name is below or above its own cannot wait
-// under that name, so it waits as a conflict copy.
-func (r *round) remove(l local, head record) error {
-	if e := ends(l.record); len(e) == 0 || !r.renames.ends[e[0]] || !r.renames.ends[e[1]] {
-		return r.tree.remove(l)
-	}
-
-	for dir := path.Dir(l.Path); head.Kind == kindNone && dir != "."; dir = path.Dir(dir) {
-		parent, err := r.index.file(dir)
-		if err != nil {
-			return err
-		}
-		if parent.head.sameContent(l.record) {
-			head = parent.head
-		}
-	}
-
-	if head.Kind == kindNone {
-		return r.tree.remove(l)
-	}
-
-	l.Path = head.Path
-	name, err := r.tree.moveAside(l)
-	if err != nil {
-		return err
-	}
-	r.queue.dirty[name] = true
-	r.renames.sources[l.contentID()] = append(r.renames.sources[l.contentID()], name)
-	return nil
-}
-
 // changeCase gives l's name to the deleted path that the file system takes for it, and
 // reports whether there is one. A directory keeps what it holds, such as ignored files.
-func (r *round) changeCase(l local) (bool, error) {
+func (n *renames) changeCase(l local, computer string) (bool, error) {
 	lower := strings.ToLower(l.Path)
-	old, ok := r.renames.oldNames[lower]
+	old, ok := n.oldNames[lower]
 	if !ok {
 		return false, nil
 	}
-	delete(r.renames.oldNames, lower)
+	delete(n.oldNames, lower)
 	old = path.Join(path.Dir(l.Path), path.Base(old)) // a parent may have changed its case too
 
-	from, err := r.tree.stat(old)
+	from, err := n.tree.stat(old)
 	if from.info == nil || err != nil {
 		return false, err
 	}
 
 	// Some systems ignore a rename that changes only the case. A crash between the two
 	// steps leaves a conflict copy.
-	via, err := r.tree.conflictCopy(record{Path: old, Computer: r.computer, Modified: from.info.ModTime().UnixNano()})
+	via, err := n.tree.conflictCopy(record{Path: old, Computer: computer, Modified: from.info.ModTime().UnixNano()})
 	if err != nil {
 		return false, err
 	}
-	if err := r.tree.rename(from.disk, via.disk); err != nil {
+	if err := n.tree.rename(from.disk, via.disk); err != nil {
 		return false, failFile(l.Path, err)
 	}
 
-	for _, names := range r.renames.sources {
+	for _, names := range n.sources {
 		for i, name := range names {
 			if within(name, old) {
 				names[i] = l.Path + name[len(old):]
@@ -229,17 +205,17 @@ func (r *round) changeCase(l local) (bool, error) {
 		}
 	}
 
-	clear(r.tree.dirs)
-	r.queue.dirty[l.Path] = true
-	r.queue.dirty[via.Path] = true
+	clear(n.tree.dirs)
+	n.queue.dirty[l.Path] = true
+	n.queue.dirty[via.Path] = true
 
 	// FUSE and network shares remember for a moment that the name exists.
 	for start := time.Now(); time.Since(start) < nameCacheTime; time.Sleep(nameCacheTime / 50) {
-		if _, err := r.tree.root.Lstat(l.disk); isGone(err) {
-			return true, failFile(l.Path, r.tree.rename(via.disk, l.disk))
+		if _, err := n.tree.root.Lstat(l.disk); isGone(err) {
+			return true, failFile(l.Path, n.tree.rename(via.disk, l.disk))
 		}
 	}
-	return false, failFile(l.Path, r.tree.rename(via.disk, from.disk))
+	return false, failFile(l.Path, n.tree.rename(via.disk, from.disk))
 }
 
 // stuck describes the new paths that could not be sent or received. A file for which the relay
@@ -249,10 +225,10 @@ type stuck struct {
 	local    map[int64]string // by their size; their content may be unknown
 }
 
-func (r *round) findStuck() (stuck, error) {
+func (n *renames) findStuck() (stuck, error) {
 	s := stuck{received: make(map[int64]string), local: make(map[int64]string)}
-	for _, name := range slices.Concat(slices.Collect(maps.Keys(r.queue.problems)), r.queue.failed) {
-		f, err := r.index.file(name)
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(n.queue.problems)), n.queue.failed) {
+		f, err := n.index.file(name)
 		if err != nil {
 			return s, err
 		}
@@ -261,7 +237,7 @@ func (r *round) findStuck() (stuck, error) {
 			for _, end := range ends(f.head) {
 				s.received[end] = name
 			}
-		} else if at, _ := r.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !isAny(r.queue.problems[name], errPurged, errRepository, client.ErrQuota) {
+		} else if at, _ := n.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !isAny(n.queue.problems[name], errPurged, errRepository, client.ErrQuota) {
 			s.local[at.info.Size()] = name
 		}
 	}
@@ -269,12 +245,12 @@ func (r *round) findStuck() (stuck, error) {
 }
 
 // checkRenamed fails if a deletion has to wait for a stuck path.
-func (r *round) checkRenamed(name string, s stuck) error {
+func (n *renames) checkRenamed(name string, s stuck) error {
 	if len(s.received)+len(s.local) == 0 {
 		return nil
 	}
 
-	f, err := r.index.file(name)
+	f, err := n.index.file(name)
 	if err != nil {
 		return err
 	}

@@ -12,34 +12,34 @@ import (
 // findWork returns the paths to merge. Early are received deletions with children first, and
 // then the rest with parents first, so a name is free before it is reused. Late are the other
 // deletions, with children first.
-func (r *round) findWork(ctx context.Context) (early, late []string, err error) {
-	dirty := r.queue.dirty
+func (s *scanner) findWork(ctx context.Context) (early, late []string, err error) {
+	dirty := s.queue.dirty
 	if dirty["."] {
 		dirty = everything()
 	}
 
-	r.queue.dirty = make(map[string]bool)
+	s.queue.dirty = make(map[string]bool)
 	for dir := range dirty {
-		if err := r.scan(ctx, dir); err != nil {
+		if err := s.scan(ctx, dir); err != nil {
 			return nil, nil, err
 		}
 	}
 
-	r.ignore.syntaxErrors(func(name string, err error) { r.invalid[name] = err })
+	s.ignore.syntaxErrors(func(name string, err error) { s.log.invalid[name] = err })
 
-	if err := r.addPending(); err != nil {
+	if err := s.addPending(); err != nil {
 		return nil, nil, err
 	}
-	r.renames.delay(r.queue.work)
+	s.renames.delay(s.queue.work)
 
 	var others []string
 	var incoming int64
-	for _, name := range slices.Sorted(maps.Keys(r.queue.work)) {
-		t := r.queue.work[name]
-		r.progress.expect(1, t.size)
+	for _, name := range slices.Sorted(maps.Keys(s.queue.work)) {
+		t := s.queue.work[name]
+		s.progress.expect(1, t.size)
 		if t.from != "" {
 			incoming += t.size
-			r.status.From = t.from
+			s.progress.status.From = t.from
 		}
 
 		switch {
@@ -52,8 +52,8 @@ func (r *round) findWork(ctx context.Context) (early, late []string, err error) 
 		}
 	}
 
-	if incoming < r.status.TotalBytes/2 {
-		r.status.From = ""
+	if incoming < s.progress.status.TotalBytes/2 {
+		s.progress.status.From = ""
 	}
 	slices.Reverse(early)
 	slices.Reverse(late)
@@ -62,24 +62,24 @@ func (r *round) findWork(ctx context.Context) (early, late []string, err error) 
 
 // addPending adds the paths whose head differs from their base to the work. It deletes the
 // partial downloads that no head needs any more.
-func (r *round) addPending() error {
-	for name, err := range r.queue.problems {
+func (s *scanner) addPending() error {
+	for name, err := range s.queue.problems {
 		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted, errLastCopy) { // cheap to retry, and their parents depend on them
-			delete(r.queue.problems, name)
-			r.queue.work[name] = task{deletion: true, late: true}
+			delete(s.queue.problems, name)
+			s.queue.work[name] = task{deletion: true, late: true}
 		}
 		if isAny(err, errJournal, errRemoteLibrary) { // they last only while their heads do
-			delete(r.queue.problems, name)
+			delete(s.queue.problems, name)
 		}
 		if errors.Is(err, errLost) { // it is postponed until the log has another head or copy
-			delete(r.queue.problems, name)
+			delete(s.queue.problems, name)
 		}
 	}
 
 	needed := make(map[string]bool)
-	err := r.index.pending(func(name string, f fileState) {
-		if r.ignore.excludes(f.head, f.base) {
-			r.reportNotReceived(f.head)
+	err := s.log.index.pending(func(name string, f fileState) {
+		if s.ignore.excludes(f.head, f.base) {
+			s.reportNotReceived(f.head)
 			return
 		}
 
@@ -87,48 +87,48 @@ func (r *round) addPending() error {
 		newer := f.base
 		if !sending {
 			newer = f.head
-			r.renames.add(f)
+			s.renames.add(f)
 		}
-		if len(r.temps.parts) > 0 && resumable(f.head) {
+		if len(s.temps.parts) > 0 && resumable(f.head) {
 			needed[partName(f.head)] = true
 		}
 
 		// A path with a problem is retried when it is scanned.
-		if r.queue.problems[name] == nil {
-			t := r.queue.work[name]
+		if s.queue.problems[name] == nil {
+			t := s.queue.work[name]
 			t.deletion = t.deletion || newer.Kind == kindNone
 			t.late = t.deletion && sending
 			t.size = max(t.size, newer.size())
 			if !sending {
 				t.from = newer.Computer
 			}
-			r.queue.work[name] = t
+			s.queue.work[name] = t
 		}
 	})
 	if err != nil {
 		return err
 	}
 
-	for disk := range r.temps.parts {
+	for disk := range s.temps.parts {
 		if !needed[path.Base(disk)] {
-			_ = r.tree.root.Remove(disk) // a leftover only wastes space
-			delete(r.temps.parts, disk)
+			_ = s.tree.root.Remove(disk) // a leftover only wastes space
+			delete(s.temps.parts, disk)
 		}
 	}
 	return nil
 }
 
 // reportNotReceived reports an excluded head that the user has written no rule for, and may miss.
-func (r *round) reportNotReceived(head record) {
+func (s *scanner) reportNotReceived(head record) {
 	name := head.Path
-	if r.queue.problems[name] != nil || r.ignore.scope(path.Dir(name)).err != nil {
+	if s.queue.problems[name] != nil || s.ignore.scope(path.Dir(name)).err != nil {
 		return
 	}
 
 	switch {
-	case head.Kind == kindDir && errors.Is(r.ignore.check(name, true), errLibrary):
-		r.queue.problems[name] = errRemoteLibrary
-	case strings.HasSuffix(name, "-wal") && head.size() > 0 && errors.Is(r.ignore.check(name, false), errJournal):
-		r.queue.problems[name] = errJournal
+	case head.Kind == kindDir && errors.Is(s.ignore.check(name, true), errLibrary):
+		s.queue.problems[name] = errRemoteLibrary
+	case strings.HasSuffix(name, "-wal") && head.size() > 0 && errors.Is(s.ignore.check(name, false), errJournal):
+		s.queue.problems[name] = errJournal
 	}
 }
