@@ -287,3 +287,15 @@ func (f *Folder) Close() error {
 	}
 	return errors.Join(err, f.lock.Unlock())
 }
+
+func (f *Folder) newReplica() *replica {
+	r := newReplica(f.db, f.client)
+	if f.previewed != nil && f.previewed.stream == f.client {
+		r = f.previewed
+	}
+	f.previewed = nil
+	r.damaged = f.damagedBlobs
+	r.onPull = func() { f.progress.report(Syncing) }
+	r.onForeign = func() { f.foreign = time.Now() }
+	return r
+}

@@ -4,69 +4,230 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
-	"slices"
 	"time"
 
 	"hearth/relay/client"
 )
 
-// maxRounds ends a pass while files keep changing. A conflict takes about four rounds.
-const maxRounds = 12
+const (
+	// maxRounds ends a pass while files keep changing. A conflict takes about four rounds.
+	maxRounds = 12
+
+	// repairInterval is the time between two comparisons of the log with the relay's blobs.
+	repairInterval = 24 * time.Hour
+)
 
 // pass is one sync of a folder. It repeats rounds until one finds nothing to do.
 type pass struct {
-	*Folder
-	*replica
+	folder   *Folder
+	log      *replica
+	uploads  *uploader
 	watch    func(dir string) // receives each scanned directory
 	computer string           // see [Options.Computer]
 	checked  bool             // for lost blobs
-	uploads  *uploader
 }
 
-// Sync scans the folder and exchanges all changes with the relay. Files that cannot be
-// synced are listed in [Status.Problems] and cause no error.
-func (f *Folder) Sync(ctx context.Context) (Status, error) {
-	clear(f.queue.postponed)
-	err := f.sync(ctx, everything(), func(string) {})
-	return f.status, err
+func newPass(f *Folder, watch func(dir string)) *pass {
+	return &pass{
+		folder:   f,
+		log:      f.newReplica(),
+		uploads:  &uploader{queue: f.queue, crashPoint: f.crashPoint, limit: MaxFileSizeLimit},
+		watch:    watch,
+		computer: f.options.computer(),
+	}
 }
 
-// sync runs a pass that looks for local changes within the dirty paths.
-func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
-	f.status.Sent = 0
-	f.status.Received = 0
-	f.status.Err = nil
-	if err := f.checkMarker(); err != nil {
-		return err
-	}
-
-	if err := f.connect(ctx); err != nil {
-		return err
-	}
-
-	f.sealIfDue(ctx) // before a first upload, which can take days
-
-	f.queue.dirty = dirty
-	p := &pass{Folder: f, replica: f.newReplica(), watch: watch, computer: f.options.computer()}
-	p.uploads = &uploader{queue: f.queue, crashPoint: f.crashPoint, limit: MaxFileSizeLimit}
+func (p *pass) run(ctx context.Context) error {
 	for i := range maxRounds {
 		again, err := p.runRound(ctx)
 		if isDataLoss(err) && i < maxRounds-1 { // a pass that ends with a reset has not synced
 			err = p.resetStream(ctx)
 			again = true
 		}
+		if err != nil || !again {
+			return err
+		}
+	}
+	return nil
+}
+
+// runRound reports whether another round is needed.
+func (p *pass) runRound(ctx context.Context) (again bool, err error) {
+	f := p.folder
+	f.progress.restart()
+	before, err := p.pull(ctx)
+	if err != nil {
+		return false, err
+	}
+
+	f.crashPoint()
+	// The folder is open only during a round, so that it can be unmounted.
+	t, err := openTree(f.options.Dir, f.db.sizeLimit(), f.db.chunking)
+	if err != nil {
+		return false, err
+	}
+	defer t.root.Close()
+
+	r := p.newRound(t, before)
+	if err := p.prepare(ctx, t); err != nil {
+		return false, err
+	}
+
+	if err := r.run(ctx); err != nil {
+		r.batch.abort()
+		return false, err
+	}
+	return r.merger.pulled || p.uploads.pushed || len(f.queue.dirty) > 0, nil
+}
+
+// pull exchanges entries with the relay. It returns the position that the index had before.
+func (p *pass) pull(ctx context.Context) (before uint64, err error) {
+	f := p.folder
+	p.log.evidence = newEvidence()
+	if err := p.uploads.sendQueue(ctx, p.log.stream); err != nil {
+		return 0, err
+	}
+
+	cursor, err := f.db.cursor()
+	if err != nil {
+		return 0, err
+	}
+	if err := p.log.pull(ctx); err != nil {
+		return 0, err
+	}
+
+	f.status.Format = int(f.db.format())
+	return cursor.Seq, noteJoined(f.db, f.options.Data, f.options.Dir)
+}
+
+// newRound connects the parts of a round.
+func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
+	f, q := p.folder, p.folder.queue
+	q.work = make(map[string]task)
+	q.failed = nil
+	p.uploads.begin(p.log)
+
+	renames := newRenames(f.db, t, q)
+	downloads := &downloader{
+		log: p.log, tree: t, queue: q, temps: &f.temps, progress: &f.progress,
+		crashPoint: f.crashPoint, lostBefore: p.log.losses(),
+	}
+	b := &batch{
+		log: p.log, tree: t, queue: q, uploads: p.uploads, downloads: downloads,
+		dates: newDirDates(), status: &f.status, checkMarker: f.checkMarker, crashPoint: f.crashPoint,
+	}
+	s := &scanner{
+		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, temps: &f.temps,
+		renames: renames, progress: &f.progress, watch: p.watch,
+	}
+	m := &merger{
+		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, renames: renames,
+		uploads: p.uploads, downloads: downloads, batch: b, progress: &f.progress,
+		device: f.marker.Device, author: author{computer: p.computer, run: f.runID}, started: time.Now(),
+		pulledBefore: pulledBefore, uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
+	}
+	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q}
+	return &round{queue: q, scanner: s, merger: m, renames: renames, batch: b, former: former, progress: &f.progress}
+}
+
+// prepare checks the folder, and adds the work that no scan would find.
+func (p *pass) prepare(ctx context.Context, t *tree) error {
+	f := p.folder
+	if err := f.checkMarker(); err != nil {
+		return err
+	}
+	if err := p.repair(ctx); err != nil {
+		return err
+	}
+
+	f.disk.probe(t)
+	return f.disk.rehash(f.queue, f.db, f.state)
+}
+
+// repair finds what the relay has lost. It sends lost purges again, and adds the files with
+// lost content to the round's work.
+func (p *pass) repair(ctx context.Context) error {
+	if p.log.index.format() == format1 || p.checked || time.Since(p.folder.repaired) < repairInterval {
+		return nil
+	}
+	p.checked = true
+
+	// Any other refusal, such as for a read-only access key, is reported by the first upload.
+	if err := p.log.stream.EnableBlobs(ctx); errors.Is(err, client.ErrUnavailable) {
+		return err
+	}
+
+	purges, err := p.log.index.purges("NOT logged")
+	if err != nil {
+		return err
+	}
+	if p.uploads.paused == nil {
+		p.uploads.entries.addPurges(purges)
+	}
+
+	if _, err := p.log.listBlobs(ctx); err != nil || len(p.log.damaged) == 0 {
+		return err
+	}
+
+	if err := p.log.pull(ctx); err != nil { // a clean-up may have retired them
+		return err
+	}
+
+	missing := make(map[hash]bool)
+	for id := range p.log.damaged {
+		a, _, err := p.log.index.blob(id)
 		if err != nil {
 			return err
 		}
-		if !again {
-			break
+		for _, piece := range a.Pieces {
+			if missing[piece.Hash], err = p.uploads.lacks(chunk{Hash: piece.Hash}); err != nil {
+				return err
+			}
 		}
 	}
 
-	f.sealIfDue(ctx) // after a reset
+	paths, err := p.log.index.filesNeeding(missing)
+	for _, name := range paths {
+		p.folder.queue.work[name] = task{}
+	}
+	return err
+}
 
+// resetStream starts over after the relay was restored or wiped. The index is reset last,
+// so that its cursor detects the loss again after a crash.
+func (p *pass) resetStream(ctx context.Context) error {
+	// The new connection recreates a missing stream in its current format.
+	f := p.folder
+	if err := f.disconnect(); err != nil {
+		return err
+	}
+	if err := f.connect(ctx); err != nil {
+		return err
+	}
+	p.log = f.newReplica()
+
+	err := p.log.stream.Reset(ctx)
+	if errors.Is(err, client.ErrForbidden) { // an erased stream is not recovered
+		return err
+	}
+	f.status.Recovered = time.Now()
+	f.progress.report(Syncing)
+	if err != nil {
+		return err
+	}
+
+	f.crashPoint()
+	p.checked = false
+	f.repaired = time.Time{}
+	f.queue.dirty = everything()
+	clear(f.queue.postponed)
+	return f.db.forgetStream()
+}
+
+// finish publishes the result of the rounds.
+func (p *pass) finish() error {
+	f := p.folder
 	if err := f.findMassChanges(); err != nil {
 		return err
 	}
@@ -80,64 +241,13 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 	f.status.Downloaded = true
 
 	refusal := cmp.Or(p.uploads.paused, p.uploads.refusal)
-	if p.checked && (refusal == nil || len(p.damaged) == 0) {
+	if p.checked && (refusal == nil || len(p.log.damaged) == 0) {
 		f.repaired = time.Now()
 	}
 	if refusal != nil {
 		return f.explainRefusal(refusal)
 	}
 
-	maps.Copy(f.queue.problems, p.invalid)
+	maps.Copy(f.queue.problems, p.log.invalid)
 	return f.reportIdle()
-}
-
-// explainRefusal names a last copy that a refusal has left here. A failed pass lists no problems.
-func (f *Folder) explainRefusal(refusal error) error {
-	for _, name := range slices.Sorted(maps.Keys(f.queue.problems)) {
-		if errors.Is(f.queue.problems[name], errLastCopy) {
-			return fmt.Errorf("%q: %w: %w", name, errLastCopy, refusal)
-		}
-	}
-	return refusal
-}
-
-func (f *Folder) newReplica() *replica {
-	r := newReplica(f.db, f.client)
-	if f.previewed != nil && f.previewed.stream == f.client {
-		r = f.previewed
-	}
-	f.previewed = nil
-	r.damaged = f.damagedBlobs
-	r.onPull = func() { f.progress.report(Syncing) }
-	r.onForeign = func() { f.foreign = time.Now() }
-	return r
-}
-
-// resetStream starts over after the relay was restored or wiped. The index is reset last,
-// so that its cursor detects the loss again after a crash.
-func (p *pass) resetStream(ctx context.Context) error {
-	// The new connection recreates a missing stream in its current format.
-	if err := p.disconnect(); err != nil {
-		return err
-	}
-	if err := p.connect(ctx); err != nil {
-		return err
-	}
-	p.replica = p.newReplica()
-
-	err := p.stream.Reset(ctx)
-	if errors.Is(err, client.ErrForbidden) { // an erased stream is not recovered
-		return err
-	}
-	p.status.Recovered = time.Now()
-	p.progress.report(Syncing)
-	if err != nil {
-		return err
-	}
-	p.crashPoint()
-	p.queue.dirty = everything()
-	p.checked = false
-	p.repaired = time.Time{}
-	clear(p.queue.postponed)
-	return p.index.forgetStream()
 }

@@ -19,7 +19,7 @@ const (
 
 // span is adjacent pieces of a blob, or the chunks of an entry, which one request reads.
 type span struct {
-	place
+	at      place
 	pieces  []piece
 	damaged bool // the blob is known to be
 
@@ -52,28 +52,28 @@ func (r *replica) fetch(ctx context.Context, hashes []hash, deliver func(hash, [
 func (r *replica) planSpans(hashes []hash) ([]*span, error) {
 	var singles []*span
 	rank := make(map[place]int)
-	container := func(s *span) place { return place{seq: s.seq, blob: s.blob} }
+	container := func(s *span) place { return place{seq: s.at.seq, blob: s.at.blob} }
 	for _, h := range hashes {
 		at, found, err := r.source(h)
 		if err != nil {
 			return nil, err
 		}
 		if found {
-			s := &span{place: at, pieces: []piece{{Hash: h, Length: uint32(at.length)}}, damaged: r.damaged[at.blob]}
+			s := &span{at: at, pieces: []piece{{Hash: h, Length: uint32(at.length)}}, damaged: r.damaged[at.blob]}
 			singles = append(singles, s)
 			rank[container(s)] = cmp.Or(rank[container(s)], len(singles))
 		}
 	}
 
 	slices.SortStableFunc(singles, func(a, b *span) int {
-		return cmp.Or(cmp.Compare(rank[container(a)], rank[container(b)]), cmp.Compare(a.offset, b.offset))
+		return cmp.Or(cmp.Compare(rank[container(a)], rank[container(b)]), cmp.Compare(a.at.offset, b.at.offset))
 	})
 
 	var spans []*span
 	var last *span
 	for _, s := range singles {
-		if last != nil && container(last) == container(s) && last.offset+last.length == s.offset && last.length+s.length <= spanSize {
-			last.length += s.length
+		if last != nil && container(last) == container(s) && last.at.offset+last.at.length == s.at.offset && last.at.length+s.at.length <= spanSize {
+			last.at.length += s.at.length
 			last.pieces = append(last.pieces, s.pieces...)
 		} else {
 			last = s
@@ -110,16 +110,16 @@ func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(has
 		}
 
 		if errors.Is(s.err, client.ErrBlobNotFound) {
-			r.lost[s.blob] = true
+			r.lost[s.at.blob] = true
 		} else if s.err != nil {
 			return nil, s.err
 		}
 
-		at := s.place
+		at := s.at
 		for n, p := range s.pieces {
 			at.length = int64(p.Length)
 			if s.data[n] == nil {
-				r.damaged[s.blob] = true
+				r.damaged[s.at.blob] = true
 				r.corrupt[at] = true
 				failed = append(failed, p.Hash)
 			} else if err := deliver(p.Hash, s.data[n]); err != nil {
@@ -135,10 +135,10 @@ func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(has
 // readSpan sets s.data. Each piece has its own seal, so damage to the others does not matter.
 func (r *replica) readSpan(ctx context.Context, s *span, buffer *[]byte) error {
 	s.data = make([][]byte, len(s.pieces))
-	*buffer = slices.Grow((*buffer)[:0], int(s.length))[:s.length]
+	*buffer = slices.Grow((*buffer)[:0], int(s.at.length))[:s.at.length]
 	rest := *buffer
 
-	err := r.stream.ReadBlob(ctx, s.blob, rest, s.offset)
+	err := r.stream.ReadBlob(ctx, s.at.blob, rest, s.at.offset)
 	switch {
 	case err == nil, errors.Is(err, client.ErrCorrupt): // a truncated blob still has its first pieces
 	case errors.Is(err, client.ErrUnavailable) && r.isCorrupt(ctx, s):
@@ -165,7 +165,7 @@ func (r *replica) readSpan(ctx context.Context, s *span, buffer *[]byte) error {
 
 // isCorrupt makes the relay check the blob of s. It reports false if the relay does not answer.
 func (r *replica) isCorrupt(ctx context.Context, s *span) bool {
-	conditions, err := r.stream.CheckBlobs(ctx, []client.BlobID{s.blob})
+	conditions, err := r.stream.CheckBlobs(ctx, []client.BlobID{s.at.blob})
 	if errors.Is(err, client.ErrNoBlobs) {
 		return s.damaged
 	}
@@ -177,7 +177,7 @@ func (r *replica) readAroundBadSectors(ctx context.Context, s *span, buffer []by
 	var start int64
 	for _, p := range s.pieces {
 		end := start + int64(p.Length)
-		_ = r.stream.ReadBlob(ctx, s.blob, buffer[start:end], s.offset+start) // the seal shows a failure
+		_ = r.stream.ReadBlob(ctx, s.at.blob, buffer[start:end], s.at.offset+start) // the seal shows a failure
 		start = end
 	}
 }
@@ -186,7 +186,7 @@ func (r *replica) readAroundBadSectors(ctx context.Context, s *span, buffer []by
 func (r *replica) readEntries(ctx context.Context, spans []*span, deliver func(hash, []byte) error) error {
 	for _, s := range spans {
 		for _, p := range s.pieces {
-			data, err := r.readFromEntry(ctx, s.seq, p.Hash)
+			data, err := r.readFromEntry(ctx, s.at.seq, p.Hash)
 			if err == nil {
 				err = deliver(p.Hash, data)
 			}
@@ -224,4 +224,31 @@ func (r *replica) readFromEntry(ctx context.Context, seq uint64, h hash) (data [
 		return nil, fmt.Errorf("%w: entry %d has changed", client.ErrDiverged, seq)
 	}
 	return data, nil
+}
+
+// fill writes the temporary files of staged. It records a failure of one file in its err.
+func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advance func(bytes int64)) error {
+	f := &filler{log: r, tree: t, advance: advance, needs: make(map[hash][]extent)}
+	defer f.close()
+
+	for _, s := range staged {
+		if s.source != nil {
+			continue
+		}
+		if err := f.copyLocal(ctx, s); err != nil {
+			return err
+		}
+	}
+
+	err := f.download(ctx)
+	for retries := r.retries; errors.Is(err, errWriteFailed) || errors.Is(err, client.ErrUnavailable) && retries > 0; retries-- {
+		err = f.download(ctx)
+	}
+
+	for _, extents := range f.needs {
+		for _, e := range extents {
+			e.file.err = cmp.Or(e.file.err, errLost)
+		}
+	}
+	return err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -15,9 +14,6 @@ import (
 
 // pullBatchSize is the bytes of entries that are indexed in one transaction.
 const pullBatchSize = 8 << 20
-
-// foreignNoticeTime is how long a running sync reports that it has skipped foreign entries.
-const foreignNoticeTime = 24 * time.Hour
 
 // acknowledge advances the client's cursor to that of the index, and returns it.
 func acknowledge(x *index, stream *client.Stream) (client.Cursor, error) {
@@ -124,15 +120,6 @@ func (r *replica) indexEntry(e client.Entry, first bool) error {
 		}
 	}
 	return r.index.addEntry(e)
-}
-
-// foreignNotice returns one problem if entries were skipped recently. Its text never changes,
-// so a program that keeps writing is announced once.
-func (f *Folder) foreignNotice() []Problem {
-	if time.Since(f.foreign) > foreignNoticeTime {
-		return nil
-	}
-	return []Problem{{Path: fmt.Sprintf("entries in %q on the relay", f.options.Stream), Message: errForeign.Error(), Skipped: true}}
 }
 
 func entryLabel(e client.Entry) string { return fmt.Sprintf("entry %d", e.Cursor.Seq) }

@@ -65,7 +65,7 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 	for name, want := range r.wanted {
 		head := r.timeline.heads[name]
 		if want.Kind != kindNone && want.Privacy != private { // it may have become private since
-			if want.Privacy, err = r.index.privacy(head.record); err != nil {
+			if want.Privacy, err = privacyOf(r.index, head.record); err != nil {
 				return err
 			}
 			r.wanted[name] = want

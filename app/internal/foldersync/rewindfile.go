@@ -86,7 +86,7 @@ func (t *tree) mkdirAll(x *index, dir record) error {
 	if err != nil {
 		return err
 	}
-	if l.Privacy, err = x.privacy(dir); err != nil {
+	if l.Privacy, err = privacyOf(x, dir); err != nil {
 		return err
 	}
 	return t.mkdir(l)

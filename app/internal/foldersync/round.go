@@ -4,95 +4,20 @@ import (
 	"context"
 	"errors"
 	"path"
-	"time"
 )
 
-// round pulls, finds the paths that differ, and merges each of them once.
+// round finds the paths that differ, and merges each of them once.
 type round struct {
-	*pass
-	tree     *tree
-	renames  *renames
+	queue    *queue
 	scanner  *scanner
+	merger   *merger
+	renames  *renames
+	batch    *batch
 	former   formerRules
-	current  map[hash]bool // see isCurrent
-	upcoming []string      // paths that are being merged, until examineUpcoming has seen them
-
-	batch     *batch
-	downloads *downloader
-
-	started      time.Time // of the scan; the sync time of all versions
-	pulledBefore uint64    // the position that the index had reached before the round
-	again        bool      // another round must follow
-}
-
-// runRound reports whether another round is needed.
-func (p *pass) runRound(ctx context.Context) (again bool, err error) {
-	p.progress.restart()
-	p.evidence = newEvidence()
-	if err := p.uploads.sendQueue(ctx, p.stream); err != nil {
-		return false, err
-	}
-
-	before, err := p.index.cursor()
-	if err != nil {
-		return false, err
-	}
-	if err := p.pull(ctx); err != nil {
-		return false, err
-	}
-	if err := p.noteJoined(); err != nil {
-		return false, err
-	}
-	p.status.Format = int(p.index.format())
-
-	p.crashPoint()
-	// The folder is open only during a round, so that it can be unmounted.
-	t, err := openTree(p.options.Dir, p.index.sizeLimit(), p.index.chunking)
-	if err != nil {
-		return false, err
-	}
-	defer t.root.Close()
-
-	p.queue.work = make(map[string]task)
-	p.queue.failed = nil
-	p.uploads.begin(p.replica)
-	r := &round{
-		pass: p, tree: t, renames: newRenames(p.index, t, p.queue),
-		current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
-	}
-	r.downloads = &downloader{
-		log: p.replica, tree: t, queue: p.queue, temps: &p.temps, progress: &p.progress, crashPoint: p.crashPoint, lostBefore: p.losses(),
-	}
-	r.batch = &batch{
-		log: p.replica, tree: t, queue: p.queue, uploads: p.uploads, downloads: r.downloads, dates: newDirDates(),
-		status: &p.status, checkMarker: p.checkMarker, crashPoint: p.crashPoint,
-	}
-	r.former = formerRules{index: p.index, tree: t, ignore: &p.ignore, queue: p.queue}
-	r.scanner = &scanner{
-		log: p.replica, tree: t, ignore: &p.ignore, disk: &p.disk, queue: p.queue, temps: &p.temps,
-		renames: r.renames, progress: &p.progress, watch: p.watch,
-	}
-	if err := r.run(ctx); err != nil {
-		r.batch.abort()
-		return false, err
-	}
-	return r.again || p.uploads.pushed || len(p.queue.dirty) > 0, nil
+	progress *progress
 }
 
 func (r *round) run(ctx context.Context) error {
-	if err := r.checkMarker(); err != nil {
-		return err
-	}
-
-	if err := r.repair(ctx); err != nil {
-		return err
-	}
-
-	r.disk.probe(r.tree)
-	if err := r.disk.rehash(r.queue, r.index, r.state); err != nil {
-		return err
-	}
-
 	if err := r.updateIgnoreRules(ctx); err != nil {
 		return err
 	}
@@ -119,7 +44,7 @@ func (r *round) run(ctx context.Context) error {
 	if err := r.batch.transfer(ctx); err != nil {
 		return err
 	}
-	if err := r.dateDirectories(ctx); err != nil {
+	if err := r.merger.dateDirectories(ctx); err != nil {
 		return err
 	}
 	return r.batch.commit(ctx)
@@ -140,28 +65,28 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
-	r.upcoming = names
+	r.merger.upcoming = names
 	for _, name := range names {
 		r.progress.advance(0)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 
-		staged := len(r.downloads.staged)
+		staged := len(r.batch.downloads.staged)
 		failed := len(r.queue.failed)
-		before := r.status.DoneBytes
+		before := r.progress.status.DoneBytes
 		if err := r.queue.tolerate(r.mergeTask(ctx, name, s)); err != nil {
 			return err
 		}
 
 		switch size := r.queue.work[name].size; {
 		case len(r.queue.failed) > failed: // it counts when it is retried
-			r.progress.advance(before - r.status.DoneBytes)
+			r.progress.advance(before - r.progress.status.DoneBytes)
 			r.progress.expect(-1, -size)
-		case len(r.downloads.staged) > staged: // the downloader counts the file and its bytes
+		case len(r.batch.downloads.staged) > staged: // the downloader counts the file and its bytes
 		default:
 			r.progress.complete(1)
-			r.progress.advance(max(before+size-r.status.DoneBytes, 0))
+			r.progress.advance(max(before+size-r.progress.status.DoneBytes, 0))
 		}
 
 		if err := r.batch.commitIfFull(ctx); err != nil {
@@ -182,7 +107,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 		err = r.renames.checkRenamed(name, s)
 	}
 	if err == nil {
-		err = r.merge(ctx, name)
+		err = r.merger.merge(ctx, name)
 	}
 	if err != nil {
 		r.queue.failed = append(r.queue.failed, name)
@@ -199,7 +124,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 
 // updateIgnoreRules receives and loads the ignore file before any other file is uploaded.
 func (r *round) updateIgnoreRules(ctx context.Context) error {
-	f, err := r.index.file(ignoreName)
+	f, err := r.scanner.log.index.file(ignoreName)
 	if err != nil {
 		return err
 	}
@@ -208,7 +133,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		if err := r.former.keep(f); err != nil {
 			return err
 		}
-		if err := r.queue.tolerate(r.merge(ctx, ignoreName)); err != nil {
+		if err := r.queue.tolerate(r.merger.merge(ctx, ignoreName)); err != nil {
 			return err
 		}
 		if err := r.batch.commit(ctx); err != nil {
@@ -216,7 +141,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		}
 	}
 
-	changed, err := r.ignore.load(r.tree)
+	changed, err := r.scanner.ignore.load(r.scanner.tree)
 	if changed {
 		r.queue.dirty = everything()
 	}

@@ -31,19 +31,3 @@ func newMatcher(patterns string) *gitignore.Matcher {
 func isScratch(name string, isDir bool) bool {
 	return scratch.MatchPath(path.Base(name), isDir) || isDir && name == "lost+found"
 }
-
-// removeCaches empties a directory that holds nothing but excluded caches of file managers.
-// Removing the directory reports any failure.
-func (r *round) removeCaches(l local) {
-	names, duplicates, _ := r.tree.list(l.disk)
-	for name, onDisk := range names {
-		info, err := r.tree.root.Lstat(path.Join(l.disk, onDisk))
-		if err != nil || len(duplicates) > 0 || !isRegular(info) || !caches.MatchPath(name, false) || !r.ignore.match(path.Join(l.Path, name), false) {
-			return
-		}
-	}
-
-	for _, onDisk := range names {
-		_ = r.tree.root.Remove(path.Join(l.disk, onDisk))
-	}
-}

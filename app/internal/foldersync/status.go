@@ -2,9 +2,6 @@ package foldersync
 
 import (
 	"errors"
-	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"hearth/internal/admin"
@@ -69,36 +66,4 @@ func newProblem(name string, err error) Problem {
 		TooLarge: errors.Is(err, errTooLarge),
 		OnlyHere: ok && unsent.leftOff || isAny(err, errLibrary, errDatabaseUse),
 	}
-}
-
-func (f *Folder) notify(s Status) {
-	if f.options.OnStatus != nil {
-		f.options.OnStatus(s)
-	}
-}
-
-// reportIdle publishes the result of a successful pass.
-func (f *Folder) reportIdle() error {
-	problems := make(map[string]error)
-	err := f.db.outgrown(func(head record) {
-		problems[head.Path] = fmt.Errorf("this copy is out of date: on %s, the file is %w", head.Computer, errTooLarge)
-	})
-	if err != nil {
-		return err
-	}
-	maps.Copy(problems, f.queue.problems)
-
-	f.status.Problems = f.foreignNotice()
-	for _, name := range slices.Sorted(maps.Keys(problems)) {
-		err := problems[name]
-		if errors.Is(err, errOccupied) || errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience {
-			continue
-		}
-		f.status.Problems = append(f.status.Problems, newProblem(name, err))
-	}
-	f.status.Problems = limitUnsent(f.status.Problems, problems)
-
-	f.status.LastSync = time.Now()
-	f.progress.report(Idle)
-	return nil
 }

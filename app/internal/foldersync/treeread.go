@@ -15,27 +15,6 @@ import (
 // or deleted.
 const recheckChunks = 32
 
-// local is the state of a path on disk. Its record has no vector.
-type local struct {
-	record
-	location
-	stamp stamp
-}
-
-// syncedAs returns the index row that records base as the origin of l.
-func (l local) syncedAs(base record) fileState {
-	return fileState{base: base, stamp: l.stamp, executable: isExecutable(l.info), modified: l.Modified}.notePrivacy(l, l.info)
-}
-
-// removed returns the state of the path after its file is gone.
-func (l local) removed() local {
-	return local{record: record{Path: l.Path}, location: location{disk: l.disk}}
-}
-
-func isExecutable(info fs.FileInfo) bool {
-	return info != nil && !info.IsDir() && info.Mode()&0o100 != 0
-}
-
 // checkFile returns the reason why a file cannot be synced, if any.
 func (t *tree) checkFile(info fs.FileInfo) error {
 	switch {

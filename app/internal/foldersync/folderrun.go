@@ -13,6 +13,39 @@ const (
 	maxBackoff = 10 * time.Second
 )
 
+// Sync scans the folder and exchanges all changes with the relay. Files that cannot be
+// synced are listed in [Status.Problems] and cause no error.
+func (f *Folder) Sync(ctx context.Context) (Status, error) {
+	clear(f.queue.postponed)
+	err := f.sync(ctx, everything(), func(string) {})
+	return f.status, err
+}
+
+// sync runs a pass that looks for local changes within the dirty paths.
+func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
+	f.status.Sent = 0
+	f.status.Received = 0
+	f.status.Err = nil
+	if err := f.checkMarker(); err != nil {
+		return err
+	}
+
+	if err := f.connect(ctx); err != nil {
+		return err
+	}
+
+	f.sealIfDue(ctx) // before a first upload, which can take days
+
+	f.queue.dirty = dirty
+	p := newPass(f, watch)
+	if err := p.run(ctx); err != nil {
+		return err
+	}
+
+	f.sealIfDue(ctx) // after a reset
+	return p.finish()
+}
+
 // Run syncs the folder whenever it or the stream changes. It retries failures and reports
 // them in [Status.Err]. It returns when ctx is canceled or an error needs the user, such as
 // [ErrMissing] or a wrong passphrase.

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"os"
 	"slices"
-
-	"hearth/relay/client"
 )
 
 const (
@@ -21,7 +19,7 @@ const (
 
 // filler writes the content of staged files. It takes chunks from local files where it can.
 type filler struct {
-	*replica
+	log     *replica
 	tree    *tree
 	advance func(bytes int64) // reports progress
 
@@ -46,33 +44,6 @@ type origin struct {
 	offset int64
 }
 
-// fill writes the temporary files of staged. It records a failure of one file in its err.
-func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advance func(bytes int64)) error {
-	f := &filler{replica: r, tree: t, advance: advance, needs: make(map[hash][]extent)}
-	defer f.close()
-
-	for _, s := range staged {
-		if s.source != nil {
-			continue
-		}
-		if err := f.copyLocal(ctx, s); err != nil {
-			return err
-		}
-	}
-
-	err := f.download(ctx)
-	for retries := r.retries; errors.Is(err, errWriteFailed) || errors.Is(err, client.ErrUnavailable) && retries > 0; retries-- {
-		err = f.download(ctx)
-	}
-
-	for _, extents := range f.needs {
-		for _, e := range extents {
-			e.file.err = cmp.Or(e.file.err, errLost)
-		}
-	}
-	return err
-}
-
 var errWriteFailed = errors.New("a file has failed, so its other chunks are not needed")
 
 // download fetches the chunks that a file still needs.
@@ -81,7 +52,7 @@ func (f *filler) download(ctx context.Context) error {
 		return !slices.ContainsFunc(f.needs[h], func(e extent) bool { return e.file.err == nil })
 	})
 
-	return f.fetch(ctx, f.hashes, func(h hash, data []byte) (err error) {
+	return f.log.fetch(ctx, f.hashes, func(h hash, data []byte) (err error) {
 		for _, e := range f.needs[h] {
 			f.write(e, data)
 			if e.file.err != nil && resumable(e.file.version) {
@@ -134,14 +105,14 @@ func (f *filler) copyLocal(ctx context.Context, s *stagedFile) error {
 
 // search adds the chunks of the synced files that may hold c to origins.
 func (f *filler) search(c chunk, origins map[chunk]origin, searched map[string]bool) error {
-	paths, err := f.index.pathsUsing(c.Hash, maxCandidates)
+	paths, err := f.log.index.pathsUsing(c.Hash, maxCandidates)
 	for _, name := range paths {
 		if searched[name] {
 			continue
 		}
 		searched[name] = true
 
-		state, err := f.index.file(name)
+		state, err := f.log.index.file(name)
 		if err != nil {
 			return err
 		}

@@ -1,19 +1,14 @@
 package foldersync
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
-
-// This file holds the rule that protects a local file: it is replaced or deleted only if the
-// relay can return its content now, the owner has expired it, or a conflict copy holds it.
 
 // custody says what the relay has of some content. That of a file is the highest of its chunks.
 type custody uint8
@@ -206,102 +201,4 @@ func (r *replica) noteCondition(id client.BlobID, condition protocol.BlobConditi
 		r.damaged[id] = true
 		r.lost[id] = true
 	}
-}
-
-// secure fails unless the head may replace l. It uploads a last copy first.
-func (r *round) secure(ctx context.Context, l local, f fileState) error {
-	c, err := r.custody(ctx, l, f.head)
-	if err != nil || c != lastCopy {
-		return err
-	}
-
-	if err := r.uploadLastCopy(ctx, l, f.base); err != nil {
-		return err
-	}
-	if err := r.batch.commit(ctx); err != nil {
-		return err
-	}
-
-	lacks, err := r.uploads.lacksAny(l.record)
-	if err != nil {
-		return err
-	}
-
-	refusal := r.uploads.paused
-	if lacks {
-		refusal = cmp.Or(r.uploads.refusal, errChanged)
-	}
-	if refusal != nil {
-		return r.queue.postpone(r.index, l, fmt.Errorf("%w: %s", errLastCopy, refusal.Error()))
-	}
-	return nil
-}
-
-// uploadLastCopy adds what the history lacks of l to the batch. The caller finds out about a refusal.
-func (r *round) uploadLastCopy(ctx context.Context, l local, base record) error {
-	purged, err := r.isPurged(l)
-	if err != nil {
-		return err
-	}
-	if purged {
-		return r.queue.postpone(r.index, l, errPurged)
-	}
-
-	logged, err := r.index.hasVersion(l.Path, l.sameContent)
-	switch {
-	case err != nil:
-		return err
-	case logged:
-		err = r.uploads.addChunks(ctx, r.tree, l)
-	default:
-		err = r.upload(ctx, l, base)
-	}
-
-	if r.uploads.refusal != nil && errors.Is(err, r.uploads.refusal) {
-		return nil
-	}
-	return err
-}
-
-// custody is [replica.custodyOf]. Its first call also covers the files that are merged next, so
-// that they share their requests.
-func (r *round) custody(ctx context.Context, l local, next record) (custody, error) {
-	if l.Kind == kindFile && len(r.upcoming) > 0 {
-		if err := r.examineUpcoming(ctx); err != nil {
-			return lastCopy, err
-		}
-	}
-	return r.custodyOf(ctx, l.record, next)
-}
-
-func (r *round) examineUpcoming(ctx context.Context) error {
-	var hashes []hash
-	for _, name := range r.upcoming {
-		f, err := r.index.file(name)
-		if err != nil {
-			return err
-		}
-
-		_, waits := r.queue.postponed[name]
-		if waits || f.hasApplied() || f.base.Kind != kindFile {
-			continue
-		}
-		if at, _ := r.tree.lookup(name); at.isFile() { // a renamed file has moved
-			hashes = append(hashes, dropped(f.base, f.head)...)
-		}
-	}
-	r.upcoming = nil
-
-	losses := r.losses()
-	if err := r.examine(ctx, hashes); err != nil || r.losses() == losses {
-		return err
-	}
-
-	// A clean-up may have deleted the blobs since the pull.
-	maps.DeleteFunc(r.evidence.chunks, func(_ hash, c custody) bool { return c == lastCopy })
-	r.again = true
-	if err := r.pull(ctx); err != nil {
-		return err
-	}
-	return r.examine(ctx, hashes)
 }

@@ -1,0 +1,30 @@
+package foldersync
+
+import "io/fs"
+
+// hasApplied reports whether the base is the head, or descends from it.
+func (f fileState) hasApplied() bool { return f.base.Vector.includes(f.head.Vector) }
+
+// isUnsent reports whether the base was never sent, or the relay has lost it.
+func (f fileState) isUnsent() bool { return f.base.Vector.after(f.head.Vector) }
+
+// isNeedlessDeletion reports whether the head deletes a path that does not exist here.
+func (f fileState) isNeedlessDeletion() bool {
+	return f.head.Kind == kindNone && f.base.Kind == kindNone && f.head.Vector.after(f.base.Vector)
+}
+
+// hasLostPrivacy reports whether a private base has lost a race against a head that is not.
+func (f fileState) hasLostPrivacy() bool {
+	return f.base.Privacy == private && f.head.Privacy != private && !f.head.Vector.includes(f.base.Vector)
+}
+
+// notePrivacy records whether info, the successor of l, is private. If l has become private
+// but the new base has not, it leaves that change for the next scan to find.
+func (f fileState) notePrivacy(l local, info fs.FileInfo) fileState {
+	f.private = isPrivate(info)
+	if f.private && l.info != nil && l.Privacy == private && f.base.Privacy != private {
+		f.private = false
+		f.stamp = stampUnknown
+	}
+	return f
+}

@@ -1,0 +1,36 @@
+package foldersync
+
+import (
+	"io/fs"
+	"time"
+)
+
+// local is the state of a path on disk. Its record has no vector.
+type local struct {
+	record
+	location
+	stamp stamp
+}
+
+// syncedAs returns the index row that records base as the origin of l.
+func (l local) syncedAs(base record) fileState {
+	return fileState{base: base, stamp: l.stamp, executable: isExecutable(l.info), modified: l.Modified}.notePrivacy(l, l.info)
+}
+
+// removed returns the state of the path after its file is gone.
+func (l local) removed() local {
+	return local{record: record{Path: l.Path}, location: location{disk: l.disk}}
+}
+
+func isExecutable(info fs.FileInfo) bool {
+	return info != nil && !info.IsDir() && info.Mode()&0o100 != 0
+}
+
+// touched reports whether a file's modification time, or a path's privacy, has changed since it matched its base.
+func (l local) touched(f fileState) bool {
+	dated := l.Modified != f.modified
+	if f.modified == 0 { // the file may never have had the base's time, or only a rounded one
+		dated = f.stamp != stampUnknown && l.stamp != f.stamp && time.Duration(l.Modified-f.base.Modified).Abs() > timestampTick
+	}
+	return l.Kind == kindFile && dated || l.Kind == f.base.Kind && l.Privacy != f.base.Privacy
+}

@@ -1,0 +1,229 @@
+package foldersync
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path"
+	"time"
+
+	"hearth/relay/client"
+)
+
+// merger applies the merge rules during one round. It adds its results to the batch.
+type merger struct {
+	log       *replica
+	tree      *tree
+	ignore    *ignoreRules
+	disk      *disk
+	queue     *queue
+	renames   *renames
+	uploads   *uploader
+	downloads *downloader
+	batch     *batch
+	progress  *progress
+
+	device       uint64
+	author       author
+	started      time.Time // of the scan; the sync time of all versions
+	pulledBefore uint64    // the position that the index had reached before the round
+	uploadPurged []string  // see [Options.UploadPurged]
+
+	current  map[hash]bool // see isCurrent
+	upcoming []string      // paths that are being merged, until examineUpcoming has seen them
+	pulled   bool          // during the round, so another one must follow
+}
+
+// merge reconciles three states of a path: the local file, the base from which it derives,
+// and the stream's head. docs/design/sync.md lists the rules.
+func (m *merger) merge(ctx context.Context, name string) error {
+	f, err := m.log.index.file(name)
+	if err != nil {
+		return err
+	}
+
+	l, err := m.tree.stat(name)
+	if l.info == nil && f.isNeedlessDeletion() {
+		// The file never existed here, so it does not matter whether its name is valid.
+		m.batch.bases = append(m.batch.bases, fileState{base: f.head})
+		return nil
+	}
+	if errors.Is(err, errTooLarge) {
+		m.markOutgrown(l, f)
+	}
+	if err != nil || m.ignore.excludes(l.record) {
+		return err
+	}
+
+	if err := m.queue.checkDue(m.log, l, f); err != nil {
+		if errors.Is(err, client.ErrQuota) && m.uploads.refusal == nil {
+			m.uploads.refusal = errors.Unwrap(err) // the folder keeps showing it
+		}
+		return err
+	}
+
+	if l, err = m.applyPrivacy(l, f); err != nil {
+		return err
+	}
+
+	if l, err = m.readForUpload(ctx, l, f); err != nil {
+		return err
+	}
+
+	switch head, base := f.head, f.base; {
+	case f.isUnsent() && l.matches(base) && !l.touched(f):
+		return m.upload(ctx, l, base)
+	case f.isUnsent():
+		return m.uploadChange(ctx, l, f)
+	case l.matches(head) && f.hasApplied() && l.touched(f):
+		return m.uploadChange(ctx, l, f)
+	case l.matches(head) && f.hasLostPrivacy():
+		l.Privacy = private
+		return m.uploadChange(ctx, l, f)
+	case l.matches(head):
+		if head.Vector != nil {
+			m.adopt(l, f)
+		}
+		if len(m.log.damaged) > 0 {
+			return m.uploads.addChunks(ctx, m.tree, l)
+		}
+		return nil
+	case f.hasApplied() && head.matches(base): // only a local change
+		return m.uploadChange(ctx, l, f)
+	case l.Kind == kindNone && base.Vector == nil: // new
+		return m.download(ctx, l, f)
+	}
+
+	return m.mergeExisting(ctx, l, f)
+}
+
+// mergeExisting handles a new head for a path whose local state differs from it.
+func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error {
+	head, base := f.head, f.base
+	n, err := readLineage(m.log.index, l, f, m.device, m.pulledBefore)
+	if err != nil {
+		return err
+	}
+
+	keep, err := m.mustKeep(ctx, l, n)
+	if err != nil {
+		return err
+	}
+
+	unchanged := n.descends && l.sameContent(base)
+	deletedBeforeJoin := head.Kind == kindNone && n.joining && n.ancestor
+	switch {
+	case keep && head.Kind == kindNone:
+		return m.uploadChange(ctx, l, f) // which refuses purged content
+	case keep:
+		return m.resolveConflict(ctx, l, f)
+	case l.Kind == kindNone && n.nothingNew:
+		return m.uploadChange(ctx, l, f)
+	case l.Kind == kindNone: // an edit wins over the local deletion
+		return m.download(ctx, l, f)
+	case unchanged, n.applied: // after a crash, the base lags behind the file
+		return m.download(ctx, l, f)
+	case deletedBeforeJoin && !m.uploadsAgain(l.Path):
+		return m.keepDeleted(ctx, l, f)
+	case head.Kind == kindNone: // an edit wins over a deletion
+		return m.uploadChange(ctx, l, f)
+	case l.sameContent(head):
+		return m.download(ctx, l, f)
+	case l.Kind == kindFile && (n.resuming && head.Kind == kindFile || n.nothingNew):
+		return m.uploadChange(ctx, l, f)
+	}
+
+	return m.mergeConcurrent(ctx, l, f)
+}
+
+// mustKeep reports whether l must stay in the folder, whatever the head says: its content was
+// replaced while it was lost, or it is purged and the relay no longer has it.
+func (m *merger) mustKeep(ctx context.Context, l local, n lineage) (bool, error) {
+	purged, err := m.log.index.isPurged(l.record)
+	if err != nil || !purged && !n.unseen {
+		return false, err
+	}
+
+	c, err := m.custody(ctx, l, record{}) // an upload then knows the damaged blobs
+	return n.unseen || c != stored, err
+}
+
+// mergeConcurrent handles a local change that the head's author has not seen. The head keeps
+// the name, unless the relay has lost its content.
+func (m *merger) mergeConcurrent(ctx context.Context, l local, f fileState) error {
+	if err := m.tree.checkSize(f.head.size()); err != nil {
+		return failFile(l.Path, err)
+	}
+
+	c, err := m.log.custodyOf(ctx, f.head, record{})
+	switch {
+	case err != nil:
+		return err
+	case c == stored && l.Kind == kindDir:
+		return m.download(ctx, l, f)
+	case c == stored:
+		return m.resolveConflict(ctx, l, f)
+	case m.downloads.foundLosses():
+		m.queue.dirty[l.Path] = true
+		return nil
+	}
+
+	version := m.newVersion(l.record, f)
+	version.Lost = new(f.head.contentID())
+	m.batch.dates.changed[path.Dir(l.Path)] = true
+	return m.upload(ctx, l, version)
+}
+
+// keepDeleted handles a joining computer's copy of a deleted path. It must not return to the
+// others, but it may be a backup, so it stays unless its content is elsewhere in the folder.
+func (m *merger) keepDeleted(ctx context.Context, l local, f fileState) error {
+	if len(l.Chunks) > 0 {
+		if current, err := m.isCurrent(l.record); !current {
+			return cmp.Or(err, m.queue.postpone(m.log.index, l, errDeleted))
+		}
+	}
+	return m.download(ctx, l, f)
+}
+
+// isCurrent caches [index.isCurrent], which is slow for content that many files share.
+func (m *merger) isCurrent(v record) (current bool, err error) {
+	content := v.contentID()
+	current, ok := m.current[content]
+	if !ok {
+		current, err = m.log.index.isCurrent(v)
+		m.current[content] = current
+	}
+	return current, err
+}
+
+// resolveConflict keeps l as a conflict copy and applies the head.
+func (m *merger) resolveConflict(ctx context.Context, l local, f fileState) error {
+	if err := m.tree.checkSize(f.head.size()); err != nil {
+		return failFile(l.Path, err)
+	}
+
+	if err := m.moveAside(l); err != nil {
+		return err
+	}
+
+	return m.download(ctx, l.removed(), f)
+}
+
+// readLocal reads a path and completes it with what its base knows.
+func (m *merger) readLocal(ctx context.Context, name string, f fileState) (local, error) {
+	l, err := m.tree.stat(name)
+	if err != nil {
+		return l, err
+	}
+	return m.readContent(l, f, func(chunk, []byte) error { return ctx.Err() })
+}
+
+func (m *merger) readContent(l local, f fileState, visit func(chunk, []byte) error) (_ local, err error) {
+	l.Chunks, err = m.tree.split(l, visit)
+	l = m.withModes(l, f)
+	l.Computer = m.author.computer
+	if l.sameContent(f.base) {
+		l.Computer = f.base.Computer
+	}
+	return l, err
+}

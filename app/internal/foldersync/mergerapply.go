@@ -1,0 +1,205 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"path"
+)
+
+// download replaces l with the head. The caller has checked that l is no local change.
+func (m *merger) download(ctx context.Context, l local, f fileState) (err error) {
+	head := f.head
+	if m.ignore.excludes(head) {
+		return nil
+	}
+
+	if err := m.tree.checkSize(head.size()); err != nil {
+		return failFile(l.Path, err)
+	}
+
+	if l.collides && head.Kind != kindNone {
+		changed, err := m.renames.changeCase(l, m.author.computer)
+		if err != nil {
+			return err
+		}
+		if !changed {
+			return failFile(l.Path, errCollision)
+		}
+		return m.merge(ctx, l.Path)
+	}
+
+	if err := m.secure(ctx, l, f); err != nil {
+		return err
+	}
+
+	if l.Kind != kindNone && l.Kind != head.Kind {
+		if l.Kind == kindDir {
+			m.removeCaches(l)
+		}
+		err := m.remove(l, head)
+		if errors.Is(err, fs.ErrExist) { // not empty
+			return m.keepDirectory(ctx, l, f)
+		}
+		if err != nil {
+			return err
+		}
+		l = l.removed()
+		m.batch.crashPoint()
+	}
+
+	if head.Kind == kindNone {
+		m.batch.received(fileState{base: head})
+		return nil
+	}
+
+	if l, err = m.makeParents(ctx, l); err != nil {
+		return err
+	}
+
+	if l.Kind == kindNone {
+		if l.Privacy, err = privacyOf(m.log.index, head); err != nil {
+			return err
+		}
+	}
+
+	if head.Kind == kindDir {
+		if err := m.tree.mkdir(l); err != nil {
+			return err
+		}
+		info, err := m.tree.root.Lstat(l.disk)
+		if err != nil {
+			return failFile(l.Path, err)
+		}
+		m.renames.created[l.Path] = true
+		m.batch.received(fileState{base: head, stamp: stampOf(info), private: isPrivate(info)})
+		return nil
+	}
+
+	source, err := m.renames.takeSource(ctx, head)
+	switch {
+	case err != nil:
+		return err
+	case source != nil:
+		m.renames.inheritDirectories(source.Path, l.Path)
+		m.downloads.addMove(head, l, source)
+	default:
+		m.downloads.add(head, l)
+	}
+	return nil
+}
+
+// keepDirectory lets a directory that is not empty win over a deletion or a file. The file
+// becomes a conflict copy.
+func (m *merger) keepDirectory(ctx context.Context, l local, f fileState) error {
+	if f.head.Kind == kindFile {
+		target, err := m.tree.conflictCopy(f.head)
+		if err != nil {
+			return err
+		}
+		if err := m.downloads.copyNow(ctx, f.head, target); err != nil {
+			return err
+		}
+		m.queue.dirty[target.Path] = true
+	}
+
+	return m.uploadChange(ctx, l, f)
+}
+
+// makeParents creates the missing parents of l and returns l with its path on disk. A file
+// in their place becomes a conflict copy.
+func (m *merger) makeParents(ctx context.Context, l local) (local, error) {
+	if l.disk != "" {
+		return l, nil
+	}
+
+	name := path.Dir(l.Path)
+	f, err := m.log.index.file(name)
+	if err != nil {
+		return l, err
+	}
+
+	parent, err := m.readLocal(ctx, name, f)
+	if err != nil {
+		return l, err
+	}
+
+	if parent, err = m.makeParents(ctx, parent); err != nil {
+		return l, err
+	}
+
+	if parent.Kind == kindFile {
+		if err := m.moveAside(parent); err != nil {
+			return l, err
+		}
+	}
+
+	if parent.Privacy, err = privacyOf(m.log.index, record{Path: name}); err != nil {
+		return l, err
+	}
+	if err := m.tree.mkdir(parent); err != nil {
+		return l, err
+	}
+
+	m.queue.dirty[name] = true
+	l.disk = path.Join(parent.disk, path.Base(l.Path))
+	return l, nil
+}
+
+// remove removes l to apply head. A file whose new name is below or above its own cannot wait
+// under that name, so it waits as a conflict copy.
+func (m *merger) remove(l local, head record) error {
+	if e := ends(l.record); len(e) == 0 || !m.renames.ends[e[0]] || !m.renames.ends[e[1]] {
+		return m.tree.remove(l)
+	}
+
+	for dir := path.Dir(l.Path); head.Kind == kindNone && dir != "."; dir = path.Dir(dir) {
+		parent, err := m.log.index.file(dir)
+		if err != nil {
+			return err
+		}
+		if parent.head.sameContent(l.record) {
+			head = parent.head
+		}
+	}
+
+	if head.Kind == kindNone {
+		return m.tree.remove(l)
+	}
+
+	l.Path = head.Path
+	name, err := m.tree.moveAside(l)
+	if err != nil {
+		return err
+	}
+	m.queue.dirty[name] = true
+	m.renames.sources[l.contentID()] = append(m.renames.sources[l.contentID()], name)
+	return nil
+}
+
+// moveAside renames a file to a conflict copy, which the next round uploads.
+func (m *merger) moveAside(l local) error {
+	name, err := m.tree.moveAside(l)
+	if err != nil {
+		return err
+	}
+	m.queue.dirty[name] = true
+	m.batch.crashPoint()
+	return nil
+}
+
+// removeCaches empties a directory that holds nothing but excluded caches of file managers.
+// Removing the directory reports any failure.
+func (m *merger) removeCaches(l local) {
+	names, duplicates, _ := m.tree.list(l.disk)
+	for name, onDisk := range names {
+		info, err := m.tree.root.Lstat(path.Join(l.disk, onDisk))
+		if err != nil || len(duplicates) > 0 || !isRegular(info) || !caches.MatchPath(name, false) || !m.ignore.match(path.Join(l.Path, name), false) {
+			return
+		}
+	}
+
+	for _, onDisk := range names {
+		_ = m.tree.root.Remove(path.Join(l.disk, onDisk))
+	}
+}

@@ -1,0 +1,96 @@
+package foldersync
+
+import (
+	"context"
+	"maps"
+	"slices"
+)
+
+// applyPrivacy makes l private if its new head has become private. Nothing does the reverse.
+func (m *merger) applyPrivacy(l local, f fileState) (local, error) {
+	if !m.disk.modes || l.Kind == kindNone || l.Kind != f.head.Kind || isPrivate(l.info) ||
+		f.base.Privacy == private || f.base.Privacy == f.head.Privacy || f.base.Vector.includes(f.head.Vector) {
+		return l, nil
+	}
+
+	if p, err := privacyOf(m.log.index, f.head); p != private {
+		return l, err
+	}
+	_ = m.tree.root.Chmod(l.disk, private.restrict(l.info.Mode())) // only its owner may
+	return m.tree.stat(l.Path)
+}
+
+// withModes completes l with its privacy and executable bit. Only a change of either counts,
+// because the umask and the disk also decide them.
+func (m *merger) withModes(l local, f fileState) local {
+	newer := f.head
+	if f.base.Vector.includes(f.head.Vector) || f.head.Kind != l.Kind {
+		newer = f.base
+	}
+
+	known := f.base.Kind == l.Kind
+	unchanged := !known || isPrivate(l.info) == f.private || f.upgraded && f.stamp == stampUnknown
+	switch {
+	case l.Kind == kindNone:
+	case newer.Kind == l.Kind && (unchanged || !m.disk.modes):
+		l.Privacy = newer.Privacy
+	case m.disk.modes && isPrivate(l.info), l.Kind == kindDir && m.renames.losesPrivateDir:
+		l.Privacy = private
+	case m.disk.modes:
+		l.Privacy = public
+	}
+
+	if !m.disk.modes {
+		l.Executable = l.Kind == kindFile && newer.Executable
+	} else if known && l.Executable == f.executable {
+		l.Executable = f.base.Executable
+	}
+	return l
+}
+
+// adopt makes a head with the content of l its base, and gives l the head's time.
+func (m *merger) adopt(l local, f fileState) {
+	state := l.syncedAs(f.head)
+	if isNew := !maps.Equal(f.head.Vector, f.base.Vector); isNew && l.Kind == kindDir {
+		m.batch.dates.received[l.Path] = true
+	} else if isNew && l.Kind == kindFile && l.Modified != f.head.Modified {
+		m.tree.setModified(l.disk, f.head.Modified)
+		if info, err := m.tree.root.Lstat(l.disk); err == nil && info.ModTime().UnixNano() != l.Modified {
+			state.modified = info.ModTime().UnixNano()
+			state.stamp = stampUnknown // a write may have come between
+			m.batch.status.Received++
+		}
+	}
+	m.batch.bases = append(m.batch.bases, state)
+}
+
+// dateDirectories sends and sets the times of directories, once their files are in place.
+func (m *merger) dateDirectories(ctx context.Context) error {
+	names := slices.Collect(maps.Keys(m.batch.dates.changed))
+	names = slices.AppendSeq(names, maps.Keys(m.batch.dates.received))
+	slices.Sort(names)
+	changed := maps.Clone(m.batch.dates.changed)
+
+	for _, name := range slices.Compact(names) {
+		f, err := m.log.index.file(name)
+		if err != nil {
+			return err
+		}
+		if f.head.Kind != kindDir || f.base.Vector.after(f.head.Vector) {
+			continue
+		}
+
+		l, _ := m.tree.stat(name) // the next scan reports a failure
+		switch {
+		case l.Kind != kindDir || l.Modified == f.head.Modified:
+		case changed[name] && maps.Equal(f.head.Vector, f.base.Vector):
+			m.batch.dates.sent[name] = true
+			if err := m.uploadChange(ctx, m.withModes(l, f), f); err != nil {
+				return err
+			}
+		case m.batch.dates.received[name] && f.head.Modified != 0:
+			m.tree.setModified(l.disk, f.head.Modified)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,104 @@
+package foldersync
+
+import (
+	"context"
+	"maps"
+	"path"
+	"slices"
+)
+
+// readForUpload completes l like readLocal. If any new content can only be uploaded, it does
+// that on the way, so that the file is read once.
+func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local, error) {
+	direct := l.Kind == kindFile && m.log.index.format() == format2 && f.hasApplied()
+	if direct && l.info.Size() > m.uploads.limit && !m.renames.deletes { // saves reading what cannot be sent
+		return l, m.uploads.refuse(l)
+	}
+
+	if direct {
+		purges, err := m.log.index.purges("size = ?", l.info.Size())
+		if err != nil {
+			return l, err
+		}
+		direct = len(purges) == 0
+	}
+
+	return m.readContent(l, f, func(c chunk, data []byte) error {
+		if !direct || ctx.Err() != nil {
+			return ctx.Err()
+		}
+		m.progress.advance(int64(c.Size))
+		if lacks, err := m.uploads.lacks(c); !lacks {
+			return err
+		}
+		return m.uploads.store(ctx, l, c, data)
+	})
+}
+
+// uploadChange uploads l as a new version.
+func (m *merger) uploadChange(ctx context.Context, l local, f fileState) error {
+	m.batch.dates.changed[path.Dir(l.Path)] = true
+	return m.upload(ctx, l, m.newVersion(l.record, f))
+}
+
+// newVersion returns a version by this computer that replaces both the base and the head.
+func (m *merger) newVersion(content record, f fileState) record {
+	version := content
+	version.Vector = successor(f.base.Vector, f.head.Vector, m.device)
+	version.Previous = max(f.base.Vector[m.device], f.head.Vector[m.device])
+	version.Computer = m.author.computer
+	version.Synced = m.started.Unix()
+	version.Run = m.author.run
+	version.Restored = false
+	version.Lost = nil
+	return version
+}
+
+// markOutgrown tells the other computers that a synced file has grown past the size limit.
+func (m *merger) markOutgrown(l local, f fileState) {
+	synced := f.head.Kind == kindFile && maps.Equal(f.base.Vector, f.head.Vector)
+	isNews := !f.head.Outgrown && f.head.size() != l.info.Size()
+	if !synced || !isNews || m.uploads.paused != nil {
+		return
+	}
+
+	f.base = m.newVersion(f.head, f)
+	f.base.Outgrown = true
+	f.stamp = stampUnknown
+	m.uploads.versions = append(m.uploads.versions, f)
+}
+
+// upload adds a version with the content of l to the batch, and makes it the base.
+func (m *merger) upload(ctx context.Context, l local, version record) error {
+	purged, err := m.isPurged(l)
+	if err != nil {
+		return err
+	}
+	if purged {
+		return m.queue.postpone(m.log.index, l, errPurged)
+	}
+
+	if err := m.uploads.addChunks(ctx, m.tree, l); err != nil || m.uploads.paused != nil {
+		return err
+	}
+
+	m.uploads.versions = append(m.uploads.versions, l.syncedAs(version))
+	return nil
+}
+
+// isPurged reports whether l holds purged content that must not be uploaded. The user can ask
+// for it, and content that was given up as lost is welcome.
+func (m *merger) isPurged(l local) (bool, error) {
+	purged, err := m.log.index.isPurged(l.record)
+	if !purged || m.uploadsAgain(l.Path) {
+		return false, err
+	}
+
+	f, err := m.log.index.file(l.Path)
+	return !f.head.replacesLost(l.record), err
+}
+
+// uploadsAgain reports whether the user has asked to upload a purged or deleted path.
+func (m *merger) uploadsAgain(name string) bool {
+	return slices.ContainsFunc(m.uploadPurged, func(dir string) bool { return within(name, dir) })
+}
