@@ -32,5 +32,6 @@ func (l local) touched(f fileState) bool {
 	if f.modified == 0 { // the file may never have had the base's time, or only a rounded one
 		dated = f.stamp != stampUnknown && l.stamp != f.stamp && time.Duration(l.Modified-f.base.Modified).Abs() > timestampTick
 	}
-	return l.Kind == kindFile && dated || l.Kind == f.base.Kind && l.Privacy != f.base.Privacy
+	hasNewPrivacy := l.Kind == f.base.Kind && l.Privacy != f.base.Privacy
+	return l.Kind == kindFile && dated || hasNewPrivacy
 }

@@ -1,7 +1,6 @@
 package foldersync
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"path"
@@ -112,6 +111,7 @@ func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error 
 
 	unchanged := n.descends && l.sameContent(base)
 	deletedBeforeJoin := head.Kind == kindNone && n.joining && n.ancestor
+	onlyLocalEdit := n.resuming && head.Kind == kindFile || n.nothingNew
 	switch {
 	case keep && head.Kind == kindNone:
 		return m.uploadChange(ctx, l, f) // which refuses purged content
@@ -129,7 +129,7 @@ func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error 
 		return m.uploadChange(ctx, l, f)
 	case l.sameContent(head):
 		return m.download(ctx, l, f)
-	case l.Kind == kindFile && (n.resuming && head.Kind == kindFile || n.nothingNew):
+	case l.Kind == kindFile && onlyLocalEdit:
 		return m.uploadChange(ctx, l, f)
 	}
 
@@ -178,8 +178,12 @@ func (m *merger) mergeConcurrent(ctx context.Context, l local, f fileState) erro
 // others, but it may be a backup, so it stays unless its content is elsewhere in the folder.
 func (m *merger) keepDeleted(ctx context.Context, l local, f fileState) error {
 	if len(l.Chunks) > 0 {
-		if current, err := m.isCurrent(l.record); !current {
-			return cmp.Or(err, m.queue.postpone(m.log.index, l, errDeleted))
+		current, err := m.isCurrent(l.record)
+		if err != nil {
+			return err
+		}
+		if !current {
+			return m.queue.postpone(m.log.index, l, errDeleted)
 		}
 	}
 	return m.download(ctx, l, f)

@@ -194,7 +194,10 @@ func (m *merger) removeCaches(l local) {
 	names, duplicates, _ := m.tree.list(l.disk)
 	for name, onDisk := range names {
 		info, err := m.tree.root.Lstat(path.Join(l.disk, onDisk))
-		if err != nil || len(duplicates) > 0 || !isRegular(info) || !caches.MatchPath(name, false) || !m.ignore.match(path.Join(l.Path, name), false) {
+		if err != nil || len(duplicates) > 0 || !isRegular(info) {
+			return
+		}
+		if !caches.MatchPath(name, false) || !m.ignore.match(path.Join(l.Path, name), false) {
 			return
 		}
 	}

@@ -8,12 +8,14 @@ import (
 
 // applyPrivacy makes l private if its new head has become private. Nothing does the reverse.
 func (m *merger) applyPrivacy(l local, f fileState) (local, error) {
-	if !m.disk.modes || l.Kind == kindNone || l.Kind != f.head.Kind || isPrivate(l.info) ||
-		f.base.Privacy == private || f.base.Privacy == f.head.Privacy || f.base.Vector.includes(f.head.Vector) {
+	canRestrict := m.disk.modes && l.Kind != kindNone && !isPrivate(l.info)
+	hasNewHead := !f.hasApplied() && f.head.Kind == l.Kind
+	mayBecomePrivate := f.base.Privacy != private && f.base.Privacy != f.head.Privacy
+	if !canRestrict || !hasNewHead || !mayBecomePrivate {
 		return l, nil
 	}
 
-	if p, err := privacyOf(m.log.index, f.head); p != private {
+	if p, err := privacyOf(m.log.index, f.head); err != nil || p != private {
 		return l, err
 	}
 	_ = m.tree.root.Chmod(l.disk, private.restrict(l.info.Mode())) // only its owner may
@@ -24,12 +26,13 @@ func (m *merger) applyPrivacy(l local, f fileState) (local, error) {
 // because the umask and the disk also decide them.
 func (m *merger) withModes(l local, f fileState) local {
 	newer := f.head
-	if f.base.Vector.includes(f.head.Vector) || f.head.Kind != l.Kind {
+	if f.hasApplied() || f.head.Kind != l.Kind {
 		newer = f.base
 	}
 
 	known := f.base.Kind == l.Kind
-	unchanged := !known || isPrivate(l.info) == f.private || f.upgraded && f.stamp == stampUnknown
+	unrecorded := f.upgraded && f.stamp == stampUnknown
+	unchanged := !known || isPrivate(l.info) == f.private || unrecorded
 	switch {
 	case l.Kind == kindNone:
 	case newer.Kind == l.Kind && (unchanged || !m.disk.modes):
@@ -51,7 +54,7 @@ func (m *merger) withModes(l local, f fileState) local {
 // adopt makes a head with the content of l its base, and gives l the head's time.
 func (m *merger) adopt(l local, f fileState) {
 	state := l.syncedAs(f.head)
-	if isNew := !maps.Equal(f.head.Vector, f.base.Vector); isNew && l.Kind == kindDir {
+	if isNew := !f.isSynced(); isNew && l.Kind == kindDir {
 		m.batch.dates.received[l.Path] = true
 	} else if isNew && l.Kind == kindFile && l.Modified != f.head.Modified {
 		m.tree.setModified(l.disk, f.head.Modified)
@@ -76,14 +79,14 @@ func (m *merger) dateDirectories(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if f.head.Kind != kindDir || f.base.Vector.after(f.head.Vector) {
+		if f.head.Kind != kindDir || f.isUnsent() {
 			continue
 		}
 
 		l, _ := m.tree.stat(name) // the next scan reports a failure
 		switch {
 		case l.Kind != kindDir || l.Modified == f.head.Modified:
-		case changed[name] && maps.Equal(f.head.Vector, f.base.Vector):
+		case changed[name] && f.isSynced():
 			m.batch.dates.sent[name] = true
 			if err := m.uploadChange(ctx, m.withModes(l, f), f); err != nil {
 				return err

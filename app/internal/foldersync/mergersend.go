@@ -2,7 +2,6 @@ package foldersync
 
 import (
 	"context"
-	"maps"
 	"path"
 	"slices"
 )
@@ -28,7 +27,7 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 			return ctx.Err()
 		}
 		m.progress.advance(int64(c.Size))
-		if lacks, err := m.uploads.lacks(c); !lacks {
+		if lacks, err := m.uploads.lacks(c); err != nil || !lacks {
 			return err
 		}
 		return m.uploads.store(ctx, l, c, data)
@@ -56,7 +55,7 @@ func (m *merger) newVersion(content record, f fileState) record {
 
 // markOutgrown tells the other computers that a synced file has grown past the size limit.
 func (m *merger) markOutgrown(l local, f fileState) {
-	synced := f.head.Kind == kindFile && maps.Equal(f.base.Vector, f.head.Vector)
+	synced := f.head.Kind == kindFile && f.isSynced()
 	isNews := !f.head.Outgrown && f.head.size() != l.info.Size()
 	if !synced || !isNews || m.uploads.paused != nil {
 		return
@@ -90,7 +89,7 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 // for it, and content that was given up as lost is welcome.
 func (m *merger) isPurged(l local) (bool, error) {
 	purged, err := m.log.index.isPurged(l.record)
-	if !purged || m.uploadsAgain(l.Path) {
+	if err != nil || !purged || m.uploadsAgain(l.Path) {
 		return false, err
 	}
 

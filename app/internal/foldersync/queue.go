@@ -98,7 +98,8 @@ func (q *queue) checkDue(log *replica, l local, f fileState) error {
 	}
 	delete(q.postponed, l.Path)
 
-	if !q.running || l.Kind != kindFile || l.stamp != stampUnknown || l.info.Size() <= growingSize {
+	mayGrow := l.Kind == kindFile && l.stamp == stampUnknown && l.info.Size() > growingSize
+	if !q.running || !mayGrow {
 		delete(q.growing, l.Path)
 		return nil
 	}

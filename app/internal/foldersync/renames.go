@@ -112,7 +112,7 @@ func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
 		if err != nil {
 			return nil, err
 		}
-		if f.head.Kind != kindNone || f.base.Kind != kindNone && !f.head.Vector.after(f.base.Vector) {
+		if f.head.Kind != kindNone || f.base.Kind != kindNone && !f.headFollows() {
 			continue
 		}
 
@@ -152,7 +152,8 @@ func (n *renames) inheritDirectories(from, to string) {
 
 		old, _ := n.tree.lookup(from)
 		created, _ := n.tree.lookup(to)
-		if old.info != nil && created.info != nil && (isPrivate(old.info) || !isPrivate(created.info)) {
+		wouldOpen := isPrivate(created.info) && !isPrivate(old.info)
+		if old.info != nil && created.info != nil && !wouldOpen {
 			copyDirMetadata(n.tree, created, old)
 		}
 	}
@@ -233,11 +234,16 @@ func (n *renames) findStuck() (stuck, error) {
 			return s, err
 		}
 
-		if !f.base.Vector.includes(f.head.Vector) {
+		if !f.hasApplied() {
 			for _, end := range ends(f.head) {
 				s.received[end] = name
 			}
-		} else if at, _ := n.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !isAny(n.queue.problems[name], errPurged, errRepository, client.ErrQuota) {
+			continue
+		}
+
+		at, _ := n.tree.lookup(name)
+		isNew := at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile
+		if isNew && !isAny(n.queue.problems[name], errPurged, errRepository, client.ErrQuota) {
 			s.local[at.info.Size()] = name
 		}
 	}
@@ -256,7 +262,7 @@ func (n *renames) checkRenamed(name string, s stuck) error {
 	}
 
 	target := s.local[f.base.size()]
-	if !f.base.Vector.includes(f.head.Vector) {
+	if !f.hasApplied() {
 		target = ""
 		for _, end := range ends(f.base) {
 			target = max(target, s.received[end])

@@ -62,7 +62,7 @@ func (r *replica) source(h hash) (at place, found bool, err error) {
 // canFetch reports whether all chunks of v are in blobs without known damage. It sends no request.
 func (r *replica) canFetch(v record) (bool, error) {
 	for _, c := range v.Chunks {
-		if _, found, err := r.locate(c.Hash); !found {
+		if _, found, err := r.locate(c.Hash); err != nil || !found {
 			return false, err
 		}
 	}
@@ -74,7 +74,7 @@ func (r *replica) canRead(ctx context.Context, v record) (bool, error) {
 	doubtful := make(map[hash]bool)
 	for _, c := range v.Chunks {
 		at, found, err := r.source(c.Hash)
-		if !found {
+		if err != nil || !found {
 			return false, err
 		}
 		if r.damaged[at.blob] {

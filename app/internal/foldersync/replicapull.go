@@ -138,7 +138,7 @@ func (r *replica) apply(e client.Entry, decoded entry) error {
 
 	err = r.eachRecord(e, decoded.Records, func(v record, n int) error {
 		// A version that met a restore or a clean-up may lack chunks. Its author resends it.
-		if complete, err := r.index.hasChunks(v, included); !complete {
+		if complete, err := r.index.hasChunks(v, included); err != nil || !complete {
 			return err
 		}
 		r.newest = e.Cursor.Seq

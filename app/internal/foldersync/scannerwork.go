@@ -83,7 +83,7 @@ func (s *scanner) addPending() error {
 			return
 		}
 
-		sending := f.base.Vector.includes(f.head.Vector)
+		sending := f.hasApplied()
 		newer := f.base
 		if !sending {
 			newer = f.head

@@ -124,7 +124,8 @@ func (u unsentSearch) isSent(name string, info fs.FileInfo) (bool, error) {
 		return false, nil
 	}
 
-	if maps.Equal(version.Vector, f.head.Vector) && version.sameContent(f.head) && len(u.log.damaged) == 0 {
+	isHead := maps.Equal(version.Vector, f.head.Vector) && version.sameContent(f.head)
+	if isHead && len(u.log.damaged) == 0 {
 		return true, nil // no clean-up removes a head
 	}
 
