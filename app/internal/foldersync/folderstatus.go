@@ -25,7 +25,7 @@ func (f *Folder) reportIdle() error {
 	}
 	maps.Copy(problems, f.queue.problems)
 
-	f.status.Problems = f.foreignNotice()
+	f.status.Problems = append(f.foreignNotice(), f.ignore.followed...)
 	for _, name := range slices.Sorted(maps.Keys(problems)) {
 		err := problems[name]
 		if errors.Is(err, errOccupied) || errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience {

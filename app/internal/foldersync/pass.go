@@ -128,7 +128,10 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 		pulledBefore: pulledBefore, uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
 	}
 	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q}
-	return &round{queue: q, scanner: s, merger: m, renames: renames, batch: b, former: former, progress: &f.progress}
+	return &round{
+		queue: q, scanner: s, merger: m, renames: renames, batch: b, former: former, progress: &f.progress,
+		loadRules: func() (bool, error) { return f.loadRules(&f.ignore, t) },
+	}
 }
 
 // prepare checks the folder, and adds the work that no scan would find.

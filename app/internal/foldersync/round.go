@@ -15,6 +15,8 @@ type round struct {
 	batch    *batch
 	former   formerRules
 	progress *progress
+
+	loadRules func() (changed bool, err error)
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -141,7 +143,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		}
 	}
 
-	changed, err := r.scanner.ignore.load(r.scanner.tree)
+	changed, err := r.loadRules()
 	if changed {
 		r.queue.dirty = everything()
 	}

@@ -38,7 +38,12 @@ func (e *unsentError) Error() string {
 	if len(e.files) > maxUnsentFiles {
 		list += " and more"
 	}
-	return fmt.Sprintf("%v: %s. A rule ignores the directory; before you delete it, move such files out, or remove the rule and sync", errUnsent, list)
+
+	remedy := "before you delete it, move such files out, or remove the rule and sync"
+	if e.leftOff {
+		remedy = "leave it off again to upload them and free their space, or bring it back"
+	}
+	return fmt.Sprintf("%v: %s. A rule ignores the directory; %s", errUnsent, list, remedy)
 }
 
 func (e *unsentError) Unwrap() error { return errUnsent }
