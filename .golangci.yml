@@ -232,6 +232,10 @@ linters:
           files: ["${config-path}/ui/**", "!$test", "!**/uitest/**"]
           allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/durable$]
           deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
+        folder-engine:
+          list-mode: lax
+          files: ["${config-path}/app/internal/foldersync/**", "!$test"]
+          deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/remote}, {pkg: hearth/relay/consolehttp}]
         bench:
           list-mode: lax
           files: ["${config-path}/bench/**", "!$test"]
