@@ -38,6 +38,7 @@ const (
 func (r *Relay) Serve(l net.Listener) error {
 	server := &http.Server{
 		Handler:                      r,
+		ConnContext:                  httpkit.ConnContext,
 		DisableGeneralOptionsHandler: true, // it would answer OPTIONS * with an empty response
 		ReadHeaderTimeout:            headerTimeout,
 		IdleTimeout:                  idleTimeout,

@@ -182,7 +182,7 @@ func (x *request) getBlob() error {
 
 	ctx := x.r.Context()
 	o := &x.handler.options
-	memory, err := o.Sending.Share(x.r).Reserve(ctx, blobstore.BufferSize)
+	memory, err := o.Sending.Share(x.r).Reserve(ctx, 2*blobstore.BufferSize) // content and TLS records
 	if err != nil {
 		return err
 	}
@@ -236,7 +236,7 @@ var errNotSent = errors.New("the client has disconnected, stalled or lost its ke
 type sender struct{ x *request }
 
 func (s sender) Write(p []byte) (int, error) {
-	if s.x.r.Context().Err() != nil || guard.Send(s.x.w, p) != nil {
+	if s.x.r.Context().Err() != nil || httpkit.SendCoalesced(s.x.w, s.x.r, p) != nil {
 		return 0, errNotSent
 	}
 	return len(p), nil

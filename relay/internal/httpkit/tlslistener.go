@@ -76,7 +76,7 @@ func (l *optionalTLS) classify(raw net.Conn) {
 	_ = raw.SetReadDeadline(time.Time{})
 	var conn net.Conn = &PrefixConn{Conn: raw, Prefix: first}
 	if first[0] == handshakeRecord {
-		conn = tls.Server(conn, l.config)
+		conn = tls.Server(&coalescingConn{Conn: conn}, l.config)
 	}
 	select {
 	case l.conns <- conn:
