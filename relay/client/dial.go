@@ -2,7 +2,9 @@ package client
 
 import (
 	"context"
+	"io"
 	"net"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,6 +20,9 @@ const (
 
 	// minBytesPerSecond is the slowest upload that a relay accepts.
 	minBytesPerSecond = 8 << 10
+
+	// copyBufferSize is the size of the writes of a request's body to a loopback connection.
+	copyBufferSize = 256 << 10
 )
 
 type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
@@ -93,6 +98,15 @@ func (c *loopbackConn) Write(p []byte) (int, error) {
 	c.unanswered.Add(int64(len(p)))
 	c.extendDeadline()
 	return c.Conn.Write(p)
+}
+
+var copyBuffers = sync.Pool{New: func() any { return new([copyBufferSize]byte) }}
+
+// ReadFrom sends a request's body. Without it, the transport writes 32 KiB at a time.
+func (c *loopbackConn) ReadFrom(r io.Reader) (int64, error) {
+	buffer := copyBuffers.Get().(*[copyBufferSize]byte)
+	defer copyBuffers.Put(buffer)
+	return io.CopyBuffer(struct{ io.Writer }{c}, r, buffer[:]) // hides this method
 }
 
 func (c *loopbackConn) extendDeadline() {

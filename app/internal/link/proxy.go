@@ -13,7 +13,6 @@ import (
 	"net/url"
 	"runtime"
 	"strings"
-	"sync"
 	"time"
 
 	"hearth/app/internal/appstate"
@@ -117,7 +116,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(s.upstream.ctx, cancel)()
-	if r.ContentLength > bufferSize {
+	if r.ContentLength > largeBody {
 		ctx = watchUpload(ctx)
 	}
 
@@ -127,6 +126,9 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 		ModifyResponse: func(resp *http.Response) error {
 			if resp.StatusCode == http.StatusUnauthorized {
 				appstate.Signal(l.recheck)
+			}
+			if resp.ContentLength > largeBody {
+				resp.Body = fillingBody{resp.Body}
 			}
 			for name := range w.Header() { // the relay's guard sets the same headers
 				resp.Header.Del(name)
@@ -192,15 +194,3 @@ func rewrite(p *httputil.ProxyRequest, authorization []string) {
 		p.Out.Header.Del(name)
 	}
 }
-
-// bufferSize is the size of the copy buffer that ReverseProxy would otherwise allocate for
-// each response.
-const bufferSize = 32 << 10
-
-var buffers = bufferPool{sync.Pool{New: func() any { return new([bufferSize]byte) }}}
-
-// bufferPool implements [httputil.BufferPool].
-type bufferPool struct{ pool sync.Pool }
-
-func (p *bufferPool) Get() []byte  { return p.pool.Get().(*[bufferSize]byte)[:] }
-func (p *bufferPool) Put(b []byte) { p.pool.Put((*[bufferSize]byte)(b)) }
