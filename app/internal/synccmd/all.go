@@ -37,14 +37,14 @@ func (c *Sync) syncAll(ctx context.Context, data string, out io.Writer) error {
 		fmt.Fprintln(out, `No folders to sync yet. Add one with "hearth sync DIR --once".`)
 	}
 	if !c.Once {
-		supervise(ctx, data, out, os.Stderr)
+		c.supervise(ctx, data, out, os.Stderr)
 		return nil
 	}
 
 	failed := len(unknown)
 	for _, dir := range dirs {
 		p := labeledPrinter(out, os.Stderr, dir)
-		err := (&Sync{Dir: dir, All: true, Once: true}).sync(ctx, data, p)
+		err := (&Sync{Dir: dir, Traffic: c.Traffic, All: true, Once: true}).sync(ctx, data, p)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -79,7 +79,7 @@ func listFolders(data string) (dirs, unknown []string, err error) {
 }
 
 // supervise keeps one worker for each listed folder until ctx is canceled.
-func supervise(ctx context.Context, data string, out, errs io.Writer) {
+func (c *Sync) supervise(ctx context.Context, data string, out, errs io.Writer) {
 	var group sync.WaitGroup
 	defer group.Wait()
 
@@ -97,7 +97,7 @@ func supervise(ctx context.Context, data string, out, errs io.Writer) {
 			if workers[dir] == nil {
 				ctx, cancel := context.WithCancel(ctx)
 				workers[dir] = cancel
-				group.Go(func() { keepSyncing(ctx, data, dir, labeledPrinter(out, errs, dir)) })
+				group.Go(func() { c.keepSyncing(ctx, data, dir, labeledPrinter(out, errs, dir)) })
 			}
 		}
 
@@ -109,8 +109,8 @@ func supervise(ctx context.Context, data string, out, errs io.Writer) {
 }
 
 // keepSyncing opens a folder again after each failure, until ctx is canceled.
-func keepSyncing(ctx context.Context, data, dir string, p *printer) {
-	sync := func() error { return (&Sync{Dir: dir, All: true}).sync(ctx, data, p) }
+func (c *Sync) keepSyncing(ctx context.Context, data, dir string, p *printer) {
+	sync := func() error { return (&Sync{Dir: dir, Traffic: c.Traffic, All: true}).sync(ctx, data, p) }
 	foldermanager.Retry(ctx, sync, func(err error) time.Duration {
 		p.recovered = time.Time{} // as in the next status
 		p.printStatus(foldersync.Status{Phase: foldersync.Retrying, Err: err})

@@ -67,7 +67,7 @@ func TestAllListsFoldersOfCommandAndWindow(t *testing.T) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	defer cancel()
-	group.Go(func() { supervise(ctx, data, &out, &errs) })
+	group.Go(func() { new(Sync).supervise(ctx, data, &out, &errs) })
 	waittest.Eventually(t, 10*time.Millisecond, "both results", func() bool {
 		return strings.Contains(out.String(), released+": Synced") && strings.Contains(errs.String(), window+": cannot read the folder's key")
 	})
@@ -83,7 +83,7 @@ func TestAllRetriesAndFollowsTheList(t *testing.T) {
 
 	synctest.Test(t, func(t *testing.T) {
 		var out lockedBuffer
-		go supervise(t.Context(), data, &out, &out)
+		go new(Sync).supervise(t.Context(), data, &out, &out)
 		time.Sleep(time.Second)
 		wantOnce := func(text string, after time.Duration) {
 			t.Helper()

@@ -124,6 +124,8 @@ func (p *printer) printResult(s foldersync.Status) {
 	for _, problem := range s.Problems {
 		if problem.OnlyHere {
 			result = "Synced, except for files that are only on this computer"
+		} else if problem.Held && result == "Synced" {
+			result = "Synced, except for large files"
 		}
 
 		text := "skipped " + problem.Path + ": " + problem.Message

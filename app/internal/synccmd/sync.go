@@ -28,6 +28,7 @@ type Sync struct {
 	Dir    string `arg:"" optional:"" type:"path" help:"The folder to sync."`
 	Stream string `help:"The stream that holds the folder (default: as last time, else the folder's name)." placeholder:"NAME"`
 	Flags
+	Traffic
 	Identity         string   `help:"Join with the recovery file instead of the passphrase." type:"path" placeholder:"FILE"`
 	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE"`
 	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
@@ -59,10 +60,10 @@ Examples:
 
 // Validate checks the combination of arguments.
 func (c *Sync) Validate(k *kong.Context) error {
-	general := Sync{Flags: Flags{FolderFlag: c.FolderFlag}, Once: c.Once, All: true, Yes: c.Yes}
+	general := Sync{Flags: Flags{FolderFlag: c.FolderFlag}, Traffic: c.Traffic, Once: c.Once, All: true, Yes: c.Yes}
 	switch hasDir := strings.HasSuffix(k.Command(), "<dir>"); {
 	case c.All && (hasDir || !reflect.DeepEqual(*c, general)):
-		return errors.New("--all takes no folder, and no flags except --data and --once")
+		return errors.New("--all takes no folder, and no flags except --data, --once, --limit and --hold-large-files")
 	case !c.All && !hasDir:
 		return errors.New(`expected "<dir>" or --all`)
 	case len(c.LeaveOff)+len(c.BringBack) > 0 && (c.Forget || c.Directories):
@@ -94,6 +95,8 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
+	ctx = c.limited(ctx)
 	if c.All {
 		return c.syncAll(ctx, data, out)
 	}
@@ -126,6 +129,7 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 	s.printer.data = data
 	s.printer.format = s.Format
 	defer s.printer.clear()
+	c.applyHold(s)
 
 	weekly := folderrelay.Weekly{RelayData: folderrelay.RelayFolder(data), OnResult: s.printer.printWeekly}
 	defer weekly.Wait()
