@@ -14,16 +14,11 @@ const followedFile = "followed.json"
 
 // loadRules is [ignoreRules.load] for a sync, which calls it after each pull and before any download.
 func (f *Folder) loadRules(rules *ignoreRules, t *tree) (changed bool, err error) {
-	rules.leaving = nil // followRenames needs the whole file
-	changed, err = rules.load(t)
-	if err == nil {
-		err = f.followRenames(rules)
+	rules.leaving = f.options.leaving
+	if changed, err = rules.load(t); err != nil {
+		return changed, err
 	}
-	if err == nil && len(f.options.leaving) > 0 {
-		rules.leaving = f.options.leaving
-		_, err = rules.load(t)
-	}
-	return changed, err
+	return changed, f.followRenames(rules)
 }
 
 // followRenames leaves off the new name of a directory that is left off. The old rule stays,
@@ -107,13 +102,21 @@ func findRenamed(x *index, rules *ignoreRules, leftOff []leftOffRule, after uint
 
 	renamed := make(map[string]string)
 	for r, size := range matching {
+		f, err := x.file(r.to)
+		if err != nil {
+			return nil, err
+		}
+		if f.head.Kind != kindDir || 2*size <= total[r.to] || checkLeavable(r.to) != nil {
+			continue
+		}
+
 		stamps, err := x.stamps(r.to)
 		if err != nil {
 			return nil, err
 		}
 
 		maps.DeleteFunc(stamps, func(_ string, s stamp) bool { return s.isDir() })
-		if len(stamps) == 0 && 2*size > total[r.to] && checkLeavable(r.to) == nil {
+		if len(stamps) == 0 {
 			renamed[r.to] = max(renamed[r.to], r.from)
 		}
 	}

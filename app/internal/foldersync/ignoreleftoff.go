@@ -55,7 +55,7 @@ func replaceFile(t *tree, name string, data []byte) error {
 	return t.syncDirs()
 }
 
-// lift removes the rules for r.leaving and their parents from the local ignore file f.
+// lift disables the rules for r.leaving and their parents in the local ignore file f. It keeps f.text.
 func (r *ignoreRules) lift(f ignoreFile) ignoreFile {
 	text := filterRules(f.text, func(rule leftOffRule) bool {
 		covers := slices.ContainsFunc(r.leaving, func(dir string) bool { return within(dir, rule.dir) })
@@ -64,7 +64,10 @@ func (r *ignoreRules) lift(f ignoreFile) ignoreFile {
 		}
 		return covers
 	})
-	return parseIgnoreFile(f.name, text, filepath.Base(r.tree.root.Name()))
+
+	lifted := parseIgnoreFile(f.name, text, filepath.Base(r.tree.root.Name()))
+	lifted.text = f.text
+	return lifted
 }
 
 // staysOff reports whether a path is excluded while directories are being left off. Only their
