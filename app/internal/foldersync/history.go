@@ -26,19 +26,29 @@ type Version struct {
 // History returns the versions of a file as of the last sync, oldest first, including those under
 // former names. name is relative to dir and uses slashes. History needs no relay, and works
 // during a sync. It takes the versions from before a move for expired; see [Recheck].
-func History(data, dir, name string) ([]Version, error) {
-	return withTimeline(data, dir, func(x *index, t *timeline) (versions []Version, err error) {
-		for i, s := range t.fileHistory(name) {
-			v := s.version(i+1, s == t.heads[name])
-			exists, err := x.hasChunks(s.record, nil)
-			if err != nil {
-				return nil, err
-			}
-			v.Expired = !exists
-			versions = append(versions, v)
+func History(data, dir, name string) (versions []Version, err error) {
+	x, _, err := openHistory(data, dir)
+	if err != nil {
+		return nil, err
+	}
+	defer x.Close()
+
+	t, err := x.fileTimeline(name)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, s := range t.fileHistory(name) {
+		exists, err := x.hasChunks(s.record, nil)
+		if err != nil {
+			return nil, err
 		}
-		return versions, nil
-	})
+
+		v := s.version(i+1, s == t.heads[name])
+		v.Expired = !exists
+		versions = append(versions, v)
+	}
+	return versions, nil
 }
 
 // Recheck clears Expired in the result of [History] where the relay still has the content: in a
@@ -66,7 +76,7 @@ func Recheck(ctx context.Context, o Options, name string, versions []Version) er
 		return a.unread
 	}
 
-	t, err := log.index.timeline()
+	t, err := log.index.fileTimeline(name)
 	if err != nil {
 		return err
 	}
@@ -96,7 +106,7 @@ func Recheck(ctx context.Context, o Options, name string, versions []Version) er
 // Files is like [History], but returns the current version of every file that has ever
 // been synced, sorted by path.
 func Files(data, dir string) ([]Version, error) {
-	return withTimeline(data, dir, func(_ *index, t *timeline) (files []Version, err error) {
+	return withTimeline(data, dir, func(t *timeline) (files []Version, err error) {
 		for _, name := range slices.Sorted(maps.Keys(t.heads)) {
 			if i := slices.Index(t.fileHistory(name), t.heads[name]); i >= 0 {
 				files = append(files, t.heads[name].version(i+1, true))
@@ -106,7 +116,7 @@ func Files(data, dir string) ([]Version, error) {
 	})
 }
 
-func withTimeline[T any](data, dir string, read func(*index, *timeline) ([]T, error)) ([]T, error) {
+func withTimeline[T any](data, dir string, read func(*timeline) ([]T, error)) ([]T, error) {
 	x, _, err := openHistory(data, dir)
 	if err != nil {
 		return nil, err
@@ -117,7 +127,7 @@ func withTimeline[T any](data, dir string, read func(*index, *timeline) ([]T, er
 	if err != nil {
 		return nil, err
 	}
-	return read(x, t)
+	return read(t)
 }
 
 func openHistory(data, dir string) (*index, marker, error) {

@@ -39,6 +39,7 @@ type index struct {
 	joined, forgotten uint64
 
 	hasPurges bool // if not, each file saves three queries
+	frozen    bool // see freeze
 }
 
 // fileState is a row of the files table.
@@ -184,28 +185,6 @@ func (x *index) setAnnounced(seq uint64) error {
 	return x.exec("UPDATE folder SET announced = ?1 WHERE ifnull(announced, 0) < ?1", seq)
 }
 
-// clone returns a copy in a temporary database, which SQLite deletes when it is closed.
-func (x *index) clone() (*index, error) {
-	conn, err := sqlite.OpenConn("", sqlite.OpenReadWrite, sqlite.OpenCreate)
-	if err != nil {
-		return nil, err
-	}
-
-	copied := &index{conn: conn}
-	backup, err := sqlite.NewBackup(conn, "main", x.conn, "main")
-	if err == nil {
-		_, err = backup.Step(-1)
-		err = errors.Join(err, backup.Close())
-	}
-	if err == nil {
-		err = copied.prepare()
-	}
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("cannot copy the sync state to a temporary file: %w", err), conn.Close())
-	}
-	return copied, nil
-}
-
 func (x *index) Close() error { return x.conn.Close() }
 
 func (x *index) query(sql string, row func(*sqlite.Stmt) error, args ...any) error {
@@ -215,7 +194,15 @@ func (x *index) query(sql string, row func(*sqlite.Stmt) error, args ...any) err
 	return nil
 }
 
-func (x *index) exec(sql string, args ...any) error { return x.query(sql, nil, args...) }
+// exec runs a statement that may write.
+func (x *index) exec(sql string, args ...any) error {
+	if x.frozen {
+		if err := x.detach(); err != nil {
+			return err
+		}
+	}
+	return x.query(sql, nil, args...)
+}
 
 func (x *index) transaction(do func() error) error {
 	if err := x.exec("BEGIN IMMEDIATE"); err != nil {

@@ -68,6 +68,8 @@ func decodeRecord(data []byte, f format, list func(hash) []chunk) (r record, err
 // newRun returns a value for [record.Run].
 func newRun() uint16 { return 1 + rand.N[uint16](math.MaxUint16) }
 
+func (r record) author() author { return author{r.Computer, r.Run} }
+
 // id identifies the version in every stream that holds it.
 func (r record) id() hash { return sha256.Sum256(encode(r)) }
 

@@ -29,7 +29,7 @@ type rewind struct {
 // openRewind finds the state that w selects. The caller must call Close.
 func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error) {
 	o = o.withDefaults()
-	log, err := o.openCopy(ctx)
+	log, err := o.openFrozen(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 		return err
 	}
 
-	if r.timeline, err = r.index.timeline(); err != nil {
+	if r.timeline, err = r.readTimeline(w); err != nil {
 		return err
 	}
 	if r.selection, err = r.timeline.selectState(r.index, w); err != nil {
@@ -83,6 +83,23 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 		return r.archive.unread
 	}
 	return nil
+}
+
+// readTimeline reads the part of the log that w depends on.
+func (r *rewind) readTimeline(w admin.Rewind) (*timeline, error) {
+	if w != (admin.Rewind{Path: w.Path, Version: w.Version}) {
+		return r.index.timeline()
+	}
+
+	// The contents of a directory decide whether a file can replace it.
+	hasChildren, err := r.index.hasChildren(w.Path)
+	if err != nil {
+		return nil, err
+	}
+	if hasChildren {
+		return r.index.timeline()
+	}
+	return r.index.fileTimeline(w.Path)
 }
 
 // findContent looks in the archive for the wanted versions that the log cannot deliver, and

@@ -6,10 +6,10 @@ import (
 	"fmt"
 )
 
-// openSnapshot returns an up-to-date replica with a private copy of the folder's index, so that
-// a sync can run beside it. The caller must call Close.
+// openSnapshot returns an up-to-date replica that never writes to the folder's index, so that
+// a sync can run beside it. It copies the index only if it has to write. The caller must call Close.
 func (o Options) openSnapshot(ctx context.Context) (*replica, error) {
-	r, err := o.openCopy(ctx)
+	r, err := o.openFrozen(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -20,19 +20,17 @@ func (o Options) openSnapshot(ctx context.Context) (*replica, error) {
 	return r, nil
 }
 
-// openCopy is like openSnapshot, but does not pull.
-func (o Options) openCopy(ctx context.Context) (*replica, error) {
-	shared, err := o.openReadOnly(ctx)
+// openFrozen is like openSnapshot, but does not pull.
+func (o Options) openFrozen(ctx context.Context) (*replica, error) {
+	r, err := o.openReadOnly(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer shared.index.Close()
 
-	copied, err := shared.index.clone()
-	if err != nil {
-		return nil, errors.Join(err, shared.stream.Close())
+	if err := r.index.freeze(); err != nil {
+		return nil, errors.Join(err, r.Close())
 	}
-	return newReplica(copied, shared.stream), nil
+	return r, nil
 }
 
 // openReadOnly returns a replica with the folder's own index, into which it must not pull. The
@@ -52,11 +50,35 @@ func (o Options) openReadOnly(ctx context.Context) (*replica, error) {
 
 // update pulls into a snapshot. Only a sync can recover from a restore of the relay.
 func (r *replica) update(ctx context.Context) error {
-	err := r.pull(ctx)
+	err := r.pullIfBehind(ctx)
 	if isDataLoss(err) {
 		return fmt.Errorf("sync the folder first: %w", err)
 	}
 	return err
+}
+
+// pullIfBehind is like pull, but leaves a frozen index alone if the stream has nothing new.
+func (r *replica) pullIfBehind(ctx context.Context) error {
+	if !r.index.frozen {
+		return r.pull(ctx)
+	}
+
+	if _, err := acknowledge(r.index, r.stream); err != nil {
+		return err
+	}
+
+	behind := false
+	for _, err := range r.stream.Pull(ctx) {
+		if err != nil {
+			return err
+		}
+		behind = true
+		break
+	}
+	if !behind {
+		return nil
+	}
+	return r.pull(ctx)
 }
 
 // Close closes a snapshot.

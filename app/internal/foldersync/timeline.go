@@ -45,8 +45,6 @@ type author struct {
 	run      uint16
 }
 
-func (s *step) author() author { return author{s.Computer, s.Run} }
-
 // device returns the device that made s: the one whose counter it has raised, and of several the
 // last. A counter follows the clock.
 func (s *step) device() (device uint64) {
@@ -61,6 +59,11 @@ func (s *step) device() (device uint64) {
 }
 
 func (s *step) editsFile() bool { return s.Kind == kindFile || s.previous.Kind == kindFile }
+
+// addsContent reports whether s can be the second half of a rename.
+func (s *step) addsContent() bool {
+	return s.index >= 0 && len(s.Chunks) > 0 && s.previous.Kind != kindFile
+}
 
 // noStep precedes the first version of each path.
 var noStep = &step{index: -1}
@@ -170,6 +173,40 @@ func pairRenames(steps []*step) {
 	}
 }
 
+// decidesRename reports whether the paths that t lacks cannot change added.from. t must hold all
+// paths with that content. The result is valid if no change ends within an entry that it adds to entries.
+func (t *timeline) decidesRename(added *step, entries map[uint64]bool) bool {
+	var rivals, repeats []*step
+	for _, s := range t.steps {
+		if s.author() != added.author() {
+			continue
+		}
+
+		deletes := s.Kind != kindFile && s.previous.sameContent(added.record)
+		if deletes || s.addsContent() && s.sameContent(added.record) {
+			rivals = append(rivals, s)
+		}
+		if s.editsFile() && s.previous != noStep && s.previous.author() == s.author() {
+			repeats = append(repeats, s)
+		}
+	}
+	if !slices.ContainsFunc(rivals, func(s *step) bool { return s.Kind != kindFile }) {
+		return true
+	}
+
+	// A change edits a file once, so one ends between a repeat and its predecessor.
+	mayPair, mayVary := false, false
+	for _, s := range rivals {
+		entries[s.seq] = true
+		first, last := min(s.seq, added.seq), max(s.seq, added.seq)
+		if !slices.ContainsFunc(repeats, func(r *step) bool { return r.previous.seq >= first && r.seq <= last }) {
+			mayPair = mayPair || s.Kind != kindFile
+			mayVary = mayVary || s.seq != added.seq
+		}
+	}
+	return !mayPair || !mayVary
+}
+
 // history returns the versions of a path. Those under a former name precede the rename.
 func (t *timeline) history(name string) (versions []*step) {
 	if !slices.ContainsFunc(t.paths[name], func(s *step) bool { return s.from != nil }) {
@@ -197,7 +234,7 @@ func (t *timeline) history(name string) (versions []*step) {
 // Changes returns the changes of a folder as of the last sync, oldest first. It needs no relay,
 // and works during a sync.
 func Changes(data, dir string) ([]admin.Change, error) {
-	return withTimeline(data, dir, func(_ *index, t *timeline) ([]admin.Change, error) {
+	return withTimeline(data, dir, func(t *timeline) ([]admin.Change, error) {
 		numbers := make(map[*step]int, len(t.steps))
 		for name := range t.paths {
 			for i, s := range t.history(name) {

@@ -1,0 +1,100 @@
+package foldersync
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"zombiezen.com/go/sqlite"
+)
+
+// fileTimeline returns a timeline in which one path has the same history as in the whole log.
+// Its other paths and its changes may be incomplete.
+//
+// A rename is a deletion and an addition within one change, and other files can extend or end a
+// change. fileTimeline reads the whole log only if they could decide about a rename.
+func (x *index) fileTimeline(name string) (*timeline, error) {
+	if x.format() == format1 { // an index from version 1 lacks the uses of earlier versions
+		return x.timeline()
+	}
+
+	t, err := x.readRelated(name)
+	if err != nil {
+		return nil, err
+	}
+
+	entries := make(map[uint64]bool)
+	for _, s := range t.history(name) {
+		if s.addsContent() && !t.decidesRename(s, entries) {
+			return x.timeline()
+		}
+	}
+
+	for seq := range entries {
+		indivisible, err := x.isIndivisible(seq)
+		if err != nil {
+			return nil, err
+		}
+		if !indivisible {
+			return x.timeline()
+		}
+	}
+	return t, nil
+}
+
+// readRelated reads the versions of a path, and of the paths that may be its former names.
+func (x *index) readRelated(name string) (*timeline, error) {
+	names := map[string]bool{name: true}
+	for {
+		list, err := json.Marshal(slices.Collect(maps.Keys(names)))
+		if err != nil {
+			return nil, err
+		}
+		t, err := x.readTimeline("path IN (SELECT value FROM json_each(?))", string(list))
+		if err != nil {
+			return nil, err
+		}
+
+		read := len(names)
+		for _, s := range t.history(name) {
+			if !s.addsContent() {
+				continue
+			}
+			paths, err := x.pathsUsing(s.Chunks[0].Hash, -1)
+			if err != nil {
+				return nil, err
+			}
+			for _, other := range paths {
+				names[other] = true
+			}
+		}
+		if len(names) == read {
+			return t, nil
+		}
+	}
+}
+
+// isIndivisible reports whether no change can end within an entry. That holds if it has one
+// author, one time, and no path twice.
+func (x *index) isIndivisible(seq uint64) (bool, error) {
+	var last record
+	indivisible := true
+	seen := make(map[string]bool)
+	err := x.queryVersions("seq = ?", seq, func(r record, _ uint64) error {
+		continues := len(seen) == 0 || r.author() == last.author() && r.Synced == last.Synced
+		indivisible = indivisible && continues && !seen[r.Path]
+		seen[r.Path] = true
+		last = r
+		return nil
+	})
+	return indivisible, err
+}
+
+// hasChildren reports whether the log has ever had a path below name.
+func (x *index) hasChildren(name string) (found bool, err error) {
+	err = x.query("SELECT 1 FROM versions WHERE path > ? AND path < ? LIMIT 1", func(*sqlite.Stmt) error {
+		found = true
+		return nil
+	}, name+"/", name+"0") // '0' follows '/'
+	return found, err
+}
