@@ -1,9 +1,12 @@
 package foldersync
 
 import (
+	"io/fs"
+	"os"
 	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,10 +16,15 @@ import (
 )
 
 const (
-	// Full scans find changes that raise no event, and retry problems. They are more
-	// frequent if not all directories are watched.
+	// Full scans find changes that raise no event: those from another computer on a share, and
+	// writes through a memory map or a hard link. They are more frequent if not all directories
+	// are watched.
 	scanInterval = time.Minute
 	pollInterval = 2 * time.Second
+
+	// On a local disk, full scans take about scanBudget in each maxScanInterval.
+	maxScanInterval = time.Hour
+	scanBudget      = 500 * time.Millisecond
 
 	// pollShare keeps frequent scans of a large folder below 1/20 of the time.
 	pollShare = 20
@@ -36,20 +44,46 @@ const (
 // watcher reports the paths in a folder that have changed.
 type watcher struct {
 	dir     string
-	notify  *fsnotify.Watcher // nil on Windows, and if the system has none left
+	root    fs.FileInfo       // of dir, when watching began
+	notify  *fsnotify.Watcher // only on Linux, and nil if the system has none left
+	checks  <-chan time.Time  // see missedChanges
 	stop    func()
 	changes chan map[string]bool
 	partial atomic.Bool // some directories are not watched
-	watched sync.Map    // set of directories
+	trusted atomic.Bool // the disk is local, and no check has failed
+	watched sync.Map    // the mode of each directory
 	done    sync.WaitGroup
 }
 
 func newWatcher(dir string) *watcher {
-	w := &watcher{dir: dir, stop: func() {}, changes: make(chan map[string]bool)}
-	if w.start() != nil {
+	return startWatcher(dir, runtime.GOOS, time.Tick(scanInterval))
+}
+
+// startWatcher watches nothing on systems such as macOS, where fsnotify needs a descriptor for
+// every file.
+func startWatcher(dir, system string, checks <-chan time.Time) *watcher {
+	w := &watcher{dir: dir, checks: checks, stop: func() {}, changes: make(chan map[string]bool)}
+	w.root, _ = statDir(dir) // the first pass reports the error
+
+	canWatch := system == "linux" || system == "windows"
+	if !canWatch || w.start() != nil {
 		w.partial.Store(true)
+		return w
 	}
+
+	w.add(".")
+	w.trusted.Store(isLocalDisk(dir))
 	return w
+}
+
+// statDir is like [os.Stat], whose result on Windows identifies the file only at its first use.
+func statDir(name string) (fs.FileInfo, error) {
+	dir, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer dir.Close()
+	return dir.Stat()
 }
 
 func (w *watcher) close() {
@@ -57,19 +91,25 @@ func (w *watcher) close() {
 	w.done.Wait()
 }
 
-// add watches a directory. It leaves out subdirectories on macOS, which needs a descriptor
-// for every file.
+// add watches a directory.
 func (w *watcher) add(dir string) {
 	if w.notify == nil {
 		return
 	}
 
 	name := filepath.Join(w.dir, dir)
-	if dir != "." && runtime.GOOS != "linux" || w.notify.Add(name) != nil {
-		w.partial.Store(true)
-		return
+	info, err := os.Lstat(name)
+	if err == nil {
+		err = w.notify.Add(name)
 	}
-	w.watched.Store(name, nil)
+
+	switch {
+	case err == nil:
+		w.watched.Store(name, info.Mode())
+	case dir != "." && isAny(err, fs.ErrNotExist, fs.ErrPermission): // its parent reports when that changes
+	default:
+		w.partial.Store(true)
+	}
 }
 
 // scanDelay returns the time until the next full scan, given the duration of the last.
@@ -77,7 +117,32 @@ func (w *watcher) scanDelay(last time.Duration) time.Duration {
 	if w.partial.Load() {
 		return min(max(pollInterval, pollShare*last), scanInterval)
 	}
-	return scanInterval
+	if !w.trusted.Load() {
+		return scanInterval
+	}
+
+	// A whole number of scans fills the hour, so that one follows each rehashInterval.
+	scans := max(scanBudget/max(last, 1), 1)
+	return max(maxScanInterval/scans, scanInterval)
+}
+
+// missedChanges reports whether a full scan cannot wait for [watcher.scanDelay]. elapsed is the
+// time since the last check by the wall clock. Timers stop during sleep, and another system may
+// write to the disk meanwhile.
+func (w *watcher) missedChanges(elapsed time.Duration) bool {
+	if !w.trusted.Load() {
+		return false
+	}
+
+	// No event reports an unmount, which ends all watches, or that dir names another directory.
+	info, err := os.Stat(w.dir)
+	replaced := err != nil || !os.SameFile(info, w.root)
+	unwatched := w.notify != nil && !slices.Contains(w.notify.WatchList(), w.dir)
+	if replaced || unwatched || w.partial.Load() {
+		w.trusted.Store(false)
+		return true
+	}
+	return elapsed > 2*scanInterval
 }
 
 // forget removes the watches within a directory that is gone. After a rename, they would
@@ -100,6 +165,7 @@ func (w *watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 		dirty    = make(map[string]bool)
 		first    time.Time // of the oldest event in dirty
 		removing time.Time // end of the pause after the last removal
+		checked  = time.Now()
 		settled  <-chan time.Time
 		out      chan map[string]bool
 	)
@@ -113,6 +179,12 @@ func (w *watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 		case <-settled:
 			out = w.changes
 			continue
+		case now := <-w.checks:
+			elapsed := now.Round(0).Sub(checked)
+			checked = now
+			if !w.missedChanges(elapsed) {
+				continue
+			}
 		case _, ok := <-lost:
 			if !ok {
 				return
@@ -147,8 +219,12 @@ func (w *watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 
 // pathOf returns the path to scan after an event, if any.
 func (w *watcher) pathOf(event fsnotify.Event) (string, bool) {
-	if _, isDir := w.watched.Load(event.Name); isDir && event.Op == fsnotify.Chmod {
-		return "", false // the sync dates directories, which must not cause a scan of their contents
+	// The sync dates directories, which must not cause a scan of their contents.
+	if mode, isDir := w.watched.Load(event.Name); isDir && event.Op == fsnotify.Chmod {
+		info, err := os.Lstat(event.Name)
+		if err == nil && info.Mode() == mode {
+			return "", false
+		}
 	}
 
 	name, err := filepath.Rel(w.dir, event.Name)

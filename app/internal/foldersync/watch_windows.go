@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"sync"
 	"unsafe"
 
@@ -105,4 +106,25 @@ func (t *treeWatch) report(port windows.Handle, dir string, events chan<- fsnoti
 		events <- event
 	}
 	return t.read()
+}
+
+// isLocalDisk reports whether dir is on a disk of this computer. Cloud drives pose as fixed
+// disks, most of them with FAT32 or a file system of their own.
+func isLocalDisk(dir string) bool {
+	name, err := windows.UTF16PtrFromString(dir)
+	if err != nil {
+		return false
+	}
+
+	var volume, system [windows.MAX_PATH + 1]uint16
+	if windows.GetVolumePathName(name, &volume[0], uint32(len(volume))) != nil {
+		return false
+	}
+	if windows.GetVolumeInformation(&volume[0], nil, 0, nil, nil, nil, &system[0], uint32(len(system))) != nil {
+		return false
+	}
+
+	drive := windows.GetDriveType(&volume[0])
+	attached := drive == windows.DRIVE_FIXED || drive == windows.DRIVE_REMOVABLE
+	return attached && slices.Contains([]string{"NTFS", "ReFS", "exFAT"}, windows.UTF16ToString(system[:]))
 }

@@ -1,0 +1,32 @@
+package foldersync
+
+import (
+	"github.com/fsnotify/fsnotify"
+	"golang.org/x/sys/unix"
+)
+
+// start prepares for watching the directories that [watcher.add] names.
+func (w *watcher) start() (err error) {
+	if w.notify, err = fsnotify.NewWatcher(); err != nil {
+		return err
+	}
+	w.stop = func() { _ = w.notify.Close() } // nothing was written
+	w.done.Go(func() { w.collect(w.notify.Events, w.notify.Errors) })
+	return nil
+}
+
+// isLocalDisk reports whether all writes to the file system of dir pass through this kernel.
+func isLocalDisk(dir string) bool {
+	const zfs, ntfs3 = 0x2fc12fc1, 0x7366746e
+
+	var stat unix.Statfs_t
+	if unix.Statfs(dir, &stat) != nil {
+		return false
+	}
+	switch uint32(stat.Type) {
+	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.BCACHEFS_SUPER_MAGIC, zfs,
+		unix.OVERLAYFS_SUPER_MAGIC, unix.TMPFS_MAGIC, unix.MSDOS_SUPER_MAGIC, unix.EXFAT_SUPER_MAGIC, ntfs3:
+		return true
+	}
+	return false
+}

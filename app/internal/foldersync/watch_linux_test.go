@@ -1,0 +1,164 @@
+package foldersync
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"hearth/app/internal/apptest"
+)
+
+// watchLocal returns a watcher of dir, and a function that runs its check after some minutes.
+func watchLocal(t *testing.T, dir string) (*watcher, func(minutes time.Duration)) {
+	checks := make(chan time.Time)
+	w := startWatcher(dir, "linux", checks)
+	t.Cleanup(w.close)
+	if !isLocalDisk(dir) {
+		t.Skip("needs a local disk")
+	}
+
+	now := time.Now()
+	return w, func(minutes time.Duration) {
+		now = now.Add(minutes * time.Minute)
+		checks <- now
+	}
+}
+
+func wantChanges(t *testing.T, w *watcher, want ...string) {
+	t.Helper()
+	got := make(map[string]bool)
+	apptest.Eventually(t, "the changes are reported", func() bool {
+		select {
+		case dirty := <-w.changes:
+			maps.Copy(got, dirty)
+		default:
+		}
+		return len(got) >= len(want)
+	})
+	if names := slices.Sorted(maps.Keys(got)); !slices.Equal(names, want) {
+		t.Fatalf("got changes of %q, want %q", names, want)
+	}
+}
+
+func wantScanDelay(t *testing.T, w *watcher, last, want time.Duration) {
+	t.Helper()
+	if got := w.scanDelay(last); got != want {
+		t.Errorf("after a scan of %v: got a delay of %v, want %v", last, got, want)
+	}
+}
+
+func TestScanDelay(t *testing.T) {
+	t.Parallel()
+	w, _ := watchLocal(t, t.TempDir())
+	w.add("deleted since its parent was read")
+	wantScanDelay(t, w, 0, time.Minute)
+	wantScanDelay(t, w, 70*time.Millisecond, time.Hour/7)
+	wantScanDelay(t, w, 300*time.Millisecond, time.Hour)
+	wantScanDelay(t, w, time.Minute, time.Hour)
+}
+
+func TestScanDelayOnFUSE(t *testing.T) {
+	dir, _ := mountExFAT(t)
+	w := newWatcher(dir)
+	defer w.close()
+	wantScanDelay(t, w, time.Second, time.Minute)
+}
+
+func TestMacOSWatchesNothing(t *testing.T) {
+	t.Parallel()
+	w := startWatcher(t.TempDir(), "darwin", nil)
+	defer w.close()
+	w.add(".")
+	if w.notify != nil {
+		t.Error("the folder is watched")
+	}
+
+	wantScanDelay(t, w, 10*time.Millisecond, 2*time.Second)
+	wantScanDelay(t, w, time.Second, 20*time.Second)
+}
+
+func TestWatcherReportsModeOfDirectory(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	w, _ := watchLocal(t, dir)
+	for _, name := range []string{"dated", "private"} {
+		check(t, os.Mkdir(filepath.Join(dir, name), 0o750))
+		wantChanges(t, w, name)
+		w.add(name)
+	}
+
+	check(t, os.Chtimes(filepath.Join(dir, "dated"), time.Now(), time.Now()))
+	check(t, os.Chmod(filepath.Join(dir, "private"), 0o700))
+	wantChanges(t, w, "private")
+}
+
+func TestScanAfterSleep(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	w, checkAfter := watchLocal(t, dir)
+	for range 3 {
+		checkAfter(1)
+	}
+	check(t, os.WriteFile(filepath.Join(dir, "f"), nil, 0o600))
+	wantChanges(t, w, "f")
+
+	checkAfter(600)
+	wantScan(t, w)
+	wantScanDelay(t, w, time.Second, time.Hour)
+}
+
+func wantScan(t *testing.T, w *watcher) {
+	t.Helper()
+	apptest.Eventually(t, "a full scan is due", func() bool {
+		select {
+		case dirty := <-w.changes:
+			return dirty["."]
+		default:
+			return false
+		}
+	})
+}
+
+func TestScanAfterParentIsReplaced(t *testing.T) {
+	t.Parallel()
+	parent := filepath.Join(t.TempDir(), "parent")
+	dir := filepath.Join(parent, "folder")
+	check(t, os.MkdirAll(dir, 0o700))
+	w, checkAfter := watchLocal(t, dir)
+
+	check(t, os.Rename(parent, parent+".old"))
+	check(t, os.MkdirAll(dir, 0o700))
+	checkAfter(1)
+	wantScan(t, w)
+	wantScanDelay(t, w, time.Second, time.Minute)
+}
+
+func TestScanAfterWatchFails(t *testing.T) {
+	t.Parallel()
+	w, checkAfter := watchLocal(t, t.TempDir())
+	w.add("invalid\x00name")
+	checkAfter(1)
+	wantScan(t, w)
+	wantScanDelay(t, w, time.Second, 20*time.Second)
+}
+
+func TestScanAfterRemount(t *testing.T) {
+	dir := t.TempDir()
+	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k") != nil {
+		t.Skip("needs root")
+	}
+	defer unix.Unmount(dir, unix.MNT_DETACH)
+	w, checkAfter := watchLocal(t, dir)
+
+	check(t, unix.Unmount(dir, 0))
+	check(t, unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k"))
+	apptest.Eventually(t, "the watch ends", func() bool { return len(w.notify.WatchList()) == 0 })
+	checkAfter(1)
+	wantScan(t, w)
+	wantScanDelay(t, w, time.Second, time.Minute)
+}
