@@ -94,11 +94,41 @@ func StateDir(data, dir string) string {
 
 	found, _ := readMarker(dir) // a new folder has none
 	for _, r := range list {
-		if unused.Stream == "" && r.Dir != "" && found.Device != 0 && r.device == found.Device && r.hasLeft() {
+		// The marker is compared first, because another folder's path may be on a share that hangs.
+		sameMarker := r.Dir != "" && found.Device != 0 && r.device == found.Device
+		if unused.Stream == "" && sameMarker && (r.hasLeft() || sameDir(r.Dir, dir)) {
 			return r.state
 		}
 	}
 	return unused.state
+}
+
+// sameDir reports whether two paths name one directory. On macOS, they can differ in case and
+// Unicode form.
+func sameDir(a, b string) bool {
+	if a == b {
+		return true
+	}
+
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
+
+// Rel returns the path of name within dir, however either is spelled, and whether it lies within.
+// name need not exist.
+func Rel(dir, name string) (rel string, ok bool) {
+	dir = Resolve(dir)
+	name = Resolve(name)
+	for parent := name; ; parent = filepath.Dir(parent) {
+		if sameDir(parent, dir) {
+			rel, err := filepath.Rel(parent, name)
+			return rel, err == nil
+		}
+		if parent == filepath.Dir(parent) {
+			return "", false
+		}
+	}
 }
 
 // hasLeft reports whether the folder's marker is gone from its path. If not, another folder with

@@ -24,8 +24,8 @@ func folderPaths(dir string, typed []string) (names []string, err error) {
 			return nil, err
 		}
 
-		name, err := filepath.Rel(dir, foldersync.Resolve(path))
-		if err != nil || !filepath.IsLocal(name) {
+		name, inside := foldersync.Rel(dir, path)
+		if !inside {
 			name = filepath.Clean(path)
 		}
 		if text == "" || !filepath.IsLocal(name) {
