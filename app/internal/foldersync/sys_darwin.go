@@ -1,9 +1,12 @@
 package foldersync
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"syscall"
+
+	"hearth/relay/durable"
 )
 
 func changeTime(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Ctimespec.Nano() }
@@ -13,3 +16,14 @@ func fileSystemID(info fs.FileInfo) uint64 { return uint64(info.Sys().(*syscall.
 func syncFileSystem(*os.Root) bool { return false }
 
 func startWriteback(*os.File, int64, int64) {}
+
+// newFlusher relies on F_FULLFSYNC, which also flushes what earlier calls of fsync have sent to the drive.
+func newFlusher() *flusher { return &flusher{fsync: fsync, flushDrive: durable.SyncFolder} }
+
+func fsync(file *os.File) error {
+	for {
+		if err := syscall.Fsync(int(file.Fd())); !errors.Is(err, syscall.EINTR) {
+			return os.NewSyscallError("fsync", err)
+		}
+	}
+}

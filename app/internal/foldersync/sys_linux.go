@@ -36,3 +36,5 @@ func syncFileSystem(root *os.Root) bool {
 func startWriteback(file *os.File, offset, length int64) {
 	_ = unix.SyncFileRange(int(file.Fd()), offset, length, unix.SYNC_FILE_RANGE_WRITE)
 }
+
+func newFlusher() *flusher { return nil }

@@ -15,3 +15,5 @@ func fileSystemID(fs.FileInfo) uint64 { return 0 }
 func syncFileSystem(*os.Root) bool { return false }
 
 func startWriteback(*os.File, int64, int64) {}
+
+func newFlusher() *flusher { return nil }

@@ -23,6 +23,7 @@ type tree struct {
 	changed     map[string]bool     // directories on disk whose entries are not yet durable
 	former      map[string]location // by path: a file under another name whose metadata a new file takes
 	splitter    splitter
+	flusher     *flusher // nil except on macOS
 }
 
 type directory struct {
@@ -50,7 +51,7 @@ func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, 
 		return nil, errors.Join(err, root.Close())
 	}
 	return &tree{
-		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking,
+		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking, flusher: newFlusher(),
 		dirs: make(map[string]*directory), changed: make(map[string]bool), former: make(map[string]location),
 	}, nil
 }

@@ -3,22 +3,11 @@ package foldersync
 import (
 	"cmp"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
-	"path/filepath"
 	"runtime"
-	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
-
-	"hearth/relay/durable"
 )
-
-// maxSingleSyncs is the number of concurrent fsync calls. For more files, syncing the whole
-// file system is faster, although it also waits for other programs' data.
-const maxSingleSyncs = 16
 
 // stagedFile is a version in a temporary file, ready to replace its target.
 type stagedFile struct {
@@ -119,44 +108,10 @@ func (t *tree) discard(s *stagedFile) {
 	}
 }
 
-// syncStaged dates the temporary files and makes them durable. install reports any failure.
-func (t *tree) syncStaged(files ...*stagedFile) {
-	files = slices.DeleteFunc(slices.Clone(files), func(s *stagedFile) bool { return s.source != nil || s.err != nil })
-	for _, s := range files {
-		t.setModified(s.temp, s.version.Modified)
-	}
-
-	if len(files) > maxSingleSyncs && syncFileSystem(t.root) {
-		return
-	}
-	var group errgroup.Group
-	group.SetLimit(maxSingleSyncs)
-	for _, s := range files {
-		group.Go(func() error {
-			s.err = t.syncFile(s.temp)
-			return nil
-		})
-	}
-	_ = group.Wait() // each file keeps its own error
-}
-
 // setModified sets a modification time in Unix nanoseconds. It sets the access time too,
 // because FUSE drivers such as that of exFAT ignore a request for one alone.
 func (t *tree) setModified(disk string, modified int64) {
 	_ = t.root.Chtimes(disk, time.Now(), time.Unix(0, modified)) // some shares refuse this
-}
-
-// syncFile flushes the content of a file to disk.
-func (t *tree) syncFile(name string) error {
-	file, err := t.root.OpenFile(name, os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	if err := file.Sync(); err != nil {
-		_ = file.Close() // the first error is the cause
-		return err
-	}
-	return file.Close()
 }
 
 // install renames a synced temporary file to its target, unless the target has changed.
@@ -218,20 +173,4 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 		return nil, failFile(s.target.Path, t.explainName(err, s.temp))
 	}
 	return written, nil
-}
-
-// syncDirs makes all renames, removals and new directories durable.
-func (t *tree) syncDirs() error {
-	dirs := slices.Collect(maps.Keys(t.changed))
-	clear(t.changed)
-	if len(dirs) > maxSingleSyncs && syncFileSystem(t.root) {
-		return nil
-	}
-	for _, dir := range dirs {
-		err := durable.SyncFolder(filepath.Join(t.root.Name(), dir))
-		if err != nil && !isGone(err) {
-			return err
-		}
-	}
-	return nil
 }
