@@ -46,7 +46,7 @@ RACE_SHORT := ^(TestModel|TestMerge)$$
 # test creates would keep in use, or which only the host's root may mount.
 ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
 ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestUnpluggedAfterUpgrade|TestKeepFewerOnFullDisk|TestImportOfCompressedBackupNeedsRoom
-ALONE := $(ALONE)|TestShareThatHangs|TestSlowShare
+ALONE := $(ALONE)|TestShareThatHangs|TestSlowShare|TestScanDelayOnFUSE|TestScanAfterRemount|TestOtherSpellingOfFolder
 ALONE := $(ALONE)|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT)$$
 
 # These packages mount, fork or create namespaces throughout, so each has its own
