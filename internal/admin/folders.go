@@ -30,6 +30,23 @@ type Folders interface {
 	// UploadPurged uploads files again although their content was purged.
 	UploadPurged(dir string, paths []string) error
 
+	// Join is like Add for a folder on the relay, but calls choose before the first download. It does
+	// not call it for a directory that has synced the folder before.
+	Join(ctx context.Context, r console.FolderRequest, choose Chooser) error
+
+	// Directories describes a folder's directories as of the last sync.
+	Directories(dir string) (Listing, error)
+
+	// DescribeBackup says in sentences whether a backup protects the files that only the relay has.
+	DescribeBackup(ctx context.Context, dir string) (text string, protected bool, err error)
+
+	// LeaveOff syncs a folder, and keeps the directory at path off this computer. It deletes the files
+	// that it has read back from the relay, and returns their bytes and what it has kept.
+	LeaveOff(ctx context.Context, dir, path string, progress func(LeaveOffProgress)) (freed int64, kept []console.FileProblem, err error)
+
+	// BringBack makes the next sync download a directory that is left off.
+	BringBack(ctx context.Context, dir, path string) error
+
 	// Details complements List. It does not block.
 	Details(dir string) FolderDetails
 
@@ -71,8 +88,8 @@ type Folders interface {
 	SealedFolders(ctx context.Context, recoveryFile string) ([]SealedFolder, error)
 
 	// JoinSealed joins a folder from SealedFolders without its passphrase. The user must have seen
-	// its creator and date. It creates dir, whose parent must exist.
-	JoinSealed(ctx context.Context, recoveryFile string, shown SealedFolder, dir string) error
+	// its creator and date. It creates dir, whose parent must exist. See Join for choose, which may be nil.
+	JoinSealed(ctx context.Context, recoveryFile string, shown SealedFolder, dir string, choose Chooser) error
 
 	// Traffic returns the settings for all folders, and whether the link is away from the home
 	// network. It does not block.
@@ -93,7 +110,8 @@ type FolderDetails struct {
 	Revision    int          // grows when the history does
 	MassChanges []MassChange // oldest first
 	Conflicts   []Conflict
-	Held        bool // large files wait for the home network
+	LeftOff     []string // the directories that are left off this computer; as current as the summary
+	Held        bool     // large files wait for the home network
 
 	// While the folder syncs.
 	From string        // the computer from which it receives, or ""

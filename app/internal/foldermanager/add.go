@@ -44,10 +44,17 @@ func (m *Manager) Preview(ctx context.Context, dir string) (console.FolderPrevie
 }
 
 // Add implements [console.Folders].
-func (m *Manager) Add(ctx context.Context, r console.FolderRequest) error { return m.add(ctx, r, nil) }
+func (m *Manager) Add(ctx context.Context, r console.FolderRequest) error {
+	return m.add(ctx, r, nil, nil)
+}
 
-// add takes the key from sealed, unless that is nil.
-func (m *Manager) add(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder) (err error) {
+// Join implements [admin.Folders].
+func (m *Manager) Join(ctx context.Context, r console.FolderRequest, choose admin.Chooser) error {
+	return m.add(ctx, r, nil, choose)
+}
+
+// add takes the key from sealed, unless that is nil. choose may be nil.
+func (m *Manager) add(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) (err error) {
 	m.editing.Lock()
 	defer m.editing.Unlock()
 	dir, err := m.checkLocation(r.Dir)
@@ -79,7 +86,7 @@ func (m *Manager) add(ctx context.Context, r console.FolderRequest, sealed *fold
 	if dirErr != nil && !errors.Is(dirErr, fs.ErrExist) {
 		return dirErr
 	}
-	if err = f.setUp(m.limited(ctx), r, sealed); err == nil {
+	if err = f.setUp(m.limited(ctx), r, sealed, choose); err == nil {
 		err = m.save(folders)
 	}
 	if err == nil {
@@ -135,7 +142,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 }
 
 // setUp creates or joins the stream, or continues after "hearth sync" or a move, and saves the key.
-func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder) error {
+func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) error {
 	o := f.options
 	o.Stream = f.stream()
 	o.Passphrase, o.Create = r.Passphrase, !r.Join
@@ -167,6 +174,14 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *fol
 		return fmt.Errorf(`%w: switch back, or run "hearth sync --forget DIR" and add it again`, err)
 	}
 
+	var leaveOff []string
+	if choose != nil {
+		o.Confirm = func(p foldersync.Preview) (err error) {
+			leaveOff, err = choose(convertListing(o.Dir, p.Listing))
+			return err
+		}
+	}
+
 	open, err := foldersync.Open(ctx, o)
 	switch {
 	case o.Exclusive && errors.Is(err, client.ErrOutOfPlace):
@@ -181,7 +196,14 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *fol
 	case err != nil:
 		return err
 	}
-	return errors.Join(f.saveKey(ctx, open.Key()), open.Close())
+
+	if len(leaveOff) > 0 {
+		err = leaveOffAtJoin(ctx, open, leaveOff)
+	}
+	if err == nil {
+		err = f.saveKey(ctx, open.Key())
+	}
+	return errors.Join(err, open.Close())
 }
 
 // checkLocation resolves the links in dir. It refuses a folder that is listed, or that overlaps

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,8 +42,9 @@ type folder struct {
 	transfer transfer            // guarded by mu
 	settled  transfer            // as of the last pass that changed a file; guarded by mu
 
-	measured atomic.Bool // the summary in details is current
-	position uint64      // in the stream; used only by the worker
+	measured      atomic.Bool // the summary in details is current
+	leftOffLoaded atomic.Bool // and so are its left-off directories
+	position      uint64      // in the stream; used only by the worker
 
 	movedTo       atomic.Pointer[string] // the stream whose passphrase the folder waits for, or nil
 	weeklyFailure atomic.Pointer[string] // nil unless the last weekly clean-up failed
@@ -70,6 +72,7 @@ func (m *Manager) restart(f *folder, r request) {
 	f.stop()
 	f.movedTo.Store(nil)
 	f.measured.Store(false)
+	f.leftOffLoaded.Store(false)
 	f.endTransfer()
 	m.adoptStream(f)
 	if f.paused {
@@ -84,6 +87,28 @@ func (m *Manager) restart(f *folder, r request) {
 		cancel()
 		worker.Wait()
 	}
+}
+
+// withOpen replaces the folder's worker for the duration of do.
+func (m *Manager) withOpen(ctx context.Context, f *folder, onStatus func(foldersync.Status), do func(*foldersync.Folder) error) error {
+	f.stop()
+	defer m.restart(f, request{})
+
+	o, err := f.withSecrets(ctx, "")
+	if err != nil {
+		return err
+	}
+	o.OnStatus = func(s foldersync.Status) {
+		f.report(s)
+		onStatus(s)
+	}
+
+	open, err := foldersync.Open(ctx, o)
+	if err != nil {
+		return reword(err)
+	}
+	err = do(open)
+	return reword(errors.Join(err, open.Close()))
 }
 
 // run syncs until ctx is canceled or an error needs the user.
@@ -170,6 +195,7 @@ func (f *folder) report(s foldersync.Status) {
 	next := *f.status.Load()
 	next.Recovered = s.Recovered
 	if s.Downloaded {
+		f.leftOffLoaded.Store(false) // the user may have edited the rules
 		if s.Sent+s.Received > 0 || !slices.Equal(s.Conflicts, next.Conflicts) {
 			f.loadConflicts(s.Conflicts)
 		}
@@ -182,12 +208,7 @@ func (f *folder) report(s foldersync.Status) {
 
 	// A pass can end while large files still move. A failed pass lists no problems.
 	if s.Phase == foldersync.Idle || s.Phase == foldersync.Syncing && s.Downloaded {
-		next.Problems = nil
-		for _, p := range s.Problems {
-			next.Problems = append(next.Problems, console.FileProblem{
-				Path: p.Path, Message: p.Message, Skipped: p.Skipped, Purged: p.Purged, TooLarge: p.TooLarge, OnlyHere: p.OnlyHere,
-			})
-		}
+		next.Problems = convertProblems(s.Problems)
 	}
 
 	switch s.Phase {
@@ -202,6 +223,18 @@ func (f *folder) report(s foldersync.Status) {
 		f.status.Store(&next)
 		f.fail(s.Err)
 	}
+}
+
+func convertProblems(problems []foldersync.Problem) (list []console.FileProblem) {
+	for _, p := range problems {
+		if p.NoSpace { // the window has a button in place of the advice, which names a flag
+			p.Message, _, _ = strings.Cut(p.Message, " Free some space")
+		}
+		list = append(list, console.FileProblem{
+			Path: p.Path, Message: p.Message, Skipped: p.Skipped, Purged: p.Purged, TooLarge: p.TooLarge, OnlyHere: p.OnlyHere, NoSpace: p.NoSpace,
+		})
+	}
+	return list
 }
 
 func (f *folder) loadConflicts(copies []string) {

@@ -15,36 +15,23 @@ func (m *Manager) Move(ctx context.Context, dir, stream, passphrase string, prog
 	return m.edit(dir, func(f *folder) error { return m.move(m.limited(ctx), f, stream, passphrase, progress) })
 }
 
-// move replaces the folder's worker for the duration of the move.
 func (m *Manager) move(ctx context.Context, f *folder, stream, passphrase string, progress func(done, total uint64)) error {
 	if strings.TrimSpace(passphrase) == "" {
 		return errors.New("enter a passphrase")
 	}
-	f.stop()
-	defer m.restart(f, request{})
 
-	o, err := f.withSecrets(ctx, "")
-	if err != nil {
-		return err
-	}
-	o.OnStatus = func(s foldersync.Status) {
-		f.report(s)
-		progress(uint64(s.DoneBytes), uint64(s.TotalBytes))
-	}
-
-	open, err := foldersync.Open(ctx, o)
-	if err != nil {
-		return reword(err)
-	}
-	if stream == "" {
-		err = m.moveToNext(ctx, open, passphrase)
-	} else {
-		err = open.Move(ctx, stream, passphrase)
-	}
-	if err == nil {
-		err = f.saveKey(context.WithoutCancel(ctx), open.Key())
-	}
-	return reword(errors.Join(err, open.Close()))
+	onStatus := func(s foldersync.Status) { progress(uint64(s.DoneBytes), uint64(s.TotalBytes)) }
+	return m.withOpen(ctx, f, onStatus, func(open *foldersync.Folder) (err error) {
+		if stream == "" {
+			err = m.moveToNext(ctx, open, passphrase)
+		} else {
+			err = open.Move(ctx, stream, passphrase)
+		}
+		if err != nil {
+			return err
+		}
+		return f.saveKey(context.WithoutCancel(ctx), open.Key())
+	})
 }
 
 // moveToNext resumes or follows a move to a later generation of the stream, or else starts one.

@@ -69,7 +69,7 @@ func (m *Manager) SealedFolders(ctx context.Context, recoveryFile string) (list 
 }
 
 // JoinSealed implements [admin.Folders].
-func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown admin.SealedFolder, dir string) error {
+func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown admin.SealedFolder, dir string, choose admin.Chooser) error {
 	if _, err := m.find(foldersync.Resolve(dir)); err == nil {
 		return fmt.Errorf("%s is already synced. If it asks for a passphrase, remove it here, which keeps its files, and join it again", dir)
 	}
@@ -89,7 +89,7 @@ func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown adm
 	case s.Stream != shown.Stream || s.Creator != shown.Creator || !s.Created.Equal(shown.Created):
 		return errors.New("the folder on the relay has changed since it was shown. Choose it again")
 	}
-	return m.add(ctx, console.FolderRequest{Dir: dir, Stream: s.Stream, Join: true}, &s)
+	return m.add(ctx, console.FolderRequest{Dir: dir, Stream: s.Stream, Join: true}, &s, choose)
 }
 
 func (m *Manager) openRecoveryFile(name string) (client.Relay, []age.Identity, error) {

@@ -54,11 +54,11 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 
 	unseen := list[0]
 	unseen.Creator = "someone else"
-	if err := other.JoinSealed(t.Context(), path, unseen, other.dir); err == nil || len(other.List()) > 0 {
+	if err := other.JoinSealed(t.Context(), path, unseen, other.dir, nil); err == nil || len(other.List()) > 0 {
 		t.Fatalf("a folder that was not shown: %v", err)
 	}
 
-	check(t, other.JoinSealed(t.Context(), path, list[0], other.dir))
+	check(t, other.JoinSealed(t.Context(), path, list[0], other.dir, nil))
 	other.restart()
 	other.waitFor(console.FolderUpToDate)
 	if text, err := os.ReadFile(filepath.Join(other.dir, "todo.md")); string(text) != "one" {
@@ -85,7 +85,7 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].MovedTo != "notes--2" {
 		t.Fatalf("folders = %+v, %v", list, err)
 	}
-	if err := other.JoinSealed(t.Context(), path, list[0], other.dir); err == nil || !strings.Contains(err.Error(), "has moved") {
+	if err := other.JoinSealed(t.Context(), path, list[0], other.dir, nil); err == nil || !strings.Contains(err.Error(), "has moved") {
 		t.Errorf("joining the ended stream: %v", err)
 	}
 }

@@ -73,6 +73,7 @@ func (m *Manager) survey() {
 		if start := time.Now(); start.After(nextMeasure) {
 			for _, f := range m.all() {
 				f.measure()
+				f.loadLeftOff()
 			}
 			nextMeasure = start.Add(measureShare * time.Since(start))
 		}

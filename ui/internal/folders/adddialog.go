@@ -15,6 +15,7 @@ import (
 	"github.com/adrg/xdg"
 
 	"hearth/internal/admin"
+	"hearth/internal/diskspace"
 	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -30,7 +31,9 @@ type addDialog struct {
 	job    shell.Job
 
 	request console.FolderRequest
+	listed  int64 // the bytes on the relay of the folder to join; 0 if the relay does not list it
 
+	selective            *widget.Check
 	passphrase, repeated *widgets.Entry
 	failure              *widgets.Paragraph
 	start                *widgets.Button
@@ -42,6 +45,7 @@ func (v *Screen) newAddDialog(title string) *addDialog {
 	d := &addDialog{screen: v, failure: widgets.NewMessage(theme.ColorNameError)}
 	d.passphrase = newEntry(true, d.submit)
 	d.repeated = newEntry(true, d.submit)
+	d.selective = widgets.NewCheck("Choose which directories to download", func(bool) {})
 	d.dialog = widgets.NewPagedDialog(v.window, title, 540, func() { d.job.Cancel() })
 	if !d.dialog.Open() {
 		return nil
@@ -84,6 +88,7 @@ func (v *Screen) openJoinDialog(f admin.RelayFolder, dir string) {
 	}
 
 	d.request = console.FolderRequest{Stream: f.Stream, Join: true}
+	d.listed = f.Size
 	if dir == "" {
 		dir = unusedDir(f.Name)
 	}
@@ -147,7 +152,8 @@ func (d *addDialog) measure(dir string) {
 	d.dialog.Show(widgets.Page(widgets.NewLabel("Measuring the folder…", style.ColorMuted), widgets.ButtonRow(d.cancelButton())), nil)
 	d.job.Start(env, func(ctx context.Context) (func(), error) {
 		preview, err := env.Folders.Preview(ctx, dir)
-		return func() { d.showForm(preview) }, err
+		free := freeSpace(dir)
+		return func() { d.showForm(preview, free) }, err
 	}, func(err error) {
 		d.failure.SetOrHide(printable(format.Error(err)))
 		again := widgets.PrimaryButton("Another folder…", d.choose)
@@ -155,7 +161,16 @@ func (d *addDialog) measure(dir string) {
 	}, func() {})
 }
 
-func (d *addDialog) showForm(p console.FolderPreview) {
+// freeSpace returns the available bytes of the disk of dir, which need not exist, or 0 if they are unknown.
+func freeSpace(dir string) uint64 {
+	free, total := diskspace.Of(dir)
+	if total == 0 {
+		free, _ = diskspace.Of(filepath.Dir(dir))
+	}
+	return free
+}
+
+func (d *addDialog) showForm(p console.FolderPreview, free uint64) {
 	join := d.request.Join
 	color := theme.ColorNameForeground
 	if join && p.Files > 0 {
@@ -165,6 +180,14 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 	warnings.SetOrHide(describeWarnings(p.Warnings))
 	place := widgets.HBoxGrow(style.SmallGap, 0, pathLabel(shortPath(d.request.Dir), theme.ColorNameForeground), widgets.NewButton("Change…", d.choose))
 	d.form = widgets.Page(widgets.Field("Folder", place), widgets.NewParagraph(describeUpload(p, join), color), warnings)
+
+	if d.listed > 0 {
+		text := size(d.listed) + " on the relay, with earlier versions."
+		if free > 0 {
+			text += " This disk has " + format.ByteSize(free) + " free."
+		}
+		d.form.Add(widgets.VBox(2, widgets.NewParagraph(text, style.ColorMuted), d.selective))
+	}
 
 	fields := widgets.VBox(style.SmallGap, widgets.Field("Passphrase", d.passphrase))
 	if join {
@@ -242,11 +265,42 @@ func (d *addDialog) submit() {
 	}
 	request := d.request
 	request.Passphrase = d.passphrase.Text
+
+	// The log of an unlisted folder holds all its content, so the dialog does not wait for it.
+	if d.listed > 0 {
+		d.join(func(ctx context.Context, choose admin.Chooser) error {
+			return d.screen.manager.Join(ctx, request, choose)
+		})
+		return
+	}
+
 	d.start.Disable()
 	d.showError(nil)
 	d.job.Start(d.screen.env, func(ctx context.Context) (func(), error) {
 		return d.dialog.Close, d.screen.env.Folders.Add(ctx, request)
 	}, d.showError, d.start.Enable)
+}
+
+// join shows the folder's directories first, if the user has asked for them or they do not fit.
+func (d *addDialog) join(join joinFunc) {
+	choose := stopIfTooLarge
+	if d.selective.Checked {
+		choose = stopAlways
+	}
+
+	env := d.screen.env
+	d.dialog.Show(widgets.Page(widgets.NewLabel("Reading the list of files…", style.ColorMuted), widgets.ButtonRow(d.cancelButton())), nil)
+	d.job.Start(env, func(ctx context.Context) (func(), error) {
+		err := join(ctx, choose)
+		if stopped, ok := errors.AsType[choiceError](err); ok {
+			page := &joinPage{
+				env: env, dialog: d.dialog, job: &d.job, listing: stopped.listing, join: join,
+				onBack: func() { d.showError(nil) }, onJoined: d.dialog.Close,
+			}
+			return page.show, nil
+		}
+		return d.dialog.Close, err
+	}, d.showError, func() {})
 }
 
 func (d *addDialog) showError(err error) {

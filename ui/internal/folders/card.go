@@ -97,6 +97,7 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 	}
 	if v.manager != nil {
 		items = append(items,
+			widgets.NewMenuItem(chooseDirectories, func() { v.openDirectoryDialog(f) }),
 			widgets.NewMenuItem("Free up space…", func() { v.openCleanupDialog(f) }),
 			widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(f) }),
 			widgets.NewMenuItem("Use the recovery file…", v.coverage.choose),
@@ -130,8 +131,10 @@ func (c *card) set(f console.Folder, now time.Time) (resized bool) {
 	c.retry.Hidden = c.unlock.Hidden && f.State != console.FolderFailed
 	c.fixes.Hidden = c.resume.Hidden && c.retry.Hidden && c.accept.Hidden
 
-	if f.Dir != old.Dir || !slices.Equal(f.Problems, old.Problems) || now.Day() != c.day ||
-		!slices.Equal(c.details.Conflicts, oldDetails.Conflicts) || !slices.Equal(c.details.MassChanges, oldDetails.MassChanges) {
+	sameDetails := slices.Equal(c.details.Conflicts, oldDetails.Conflicts) && slices.Equal(c.details.MassChanges, oldDetails.MassChanges) &&
+		slices.Equal(c.details.LeftOff, oldDetails.LeftOff)
+	sameRows := sameDetails && f.Dir == old.Dir && slices.Equal(f.Problems, old.Problems) && now.Day() == c.day
+	if !sameRows {
 		c.day = now.Day()
 		c.listFiles()
 		resized = true
@@ -168,12 +171,14 @@ func setVisible(o *fyne.Container, visible bool) bool {
 	return changed
 }
 
-// listFiles rebuilds the rows of mass changes, conflicts and problems.
+// listFiles rebuilds the rows of mass changes, missing directories, conflicts and problems.
 func (c *card) listFiles() {
 	var rows []fyne.CanvasObject
 	for _, issue := range MassChanges(c.screen.env.Folders, c.folder) {
 		rows = append(rows, widget.NewSeparator(), widgets.Padded(issue.Row(c.screen.Follow), 0, 4))
 	}
+	rows = append(rows, c.spaceRows()...)
+
 	conflicts := c.details.Conflicts
 	if n := len(conflicts); n > 0 {
 		rows = append(rows, widget.NewSeparator(), widgets.Bold(format.Plural(n, "conflict", "conflicts")),
@@ -186,6 +191,7 @@ func (c *card) listFiles() {
 	var failures, onlyHere, skipped []console.FileProblem
 	for _, p := range c.folder.Problems {
 		switch {
+		case p.NoSpace:
 		case needsUser(p):
 			failures = append(failures, p)
 		case p.OnlyHere:
@@ -218,9 +224,35 @@ func (c *card) problemRows(heading *widgets.Label, problems []console.FileProble
 	}
 	rows := []fyne.CanvasObject{widget.NewSeparator(), heading}
 	for _, p := range problems[:min(len(problems), c.limit)] {
-		rows = append(rows, widgets.VBox(0, pathLabel(p.Path, heading.Color), widgets.SmallPrint(format.Sentence(printable(p.Message)))))
+		rows = append(rows, problemRow(p, heading.Color))
 	}
 	return rows
+}
+
+func problemRow(p console.FileProblem, color fyne.ThemeColorName) fyne.CanvasObject {
+	return widgets.VBox(0, pathLabel(p.Path, color), widgets.SmallPrint(format.Sentence(printable(p.Message))))
+}
+
+// spaceRows says which files do not fit on the disk, and which directories are left off.
+func (c *card) spaceRows() []fyne.CanvasObject {
+	text := spaceNotice(c.folder)
+	if text == "" && len(c.details.LeftOff) == 0 {
+		return nil
+	}
+
+	choose := widgets.NewButton(chooseDirectories, func() { c.screen.openDirectoryDialog(c.folder) })
+	choose.Hidden = c.screen.manager == nil
+
+	var leftOff string
+	if len(c.details.LeftOff) > 0 {
+		leftOff = "Left off this computer: " + listPaths(c.details.LeftOff) + "."
+	}
+
+	row := fyne.CanvasObject(widgets.HBoxGrow(style.SmallGap, 0, widgets.NewParagraph(leftOff, style.ColorMuted), choose))
+	if text != "" {
+		row = widgets.Notice("Not enough space on this computer", theme.ColorNameWarning, text+" "+leftOff, choose)
+	}
+	return []fyne.CanvasObject{widget.NewSeparator(), row}
 }
 
 func (c *card) open() {

@@ -27,7 +27,7 @@ func (m *sealingManager) SealedFolders(context.Context, string) ([]admin.SealedF
 	return m.sealed, nil
 }
 
-func (m *sealingManager) JoinSealed(_ context.Context, file string, f admin.SealedFolder, dir string) error {
+func (m *sealingManager) JoinSealed(_ context.Context, file string, f admin.SealedFolder, dir string, _ admin.Chooser) error {
 	return m.record("join %s %s %s", filepath.Base(file), f.Creator, filepath.Base(dir))
 }
 

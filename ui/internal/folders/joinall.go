@@ -214,14 +214,17 @@ func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 	})
 	place := widgets.HBoxGrow(style.SmallGap, 1, check, pathLabel("into "+shortPath(c.dir), theme.ColorNameForeground), change)
 
-	row := widgets.VBox(2, place, origin)
+	choose := widgets.NewButton("Directories…", func() { d.chooseDirectories(c) })
+	row := widgets.VBox(2, place, widgets.HBoxGrow(style.SmallGap, 0, origin, choose))
 	switch {
 	case c.present.Files > 0:
 		row.Add(widgets.NewParagraph(describeMerge(c.present), theme.ColorNameWarning))
 	case c.renamed:
 		row.Add(widgets.NewParagraph("The name is taken in your home folder. To merge with the files there, choose Change.", style.ColorMuted))
 	}
-	if c.err != nil {
+	if errors.As(c.err, new(choiceError)) {
+		row.Add(widgets.NewParagraph(shortError(c.err)+" Choose Directories.", theme.ColorNameWarning))
+	} else if c.err != nil {
 		row.Add(widgets.NewParagraph(shortError(c.err), theme.ColorNameError))
 	}
 	return row
@@ -238,6 +241,36 @@ func (d *joinAllDialog) change(c *joinChoice, dir string) {
 	})
 }
 
+// chooseDirectories shows the directories of c, and joins it from there.
+func (d *joinAllDialog) chooseDirectories(c *joinChoice) {
+	pending := *c
+	join := func(ctx context.Context, choose admin.Chooser) error { return d.joinOne(ctx, &pending, choose) }
+	joined := func() {
+		d.choices = slices.DeleteFunc(d.choices, func(other *joinChoice) bool { return other == c })
+		d.show()
+	}
+
+	d.start("Reading the list of files…", func(ctx context.Context) func() {
+		if !errors.As(pending.err, new(choiceError)) { // which has the list already
+			pending.err = join(ctx, stopAlways)
+		}
+
+		stopped, ok := errors.AsType[choiceError](pending.err)
+		return func() {
+			switch {
+			case ok:
+				page := &joinPage{env: d.screen.env, dialog: d.dialog, job: d.job, listing: stopped.listing, join: join, onBack: d.show, onJoined: joined}
+				page.show()
+			case pending.err == nil: // the directory has synced the folder before
+				joined()
+			default:
+				*c = pending
+				d.show()
+			}
+		}
+	})
+}
+
 // join joins the selected folders. The dialog stays for those that fail.
 func (d *joinAllDialog) join() {
 	var pending []joinChoice
@@ -249,11 +282,20 @@ func (d *joinAllDialog) join() {
 
 	d.start("Joining…", func(ctx context.Context) func() {
 		var failed []*joinChoice
+		promised := make(map[string]int64) // bytes that the joined folders will download, by their parent
 		for _, c := range pending {
-			c.err = d.joinOne(ctx, &c)
+			parent := filepath.Dir(c.dir)
+			var due int64
+			c.err = d.joinOne(ctx, &c, func(l admin.Listing) ([]string, error) {
+				due = l.Due(nil)
+				l.Room = max(l.Room-promised[parent], 0)
+				return stopIfTooLarge(l)
+			})
 			if c.err != nil {
 				failed = append(failed, &c)
+				continue
 			}
+			promised[parent] += due
 		}
 
 		return func() {
@@ -265,7 +307,7 @@ func (d *joinAllDialog) join() {
 }
 
 // joinOne refuses to merge files that the dialog has not shown, and records them in c.
-func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice) error {
+func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose admin.Chooser) error {
 	present, err := d.screen.manager.Preview(ctx, c.dir)
 	if err != nil {
 		return err
@@ -274,7 +316,7 @@ func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice) error {
 		c.present = present
 		return errUnseenFiles
 	}
-	return d.screen.manager.JoinSealed(ctx, d.recoveryFile, c.SealedFolder, c.dir)
+	return d.screen.manager.JoinSealed(ctx, d.recoveryFile, c.SealedFolder, c.dir, choose)
 }
 
 func describeMerge(p console.FolderPreview) string {

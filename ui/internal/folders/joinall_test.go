@@ -37,7 +37,7 @@ func (r *restoredFolders) SealedFolders(context.Context, string) ([]admin.Sealed
 	return r.sealed, r.listErr
 }
 
-func (r *restoredFolders) JoinSealed(_ context.Context, _ string, _ admin.SealedFolder, dir string) error {
+func (r *restoredFolders) JoinSealed(_ context.Context, _ string, _ admin.SealedFolder, dir string, _ admin.Chooser) error {
 	if r.joinErr == nil {
 		r.joined = append(r.joined, filepath.Base(dir))
 	}

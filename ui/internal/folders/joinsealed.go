@@ -48,17 +48,11 @@ func (d *addDialog) findSealed(recoveryFile string) {
 // confirmSealed shows who created f, because any device that may write can seal a folder's key.
 func (d *addDialog) confirmSealed(recoveryFile string, f admin.SealedFolder) {
 	dir := d.request.Dir
-	back := widgets.NewButton("Back", func() {
-		d.job.Cancel()
-		d.showError(nil)
-	})
-
-	var join *widgets.Button
-	join = widgets.PrimaryButton("Join", func() {
-		join.Disable()
-		d.job.Start(d.screen.env, func(ctx context.Context) (func(), error) {
-			return d.dialog.Close, d.screen.manager.JoinSealed(ctx, recoveryFile, f, dir)
-		}, d.showError, join.Enable)
+	back := widgets.NewButton("Back", func() { d.showError(nil) })
+	join := widgets.PrimaryButton("Join", func() {
+		d.join(func(ctx context.Context, choose admin.Chooser) error {
+			return d.screen.manager.JoinSealed(ctx, recoveryFile, f, dir, choose)
+		})
 	})
 
 	creation := widgets.NewParagraph("", theme.ColorNameForeground)

@@ -47,6 +47,9 @@ func Issues(source console.Folders) []shell.Issue {
 			if n := countFailures(f); n > 0 {
 				add(format.Plural(n, "file", "files")+" in "+quotedName(f)+" cannot be synced.", "The other files are not affected.")
 			}
+			if text := spaceNotice(f); text != "" {
+				add(quotedName(f)+" does not fit on this computer.", text)
+			}
 			if hasOnlyHere(f) {
 				add(quotedName(f)+" has files that are only on this computer.", "Hearth does not protect them. The folder lists where they are.")
 			}
@@ -164,7 +167,7 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 		}
 		return "Syncing…", theme.ColorNamePrimary
 	case console.FolderUpToDate:
-		if countFailures(f)+len(f.Conflicts)+len(d.MassChanges) > 0 || hasOnlyHere(f) {
+		if countFailures(f)+len(f.Conflicts)+len(d.MassChanges) > 0 || hasOnlyHere(f) || spaceNotice(f) != "" {
 			return "Needs attention", theme.ColorNameWarning
 		}
 		if d.Held {
@@ -227,11 +230,21 @@ func needsUser(p console.FileProblem) bool { return !p.Skipped || p.TooLarge }
 
 func countFailures(f console.Folder) (n int) {
 	for _, p := range f.Problems {
-		if needsUser(p) {
+		if needsUser(p) && !p.NoSpace {
 			n++
 		}
 	}
 	return n
+}
+
+// spaceNotice describes the files that do not fit on the disk, or returns "".
+func spaceNotice(f console.Folder) string {
+	for _, p := range f.Problems {
+		if p.NoSpace {
+			return format.Sentence(printable(p.Message))
+		}
+	}
+	return ""
 }
 
 func hasOnlyHere(f console.Folder) bool {

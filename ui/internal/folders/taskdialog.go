@@ -52,11 +52,15 @@ func (d *taskDialog) setForm(focus fyne.Focusable, parts ...fyne.CanvasObject) {
 
 // start runs work, which returns the text of its result, or "" to close the dialog.
 func (d *taskDialog) start(work func(ctx context.Context, progress func(done, total uint64)) (string, error)) {
-	d.task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+	d.startTask(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		text, err := work(ctx, progress)
 		return func() { d.showResult(text) }, err
 	})
+}
 
+// startTask is like start, but work returns a function that shows its result.
+func (d *taskDialog) startTask(work func(ctx context.Context, progress func(done, total uint64)) (func(), error)) {
+	d.task.Start(work)
 	d.message.SetColored("Working…", style.ColorMuted)
 	d.message.Show()
 	d.dialog.Show(widgets.Page(d.message, d.task.ProgressRow), nil)

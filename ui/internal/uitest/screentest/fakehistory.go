@@ -40,6 +40,11 @@ func (f *FakeHistory) Joinable() []admin.RelayFolder {
 	return f.OnRelay
 }
 
+// Join calls Add.
+func (f *FakeHistory) Join(ctx context.Context, r console.FolderRequest, _ admin.Chooser) error {
+	return f.Add(ctx, r)
+}
+
 // Coverage returns Covers.
 func (f *FakeHistory) Coverage(context.Context) (admin.Coverage, error) { return f.Covers, nil }
 

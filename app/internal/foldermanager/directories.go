@@ -1,0 +1,98 @@
+package foldermanager
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"hearth/app/internal/folderrelay"
+	"hearth/app/internal/foldersync"
+	"hearth/internal/admin"
+	"hearth/relay/console"
+)
+
+// Directories implements [admin.Folders].
+func (m *Manager) Directories(dir string) (admin.Listing, error) {
+	listing, err := foldersync.ListDirectories(m.data, dir)
+	return convertListing(dir, listing), err
+}
+
+// DescribeBackup implements [admin.Folders].
+func (m *Manager) DescribeBackup(ctx context.Context, dir string) (text string, protected bool, err error) {
+	f, err := m.find(dir)
+	if err != nil {
+		return "", false, err
+	}
+
+	text, protected = folderrelay.DescribeBackup(ctx, f.options, m.data)
+	return text, protected, nil
+}
+
+// LeaveOff implements [admin.Folders].
+func (m *Manager) LeaveOff(ctx context.Context, dir, path string, progress func(admin.LeaveOffProgress)) (int64, []console.FileProblem, error) {
+	onStatus := func(s foldersync.Status) { progress(admin.LeaveOffProgress{Done: s.DoneBytes, Total: s.TotalBytes}) }
+	onFreed := func(f foldersync.Freed) {
+		progress(admin.LeaveOffProgress{Deleting: true, Done: f.Bytes, Total: f.Total})
+	}
+
+	ctx = m.limited(ctx)
+	var freed foldersync.Freed
+	err := m.edit(dir, func(f *folder) error {
+		return m.withOpen(ctx, f, onStatus, func(open *foldersync.Folder) (err error) {
+			freed, err = open.LeaveOff(ctx, []string{path}, onFreed)
+			return err
+		})
+	})
+	return freed.Bytes, convertProblems(freed.Kept), err
+}
+
+// BringBack implements [admin.Folders].
+func (m *Manager) BringBack(ctx context.Context, dir, path string) error {
+	ctx = m.limited(ctx)
+	return m.edit(dir, func(f *folder) error {
+		return m.withOpen(ctx, f, func(foldersync.Status) {}, func(open *foldersync.Folder) error { return open.BringBack([]string{path}) })
+	})
+}
+
+// leaveOffAtJoin refuses a directory that exists here, because that would delete files without a question.
+func leaveOffAtJoin(ctx context.Context, open *foldersync.Folder, dirs []string) error {
+	present, err := open.CheckLeaveOff(ctx, dirs)
+	if err != nil {
+		return err
+	}
+	if present {
+		return errors.New("a chosen directory is already on this computer: join first, and then leave it off")
+	}
+
+	_, err = open.LeaveOff(ctx, dirs, nil)
+	return err
+}
+
+// loadLeftOff updates the folder's left-off directories if they may have changed.
+func (f *folder) loadLeftOff() {
+	wasCurrent := f.leftOffLoaded.Swap(true)
+	if wasCurrent {
+		return
+	}
+
+	dirs, err := foldersync.LeftOff(f.options.Data, f.options.Dir)
+	if err != nil {
+		slog.Debug("cannot read a folder's left-off directories", "folder", f.options.Dir, "error", err)
+		return
+	}
+	f.update(func(d *admin.FolderDetails) { d.LeftOff = dirs })
+}
+
+func convertListing(dir string, l foldersync.Listing) admin.Listing {
+	withoutRoom := foldersync.Listing{Directories: l.Directories, Due: l.Due}
+	listing := admin.Listing{Room: l.Room, Due: withoutRoom.Shortfall}
+	for _, d := range l.Directories {
+		_, missing := os.Lstat(filepath.Join(dir, filepath.FromSlash(d.Path)))
+		listing.Directories = append(listing.Directories, admin.Directory{
+			Path: d.Path, Files: d.Files, Bytes: d.Bytes, Absent: d.Absent, LeftOff: d.LeftOff, Present: missing == nil || d.Absent < d.Bytes,
+		})
+	}
+	return listing
+}

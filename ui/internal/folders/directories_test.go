@@ -1,0 +1,242 @@
+package folders
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
+)
+
+// smallDisk is a manager whose folders have the same directories.
+type smallDisk struct {
+	*fakeManager
+	dirs []admin.Directory
+	room int64
+	slow bool // LeaveOff lasts until it is canceled
+	kept []console.FileProblem
+}
+
+func (m *smallDisk) Directories(string) (admin.Listing, error) {
+	due := func(leaveOff []string) (bytes int64) {
+		for _, d := range m.dirs {
+			if !d.LeftOff && !strings.Contains(d.Path, "/") && !slices.Contains(leaveOff, d.Path) {
+				bytes += d.Absent
+			}
+		}
+		return bytes
+	}
+	return admin.Listing{Directories: m.dirs, Room: m.room, Due: due}, nil
+}
+
+func (m *smallDisk) DescribeBackup(context.Context, string) (string, bool, error) {
+	return "The relay has no backup yet.", false, nil
+}
+
+func (m *smallDisk) LeaveOff(ctx context.Context, _, path string, _ func(admin.LeaveOffProgress)) (int64, []console.FileProblem, error) {
+	if m.slow {
+		<-ctx.Done()
+		return 0, nil, ctx.Err()
+	}
+	return 8e9, m.kept, m.record("leave off %s", path)
+}
+
+func (m *smallDisk) BringBack(_ context.Context, _, path string) error {
+	return m.record("bring back %s", path)
+}
+
+func (m *smallDisk) Join(_ context.Context, r console.FolderRequest, choose admin.Chooser) error {
+	listing, _ := m.Directories("")
+	leaveOff, err := choose(listing)
+	if err != nil {
+		return err
+	}
+	return m.record("join %s without %v", r.Stream, leaveOff)
+}
+
+func (m *smallDisk) Preview(context.Context, string) (console.FolderPreview, error) {
+	return console.FolderPreview{}, nil
+}
+
+func (m *smallDisk) SealedFolders(context.Context, string) (list []admin.SealedFolder, err error) {
+	for _, f := range m.OnRelay {
+		list = append(list, admin.SealedFolder{RelayFolder: f})
+	}
+	return list, nil
+}
+
+func (m *smallDisk) JoinSealed(ctx context.Context, _ string, f admin.SealedFolder, _ string, choose admin.Chooser) error {
+	return m.Join(ctx, console.FolderRequest{Stream: f.Stream}, choose)
+}
+
+func openSmallDisk(t *testing.T, room int64, dirs ...admin.Directory) (fixture, *smallDisk) {
+	useHome(t)
+	s, fake := openManaged(t, console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	m := &smallDisk{fakeManager: fake, dirs: dirs, room: room}
+	m.OnRelay = []admin.RelayFolder{{Name: "Family", Stream: "family", Size: 12e9}}
+	s.View.manager = m
+	s.Frame.Resize(fyne.NewSize(800, 600))
+	s.Reload()
+	return s, m
+}
+
+// press types keys in the dialog's list.
+func (s fixture) press(keys ...fyne.KeyName) {
+	for _, key := range keys {
+		uitest.FindAll[*widgets.RowList](s.Dialog())[0].TypedKey(&fyne.KeyEvent{Name: key})
+	}
+}
+
+// button is like uitest.FindButton, which would give the list a second renderer.
+func (s fixture) button(label string) *widgets.Button {
+	buttons := uitest.FindAll[*widgets.Button](s.Dialog())
+	return buttons[slices.IndexFunc(buttons, func(b *widgets.Button) bool { return b.Text == label })]
+}
+
+func (s fixture) wantDisabled(label string) {
+	s.T.Helper()
+	if !s.button(label).Disabled() {
+		s.T.Errorf("%q is enabled", label)
+	}
+}
+
+func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
+	dirs := []admin.Directory{{Path: "Videos", Files: 5000, Bytes: 9e9, Present: true}}
+	for i := range 5000 {
+		dirs = append(dirs, admin.Directory{Path: fmt.Sprintf("Videos/%04d", i), Files: 1, Bytes: 1e6, Present: true})
+	}
+	dirs = append(dirs, admin.Directory{Path: "Videos/**raw**\n", Bytes: 4e9, Present: true})
+	s, m := openSmallDisk(t, 1e9, dirs...)
+	for i := range maxKeptRows + 2 {
+		m.kept = append(m.kept, console.FileProblem{Path: fmt.Sprintf("Videos/4999/%d.mov", i), Message: "the relay does not have this version"})
+	}
+
+	s.chooseMore(chooseDirectories)
+	uitest.WantText(t, s.Dialog(), "Videos", "5,000", "9.0 GB", "room for 1.0 GB")
+	s.wantDisabled("Bring back")
+	s.press(fyne.KeyReturn)
+	uitest.WantText(t, s.Dialog(), "**raw**", "0003")
+	s.press(fyne.KeyEnd)
+	s.TapDialog("Leave off…")
+	uitest.WantText(t, s.Dialog(), "“Videos/4999”", "1.0 MB", "no backup yet")
+
+	m.slow = true
+	s.button("Delete from this computer").OnTapped()
+	s.TapDialog("Cancel")
+	uitest.WantText(t, s.Dialog(), "Stopped.")
+	s.wantCalls()
+
+	m.slow = false
+	s.TapDialog("Delete from this computer")
+	s.wantCalls("leave off Videos/4999")
+	uitest.WantText(t, s.Dialog(), "Freed 8.0 GB", "52 items stay", "Videos/4999/0.mov", "does not have this version", "and 2 more")
+
+	m.dirs[5000].LeftOff = true
+	s.TapDialog("Done")
+	uitest.WantText(t, s.Dialog(), "4999", "Left off, files remain")
+	s.TapDialog("Up")
+	uitest.WantText(t, s.Dialog(), "Partly left off")
+}
+
+func TestCardLeadsToBringBack(t *testing.T) {
+	s, m := openSmallDisk(t, 1e9,
+		admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9, LeftOff: true},
+		admin.Directory{Path: "Videos/2020", Bytes: 9e9, Absent: 9e9, LeftOff: true})
+	m.Detail.LeftOff = []string{"Videos"}
+	s.Reload()
+	uitest.WantText(t, s.View.content, "Up to date", "Left off this computer: “Videos”.")
+
+	s.tap(chooseDirectories)
+	s.wantDisabled("Leave off…")
+	s.press(fyne.KeyReturn, fyne.KeyDown)
+	s.wantDisabled("Bring back")
+	s.TapDialog("Up")
+	s.TapDialog("Bring back")
+	uitest.WantText(t, s.Dialog(), "9.0 GB", "only 1.0 GB")
+	s.wantCalls()
+	s.TapDialog("Bring back anyway")
+
+	m.room = 10e9
+	s.TapDialog("Close")
+	s.tap(chooseDirectories)
+	s.TapDialog("Bring back")
+	s.wantCalls("bring back Videos", "bring back Videos")
+}
+
+func TestNoSpaceNotice(t *testing.T) {
+	s, m := openSmallDisk(t, 0, admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9})
+	s.fake.Folders[0].Problems = []console.FileProblem{{Path: ".", Message: "30 files do not fit", NoSpace: true}}
+	s.Reload()
+	uitest.WantText(t, s.View.content, "Needs attention", "Not enough space", "30 files do not fit.")
+	uitest.WantNoText(t, s.View.content, "not synced")
+	if issues := Issues(m); len(issues) != 1 || !strings.Contains(issues[0].Title, "does not fit") {
+		t.Errorf("issues = %+v", issues)
+	}
+
+	s.tap(chooseDirectories)
+	uitest.WantText(t, s.Dialog(), "9.0 GB to download")
+}
+
+var familyDirectories = []admin.Directory{
+	{Path: "Letters", Files: 20, Bytes: 1e9, Absent: 1e9, Present: true},
+	{Path: "Videos", Files: 30, Bytes: 9e9, Absent: 9e9},
+	{Path: "Videos/2020", Files: 3, Bytes: 2e9, Absent: 2e9},
+}
+
+func TestJoinThatDoesNotFit(t *testing.T) {
+	s, _ := openSmallDisk(t, 4e9, familyDirectories...)
+	s.tap("Join…")
+	uitest.WantText(t, s.Dialog(), "12 GB on the relay", "free.")
+	s.Submit("secret")
+	uitest.WantText(t, s.Dialog(), "10 GB to download", "only 4.0 GB", "Join with what fits")
+	s.wantCalls()
+	s.wantDisabled("Leave off") // Letters is already here
+
+	s.press(fyne.KeyDown, fyne.KeyReturn, fyne.KeyDown)
+	s.TapDialog("Leave off")
+	s.TapDialog("Up")
+	s.TapDialog("Leave off")
+	uitest.WantText(t, s.Dialog(), "1.0 GB to download.")
+	s.TapDialog("Join")
+	s.wantCalls("join family without [Videos]")
+}
+
+func TestJoinListsDirectoriesOnRequest(t *testing.T) {
+	s, _ := openSmallDisk(t, 40e9, familyDirectories...)
+	s.tap("Join…")
+	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
+	s.Submit("secret")
+	s.press(fyne.KeyDown)
+	s.TapDialog("Leave off")
+	s.TapDialog("Bring back")
+	s.TapDialog("Join")
+	s.wantCalls("join family without []")
+}
+
+// Each folder fits, but not both.
+func TestRestoredFoldersShareTheDisk(t *testing.T) {
+	s, m := openSmallDisk(t, 15e9, familyDirectories...)
+	m.OnRelay = append(m.OnRelay, admin.RelayFolder{Name: "Work", Stream: "work"})
+	s.View.JoinRestored("recovery.txt", backupFolders("family", "work"))
+	s.Drain()
+	s.TapDialog("Join")
+	uitest.WantText(t, s.Dialog(), "Work", "only 5.0 GB")
+
+	s.TapDialog("Directories…")
+	uitest.WantText(t, s.Dialog(), "only 5.0 GB")
+	s.press(fyne.KeyDown)
+	s.TapDialog("Leave off")
+	s.TapDialog("Join")
+	s.wantCalls("join family without []", "join work without [Videos]")
+	if s.Canvas.Overlays().Top() != nil {
+		t.Error("the dialog is still open")
+	}
+}
