@@ -209,6 +209,8 @@ func (f *folder) report(s foldersync.Status) {
 	// A pass can end while large files still move. A failed pass lists no problems.
 	if s.Phase == foldersync.Idle || s.Phase == foldersync.Syncing && s.Downloaded {
 		next.Problems = convertProblems(s.Problems)
+		held := slices.ContainsFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held })
+		f.update(func(d *admin.FolderDetails) { d.Held = held })
 	}
 
 	switch s.Phase {
