@@ -213,8 +213,13 @@ func (m *Manager) checkLocation(dir string) (string, error) {
 	if overlap(dir, foldersync.Resolve(m.data)) {
 		return "", fmt.Errorf("this folder overlaps Hearth's data folder, %s: choose another one", m.data)
 	}
-	if _, err := m.find(dir); err == nil {
-		return "", fmt.Errorf("%s is already synced", dir)
+
+	state := foldersync.StateDir(m.data, dir)
+	for _, f := range m.all() {
+		respelled := f.state == state && contains(f.options.Dir, dir) // or else it has moved
+		if f.options.Dir == dir || respelled {
+			return "", fmt.Errorf("%s is already synced", dir)
+		}
 	}
 	return dir, foldersync.CheckNesting(m.data, dir)
 }
@@ -222,6 +227,6 @@ func (m *Manager) checkLocation(dir string) (string, error) {
 func overlap(a, b string) bool { return contains(a, b) || contains(b, a) }
 
 func contains(parent, dir string) bool {
-	rel, err := filepath.Rel(parent, dir)
-	return err == nil && filepath.IsLocal(rel)
+	_, inside := foldersync.Rel(parent, dir)
+	return inside
 }
