@@ -28,7 +28,7 @@ func (e *extraction) run(ctx context.Context, heads []record) (err error) {
 	var batch, dirs []*step
 	var bytes int64
 	for i, head := range heads {
-		if head.Privacy, err = privacyOf(e.source.index, head); err != nil {
+		if head.Privacy, err = privacyOf(e.source.log.index, head); err != nil {
 			return err
 		}
 

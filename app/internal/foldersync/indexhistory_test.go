@@ -140,10 +140,10 @@ func TestIndexIsCopiedOnlyIfBehind(t *testing.T) {
 	r, err := openRewind(t.Context(), a.o, admin.Rewind{Path: "f", Version: 1})
 	check(t, err)
 	defer r.Close()
-	_, err = r.restore(t.Context(), r.wanted["f"])
+	_, err = r.restore(t.Context(), r.selection.wanted["f"])
 	check(t, err)
-	if !c.log.index.frozen || !r.index.frozen {
-		t.Fatalf("copied for the clean-up: %t; for the restore: %t", !c.log.index.frozen, !r.index.frozen)
+	if !c.log.index.frozen || !r.log.index.frozen {
+		t.Fatalf("copied for the clean-up: %t; for the restore: %t", !c.log.index.frozen, !r.log.index.frozen)
 	}
 
 	wantVersions := func(x *index, want int) {
@@ -156,11 +156,11 @@ func TestIndexIsCopiedOnlyIfBehind(t *testing.T) {
 	}
 
 	syncAll(a, b)
-	wantVersions(r.index, 2)
+	wantVersions(r.log.index, 2)
 
 	b.apply(files{"f": "four"})
 	syncAll(b)
-	check(t, r.update(t.Context()))
-	wantVersions(r.index, 4)
+	check(t, r.log.update(t.Context()))
+	wantVersions(r.log.index, 4)
 	wantVersions(a.db, 3)
 }

@@ -172,7 +172,7 @@ func IsEncrypted(ctx context.Context, relay client.Relay, stream string) (bool, 
 // They keep their paths. It skips the files that to already holds, so it also resumes. The failure
 // of a file is part of the result, which is valid after an error too. advance receives bytes.
 func (r *Reader) Extract(ctx context.Context, paths []string, to string, advance func(bytes int64)) (admin.ExtractedFolder, error) {
-	e := &extraction{source: &rewind{replica: r.log}, advance: advance, result: admin.ExtractedFolder{Dir: to}}
+	e := &extraction{source: &rewind{log: r.log}, advance: advance, result: admin.ExtractedFolder{Dir: to}}
 	heads, err := r.selectHeads(paths)
 	if err != nil {
 		return e.result, err

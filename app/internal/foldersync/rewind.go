@@ -12,14 +12,14 @@ import (
 
 // rewind is an earlier state of a part of a folder.
 type rewind struct {
-	*replica // a snapshot
-	*selection
-	options  Options
-	timeline *timeline
-	computer string // see [Options.Computer]
-	top      string // the path that is restored
-	isUndo   bool
-	movedTo  string // set if a move has ended the stream
+	log       *replica // a snapshot
+	selection *selection
+	options   Options
+	timeline  *timeline
+	computer  string // see [Options.Computer]
+	top       string // the path that is restored
+	isUndo    bool
+	movedTo   string // set if a move has ended the stream
 
 	expired  []string          // files that are not in wanted, because their content is gone
 	archive  *archive          // empty unless the log lacks a wanted version
@@ -35,7 +35,7 @@ func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error)
 	}
 
 	r := &rewind{
-		replica: log, options: o, computer: o.computer(), top: w.Path, isUndo: w.Undo > 0,
+		log: log, options: o, computer: o.computer(), top: w.Path, isUndo: w.Undo > 0,
 		expired: []string{}, archive: new(archive), archived: make(map[hash]*replica),
 	}
 	if err := r.find(ctx, w); err != nil {
@@ -45,10 +45,10 @@ func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error)
 }
 
 // Close closes the snapshot and the archive.
-func (r *rewind) Close() error { return errors.Join(r.archive.Close(), r.replica.Close()) }
+func (r *rewind) Close() error { return errors.Join(r.archive.Close(), r.log.Close()) }
 
 func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
-	err := r.update(ctx)
+	err := r.log.update(ctx)
 	if moved, ok := errors.AsType[*MovedError](err); ok {
 		r.movedTo = moved.Stream
 	} else if err != nil {
@@ -58,17 +58,17 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 	if r.timeline, err = r.readTimeline(w); err != nil {
 		return err
 	}
-	if r.selection, err = r.timeline.selectState(r.index, w); err != nil {
+	if r.selection, err = r.timeline.selectState(r.log.index, w); err != nil {
 		return err
 	}
 
-	for name, want := range r.wanted {
+	for name, want := range r.selection.wanted {
 		head := r.timeline.heads[name]
 		if want.Kind != kindNone && want.Privacy != private { // it may have become private since
-			if want.Privacy, err = privacyOf(r.index, head.record); err != nil {
+			if want.Privacy, err = privacyOf(r.log.index, head.record); err != nil {
 				return err
 			}
-			r.wanted[name] = want
+			r.selection.wanted[name] = want
 		}
 
 		if first := r.timeline.paths[name][0]; want.Vector == nil && first.hasAncestors() && head.Kind == kindFile {
@@ -88,39 +88,39 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 // readTimeline reads the part of the log that w depends on.
 func (r *rewind) readTimeline(w admin.Rewind) (*timeline, error) {
 	if w != (admin.Rewind{Path: w.Path, Version: w.Version}) {
-		return r.index.timeline()
+		return r.log.index.timeline()
 	}
 
 	// The contents of a directory decide whether a file can replace it.
-	hasChildren, err := r.index.hasChildren(w.Path)
+	hasChildren, err := r.log.index.hasChildren(w.Path)
 	if err != nil {
 		return nil, err
 	}
 	if hasChildren {
-		return r.index.timeline()
+		return r.log.index.timeline()
 	}
-	return r.index.fileTimeline(w.Path)
+	return r.log.index.fileTimeline(w.Path)
 }
 
 // findContent looks in the archive for the wanted versions that the log cannot deliver, and
 // expires those that it lacks too.
 func (r *rewind) findContent(ctx context.Context) error {
-	if r.index.format() == format1 { // nothing was ever removed
+	if r.log.index.format() == format1 { // nothing was ever removed
 		return nil
 	}
 
-	listed, err := r.listBlobs(ctx)
+	listed, err := r.log.listBlobs(ctx)
 	if err != nil {
 		return err
 	}
 
 	var missing []record
-	for name, want := range r.wanted {
+	for name, want := range r.selection.wanted {
 		if want.sameContent(r.timeline.heads[name].record) {
 			continue
 		}
 
-		exists, err := r.canRead(ctx, want)
+		exists, err := r.log.canRead(ctx, want)
 		if err != nil {
 			return err
 		}
@@ -132,7 +132,7 @@ func (r *rewind) findContent(ctx context.Context) error {
 		return nil
 	}
 
-	a, err := r.options.openArchive(ctx, r.replica, listed)
+	a, err := r.options.openArchive(ctx, r.log, listed)
 	if err != nil {
 		return err
 	}
@@ -154,14 +154,14 @@ func (r *rewind) findContent(ctx context.Context) error {
 
 func (r *rewind) expire(name string) {
 	r.expired = append(r.expired, name)
-	delete(r.wanted, name)
+	delete(r.selection.wanted, name)
 }
 
 // fill is like [replica.fill], but reads each version from the stream that holds it.
 func (r *rewind) fill(ctx context.Context, t *tree, staged []*stagedFile, advance func(bytes int64)) error {
 	bySource := make(map[*replica][]*stagedFile)
 	for _, s := range staged {
-		source := cmp.Or(r.archived[s.version.contentID()], r.replica)
+		source := cmp.Or(r.archived[s.version.contentID()], r.log)
 		bySource[source] = append(bySource[source], s)
 	}
 
@@ -180,7 +180,7 @@ func (r *rewind) keepsRules(name string) (bool, error) {
 	if !isIgnoreLike(name) || name == r.top || head.Kind != kindFile {
 		return false, nil
 	}
-	if r.wanted[name].Kind != kindFile {
+	if r.selection.wanted[name].Kind != kindFile {
 		return true, nil
 	}
 
@@ -188,7 +188,7 @@ func (r *rewind) keepsRules(name string) (bool, error) {
 		if b.lost[name] == nil || b.last.index < head.index {
 			continue
 		}
-		_, mass, err := b.massChange(r.index)
+		_, mass, err := b.massChange(r.log.index)
 		if mass || err != nil {
 			return false, err
 		}
@@ -198,7 +198,7 @@ func (r *rewind) keepsRules(name string) (bool, error) {
 
 // steps returns the versions that lead to the wanted state, with the deletions last.
 func (r *rewind) steps() ([]*step, error) {
-	t, err := openSynced(r.options.Data, r.options.Dir, r.index)
+	t, err := openSynced(r.options.Data, r.options.Dir, r.log.index)
 	if err != nil {
 		return nil, err
 	}
@@ -207,22 +207,22 @@ func (r *rewind) steps() ([]*step, error) {
 	if err := r.keepUnsynced(t); err != nil {
 		return nil, err
 	}
-	r.keepParents(r.timeline)
+	r.selection.keepParents(r.timeline)
 
 	// If a missing file cannot return, a later one may be all that is left of it.
 	deletes := !slices.ContainsFunc(r.expired, func(name string) bool { return r.timeline.heads[name].Kind != kindFile })
 
 	var steps, deletions []*step
-	for _, name := range slices.Sorted(maps.Keys(r.wanted)) {
+	for _, name := range slices.Sorted(maps.Keys(r.selection.wanted)) {
 		keeps, err := r.keepsRules(name)
 		if err != nil {
 			return nil, err
 		}
-		if keeps || r.kept[name] {
+		if keeps || r.selection.kept[name] {
 			continue
 		}
 
-		s := &step{record: r.wanted[name], previous: r.timeline.heads[name]}
+		s := &step{record: r.selection.wanted[name], previous: r.timeline.heads[name]}
 		if r.movedTo != "" {
 			if t.lacks(s) {
 				steps = append(steps, s)
@@ -238,7 +238,7 @@ func (r *rewind) steps() ([]*step, error) {
 		}
 
 		if s.matches(s.previous.record) && (s.Modified == s.previous.Modified || s.Modified == 0) {
-			f, err := r.index.file(name)
+			f, err := r.log.index.file(name)
 			if err != nil {
 				return nil, err
 			}
@@ -263,13 +263,13 @@ func (r *rewind) keepUnsynced(t *tree) error {
 		return nil
 	}
 
-	for name := range r.wanted {
-		f, err := r.index.file(name)
+	for name := range r.selection.wanted {
+		f, err := r.log.index.file(name)
 		if err != nil {
 			return err
 		}
 		if _, changed := t.unsynced(f); changed {
-			r.kept[name] = true
+			r.selection.kept[name] = true
 		}
 	}
 	return nil
@@ -302,8 +302,8 @@ func (r *rewind) plan(steps []*step) admin.RewindPlan {
 	plan := r.describe(steps)
 	plan.MovedTo = r.movedTo
 
-	for _, name := range slices.Sorted(maps.Keys(r.kept)) {
-		want, ok := r.wanted[name]
+	for _, name := range slices.Sorted(maps.Keys(r.selection.kept)) {
+		want, ok := r.selection.wanted[name]
 		s := &step{record: want, previous: r.timeline.heads[name]}
 		if ok && s.editsFile() && !s.sameContent(s.previous.record) {
 			plan.Kept = append(plan.Kept, name)
@@ -314,9 +314,9 @@ func (r *rewind) plan(steps []*step) admin.RewindPlan {
 	for _, s := range steps {
 		changed[s.Path] = true
 	}
-	for _, name := range r.later {
+	for _, name := range r.selection.later {
 		dropped := changed[name] && !r.isUndo
-		stays := r.isUndo && !changed[name] && !r.kept[name]
+		stays := r.isUndo && !changed[name] && !r.selection.kept[name]
 		if dropped || stays {
 			plan.Later = append(plan.Later, name)
 		}

@@ -50,7 +50,7 @@ func Rewind(ctx context.Context, o Options, w admin.Rewind, progress func(done, 
 	}
 
 	plan = r.plan(steps)
-	if err := r.log(ctx, steps); err != nil {
+	if err := r.logSteps(ctx, steps); err != nil {
 		return plan, err
 	}
 	if err := r.applyLocally(ctx, steps, progress); err != nil {
@@ -58,7 +58,7 @@ func Rewind(ctx context.Context, o Options, w admin.Rewind, progress func(done, 
 	}
 
 	for _, s := range steps {
-		if f, err := r.index.file(s.Path); err != nil || s.editsFile() && !f.head.Vector.includes(s.Vector) {
+		if f, err := r.log.index.file(s.Path); err != nil || s.editsFile() && !f.head.Vector.includes(s.Vector) {
 			return plan, errors.Join(fmt.Errorf("%s has changed during the restore; repeat it", s.Path), err)
 		}
 	}
@@ -91,12 +91,12 @@ func (r *rewind) uploadArchived(ctx context.Context, steps []*step, progress fun
 
 	complete = true
 	for source, versions := range bySource {
-		if err := r.uploadFrom(ctx, source, versions, progress); err != nil {
+		if err := r.log.uploadFrom(ctx, source, versions, progress); err != nil {
 			return false, err
 		}
 
 		for _, v := range versions {
-			exists, err := r.canRead(ctx, v)
+			exists, err := r.log.canRead(ctx, v)
 			if err != nil {
 				return false, err
 			}
@@ -109,14 +109,14 @@ func (r *rewind) uploadArchived(ctx context.Context, steps []*step, progress fun
 	return complete, nil
 }
 
-// log appends the steps. They come from a device of their own, so that they cannot be taken for
+// logSteps appends the steps. They come from a device of their own, so that they cannot be taken for
 // descendants of this computer's unsent versions.
-func (r *rewind) log(ctx context.Context, steps []*step) error {
+func (r *rewind) logSteps(ctx context.Context, steps []*step) error {
 	device := rand.Uint64() //nolint:gosec // unique, not secret
 	run := newRun()
 	now := time.Now().Unix()
 
-	entries := newEntryWriter(r.index.format())
+	entries := newEntryWriter(r.log.index.format())
 	for _, s := range steps {
 		s.Vector = successor(r.timeline.heads[s.Path].Vector, nil, device)
 		s.Previous = 0
@@ -128,10 +128,10 @@ func (r *rewind) log(ctx context.Context, steps []*step) error {
 		entries.addRecord(s.record)
 	}
 
-	if err := r.send(ctx, entries); err != nil {
+	if err := r.log.send(ctx, entries); err != nil {
 		return err
 	}
-	return r.update(ctx)
+	return r.log.update(ctx)
 }
 
 // applyLocally brings the logged steps into this computer's folder.
@@ -191,7 +191,7 @@ func (r *rewind) await(ctx context.Context, steps []*step, patience time.Duratio
 		before := len(left)
 		left = slices.DeleteFunc(left, func(s *step) bool {
 			f, err := x.file(s.Path)
-			return err == nil && f.hasApplied() && cursor.Seq >= r.newest
+			return err == nil && f.hasApplied() && cursor.Seq >= r.log.newest
 		})
 		progress(int64(len(steps)-len(left)), int64(len(steps)))
 

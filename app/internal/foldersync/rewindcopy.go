@@ -27,7 +27,7 @@ func CopyEarlier(ctx context.Context, o Options, w admin.Rewind, to string, prog
 		return plan, err
 	}
 
-	t, err := openTree(to, MaxFileSizeLimit, r.index.chunking)
+	t, err := openTree(to, MaxFileSizeLimit, r.log.index.chunking)
 	if err != nil {
 		return plan, err
 	}
@@ -58,7 +58,7 @@ func CopyEarlier(ctx context.Context, o Options, w admin.Rewind, to string, prog
 
 // copySteps returns the wanted versions with their paths in a copy, parents first.
 func (r *rewind) copySteps() (steps []*step) {
-	for name, version := range r.wanted {
+	for name, version := range r.selection.wanted {
 		version.Path = strings.TrimPrefix(name, r.top+"/")
 		if name == r.top {
 			version.Path = path.Base(name)
@@ -78,11 +78,11 @@ func (r *rewind) copyBatch(ctx context.Context, t *tree, steps []*step, advance 
 	var staged []*stagedFile
 	for _, s := range steps {
 		if s.Kind == kindDir {
-			report(s.record, t.mkdirAll(r.index, s.record))
+			report(s.record, t.mkdirAll(r.log.index, s.record))
 			continue
 		}
 
-		dirErr := t.mkdirAll(r.index, record{Path: path.Dir(s.Path)})
+		dirErr := t.mkdirAll(r.log.index, record{Path: path.Dir(s.Path)})
 		at, err := t.lookup(s.Path)
 		if err := cmp.Or(dirErr, err); err != nil {
 			report(s.record, err)

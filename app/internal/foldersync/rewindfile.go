@@ -22,17 +22,17 @@ func Restore(ctx context.Context, o Options, name string, number int) (kept stri
 	if len(r.expired) > 0 {
 		return "", fmt.Errorf("version %d of %s has expired or was purged: the relay no longer has its content", number, name)
 	}
-	return r.restore(ctx, r.wanted[name])
+	return r.restore(ctx, r.selection.wanted[name])
 }
 
 func (r *rewind) restore(ctx context.Context, version record) (kept string, err error) {
-	t, err := openSynced(r.options.Data, r.options.Dir, r.index)
+	t, err := openSynced(r.options.Data, r.options.Dir, r.log.index)
 	if err != nil {
 		return "", err
 	}
 	defer t.root.Close()
 
-	if err := t.mkdirAll(r.index, record{Path: path.Dir(version.Path)}); err != nil {
+	if err := t.mkdirAll(r.log.index, record{Path: path.Dir(version.Path)}); err != nil {
 		return "", err
 	}
 
@@ -40,7 +40,7 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 	if err != nil {
 		return "", err
 	}
-	restorable, err := r.isRestorable(ctx, l, version)
+	restorable, err := r.log.isRestorable(ctx, l, version)
 	if err != nil {
 		return "", err
 	}
