@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/remote"
 	"hearth/internal/admin"
 	"hearth/relay/console"
 )
@@ -66,5 +67,29 @@ func TestInvalidLimitIsRefused(t *testing.T) {
 	check(t, os.WriteFile(filepath.Join(data, trafficFile), []byte(`{"limit": -1}`), 0o600))
 	if _, err := Load(data); err == nil || !strings.Contains(err.Error(), "32 KiB") {
 		t.Errorf("got %v, want the lowest limit", err)
+	}
+}
+
+func TestMeteredOnlyAwayFromHome(t *testing.T) {
+	data := t.TempDir()
+	m, err := Load(data)
+	check(t, err)
+	defer m.Close()
+	f := m.newFolder(savedFolder{Dir: t.TempDir()})
+
+	for name, tt := range map[string]struct {
+		run        remote.RunFile
+		hold, want bool
+	}{
+		"away":       {run: remote.RunFile{Link: true}, hold: true, want: true},
+		"switch off": {run: remote.RunFile{Link: true}},
+		"at home":    {run: remote.RunFile{Link: true, Home: true}, hold: true},
+		"own relay":  {hold: true},
+	} {
+		check(t, tt.run.Write(data))
+		check(t, m.SetTraffic(admin.Traffic{HoldLarge: tt.hold}))
+		if got := f.options.Metered(); got != tt.want {
+			t.Errorf("%s: metered is %v", name, got)
+		}
 	}
 }
