@@ -19,7 +19,7 @@ type archive struct {
 
 // openArchive opens the archive of the folder whose replica is log. listed holds the relay's
 // blobs of that stream. The caller must call Close.
-func (o Options) openArchive(ctx context.Context, log *replica, listed map[client.BlobID]client.Blob) (*archive, error) {
+func openArchive(ctx context.Context, o Options, log *replica, listed map[client.BlobID]client.Blob) (*archive, error) {
 	state := StateDir(o.Data, o.Dir)
 	retired, err := log.index.anyRetired(listed)
 	if err != nil {

@@ -67,7 +67,7 @@ func OpenCleanup(ctx context.Context, o Options, owner Owner) (*Cleanup, error) 
 		return nil, err
 	}
 
-	if c.log, err = o.openSnapshot(ctx); err != nil {
+	if c.log, err = openSnapshot(ctx, o); err != nil {
 		return nil, errors.Join(err, c.lock.Unlock())
 	}
 	return c, nil

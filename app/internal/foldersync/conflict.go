@@ -83,7 +83,7 @@ func describeFile(x *index, t *tree, name string) (v console.FileVersion, isDir 
 // is set. It refuses to discard content that the relay cannot return. It works during a sync.
 func ResolveConflict(ctx context.Context, o Options, name string, keepCopy bool) error {
 	o = o.withDefaults()
-	r, err := o.openSnapshot(ctx)
+	r, err := openSnapshot(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func ResolveConflict(ctx context.Context, o Options, name string, keepCopy bool)
 		}
 	}
 
-	restorable, err := r.isRestorable(ctx, discarded, next)
+	restorable, err := isRestorable(ctx, r, discarded, next)
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func ResolveConflict(ctx context.Context, o Options, name string, keepCopy bool)
 
 // isRestorable reports whether the history can bring l back after next has replaced it. It fails
 // if a file cannot replace l.
-func (r *replica) isRestorable(ctx context.Context, l local, next record) (bool, error) {
+func isRestorable(ctx context.Context, r *replica, l local, next record) (bool, error) {
 	switch {
 	case l.collides:
 		return false, failFile(l.Path, errCollision)

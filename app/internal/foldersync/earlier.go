@@ -127,7 +127,7 @@ func saveKey(state, name string, stream *client.Stream, earlier string, key []by
 
 // withEarlier calls do with the folder's replica and its earlier streams.
 func withEarlier(ctx context.Context, o Options, do func(*replica, []earlierStream) error) error {
-	log, err := o.openReadOnly(ctx)
+	log, err := openReadOnly(ctx, o)
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func (e *extraction) run(ctx context.Context, heads []record) (err error) {
 		bytes = 0
 	}
 
-	e.tree.dateDirs(dirs)
+	dateDirs(e.tree, dirs)
 	return e.tree.syncDirs()
 }
 

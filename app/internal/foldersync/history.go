@@ -55,7 +55,7 @@ func History(data, dir, name string) (versions []Version, err error) {
 // stream from before a move, or in a retired blob. After an error, it may have more.
 func Recheck(ctx context.Context, o Options, name string, versions []Version) error {
 	o = o.withDefaults()
-	log, err := o.openReadOnly(ctx)
+	log, err := openReadOnly(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func Recheck(ctx context.Context, o Options, name string, versions []Version) er
 		return err
 	}
 
-	a, err := o.openArchive(ctx, log, listed)
+	a, err := openArchive(ctx, o, log, listed)
 	if err != nil {
 		return err
 	}
@@ -144,36 +144,4 @@ func openHistory(data, dir string) (*index, marker, error) {
 	}
 	x, err := openIndex(name)
 	return x, m, err
-}
-
-// fileHistory returns the history of a path, or nil if it has never been a file.
-func (t *timeline) fileHistory(name string) []*step {
-	if !slices.ContainsFunc(t.paths[name], func(s *step) bool { return s.Kind == kindFile }) {
-		return nil
-	}
-	return t.history(name)
-}
-
-func (s *step) version(number int, current bool) Version {
-	return Version{
-		Path: s.Path, Number: number, Time: time.Unix(s.Synced, 0), Computer: s.Computer,
-		Size: s.size(), Deleted: s.Kind != kindFile, Current: current,
-	}
-}
-
-// findVersion returns a version from the history of a file, with the file's path.
-func (t *timeline) findVersion(name string, number int) (record, error) {
-	history := t.fileHistory(name)
-	switch {
-	case history == nil && (name == "." || t.heads[name] != nil):
-		return record{}, fmt.Errorf("%s is a directory, which has no version numbers; use --as-of or --before", describePath(name))
-	case number < 1 || number > len(history):
-		return record{}, fmt.Errorf("%s has no version %d", name, number)
-	case history[number-1].Kind != kindFile:
-		return record{}, fmt.Errorf("version %d of %s is a deletion; choose another one", number, name)
-	}
-
-	version := history[number-1].record
-	version.Path = name
-	return version, nil
 }

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -98,3 +99,23 @@ func (x *index) hasChildren(name string) (found bool, err error) {
 	}, name+"/", name+"0") // '0' follows '/'
 	return found, err
 }
+
+// readTimeline reads the versions that satisfy an SQL condition.
+func (x *index) readTimeline(condition string, arg any) (*timeline, error) {
+	t := &timeline{paths: make(map[string][]*step), heads: make(map[string]*step)}
+	err := x.queryVersions(condition, arg, func(r record, seq uint64) error {
+		s := &step{record: r, seq: seq, index: -1, previous: cmp.Or(t.heads[r.Path], noStep)}
+		t.paths[r.Path] = append(t.paths[r.Path], s)
+		if r.Vector.after(s.previous.Vector) {
+			s.index = len(t.steps)
+			t.steps = append(t.steps, s)
+			t.heads[r.Path] = s
+		}
+		return nil
+	})
+
+	t.group()
+	return t, err
+}
+
+func (x *index) timeline() (*timeline, error) { return x.readTimeline("seq > ?", 0) }

@@ -8,8 +8,6 @@ import (
 
 // This file holds the part of the index that knows which content was purged.
 
-func (r record) purge() purge { return purge{Version: r.id(), Content: r.contentID(), Size: r.size()} }
-
 func (x *index) addPurge(p purge) error {
 	x.hasPurges = true
 	return x.exec(`INSERT INTO purges (size, version, content, logged) VALUES (?, ?, ?, 1)

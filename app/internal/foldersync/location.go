@@ -3,70 +3,12 @@ package foldersync
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
-	"time"
-
-	"hearth/relay/durable"
 )
-
-// pathsFile, in the state directory, holds the marker's [fingerprint], the folder's path and its
-// former paths. NULs separate them, because a path need not be text.
-const pathsFile = "paths"
-
-// Remembered describes a folder that has a state in a data folder.
-type Remembered struct {
-	Dir    string // empty if only an earlier release has synced it
-	Stream string
-
-	state       string
-	device      uint64
-	fingerprint string
-	former      []string
-}
-
-// List returns the folders that have a state in a data folder.
-func List(data string) (list []Remembered, err error) {
-	entries, err := os.ReadDir(filepath.Join(data, statesDir))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	for _, e := range entries {
-		if r := readRemembered(filepath.Join(data, statesDir, e.Name())); r.Dir != "" || r.Stream != "" {
-			list = append(list, r)
-		}
-	}
-	return list, err
-}
-
-// readRemembered leaves out what it cannot read. [Open] reports the errors.
-func readRemembered(state string) Remembered {
-	m, _ := readState(state)
-	r := Remembered{Stream: m.Stream, state: state, device: m.Device}
-
-	data, _ := durable.ReadFile(filepath.Join(state, pathsFile))
-	if fields := strings.Split(string(data), "\x00"); len(fields) >= 2 {
-		r.fingerprint, r.Dir, r.former = fields[0], fields[1], fields[2:]
-	}
-	return r
-}
-
-// record saves dir as the folder's path. This one write moves the state to a new path.
-func (r Remembered) record(dir string) error {
-	current := fingerprint(dir)
-	if r.Dir == dir && r.fingerprint == current {
-		return nil
-	}
-
-	former := slices.DeleteFunc(append(r.former, r.Dir), func(old string) bool { return old == "" || old == dir })
-	fields := append([]string{current, dir}, former...)
-	return durable.WriteFile(filepath.Join(r.state, pathsFile), []byte(strings.Join(fields, "\x00")))
-}
 
 // fingerprint returns a value that survives a rename of dir, but not a copy. It is empty if
 // the system has none.
@@ -131,13 +73,6 @@ func Rel(dir, name string) (rel string, ok bool) {
 	}
 }
 
-// hasLeft reports whether the folder's marker is gone from its path. If not, another folder with
-// that marker is a copy.
-func (r Remembered) hasLeft() bool {
-	m, err := readMarker(r.Dir)
-	return errors.Is(err, ErrMissing) || isGone(err) || err == nil && m.Device != r.device
-}
-
 // Follow returns the path at which the folder that was at dir has last been synced. It records
 // the path in a state that lacks it.
 func Follow(data, dir string) string {
@@ -155,52 +90,6 @@ func Follow(data, dir string) string {
 		}
 	}
 	return dir
-}
-
-// relocate records the folder's path.
-func (f *Folder) relocate() error {
-	dir := f.options.Dir
-	r := readRemembered(f.state)
-	renamed := r.fingerprint != "" && r.fingerprint == fingerprint(dir)
-	if r.Dir != "" && r.Dir != dir && !renamed {
-		if err := f.dropOutdatedBases(); err != nil {
-			return err
-		}
-	}
-	return r.record(dir)
-}
-
-// dropOutdatedBases treats missing and older files as in a join. A folder that
-// has not just been renamed may be an incomplete move, or a backup of a disk that is not mounted.
-func (f *Folder) dropOutdatedBases() error {
-	t, err := openTree(f.options.Dir, f.db.sizeLimit(), nil)
-	if err != nil {
-		return err
-	}
-	defer t.root.Close()
-
-	known, err := f.db.stamps(".")
-	if err != nil {
-		return err
-	}
-
-	var outdated []string
-	for name := range known {
-		file, err := f.db.file(name)
-		if err != nil {
-			return err
-		}
-
-		at, _ := t.lookup(name) // an unreadable path counts as missing
-		if at.info == nil || at.isFile() && time.Unix(0, file.base.Modified).Sub(at.info.ModTime()) > timestampTick {
-			outdated = append(outdated, name)
-		}
-	}
-
-	if err := f.db.rejoin(); err != nil {
-		return err
-	}
-	return f.db.dropBases(outdated)
 }
 
 // CheckNesting returns [ErrNested] if dir has no state yet and lies within or around a synced

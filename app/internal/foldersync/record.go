@@ -115,3 +115,5 @@ func (r record) sameContent(other record) bool {
 func (r record) matches(other record) bool {
 	return r.sameContent(other) && r.Executable == other.Executable
 }
+
+func (r record) purge() purge { return purge{Version: r.id(), Content: r.contentID(), Size: r.size()} }

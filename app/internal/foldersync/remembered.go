@@ -1,6 +1,76 @@
 package foldersync
 
-import "hearth/relay/protocol"
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"hearth/relay/durable"
+	"hearth/relay/protocol"
+)
+
+// pathsFile, in the state directory, holds the marker's [fingerprint], the folder's path and its
+// former paths. NULs separate them, because a path need not be text.
+const pathsFile = "paths"
+
+// Remembered describes a folder that has a state in a data folder.
+type Remembered struct {
+	Dir    string // empty if only an earlier release has synced it
+	Stream string
+
+	state       string
+	device      uint64
+	fingerprint string
+	former      []string
+}
+
+// List returns the folders that have a state in a data folder.
+func List(data string) (list []Remembered, err error) {
+	entries, err := os.ReadDir(filepath.Join(data, statesDir))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		if r := readRemembered(filepath.Join(data, statesDir, e.Name())); r.Dir != "" || r.Stream != "" {
+			list = append(list, r)
+		}
+	}
+	return list, err
+}
+
+// readRemembered leaves out what it cannot read. [Open] reports the errors.
+func readRemembered(state string) Remembered {
+	m, _ := readState(state)
+	r := Remembered{Stream: m.Stream, state: state, device: m.Device}
+
+	data, _ := durable.ReadFile(filepath.Join(state, pathsFile))
+	if fields := strings.Split(string(data), "\x00"); len(fields) >= 2 {
+		r.fingerprint, r.Dir, r.former = fields[0], fields[1], fields[2:]
+	}
+	return r
+}
+
+// record saves dir as the folder's path. This one write moves the state to a new path.
+func (r Remembered) record(dir string) error {
+	current := fingerprint(dir)
+	if r.Dir == dir && r.fingerprint == current {
+		return nil
+	}
+
+	former := slices.DeleteFunc(append(r.former, r.Dir), func(old string) bool { return old == "" || old == dir })
+	fields := append([]string{current, dir}, former...)
+	return durable.WriteFile(filepath.Join(r.state, pathsFile), []byte(strings.Join(fields, "\x00")))
+}
+
+// hasLeft reports whether the folder's marker is gone from its path. If not, another folder with
+// that marker is a copy.
+func (r Remembered) hasLeft() bool {
+	m, err := readMarker(r.Dir)
+	return errors.Is(err, ErrMissing) || isGone(err) || err == nil && m.Device != r.device
+}
 
 // StateDir returns the directory that holds the folder's state.
 func (r Remembered) StateDir() string { return r.state }

@@ -29,7 +29,7 @@ type rewind struct {
 // openRewind finds the state that w selects. The caller must call Close.
 func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error) {
 	o = o.withDefaults()
-	log, err := o.openFrozen(ctx)
+	log, err := openFrozen(ctx, o)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +132,7 @@ func (r *rewind) findContent(ctx context.Context) error {
 		return nil
 	}
 
-	a, err := r.options.openArchive(ctx, r.log, listed)
+	a, err := openArchive(ctx, r.options, r.log, listed)
 	if err != nil {
 		return err
 	}
@@ -224,7 +224,7 @@ func (r *rewind) steps() ([]*step, error) {
 
 		s := &step{record: r.selection.wanted[name], previous: r.timeline.heads[name]}
 		if r.movedTo != "" {
-			if t.lacks(s) {
+			if lacksFile(t, s) {
 				steps = append(steps, s)
 			}
 			continue
@@ -242,7 +242,7 @@ func (r *rewind) steps() ([]*step, error) {
 			if err != nil {
 				return nil, err
 			}
-			l, changed := t.unsynced(f)
+			l, changed := unsyncedEdit(t, f)
 			if !changed {
 				continue
 			}
@@ -268,16 +268,16 @@ func (r *rewind) keepUnsynced(t *tree) error {
 		if err != nil {
 			return err
 		}
-		if _, changed := t.unsynced(f); changed {
+		if _, changed := unsyncedEdit(t, f); changed {
 			r.selection.kept[name] = true
 		}
 	}
 	return nil
 }
 
-// lacks reports whether s is a file that the folder does not hold. It makes the local file the
+// lacksFile reports whether s is a file that the folder does not hold. It makes the local file the
 // predecessor of s.
-func (t *tree) lacks(s *step) bool {
+func lacksFile(t *tree, s *step) bool {
 	if s.Kind != kindFile {
 		return false
 	}
@@ -287,8 +287,8 @@ func (t *tree) lacks(s *step) bool {
 	return err != nil || !l.sameContent(s.record) // writing it reports the error
 }
 
-// unsynced reports whether a path whose head has been applied has lost that content since.
-func (t *tree) unsynced(f fileState) (l local, changed bool) {
+// unsyncedEdit reports whether a path whose head has been applied has lost that content since.
+func unsyncedEdit(t *tree, f fileState) (l local, changed bool) {
 	l, err := t.stat(f.head.Path)
 	if err != nil || !maps.Equal(f.base.Vector, f.head.Vector) || l.stamp != stampUnknown && l.stamp == f.stamp {
 		return l, false

@@ -52,7 +52,7 @@ func CopyEarlier(ctx context.Context, o Options, w admin.Rewind, to string, prog
 		}
 	}
 
-	t.dateDirs(steps)
+	dateDirs(t, steps)
 	return plan, cmp.Or(t.syncDirs(), failed)
 }
 
@@ -78,11 +78,11 @@ func (r *rewind) copyBatch(ctx context.Context, t *tree, steps []*step, advance 
 	var staged []*stagedFile
 	for _, s := range steps {
 		if s.Kind == kindDir {
-			report(s.record, t.mkdirAll(r.log.index, s.record))
+			report(s.record, mkdirAll(t, r.log.index, s.record))
 			continue
 		}
 
-		dirErr := t.mkdirAll(r.log.index, record{Path: path.Dir(s.Path)})
+		dirErr := mkdirAll(t, r.log.index, record{Path: path.Dir(s.Path)})
 		at, err := t.lookup(s.Path)
 		if err := cmp.Or(dirErr, err); err != nil {
 			report(s.record, err)
@@ -114,7 +114,7 @@ func (r *rewind) copyBatch(ctx context.Context, t *tree, steps []*step, advance 
 }
 
 // dateDirs sets the modification times of the directories among steps.
-func (t *tree) dateDirs(steps []*step) {
+func dateDirs(t *tree, steps []*step) {
 	for _, s := range steps {
 		if s.Kind == kindDir && s.Modified != 0 {
 			t.setModified(s.Path, s.Modified)

@@ -32,7 +32,7 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 	}
 	defer t.root.Close()
 
-	if err := t.mkdirAll(r.log.index, record{Path: path.Dir(version.Path)}); err != nil {
+	if err := mkdirAll(t, r.log.index, record{Path: path.Dir(version.Path)}); err != nil {
 		return "", err
 	}
 
@@ -40,7 +40,7 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 	if err != nil {
 		return "", err
 	}
-	restorable, err := r.log.isRestorable(ctx, l, version)
+	restorable, err := isRestorable(ctx, r.log, l, version)
 	if err != nil {
 		return "", err
 	}
@@ -74,12 +74,12 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 }
 
 // mkdirAll creates a directory and its parents. It fails if a file is in the way.
-func (t *tree) mkdirAll(x *index, dir record) error {
+func mkdirAll(t *tree, x *index, dir record) error {
 	name := dir.Path
 	if d, err := t.directory(name); d != nil || err != nil {
 		return err
 	}
-	if err := t.mkdirAll(x, record{Path: path.Dir(name)}); err != nil {
+	if err := mkdirAll(t, x, record{Path: path.Dir(name)}); err != nil {
 		return err
 	}
 	l, err := t.read(name)

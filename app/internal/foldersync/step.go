@@ -1,5 +1,7 @@
 package foldersync
 
+import "time"
+
 // isApartFrom reports whether a pause or a new start of the sync lies between an earlier step and s.
 func (s *step) isApartFrom(earlier *step) bool {
 	return s.Synced-earlier.Synced > changePause || s.Run != earlier.Run
@@ -23,4 +25,11 @@ func (s *step) last(earlier func(*step) bool, followRenames bool) *step {
 		}
 	}
 	return found
+}
+
+func (s *step) version(number int, current bool) Version {
+	return Version{
+		Path: s.Path, Number: number, Time: time.Unix(s.Synced, 0), Computer: s.Computer,
+		Size: s.size(), Deleted: s.Kind != kindFile, Current: current,
+	}
 }

@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -67,26 +68,6 @@ func (s *step) addsContent() bool {
 
 // noStep precedes the first version of each path.
 var noStep = &step{index: -1}
-
-// readTimeline reads the versions that satisfy an SQL condition.
-func (x *index) readTimeline(condition string, arg any) (*timeline, error) {
-	t := &timeline{paths: make(map[string][]*step), heads: make(map[string]*step)}
-	err := x.queryVersions(condition, arg, func(r record, seq uint64) error {
-		s := &step{record: r, seq: seq, index: -1, previous: cmp.Or(t.heads[r.Path], noStep)}
-		t.paths[r.Path] = append(t.paths[r.Path], s)
-		if r.Vector.after(s.previous.Vector) {
-			s.index = len(t.steps)
-			t.steps = append(t.steps, s)
-			t.heads[r.Path] = s
-		}
-		return nil
-	})
-
-	t.group()
-	return t, err
-}
-
-func (x *index) timeline() (*timeline, error) { return x.readTimeline("seq > ?", 0) }
 
 // group forms the changes. Those of different authors can overlap.
 func (t *timeline) group() {
@@ -294,4 +275,29 @@ func summarize(steps []*step, numbers map[*step]int) admin.Edits {
 
 	slices.SortFunc(e.Files, func(a, b admin.Edit) int { return strings.Compare(a.Path, b.Path) })
 	return e
+}
+
+// fileHistory returns the history of a path, or nil if it has never been a file.
+func (t *timeline) fileHistory(name string) []*step {
+	if !slices.ContainsFunc(t.paths[name], func(s *step) bool { return s.Kind == kindFile }) {
+		return nil
+	}
+	return t.history(name)
+}
+
+// findVersion returns a version from the history of a file, with the file's path.
+func (t *timeline) findVersion(name string, number int) (record, error) {
+	history := t.fileHistory(name)
+	switch {
+	case history == nil && (name == "." || t.heads[name] != nil):
+		return record{}, fmt.Errorf("%s is a directory, which has no version numbers; use --as-of or --before", describePath(name))
+	case number < 1 || number > len(history):
+		return record{}, fmt.Errorf("%s has no version %d", name, number)
+	case history[number-1].Kind != kindFile:
+		return record{}, fmt.Errorf("version %d of %s is a deletion; choose another one", number, name)
+	}
+
+	version := history[number-1].record
+	version.Path = name
+	return version, nil
 }

@@ -8,8 +8,8 @@ import (
 
 // openSnapshot returns an up-to-date replica that never writes to the folder's index, so that
 // a sync can run beside it. It copies the index only if it has to write. The caller must call Close.
-func (o Options) openSnapshot(ctx context.Context) (*replica, error) {
-	r, err := o.openFrozen(ctx)
+func openSnapshot(ctx context.Context, o Options) (*replica, error) {
+	r, err := openFrozen(ctx, o)
 	if err != nil {
 		return nil, err
 	}
@@ -21,8 +21,8 @@ func (o Options) openSnapshot(ctx context.Context) (*replica, error) {
 }
 
 // openFrozen is like openSnapshot, but does not pull.
-func (o Options) openFrozen(ctx context.Context) (*replica, error) {
-	r, err := o.openReadOnly(ctx)
+func openFrozen(ctx context.Context, o Options) (*replica, error) {
+	r, err := openReadOnly(ctx, o)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func (o Options) openFrozen(ctx context.Context) (*replica, error) {
 
 // openReadOnly returns a replica with the folder's own index, into which it must not pull. The
 // caller must call Close.
-func (o Options) openReadOnly(ctx context.Context) (*replica, error) {
+func openReadOnly(ctx context.Context, o Options) (*replica, error) {
 	x, m, err := openHistory(o.Data, o.Dir)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,49 @@
+package foldersync
+
+import "time"
+
+// relocate records the folder's path.
+func (f *Folder) relocate() error {
+	dir := f.options.Dir
+	r := readRemembered(f.state)
+	renamed := r.fingerprint != "" && r.fingerprint == fingerprint(dir)
+	if r.Dir != "" && r.Dir != dir && !renamed {
+		if err := f.dropOutdatedBases(); err != nil {
+			return err
+		}
+	}
+	return r.record(dir)
+}
+
+// dropOutdatedBases treats missing and older files as in a join. A folder that
+// has not just been renamed may be an incomplete move, or a backup of a disk that is not mounted.
+func (f *Folder) dropOutdatedBases() error {
+	t, err := openTree(f.options.Dir, f.db.sizeLimit(), nil)
+	if err != nil {
+		return err
+	}
+	defer t.root.Close()
+
+	known, err := f.db.stamps(".")
+	if err != nil {
+		return err
+	}
+
+	var outdated []string
+	for name := range known {
+		file, err := f.db.file(name)
+		if err != nil {
+			return err
+		}
+
+		at, _ := t.lookup(name) // an unreadable path counts as missing
+		if at.info == nil || at.isFile() && time.Unix(0, file.base.Modified).Sub(at.info.ModTime()) > timestampTick {
+			outdated = append(outdated, name)
+		}
+	}
+
+	if err := f.db.rejoin(); err != nil {
+		return err
+	}
+	return f.db.dropBases(outdated)
+}
