@@ -1,6 +1,43 @@
 package foldersync
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
+
+// step is a version in a timeline.
+type step struct {
+	record
+	seq      uint64
+	index    int   // in timeline.steps, or -1 if it lost a race
+	previous *step // the head that it replaced; never nil
+	from     *step // the version that it continues under a new name
+	renamed  bool  // it deletes the former name of another step
+	change   *change
+}
+
+// noStep precedes the first version of each path.
+var noStep = &step{index: -1}
+
+// device returns the device that made s: the one whose counter it has raised, and of several the
+// last. A counter follows the clock.
+func (s *step) device() (device uint64) {
+	var newest uint64
+	for d, counter := range s.Vector {
+		if counter > s.previous.Vector[d] && cmp.Or(cmp.Compare(counter, newest), cmp.Compare(d, device)) > 0 {
+			device = d
+			newest = counter
+		}
+	}
+	return device
+}
+
+func (s *step) editsFile() bool { return s.Kind == kindFile || s.previous.Kind == kindFile }
+
+// addsContent reports whether s can be the second half of a rename.
+func (s *step) addsContent() bool {
+	return s.index >= 0 && len(s.Chunks) > 0 && s.previous.Kind != kindFile
+}
 
 // isApartFrom reports whether a pause or a new start of the sync lies between an earlier step and s.
 func (s *step) isApartFrom(earlier *step) bool {
