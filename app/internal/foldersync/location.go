@@ -38,7 +38,10 @@ func StateDir(data, dir string) string {
 	for _, r := range list {
 		// The marker is compared first, because another folder's path may be on a share that hangs.
 		sameMarker := r.Dir != "" && found.Device != 0 && r.device == found.Device
-		if unused.Stream == "" && sameMarker && (r.hasLeft() || sameDir(r.Dir, dir)) {
+		if unused.Stream != "" || !sameMarker {
+			continue
+		}
+		if r.hasLeft() || sameDir(r.Dir, dir) {
 			return r.state
 		}
 	}

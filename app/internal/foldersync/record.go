@@ -57,9 +57,13 @@ func decodeRecord(data []byte, f format, list func(hash) []chunk) (r record, err
 	}
 	r.Lists = nil
 
-	invalidChunk := func(c chunk) bool { return c.Size == 0 || c.Size > maxChunk2 || f == format1 && c.Size > maxChunk1 }
-	if r.Kind > kindDir || !r.Vector.after(nil) || slices.ContainsFunc(r.Chunks, invalidChunk) ||
-		r.Kind != kindFile && (len(r.Chunks) > 0 || r.Executable) {
+	invalidChunk := func(c chunk) bool {
+		tooLarge := c.Size > maxChunk2 || f == format1 && c.Size > maxChunk1
+		return c.Size == 0 || tooLarge
+	}
+	hasFileFields := len(r.Chunks) > 0 || r.Executable
+	invalidKind := r.Kind > kindDir || r.Kind != kindFile && hasFileFields
+	if invalidKind || !r.Vector.after(nil) || slices.ContainsFunc(r.Chunks, invalidChunk) {
 		return r, errInvalidVersion
 	}
 	return r, checkPath(r.Path)
@@ -101,7 +105,8 @@ func (r record) hasAncestors() bool { return r.Previous != 0 || len(r.Vector) > 
 
 // replacesLost reports whether r has replaced the content of file while the relay could not return it.
 func (r record) replacesLost(file record) bool {
-	return r.Lost != nil && !r.Restored && file.Kind == kindFile && *r.Lost == file.contentID()
+	namesLoss := r.Lost != nil && !r.Restored
+	return namesLoss && file.Kind == kindFile && *r.Lost == file.contentID()
 }
 
 // hasOldChunks reports whether the chunker of format 2 would split the content differently.

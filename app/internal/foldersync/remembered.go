@@ -69,7 +69,8 @@ func (r Remembered) record(dir string) error {
 // that marker is a copy.
 func (r Remembered) hasLeft() bool {
 	m, err := readMarker(r.Dir)
-	return errors.Is(err, ErrMissing) || isGone(err) || err == nil && m.Device != r.device
+	replaced := err == nil && m.Device != r.device
+	return errors.Is(err, ErrMissing) || isGone(err) || replaced
 }
 
 // StateDir returns the directory that holds the folder's state.

@@ -290,9 +290,11 @@ func lacksFile(t *tree, s *step) bool {
 // unsyncedEdit reports whether a path whose head has been applied has lost that content since.
 func unsyncedEdit(t *tree, f fileState) (l local, changed bool) {
 	l, err := t.stat(f.head.Path)
-	if err != nil || !maps.Equal(f.base.Vector, f.head.Vector) || l.stamp != stampUnknown && l.stamp == f.stamp {
+	untouched := l.stamp != stampUnknown && l.stamp == f.stamp
+	if err != nil || !maps.Equal(f.base.Vector, f.head.Vector) || untouched {
 		return l, false
 	}
+
 	l.Chunks, err = t.split(l, nil)
 	return l, err == nil && !l.sameContent(f.head)
 }

@@ -34,7 +34,9 @@ func CopyEarlier(ctx context.Context, o Options, w admin.Rewind, to string, prog
 	defer t.root.Close()
 
 	for _, s := range steps {
-		if at, _ := t.lookup(s.Path); at.collides || at.info != nil && (s.Kind == kindFile || !at.info.IsDir()) {
+		at, _ := t.lookup(s.Path) // writing reports the error
+		taken := at.info != nil && (s.Kind == kindFile || !at.info.IsDir())
+		if at.collides || taken {
 			return plan, fmt.Errorf("%s already exists in %s; choose an empty directory", s.Path, to)
 		}
 	}

@@ -108,7 +108,8 @@ func pairRenames(steps []*step) {
 		}
 
 		for _, s := range steps {
-			if len(deleted) == 0 || s.Kind != kindFile || s.previous.Kind == kindFile || s.from != nil {
+			createsFile := s.Kind == kindFile && s.previous.Kind != kindFile
+			if len(deleted) == 0 || !createsFile || s.from != nil {
 				continue
 			}
 			if k := (key{s.contentID(), name(s.Path)}); len(deleted[k]) > 0 {

@@ -201,7 +201,8 @@ func (t *tree) rename(from, to string) error {
 func (t *tree) conflictCopy(r record) (local, error) {
 	for n := 1; ; n++ {
 		l, err := t.read(conflictName(r, n))
-		if err != nil || l.Kind == kindNone && !l.collides || l.sameContent(r) {
+		unused := l.Kind == kindNone && !l.collides
+		if err != nil || unused || l.sameContent(r) {
 			return l, err
 		}
 	}
