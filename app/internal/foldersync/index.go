@@ -67,7 +67,7 @@ func openIndex(name string) (*index, error) {
 func (x *index) prepare() error {
 	err := errors.Join(
 		x.exec("PRAGMA synchronous = FULL"),
-		x.exec("PRAGMA fullfsync = ON"), // on macOS, only this flushes the drive's cache
+		x.exec("PRAGMA fullfsync = ON"),     // on macOS, only this flushes the drive's cache
 		x.exec("PRAGMA cache_size = -8192"), // KiB; holds the chunks of 100,000 files
 	)
 	if err != nil {
