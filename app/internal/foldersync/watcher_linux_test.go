@@ -14,7 +14,7 @@ import (
 )
 
 // watchLocal returns a watcher of dir, and a function that runs its check after some minutes.
-func watchLocal(t *testing.T, dir string) (*watcher, func(minutes time.Duration)) {
+func watchLocal(t *testing.T, dir string) (*watcher, func(minutes int)) {
 	checks := make(chan time.Time)
 	w := startWatcher(dir, "linux", checks)
 	t.Cleanup(w.close)
@@ -23,8 +23,8 @@ func watchLocal(t *testing.T, dir string) (*watcher, func(minutes time.Duration)
 	}
 
 	now := time.Now()
-	return w, func(minutes time.Duration) {
-		now = now.Add(minutes * time.Minute)
+	return w, func(minutes int) {
+		now = now.Add(time.Duration(minutes) * time.Minute)
 		checks <- now
 	}
 }
