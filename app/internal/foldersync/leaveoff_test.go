@@ -102,7 +102,7 @@ func TestLeaveOffKeepsWhatTheRelayLacks(t *testing.T) {
 }
 
 func TestLeaveOffWithReadOnlyKey(t *testing.T) {
-	inBothFormats(t, func(t *testing.T, w *world) {
+	inBothFormats(t, func(_ *testing.T, w *world) {
 		_, b := w.pair(files{"V/old": "1", "V/edited": "2"})
 		b.readOnly.Store(true)
 		b.apply(files{"V/edited": "3"})

@@ -36,7 +36,7 @@ func filterRules(text string, drop func(leftOffRule) bool) string {
 		}
 
 		match := literalRule.FindStringSubmatch(strings.TrimRight(line, " \n"))
-		if match == nil || !drop(leftOffRule{dir: escapedRune.ReplaceAllString(match[1], "$1"), generated: comment != ""}) {
+		if len(match) == 0 || !drop(leftOffRule{dir: escapedRune.ReplaceAllString(match[1], "$1"), generated: comment != ""}) {
 			kept.WriteString(comment + line)
 		}
 		comment = ""
