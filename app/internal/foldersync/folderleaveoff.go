@@ -139,7 +139,10 @@ func (f *Folder) findDirectory(ctx context.Context, dir string, at location) (fi
 		state, err = f.db.file(dir)
 	}
 
-	isDir := at.info == nil && state.head.Kind == kindDir || at.info != nil && at.info.IsDir()
+	isDir := state.head.Kind == kindDir
+	if at.info != nil {
+		isDir = at.info.IsDir()
+	}
 	if err == nil && !isDir {
 		err = fmt.Errorf("the folder has no directory %q", dir)
 	}
