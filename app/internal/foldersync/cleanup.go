@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -299,6 +300,7 @@ func (c *Cleanup) repack(ctx context.Context, d *decision, blobs []announcement)
 	}
 
 	c.crashPoint()
+	c.log.line = newLine(math.MaxInt64) // full blobs, whatever the speed
 	p := newPacker(c.log, blobSize)
 	defer p.wait()
 	err = c.log.fetch(ctx, hashes, func(h hash, data []byte) error {

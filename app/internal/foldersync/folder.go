@@ -294,6 +294,7 @@ func (f *Folder) newReplica() *replica {
 		r = f.previewed
 	}
 	f.previewed = nil
+	r.line = lineTo(f.relay.URL)
 	r.damaged = f.damagedBlobs
 	r.onPull = func() { f.progress.report(Syncing) }
 	r.onForeign = func() { f.foreign = time.Now() }

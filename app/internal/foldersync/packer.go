@@ -3,41 +3,53 @@ package foldersync
 import (
 	"cmp"
 	"context"
-	"slices"
+	"errors"
+	"time"
+
+	"hearth/relay/client"
 )
 
 const (
-	blobSize  = 8 << 20 // bytes at which a blob is full
+	blobSize  = 8 << 20 // bytes at which a blob is full, on a fast line
 	maxPieces = 10_000  // in a blob, so that its announcement fits in an entry
 	maxPuts   = 3       // concurrent requests
 
-	// announceAfter is the number of stored blobs that are announced without waiting for
-	// their versions. An interrupted upload resumes from there.
-	announceAfter = 4
+	// Stored blobs are announced without waiting for their versions, once there are
+	// announceBlobs or after announceDelay. An interrupted upload resumes from there.
+	announceBlobs = 4
+	announceDelay = time.Second
 )
 
 // packer seals chunks into blobs, and stores them while it fills the next one.
 type packer struct {
-	replica *replica
-	size    int           // at which a blob is full
-	chunks  map[hash]bool // added, and not in a blob that failed
-	err     error         // the first failure
+	replica  *replica
+	size     int64             // at which a blob is full, unless the line is too slow
+	onStored func(bytes int64) // receives the size of the content in each blob, on any goroutine
+	chunks   map[hash]bool     // added, and not in a blob that failed
+	err      error             // the first failure
 
-	blob    packedBlob // being filled
-	running int
-	results chan packedBlob
-	spare   []byte         // a buffer to reuse
-	stored  []announcement // not yet announced
+	blob      packedBlob // being filled
+	running   int
+	results   chan packedBlob
+	stored    []announcement // not yet announced
+	announced time.Time
 }
 
 type packedBlob struct {
-	announcement
-	data []byte
-	err  error
+	announcement announcement
+	data         []byte
+	buffer       *buffer // holds data, unless that is small
+	size         int64   // at which it is full
+	content      int64   // bytes before compression
+	err          error
 }
 
-func newPacker(r *replica, size int) *packer {
-	return &packer{replica: r, size: size, chunks: make(map[hash]bool), results: make(chan packedBlob, maxPuts)}
+// newPacker returns a packer. The caller must call wait.
+func newPacker(r *replica, size int64) *packer {
+	return &packer{
+		replica: r, size: size, onStored: func(int64) {}, chunks: make(map[hash]bool),
+		results: make(chan packedBlob, maxPuts), announced: time.Now(),
+	}
 }
 
 // add packs a chunk. It fails once any blob has failed.
@@ -46,38 +58,67 @@ func (p *packer) add(ctx context.Context, h hash, data []byte) error {
 		return p.err
 	}
 
+	if p.err = p.grow(ctx, len(data)); p.err != nil {
+		return p.err
+	}
+
 	b := &p.blob
 	start := len(b.data)
-	if start+len(data) > minChunk2 { // avoids growing a large blob in steps
-		b.data = slices.Grow(b.data, p.size+maxChunk2-start)
-	}
 	b.data = p.replica.stream.SealPiece(b.data, data, h[:])
-	b.Pieces = append(b.Pieces, piece{Hash: h, Length: uint32(len(b.data) - start)})
+	b.content += int64(len(data))
+	b.announcement.Pieces = append(b.announcement.Pieces, piece{Hash: h, Length: uint32(len(b.data) - start)})
 	p.chunks[h] = true
 
-	if len(b.data) >= p.size || len(b.Pieces) == maxPieces {
+	if int64(len(b.data)) >= b.size || len(b.announcement.Pieces) == maxPieces {
 		p.put(ctx)
 	}
 
-	if len(p.stored) >= announceAfter && p.err == nil {
+	due := len(p.stored) >= announceBlobs || len(p.stored) > 0 && time.Since(p.announced) >= announceDelay
+	if due && p.err == nil {
 		p.err = p.announce(ctx)
 	}
 	return p.err
 }
 
+// grow prepares the blob for n more bytes. A small blob waits for no memory.
+func (p *packer) grow(ctx context.Context, n int) (err error) {
+	b := &p.blob
+	up := p.replica.line.up
+	if b.size == 0 {
+		b.size = min(p.size, up.requestSize())
+	}
+	if b.buffer != nil || len(b.data)+n <= smallUpload {
+		return nil
+	}
+
+	const overhead = 1 << 10 // more than that of a piece
+	if b.buffer, err = up.take(ctx, b.size+maxChunk2+overhead, true); err != nil {
+		return err
+	}
+	b.data = append(b.buffer.data, b.data...)
+	return nil
+}
+
 // put starts storing the current blob.
 func (p *packer) put(ctx context.Context) {
-	if p.running == maxPuts {
+	for p.running == maxPuts || len(p.results) > 0 {
 		p.collect()
 	}
 
 	b := p.blob
-	p.blob = packedBlob{data: p.spare}
-	p.spare = nil
+	p.blob = packedBlob{}
 	p.running++
 	go func() {
-		b.ID, b.err = p.replica.stream.PutBlob(ctx, b.data)
-		p.results <- b
+		r := p.replica
+		b.err = r.request(ctx, r.line.up, int64(len(b.data)), func() (err error) {
+			b.announcement.ID, err = r.stream.PutBlob(ctx, b.data)
+			return err
+		})
+		r.line.up.release(b.buffer)
+		if b.err == nil {
+			p.onStored(b.content)
+		}
+		p.results <- packedBlob{announcement: b.announcement, err: b.err}
 	}()
 }
 
@@ -85,20 +126,27 @@ func (p *packer) put(ctx context.Context) {
 func (p *packer) collect() {
 	b := <-p.results
 	p.running--
-	p.spare = b.data[:0]
 	if b.err == nil {
 		p.stored = append(p.stored, b.announcement)
 		return
 	}
 
 	p.err = cmp.Or(p.err, b.err)
-	for _, failed := range b.Pieces {
+	p.forget(b)
+}
+
+func (p *packer) forget(b packedBlob) {
+	for _, failed := range b.announcement.Pieces {
 		delete(p.chunks, failed.Hash)
 	}
 }
 
-// wait waits for all puts, and returns the blobs that the caller must announce.
+// wait drops the current blob, waits for all puts, and returns the blobs that the caller must announce.
 func (p *packer) wait() []announcement {
+	p.forget(p.blob)
+	p.replica.line.up.release(p.blob.buffer)
+	p.blob = packedBlob{}
+
 	for p.running > 0 {
 		p.collect()
 	}
@@ -109,7 +157,7 @@ func (p *packer) wait() []announcement {
 
 // flush is like wait, but first stores the current blob. The caller must check p.err.
 func (p *packer) flush(ctx context.Context) []announcement {
-	if len(p.blob.Pieces) > 0 {
+	if len(p.blob.announcement.Pieces) > 0 {
 		p.put(ctx)
 	}
 	return p.wait()
@@ -119,7 +167,13 @@ func (p *packer) announce(ctx context.Context) error {
 	w := newEntryWriter(format2)
 	w.addBlobs(p.stored)
 	p.stored = nil
-	return p.replica.send(ctx, w)
+	p.announced = time.Now()
+
+	err := p.replica.send(ctx, w)
+	if errors.Is(err, client.ErrUnavailable) && p.replica.patience > 0 { // the client's queue keeps them
+		return nil
+	}
+	return err
 }
 
 // finish stores and announces all chunks.

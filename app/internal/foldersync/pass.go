@@ -70,6 +70,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	defer t.root.Close()
 
 	r := p.newRound(t, before)
+	defer p.uploads.packer.wait()
 	if err := p.prepare(ctx, t); err != nil {
 		return false, err
 	}

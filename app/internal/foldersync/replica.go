@@ -5,14 +5,19 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"hearth/relay/client"
 )
+
+// requestRetry is the pause between the attempts of a request.
+const requestRetry = time.Second
 
 // replica is a stream together with the index of its log.
 type replica struct {
 	index   *index
 	stream  *client.Stream
+	line    *line
 	retired map[hash][]place // pieces of retired blobs that the relay still has; nil in a sync
 	invalid map[string]error // problems with entries
 	cache   chunkCache
@@ -24,6 +29,10 @@ type replica struct {
 	lost    map[client.BlobID]bool // not read at all
 	corrupt map[place]bool         // pieces that are not read again
 
+	// Set in the background: requests wait for their window, and for the end of a short outage.
+	queued   bool
+	patience time.Duration
+
 	evidence evidence // see custodyOf
 
 	onForeign func() // is called when a pull skips entries that a writer without the key has added
@@ -31,10 +40,27 @@ type replica struct {
 
 func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
-		index: x, stream: stream, invalid: make(map[string]error), evidence: newEvidence(),
+		index: x, stream: stream, line: newLine(minWindow), invalid: make(map[string]error), evidence: newEvidence(),
 		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
 		onPull: func() {}, onForeign: func() {},
 	}
+}
+
+// request runs one put or read of n bytes. It repeats it during an outage, at first without a pause.
+func (r *replica) request(ctx context.Context, w *window, n int64, request func() error) error {
+	err := w.run(ctx, n, r.queued, request)
+	start := time.Now()
+	for errors.Is(err, client.ErrUnavailable) && time.Since(start) < r.patience {
+		err = w.run(ctx, n, r.queued, request)
+		if errors.Is(err, client.ErrUnavailable) {
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-time.After(requestRetry):
+			}
+		}
+	}
+	return err
 }
 
 // locate returns a place of a chunk in a blob without known damage.

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	spanSize = 4 << 20 // bytes that one request reads, unless a piece is larger
+	spanSize = 4 << 20 // bytes that one request reads on a fast line
 	maxReads = 4       // concurrent requests
 )
 
@@ -23,9 +23,11 @@ type span struct {
 	pieces  []piece
 	damaged bool // the blob is known to be
 
-	done chan struct{} // closed when data and err are set
-	data [][]byte      // by piece; nil for a corrupt one
-	err  error
+	buffer  *buffer       // nil if it is small
+	entered chan struct{} // closed when the request is sent
+	done    chan struct{} // closed when data and err are set
+	data    [][]byte      // by piece; nil for a corrupt one
+	err     error
 }
 
 // fetch downloads and verifies chunks, each once and in any order. It also tries the pieces
@@ -48,7 +50,8 @@ func (r *replica) fetch(ctx context.Context, hashes []hash, deliver func(hash, [
 	return nil
 }
 
-// planSpans groups chunks by their blob or entry, in the order of first use.
+// planSpans returns a span for each chunk. They are sorted by their blob or entry, in the order
+// of first use.
 func (r *replica) planSpans(hashes []hash) ([]*span, error) {
 	var singles []*span
 	rank := make(map[place]int)
@@ -68,75 +71,150 @@ func (r *replica) planSpans(hashes []hash) ([]*span, error) {
 	slices.SortStableFunc(singles, func(a, b *span) int {
 		return cmp.Or(cmp.Compare(rank[container(a)], rank[container(b)]), cmp.Compare(a.at.offset, b.at.offset))
 	})
+	return singles, nil
+}
 
-	var spans []*span
-	var last *span
-	for _, s := range singles {
-		if last != nil && container(last) == container(s) && last.at.offset+last.at.length == s.at.offset && last.at.length+s.at.length <= spanSize {
-			last.at.length += s.at.length
-			last.pieces = append(last.pieces, s.pieces...)
-		} else {
-			last = s
-			spans = append(spans, s)
+// countAdjacent returns the number of leading spans that one request of up to limit bytes can
+// read, at least one, and their length.
+func countAdjacent(spans []*span, limit int64) (n int, length int64) {
+	first := spans[0].at
+	for _, s := range spans {
+		follows := s.at.blob == first.blob && s.at.offset == first.offset+length
+		if n > 0 && (!follows || length+s.at.length > limit) {
+			break
+		}
+		n++
+		length += s.at.length
+	}
+	return n, length
+}
+
+// takeSpan joins the leading spans, and returns the rest. Without wait, it returns no span while
+// the line's memory is in use.
+func (r *replica) takeSpan(ctx context.Context, spans []*span, wait bool) (s *span, rest []*span, err error) {
+	limit := r.line.down.requestSize()
+	n, length := countAdjacent(spans, limit)
+	s = spans[0]
+	if length > smallUpload {
+		s.buffer, err = r.line.down.take(ctx, max(length, limit), wait) // equal sizes can be reused
+		if s.buffer == nil {
+			return nil, spans, err
 		}
 	}
-	return spans, nil
+
+	s.at.length = length
+	for _, next := range spans[1:n] {
+		s.pieces = append(s.pieces, next.pieces...)
+	}
+	return s, spans[n:], nil
 }
 
 // readSpans delivers spans in order, while it reads the next ones. It notes the missing blobs
 // and the corrupt pieces, and returns their chunks.
 func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(hash, []byte) error) (failed []hash, err error) {
-	var group sync.WaitGroup
-	defer group.Wait()
+	var started []*span
+	release := func() {
+		<-started[0].done
+		r.line.down.release(started[0].buffer)
+		started[0].buffer = nil
+		started[0].data = nil
+		started = started[1:]
+	}
+
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
-	var buffers [maxReads][]byte
-	started := 0
-	for i, s := range spans {
-		for ; started < min(i+maxReads, len(spans)); started++ {
-			next := spans[started]
-			buffer := &buffers[started%maxReads]
-			next.done = make(chan struct{})
-			group.Go(func() {
-				defer close(next.done)
-				next.err = r.readSpan(ctx, next, buffer)
-			})
+	defer func() {
+		cancel()
+		for len(started) > 0 {
+			release()
 		}
+	}()
 
-		<-s.done
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-
-		if errors.Is(s.err, client.ErrBlobNotFound) {
-			r.lost[s.at.blob] = true
-		} else if s.err != nil {
-			return nil, s.err
-		}
-
-		at := s.at
-		for n, p := range s.pieces {
-			at.length = int64(p.Length)
-			if s.data[n] == nil {
-				r.damaged[s.at.blob] = true
-				r.corrupt[at] = true
-				failed = append(failed, p.Hash)
-			} else if err := deliver(p.Hash, s.data[n]); err != nil {
-				return nil, err
+	starved := false // of memory, until a span is released
+	for len(spans)+len(started) > 0 {
+		// A read starts once the one before it has entered the window, so that they arrive in order.
+		if n := len(started); n > 0 {
+			var entered chan struct{}
+			if len(spans) > 0 && n < maxReads && !starved {
+				entered = started[n-1].entered
 			}
-			at.offset += at.length
+
+			select {
+			case <-entered:
+			case <-started[0].done:
+				unread, err := r.deliverSpan(ctx, started[0], deliver)
+				if err != nil {
+					return nil, err
+				}
+				failed = append(failed, unread...)
+				release()
+				starved = false
+				continue
+			}
 		}
-		s.data = nil
+
+		var s *span
+		if s, spans, err = r.takeSpan(ctx, spans, len(started) == 0); err != nil {
+			return nil, err
+		}
+
+		starved = s == nil
+		if !starved {
+			r.startRead(ctx, s)
+			started = append(started, s)
+		}
+	}
+	return failed, nil
+}
+
+// startRead reads s in a goroutine.
+func (r *replica) startRead(ctx context.Context, s *span) {
+	s.entered = make(chan struct{})
+	s.done = make(chan struct{})
+	enter := sync.OnceFunc(func() { close(s.entered) })
+	go func() {
+		defer close(s.done)
+		s.err = r.request(ctx, r.line.down, s.at.length, func() error {
+			enter()
+			return r.readSpan(ctx, s)
+		})
+	}()
+}
+
+// deliverSpan delivers the pieces of a span that has been read, and returns the others.
+func (r *replica) deliverSpan(ctx context.Context, s *span, deliver func(hash, []byte) error) (failed []hash, err error) {
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+
+	if errors.Is(s.err, client.ErrBlobNotFound) {
+		r.lost[s.at.blob] = true
+	} else if s.err != nil {
+		return nil, s.err
+	}
+
+	at := s.at
+	for n, p := range s.pieces {
+		at.length = int64(p.Length)
+		if s.data[n] == nil {
+			r.damaged[at.blob] = true
+			r.corrupt[at] = true
+			failed = append(failed, p.Hash)
+		} else if err := deliver(p.Hash, s.data[n]); err != nil {
+			return nil, err
+		}
+		at.offset += at.length
 	}
 	return failed, nil
 }
 
 // readSpan sets s.data. Each piece has its own seal, so damage to the others does not matter.
-func (r *replica) readSpan(ctx context.Context, s *span, buffer *[]byte) error {
+func (r *replica) readSpan(ctx context.Context, s *span) error {
 	s.data = make([][]byte, len(s.pieces))
-	*buffer = slices.Grow((*buffer)[:0], int(s.at.length))[:s.at.length]
-	rest := *buffer
+	var rest []byte
+	if s.buffer != nil {
+		rest = s.buffer.data
+	}
+	rest = slices.Grow(rest, int(s.at.length))[:s.at.length]
 
 	err := r.stream.ReadBlob(ctx, s.at.blob, rest, s.at.offset)
 	switch {

@@ -41,7 +41,7 @@ type uploader struct {
 func (u *uploader) begin(log *replica) {
 	u.log = log
 	u.entries = newEntryWriter(log.index.format())
-	u.packer = newPacker(log, int(min(blobSize, max(u.limit, smallUpload))))
+	u.packer = newPacker(log, min(blobSize, max(u.limit, smallUpload)))
 	u.pushed = false
 }
 

@@ -1,0 +1,188 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"hearth/app/internal/appstate"
+	"hearth/relay/client"
+)
+
+const (
+	// A window starts at minWindow bytes, and holds this many requests.
+	minWindow         = 512 << 10
+	requestsPerWindow = 3
+
+	// minSample is the size in bytes of the smallest request whose duration shows the line's speed.
+	minSample = 64 << 10
+
+	// maxLatency limits what a window adds for a distant or slow relay.
+	maxLatency = 3 * time.Second
+
+	// windowLife is the pause after which a computer may be on another network.
+	windowLife = 10 * time.Second
+)
+
+// window limits the bytes in flight in one direction to about a second of the line. That is
+// what an interruption repeats, and what a small change waits for.
+type window struct {
+	least, most int64
+	memory      *semaphore.Weighted
+	buffers     sync.Pool
+
+	turn  chan struct{} // held by the first request that waits
+	freed chan struct{} // signals that a request has ended
+
+	mu        sync.Mutex
+	bytes     int64         // see size
+	latency   time.Duration // of the fastest request
+	inFlight  int64
+	delivered int64 // in all
+	lastEnd   time.Time
+}
+
+func newWindow(memory *semaphore.Weighted, least, most int64) *window {
+	return &window{
+		least: min(least, most), most: most, memory: memory,
+		turn: make(chan struct{}, 1), freed: make(chan struct{}, 1),
+	}
+}
+
+// size returns the bytes that may be in flight.
+func (w *window) size() int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.sizeLocked()
+}
+
+func (w *window) sizeLocked() int64 {
+	if w.inFlight == 0 && time.Since(w.lastEnd) > windowLife {
+		w.reset()
+	}
+	return w.bytes
+}
+
+func (w *window) reset() {
+	w.bytes = w.least
+	w.latency = maxLatency
+}
+
+// requestSize returns the bytes that a request should move. A chunk can be larger.
+func (w *window) requestSize() int64 { return w.size() / requestsPerWindow }
+
+// run calls request, which moves n bytes, and adapts the size to its duration. If queued is
+// set, it first waits for room.
+func (w *window) run(ctx context.Context, n int64, queued bool, request func() error) error {
+	if !queued {
+		w.enter(n, true)
+	} else if err := w.wait(ctx, n); err != nil {
+		return err
+	}
+
+	w.mu.Lock()
+	before := w.delivered
+	w.mu.Unlock()
+
+	start := time.Now()
+	err := request()
+	w.leave(n, before, time.Since(start), err)
+	return err
+}
+
+// wait enters the window in the order of arrival.
+func (w *window) wait(ctx context.Context, n int64) error {
+	select {
+	case w.turn <- struct{}{}:
+		defer func() { <-w.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+
+	for !w.enter(n, false) {
+		select {
+		case <-w.freed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// enter counts n bytes as in flight if there is room or force is set, and reports whether it did.
+func (w *window) enter(n int64, force bool) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	fits := w.inFlight+n <= w.sizeLocked()
+	if !fits && !force && w.inFlight > 0 {
+		return false
+	}
+	w.inFlight += n
+	return true
+}
+
+// leave ends a request of n bytes, at whose start the window had delivered the given bytes.
+func (w *window) leave(n, deliveredBefore int64, took time.Duration, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	defer appstate.Signal(w.freed)
+
+	w.inFlight -= n
+	w.lastEnd = time.Now()
+	if errors.Is(err, client.ErrUnavailable) {
+		w.reset()
+	}
+	if err != nil {
+		return
+	}
+
+	w.delivered += n
+	if n < minSample {
+		return
+	}
+
+	// Adding the latency keeps a line full whose requests are slow for another reason than their size.
+	took = max(took, time.Millisecond)
+	w.latency = min(w.latency, took)
+	speed := float64(w.delivered-deliveredBefore) / took.Seconds()
+	next := int64(speed * (time.Second + w.latency).Seconds())
+	w.bytes = max(w.least, min(next, 2*w.bytes, w.most)) // a router's burst must not fill it at once
+}
+
+// buffer is memory that counts against the budget of a line.
+type buffer struct {
+	data []byte
+	size int64
+}
+
+// take returns an empty buffer for n bytes. If the memory is in use, it waits or returns nil.
+func (w *window) take(ctx context.Context, n int64, wait bool) (*buffer, error) {
+	if !wait && !w.memory.TryAcquire(n) {
+		return nil, nil //nolint:nilnil // the caller tries again later
+	}
+	if wait {
+		if err := w.memory.Acquire(ctx, n); err != nil {
+			return nil, err
+		}
+	}
+
+	b, ok := w.buffers.Get().(*buffer)
+	if !ok || int64(cap(b.data)) < n {
+		b = &buffer{data: make([]byte, n)}
+	}
+	b.data = b.data[:0]
+	b.size = n
+	return b, nil
+}
+
+// release returns a buffer, which may be nil.
+func (w *window) release(b *buffer) {
+	if b != nil {
+		w.memory.Release(b.size)
+		w.buffers.Put(b)
+	}
+}
