@@ -39,7 +39,7 @@ func (b *batch) received(f fileState) {
 // commitIfFull keeps the memory of a very large round bounded.
 func (b *batch) commitIfFull(ctx context.Context) error {
 	u, d := b.uploads, b.downloads
-	files := len(b.bases) + len(u.versions) + len(u.complete) + len(d.staged)
+	files := len(b.bases) + len(u.versions) + len(u.complete) + len(d.staged) + len(d.filled)
 	if files < batchFiles && u.bytes+d.bytes < maxBatchBytes {
 		return nil
 	}

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"context"
 	"errors"
+	"slices"
 )
 
 // downloader writes the files that a round receives, and puts them in place.
@@ -11,34 +12,87 @@ type downloader struct {
 	tree       *tree
 	queue      *queue
 	temps      *temps
+	transfers  *transfers
 	progress   *progress
 	crashPoint func()
 	lostBefore int // see [replica.losses]; at the pull
 
 	staged []*stagedFile
-	bytes  int64 // of the staged files that need content
-}
+	filled []*stagedFile // by transfers
+	bytes  int64         // of the staged files that need content
+	total  int64         // the same for the whole round
 
-// temps knows the temporary files in a folder.
-type temps struct {
-	parts   map[string]bool // partial downloads, by their path on disk
-	cleaned bool            // no others are left over
+	room  *int64              // see roomAt; nil until it is needed
+	parts map[string][]string // see [temps.idle]
 }
 
 // add stages head to replace l.
 func (d *downloader) add(head record, l local) {
-	s := stage(head, l)
-	if resumable(head) {
-		s = d.tree.stagePart(head, l)
-	}
-	d.staged = append(d.staged, s)
+	d.staged = append(d.staged, d.stage(head, l, resumable(head)))
 	d.bytes += head.size()
+	d.total += head.size()
+}
+
+// addJob is like add, but leaves the content to a transfer.
+func (d *downloader) addJob(head record, l local, found int64) {
+	j := &job{file: l, size: head.size(), found: found, former: d.tree.former[l.Path], present: head.size() - d.need(head)}
+	j.staged = d.stage(head, l, true)
+	d.transfers.add(j)
+}
+
+// addResult adds the file that a transfer has written for head and l, and reports whether there is one.
+func (d *downloader) addResult(head record, l local) bool {
+	j := d.transfers.result(l)
+	if j == nil || j.isUpload() || !j.succeeded() || j.staged.version.id() != head.id() {
+		return false
+	}
+	d.filled = append(d.filled, j.staged)
+	return true
+}
+
+func (d *downloader) stage(head record, l local, resumable bool) *stagedFile {
+	if !mayUseReserve(l, head) {
+		d.room = new(d.freeSpace() - d.need(head))
+	}
+
+	if !resumable {
+		return stage(head, l)
+	}
+	return d.temps.stage(d.tree, head, l, d.idleParts(head))
+}
+
+// freeSpace returns the bytes that further downloads may add to the disk.
+func (d *downloader) freeSpace() int64 {
+	if d.room == nil {
+		d.room = new(roomAt(d.tree.root.Name()) - d.transfers.unwritten())
+	}
+	return *d.room
+}
+
+// idleParts returns the earlier downloads of the content of head.
+func (d *downloader) idleParts(head record) []string {
+	if d.parts == nil {
+		d.parts = d.temps.idle()
+	}
+	if len(d.parts) == 0 {
+		return nil
+	}
+	return d.parts[partKey(head.contentID())]
+}
+
+// need returns the bytes that the download of head adds to the disk.
+func (d *downloader) need(head record) int64 {
+	for _, disk := range d.idleParts(head) {
+		if d.temps.parts[disk] {
+			return max(head.size()-partSize(d.tree, disk), 0)
+		}
+	}
+	return head.size()
 }
 
 // addMove stages source, which has the content of head, to replace l.
 func (d *downloader) addMove(head record, l local, source *local) {
 	d.staged = append(d.staged, &stagedFile{version: head, target: l, temp: source.disk, source: source})
-	d.progress.advance(head.size())
 }
 
 // fill writes the staged files, and makes them durable.
@@ -53,17 +107,18 @@ func (d *downloader) fill(ctx context.Context) error {
 
 // install puts the filled files in place, and passes their new states to received.
 func (d *downloader) install(received func(fileState)) error {
-	for _, s := range d.staged {
+	for _, s := range slices.Concat(d.filled, d.staged) {
 		d.crashPoint()
 		state, err := d.installFile(s)
 		if err == nil {
+			delete(d.temps.parts, s.temp)
 			received(state)
 		} else if err := d.fail(s, err); err != nil {
 			return err
 		}
 	}
 
-	d.progress.complete(len(d.staged))
+	d.filled = nil
 	d.staged = nil
 	return nil
 }
@@ -93,6 +148,9 @@ func (d *downloader) fail(s *stagedFile, err error) error {
 	} else if e, ok := errors.AsType[*fileError](err); ok && !errors.Is(err, errChanged) {
 		err = d.queue.postpone(d.log.index, s.target, e.err)
 	}
+	if errors.Is(err, errLost) && slices.Contains(d.filled, s) { // the pull since may have found a copy
+		d.queue.dirty[s.target.Path] = true
+	}
 	return d.queue.tolerate(err)
 }
 
@@ -102,12 +160,14 @@ func (d *downloader) foundLosses() bool { return d.log.losses() > d.lostBefore }
 
 // abandon keeps a large download for the next attempt, unless it could not be written.
 func (d *downloader) abandon(s *stagedFile) {
+	_, isPart := d.temps.parts[s.temp]
 	writable := s.err == nil || errors.Is(s.err, errLost)
-	if s.source == nil && resumable(s.version) && writable {
-		d.temps.parts[s.temp] = true
-	} else {
-		d.tree.discard(s)
+	if isPart && writable {
+		d.temps.release(s)
+		return
 	}
+	delete(d.temps.parts, s.temp)
+	d.tree.discard(s)
 }
 
 // abort abandons the staged files.

@@ -5,6 +5,16 @@ import (
 	"maps"
 )
 
+// fileState is a row of the files table.
+type fileState struct {
+	head, base record
+	stamp      stamp
+	executable bool
+	private    bool
+	upgraded   bool  // the row is from version 1 or 2, which lack private
+	modified   int64 // Unix nanoseconds; 0 in a row from version 1 or 2
+}
+
 // hasApplied reports whether the base is the head, or descends from it.
 func (f fileState) hasApplied() bool { return f.base.Vector.includes(f.head.Vector) }
 

@@ -55,7 +55,7 @@ func (f *filler) download(ctx context.Context) error {
 	return f.log.fetch(ctx, f.hashes, func(h hash, data []byte) (err error) {
 		for _, e := range f.needs[h] {
 			f.write(e, data)
-			if e.file.err != nil && resumable(e.file.version) {
+			if e.file.err != nil && len(e.file.version.Chunks) > 1 {
 				err = errWriteFailed
 			}
 		}

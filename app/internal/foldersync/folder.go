@@ -36,14 +36,15 @@ type Folder struct {
 
 	previewed *replica // has read the log for Confirm; the first pass takes it
 
-	queue    *queue
-	ignore   ignoreRules
-	status   Status
-	mass     massWatch
-	sealing  sealSchedule
-	disk     disk
-	progress progress
-	runID    uint16 // see record.Run
+	queue     *queue
+	transfers *transfers
+	ignore    ignoreRules
+	status    Status
+	mass      massWatch
+	sealing   sealSchedule
+	disk      disk
+	progress  progress
+	runID     uint16 // see record.Run
 
 	temps    temps
 	repaired time.Time // when the relay's blobs were last compared with the log
@@ -70,7 +71,7 @@ func Check(o Options) (stream string, known bool, err error) {
 		return "", false, fmt.Errorf("%s is not a folder", dir)
 	}
 
-	if rel, err := filepath.Rel(dir, Resolve(state)); err == nil && filepath.IsLocal(rel) {
+	if _, inside := Rel(dir, state); inside {
 		return "", false, fmt.Errorf("the data folder %s must be outside the synced folder %s", o.Data, dir)
 	}
 
@@ -124,7 +125,8 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		damagedBlobs: make(map[client.BlobID]bool),
 		runID:        newRun(), crashPoint: func() {},
 	}
-	f.progress = progress{status: &f.status, notify: f.notify}
+	f.transfers = newTransfers(filepath.Join(f.state, indexFile))
+	f.progress = progress{status: &f.status, notify: f.notify, background: f.transfers.moved}
 
 	if err := durable.MakeFolder(f.state); err != nil {
 		return nil, err
@@ -258,6 +260,8 @@ func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err er
 }
 
 func (f *Folder) disconnect() error {
+	f.stopTransfers()
+
 	stream := f.client
 	if stream == nil {
 		return nil
@@ -297,6 +301,7 @@ func (f *Folder) newReplica() *replica {
 	r.line = lineTo(f.relay.URL)
 	r.damaged = f.damagedBlobs
 	r.onPull = func() { f.progress.report(Syncing) }
+	r.onVersion = f.queue.noteVersion
 	r.onForeign = func() { f.foreign = time.Now() }
 	return r
 }

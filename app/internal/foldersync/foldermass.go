@@ -17,6 +17,7 @@ import (
 type massWatch struct {
 	announced, end uint64
 	suspects       []admin.MassChange
+	delayed        time.Time // when a burst last grew although it seemed over, as on a slow line
 }
 
 // findMassChanges updates [Status.MassChanges]. It looks at the files with recent versions
@@ -56,13 +57,18 @@ func (f *Folder) findMassChanges() error {
 	}
 
 	next := end
+	delayed := f.mass.delayed
 	for _, b := range recent.bursts(announced) {
-		if len(f.status.MassChanges) > 0 || time.Since(time.Unix(b.last.Synced, 0)) < burstPatience {
+		seemsOver := time.Since(time.Unix(b.last.Synced, 0)) >= burstPatience
+		if seemsOver && f.mass.end > 0 && b.last.seq > f.mass.end {
+			delayed = time.Now()
+		}
+		if len(f.status.MassChanges) > 0 || !seemsOver || time.Since(delayed) < burstPatience {
 			next = min(next, b.first.seq-1)
 		}
 	}
 
-	f.mass = massWatch{announced: next, end: end, suspects: suspects}
+	f.mass = massWatch{announced: next, end: end, suspects: suspects, delayed: delayed}
 	return f.db.setAnnounced(next)
 }
 

@@ -11,6 +11,12 @@ import (
 const (
 	minBackoff = 250 * time.Millisecond
 	maxBackoff = 10 * time.Second
+
+	// retryInterval is the time between two passes that retry problems, and check the marker.
+	retryInterval = time.Minute
+
+	// scanShare keeps the scans that a large download causes below 1/5 of the time.
+	scanShare = 5
 )
 
 // Sync scans the folder and exchanges all changes with the relay. Files that cannot be
@@ -18,14 +24,21 @@ const (
 func (f *Folder) Sync(ctx context.Context) (Status, error) {
 	clear(f.queue.postponed)
 	err := f.sync(ctx, everything(), func(string) {})
+	if err != nil {
+		f.stopTransfers()
+	}
 	return f.status, err
 }
 
 // sync runs a pass that looks for local changes within the dirty paths.
 func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
-	f.status.Sent = 0
-	f.status.Received = 0
+	if !f.isBusy() {
+		f.status.Sent = 0
+		f.status.Received = 0
+	}
 	f.status.Err = nil
+	maps.Copy(f.queue.dirty, dirty)
+
 	if err := f.checkMarker(); err != nil {
 		return err
 	}
@@ -36,9 +49,9 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 
 	f.sealIfDue(ctx) // before a first upload, which can take days
 
-	f.queue.dirty = dirty
 	p := newPass(f, watch)
 	if err := p.run(ctx); err != nil {
+		f.forgetWork()
 		return err
 	}
 
@@ -52,22 +65,24 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 func (f *Folder) Run(ctx context.Context) error {
 	w := newWatcher(f.options.Dir)
 	defer w.close()
-	f.queue.running = true
-	defer func() { f.queue.running = false }()
 
-	var nextScan <-chan time.Time
+	f.queue.running = true
+	f.transfers.patience = outagePatience
+	defer func() {
+		f.stopTransfers()
+		f.queue.running = false
+		f.transfers.patience = 0
+	}()
+
+	retry := time.NewTicker(retryInterval)
+	defer retry.Stop()
+
 	dirty := everything()
 	backoff := minBackoff
 	for {
-		start := time.Now()
-		full := dirty["."]
 		err := f.sync(ctx, dirty, w.add)
-		elapsed := time.Since(start)
 		if err == nil {
-			if full {
-				nextScan = time.After(w.scanDelay(elapsed))
-			}
-			dirty, err = f.wait(ctx, w, nextScan)
+			dirty, err = f.wait(ctx, w, retry.C)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -78,56 +93,95 @@ func (f *Folder) Run(ctx context.Context) error {
 		case isPermanent(err):
 			return err
 		}
+
 		f.status.Err = err
 		f.progress.report(Retrying)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
+		case <-f.transfers.ended: // downloads continue while uploads are refused
+			dirty = nil
 		case <-time.After(backoff):
+			dirty = everything()
 		}
-		dirty = everything()
 		backoff = min(2*backoff, maxBackoff)
 	}
 }
 
 // wait blocks until a pass is due, and returns the paths to scan.
-func (f *Folder) wait(ctx context.Context, w *watcher, nextScan <-chan time.Time) (map[string]bool, error) {
-	if _, err := acknowledge(f.db, f.client); err != nil {
-		return nil, err
-	}
+func (f *Folder) wait(ctx context.Context, w *watcher, retry <-chan time.Time) (map[string]bool, error) {
+	q := f.queue
 	var group sync.WaitGroup
 	defer group.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
+	nextScan := q.scanned.Add(w.scanDelay(q.scanTime))
+	if time.Now().After(nextScan) {
+		return everything(), nil
+	}
+	if f.hasBacklog() {
+		return f.changesSoFar(w), nil
+	}
+
+	if _, err := acknowledge(f.db, f.client); err != nil {
+		return nil, err
+	}
 	remote := make(chan error, 1)
 	group.Go(func() { remote <- f.client.Wait(ctx) })
 
 	var settled <-chan time.Time
-	if len(f.queue.growing) > 0 {
+	if len(q.growing) > 0 {
 		settled = time.After(timestampTick / 6)
 	}
 
 	// Closing a file raises no event, and virus scanners open new files for a moment.
-	var retry <-chan time.Time
-	busy := make(map[string]bool)
-	for name, err := range f.queue.problems {
+	var closed <-chan time.Time
+	open := make(map[string]bool)
+	for name, err := range q.problems {
 		if errors.Is(err, errOpen) {
-			busy[name] = true
-			retry = time.After(minRetry)
+			open[name] = true
+			closed = time.After(minRetry)
 		}
 	}
 
-	select {
-	case <-retry:
-		return busy, nil
-	case <-settled:
-		return f.queue.takeGrowing(), nil
-	case dirty := <-w.changes:
-		maps.Copy(dirty, f.queue.takeGrowing())
-		return dirty, nil
-	case <-nextScan:
-		return everything(), nil
-	case err := <-remote:
-		return f.queue.takeGrowing(), err
+	for {
+		select {
+		case <-closed:
+			return open, nil
+		case <-retry:
+			return q.retries(), nil
+		case <-time.After(time.Until(nextScan)):
+			return everything(), nil
+		case dirty := <-w.changes:
+			maps.Copy(dirty, q.takeGrowing())
+			return dirty, nil
+		case <-settled:
+			return q.takeGrowing(), nil
+		case <-f.transfers.ended:
+			return q.takeGrowing(), nil
+		case err := <-remote:
+			return q.takeGrowing(), err
+		case <-f.nextProgress():
+			f.progress.report(Syncing)
+			if f.mustHoldTransfer() {
+				return nil, nil //nolint:nilnil // no path is dirty
+			}
+		}
 	}
+}
+
+// changesSoFar returns the paths to scan between the rounds of a backlog.
+func (f *Folder) changesSoFar(w *watcher) map[string]bool {
+	dirty := f.queue.takeGrowing()
+	if time.Since(f.queue.scanned) < scanShare*f.queue.scanTime {
+		return dirty
+	}
+
+	select {
+	case changed := <-w.changes:
+		maps.Copy(dirty, changed)
+	default:
+	}
+	return dirty
 }

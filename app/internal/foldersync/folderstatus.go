@@ -6,6 +6,9 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 )
 
 func (f *Folder) notify(s Status) {
@@ -14,8 +17,8 @@ func (f *Folder) notify(s Status) {
 	}
 }
 
-// reportIdle publishes the result of a successful pass.
-func (f *Folder) reportIdle() error {
+// reportResult publishes the result of a successful pass.
+func (f *Folder) reportResult() error {
 	problems := make(map[string]error)
 	err := f.db.outgrown(func(head record) {
 		problems[head.Path] = fmt.Errorf("this copy is out of date: on %s, the file is %w", head.Computer, errTooLarge)
@@ -25,15 +28,21 @@ func (f *Folder) reportIdle() error {
 	}
 	maps.Copy(problems, f.queue.problems)
 
-	f.status.Problems = append(f.foreignNotice(), f.ignore.followed...)
+	f.status.Problems = slices.Concat(f.blockedNotices(), f.foreignNotice(), f.ignore.followed)
 	for _, name := range slices.Sorted(maps.Keys(problems)) {
 		err := problems[name]
-		if errors.Is(err, errOccupied) || errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience {
+		mayEndSoon := errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience || errors.Is(err, errRenaming) && f.isBusy()
+		if errors.Is(err, errOccupied) || mayEndSoon {
 			continue
 		}
 		f.status.Problems = append(f.status.Problems, newProblem(name, err))
 	}
 	f.status.Problems = limitUnsent(f.status.Problems, problems)
+
+	if f.isBusy() {
+		f.progress.report(Syncing)
+		return nil
+	}
 
 	f.status.LastSync = time.Now()
 	f.progress.report(Idle)
@@ -60,4 +69,43 @@ func (f *Folder) explainRefusal(refusal error) error {
 		}
 	}
 	return refusal
+}
+
+// blockedNotices returns one problem for all files that do not fit, and one for those that are held back.
+func (f *Folder) blockedNotices() (notices []Problem) {
+	var unfit, held int
+	var needed, heldBytes int64
+	for _, t := range f.queue.waiting {
+		switch {
+		case errors.Is(t.blocked, errNoSpace):
+			unfit++
+			needed += t.need
+		case errors.Is(t.blocked, errHeld):
+			held++
+			heldBytes += t.size
+		}
+	}
+
+	if unfit > 0 {
+		missing := needed - roomAt(f.options.Dir) + f.transfers.unwritten()
+		message := fmt.Sprintf("this disk lacks %s for %s, which %s not downloaded. Free some space, or leave a directory off with --leave-off",
+			humanize.Bytes(roundUp(max(missing, 1))), english.Plural(unfit, "file", ""), english.PluralWord(unfit, "is", "are"))
+		notices = append(notices, Problem{Path: ".", Message: message, NoSpace: true})
+	}
+
+	if held > 0 {
+		message := fmt.Sprintf("%s (%s) %s until this computer is on the home network",
+			english.Plural(held, "large file", ""), humanize.Bytes(uint64(heldBytes)), english.PluralWord(held, "waits", "wait"))
+		notices = append(notices, Problem{Path: ".", Message: message, Skipped: true, Held: true})
+	}
+	return notices
+}
+
+// roundUp rounds n up to two digits and whole megabytes, so that a notice does not change with each write to the disk.
+func roundUp(n int64) uint64 {
+	step := int64(1e6)
+	for n > 100*step {
+		step *= 10
+	}
+	return uint64((n + step - 1) / step * step)
 }

@@ -193,6 +193,9 @@ type computer struct {
 	readOnly atomic.Bool // writes are refused
 
 	downloaded atomic.Int64 // bytes
+
+	hook  atomic.Pointer[func(http.ResponseWriter, *http.Request) bool] // reports whether it has answered
+	brake *brake                                                        // if set, all content moves in transfers
 }
 
 type countingWriter struct {
@@ -213,6 +216,9 @@ func (w *world) computer(name string) *computer {
 	c := &computer{t: w.t}
 	c.failAfter.Store(never)
 	server := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, req *http.Request) {
+		if hook := c.hook.Load(); hook != nil && (*hook)(rw, req) {
+			return
+		}
 		if c.readOnly.Load() && req.Method != http.MethodGet {
 			io.Copy(io.Discard, req.Body)
 			rw.WriteHeader(http.StatusForbidden)
@@ -270,10 +276,15 @@ func (c *computer) reopen() {
 	var err error
 	c.Folder, err = Open(c.t.Context(), c.o)
 	check(c.t, err)
+	if c.brake != nil {
+		c.transfers.smallFile = 0
+		c.transfers.hold = c.brake.hold
+	}
 }
 
 func (c *computer) mustSync() Status {
 	c.t.Helper()
+	c.brake.release()
 	s, err := c.Sync(c.t.Context())
 	check(c.t, err)
 	return s

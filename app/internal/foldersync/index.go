@@ -42,16 +42,6 @@ type index struct {
 	frozen    bool // see freeze
 }
 
-// fileState is a row of the files table.
-type fileState struct {
-	head, base record
-	stamp      stamp
-	executable bool
-	private    bool
-	upgraded   bool  // the row is from version 1 or 2, which lack private
-	modified   int64 // Unix nanoseconds; 0 in a row from version 1 or 2
-}
-
 func openIndex(name string) (*index, error) {
 	conn, err := sqlite.OpenConn(name, sqlite.OpenReadWrite, sqlite.OpenCreate, sqlite.OpenWAL)
 	if err != nil {
@@ -292,18 +282,6 @@ func (x *index) stamps(dir string) (map[string]stamp, error) {
 		return nil
 	}, from, to)
 	return stamps, err
-}
-
-// pending visits each path whose head differs from its base.
-func (x *index) pending(visit func(name string, f fileState)) error {
-	return x.query("SELECT path, head, base FROM files INDEXED BY pending WHERE head IS NOT base", func(s *sqlite.Stmt) error {
-		var f fileState
-		if err := errors.Join(readColumn(s, 1, &f.head), readColumn(s, 2, &f.base)); err != nil {
-			return err
-		}
-		visit(s.ColumnText(0), f)
-		return nil
-	})
 }
 
 func (x *index) conflicts() (names []string, err error) {

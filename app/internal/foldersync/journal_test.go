@@ -108,7 +108,7 @@ func (c *computer) sendAsEarlierRelease(names ...string) {
 	check(c.t, err)
 	defer tree.root.Close()
 
-	u := &uploader{queue: c.queue, crashPoint: c.crashPoint, limit: MaxFileSizeLimit}
+	u := &uploader{queue: c.queue, progress: &c.progress, crashPoint: c.crashPoint, limit: MaxFileSizeLimit}
 	u.begin(c.newReplica())
 	for _, name := range names {
 		f, err := c.db.file(name)

@@ -35,3 +35,11 @@ func (l local) touched(f fileState) bool {
 	hasNewPrivacy := l.Kind == f.base.Kind && l.Privacy != f.base.Privacy
 	return l.Kind == kindFile && dated || hasNewPrivacy
 }
+
+// sameFile reports whether both have the same place and metadata on disk.
+func (l local) sameFile(other local) bool {
+	if l.info == nil || other.info == nil {
+		return l.disk == other.disk && l.info == nil && other.info == nil
+	}
+	return l.disk == other.disk && stampOf(l.info) == stampOf(other.info)
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"path"
-	"time"
 
 	"hearth/relay/client"
 )
@@ -19,14 +18,16 @@ type merger struct {
 	renames   *renames
 	uploads   *uploader
 	downloads *downloader
+	transfers *transfers
 	batch     *batch
-	progress  *progress
 
 	device       uint64
 	author       author
-	started      time.Time // of the scan; the sync time of all versions
-	pulledBefore uint64    // the position that the index had reached before the round
-	uploadPurged []string  // see [Options.UploadPurged]
+	found        int64          // see [task.found]; of the current path
+	pulledBefore uint64         // the position that the index had reached before the round
+	metered      bool           // see [Options.Metered]
+	attempts     map[string]int // jobs of the pass, by path
+	uploadPurged []string       // see [Options.UploadPurged]
 
 	current  map[hash]bool // see isCurrent
 	upcoming []string      // paths that are being merged, until examineUpcoming has seen them
@@ -84,7 +85,7 @@ func (m *merger) merge(ctx context.Context, name string) error {
 			m.adopt(l, f)
 		}
 		if len(m.log.damaged) > 0 {
-			return m.uploads.addChunks(ctx, m.tree, l)
+			return m.sendChunks(ctx, l)
 		}
 		return nil
 	case f.hasApplied() && head.matches(base): // only a local change
@@ -117,7 +118,7 @@ func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error 
 		return m.uploadChange(ctx, l, f) // which refuses purged content
 	case keep:
 		return m.resolveConflict(ctx, l, f)
-	case l.Kind == kindNone && n.nothingNew:
+	case l.Kind == kindNone && n.nothingNew && m.transfers.result(l) == nil: // a download may have freed the name
 		return m.uploadChange(ctx, l, f)
 	case l.Kind == kindNone: // an edit wins over the local deletion
 		return m.download(ctx, l, f)
@@ -206,6 +207,10 @@ func (m *merger) resolveConflict(ctx context.Context, l local, f fileState) erro
 		return failFile(l.Path, err)
 	}
 
+	if err := m.checkDownload(l.removed(), f.head); err != nil {
+		return err
+	}
+
 	if err := m.moveAside(l); err != nil {
 		return err
 	}
@@ -224,10 +229,15 @@ func (m *merger) readLocal(ctx context.Context, name string, f fileState) (local
 
 func (m *merger) readContent(l local, f fileState, visit func(chunk, []byte) error) (_ local, err error) {
 	l.Chunks, err = m.tree.split(l, visit)
+	return m.withBase(l, f), err
+}
+
+// withBase completes l, which has its chunks, with what its base knows.
+func (m *merger) withBase(l local, f fileState) local {
 	l = m.withModes(l, f)
 	l.Computer = m.author.computer
 	if l.sameContent(f.base) {
 		l.Computer = f.base.Computer
 	}
-	return l, err
+	return l
 }

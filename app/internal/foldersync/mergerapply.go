@@ -77,15 +77,15 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 	}
 
 	source, err := m.renames.takeSource(ctx, head)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case source != nil:
-		m.renames.inheritDirectories(source.Path, l.Path)
-		m.downloads.addMove(head, l, source)
-	default:
-		m.downloads.add(head, l)
 	}
+	if source == nil {
+		return m.fetch(l, head)
+	}
+
+	m.renames.inheritDirectories(source.Path, l.Path)
+	m.downloads.addMove(head, l, source)
 	return nil
 }
 

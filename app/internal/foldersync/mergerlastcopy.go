@@ -51,13 +51,13 @@ func (m *merger) uploadLastCopy(ctx context.Context, l local, base record) error
 	}
 
 	logged, err := m.log.index.hasVersion(l.Path, l.sameContent)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case logged:
-		err = m.uploads.addChunks(ctx, m.tree, l)
-	default:
-		err = m.upload(ctx, l, base)
+	}
+
+	err = m.uploads.addChunks(ctx, m.tree, l)
+	if err == nil && !logged {
+		m.uploads.addVersion(l.syncedAs(base))
 	}
 
 	if m.uploads.refusal != nil && errors.Is(err, m.uploads.refusal) {

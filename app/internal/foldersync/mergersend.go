@@ -9,6 +9,16 @@ import (
 // readForUpload completes l like readLocal. If any new content can only be uploaded, it does
 // that on the way, so that the file is read once.
 func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local, error) {
+	j := m.transfers.result(l)
+	if j != nil && j.err != nil {
+		return l, j.err
+	}
+	if j != nil && j.content() != nil {
+		l.Chunks = j.content()
+		l.stamp = j.file.stamp // which was taken before the reading
+		return m.withBase(l, f), nil
+	}
+
 	direct := l.Kind == kindFile && m.log.index.format() == format2 && f.hasApplied()
 	if direct && l.info.Size() > m.uploads.limit && !m.renames.deletes { // saves reading what cannot be sent
 		return l, m.uploads.refuse(l)
@@ -22,11 +32,20 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 		direct = len(purges) == 0
 	}
 
+	// A renamed file is only hashed, and in this round, so that both names change together.
+	if direct && m.isLarge(l.Path, l.info.Size()) {
+		direct = !m.renames.sizes[l.info.Size()]
+	}
+	if direct {
+		if err := m.uploadLater(l); err != nil {
+			return l, err
+		}
+	}
+
 	return m.readContent(l, f, func(c chunk, data []byte) error {
 		if !direct || ctx.Err() != nil {
 			return ctx.Err()
 		}
-		m.progress.advance(int64(c.Size))
 		if lacks, err := m.uploads.lacks(c); err != nil || !lacks {
 			return err
 		}
@@ -46,7 +65,7 @@ func (m *merger) newVersion(content record, f fileState) record {
 	version.Vector = successor(f.base.Vector, f.head.Vector, m.device)
 	version.Previous = max(f.base.Vector[m.device], f.head.Vector[m.device])
 	version.Computer = m.author.computer
-	version.Synced = m.started.Unix()
+	version.Synced = m.found
 	version.Run = m.author.run
 	version.Restored = false
 	version.Lost = nil
@@ -57,14 +76,14 @@ func (m *merger) newVersion(content record, f fileState) record {
 func (m *merger) markOutgrown(l local, f fileState) {
 	synced := f.head.Kind == kindFile && f.isSynced()
 	isNews := !f.head.Outgrown && f.head.size() != l.info.Size()
-	if !synced || !isNews || m.uploads.paused != nil {
+	if !synced || !isNews {
 		return
 	}
 
 	f.base = m.newVersion(f.head, f)
 	f.base.Outgrown = true
 	f.stamp = stampUnknown
-	m.uploads.versions = append(m.uploads.versions, f)
+	m.uploads.addVersion(f)
 }
 
 // upload adds a version with the content of l to the batch, and makes it the base.
@@ -77,12 +96,25 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 		return m.queue.postpone(m.log.index, l, errPurged)
 	}
 
-	if err := m.uploads.addChunks(ctx, m.tree, l); err != nil || m.uploads.paused != nil {
+	if err := m.sendChunks(ctx, l); err != nil {
 		return err
 	}
-
-	m.uploads.versions = append(m.uploads.versions, l.syncedAs(version))
+	m.uploads.addVersion(l.syncedAs(version))
 	return nil
+}
+
+// sendChunks adds the chunks of l that the stream lacks to the batch, or leaves them to a transfer.
+func (m *merger) sendChunks(ctx context.Context, l local) error {
+	if m.isLarge(l.Path, l.size()) {
+		lacks, err := m.uploads.lacksAny(l.record)
+		if err != nil || !lacks {
+			return err
+		}
+		if err := m.uploadLater(l); err != nil {
+			return err
+		}
+	}
+	return m.uploads.addChunks(ctx, m.tree, l)
 }
 
 // isPurged reports whether l holds purged content that must not be uploaded. The user can ask

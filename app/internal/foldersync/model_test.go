@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,6 +25,7 @@ var seeds = flag.Uint64("seeds", 1, "number of seeds for TestModel")
 type faults struct {
 	format                        int
 	restores, cleanups, lostBlobs bool
+	transfers                     bool // they move all content, and last across other operations
 }
 
 // TestModel applies random operations to three folders. In the end they must be equal, hold
@@ -37,7 +39,12 @@ func TestModel(t *testing.T) {
 	}
 	for seed := range *seeds {
 		for _, f := range []faults{
-			{format: 1}, {format: 1, restores: true}, {format: 2, cleanups: true}, {format: 2, restores: true, cleanups: true, lostBlobs: true},
+			{format: 1},
+			{format: 1, restores: true},
+			{format: 2, cleanups: true},
+			{format: 2, restores: true, cleanups: true, lostBlobs: true},
+			{format: 2, transfers: true},
+			{format: 2, restores: true, cleanups: true, lostBlobs: true, transfers: true},
 		} {
 			t.Run(fmt.Sprintf("seed=%d,%+v", seed, f), func(t *testing.T) {
 				t.Parallel()
@@ -48,8 +55,14 @@ func TestModel(t *testing.T) {
 					live: map[string]bool{}, synced: map[string]bool{}, purged: map[string]bool{}, removed: map[string]bool{},
 					computers: []*computer{w.computer("a"), w.computer("b"), w.computer("c")},
 				}
+				for _, c := range m.computers {
+					if f.transfers {
+						c.newBrake()
+					}
+				}
 				for i := range operations {
 					m.fault()
+					m.interleave()
 					m.step(fmt.Sprint("content ", i))
 					if i%100 == 99 {
 						m.converge()
@@ -91,6 +104,28 @@ func (m *model) fault() {
 	case n == 9 && m.faults.lostBlobs:
 		m.loseBlob()
 	}
+}
+
+// interleave starts transfers, or lets them go on by one step.
+func (m *model) interleave() {
+	if !m.faults.transfers {
+		return
+	}
+
+	c := m.computers[m.random.IntN(3)]
+	switch n := m.random.IntN(10); {
+	case n < 3:
+		c.brake.engage()
+		c.pass(".")
+	case n < 5: // the watcher has not reported the edits yet
+		c.brake.engage()
+		c.pass()
+	case n < 8:
+		c.brake.work()
+	default:
+		c.endTransfer()
+	}
+	dismiss(c)
 }
 
 // rewind restores an earlier state. What it replaces stays in the history.
@@ -186,7 +221,7 @@ func (m *model) cleanUp() {
 	})
 
 	// A queued entry, or a restore, can bring back what its author did not know to be purged.
-	queued := slices.ContainsFunc(m.computers, func(c *computer) bool { n, _, _ := c.client.Queued(); return n > 0 })
+	queued := slices.ContainsFunc(m.computers, func(c *computer) bool { n, _, _ := c.client.Queued(); return n > 0 || c.isBusy() })
 	if !queued && !m.faults.restores {
 		m.noteRemoved(cleanup.log)
 	}
@@ -261,6 +296,7 @@ func (m *model) step(content string) {
 	case n < 93:
 		c.syncWith(1+m.random.IntN(6), func() { m.edit(c, m.newPath(), content) })
 	default:
+		c.brake.release()
 		c.failAfter.Store(m.random.Int64N(5))
 		if _, err := c.Sync(m.t.Context()); !errors.Is(err, client.ErrUnavailable) {
 			check(m.t, err)
@@ -280,7 +316,7 @@ func (m *model) newPath() (name string) {
 // userFiles returns a folder without the temporary files of an unfinished sync.
 func userFiles(c *computer) files {
 	found := c.files()
-	maps.DeleteFunc(found, func(name, _ string) bool { return isReserved(path.Base(name)) })
+	maps.DeleteFunc(found, func(name, _ string) bool { return slices.ContainsFunc(strings.Split(name, "/"), isReserved) })
 	return found
 }
 

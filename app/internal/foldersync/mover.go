@@ -37,10 +37,12 @@ func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
 		return err
 	}
 
-	m.progress.restart()
-	if err := m.from.index.heads(func(head record) error { m.progress.expect(0, head.size()); return nil }); err != nil {
+	var total int64
+	if err := m.from.index.heads(func(head record) error { total += head.size(); return nil }); err != nil {
 		return err
 	}
+	m.progress.restart()
+	m.progress.expect(0, total, "")
 
 	err = m.from.index.heads(func(head record) error {
 		if f, err := m.to.index.file(head.Path); err != nil || f.head.Vector.includes(head.Vector) {

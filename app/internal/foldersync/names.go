@@ -2,7 +2,6 @@ package foldersync
 
 import (
 	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -33,12 +32,6 @@ func isReserved(name string) bool {
 // tempName returns a new temporary name in the directory of name.
 func tempName(name string) string { return path.Join(path.Dir(name), tempPrefix+rand.Text()) }
 
-// partName returns the name of the temporary file in which the download of r resumes.
-func partName(r record) string {
-	id := r.id()
-	return partPrefix + hex.EncodeToString(id[:12])
-}
-
 // checkPath checks that name may appear in a stream.
 func checkPath(name string) error {
 	switch {
@@ -61,4 +54,16 @@ func checkPath(name string) error {
 func within(name, dir string) bool {
 	rest, ok := strings.CutPrefix(name, dir)
 	return dir == "." || ok && (rest == "" || rest[0] == '/')
+}
+
+// covers reports whether name is within any path of a set.
+func covers(set map[string]bool, name string) bool {
+	for len(set) > 0 && !set[name] {
+		i := strings.LastIndexByte(name, '/')
+		if i < 0 {
+			return set["."]
+		}
+		name = name[:i]
+	}
+	return len(set) > 0
 }

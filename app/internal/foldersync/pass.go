@@ -1,10 +1,10 @@
 package foldersync
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"time"
 
 	"hearth/relay/client"
@@ -25,6 +25,7 @@ type pass struct {
 	uploads  *uploader
 	watch    func(dir string) // receives each scanned directory
 	computer string           // see [Options.Computer]
+	attempts map[string]int   // see [merger.attempts]
 	checked  bool             // for lost blobs
 }
 
@@ -32,30 +33,54 @@ func newPass(f *Folder, watch func(dir string)) *pass {
 	return &pass{
 		folder:   f,
 		log:      f.newReplica(),
-		uploads:  &uploader{queue: f.queue, crashPoint: f.crashPoint, limit: MaxFileSizeLimit},
+		uploads:  &uploader{queue: f.queue, progress: &f.progress, crashPoint: f.crashPoint, limit: MaxFileSizeLimit},
+		attempts: make(map[string]int),
 		watch:    watch,
 		computer: f.options.computer(),
 	}
 }
 
+// run repeats rounds. In a running sync, it leaves the backlog and the transfers to the next pass.
 func (p *pass) run(ctx context.Context) error {
-	for i := range maxRounds {
+	f := p.folder
+	for rounds := 1; ; rounds++ {
 		again, err := p.runRound(ctx)
-		if isDataLoss(err) && i < maxRounds-1 { // a pass that ends with a reset has not synced
+		if isDataLoss(err) && rounds < maxRounds { // a pass that ends with a reset has not synced
 			err = p.resetStream(ctx)
 			again = true
 		}
-		if err != nil || !again {
+
+		backlog := f.hasBacklog()
+		switch {
+		case err != nil:
 			return err
+		case backlog && f.queue.running && p.uploads.refused() == nil: // the next pass would repeat a refusal
+			return nil
+		case backlog:
+			rounds = 0
+		case again && rounds < maxRounds:
+		case f.queue.running || !f.isBusy():
+			return nil
+		default:
+			rounds = 0
+			if err := f.awaitTransfer(ctx); err != nil {
+				return err
+			}
 		}
 	}
-	return nil
 }
 
 // runRound reports whether another round is needed.
 func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	f := p.folder
-	f.progress.restart()
+	if !f.isBusy() {
+		f.progress.restart()
+	}
+
+	if err := p.collect(); err != nil {
+		return false, err
+	}
+
 	before, err := p.pull(ctx)
 	if err != nil {
 		return false, err
@@ -69,17 +94,52 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	}
 	defer t.root.Close()
 
+	received := f.status.Received
 	r := p.newRound(t, before)
 	defer p.uploads.packer.wait()
 	if err := p.prepare(ctx, t); err != nil {
 		return false, err
 	}
 
-	if err := r.run(ctx); err != nil {
+	err = r.run(ctx)
+	ended := f.transfers.remove((*job).hasEnded)
+	if err != nil {
 		r.batch.abort()
 		return false, err
 	}
-	return r.merger.pulled || p.uploads.pushed || len(f.queue.dirty) > 0, nil
+
+	if err := f.transfers.start(ctx, p.log, t); err != nil {
+		return false, err
+	}
+
+	// A canceled upload leaves announcements to send, and an unused download its file. What the
+	// round has replaced or deleted may have made room.
+	unused := slices.ContainsFunc(ended, func(j *job) bool { return !j.isUpload() && f.temps.parts[j.staged.temp] })
+	madeRoom := f.status.Received > received && len(f.queue.waiting) > 0 && !f.isBusy()
+	again = r.merger.pulled || p.uploads.pushed || len(f.queue.dirty) > 0
+	return again || r.scheduler.canceled || unused || madeRoom, nil
+}
+
+// collect takes the results of the transfers that have ended. Their announcements are in the next pull.
+func (p *pass) collect() (failure error) {
+	f := p.folder
+	for _, t := range f.transfers.collect() {
+		p.log.addDamage(t.log)
+		for _, j := range t.jobs {
+			if !j.isUpload() {
+				f.temps.release(j.staged)
+			}
+		}
+
+		switch {
+		case t.err == nil:
+		case t.isUpload() && !endsPass(t.err) && !isAny(t.err, ErrState, context.Canceled, context.DeadlineExceeded):
+			p.uploads.restrict(t.err)
+		default:
+			failure = t.err
+		}
+	}
+	return failure
 }
 
 // pull exchanges entries with the relay. It returns the position that the index had before.
@@ -111,7 +171,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 
 	renames := newRenames(f.db, t, q)
 	downloads := &downloader{
-		log: p.log, tree: t, queue: q, temps: &f.temps, progress: &f.progress,
+		log: p.log, tree: t, queue: q, temps: &f.temps, transfers: f.transfers, progress: &f.progress,
 		crashPoint: f.crashPoint, lostBefore: p.log.losses(),
 	}
 	b := &batch{
@@ -120,17 +180,21 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	}
 	s := &scanner{
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, temps: &f.temps,
-		renames: renames, progress: &f.progress, watch: p.watch,
+		renames: renames, watch: p.watch,
+	}
+	order := &scheduler{
+		queue: q, transfers: f.transfers, uploads: p.uploads, renames: renames,
+		temps: &f.temps, tree: t, ignore: &f.ignore, metered: f.isMetered(),
 	}
 	m := &merger{
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, renames: renames,
-		uploads: p.uploads, downloads: downloads, batch: b, progress: &f.progress,
-		device: f.marker.Device, author: author{computer: p.computer, run: f.runID}, started: time.Now(),
+		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, metered: order.metered, attempts: p.attempts,
+		device: f.marker.Device, author: author{computer: p.computer, run: f.runID}, found: time.Now().Unix(),
 		pulledBefore: pulledBefore, uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
 	}
 	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q}
 	return &round{
-		queue: q, scanner: s, merger: m, renames: renames, batch: b, former: former, progress: &f.progress,
+		queue: q, scanner: s, scheduler: order, merger: m, renames: renames, batch: b, former: former, progress: &f.progress,
 		loadRules: func() (bool, error) { return f.loadRules(&f.ignore, t) },
 	}
 }
@@ -244,7 +308,7 @@ func (p *pass) finish() error {
 	f.status.Position = f.mass.end
 	f.status.Downloaded = true
 
-	refusal := cmp.Or(p.uploads.paused, p.uploads.refusal)
+	refusal := p.uploads.refused()
 	if p.checked && (refusal == nil || len(p.log.damaged) == 0) {
 		f.repaired = time.Now()
 	}
@@ -253,5 +317,5 @@ func (p *pass) finish() error {
 	}
 
 	maps.Copy(f.queue.problems, p.log.invalid)
-	return f.reportIdle()
+	return f.reportResult()
 }

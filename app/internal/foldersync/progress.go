@@ -4,46 +4,57 @@ import "time"
 
 const progressInterval = 100 * time.Millisecond
 
-// progress keeps the counters of a [Status], and reports it.
+// progress keeps the counters of a [Status], and reports it. Bytes count once they have arrived.
 type progress struct {
-	status   *Status
-	notify   func(Status)
-	reported time.Time
+	status     *Status
+	notify     func(Status)
+	background func() int64 // see [transfers.moved]
+	reported   time.Time
+
+	settled int64 // bytes of the paths that are done
+	partial int64 // bytes that the round has moved since
 }
 
 // restart begins a new count.
 func (p *progress) restart() {
 	s := p.status
 	s.Earlier += s.Done
-	s.EarlierBytes += s.DoneBytes
-	s.From = ""
-	s.Done, s.Total = 0, 0
-	s.DoneBytes, s.TotalBytes = 0, 0
+	s.EarlierBytes += max(s.DoneBytes, p.settled)
+	s.Done = 0
+	s.DoneBytes = 0
+	p.settled = 0
+	p.partial = 0
 	p.reported = time.Time{}
+	p.expect(0, 0, "")
 }
 
-// expect changes the number of paths and bytes to be done.
-func (p *progress) expect(paths int, bytes int64) {
-	s := p.status
-	s.Total += paths
-	s.TotalBytes += bytes
-	s.DoneBytes = min(s.DoneBytes, s.TotalBytes)
+// expect sets the paths and bytes that remain, and the computer from which most of them come.
+func (p *progress) expect(paths int, bytes int64, from string) {
+	p.status.Total = p.status.Done + paths
+	p.status.TotalBytes = p.settled + bytes
+	p.status.From = from
 }
 
-// complete counts paths as done.
-func (p *progress) complete(paths int) { p.status.Done = min(p.status.Done+paths, p.status.Total) }
+// complete counts a path as done.
+func (p *progress) complete(bytes int64) {
+	p.status.Done = min(p.status.Done+1, p.status.Total)
+	p.settled += bytes
+	p.partial = max(p.partial-bytes, 0)
+}
 
-// advance counts bytes as done, and reports the progress now and then.
+// advance counts bytes as moved, and reports the progress now and then.
 func (p *progress) advance(bytes int64) {
-	p.status.DoneBytes = min(p.status.DoneBytes+bytes, p.status.TotalBytes)
+	p.partial += bytes
 	if time.Since(p.reported) >= progressInterval {
-		p.reported = time.Now()
 		p.report(Syncing)
 	}
 }
 
 func (p *progress) report(phase Phase) {
-	p.status.Phase = phase
-	p.notify(*p.status)
-	p.status.Downloaded = false
+	s := p.status
+	s.Phase = phase
+	s.DoneBytes = min(p.settled+p.partial+p.background(), s.TotalBytes)
+	p.reported = time.Now()
+	p.notify(*s)
+	s.Downloaded = false
 }

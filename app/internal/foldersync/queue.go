@@ -3,6 +3,8 @@ package foldersync
 import (
 	"errors"
 	"maps"
+	"path"
+	"slices"
 	"time"
 )
 
@@ -22,19 +24,22 @@ const (
 	lostRetry = 5 * time.Minute
 )
 
-// task describes a path that a round merges.
-type task struct {
-	deletion bool   // probably
-	late     bool   // it waits for the new paths, which may be its new name
-	size     int64  // bytes to send or receive, at most
-	from     string // the computer whose version is received, or ""
-}
-
 // queue knows the paths that need attention: those to scan, to merge and to retry later.
 type queue struct {
 	dirty  map[string]bool // paths that the next round scans
 	work   map[string]task // paths that this round merges
 	failed []string        // paths whose merge failed in this round, perhaps because of a parent
+
+	// A path waits in the backlog, for a transfer, or while it is blocked.
+	waiting  map[string]task
+	backlog  []string        // the next is last; it can hold paths that no longer wait
+	excluded map[string]bool // paths whose heads are known to be ignored
+	outdated map[string]bool // waiting paths with a new version, or "." after a purge
+
+	unsent   map[string]bool // directories that are left off, where no watcher sees new files
+	scanned  time.Time       // the end of the last full scan
+	scanTime time.Duration   // its duration
+	merged   int             // paths in the last round
 
 	problems  map[string]error
 	postponed map[string]postponement
@@ -43,7 +48,113 @@ type queue struct {
 }
 
 func newQueue() *queue {
-	return &queue{problems: make(map[string]error), postponed: make(map[string]postponement), growing: make(map[string]time.Time)}
+	return &queue{
+		dirty:     make(map[string]bool),
+		waiting:   make(map[string]task),
+		excluded:  make(map[string]bool),
+		outdated:  make(map[string]bool),
+		unsent:    make(map[string]bool),
+		problems:  make(map[string]error),
+		postponed: make(map[string]postponement),
+		growing:   make(map[string]time.Time),
+	}
+}
+
+// takeDirty returns the paths to scan, and forgets their problems.
+func (q *queue) takeDirty() map[string]bool {
+	dirty := make(map[string]bool)
+	for name := range q.dirty {
+		if isIgnoreLike(name) {
+			name = path.Dir(name) // its rules may have changed
+		}
+		dirty[name] = true
+		if database, ok := databaseOf(name); ok { // it may have been closed
+			dirty[database] = true
+		}
+	}
+	if dirty["."] {
+		dirty = everything()
+	}
+
+	q.dirty = make(map[string]bool)
+	maps.DeleteFunc(q.problems, func(name string, _ error) bool { return covers(dirty, name) })
+	maps.DeleteFunc(q.unsent, func(name string, _ bool) bool { return covers(dirty, name) })
+	return dirty
+}
+
+// retries returns the paths to scan although no event has named them.
+func (q *queue) retries() map[string]bool {
+	if len(q.problems) > maxDirty {
+		return everything()
+	}
+
+	dirty := maps.Clone(q.unsent)
+	for name := range q.problems {
+		if name == "." || checkPath(name) == nil {
+			dirty[name] = true
+		}
+	}
+	return dirty
+}
+
+// noteVersion records that the log has a new version of a path.
+func (q *queue) noteVersion(name string) {
+	delete(q.excluded, name)
+	if _, waits := q.waiting[name]; waits || name == "." {
+		q.outdated[name] = true
+	}
+}
+
+// wait takes a path out of the round's work.
+func (q *queue) wait(name string, t task) {
+	q.waiting[name] = t
+	delete(q.work, name)
+}
+
+// resume returns a waiting path to the work.
+func (q *queue) resume(name string) {
+	if t, ok := q.waiting[name]; ok {
+		q.work[name] = t
+		delete(q.waiting, name)
+	}
+}
+
+// pushBacklog puts waiting paths at the front of the backlog.
+func (q *queue) pushBacklog(names ...string) {
+	for _, name := range slices.Backward(names) {
+		q.backlog = append(q.backlog, name)
+	}
+}
+
+// remaining counts the work and the waiting paths that are not blocked. It names the computer from
+// which most bytes come, if any.
+func (q *queue) remaining() (paths int, bytes int64, from string) {
+	var incoming int64
+	for _, tasks := range []map[string]task{q.work, q.waiting} {
+		for _, t := range tasks {
+			if t.blocked != nil {
+				continue
+			}
+
+			paths++
+			bytes += t.size
+			if t.incoming {
+				incoming += t.size
+				from = max(from, t.from)
+			}
+		}
+	}
+
+	if incoming < bytes/2 {
+		from = ""
+	}
+	return paths, bytes, from
+}
+
+// clear forgets the waiting paths, which the next full scan finds again.
+func (q *queue) clear() {
+	clear(q.waiting)
+	q.backlog = nil
 }
 
 // postponement is a failure that is not retried for a while, unless the file or its head changes.
@@ -123,9 +234,6 @@ func (q *queue) takeGrowing() map[string]bool {
 	return dirty
 }
 
-// everything returns the dirty set for a full scan.
-func everything() map[string]bool { return map[string]bool{".": true} }
-
 // tolerate records a [*fileError] as a problem and returns any other error.
 func (q *queue) tolerate(err error) error {
 	e, ok := errors.AsType[*fileError](err)
@@ -138,3 +246,6 @@ func (q *queue) tolerate(err error) error {
 	}
 	return nil
 }
+
+// everything returns the dirty set for a full scan.
+func everything() map[string]bool { return map[string]bool{".": true} }

@@ -29,6 +29,7 @@ type renames struct {
 	losesPrivateDir bool // on a disk without modes, where a new directory may be its new name
 
 	deletes   bool              // the round has deletions that wait
+	sizes     map[int64]bool    // of the files that were deleted here
 	deletions []record          // the bases of the received deletions
 	ends      map[int64]bool    // see ends; of the files to receive
 	dirs      map[string]bool   // the directories to receive, in lowercase
@@ -40,7 +41,7 @@ type renames struct {
 
 func newRenames(x *index, t *tree, q *queue) *renames {
 	return &renames{
-		index: x, tree: t, queue: q,
+		index: x, tree: t, queue: q, sizes: make(map[int64]bool),
 		ends: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
 	}
@@ -64,15 +65,30 @@ func (n *renames) add(f fileState) {
 	case kindDir:
 		n.dirs[strings.ToLower(f.head.Path)] = true
 	case kindFile:
-		for _, end := range ends(f.head) {
-			n.ends[end] = true
-		}
+		n.expect(ends(f.head))
 	}
+}
+
+// expect notes the ends of a file to receive.
+func (n *renames) expect(ends []int64) {
+	for _, end := range ends {
+		n.ends[end] = true
+	}
+}
+
+// involves reports whether t may be the new name of a path that the round deletes. Both then
+// belong in one round.
+func (n *renames) involves(t task) bool {
+	if t.incoming {
+		return len(n.sources[t.content]) > 0
+	}
+	return n.sizes[t.size]
 }
 
 // delay marks the received deletions that may be part of a rename as late. It marks the
 // parents of every late path too, because they cannot be deleted or replaced earlier.
-func (n *renames) delay(work map[string]task) {
+func (n *renames) delay() error {
+	work := n.queue.work
 	for _, base := range n.deletions {
 		lower := strings.ToLower(base.Path)
 		t, ok := work[base.Path]
@@ -90,6 +106,14 @@ func (n *renames) delay(work map[string]task) {
 	n.deletions = nil
 
 	for name, t := range work {
+		if t.deletion && !t.incoming {
+			f, err := n.index.file(name)
+			if err != nil {
+				return err
+			}
+			n.sizes[f.base.size()] = true
+		}
+
 		n.deletes = n.deletes || t.late
 		for dir := path.Dir(name); t.late && dir != "."; dir = path.Dir(dir) {
 			if parent, ok := work[dir]; ok {
@@ -98,6 +122,7 @@ func (n *renames) delay(work map[string]task) {
 			}
 		}
 	}
+	return nil
 }
 
 // takeSource returns a deleted file with the content of head, if this computer still has one.
@@ -219,7 +244,7 @@ func (n *renames) changeCase(l local, computer string) (bool, error) {
 	return false, failFile(l.Path, n.tree.rename(via.disk, from.disk))
 }
 
-// stuck describes the new paths that could not be sent or received. A file for which the relay
+// stuck describes the new paths that wait, or could not be sent or received. A file for which the relay
 // has no room is not among them: a renamed one needs none.
 type stuck struct {
 	received map[int64]string // by the ends of their content
@@ -228,6 +253,15 @@ type stuck struct {
 
 func (n *renames) findStuck() (stuck, error) {
 	s := stuck{received: make(map[int64]string), local: make(map[int64]string)}
+	for name, t := range n.queue.waiting {
+		for _, end := range t.ends {
+			s.received[end] = name
+		}
+		if !t.incoming && t.size > 0 {
+			s.local[t.size] = name
+		}
+	}
+
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(n.queue.problems)), n.queue.failed) {
 		f, err := n.index.file(name)
 		if err != nil {

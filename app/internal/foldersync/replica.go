@@ -35,14 +35,15 @@ type replica struct {
 
 	evidence evidence // see custodyOf
 
-	onForeign func() // is called when a pull skips entries that a writer without the key has added
+	onVersion func(name string) // is called for each pulled version, and with "." for purges
+	onForeign func()            // is called when a pull skips entries that a writer without the key has added
 }
 
 func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
 		index: x, stream: stream, line: newLine(minWindow), invalid: make(map[string]error), evidence: newEvidence(),
 		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
-		onPull: func() {}, onForeign: func() {},
+		onPull: func() {}, onVersion: func(string) {}, onForeign: func() {},
 	}
 }
 
@@ -113,6 +114,13 @@ func (r *replica) canRead(ctx context.Context, v record) (bool, error) {
 		return nil
 	})
 	return len(doubtful) == 0, err
+}
+
+// addDamage adds what other knows about unreadable blobs and pieces.
+func (r *replica) addDamage(other *replica) {
+	maps.Copy(r.damaged, other.damaged)
+	maps.Copy(r.lost, other.lost)
+	maps.Copy(r.corrupt, other.corrupt)
 }
 
 // losses returns the number of blobs and pieces that have turned out to be unreadable.

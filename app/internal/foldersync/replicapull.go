@@ -142,6 +142,7 @@ func (r *replica) apply(e client.Entry, decoded entry) error {
 			return err
 		}
 		r.newest = e.Cursor.Seq
+		r.onVersion(v.Path)
 		if err := r.index.addVersion(v, e.Cursor.Seq, len(decoded.History)+n); err != nil {
 			return err
 		}
@@ -152,6 +153,7 @@ func (r *replica) apply(e client.Entry, decoded entry) error {
 	}
 
 	for _, p := range decoded.Purges {
+		r.onVersion(".")
 		if err := r.index.addPurge(p); err != nil {
 			return err
 		}

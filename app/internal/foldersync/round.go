@@ -6,17 +6,24 @@ import (
 	"path"
 )
 
-// round finds the paths that differ, and merges each of them once.
+// roundReads is the bytes of local files after which a round leaves files to the next one.
+const roundReads = 256 << 20
+
+// round finds the paths that differ, and merges each of them at most once. It ends after about a
+// second of the line, so that new changes can pass the rest.
 type round struct {
-	queue    *queue
-	scanner  *scanner
-	merger   *merger
-	renames  *renames
-	batch    *batch
-	former   formerRules
-	progress *progress
+	queue     *queue
+	scanner   *scanner
+	scheduler *scheduler
+	merger    *merger
+	renames   *renames
+	batch     *batch
+	former    formerRules
+	progress  *progress
 
 	loadRules func() (changed bool, err error)
+
+	committing []int64 // the sizes of the merged files, which are done after the commit
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -24,12 +31,8 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 
-	full := r.queue.dirty["."]
-	early, late, err := r.scanner.findWork(ctx)
+	early, late, err := r.plan(ctx)
 	if err != nil {
-		return err
-	}
-	if err := r.former.drop(full); err != nil {
 		return err
 	}
 
@@ -49,7 +52,35 @@ func (r *round) run(ctx context.Context) error {
 	if err := r.merger.dateDirectories(ctx); err != nil {
 		return err
 	}
-	return r.batch.commit(ctx)
+	if err := r.batch.commit(ctx); err != nil {
+		return err
+	}
+
+	for _, size := range r.committing {
+		r.progress.complete(size)
+	}
+	clear(r.queue.work)
+	r.progress.expect(r.queue.remaining())
+	return nil
+}
+
+// plan returns the paths to merge, as [scheduler.plan] does.
+func (r *round) plan(ctx context.Context) (early, late []string, err error) {
+	dirty := r.queue.takeDirty()
+	r.scheduler.cancelStale(dirty)
+	wanted, err := r.scanner.findWork(ctx, dirty)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	if err := r.former.drop(dirty["."]); err != nil {
+		return nil, nil, err
+	}
+
+	early, late, err = r.scheduler.plan(dirty, wanted)
+	r.queue.merged = 0
+	r.progress.expect(r.queue.remaining())
+	return early, late, err
 }
 
 // mergeLate merges deletions once it is known which new paths have failed. They share a batch
@@ -67,33 +98,63 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
+	var left []string
 	r.merger.upcoming = names
 	for _, name := range names {
+		if r.isFull() && r.scheduler.canWait(name) {
+			r.queue.wait(name, r.queue.work[name])
+			left = append(left, name)
+			continue
+		}
+
 		r.progress.advance(0)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 
-		staged := len(r.batch.downloads.staged)
-		failed := len(r.queue.failed)
-		before := r.progress.status.DoneBytes
-		if err := r.queue.tolerate(r.mergeTask(ctx, name, s)); err != nil {
+		r.queue.merged++
+		if err := r.settle(name, r.mergeTask(ctx, name, s)); err != nil {
 			return err
 		}
-
-		switch size := r.queue.work[name].size; {
-		case len(r.queue.failed) > failed: // it counts when it is retried
-			r.progress.advance(before - r.progress.status.DoneBytes)
-			r.progress.expect(-1, -size)
-		case len(r.batch.downloads.staged) > staged: // the downloader counts the file and its bytes
-		default:
-			r.progress.complete(1)
-			r.progress.advance(max(before+size-r.progress.status.DoneBytes, 0))
-		}
-
 		if err := r.batch.commitIfFull(ctx); err != nil {
 			return err
 		}
+	}
+
+	r.queue.pushBacklog(left...)
+	return nil
+}
+
+// isFull reports whether the round has done enough. In format 1, it cannot measure the line.
+func (r *round) isFull() bool {
+	b := r.batch
+	if r.queue.merged >= roundFiles || b.tree.hashed >= roundReads {
+		return true
+	}
+
+	line := b.log.line
+	return b.log.index.format() == format2 && (b.uploads.total >= line.up.size() || b.downloads.total >= line.down.size())
+}
+
+// settle handles the result of a merge. It returns an error that affects more than the path.
+func (r *round) settle(name string, err error) error {
+	t := r.queue.work[name]
+	switch {
+	case errors.Is(err, errTransfer):
+		t.size = r.merger.transfers.jobs[name].size
+		r.queue.wait(name, t)
+	case isAny(err, errHeld, errNoSpace):
+		need, _ := errors.AsType[spaceError](err)
+		t.blocked = err
+		t.need = int64(need)
+		r.queue.wait(name, t)
+	case err != nil:
+		r.queue.failed = append(r.queue.failed, name)
+		return r.queue.tolerate(err)
+	case t.size == 0:
+		r.progress.complete(0)
+	default:
+		r.committing = append(r.committing, t.size)
 	}
 	return nil
 }
@@ -109,10 +170,8 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 		err = r.renames.checkRenamed(name, s)
 	}
 	if err == nil {
+		r.merger.found = r.queue.work[name].found
 		err = r.merger.merge(ctx, name)
-	}
-	if err != nil {
-		r.queue.failed = append(r.queue.failed, name)
 	}
 
 	// A directory that holds only such files must not return on the other computers.

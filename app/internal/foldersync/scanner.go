@@ -3,36 +3,23 @@ package foldersync
 import (
 	"context"
 	"errors"
-	"maps"
 	"path"
 )
 
 // scanner finds the work of a round. It decides nothing: the merge reads each path again.
 type scanner struct {
-	log      *replica
-	tree     *tree
-	ignore   *ignoreRules
-	disk     *disk
-	queue    *queue
-	temps    *temps
-	renames  *renames
-	progress *progress
-	watch    func(dir string) // receives each scanned directory
+	log     *replica
+	tree    *tree
+	ignore  *ignoreRules
+	disk    *disk
+	queue   *queue
+	temps   *temps
+	renames *renames
+	watch   func(dir string) // receives each scanned directory
 }
 
 // scan adds the paths within dir that may have changed to the work.
 func (s *scanner) scan(ctx context.Context, dir string) error {
-	if isIgnoreLike(dir) {
-		dir = path.Dir(dir) // its rules may have changed
-	}
-
-	if database, ok := databaseOf(dir); ok { // it may have been closed
-		if err := s.scan(ctx, database); err != nil {
-			return err
-		}
-	}
-
-	maps.DeleteFunc(s.queue.problems, func(name string, _ error) bool { return within(name, dir) })
 	known, err := s.log.index.stamps(dir)
 	if err != nil {
 		return err
@@ -40,7 +27,7 @@ func (s *scanner) scan(ctx context.Context, dir string) error {
 
 	ignoredDirs := make(map[string]string) // the paths on disk
 	w := walker{
-		tree: s.tree, ignore: s.ignore, removeTemps: !s.temps.cleaned, parts: s.temps.parts,
+		tree: s.tree, ignore: s.ignore, removeTemps: !s.temps.cleaned, part: s.temps.notice,
 		visit: func(name string, at location) {
 			if at.info.IsDir() {
 				s.watch(at.disk)
@@ -91,6 +78,9 @@ func (s *scanner) scan(ctx context.Context, dir string) error {
 		unsent, err := search.check(ctx, name, disk)
 		if err != nil {
 			return err
+		}
+		if unsent.leftOff {
+			s.queue.unsent[name] = true
 		}
 		if len(unsent.files) > 0 {
 			s.queue.problems[name] = &unsent

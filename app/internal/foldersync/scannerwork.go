@@ -3,66 +3,36 @@ package foldersync
 import (
 	"context"
 	"errors"
-	"maps"
 	"path"
-	"slices"
 	"strings"
+	"time"
 )
 
-// findWork returns the paths to merge. Early are received deletions with children first, and
-// then the rest with parents first, so a name is free before it is reused. Late are the other
-// deletions, with children first.
-func (s *scanner) findWork(ctx context.Context) (early, late []string, err error) {
-	dirty := s.queue.dirty
-	if dirty["."] {
-		dirty = everything()
-	}
-
-	s.queue.dirty = make(map[string]bool)
+// findWork adds the local changes within the dirty paths to the work, and the paths whose head
+// differs from their base. It returns the content of the heads that it has read.
+func (s *scanner) findWork(ctx context.Context, dirty map[string]bool) (wanted map[hash]bool, err error) {
+	start := time.Now()
 	for dir := range dirty {
 		if err := s.scan(ctx, dir); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 	}
 
 	s.ignore.syntaxErrors(func(name string, err error) { s.log.invalid[name] = err })
-
-	if err := s.addPending(); err != nil {
-		return nil, nil, err
-	}
-	s.renames.delay(s.queue.work)
-
-	var others []string
-	var incoming int64
-	for _, name := range slices.Sorted(maps.Keys(s.queue.work)) {
-		t := s.queue.work[name]
-		s.progress.expect(1, t.size)
-		if t.from != "" {
-			incoming += t.size
-			s.progress.status.From = t.from
-		}
-
-		switch {
-		case t.late:
-			late = append(late, name)
-		case t.deletion:
-			early = append(early, name)
-		default:
-			others = append(others, name)
-		}
+	s.retryProblems()
+	if wanted, err = s.addPending(dirty); err != nil {
+		return nil, err
 	}
 
-	if incoming < s.progress.status.TotalBytes/2 {
-		s.progress.status.From = ""
+	if dirty["."] {
+		s.queue.scanned = time.Now()
+		s.queue.scanTime = time.Since(start)
 	}
-	slices.Reverse(early)
-	slices.Reverse(late)
-	return append(early, others...), late, nil
+	return wanted, nil
 }
 
-// addPending adds the paths whose head differs from their base to the work. It deletes the
-// partial downloads that no head needs any more.
-func (s *scanner) addPending() error {
+// retryProblems forgets the problems that each round examines again.
+func (s *scanner) retryProblems() {
 	for name, err := range s.queue.problems {
 		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted, errLastCopy) { // cheap to retry, and their parents depend on them
 			delete(s.queue.problems, name)
@@ -75,47 +45,40 @@ func (s *scanner) addPending() error {
 			delete(s.queue.problems, name)
 		}
 	}
+}
 
-	needed := make(map[string]bool)
-	err := s.log.index.pending(func(name string, f fileState) {
+func (s *scanner) addPending(dirty map[string]bool) (wanted map[hash]bool, err error) {
+	q := s.queue
+	isKnown := func(name string) bool {
+		_, waits := q.waiting[name]
+		return (waits || q.excluded[name]) && !covers(dirty, name)
+	}
+
+	wanted = make(map[hash]bool)
+	err = s.log.index.pendingExcept(isKnown, func(name string, f fileState) {
+		delete(q.excluded, name)
 		if s.ignore.excludes(f.head, f.base) {
 			s.reportNotReceived(f.head)
+			if _, isJournal := databaseOf(name); !isJournal && q.problems[name] == nil {
+				q.excluded[name] = true
+			}
 			return
 		}
 
-		sending := f.hasApplied()
-		newer := f.base
-		if !sending {
-			newer = f.head
+		t := q.work[name].withPending(f)
+		if t.incoming {
 			s.renames.add(f)
 		}
-		if len(s.temps.parts) > 0 && resumable(f.head) {
-			needed[partName(f.head)] = true
+		if t.incoming && len(s.temps.parts) > 0 {
+			wanted[t.content] = true
 		}
 
 		// A path with a problem is retried when it is scanned.
-		if s.queue.problems[name] == nil {
-			t := s.queue.work[name]
-			t.deletion = t.deletion || newer.Kind == kindNone
-			t.late = t.deletion && sending
-			t.size = max(t.size, newer.size())
-			if !sending {
-				t.from = newer.Computer
-			}
-			s.queue.work[name] = t
+		if q.problems[name] == nil {
+			q.work[name] = t
 		}
 	})
-	if err != nil {
-		return err
-	}
-
-	for disk := range s.temps.parts {
-		if !needed[path.Base(disk)] {
-			_ = s.tree.root.Remove(disk) // a leftover only wastes space
-			delete(s.temps.parts, disk)
-		}
-	}
-	return nil
+	return wanted, err
 }
 
 // reportNotReceived reports an excluded head that the user has written no rule for, and may miss.

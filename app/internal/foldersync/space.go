@@ -17,3 +17,9 @@ func roomAt(dir string) int64 {
 	}
 	return int64(min(free, math.MaxInt64/2)) - int64(min(maxReserve, total/4))
 }
+
+// mayUseReserve reports whether head is fetched whatever the free space: it is an ignore file, or
+// the edit of a small file.
+func mayUseReserve(l local, head record) bool {
+	return l.Kind == kindFile && head.size() <= smallFile || isIgnoreLike(l.Path)
+}

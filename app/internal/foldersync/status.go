@@ -25,9 +25,9 @@ type Status struct {
 	Earlier               int    // the sum of Done in all earlier rounds
 	EarlierBytes          int64  // and that of DoneBytes
 	From                  string // the computer from which most of these bytes come, or ""; untrusted text
-	Sent, Received        int    // changes in the current or last pass
+	Sent, Received        int    // changes since the folder was last idle
 	Err                   error
-	Downloaded            bool // a pass has just ended, at worst with refused uploads
+	Downloaded            bool // a pass has just ended, at worst with refused uploads; transfers may go on
 	Format                int  // of the stream; 0 until it has been read
 
 	Position  uint64    // in the stream, as of the last pass that has read it

@@ -98,7 +98,7 @@ func TestPartialDownloadOfADeletedFileIsRemoved(t *testing.T) {
 	_, a, b := pair(t, files{"d": emptyDir})
 	a.apply(files{"d/video": randomText(1 << 20)})
 	syncAll(a)
-	b.killAt(2)
+	b.killAt(3) // after the transfer, and before the rename
 	if len(b.files()) != 1 || b.files()["d"] != "" {
 		t.Fatal("there is no partial download")
 	}

@@ -22,6 +22,7 @@ type tree struct {
 	dirs        map[string]*directory
 	changed     map[string]bool     // directories on disk whose entries are not yet durable
 	former      map[string]location // by path: a file under another name whose metadata a new file takes
+	hashed      int64               // bytes that split has read
 	splitter    splitter
 	flusher     *flusher // nil except on macOS
 }

@@ -110,6 +110,7 @@ func (t *tree) split(l local, visit func(chunk, []byte) error) (chunks []chunk, 
 
 		c := chunkOf(data)
 		chunks = append(chunks, c)
+		t.hashed += int64(c.Size)
 		if len(chunks)%recheckChunks == 0 {
 			if err := t.checkStamp(l); err != nil {
 				return nil, err

@@ -22,7 +22,7 @@ type stagedFile struct {
 }
 
 // resumable reports whether the download of r is worth keeping after an interruption.
-func resumable(r record) bool { return len(r.Chunks) > 1 }
+func resumable(r record) bool { return r.size() > smallFile }
 
 // stage chooses a temporary file beside target. [replica.fill] writes it.
 func stage(version record, target local) *stagedFile {
@@ -42,7 +42,7 @@ func (t *tree) stagePart(version record, target local) *stagedFile {
 		return s
 	}
 
-	_ = t.root.Chmod(s.temp, info.Mode().Perm()|0o200) // a failed install may have removed the bit
+	_ = t.root.Chmod(s.temp, s.modeFrom(info.Mode().Perm())|0o200) // a failed install may have removed the bit
 	s.resumed = true
 	return s
 }

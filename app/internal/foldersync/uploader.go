@@ -21,6 +21,7 @@ const (
 // uploader sends the content and the entries of a pass.
 type uploader struct {
 	queue      *queue
+	progress   *progress
 	crashPoint func()
 
 	paused  error // an entry was refused: uploads are paused, but downloads continue
@@ -34,6 +35,7 @@ type uploader struct {
 	versions []fileState  // bases that wait for their blobs
 	complete []fileState  // bases whose blobs are stored
 	bytes    int64        // of content since the last flush
+	total    int64        // the same for the whole round
 	pushed   bool
 }
 
@@ -42,6 +44,7 @@ func (u *uploader) begin(log *replica) {
 	u.log = log
 	u.entries = newEntryWriter(log.index.format())
 	u.packer = newPacker(log, min(blobSize, max(u.limit, smallUpload)))
+	u.total = 0
 	u.pushed = false
 }
 
@@ -111,6 +114,7 @@ func (u *uploader) store(ctx context.Context, l local, c chunk, data []byte) err
 	if u.log.index.format() == format1 {
 		u.entries.addChunk(data)
 		u.packer.chunks[c.Hash] = true
+		u.progress.advance(int64(len(data)))
 		if len(u.entries.full) < batchEntries {
 			return nil
 		}
@@ -122,6 +126,7 @@ func (u *uploader) store(ctx context.Context, l local, c chunk, data []byte) err
 	}
 
 	u.bytes += int64(len(data))
+	u.total += int64(len(data))
 	if u.packer.add(ctx, c.Hash, data) == nil {
 		return nil
 	}
@@ -130,6 +135,16 @@ func (u *uploader) store(ctx context.Context, l local, c chunk, data []byte) err
 		return err
 	}
 	return u.refuse(l)
+}
+
+// refused returns the refusal that the pass ends with, or nil.
+func (u *uploader) refused() error { return cmp.Or(u.paused, u.refusal) }
+
+// addVersion adds a base whose chunks have been added, unless uploads are paused.
+func (u *uploader) addVersion(f fileState) {
+	if u.paused == nil {
+		u.versions = append(u.versions, f)
+	}
 }
 
 // refuse postpones a file that is above the limit.
@@ -153,6 +168,7 @@ func (u *uploader) flush(ctx context.Context) error {
 	}
 
 	u.restrict(failure)
+	u.packer.size = smallUpload
 	for _, f := range versions {
 		lacks, err := u.lacksAny(f.base)
 		switch {
@@ -180,7 +196,6 @@ func (u *uploader) restrict(refusal error) {
 		u.queue.dirty["."] = true // to retry the small files that were in the refused blob
 	}
 	u.refusal = refusal
-	u.packer.size = smallUpload
 }
 
 // push sends the entries, followed by versions. The next round learns whether these won.

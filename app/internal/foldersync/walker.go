@@ -14,7 +14,7 @@ type walker struct {
 	tree        *tree
 	ignore      *ignoreRules
 	removeTemps bool
-	parts       map[string]bool                // receives the partial downloads, if not nil
+	part        func(disk string)              // receives the partial downloads, if not nil
 	visit       func(name string, at location) // a directory is visited before it is read
 	skip        func(name string, err error)
 	ignored     func(name string, at location) // receives what is left out without a notice
@@ -56,8 +56,8 @@ func (w *walker) walkChildren(ctx context.Context, name, disk string) error {
 	}
 	defer dir.Close()
 	for child, onDisk := range names {
-		if w.parts != nil && strings.HasPrefix(child, partPrefix) {
-			w.parts[path.Join(disk, onDisk)] = true
+		if w.part != nil && strings.HasPrefix(child, partPrefix) {
+			w.part(path.Join(disk, onDisk))
 		} else if w.removeTemps && strings.HasPrefix(child, tempPrefix) {
 			_ = dir.Remove(onDisk) // a leftover only wastes space
 		}

@@ -117,8 +117,8 @@ func (w *window) enter(n int64, force bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	fits := w.inFlight+n <= w.sizeLocked()
-	if !fits && !force && w.inFlight > 0 {
+	// The last request may exceed the size, or a window below two chunks could never grow.
+	if full := w.inFlight >= w.sizeLocked(); full && !force {
 		return false
 	}
 	w.inFlight += n

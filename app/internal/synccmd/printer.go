@@ -52,7 +52,7 @@ func (p *printer) printStatus(s foldersync.Status) {
 		p.recovered, p.upToDate = s.Recovered, false
 		p.warn("the relay was restored or wiped; uploading what it is missing")
 	}
-	if s.Phase != foldersync.Syncing {
+	if s.Phase != foldersync.Syncing || s.Downloaded {
 		p.announce(s.MassChanges)
 	}
 

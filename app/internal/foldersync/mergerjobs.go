@@ -1,0 +1,91 @@
+package foldersync
+
+import "errors"
+
+const (
+	// heldSize is the size in bytes above which files wait while the line is metered.
+	heldSize = 10_000_000
+
+	// maxJobAttempts ends a pass although a large file keeps changing.
+	maxJobAttempts = 3
+)
+
+// Reasons why a path waits. None is a failure.
+var (
+	errTransfer = errors.New("its transfer has not ended")
+	errHeld     = errors.New("the line is metered")
+	errNoSpace  = errors.New("it does not fit on the disk")
+)
+
+// spaceError is errNoSpace with the bytes that a download needs.
+type spaceError int64
+
+func (e spaceError) Error() string { return errNoSpace.Error() }
+func (e spaceError) Unwrap() error { return errNoSpace }
+
+// isLarge reports whether the content of a file may have to wait. Ignore files never do.
+func (m *merger) isLarge(name string, size int64) bool {
+	return size > m.transfers.smallFile && !isIgnoreLike(name)
+}
+
+// takesJob reports whether a transfer moves the content of a file, and counts that attempt.
+// Format 1 has no blobs, so a round moves all content itself.
+func (m *merger) takesJob(name string, size int64) bool {
+	if m.log.index.format() == format1 || !m.isLarge(name, size) || m.attempts[name] >= maxJobAttempts {
+		return false
+	}
+	m.attempts[name]++
+	return true
+}
+
+// uploadLater fails if the content of l is left to a transfer, or is held back.
+func (m *merger) uploadLater(l local) error {
+	size := l.info.Size()
+	if m.uploads.paused != nil || size > m.uploads.limit {
+		return nil //nolint:nilerr // the uploader handles a refusal
+	}
+	if m.metered && size > heldSize {
+		return errHeld
+	}
+
+	j := m.transfers.result(l)
+	tried := j != nil && j.isUpload() && j.succeeded() // but some chunks have been lost or retired since
+	if tried || !m.takesJob(l.Path, size) {
+		return nil
+	}
+
+	m.transfers.add(&job{file: l, size: size, found: m.found})
+	return errTransfer
+}
+
+// fetch stages the content of head to replace l, or leaves it to a transfer.
+func (m *merger) fetch(l local, head record) error {
+	if m.downloads.addResult(head, l) {
+		return nil
+	}
+	if err := m.checkDownload(l, head); err != nil {
+		return err
+	}
+
+	if m.takesJob(l.Path, head.size()) {
+		m.downloads.addJob(head, l, m.found)
+		return errTransfer
+	}
+	m.downloads.add(head, l)
+	return nil
+}
+
+// checkDownload fails if head is held back, or does not fit.
+func (m *merger) checkDownload(l local, head record) error {
+	if mayUseReserve(l, head) {
+		return nil
+	}
+
+	if m.metered && head.size() > heldSize && !l.sameContent(head) {
+		return errHeld
+	}
+	if need := m.downloads.need(head); need > max(m.downloads.freeSpace(), 0) {
+		return spaceError(need)
+	}
+	return nil
+}

@@ -1,0 +1,231 @@
+package foldersync
+
+import (
+	"errors"
+	"maps"
+	"path"
+	"slices"
+	"time"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// roundFiles is the number of paths after which a round leaves files to the next one.
+const roundFiles = 2 * batchFiles
+
+// scheduler chooses the paths that a round merges: new changes first, then the files whose
+// transfers have ended, and then a part of the backlog.
+type scheduler struct {
+	queue     *queue
+	transfers *transfers
+	uploads   *uploader
+	renames   *renames
+	temps     *temps
+	tree      *tree
+	ignore    *ignoreRules
+	metered   bool // see [Options.Metered]
+
+	canceled bool // any job
+}
+
+// cancelStale ends the jobs whose results would be of no use. Their paths are merged again.
+func (s *scheduler) cancelStale(dirty map[string]bool) {
+	q := s.queue
+	for _, j := range s.transfers.remove(func(j *job) bool { return s.isStale(j, dirty) }) {
+		s.canceled = true
+		q.pushBacklog(j.file.Path)
+		if !j.isUpload() {
+			s.temps.release(j.staged)
+		}
+	}
+
+	for name := range q.outdated {
+		if t, waits := q.waiting[name]; waits {
+			delete(q.waiting, name)
+			q.work[name] = task{}
+			if !t.incoming {
+				q.work[name] = task{size: t.size}
+			}
+		}
+	}
+	clear(q.outdated)
+}
+
+func (s *scheduler) isStale(j *job, dirty map[string]bool) bool {
+	name := j.file.Path
+	switch {
+	case s.queue.outdated[name], s.queue.outdated["."] && j.isUpload():
+		return true
+	case s.metered && j.size > heldSize && !j.hasEnded():
+		return true
+	case j.isUpload() && j.transfer == nil && j.size > s.uploads.limit:
+		return true
+	case !covers(dirty, name):
+		return false
+	case j.file.Kind == kindFile && j.file.stamp == stampUnknown: // an edit may not show
+		return true
+	}
+
+	_, err := s.tree.root.Lstat(path.Dir(j.file.disk))
+	return err != nil || s.tree.checkStamp(j.file) != nil || s.ignore.match(name, false)
+}
+
+// plan returns the paths to merge. Early are received deletions with children first, and then
+// the rest with parents first, so a name is free before it is reused. Late are the other
+// deletions, with children first. wanted is the result of [scanner.findWork].
+func (s *scheduler) plan(dirty map[string]bool, wanted map[hash]bool) (early, late []string, err error) {
+	q := s.queue
+	s.reviseWaiting(dirty, wanted)
+	s.sweepParts(wanted)
+
+	now := time.Now().Unix()
+	names := slices.Sorted(maps.Keys(q.work))
+	for _, name := range names {
+		t := q.work[name]
+		t.found = now
+		q.work[name] = t
+	}
+
+	names = append(names, s.takeEnded()...)
+	names = append(names, s.takeBacklog()...)
+	if err := s.renames.delay(); err != nil {
+		return nil, nil, err
+	}
+
+	var others []string
+	for _, name := range names {
+		switch t := q.work[name]; {
+		case t.late:
+			late = append(late, name)
+		case t.deletion:
+			early = append(early, name)
+		default:
+			others = append(others, name)
+		}
+	}
+
+	slices.Sort(early)
+	slices.Reverse(early)
+	slices.Sort(late)
+	slices.Reverse(late)
+	return append(early, others...), late, nil
+}
+
+// reviseWaiting compares the waiting paths with what the scan has found. A path keeps its place
+// unless it has changed.
+func (s *scheduler) reviseWaiting(dirty map[string]bool, wanted map[hash]bool) {
+	q := s.queue
+	var blocked []string
+	for name, t := range q.waiting {
+		found, isFound := q.work[name]
+		changed := isFound && (found.deletion != t.deletion || found.size != t.size)
+		vanished := !isFound && t.blocked != nil && covers(dirty, name)
+		if s.transfers.jobs[name] == nil && (changed || vanished) {
+			delete(q.waiting, name)
+			continue
+		}
+
+		delete(q.work, name)
+		s.renames.expect(t.ends)
+		if t.incoming && len(s.temps.parts) > 0 {
+			wanted[t.content] = true
+		}
+		if t.blocked != nil {
+			blocked = append(blocked, name)
+		}
+	}
+
+	s.unblock(blocked)
+}
+
+// unblock moves the paths that can be transferred now to the backlog.
+func (s *scheduler) unblock(blocked []string) {
+	if len(blocked) == 0 {
+		return
+	}
+
+	room := roomAt(s.tree.root.Name()) - s.transfers.unwritten()
+	var free []string
+	for _, name := range blocked {
+		t := s.queue.waiting[name]
+		if errors.Is(t.blocked, errHeld) && s.metered || errors.Is(t.blocked, errNoSpace) && t.need > room {
+			continue
+		}
+
+		room -= t.need
+		t.blocked = nil
+		t.need = 0
+		t.found = time.Now().Unix()
+		s.queue.waiting[name] = t
+		free = append(free, name)
+	}
+
+	slices.Sort(free)
+	s.queue.pushBacklog(free...)
+}
+
+// sweepParts deletes the partial downloads that no head needs any more. It moves the others out
+// of the way of deletions.
+func (s *scheduler) sweepParts(wanted map[hash]bool) {
+	idle := s.temps.idle()
+	if len(idle) == 0 {
+		return
+	}
+
+	keys := make(map[string]bool)
+	for content := range wanted {
+		keys[partKey(content)] = true
+	}
+
+	for key, parts := range idle {
+		for _, disk := range parts {
+			dir := s.queue.work[norm.NFC.String(path.Dir(disk))]
+			if !keys[key] {
+				s.temps.remove(s.tree, disk)
+			} else if dir.deletion || dir.size > 0 { // a file can replace it too
+				s.temps.park(s.tree, disk)
+			}
+		}
+	}
+}
+
+func (s *scheduler) takeEnded() (names []string) {
+	for name, j := range s.transfers.jobs {
+		if j.hasEnded() {
+			s.queue.resume(name)
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// takeBacklog takes somewhat more paths than the last round could merge.
+func (s *scheduler) takeBacklog() (names []string) {
+	q := s.queue
+	limit := min(2*q.merged+16, roundFiles)
+	for i, name := range slices.Backward(q.backlog) {
+		if len(names) == limit {
+			break
+		}
+		if !s.transfers.hasRoom(q.waiting[name].size) {
+			continue
+		}
+
+		q.backlog[i] = ""
+		if t, waits := q.waiting[name]; waits && t.blocked == nil && s.transfers.jobs[name] == nil {
+			q.resume(name)
+			names = append(names, name)
+		}
+	}
+
+	q.backlog = slices.DeleteFunc(q.backlog, func(name string) bool { return name == "" })
+	return names
+}
+
+// canWait reports whether a path of the work may be left to a later round.
+func (s *scheduler) canWait(name string) bool {
+	t := s.queue.work[name]
+	movesContent := t.size > 0 && !t.deletion && !t.late
+	return movesContent && s.transfers.jobs[name] == nil && !s.renames.involves(t)
+}

@@ -1,0 +1,34 @@
+package foldersync
+
+// task describes a path that needs a merge.
+type task struct {
+	deletion bool  // probably
+	late     bool  // it waits for the new paths, which may be its new name
+	size     int64 // bytes to send or receive, at most
+	found    int64 // when a round first found it, in Unix seconds; the sync time of its version
+	blocked  error // why it does not even wait for its turn, or nil
+	need     int64 // the bytes that it needs, if there is no space for them
+
+	// Of a head to receive.
+	incoming bool
+	from     string
+	content  hash
+	ends     []int64
+}
+
+// withPending completes t for a path whose head differs from its base.
+func (t task) withPending(f fileState) task {
+	newer := f.base
+	if !f.hasApplied() {
+		newer = f.head
+		t.incoming = true
+		t.from = newer.Computer
+		t.content = newer.contentID()
+		t.ends = ends(newer)
+	}
+
+	t.deletion = t.deletion || newer.Kind == kindNone
+	t.late = t.deletion && !t.incoming
+	t.size = max(t.size, newer.size())
+	return t
+}
