@@ -7,6 +7,9 @@ const (
 	batchFiles    = 2000
 	maxBatchBytes = 64 << 20
 
+	// firstVersions are sent early, so that the other computers can begin.
+	firstVersions = 500
+
 	// maxUnindexed is the number of uploaded chunks that a round remembers before it pulls.
 	maxUnindexed = 50_000
 )
@@ -24,6 +27,7 @@ type batch struct {
 	crashPoint  func()
 
 	bases []fileState
+	early bool // the first versions are sent early
 }
 
 // received records that a head has been applied.
@@ -40,9 +44,11 @@ func (b *batch) received(f fileState) {
 func (b *batch) commitIfFull(ctx context.Context) error {
 	u, d := b.uploads, b.downloads
 	files := len(b.bases) + len(u.versions) + len(u.complete) + len(d.staged) + len(d.filled)
-	if files < batchFiles && u.bytes+d.bytes < maxBatchBytes {
+	early := b.early && len(u.versions) >= firstVersions
+	if !early && files < batchFiles && u.bytes+d.bytes < maxBatchBytes {
 		return nil
 	}
+	b.early = false
 
 	if err := b.commit(ctx); err != nil || len(u.packer.chunks) < maxUnindexed {
 		return err

@@ -79,6 +79,7 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 
 	early, late, err = r.scheduler.plan(dirty, wanted)
 	r.queue.merged = 0
+	r.batch.early = len(late) == 0 // both parts of a rename belong in one batch
 	r.progress.expect(r.queue.remaining())
 	return early, late, err
 }

@@ -200,10 +200,10 @@ func (s *scheduler) takeEnded() (names []string) {
 	return names
 }
 
-// takeBacklog takes somewhat more paths than the last round could merge.
+// takeBacklog takes a few times as many paths as the last round could merge.
 func (s *scheduler) takeBacklog() (names []string) {
 	q := s.queue
-	limit := min(2*q.merged+16, roundFiles)
+	limit := min(4*q.merged+16, roundFiles)
 	for i, name := range slices.Backward(q.backlog) {
 		if len(names) == limit {
 			break

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"runtime"
 	"syscall"
 
@@ -100,6 +101,13 @@ func (t *tree) lookup(name string) (location, error) {
 			return location{disk: disk, collides: true}, nil
 		}
 	}
+}
+
+// isAbsent reports whether a path on disk certainly does not exist. It takes one system call, where
+// the root takes two for each parent. Following a link does no harm, because nothing is read.
+func (t *tree) isAbsent(disk string) bool {
+	_, err := os.Lstat(filepath.Join(t.root.Name(), disk))
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // directory returns the directory at name, or nil if there is a file or nothing.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 )
@@ -67,6 +68,10 @@ func (t *tree) hasJournalMagic(disk string) bool {
 
 // header returns the first bytes of a regular file. It fails with [fs.ErrNotExist] if there is none.
 func (t *tree) header(disk string) ([]byte, error) {
+	if t.isAbsent(disk) {
+		return nil, fs.ErrNotExist
+	}
+
 	info, err := t.root.Lstat(disk)
 	if err != nil || !isRegular(info) {
 		return nil, fs.ErrNotExist
@@ -81,6 +86,13 @@ func (t *tree) header(disk string) ([]byte, error) {
 	}
 	defer file.Close()
 	return io.ReadAll(io.LimitReader(file, journalHeaderSize))
+}
+
+// listsJournal reports whether the parent of a path had a journal for it when it was last listed.
+func (t *tree) listsJournal(name string) bool {
+	parent := t.dirs[path.Dir(name)]
+	base := path.Base(name)
+	return parent != nil && (parent.names[base+"-wal"] != "" || parent.names[base+"-journal"] != "")
 }
 
 // checkDatabase fails if l, which need not exist, has a journal with content. It also fails if a

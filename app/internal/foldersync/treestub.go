@@ -27,7 +27,12 @@ func (t *tree) checkStub(parent *directory, name string) error {
 	if onDisk, ok := parent.names[stub]; ok {
 		stub = onDisk
 	}
-	if _, err := t.root.Lstat(path.Join(parent.disk, stub)); err == nil {
+
+	disk := path.Join(parent.disk, stub)
+	if t.isAbsent(disk) {
+		return nil
+	}
+	if _, err := t.root.Lstat(disk); err == nil {
 		return failFile(name, errPlaceholder)
 	}
 	return nil
