@@ -1,6 +1,3 @@
-// Package foldersync keeps a folder equal on several computers through an encrypted
-// stream, which also holds its history. See docs/design/sync.md for the entry format and
-// the merge rules.
 package foldersync
 
 import (

@@ -31,8 +31,9 @@ func (f *Folder) reportResult() error {
 	f.status.Problems = slices.Concat(f.blockedNotices(), f.foreignNotice(), f.ignore.followed)
 	for _, name := range slices.Sorted(maps.Keys(problems)) {
 		err := problems[name]
-		mayEndSoon := errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience || errors.Is(err, errRenaming) && f.isBusy()
-		if errors.Is(err, errOccupied) || mayEndSoon {
+		beingCopied := errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience
+		awaitsTransfer := errors.Is(err, errRenaming) && f.isBusy()
+		if errors.Is(err, errOccupied) || beingCopied || awaitsTransfer {
 			continue
 		}
 		f.status.Problems = append(f.status.Problems, newProblem(name, err))

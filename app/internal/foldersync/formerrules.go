@@ -8,12 +8,7 @@ import (
 	"strings"
 )
 
-// If another computer deletes the ignore file or replaces all of its lines, as harmful software
-// does, this computer must not upload what it has excluded. It keeps the former rules in a local
-// file, which holds paths back like any misnamed ignore file.
-const formerIgnoreName = localIgnoreName + ".former"
-
-// formerRules manages that file.
+// formerRules manages the file [formerIgnoreName].
 type formerRules struct {
 	index  *index
 	tree   *tree

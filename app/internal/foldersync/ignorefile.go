@@ -26,6 +26,11 @@ var (
 	literal = strings.NewReplacer(`\ `, `\ `, `\#`, `\#`, `\!`, `\!`, `\[`, `\[`, `\]`, `]`, `[`, `\[`, `\\`, `/`, `\`, `/`, `//`, `/`)
 )
 
+// If another computer deletes the ignore file or replaces all of its lines, as harmful software
+// does, this computer must not upload what it has excluded. It keeps the former rules in a local
+// file, which holds paths back like any misnamed ignore file.
+const formerIgnoreName = localIgnoreName + ".former"
+
 // ignoreFile holds the patterns of a file that is, or looks like, an ignore file.
 type ignoreFile struct {
 	name, text string
@@ -69,7 +74,8 @@ func parseIgnoreFile(name, text, folder string) ignoreFile {
 	dir := strings.ToLower(strings.TrimSuffix(name[:len(name)-len(path.Base(name))], "/"))
 	lines := strings.Split(strings.ReplaceAll(strings.ToLower(text), "\r", "\n"), "\n")
 	for i, line := range lines {
-		if name == localIgnoreName && i > 0 && strings.EqualFold(lines[i-1], leftOffComment) && literalRule.MatchString(line) {
+		followsComment := i > 0 && strings.EqualFold(lines[i-1], leftOffComment)
+		if name == localIgnoreName && followsComment && literalRule.MatchString(line) {
 			continue
 		}
 
@@ -88,7 +94,8 @@ func probablePattern(line, folder string) string {
 	line = literal.Replace(strings.Trim(line, "\"'`“”„‘’"))
 
 	before, rest, ok := strings.Cut(line, "/"+folder+"/")
-	if ok && before != "" && (before[0] == '/' || before[0] == '~' || strings.HasPrefix(before[1:], ":")) { // an absolute path
+	isAbsolute := before != "" && (strings.ContainsAny(before[:1], "/~") || strings.HasPrefix(before[1:], ":"))
+	if ok && isAbsolute {
 		return "/" + rest
 	}
 	if strings.HasPrefix(line, "./") {

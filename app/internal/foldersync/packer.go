@@ -87,7 +87,7 @@ func (p *packer) grow(ctx context.Context, n int) (err error) {
 	if b.size == 0 {
 		b.size = min(p.size, up.requestSize())
 	}
-	if b.buffer != nil || len(b.data)+n <= smallUpload {
+	if b.buffer != nil || len(b.data)+n <= smallBuffer {
 		return nil
 	}
 

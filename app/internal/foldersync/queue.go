@@ -22,6 +22,9 @@ const (
 
 	// lostRetry is the time until lost content is requested again, unless the log has a new copy.
 	lostRetry = 5 * time.Minute
+
+	// skipRetry is the time until a file that stays on this computer is read again.
+	skipRetry = 24 * time.Hour
 )
 
 // queue knows the paths that need attention: those to scan, to merge and to retry later.
@@ -179,7 +182,7 @@ func (q *queue) postpone(x *index, l local, cause error) error {
 
 	delay := minRetry + time.Duration(size/retryRate)*time.Second
 	if isAny(cause, errPurged, errDeleted, errJournal) {
-		delay = repairInterval
+		delay = skipRetry
 	}
 	if errors.Is(cause, errLost) {
 		delay = max(delay, lostRetry)

@@ -9,6 +9,9 @@ import (
 	"slices"
 )
 
+// smallFile is the size in bytes up to which a round moves a file's content itself.
+const smallFile = 256 << 10
+
 type kind uint8
 
 const (
@@ -122,3 +125,11 @@ func (r record) matches(other record) bool {
 }
 
 func (r record) purge() purge { return purge{Version: r.id(), Content: r.contentID(), Size: r.size()} }
+
+// ends identifies the first and the last chunk of a file. An edit rarely changes both.
+func ends(r record) []int64 {
+	if len(r.Chunks) == 0 {
+		return nil
+	}
+	return []int64{prefix(r.Chunks[0].Hash), prefix(r.Chunks[len(r.Chunks)-1].Hash)}
+}

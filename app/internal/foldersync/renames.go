@@ -47,14 +47,6 @@ func newRenames(x *index, t *tree, q *queue) *renames {
 	}
 }
 
-// ends identifies the first and the last chunk of a file. An edit rarely changes both.
-func ends(r record) []int64 {
-	if len(r.Chunks) == 0 {
-		return nil
-	}
-	return []int64{prefix(r.Chunks[0].Hash), prefix(r.Chunks[len(r.Chunks)-1].Hash)}
-}
-
 // add notes a head that this computer has to apply.
 func (n *renames) add(f fileState) {
 	switch f.head.Kind {

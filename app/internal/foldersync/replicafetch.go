@@ -95,7 +95,7 @@ func (r *replica) takeSpan(ctx context.Context, spans []*span, wait bool) (s *sp
 	limit := r.line.down.requestSize()
 	n, length := countAdjacent(spans, limit)
 	s = spans[0]
-	if length > smallUpload {
+	if length > smallBuffer {
 		s.buffer, err = r.line.down.take(ctx, max(length, limit), wait) // equal sizes can be reused
 		if s.buffer == nil {
 			return nil, spans, err

@@ -148,7 +148,9 @@ func (s *scheduler) unblock(blocked []string) {
 	var free []string
 	for _, name := range blocked {
 		t := s.queue.waiting[name]
-		if errors.Is(t.blocked, errHeld) && s.metered || errors.Is(t.blocked, errNoSpace) && t.need > room {
+		isHeld := errors.Is(t.blocked, errHeld) && s.metered
+		isTooLarge := errors.Is(t.blocked, errNoSpace) && t.need > room
+		if isHeld || isTooLarge {
 			continue
 		}
 

@@ -11,9 +11,6 @@ import (
 )
 
 const (
-	// smallFile is the size in bytes up to which a round moves a file's content itself.
-	smallFile = 256 << 10
-
 	// A transfer takes files until they fill transferWindows windows, or maxTransferBytes.
 	transferWindows  = 4
 	maxTransferBytes = 32 << 20

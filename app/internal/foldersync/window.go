@@ -20,6 +20,9 @@ const (
 	// minSample is the size in bytes of the smallest request whose duration shows the line's speed.
 	minSample = 64 << 10
 
+	// smallBuffer is the size in bytes up to which a request needs no memory of the budget.
+	smallBuffer = 256 << 10
+
 	// maxLatency limits what a window adds for a distant or slow relay.
 	maxLatency = 3 * time.Second
 

@@ -135,10 +135,12 @@ func (s scope) includes(name string, isDir bool) bool {
 
 // checkDefaults returns the reason why a default rule excludes name, or nil.
 func (s scope) checkDefaults(name string, isDir bool) (err error) {
-	switch base := path.Base(name); {
+	base := path.Base(name)
+	isGit := base == ".git" || isDir && path.Ext(base) == ".git"
+	switch {
 	case isScratch(name, isDir):
 		err = errIgnored
-	case (base == ".git" || isDir && path.Ext(base) == ".git") && !s.repository:
+	case isGit && !s.repository:
 		err = errRepository
 	case isDir && isLibrary(base):
 		err = errLibrary
