@@ -77,7 +77,12 @@ func (d *downloader) idleParts(head record) []string {
 	if len(d.parts) == 0 {
 		return nil
 	}
-	return d.parts[partKey(head.contentID())]
+
+	// A complete copy under another name is about to be installed there.
+	return slices.DeleteFunc(slices.Clone(d.parts[partKey(head.contentID())]), func(disk string) bool {
+		j := d.transfers.writerOf(disk)
+		return j != nil && j.succeeded() && j.file.Path != head.Path
+	})
 }
 
 // need returns the bytes that the download of head adds to the disk.

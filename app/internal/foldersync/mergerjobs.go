@@ -48,9 +48,13 @@ func (m *merger) uploadLater(l local) error {
 		return errHeld
 	}
 
+	// A running sync would cancel each transfer of a file that keeps changing.
+	isMedium := size > smallFile && size <= growingSize
+	mayChange := m.queue.running && isMedium && l.stamp == stampUnknown
+
 	j := m.transfers.result(l)
 	tried := j != nil && j.isUpload() && j.succeeded() // but some chunks have been lost or retired since
-	if tried || !m.takesJob(l.Path, size) {
+	if tried || mayChange || !m.takesJob(l.Path, size) {
 		return nil
 	}
 

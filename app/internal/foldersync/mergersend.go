@@ -13,7 +13,9 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 	if j != nil && j.err != nil {
 		return l, j.err
 	}
-	if j != nil && j.content() != nil {
+
+	// Without change times, an edit since can have kept the stamp, and a head must not replace it.
+	if j != nil && j.content() != nil && (f.hasApplied() || m.disk.changeTimes) {
 		l.Chunks = j.content()
 		l.stamp = j.file.stamp // which was taken before the reading
 		return m.withBase(l, f), nil
@@ -35,6 +37,9 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 	// A renamed file is only hashed, and in this round, so that both names change together.
 	if direct && m.isLarge(l.Path, l.info.Size()) {
 		direct = !m.renames.sizes[l.info.Size()]
+	}
+	if m.metered && l.Kind == kindFile && l.info.Size() == f.base.size() { // it may have nothing to hold back
+		direct = direct && l.info.Size() <= heldSize
 	}
 	if direct {
 		if err := m.uploadLater(l); err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"slices"
 	"time"
 
 	"hearth/relay/client"
@@ -102,7 +101,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	}
 
 	err = r.run(ctx)
-	ended := f.transfers.remove((*job).hasEnded)
+	unused := p.removeEnded()
 	if err != nil {
 		r.batch.abort()
 		return false, err
@@ -114,10 +113,21 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 
 	// A canceled upload leaves announcements to send, and an unused download its file. What the
 	// round has replaced or deleted may have made room.
-	unused := slices.ContainsFunc(ended, func(j *job) bool { return !j.isUpload() && f.temps.parts[j.staged.temp] })
 	madeRoom := f.status.Received > received && len(f.queue.waiting) > 0 && !f.isBusy()
 	again = r.merger.pulled || p.uploads.pushed || len(f.queue.dirty) > 0
 	return again || r.scheduler.canceled || unused || madeRoom, nil
+}
+
+// removeEnded drops the jobs that have ended. It reports whether the round has left the file of one unused.
+func (p *pass) removeEnded() (unused bool) {
+	f := p.folder
+	for _, j := range f.transfers.remove((*job).hasEnded) {
+		if t, waits := f.queue.waiting[j.file.Path]; waits && t.blocked == nil { // the round has failed early
+			f.queue.pushBacklog(j.file.Path)
+		}
+		unused = unused || !j.isUpload() && f.temps.parts[j.staged.temp]
+	}
+	return unused
 }
 
 // collect takes the results of the transfers that have ended. Their announcements are in the next pull.

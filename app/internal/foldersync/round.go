@@ -100,6 +100,8 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 	var left []string
+	defer func() { r.queue.pushBacklog(left...) }() // also after a failure, or they would wait forever
+
 	r.merger.upcoming = names
 	for _, name := range names {
 		if r.isFull() && r.scheduler.canWait(name) {
@@ -121,8 +123,6 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 			return err
 		}
 	}
-
-	r.queue.pushBacklog(left...)
 	return nil
 }
 

@@ -25,7 +25,8 @@ type scheduler struct {
 	ignore    *ignoreRules
 	metered   bool // see [Options.Metered]
 
-	canceled bool // any job
+	canceled bool   // any job
+	next     string // of the backlog; it is merged even if new changes fill every round
 }
 
 // cancelStale ends the jobs whose results would be of no use. Their paths are merged again.
@@ -91,6 +92,7 @@ func (s *scheduler) plan(dirty map[string]bool, wanted map[hash]bool) (early, la
 	if err := s.renames.delay(); err != nil {
 		return nil, nil, err
 	}
+	names = append(names, s.takeRenamed()...)
 
 	var others []string
 	for _, name := range names {
@@ -155,10 +157,7 @@ func (s *scheduler) unblock(blocked []string) {
 		}
 
 		room -= t.need
-		t.blocked = nil
-		t.need = 0
-		t.found = time.Now().Unix()
-		s.queue.waiting[name] = t
+		s.queue.waiting[name] = t.unblocked()
 		free = append(free, name)
 	}
 
@@ -202,6 +201,25 @@ func (s *scheduler) takeEnded() (names []string) {
 	return names
 }
 
+// takeRenamed takes the waiting files whose old names the round deletes. A move needs neither
+// space nor the line.
+func (s *scheduler) takeRenamed() (names []string) {
+	if len(s.renames.sources) == 0 {
+		return nil
+	}
+
+	q := s.queue
+	for name, t := range q.waiting {
+		if t.incoming && s.renames.involves(t) && s.transfers.jobs[name] == nil {
+			q.waiting[name] = t.unblocked()
+			q.resume(name)
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // takeBacklog takes a few times as many paths as the last round could merge.
 func (s *scheduler) takeBacklog() (names []string) {
 	q := s.queue
@@ -218,6 +236,7 @@ func (s *scheduler) takeBacklog() (names []string) {
 		if t, waits := q.waiting[name]; waits && t.blocked == nil && s.transfers.jobs[name] == nil {
 			q.resume(name)
 			names = append(names, name)
+			s.next = names[0]
 		}
 	}
 
@@ -229,5 +248,6 @@ func (s *scheduler) takeBacklog() (names []string) {
 func (s *scheduler) canWait(name string) bool {
 	t := s.queue.work[name]
 	movesContent := t.size > 0 && !t.deletion && !t.late
-	return movesContent && s.transfers.jobs[name] == nil && !s.renames.involves(t)
+	isDue := name == s.next || s.transfers.jobs[name] != nil
+	return movesContent && !isDue && !s.renames.involves(t)
 }

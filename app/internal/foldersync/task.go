@@ -1,5 +1,7 @@
 package foldersync
 
+import "time"
+
 // task describes a path that needs a merge.
 type task struct {
 	deletion bool  // probably
@@ -30,5 +32,13 @@ func (t task) withPending(f fileState) task {
 	t.deletion = t.deletion || newer.Kind == kindNone
 	t.late = t.deletion && !t.incoming
 	t.size = max(t.size, newer.size())
+	return t
+}
+
+// unblocked returns t as a task that was just found.
+func (t task) unblocked() task {
+	t.blocked = nil
+	t.need = 0
+	t.found = time.Now().Unix()
 	return t
 }

@@ -67,6 +67,18 @@ func (ts *transfers) result(l local) *job {
 	return j
 }
 
+// writerOf returns the started job with a temporary file, or nil.
+func (ts *transfers) writerOf(temp string) *job {
+	for _, t := range ts.active {
+		for _, j := range t.jobs {
+			if !j.isUpload() && j.staged.temp == temp {
+				return j
+			}
+		}
+	}
+	return nil
+}
+
 // start runs the queued jobs that need not wait: the smallest first, and among equals the newest.
 func (ts *transfers) start(ctx context.Context, log *replica, t *tree) error {
 	for _, upload := range []bool{true, false} {
