@@ -24,8 +24,9 @@ const (
 // burst is a series of deletions and overwrites by one computer. It can span changes, because a
 // running sync can see a file twice while a program overwrites it.
 type burst struct {
-	first, last *step
-	lost        map[string]*loss // by path, while the content has not returned
+	first, last    *step
+	oldest, newest int64            // sync times
+	lost           map[string]*loss // by path, while the content has not returned
 }
 
 // loss is what a burst has done to a file.
@@ -38,7 +39,8 @@ type loss struct {
 // are ordinary work, which its undo must keep.
 func (b *burst) endsBefore(s *step) bool {
 	startsLarge := len(b.lost) < minMassFiles && s.change.replaced >= minMassFiles
-	return s.Synced-b.last.Synced > burstPause || startsLarge && s.isApartFrom(b.last)
+	isNear := b.oldest-burstPause <= s.Synced && s.Synced <= b.newest+burstPause
+	return !isNear || startsLarge && s.isApartFrom(b.last)
 }
 
 // massChange describes b, and reports whether it is a mass change of the folder that x indexes.

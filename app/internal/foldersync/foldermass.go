@@ -59,7 +59,7 @@ func (f *Folder) findMassChanges() error {
 	next := end
 	delayed := f.mass.delayed
 	for _, b := range recent.bursts(announced) {
-		seemsOver := time.Since(time.Unix(b.last.Synced, 0)) >= burstPatience
+		seemsOver := time.Since(time.Unix(b.newest, 0)) >= burstPatience
 		if seemsOver && f.mass.end > 0 && b.last.seq > f.mass.end {
 			delayed = time.Now()
 		}

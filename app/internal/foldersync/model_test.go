@@ -84,6 +84,7 @@ type model struct {
 	synced    map[string]bool // contents that were in a folder after a complete sync
 	purged    map[string]bool // contents that a purge has selected
 	removed   map[string]bool // those of them that have left the relay, and must stay away
+	removedAt map[string]bool // the same as of the backup
 	repaired  bool            // no blob of a current file is lost
 	unnoticed bool            // a blob may be damaged, although the relay lists it
 	contents  []string        // all that were written
@@ -370,10 +371,13 @@ func (m *model) sync(c *computer) {
 func (m *model) backUpOrRestore() {
 	if m.backup == "" {
 		m.backup = m.backUp()
+		m.removedAt = maps.Clone(m.removed)
 		return
 	}
 	if m.random.IntN(4) == 0 {
 		m.backup = m.t.TempDir() // wiped
+	} else {
+		m.removed = m.removedAt // the backup holds the others, and only their purger removes them unasked
 	}
 	m.restore(m.backup)
 	m.backup = ""

@@ -32,7 +32,9 @@ func (p *progress) restart() {
 func (p *progress) expect(paths int, bytes int64, from string) {
 	p.status.Total = p.status.Done + paths
 	p.status.TotalBytes = p.settled + bytes
-	p.status.From = from
+	if paths > 0 || p.status.Done == 0 { // the end of a download is no upload
+		p.status.From = from
+	}
 }
 
 // complete counts a path as done.

@@ -30,6 +30,7 @@ type renames struct {
 
 	deletes   bool              // the round has deletions that wait
 	sizes     map[int64]bool    // of the files that were deleted here
+	sent      map[hash]int64    // the sync times of the content that the round has sent with such a size
 	deletions []record          // the bases of the received deletions
 	ends      map[int64]bool    // see ends; of the files to receive
 	dirs      map[string]bool   // the directories to receive, in lowercase
@@ -41,7 +42,7 @@ type renames struct {
 
 func newRenames(x *index, t *tree, q *queue) *renames {
 	return &renames{
-		index: x, tree: t, queue: q, sizes: make(map[int64]bool),
+		index: x, tree: t, queue: q, sizes: make(map[int64]bool), sent: make(map[hash]int64),
 		ends: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
 	}
@@ -66,6 +67,21 @@ func (n *renames) expect(ends []int64) {
 	for _, end := range ends {
 		n.ends[end] = true
 	}
+}
+
+// noteSent notes a new version, which may be the new name of a file that was deleted here.
+func (n *renames) noteSent(version record) {
+	if len(version.Chunks) > 0 && n.sizes[version.size()] {
+		n.sent[version.contentID()] = version.Synced
+	}
+}
+
+// newNameTime returns the sync time with which the round has sent the content of base, or 0.
+func (n *renames) newNameTime(base record) int64 {
+	if len(n.sent) == 0 {
+		return 0
+	}
+	return n.sent[base.contentID()]
 }
 
 // involves reports whether t may be the new name of a path that the round deletes. Both then
@@ -285,6 +301,10 @@ func (n *renames) checkRenamed(name string, s stuck) error {
 	f, err := n.index.file(name)
 	if err != nil {
 		return err
+	}
+
+	if f.hasApplied() && n.newNameTime(f.base) != 0 {
+		return nil
 	}
 
 	target := s.local[f.base.size()]

@@ -41,7 +41,7 @@ func (s *step) addsContent() bool {
 
 // isApartFrom reports whether a pause or a new start of the sync lies between an earlier step and s.
 func (s *step) isApartFrom(earlier *step) bool {
-	return s.Synced-earlier.Synced > changePause || s.Run != earlier.Run
+	return max(s.Synced-earlier.Synced, earlier.Synced-s.Synced) > changePause || s.Run != earlier.Run
 }
 
 // last returns the newest of s and its ancestors that is earlier. A wrong clock can date a

@@ -14,6 +14,9 @@ import (
 // changePause is the time in seconds between two rounds of a sync that ends a change.
 const changePause = 10
 
+// maxOverlap is the number of later changes after which an import no longer counts as one change.
+const maxOverlap = 1000
+
 // timeline is the log in memory, with its versions grouped into changes.
 type timeline struct {
 	steps   []*step            // the versions that became heads, in log order
@@ -27,6 +30,8 @@ type change struct {
 	number   int
 	steps    []*step
 	replaced int // the steps that replace or delete a file's content
+
+	first, last int64 // the range of its sync times
 }
 
 // author identifies one start of a sync, or one restore.
@@ -35,18 +40,22 @@ type author struct {
 	run      uint16
 }
 
-// group forms the changes. Those of different authors can overlap.
+// group forms the changes. Those of different authors can overlap, and so can those of one author
+// on a slow line, where later edits pass an import.
 func (t *timeline) group() {
-	open := make(map[author]*change)
+	made := make(map[author][]*change)
 	for rest := t.steps; len(rest) > 0; {
 		round := rest[:roundLength(rest)]
 		rest = rest[len(round):]
 
-		c := open[round[0].author()]
-		if c == nil || !c.accepts(round) {
-			c = new(change)
-			open[round[0].author()] = c
+		author, synced := round[0].author(), round[0].Synced
+		c := findChange(made[author], synced)
+		if c == nil || c.repeats(round) {
+			c = &change{first: synced, last: synced}
+			made[author] = append(made[author], c)
 		}
+		c.first = min(c.first, synced)
+		c.last = max(c.last, synced)
 
 		for _, s := range round {
 			s.change = c
@@ -85,9 +94,29 @@ func roundLength(steps []*step) int {
 	return len(steps)
 }
 
-func (c *change) accepts(round []*step) bool {
-	repeats := func(s *step) bool { return s.editsFile() && s.previous.change == c }
-	return round[0].Synced-c.steps[len(c.steps)-1].Synced <= changePause && !slices.ContainsFunc(round, repeats)
+// findChange returns the change of an author that a round with a sync time continues, or nil. That
+// is the last one, unless the round has waited and belongs to an earlier one.
+func findChange(changes []*change, synced int64) *change {
+	var near *change
+	for _, c := range slices.Backward(changes[max(len(changes)-maxOverlap, 0):]) {
+		if c.first <= synced && synced <= c.last {
+			return c
+		}
+		if near == nil && c.first-changePause <= synced && synced <= c.last+changePause {
+			near = c
+		}
+		if c.last < synced && near != nil {
+			break
+		}
+	}
+	return near
+}
+
+// repeats reports whether round edits a file that its author has edited since c began.
+func (c *change) repeats(round []*step) bool {
+	return slices.ContainsFunc(round, func(s *step) bool {
+		return s.editsFile() && s.previous.index >= c.steps[0].index && s.previous.author() == s.author()
+	})
 }
 
 // pairRenames links each new file to a deleted one with the same content. Among equal files, it
@@ -142,12 +171,12 @@ func (t *timeline) decidesRename(added *step, entries map[uint64]bool) bool {
 		return true
 	}
 
-	// A change edits a file once, so one ends between a repeat and its predecessor.
+	// A change edits a file once, so the change of a repeat begins after its predecessor.
 	mayPair, mayVary := false, false
 	for _, s := range rivals {
 		entries[s.seq] = true
 		first, last := min(s.seq, added.seq), max(s.seq, added.seq)
-		if !slices.ContainsFunc(repeats, func(r *step) bool { return r.previous.seq >= first && r.seq <= last }) {
+		if !slices.ContainsFunc(repeats, func(r *step) bool { return r.previous.seq >= first && r.seq == last }) {
 			mayPair = mayPair || s.Kind != kindFile
 			mayVary = mayVary || s.seq != added.seq
 		}

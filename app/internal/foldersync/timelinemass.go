@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"slices"
 
 	"hearth/internal/admin"
@@ -9,6 +10,7 @@ import (
 // bursts returns the bursts after a position.
 func (t *timeline) bursts(after uint64) (bursts []*burst) {
 	open := make(map[uint64]*burst)     // by device, because computers can share a name
+	begun := make(map[*change]*burst)   // on a slow line, a change goes on after later ones
 	losers := make(map[string][]*burst) // by path
 	for _, s := range t.steps {
 		returns := false
@@ -25,14 +27,17 @@ func (t *timeline) bursts(after uint64) (bursts []*burst) {
 			continue
 		}
 
-		b := open[s.device()]
-		if b == nil || b.endsBefore(s) {
-			b = &burst{first: s, lost: make(map[string]*loss)}
+		b := cmp.Or(begun[s.change], open[s.device()])
+		if b == nil || begun[s.change] == nil && b.endsBefore(s) {
+			b = &burst{first: s, oldest: s.Synced, newest: s.Synced, lost: make(map[string]*loss)}
 			open[s.device()] = b
 			bursts = append(bursts, b)
 		}
 
+		begun[s.change] = b
 		b.last = s
+		b.oldest = min(b.oldest, s.Synced)
+		b.newest = max(b.newest, s.Synced)
 		if b.lost[s.Path] == nil && !s.renamed {
 			b.lost[s.Path] = &loss{content: s.previous.record}
 			losers[s.Path] = append(losers[s.Path], b)
@@ -63,7 +68,8 @@ func (t *timeline) series(x *index, first *change) (map[*change]bool, error) {
 
 	changes := []*change{first}
 	for _, s := range t.steps[b.first.index : b.last.index+1] {
-		if !series[s.change] && s.device() == b.first.device() {
+		isDuring := b.oldest <= s.Synced && s.Synced <= b.newest
+		if isDuring && !series[s.change] && s.device() == b.first.device() {
 			series[s.change] = true
 			changes = append(changes, s.change)
 		}
