@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 )
@@ -25,11 +26,22 @@ type Freed struct {
 //
 // It does not ask: show folderrelay.DescribeBackup first. Repeating it completes an interrupted call, and
 // uploads and frees the files that are new since.
-func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Freed)) (Freed, error) {
+func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Freed)) (freed Freed, err error) {
 	unreceived, present, err := f.checkLeaveOff(ctx, dirs)
 	if err != nil {
 		return Freed{}, err
 	}
+
+	// If it fails before it has deleted a file, the directories must keep syncing.
+	var before string
+	if err := f.withRules(nil, func(rules *ignoreRules) error { before = rules.localFile().text; return nil }); err != nil {
+		return Freed{}, err
+	}
+	defer func() {
+		if err != nil && freed.Files == 0 {
+			err = errors.Join(err, f.editRules(func(string) string { return addRules(before, unreceived...) }))
+		}
+	}()
 
 	// The other rules follow the upload, so that a failure does not stop later uploads.
 	if err := f.editRules(func(text string) string { return addRules(text, unreceived...) }); err != nil {

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -71,6 +72,9 @@ func (m *merger) newVersion(content record, f fileState) record {
 	version.Previous = max(f.base.Vector[m.device], f.head.Vector[m.device])
 	version.Computer = m.author.computer
 	version.Synced = m.found
+	if content.Kind == kindNone { // both halves of a rename belong to one change
+		version.Synced = cmp.Or(m.renames.newNameTime(f.base), m.found)
+	}
 	version.Run = m.author.run
 	version.Restored = false
 	version.Lost = nil
@@ -104,6 +108,7 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 	if err := m.sendChunks(ctx, l); err != nil {
 		return err
 	}
+	m.renames.noteSent(version)
 	m.uploads.addVersion(l.syncedAs(version))
 	return nil
 }

@@ -95,6 +95,10 @@ func TestTransferEndsWithItsFile(t *testing.T) {
 		for _, direction := range []string{"upload", "download"} {
 			t.Run(direction+" "+name, func(t *testing.T) {
 				t.Parallel()
+				if direction == "upload" && name == "deleted" {
+					needLinux(t) // Wine keeps a deleted file visible until the upload closes it
+				}
+
 				_, a, b := pair(t, nil)
 				a.write(files{"video": randomText(4 << 20)})
 				c := a
