@@ -139,19 +139,20 @@ func overdueAdvice(s backup.State, awake time.Duration) string {
 // be overdue. It returns when ctx is done.
 func (svc *Service) WatchBackups(ctx context.Context, log *slog.Logger, changed func()) {
 	logged := make(map[string]time.Time) // by destination
+	count := 0
 	for {
-		current := make(map[string]time.Time)
-		for _, s := range svc.overdueBackups(ctx) {
-			current[s.Folder] = logged[s.Folder]
+		// A backup can seem on time while it is retried, which must not repeat the line.
+		overdue := svc.overdueBackups(ctx)
+		for _, s := range overdue {
 			if time.Since(logged[s.Folder]) >= day {
 				log.Warn("backup overdue", "folder", s.Folder, "advice", overdueWarning(s, svc.uptime.get()).Advice)
-				current[s.Folder] = time.Now()
+				logged[s.Folder] = time.Now()
 			}
 		}
-		if len(current) != len(logged) {
+		if len(overdue) != count {
 			changed()
 		}
-		logged = current
+		count = len(overdue)
 
 		select {
 		case <-ctx.Done():
