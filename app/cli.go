@@ -25,58 +25,46 @@ const (
 	exitUsage = 2 // invalid arguments
 )
 
-const description = `Hearth is a home relay that apps on your devices sync through.
-
-Without a command, Hearth runs the relay and opens its window. On a computer without a display, use "hearth serve".
-
-Settings are taken from flags, then the environment, then settings.json in the data folder, then the defaults.
-
-Examples:
-
-  hearth                  run the relay with its window
-  hearth serve            run the relay for this computer only
-  hearth serve --share    run the relay for paired devices on the network
-  hearth serve --open     run the relay for everyone on the network
-  hearth pair             show a code that connects another device
-  hearth sync ~/Notes     sync a folder with your other computers
-  hearth streams notes    show the stream "notes"
-  hearth find             list relays on the network`
-
-// commandLine is the command-line grammar, with one field per command.
+// commandLine is the command-line grammar, with one field per command. A heading tag starts
+// a group on the first help page.
 type commandLine struct {
-	Window    windowCommand      `cmd:"" default:"withargs" help:"Run the relay and open its window (default)."`
-	Serve     serveCommand       `cmd:"" help:"Run the relay without a window."`
-	Sync      synccmd.Sync       `cmd:"" help:"Keep a folder equal on several computers."`
-	History   synccmd.History    `cmd:"" help:"List or restore the versions of a synced file."`
-	Cleanup   synccmd.Cleanup    `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
-	Streams   streamsCommand     `cmd:"" help:"List the streams, or the entries of one."`
-	Publish   eventscmd.Publish  `cmd:"" help:"Publish events to a stream."`
-	Follow    eventscmd.Follow   `cmd:"" help:"Print the events of a stream as they arrive."`
-	Types     eventscmd.Types    `cmd:"" help:"Manage event type schemas."`
+	Sync    synccmd.Sync    `cmd:"" heading:"Folders" help:"Keep a folder equal on several computers."`
+	History synccmd.History `cmd:"" help:"List or restore the versions of a synced file."`
+	Cleanup synccmd.Cleanup `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
+
+	Backup   backupCommand   `cmd:"" heading:"Backups" help:"Create or schedule backups."`
+	Restore  restoreCommand  `cmd:"" help:"Restore a backup."`
+	Recovery recoveryCommand `cmd:"" help:"Create the recovery file, or show what it covers."`
+	Verify   verifyCommand   `cmd:"" help:"Verify the integrity of stored data."`
+	Takeover takeoverCommand `cmd:"" help:"Take over the buckets of a restored or copied relay."`
+
+	Window  windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" help:"Run the relay and open its window (default)."`
+	Serve   serveCommand   `cmd:"" help:"Run the relay without a window."`
+	Status  statusCommand  `cmd:"" help:"Show the relay's status."`
+	Pair    pairCommand    `cmd:"" help:"Show a code that connects another device."`
+	Link    linkCommand    `cmd:"" help:"Use another computer's relay on localhost."`
+	Find    findCommand    `cmd:"" help:"Find relays on the network."`
+	Keys    keysCommand    `cmd:"" help:"Manage access keys."`
+	CA      caCommand      `cmd:"" name:"ca" help:"Print the certificate of the relay's local CA."`
+	Version versionCommand `cmd:"" help:"Print the version."`
+
+	Alerts    alertsCommand      `cmd:"" heading:"Alerts and automations" help:"List or dismiss alerts."`
+	Channels  channelsCommand    `cmd:"" help:"Manage the channels that send alerts to phones."`
 	Hooks     hooksCommand       `cmd:"" help:"Manage incoming webhooks."`
 	Rules     rulescmd.Rules     `cmd:"" help:"Manage automation rules."`
 	Runs      rulescmd.Runs      `cmd:"" help:"Manage automation runs."`
 	Schedules rulescmd.Schedules `cmd:"" help:"Manage schedules."`
-	Alerts    alertsCommand      `cmd:"" help:"List or dismiss alerts."`
-	Channels  channelsCommand    `cmd:"" help:"Manage the channels that send alerts to phones."`
 	Secrets   secretsCommand     `cmd:"" help:"Manage the secrets that rules may send."`
 	Allowlist allowlistCommand   `cmd:"" help:"Manage the private addresses that rules may call."`
-	MCP       mcpCommand         `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
-	Keys      keysCommand        `cmd:"" help:"Manage access keys."`
-	Status    statusCommand      `cmd:"" help:"Show the relay's status."`
-	Verify    verifyCommand      `cmd:"" help:"Verify the integrity of stored data."`
-	Backup    backupCommand      `cmd:"" help:"Create or schedule backups."`
-	Restore   restoreCommand     `cmd:"" help:"Restore a backup."`
-	Recovery  recoveryCommand    `cmd:"" help:"Create the recovery file, or show what it covers."`
-	Takeover  takeoverCommand    `cmd:"" help:"Take over the buckets of a restored or copied relay."`
-	Erase     eraseCommand       `cmd:"" help:"Erase a stream and free its space."`
-	Export    exportCommand      `cmd:"" help:"Export streams to a self-verifying file."`
-	Import    importCommand      `cmd:"" help:"Import streams from an exported file."`
-	Pair      pairCommand        `cmd:"" help:"Show a code that connects another device."`
-	CA        caCommand          `cmd:"" name:"ca" help:"Print the certificate of the relay's local CA."`
-	Link      linkCommand        `cmd:"" help:"Use another computer's relay on localhost."`
-	Find      findCommand        `cmd:"" help:"Find relays on the network."`
-	Version   versionCommand     `cmd:"" help:"Print the version."`
+
+	Streams streamsCommand    `cmd:"" heading:"Streams for apps" help:"List the streams, or the entries of one."`
+	Publish eventscmd.Publish `cmd:"" help:"Publish events to a stream."`
+	Follow  eventscmd.Follow  `cmd:"" help:"Print the events of a stream as they arrive."`
+	Types   eventscmd.Types   `cmd:"" help:"Manage event type schemas."`
+	Export  exportCommand     `cmd:"" help:"Export streams to a self-verifying file."`
+	Import  importCommand     `cmd:"" help:"Import streams from an exported file."`
+	Erase   eraseCommand      `cmd:"" help:"Erase a stream and free its space."`
+	MCP     mcpCommand        `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 }
 
 // run executes the command line and returns the exit code.
@@ -84,7 +72,7 @@ func run(args []string, out, errs io.Writer) int {
 	exited := false
 	parser, err := kong.New(&commandLine{}, append(config.ParserOptions(errs),
 		kong.Name("hearth"),
-		kong.Description(description),
+		kong.Help(printHelp),
 		kong.Writers(out, errs),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.Exit(func(int) { exited = true }), // called only for --help; Parse then continues
@@ -95,11 +83,14 @@ func run(args []string, out, errs io.Writer) int {
 		terminal.PrintError(errs, err)
 		return exitError
 	}
+
+	args = expandAlias(args)
 	command, err := parser.Parse(args)
 	if exited {
 		return exitOK
 	}
 	if err != nil {
+		err = suggestCommand(parser, args, err)
 		terminal.PrintError(errs, terminal.WithHint(err, `run "hearth --help" for usage`))
 		return exitUsage
 	}

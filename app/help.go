@@ -1,0 +1,74 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+const helpIntro = `Usage: hearth <command> [flags]
+
+Hearth syncs your folders through a relay at home, with history and backups.
+Without a command, it runs the relay and opens its window.
+Flags override the environment, which overrides settings.json.
+
+Examples:
+  hearth sync ~/Notes                      sync a folder while the relay runs
+  hearth backup /mnt/usb --every 1d        back up the relay every day
+  hearth history ~/Notes --changes         list the changes to a folder
+  hearth history ~/Notes --undo 12 --yes   undo one of them
+`
+
+// printHelp prints the help of the selected command, or else the first page.
+func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
+	if ctx.Selected() != nil {
+		return kong.DefaultHelpPrinter(options, ctx)
+	}
+
+	var page strings.Builder
+	page.WriteString(helpIntro)
+	for _, command := range ctx.Model.Children {
+		if command.Tag.Has("heading") {
+			fmt.Fprintf(&page, "\n%s:\n", command.Tag.Get("heading"))
+		}
+		fmt.Fprintf(&page, "  %-11s %s\n", command.Name, command.Help)
+	}
+	page.WriteString("\nRun \"hearth help <command>\" for its subcommands, flags and examples.\n")
+
+	_, err := io.WriteString(ctx.Stdout, page.String())
+	return err
+}
+
+// expandAlias rewrites "help" and "--version" in the first argument to what the grammar knows.
+func expandAlias(args []string) []string {
+	if len(args) == 0 {
+		return args
+	}
+
+	switch args[0] {
+	case "help":
+		return append([]string{"--help"}, args[1:]...)
+	case "--version", "-version":
+		return append([]string{"version"}, args[1:]...)
+	}
+	return args
+}
+
+// suggestCommand adds similar commands to the error about a mistyped one. Kong suggests none where
+// a default command takes the argument, so this removes the defaults from the parser.
+func suggestCommand(parser *kong.Kong, args []string, err error) error {
+	_ = kong.Visit(parser.Model.Node, func(v kong.Visitable, next kong.Next) error {
+		if node, ok := v.(*kong.Node); ok {
+			node.DefaultCmd = nil
+		}
+		return next(nil)
+	})
+
+	trace, traceErr := kong.Trace(parser, args)
+	if traceErr == nil && trace.Error != nil && strings.HasPrefix(trace.Error.Error(), err.Error()) {
+		return trace.Error
+	}
+	return err
+}
