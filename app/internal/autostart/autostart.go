@@ -76,11 +76,17 @@ func (m *Manager) Set(on bool) error {
 	return nil
 }
 
-// Repair updates the entry if the executable has moved.
+// Repair updates the entry if the executable has moved, or if an earlier release wrote it.
 func (m *Manager) Repair() error {
 	command, err := m.Entry.Read()
-	if err != nil || !m.matches(command) || slices.Equal(command, m.Command) {
+	if err != nil || !m.matches(command) {
 		return err
+	}
+
+	agent, isAgent := m.Entry.(launchAgent)
+	outdated := isAgent && agent.isOutdated()
+	if slices.Equal(command, m.Command) && !outdated {
+		return nil
 	}
 	return m.Set(true)
 }

@@ -77,6 +77,8 @@ func (a launchAgent) Write(command []string) error {
 	<string>` + bundleID + `</string>
 	<key>RunAtLoad</key>
 	<true/>
+	<key>ProcessType</key>
+	<string>Interactive</string>
 	<key>ProgramArguments</key>
 	<array>
 `)
@@ -89,6 +91,12 @@ func (a launchAgent) Write(command []string) error {
 	}
 	b.WriteString("\t</array>\n</dict>\n</plist>\n")
 	return durable.WriteFile(a.path, b.Bytes())
+}
+
+// isOutdated reports whether the file lacks a ProcessType, so that launchd throttles CPU and disk.
+func (a launchAgent) isOutdated() bool {
+	data, err := os.ReadFile(a.path)
+	return err == nil && !bytes.Contains(data, []byte("<key>ProcessType</key>"))
 }
 
 func (a launchAgent) Remove() error { return appstate.Remove(a.path) }

@@ -24,3 +24,17 @@ func TestLaunchAgent(t *testing.T) {
 		}
 	}
 }
+
+func TestRepairEndsThrottling(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "hearth.plist")
+	if err := os.WriteFile(path, []byte("<array><string>hearth</string></array>"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := (&Manager{launchAgent{path}, []string{"hearth"}}).Repair(); err != nil {
+		t.Fatal(err)
+	}
+	if data, _ := os.ReadFile(path); !strings.Contains(string(data), "<key>ProcessType</key>\n\t<string>Interactive</string>") {
+		t.Errorf("got %s", data)
+	}
+}
