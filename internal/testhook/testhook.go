@@ -15,3 +15,6 @@ var NoVerify string
 // HangTimeout replaces the time that a backup folder may go without answering, in nanoseconds,
 // unless it is 0. Such a test must not run in parallel with others.
 var HangTimeout atomic.Int64
+
+// MacOS makes errors get the advice for macOS. Such a test must not run in parallel with others.
+var MacOS atomic.Bool

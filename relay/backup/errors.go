@@ -1,12 +1,14 @@
 package backup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"syscall"
 
 	"github.com/dustin/go-humanize"
 
+	"hearth/internal/macos"
 	"hearth/internal/recovery"
 )
 
@@ -42,7 +44,7 @@ type AccessError struct {
 }
 
 func (e *AccessError) Error() string {
-	advice := "give the user that runs Hearth write access"
+	advice := cmp.Or(macos.Advice(e.Err), "give the user that runs Hearth write access")
 	if errors.Is(e.Err, syscall.EROFS) {
 		// Without the "-", systemd does not start the service while the path is missing.
 		advice = "mount it read-write; for a systemd service, add ReadWritePaths=-" + e.Folder + " to its unit, naming the mount point if it is a share"

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"syscall"
 
+	"hearth/internal/macos"
 	"hearth/relay/client"
 )
 
@@ -71,6 +72,7 @@ func failFile(name string, err error) error {
 	if err == nil {
 		return nil
 	}
+	advice := macos.Advice(err)
 	if e, ok := errors.AsType[*fs.PathError](err); ok {
 		err = e.Err
 	} else if e, ok := errors.AsType[*os.LinkError](err); ok {
@@ -83,6 +85,9 @@ func failFile(name string, err error) error {
 	inUse := err == accessDenied || err == sharingViolation || err == lockViolation //nolint:errorlint // only once
 	if runtime.GOOS == "windows" && inUse {
 		err = fmt.Errorf("%w: %w", errOpen, err)
+	}
+	if advice != "" {
+		err = fmt.Errorf("%w; %s", err, advice)
 	}
 	return &fileError{name, err}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hearth/internal/escape"
+	"hearth/internal/macos"
 )
 
 // hintError is an error with a suggested fix.
@@ -32,13 +33,16 @@ func PrintError(errs io.Writer, err error) {
 	}
 }
 
-// Hint returns the result of the first Hint method in err's tree, or "".
+// Hint returns the result of the first Hint method in err's tree, advice for macOS, or "".
 func Hint(err error) string {
 	if hinted, ok := errors.AsType[interface {
 		error
 		Hint() string
 	}](err); ok {
 		return hinted.Hint()
+	}
+	if advice := macos.Advice(err); advice != "" && !strings.Contains(err.Error(), advice) {
+		return advice
 	}
 	return ""
 }
