@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"hearth/internal/wake"
 )
 
 // An Announcer advertises one service. It is safe for concurrent use.
@@ -91,7 +93,7 @@ func (a *Announcer) publish(s Status) {
 	a.status = s
 	a.mu.Unlock()
 	if !same {
-		notify(a.changes)
+		wake.Signal(a.changes)
 	}
 }
 
@@ -123,18 +125,18 @@ func (r *responder) run(updates <-chan Service, quit <-chan struct{}) error {
 		}
 		now := time.Now()
 		r.syncInterfaces(now)
-		wake := r.monitor.next
+		next := r.monitor.next
 		for _, reg := range r.registrations {
 			if !r.hasAddresses(reg) {
 				continue
 			}
 			reg.step(r.zone, now)
-			if w := reg.nextWakeup(); !w.IsZero() && w.Before(wake) {
-				wake = w
+			if w := reg.nextWakeup(); !w.IsZero() && w.Before(next) {
+				next = w
 			}
 		}
 		r.publish(r.status())
-		timer.Reset(time.Until(wake))
+		timer.Reset(time.Until(next))
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"hearth/internal/wake"
 )
 
 const (
@@ -89,7 +91,7 @@ func (b *Browser) Found() []Found {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if now.Sub(b.lastRead) > activeWindow {
-		notify(b.activated)
+		wake.Signal(b.activated)
 	}
 	b.lastRead = now
 	return slices.Clone(b.found)
@@ -122,7 +124,7 @@ func (b *Browser) publish(found []Found, problem error) {
 	b.found, b.err = found, problem
 	b.mu.Unlock()
 	if !same {
-		notify(b.changes)
+		wake.Signal(b.changes)
 	}
 }
 
@@ -232,17 +234,17 @@ func (loop *browseLoop) sendQueries(now time.Time, active bool) {
 
 // nextWakeup returns the time of the next scheduled work.
 func (loop *browseLoop) nextWakeup(now time.Time) time.Time {
-	wake := loop.monitor.next
+	next := loop.monitor.next
 	soonest := func(at time.Time) {
-		if !at.IsZero() && at.Before(wake) {
-			wake = at
+		if !at.IsZero() && at.Before(next) {
+			next = at
 		}
 	}
 	soonest(loop.next)
 	for _, c := range loop.caches {
 		soonest(c.next(now))
 	}
-	return wake
+	return next
 }
 
 // problem returns an error if no interface is usable.

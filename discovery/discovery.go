@@ -93,11 +93,3 @@ type Found struct {
 	// hold its last known state.
 	Stale bool
 }
-
-// notify signals c without blocking. Pending signals coalesce.
-func notify(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/wake"
 )
 
 // nic is the interface name on each host. It does not match any virtual prefix.
@@ -129,7 +131,7 @@ func start(t *testing.T, ns string, env []string, command ...string) *process {
 			p.mu.Lock()
 			p.known = known
 			p.mu.Unlock()
-			notify(p.changes)
+			wake.Signal(p.changes)
 		}
 	}()
 	p.stop = sync.OnceFunc(func() {

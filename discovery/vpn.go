@@ -3,10 +3,9 @@ package discovery
 import (
 	"net"
 	"net/netip"
-)
 
-// sharedSpace is the range from which Tailscale and similar VPNs assign addresses (RFC 6598).
-var sharedSpace = netip.MustParsePrefix("100.64.0.0/10")
+	"hearth/internal/netkit"
+)
 
 // VPNAddresses returns this computer's addresses on VPN interfaces, each with the length of its
 // peers' subnet. It omits public addresses, such as that of a modem's point-to-point link.
@@ -19,9 +18,9 @@ func VPNAddresses() (all []netip.Prefix) {
 		ifc, _ := Options{Interfaces: []string{i.Name}}.inspect(i) // empty if unusable
 		for _, p := range ifc.prefixes {
 			switch a := p.Addr(); {
-			case sharedSpace.Contains(a) && p.IsSingleIP():
-				all = append(all, netip.PrefixFrom(a, sharedSpace.Bits()))
-			case sharedSpace.Contains(a), a.IsPrivate():
+			case netkit.VPNRange.Contains(a) && p.IsSingleIP():
+				all = append(all, netip.PrefixFrom(a, netkit.VPNRange.Bits()))
+			case netkit.VPNRange.Contains(a), a.IsPrivate():
 				all = append(all, p)
 			}
 		}

@@ -12,7 +12,7 @@ func (r *Relay) newConsole() *consoleservice.Service {
 		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor, Blobs: r.blobs,
 		Offsite: r.offsite, Live: r.liveBlobs,
 		Editor:   consoleservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
-		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Settings: r.automation.actionSettings},
+		Tester:   consoleservice.ActionTester{Actions: r.automation.actions},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},
 		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
 		Outbox: r.automation.outbox,

@@ -13,6 +13,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
+	"hearth/internal/wake"
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/devices"
@@ -162,12 +163,7 @@ func (v *mainWindow) fillSlot() {
 }
 
 // reload requests an immediate reload.
-func (v *mainWindow) reload() {
-	select {
-	case v.reloadRequests <- struct{}{}:
-	default: // already requested
-	}
-}
+func (v *mainWindow) reload() { wake.Signal(v.reloadRequests) }
 
 // runRefreshLoop keeps the window up to date until ctx is done.
 func (v *mainWindow) runRefreshLoop(ctx context.Context) {

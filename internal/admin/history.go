@@ -1,6 +1,9 @@
 package admin
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Change is what one computer did to a synced folder at one time. Names are untrusted text.
 type Change struct {
@@ -20,6 +23,18 @@ type Edits struct {
 	Renamed int    `json:"renamed"`
 	Bytes   int64  `json:"bytes"`
 	Files   []Edit `json:"files"`
+}
+
+// Summary returns a text such as "5 added, 1 deleted". number formats each count.
+func (e Edits) Summary(number func(int) string) string {
+	var parts []string
+	actions := []Action{Added, Changed, Deleted, Renamed}
+	for i, n := range []int{e.Added, e.Changed, e.Deleted, e.Renamed} {
+		if n > 0 {
+			parts = append(parts, number(n)+" "+string(actions[i]))
+		}
+	}
+	return strings.Join(parts, ", ")
 }
 
 // Edit is what happens to one file.

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"hearth/internal/netkit"
 )
 
 const (
@@ -34,13 +36,10 @@ const (
 
 var errPlainHTTP = errors.New("plain HTTP is allowed only to private addresses: use an https:// endpoint")
 
-// vpnAddrs is the range of RFC 6598, which VPNs such as Tailscale use.
-var vpnAddrs = netip.MustParsePrefix("100.64.0.0/10")
-
 // isPrivate excludes link-local addresses, where cloud machines serve their metadata.
 func isPrivate(addr netip.Addr) bool {
 	addr = addr.Unmap()
-	return addr.IsLoopback() || addr.IsPrivate() || vpnAddrs.Contains(addr)
+	return addr.IsLoopback() || addr.IsPrivate() || netkit.VPNRange.Contains(addr)
 }
 
 // requirePrivate checks an address after its name is resolved, before any packet is sent.
@@ -79,25 +78,9 @@ func newTransport(secure bool, timeout time.Duration) *http.Transport {
 		if err != nil {
 			return nil, err
 		}
-		return stallConn{conn, timeout}, nil
+		return netkit.StallConn{Conn: conn, Timeout: timeout}, nil
 	}
 	return t
-}
-
-// stallConn extends both deadlines with each read or write.
-type stallConn struct {
-	net.Conn
-	timeout time.Duration
-}
-
-func (c stallConn) Read(p []byte) (int, error) {
-	_ = c.SetDeadline(time.Now().Add(c.timeout)) // Read reports a closed connection
-	return c.Conn.Read(p)
-}
-
-func (c stallConn) Write(p []byte) (int, error) {
-	_ = c.SetDeadline(time.Now().Add(c.timeout)) // Write reports a closed connection
-	return c.Conn.Write(p)
 }
 
 // limitedReader reads no faster than its limiter allows.

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"hearth/internal/netkit"
 )
 
 // dialPipes gives a transport's connections their usual timeout, but ends them at answer in memory.
@@ -21,11 +23,11 @@ func dialPipes(t *testing.T, transport *http.Transport, addr string, answer func
 	}
 	defer conn.Close()
 
-	timeout := conn.(stallConn).timeout
+	timeout := conn.(netkit.StallConn).Timeout
 	transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
 		near, far := net.Pipe()
 		go answer(far)
-		return stallConn{near, timeout}, nil
+		return netkit.StallConn{Conn: near, Timeout: timeout}, nil
 	}
 }
 

@@ -25,34 +25,10 @@ const (
 	remoteRecheck     = 64 << 20 // bytes per run, on average and at most
 )
 
-// copyIndex is the store of the incremental backups, with one listing per directory.
-type copyIndex struct {
-	blobstore.Store
-	sizes map[string]map[protocol.BlobID]int64
-}
-
-func newCopyIndex(d destination) *copyIndex {
-	return &copyIndex{Store: d.copies(), sizes: make(map[string]map[protocol.BlobID]int64)}
-}
-
-// has reports whether a blob has a copy of the right size.
-func (c *copyIndex) has(ctx context.Context, dir string, b blobstore.Blob) (bool, error) {
-	if c.sizes[dir] == nil {
-		sizes, err := c.Sizes(ctx, dir)
-		if err != nil {
-			return false, err
-		}
-		c.sizes[dir] = sizes
-	}
-
-	size, found := c.sizes[dir][b.ID]
-	return found && size == b.Size, nil
-}
-
-// missing returns the blobs that have no copy, and their size.
-func (c *copyIndex) missing(ctx context.Context, inventory blobstore.Inventory) (keys []blobstore.Key, size uint64, err error) {
+// missingCopies returns the blobs that have no copy, and their size.
+func missingCopies(ctx context.Context, copies *blobstore.Listing, inventory blobstore.Inventory) (keys []blobstore.Key, size uint64, err error) {
 	err = visitBlobs(ctx, inventory, func(dir string, b blobstore.Blob) error {
-		found, err := c.has(ctx, dir, b)
+		found, err := copies.Has(ctx, dir, b.ID, b.Size)
 		if !found {
 			keys = append(keys, blobstore.Key{Dir: dir, ID: b.ID})
 			size += uint64(b.Size)
@@ -91,7 +67,7 @@ func visitBlobs(ctx context.Context, inventory blobstore.Inventory, visit func(d
 // blobJob is the part of a backup that handles blobs.
 type blobJob struct {
 	inventory blobstore.Inventory // nil if the source has none
-	copies    *copyIndex          // nil unless the backup is incremental
+	copies    *blobstore.Listing  // nil unless the backup is incremental
 	runs      uint64              // number of earlier incremental backups
 	reread    bool                // all older copies are due
 	buffer    bytes.Buffer
@@ -109,7 +85,7 @@ type blobJob struct {
 
 // planBlobs counts the source's blobs and returns the bytes that the backup will write to
 // its work folder. copies is nil unless the backup is incremental.
-func (j *job) planBlobs(ctx context.Context, copies *copyIndex) (need uint64, err error) {
+func (j *job) planBlobs(ctx context.Context, copies *blobstore.Listing) (need uint64, err error) {
 	b := &j.blobs
 	b.inventory = j.inventory()
 	if b.inventory == nil {
@@ -132,11 +108,11 @@ func (j *job) planBlobs(ctx context.Context, copies *copyIndex) (need uint64, er
 	}
 
 	b.copies = copies
-	if err := copies.Create(ctx); err != nil || !blobstore.PropertiesOf(copies.Store).OnDisk {
+	if err := copies.Store.Create(ctx); err != nil || !blobstore.PropertiesOf(copies.Store).OnDisk {
 		return 0, err
 	}
 
-	_, need, err = copies.missing(ctx, b.inventory)
+	_, need, err = missingCopies(ctx, copies, b.inventory)
 	return need, err
 }
 
@@ -183,7 +159,7 @@ func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream
 
 // copyBlob copies a blob unless it has a sound copy. It reads back a copy in a folder.
 func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error {
-	found, err := j.blobs.copies.has(ctx, dir, b)
+	found, err := j.blobs.copies.Has(ctx, dir, b.ID, b.Size)
 	if err != nil {
 		return err
 	}
@@ -221,7 +197,7 @@ func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error 
 		}
 	}
 
-	j.blobs.copies.sizes[dir][b.ID] = b.Size
+	j.blobs.copies.Add(dir, b.ID, b.Size)
 	j.blobs.copied += uint64(len(data))
 	j.advanceBlob(2 * len(data))
 	return nil

@@ -53,7 +53,7 @@ type destination interface {
 
 	// upload copies blobs ahead of the backup's snapshot, and returns their size. A destination
 	// that reports its own progress returns a nil rest, which is the progress of the job.
-	upload(ctx context.Context, copies *copyIndex, progress Progress) (size uint64, rest Progress, err error)
+	upload(ctx context.Context, copies *blobstore.Listing, progress Progress) (size uint64, rest Progress, err error)
 
 	// setLimit limits uploads, in bytes per second.
 	setLimit(limit int64)

@@ -213,7 +213,7 @@ func (f folder) lockCopies(ctx context.Context) (release func(), err error) {
 
 func (f folder) workFolder() folder { return f }
 
-func (folder) upload(_ context.Context, _ *copyIndex, progress Progress) (uint64, Progress, error) {
+func (folder) upload(_ context.Context, _ *blobstore.Listing, progress Progress) (uint64, Progress, error) {
 	return 0, progress, nil
 }
 

@@ -132,9 +132,9 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 		return Kept{}, err
 	}
 
-	var copies *copyIndex
+	var copies *blobstore.Listing
 	if p.Incremental {
-		copies = newCopyIndex(d)
+		copies = blobstore.NewListing(d.copies())
 	}
 
 	uploaded, progress, err := d.upload(ctx, copies, progress)
@@ -191,7 +191,7 @@ func (m Maker) foundCorruptStream(ctx context.Context, err error) bool {
 }
 
 // attempt backs up all streams that are not known to be corrupt.
-func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error) {
+func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, err error) {
 	f := j.dest.workFolder()
 	var prefix string
 	if j.guest {
@@ -213,7 +213,7 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 	}()
 
 	if j.guest && copies != nil {
-		copies = newCopyIndex(j.dest) // only the partial file keeps a listing true
+		copies = blobstore.NewListing(j.dest.copies()) // only the partial file keeps a listing true
 		if f.beingPruned() {
 			copies = nil
 		}
@@ -285,7 +285,7 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 }
 
 // plan measures the source, and checks that the work folder has room for it.
-func (j *job) plan(ctx context.Context, copies *copyIndex) (totals store.Totals, err error) {
+func (j *job) plan(ctx context.Context, copies *blobstore.Listing) (totals store.Totals, err error) {
 	if j.lineage, err = j.Maker.lineage(ctx); err != nil {
 		return totals, err
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/internal/wake"
 )
 
 // Manager schedules, runs and prunes backups, one at a time.
@@ -165,10 +166,7 @@ func (mgr *Manager) open(p Plan) (destination, error) {
 
 // reschedule wakes Run and reports a state change.
 func (mgr *Manager) reschedule() {
-	select {
-	case mgr.replan <- struct{}{}:
-	default:
-	}
+	wake.Signal(mgr.replan)
 	mgr.changed()
 }
 

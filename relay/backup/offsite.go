@@ -206,7 +206,7 @@ func (o *offsite) removeTempFiles(ctx context.Context) error {
 
 // upload copies the blobs that the bucket lacks. It can take weeks, so it does not hold off
 // deletions. Only uploads count as progress.
-func (o *offsite) upload(ctx context.Context, copies *copyIndex, progress Progress) (uint64, Progress, error) {
+func (o *offsite) upload(ctx context.Context, copies *blobstore.Listing, progress Progress) (uint64, Progress, error) {
 	totals, err := o.maker.Source.Totals(ctx)
 	if err != nil {
 		return 0, nil, err
@@ -218,7 +218,7 @@ func (o *offsite) upload(ctx context.Context, copies *copyIndex, progress Progre
 	if o.maker.Blobs == nil {
 		return 0, nil, nil
 	}
-	keys, size, err := copies.missing(ctx, o.maker.inventory())
+	keys, size, err := missingCopies(ctx, copies, o.maker.inventory())
 	if err != nil || len(keys) == 0 {
 		return 0, nil, err
 	}
@@ -226,7 +226,7 @@ func (o *offsite) upload(ctx context.Context, copies *copyIndex, progress Progre
 	o.total += size
 	err = blobstore.CopyAll(ctx, copies.Store, o.maker.Blobs, keys, func(k blobstore.Key, size int, lost bool) {
 		if !lost { // or deleted meanwhile; the backup finds out
-			copies.sizes[k.Dir][k.ID] = int64(size)
+			copies.Add(k.Dir, k.ID, int64(size))
 			o.advance(size)
 		}
 	})

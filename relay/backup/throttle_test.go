@@ -14,8 +14,12 @@ import (
 	"hearth/relay/protocol"
 )
 
-// slowCopies takes a minute to open each blob, which is empty.
+// slowCopies has the empty blob, and takes a minute to open it.
 type slowCopies struct{ blobstore.Store }
+
+func (slowCopies) Sizes(context.Context, string) (map[protocol.BlobID]int64, error) {
+	return map[protocol.BlobID]int64{sha256.Sum256(nil): 0}, nil
+}
 
 func (slowCopies) Open(context.Context, string, protocol.BlobID, int64, int64) (io.ReadCloser, error) {
 	time.Sleep(time.Minute)
@@ -44,7 +48,7 @@ func TestRereadingCopyCausesNoPause(t *testing.T) {
 		j := &job{Maker: Maker{Rest: 4}}
 		j.throttle = j.newThrottle()
 		j.blobs.runs = binary.BigEndian.Uint64(id[:]) // so that the copy is due
-		j.blobs.copies = &copyIndex{Store: slowCopies{}, sizes: map[string]map[protocol.BlobID]int64{"dir": {id: 0}}}
+		j.blobs.copies = blobstore.NewListing(slowCopies{})
 
 		start := time.Now()
 		if err := j.copyBlob(t.Context(), "dir", blobstore.Blob{ID: id}); err != nil {

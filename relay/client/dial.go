@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/locate"
+	"hearth/internal/netkit"
 	"hearth/relay/protocol"
 )
 
@@ -36,7 +37,7 @@ func dialTCP(ctx context.Context, network, addr string) (net.Conn, error) {
 	if locate.IsLoopback(addr) {
 		return &loopbackConn{Conn: conn}, nil
 	}
-	return stallConn{conn}, nil
+	return netkit.StallConn{Conn: conn, Timeout: stallTimeout}, nil
 }
 
 // dialPinned returns a TLS dialer for the relay with the given ID. It tries the last address
@@ -47,7 +48,7 @@ func dialPinned(addr, id string) dialFunc {
 		if last := moved.Load(); last != nil {
 			if conn, err := locate.Dial(ctx, *last, id); err == nil {
 				locate.ResetOnClose(conn, true)
-				return stallConn{conn}, nil
+				return netkit.StallConn{Conn: conn, Timeout: stallTimeout}, nil
 			}
 			moved.Store(nil)
 		}
@@ -62,25 +63,11 @@ func dialPinned(addr, id string) dialFunc {
 			return nil, err
 		}
 		locate.ResetOnClose(conn, true)
-		return stallConn{conn}, nil
+		return netkit.StallConn{Conn: conn, Timeout: stallTimeout}, nil
 	}
 }
 
-// stallConn extends both deadlines with each read or write, so that a slow transfer
-// succeeds and a dead connection fails.
-type stallConn struct{ net.Conn }
-
-func (c stallConn) Read(p []byte) (int, error) {
-	_ = c.SetDeadline(time.Now().Add(stallTimeout)) // Read reports a closed connection
-	return c.Conn.Read(p)
-}
-
-func (c stallConn) Write(p []byte) (int, error) {
-	_ = c.SetDeadline(time.Now().Add(stallTimeout)) // Write reports a closed connection
-	return c.Conn.Write(p)
-}
-
-// loopbackConn is like stallConn, but the peer may be a link on a slow line. Loopback buffers
+// loopbackConn is like netkit.StallConn, but the peer may be a link on a slow line. Loopback buffers
 // accept a whole request at once, so the deadline also allows for forwarding it.
 type loopbackConn struct {
 	net.Conn

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"net/http"
 
+	"hearth/internal/wake"
 	"hearth/relay/client/internal/seal"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
@@ -39,10 +40,7 @@ func (s *Stream) Push(items ...[]byte) error {
 		return err
 	}
 
-	select {
-	case s.pushed <- struct{}{}:
-	default:
-	}
+	wake.Signal(s.pushed)
 	return nil
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"hearth/discovery"
 	"hearth/internal/certs"
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
 
@@ -87,7 +88,7 @@ func TestStallTimeoutMeasuresProgress(t *testing.T) {
 				peer.Write([]byte("x"))
 			}
 		}()
-		if got, err := io.ReadAll(stallConn{local}); len(got) != 3 || !errors.Is(err, os.ErrDeadlineExceeded) {
+		if got, err := io.ReadAll(netkit.StallConn{Conn: local, Timeout: stallTimeout}); len(got) != 3 || !errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("read %q, %v", got, err)
 		}
 	})

@@ -5,6 +5,8 @@ import (
 	"context"
 	"net/http"
 	"time"
+
+	"hearth/internal/wake"
 )
 
 const (
@@ -21,12 +23,7 @@ const (
 func (c *Client) Changes() (changed <-chan struct{}, stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	signals, done := make(chan struct{}, 1), make(chan struct{})
-	notify := func() {
-		select {
-		case signals <- struct{}{}:
-		default: // a signal is already pending
-		}
-	}
+	notify := func() { wake.Signal(signals) }
 	go func() {
 		defer close(done)
 		for ctx.Err() == nil {

@@ -3,10 +3,9 @@ package guard
 import (
 	"net/netip"
 	"strings"
-)
 
-// sharedAddrs is the range of RFC 6598, which VPNs such as Tailscale use.
-var sharedAddrs = netip.MustParsePrefix("100.64.0.0/10")
+	"hearth/internal/netkit"
+)
 
 // isPrivateHost reports whether a canonical host cannot be used for DNS rebinding, which
 // needs a name in the public DNS.
@@ -19,7 +18,7 @@ func (g *Guard) isPrivateHost(name string) bool {
 }
 
 func isPrivate(addr netip.Addr) bool {
-	return addr.IsPrivate() || addr.IsLinkLocalUnicast() || sharedAddrs.Contains(addr)
+	return addr.IsPrivate() || addr.IsLinkLocalUnicast() || netkit.VPNRange.Contains(addr)
 }
 
 // IsPublic reports whether a client at addr is on the internet. Home devices have global

@@ -5,6 +5,7 @@ package notify
 import (
 	"sync"
 
+	"hearth/internal/wake"
 	"hearth/relay/store"
 )
 
@@ -164,8 +165,5 @@ func (s *Subscription) wake() {
 		}
 		return
 	}
-	select {
-	case s.woken <- struct{}{}:
-	default:
-	}
+	wake.Signal(s.woken)
 }

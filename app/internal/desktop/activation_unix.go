@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/wake"
 )
 
 const (
@@ -78,7 +78,7 @@ func (l *activationListener) handle(conn net.Conn) {
 	if _, err := io.ReadFull(conn, request); err != nil || string(request) != activateRequest {
 		return
 	}
-	appstate.Signal(l.activated)
+	wake.Signal(l.activated)
 	// The window is activated even if the client has disconnected.
 	_, _ = io.WriteString(conn, activateReply)
 }

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"hearth/app/internal/appstate"
 	"hearth/internal/input"
+	"hearth/internal/wake"
 )
 
 var allowSetForegroundWindow = windows.NewLazySystemDLL("user32.dll").NewProc("AllowSetForegroundWindow")
@@ -38,7 +38,7 @@ func listenForActivation(folder string, activated chan struct{}) (*activationLis
 			if _, err := windows.WaitForSingleObject(event, windows.INFINITE); err != nil || l.closed.Load() {
 				return
 			}
-			appstate.Signal(activated)
+			wake.Signal(activated)
 		}
 	})
 	return l, nil

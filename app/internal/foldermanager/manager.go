@@ -19,6 +19,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/throttle"
+	"hearth/internal/wake"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -230,6 +231,6 @@ func (m *Manager) save(folders []*folder) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.folders = folders
-	appstate.Signal(m.changed)
+	wake.Signal(m.changed)
 	return nil
 }

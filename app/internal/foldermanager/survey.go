@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
 	"hearth/internal/foldername"
 	"hearth/internal/recovery"
+	"hearth/internal/wake"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -33,7 +33,7 @@ const (
 
 // Joinable implements [admin.Folders].
 func (m *Manager) Joinable() []admin.RelayFolder {
-	appstate.Signal(m.wanted)
+	wake.Signal(m.wanted)
 	return m.joinable(*m.listed.Load())
 }
 
@@ -114,7 +114,7 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 
 	old := m.listed.Swap(&streams)
 	if !slices.Equal(*old, streams) {
-		appstate.Signal(m.changed)
+		wake.Signal(m.changed)
 	}
 	return streams, err
 }

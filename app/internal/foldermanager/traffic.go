@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/throttle"
+	"hearth/internal/wake"
 )
 
 // trafficFile, in the data folder, holds an [admin.Traffic].
@@ -53,7 +54,7 @@ func (m *Manager) SetTraffic(t admin.Traffic) error {
 			m.restart(f, request{})
 		}
 	}
-	appstate.Signal(m.changed)
+	wake.Signal(m.changed)
 	return nil
 }
 

@@ -3,8 +3,8 @@ package foldermanager
 import (
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/foldersync"
+	"hearth/internal/wake"
 	"hearth/relay/console"
 )
 
@@ -38,7 +38,7 @@ func (f *folder) track(s foldersync.Status, now time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	t := &f.transfer
-	signal := func() { appstate.Signal(f.changed) }
+	signal := func() { wake.Signal(f.changed) }
 
 	switch {
 	case s.Phase == foldersync.Syncing:

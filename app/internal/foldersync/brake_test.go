@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/apptest"
+	"hearth/internal/wake"
 )
 
 // brake holds a computer's transfers before their work and after it, until a test lets one go on.
@@ -44,7 +44,7 @@ func (b *brake) hold(ctx context.Context) {
 	off, next := b.off, b.start
 	if b.started[ctx] {
 		next = b.end
-		appstate.Signal(b.worked)
+		wake.Signal(b.worked)
 	}
 	b.started[ctx] = true
 	b.mu.Unlock()

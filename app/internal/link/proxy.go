@@ -15,10 +15,10 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
 	"hearth/internal/certs"
+	"hearth/internal/wake"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
@@ -98,7 +98,7 @@ func isHookSender(r *http.Request) bool {
 
 func (l *Link) recheckIfUnreachable() {
 	if l.State().Status == console.LinkUnreachable {
-		appstate.Signal(l.recheck)
+		wake.Signal(l.recheck)
 	}
 }
 
@@ -125,7 +125,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 		Rewrite: func(p *httputil.ProxyRequest) { rewrite(p, authorization) },
 		ModifyResponse: func(resp *http.Response) error {
 			if resp.StatusCode == http.StatusUnauthorized {
-				appstate.Signal(l.recheck)
+				wake.Signal(l.recheck)
 			}
 			if resp.ContentLength > largeBody {
 				resp.Body = fillingBody{resp.Body}
@@ -139,7 +139,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 			return nil
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
-			appstate.Signal(l.recheck)
+			wake.Signal(l.recheck)
 			message := unreachable(runtime.GOOS, s.LinkState, err)
 			if _, unsent := errors.AsType[dialError](err); !unsent && r.Method != http.MethodGet {
 				message += "; the request may have been applied"

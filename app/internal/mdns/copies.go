@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/internal/locate"
+	"hearth/internal/wake"
 	"hearth/relay/console"
 )
 
@@ -148,7 +148,7 @@ func (n *Node) setCopies(ctx context.Context, c copies) {
 
 	n.current.copies = c
 	n.announcer.Update(n.current.service(n.id))
-	appstate.Signal(n.Changed)
+	wake.Signal(n.Changed)
 }
 
 // Warnings returns a warning while another computer runs a copy of this relay.

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/discovery"
+	"hearth/internal/wake"
 	"hearth/relay/console"
 )
 
@@ -154,7 +154,7 @@ func (n *Node) stopAnnouncing() {
 	}
 	n.announcer = nil
 	n.current = Announcement{}
-	appstate.Signal(n.Changed)
+	wake.Signal(n.Changed)
 }
 
 // Status returns the announcement status and the discovered relays. Browsing starts on
@@ -233,7 +233,7 @@ func (n *Node) forwardChanges(ctx context.Context, from <-chan struct{}, do func
 			select {
 			case <-from:
 				do()
-				appstate.Signal(n.Changed)
+				wake.Signal(n.Changed)
 			case <-ctx.Done():
 				return
 			}

@@ -3,8 +3,8 @@ package server
 import (
 	"sync"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/mdns"
+	"hearth/internal/wake"
 	"hearth/relay/console"
 )
 
@@ -45,7 +45,7 @@ func (b *broadcast) send() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for sub := range b.subs {
-		appstate.Signal(sub)
+		wake.Signal(sub)
 	}
 }
 

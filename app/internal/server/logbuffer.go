@@ -9,8 +9,8 @@ import (
 	"strings"
 	"sync"
 
-	"hearth/app/internal/appstate"
 	"hearth/internal/escape"
+	"hearth/internal/wake"
 	"hearth/relay/console"
 )
 
@@ -77,7 +77,7 @@ func (b *LogBuffer) add(line console.LogLine) {
 		b.lines[b.next] = line
 		b.next = (b.next + 1) % maxLogLines
 	}
-	appstate.Signal(b.changed)
+	wake.Signal(b.changed)
 }
 
 // teeHandler sends records to an output handler and a LogBuffer.

@@ -70,18 +70,13 @@ func (r *stoppedReader) TestChannel(ctx context.Context, request console.Channel
 	if err != nil {
 		return err
 	}
-	settings := s.Saved.Automations.Options().Actions
-	channel, err := settings.ResolveChannel(request)
-	if err != nil {
-		return err
-	}
 
 	sender := actions.New(actions.Options{
-		Settings:    func() actions.Settings { return settings },
+		Settings:    func() actions.Settings { return s.Saved.Automations.Options().Actions },
 		LookupLocal: localResolver(effectiveValues(s)),
 		Logger:      slog.New(slog.DiscardHandler),
 	})
-	return sender.Push(ctx, channel, "Test from Hearth", "This channel works.")
+	return sender.TestChannel(ctx, request)
 }
 
 // localResolver returns a function that resolves .local names by mDNS.

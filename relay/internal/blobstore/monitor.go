@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/internal/wake"
 )
 
 // Providers charge for each request, so a healthy bucket is rarely probed. A failed request
@@ -77,12 +78,7 @@ func (m *monitor) refresh(ctx context.Context, again bool) status {
 }
 
 // suspect asks for a probe.
-func (m *monitor) suspect() {
-	select {
-	case m.wake <- struct{}{}:
-	default:
-	}
-}
+func (m *monitor) suspect() { wake.Signal(m.wake) }
 
 // Probe checks a live bucket now.
 func (b *Bucket) Probe(ctx context.Context) error {

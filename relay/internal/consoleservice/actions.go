@@ -11,10 +11,7 @@ import (
 )
 
 // ActionTester implements [console.ActionTester].
-type ActionTester struct {
-	Actions  *actions.Set
-	Settings func() actions.Settings
-}
+type ActionTester struct{ Actions *actions.Set }
 
 // BlockedAddresses implements [console.ActionTester].
 func (t ActionTester) BlockedAddresses(ctx context.Context, text string) ([]string, error) {
@@ -42,11 +39,7 @@ func (t ActionTester) TestAction(ctx context.Context, test console.ActionTest) (
 
 // TestChannel implements [console.ActionTester].
 func (t ActionTester) TestChannel(ctx context.Context, request console.ChannelRequest) error {
-	channel, err := t.Settings().ResolveChannel(request)
-	if err != nil {
-		return err
-	}
-	return t.Actions.Push(ctx, channel, "Test from Hearth", "This channel works.")
+	return t.Actions.TestChannel(ctx, request)
 }
 
 // actionError converts the error for an invalid action to a *console.TextError.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"time"
 
+	"hearth/internal/wake"
 	"hearth/relay/reflex/actions"
 )
 
@@ -54,12 +55,7 @@ func NewProblemReporter(o ProblemOptions) *ProblemReporter {
 }
 
 // Wake requests a check without blocking.
-func (r *ProblemReporter) Wake() {
-	select {
-	case r.wakeup <- struct{}{}:
-	default:
-	}
-}
+func (r *ProblemReporter) Wake() { wake.Signal(r.wakeup) }
 
 // Run reports problems until ctx is done.
 func (r *ProblemReporter) Run(ctx context.Context) {

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/wake"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -141,12 +142,7 @@ func (p *Publisher) queue(now time.Time, name string) *spaceQueue {
 }
 
 // wake requests a flush without blocking.
-func (p *Publisher) wake() {
-	select {
-	case p.wakeup <- struct{}{}:
-	default:
-	}
-}
+func (p *Publisher) wake() { wake.Signal(p.wakeup) }
 
 // Run publishes events to s until Stop is called.
 func (p *Publisher) Run(s Store) {

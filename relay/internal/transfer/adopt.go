@@ -137,7 +137,7 @@ func (r *RestoreJob) unusedBucket() blobstore.Store {
 	if r.blobs.inBucket == nil || !blobstore.PropertiesOf(r.blobs.local).OnDisk {
 		return nil
 	}
-	return r.blobs.inBucket.store
+	return r.blobs.inBucket.Store
 }
 
 // stageAdopted adopts the blobs of removed streams and stages the list of adopted blobs.

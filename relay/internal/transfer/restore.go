@@ -97,7 +97,7 @@ func prepareRestore(ctx context.Context, dir string, current *currentData, b Bac
 		name:       uniqueName(dir, time.Now()),
 		size:       uint64(info.Size()),
 	}
-	r.blobs.inBackup.store = b.Blobs
+	r.blobs.inBackup = blobstore.NewListing(b.Blobs)
 	for _, s := range current.streams {
 		r.blobs.names[blobstore.StreamOf(s).Dir()] = s.Ref
 	}

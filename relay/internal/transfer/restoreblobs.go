@@ -42,8 +42,8 @@ type blobRestore struct {
 
 	firstPass *backup.Reader
 
-	inBucket *listing // of the bucket for the live blobs, if any
-	inBackup listing  // of a backup in a bucket
+	inBucket *blobstore.Listing // of the bucket for the live blobs, if any
+	inBackup *blobstore.Listing // of a backup in a bucket
 
 	names   map[string]store.Ref // of the streams, by directory
 	earlier []AdoptedBlobs       // by the previous restore, if they are still protected
@@ -136,7 +136,7 @@ func (r *RestoreJob) planBlob(ctx context.Context, current *currentData, s store
 	var found bool
 	if r.backup.Blobs != nil && b.Data == nil {
 		r.blobs.actions[key] = fetchBlob
-		found, err = r.blobs.inBackup.has(ctx, key.Dir, b)
+		found, err = r.blobs.inBackup.Has(ctx, key.Dir, b.ID, b.Size)
 	} else {
 		_, err = r.content(ctx, key.Dir, b)
 		found = err == nil
@@ -158,9 +158,9 @@ func (r *RestoreJob) planBlob(ctx context.Context, current *currentData, s store
 func (r *RestoreJob) compareBlob(ctx context.Context, current *currentData, s blobstore.Stream, b archive.Blob) (blobAction, error) {
 	dir := s.Dir()
 	if r.blobs.inBucket != nil {
-		found, err := r.blobs.inBucket.has(ctx, dir, b)
+		found, err := r.blobs.inBucket.Has(ctx, dir, b.ID, b.Size)
 		if found && b.Damaged != nil { // the backup may have its damaged bytes from there
-			return compareContent(ctx, r.blobs.inBucket.store, dir, b), nil
+			return compareContent(ctx, r.blobs.inBucket.Store, dir, b), nil
 		}
 		if found && current.reader != nil {
 			// A listing does not show corruption. An unreadable record must not prevent a restore.

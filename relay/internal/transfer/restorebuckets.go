@@ -8,36 +8,12 @@ import (
 	"path/filepath"
 
 	"hearth/internal/bucket"
-	"hearth/relay/archive"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
-	"hearth/relay/protocol"
 )
 
 // ErrIncomplete reports that blobs of a backup in a bucket turned out to be corrupt.
 var ErrIncomplete = errors.New("the backup lacks blobs")
-
-// listing answers from one listing per directory which blobs a bucket has, because reading
-// them costs money.
-type listing struct {
-	store blobstore.Store
-	dir   string
-	sizes map[protocol.BlobID]int64
-}
-
-func (l *listing) has(ctx context.Context, dir string, b archive.Blob) (bool, error) {
-	if l.dir != dir {
-		sizes, err := l.store.Sizes(ctx, dir)
-		if err != nil {
-			return false, err
-		}
-		l.dir = dir
-		l.sizes = sizes
-	}
-
-	size, found := l.sizes[b.ID]
-	return found && size == b.Size, nil
-}
 
 // chooseStore selects where the blobs go. A restore writes to a bucket only if the data folder
 // is already using it. Otherwise it leaves the blobs that the bucket has, and puts the others
@@ -50,7 +26,7 @@ func (r *RestoreJob) chooseStore(ctx context.Context, current *currentData) erro
 
 	if live.URL() != "" && live.Store.Check(ctx) == nil {
 		r.blobs.local = live.Store
-		r.blobs.inBucket = &listing{store: live.Store}
+		r.blobs.inBucket = blobstore.NewListing(live.Store)
 		return nil
 	}
 	live.Close()
@@ -75,7 +51,7 @@ func (r *RestoreJob) useSettings(ctx context.Context, settings []byte) error {
 	if err == nil {
 		store := blobstore.NewBucket(client, "")
 		if _, err = store.Dirs(ctx); err == nil {
-			r.blobs.inBucket = &listing{store: store}
+			r.blobs.inBucket = blobstore.NewListing(store)
 			return nil
 		}
 		client.Close()
@@ -91,7 +67,7 @@ func (r *RestoreJob) useSettings(ctx context.Context, settings []byte) error {
 // Close closes the connections to a bucket.
 func (r *RestoreJob) Close() {
 	if r.blobs.inBucket != nil {
-		blobstore.Close(r.blobs.inBucket.store)
+		blobstore.Close(r.blobs.inBucket.Store)
 	}
 }
 

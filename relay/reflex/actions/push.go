@@ -64,6 +64,15 @@ func (s *Set) Push(ctx context.Context, c Channel, title, text string) error {
 	return s.push(ctx, c, message{title: title, text: text, priority: defaultPriority})
 }
 
+// TestChannel sends a test message to the channel of a request.
+func (s *Set) TestChannel(ctx context.Context, request console.ChannelRequest) error {
+	c, err := s.options.Settings().ResolveChannel(request)
+	if err != nil {
+		return err
+	}
+	return s.Push(ctx, c, "Test from Hearth", "This channel works.")
+}
+
 func (s *Set) push(ctx context.Context, c Channel, m message) error {
 	w, err := c.webhook(m)
 	if err != nil {

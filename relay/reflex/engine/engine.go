@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/wake"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -121,10 +122,7 @@ func (e *Engine) RulesChanged(space string) {
 	e.mu.Lock()
 	e.markDirty(space)
 	e.mu.Unlock()
-	select {
-	case e.wakeup <- struct{}{}:
-	default:
-	}
+	wake.Signal(e.wakeup)
 }
 
 // markDirty schedules a space for reloading. e.mu must be held.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/clock"
+	"hearth/internal/wake"
 	"hearth/relay/store"
 )
 
@@ -59,12 +60,7 @@ func newEvaluator(e *Engine, ref store.Ref) *evaluator {
 }
 
 // wake interrupts sleep.
-func (v *evaluator) wake() {
-	select {
-	case v.wakeup <- struct{}{}:
-	default:
-	}
-}
+func (v *evaluator) wake() { wake.Signal(v.wakeup) }
 
 // run evaluates until the context ends or the notifier is closed.
 func (v *evaluator) run(ctx context.Context) {
@@ -133,13 +129,6 @@ func (v *evaluator) work(ctx context.Context) (next int64, err error) {
 		return never, err
 	}
 	return v.next, nil
-}
-
-// drain evaluates all pending events without appending rule_due.
-func (v *evaluator) drain(ctx context.Context) error {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	return v.repeat(ctx, v.step)
 }
 
 // repeat calls step until it reports no work. After a stale commit it reloads and

@@ -140,7 +140,10 @@ func (p *testEngine) evaluate() {
 	p.mu.Lock()
 	v := p.evaluator(home)
 	p.mu.Unlock()
-	if err := v.drain(p.t.Context()); err != nil {
+
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if err := v.repeat(p.t.Context(), v.step); err != nil {
 		p.t.Fatal(err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"hearth/relay/store"
 
 	"golang.org/x/sync/errgroup"
+	"hearth/internal/wake"
 )
 
 // ticker publishes the schedule ticks of all spaces.
@@ -24,12 +25,7 @@ type ticker struct {
 func newTicker(e *Engine) *ticker { return &ticker{engine: e, wakeup: make(chan struct{}, 1)} }
 
 // wake makes the ticker reload the schedules.
-func (t *ticker) wake() {
-	select {
-	case t.wakeup <- struct{}{}:
-	default:
-	}
-}
+func (t *ticker) wake() { wake.Signal(t.wakeup) }
 
 // run ticks until the context ends or the store is closed.
 func (t *ticker) run(ctx context.Context) {

@@ -2,7 +2,6 @@ package folders
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -200,15 +199,7 @@ func (p *historyPage) prepareVersions() func(context.Context) (func(), error) {
 
 // describeEdits returns a text such as "5 added, 1 deleted in Garden".
 func describeEdits(e admin.Edits) string {
-	var parts []string
-	actions := []admin.Action{admin.Added, admin.Changed, admin.Deleted, admin.Renamed}
-	for i, n := range []int{e.Added, e.Changed, e.Deleted, e.Renamed} {
-		if n > 0 {
-			parts = append(parts, fmt.Sprint(format.Number(n), " ", actions[i]))
-		}
-	}
-
-	text := strings.Join(parts, ", ")
+	text := e.Summary(format.Number)
 	if e.Dir != "." && e.Dir != "" {
 		text += " in " + printable(e.Dir)
 	}

@@ -3,6 +3,8 @@ package platform
 import (
 	"sync"
 	"time"
+
+	"hearth/internal/wake"
 )
 
 // Fyne's render loop runs at 60 Hz even with nothing to draw, which costs 2% of a core.
@@ -26,7 +28,7 @@ const (
 type RenderThrottle struct {
 	// wait blocks until an event is pending, wake receives a value or limit elapses. It
 	// does not consume the event.
-	wait func(limit time.Duration, wake <-chan struct{}) (event bool)
+	wait func(limit time.Duration, woken <-chan struct{}) (event bool)
 	wake chan struct{} // signals a queued update
 
 	mu      sync.Mutex
@@ -45,10 +47,7 @@ func (t *RenderThrottle) UpdateQueued() {
 	t.mu.Lock()
 	t.updates++
 	t.mu.Unlock()
-	select {
-	case t.wake <- struct{}{}:
-	default: // already signalled
-	}
+	wake.Signal(t.wake)
 }
 
 // UpdateDone records that a queued update has run.

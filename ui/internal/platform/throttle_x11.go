@@ -9,7 +9,7 @@ package platform
 static int hearthPending(void *display) { return XPending(display); }
 static int hearthConnection(void *display) { return ConnectionNumber((Display *)display); }
 */
-import "C"
+import "hearth/internal/wake"
 
 import (
 	"log/slog"
@@ -79,22 +79,19 @@ func watchServer(display unsafe.Pointer) (*xServer, error) {
 // watch signals when the connection is readable, until it is closed. Xlib does the reading.
 func (s *xServer) watch(connection syscall.RawConn) {
 	_ = connection.Read(func(uintptr) bool {
-		select {
-		case s.sent <- struct{}{}:
-		default:
-		}
+		wake.Signal(s.sent)
 		return false // keep watching
 	})
 }
 
 // wait implements the wait function of RenderThrottle.
-func (s *xServer) wait(limit time.Duration, wake <-chan struct{}) (event bool) {
+func (s *xServer) wait(limit time.Duration, woken <-chan struct{}) (event bool) {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	for C.hearthPending(s.display) == 0 {
 		select {
 		case <-s.sent: // may be a reply, not an event
-		case <-wake:
+		case <-woken:
 			return false
 		case <-timer.C:
 			return false

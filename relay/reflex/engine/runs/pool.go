@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/wake"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
@@ -182,12 +183,7 @@ func (p *Pool) Trouble() error {
 }
 
 // signal interrupts sleep.
-func (p *Pool) signal() {
-	select {
-	case p.wakeup <- struct{}{}:
-	default:
-	}
-}
+func (p *Pool) signal() { wake.Signal(p.wakeup) }
 
 // dispatchAll checks leases and dispatches all due runs.
 func (p *Pool) dispatchAll(ctx context.Context) error {
