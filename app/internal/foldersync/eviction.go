@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"path"
 	"slices"
 )
@@ -20,7 +21,7 @@ type eviction struct {
 	log      *replica
 	rules    *ignoreRules
 	reasons  map[string]string // why the sync has skipped a path
-	unsent   string            // the reason for any other file that differs from its head
+	refusal  error             // of the uploads, or nil
 	progress func(Freed)
 	freed    Freed
 
@@ -56,6 +57,11 @@ func (e *eviction) run(ctx context.Context, dirs []string) error {
 		size = 0
 	}
 
+	if i := slices.IndexFunc(e.freed.Kept, func(p Problem) bool { return !p.Skipped }); i >= 0 && e.freed.Bytes == 0 {
+		kept := e.freed.Kept[i]
+		return fmt.Errorf("no file can be freed: %w", cmp.Or(e.refusal, errors.New(kept.Path+": "+kept.Message)))
+	}
+
 	if err := e.log.index.dropBases(subdirs); err != nil {
 		return err
 	}
@@ -86,14 +92,8 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 		},
 	}
 
-	for i, dir := range dirs {
-		at, err := w.tree.lookup(dir)
-		if err != nil {
-			return nil, nil, err
-		}
-		if at.info != nil && !withinOne(path.Dir(dir), dirs) && slices.Index(dirs, dir) == i {
-			w.walk(ctx, dir, at)
-		}
+	if err := walkEach(ctx, w, dirs); err != nil {
+		return nil, nil, err
 	}
 
 	for _, name := range names {
@@ -111,7 +111,7 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 			files = append(files, f.head)
 			e.freed.Total += f.head.size()
 		default:
-			e.keep(name, cmp.Or(e.reasons[name], e.unsent), false)
+			e.keepUnsent(name)
 		}
 	}
 	return files, subdirs, ctx.Err()
@@ -119,10 +119,7 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 
 // evict reads heads back from the relay, and then deletes the files that equal them.
 func (e *eviction) evict(ctx context.Context, heads []record) error {
-	if e.progress != nil {
-		e.progress(Freed{Files: e.freed.Files, Bytes: e.freed.Bytes, Total: e.freed.Total})
-	}
-
+	e.advance(0)
 	unread, err := e.readBack(ctx, heads)
 	if err != nil {
 		return err
@@ -145,8 +142,8 @@ func (e *eviction) evict(ctx context.Context, heads []record) error {
 			e.fail(l.Path, err)
 		case l.Kind == kindNone:
 		case !l.sameContent(head):
-			e.keep(l.Path, cmp.Or(e.reasons[l.Path], e.unsent), false)
-		case slices.ContainsFunc(head.Chunks, func(c chunk) bool { return unread[c.Hash] }):
+			e.keepUnsent(l.Path)
+		case slices.ContainsFunc(head.Chunks, func(c chunk) bool { return unread[c.Hash] > 0 }):
 			e.keep(l.Path, "the relay cannot return its content", false)
 		default:
 			equal = append(equal, l)
@@ -170,24 +167,43 @@ func (e *eviction) evict(ctx context.Context, heads []record) error {
 	return nil
 }
 
-// readBack downloads and verifies the chunks of heads, and returns those that the relay lacks.
-func (e *eviction) readBack(ctx context.Context, heads []record) (unread map[hash]bool, err error) {
-	unread = make(map[hash]bool)
+// readBack downloads and verifies the chunks of heads. It returns those that the relay lacks,
+// with the bytes that they have in all files.
+func (e *eviction) readBack(ctx context.Context, heads []record) (unread map[hash]int64, err error) {
+	unread = make(map[hash]int64)
 	var hashes []hash
 	for _, head := range heads {
 		for _, c := range head.Chunks {
-			if !unread[c.Hash] {
-				unread[c.Hash] = true
+			if unread[c.Hash] == 0 {
 				hashes = append(hashes, c.Hash)
 			}
+			unread[c.Hash] += int64(c.Size)
 		}
 	}
 
 	err = e.log.fetch(ctx, hashes, func(h hash, _ []byte) error {
+		e.advance(unread[h])
 		delete(unread, h)
 		return nil
 	})
 	return unread, err
+}
+
+// advance counts bytes as read back, and reports the progress.
+func (e *eviction) advance(bytes int64) {
+	e.freed.Read += bytes
+	if e.progress != nil {
+		e.progress(e.freed)
+	}
+}
+
+// keepUnsent keeps a file that differs from its head.
+func (e *eviction) keepUnsent(name string) {
+	reason := "the relay does not have this version"
+	if e.refusal != nil {
+		reason += ": " + e.refusal.Error()
+	}
+	e.keep(name, cmp.Or(e.reasons[name], reason), false)
 }
 
 func (e *eviction) keep(name, reason string, skipped bool) {
@@ -199,6 +215,30 @@ func (e *eviction) fail(name string, err error) {
 		err = failure.err
 	}
 	e.keep(name, err.Error(), false)
+}
+
+// walkEach walks the dirs that exist, and no path twice.
+func walkEach(ctx context.Context, w walker, dirs []string) error {
+	for i, dir := range dirs {
+		at, err := w.tree.lookup(dir)
+		if err != nil {
+			return err
+		}
+		if at.info != nil && !withinOne(path.Dir(dir), dirs) && slices.Index(dirs, dir) == i {
+			w.walk(ctx, dir, at)
+		}
+	}
+	return nil
+}
+
+// measureParts returns the bytes of the partial downloads within dirs.
+func measureParts(ctx context.Context, rules *ignoreRules, dirs []string) (bytes int64) {
+	w := walker{
+		tree: rules.tree, ignore: rules, part: func(disk string) { bytes += partSize(rules.tree, disk) },
+		visit: func(string, location) {}, ignored: func(string, location) {}, skip: func(string, error) {},
+	}
+	_ = walkEach(ctx, w, dirs) // the eviction reports a failure
+	return bytes
 }
 
 // dropMissingBases forgets the paths within dirs that are not here, so that a sync does not send their deletion.

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,9 +10,9 @@ import (
 
 // Freed is the progress or the result of [Folder.LeaveOff].
 type Freed struct {
-	Files int   // deleted on this computer
-	Bytes int64 // of these files
-	Total int64 // the bytes to read back
+	Files       int   // deleted on this computer
+	Bytes       int64 // of these files, and in the result also of partial downloads
+	Read, Total int64 // the bytes that are read back, and that have to be
 
 	// Kept lists what stays on this computer and why, sorted by path. A later LeaveOff may free
 	// those that are not Skipped.
@@ -24,6 +25,9 @@ type Freed struct {
 // the relay, and calls progress, which may be nil. If no dir exists here, as after a join, it only
 // adds the rules.
 //
+// It fails if it frees no byte and a file stays that is not Skipped. After any failure, dirs are
+// left off only if it has freed bytes, or if they were before.
+//
 // It does not ask: show folderrelay.DescribeBackup first. Repeating it completes an interrupted call, and
 // uploads and frees the files that are new since.
 func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Freed)) (freed Freed, err error) {
@@ -32,35 +36,34 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 		return Freed{}, err
 	}
 
-	// If it fails before it has deleted a file, the directories must keep syncing.
-	var before string
-	if err := f.withRules(nil, func(rules *ignoreRules) error { before = rules.localFile().text; return nil }); err != nil {
+	var before []leftOffRule
+	var partial int64
+	err = f.withRules(dirs, func(rules *ignoreRules) error {
+		before = leftOffRules(rules.localFile().text)
+		partial = measureParts(ctx, rules, dirs) // which the sync deletes
+		return nil
+	})
+	if err != nil {
 		return Freed{}, err
 	}
+
 	defer func() {
-		if err != nil && freed.Files == 0 {
-			err = errors.Join(err, f.editRules(func(string) string { return addRules(before, unreceived...) }))
+		if err == nil {
+			freed.Bytes += partial
+		} else if freed.Bytes == 0 {
+			err = cmp.Or(f.removeNewRules(dirs, before), err)
 		}
 	}()
 
-	// The other rules follow the upload, so that a failure does not stop later uploads.
+	// The other rules follow the upload, so that a crash does not stop later uploads.
 	if err := f.editRules(func(text string) string { return addRules(text, unreceived...) }); err != nil {
 		return Freed{}, err
 	}
 
-	e := &eviction{reasons: make(map[string]string), progress: progress, crashPoint: f.crashPoint, unsent: "the relay does not have this version"}
+	e := &eviction{reasons: make(map[string]string), progress: progress, crashPoint: f.crashPoint}
 	if present {
-		f.options.leaving = dirs
-		status, err := f.Sync(ctx)
-		f.options.leaving = nil
-		if err != nil && status.Downloaded { // only uploads were refused
-			e.unsent += ": " + err.Error()
-		} else if err != nil {
+		if err := f.syncLeaving(ctx, dirs, e); err != nil {
 			return Freed{}, err
-		}
-
-		for _, p := range status.Problems {
-			e.reasons[p.Path] = p.Message
 		}
 	}
 
@@ -74,6 +77,38 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 		return e.run(ctx, dirs)
 	})
 	return e.freed, err
+}
+
+// syncLeaving uploads dirs, and tells e why files were not sent.
+func (f *Folder) syncLeaving(ctx context.Context, dirs []string, e *eviction) error {
+	f.options.leaving = dirs
+	status, err := f.Sync(ctx)
+	f.options.leaving = nil
+	if err != nil && !status.Downloaded {
+		return err
+	}
+
+	e.refusal = err
+	for _, p := range status.Problems {
+		e.reasons[p.Path] = p.Message
+	}
+	for name, t := range f.queue.waiting {
+		if errors.Is(t.blocked, errHeld) {
+			e.reasons[name] = "it is large, so it waits until this computer is on the home network"
+		}
+	}
+	return nil
+}
+
+// removeNewRules removes the rules for dirs that are not among before. Other new rules stay, such as for a rename.
+func (f *Folder) removeNewRules(dirs []string, before []leftOffRule) error {
+	isNew := func(r leftOffRule) bool {
+		return slices.Contains(dirs, r.dir) && !slices.ContainsFunc(before, func(old leftOffRule) bool { return old.dir == r.dir })
+	}
+	if err := f.editRules(func(text string) string { return filterRules(text, isNew) }); err != nil {
+		return fmt.Errorf("cannot undo the change to %s: %w", localIgnoreName, err)
+	}
+	return nil
 }
 
 // CheckLeaveOff reports why [Folder.LeaveOff] would refuse dirs, and whether any of them exists on

@@ -6,11 +6,13 @@ import (
 	_ "embed" // for the schema
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -26,6 +28,9 @@ var (
 	//go:embed schema4.sql
 	schema4 string
 )
+
+// ErrDataFull is a cause of [ErrState].
+var ErrDataFull = errors.New("the disk of the data folder is full; free a few megabytes on it")
 
 // index is a folder's database. It is not safe for concurrent use, but other connections
 // may read while one writes.
@@ -45,6 +50,9 @@ type index struct {
 func openIndex(name string) (*index, error) {
 	conn, err := sqlite.OpenConn(name, sqlite.OpenReadWrite, sqlite.OpenCreate, sqlite.OpenWAL)
 	if err != nil {
+		if free, total := diskspace.Of(filepath.Dir(name)); total > 0 && free < 1<<20 { // SQLite says only "disk I/O error"
+			return nil, fmt.Errorf("%w: %w", ErrState, ErrDataFull)
+		}
 		return nil, fmt.Errorf("%w: %w", ErrState, err)
 	}
 	x := &index{conn: conn}

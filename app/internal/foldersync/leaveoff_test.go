@@ -16,12 +16,16 @@ func (c *computer) leaveOff(kept map[string]string, dirs ...string) Freed {
 	c.t.Helper()
 	freed, err := c.LeaveOff(c.t.Context(), dirs, nil)
 	check(c.t, err)
+	wantKept(c.t, freed, kept)
+	return freed
+}
 
+func wantKept(t testing.TB, freed Freed, kept map[string]string) {
+	t.Helper()
 	wrong := func(p Problem) bool { return kept[p.Path] == "" || !strings.Contains(p.Message, kept[p.Path]) }
 	if len(freed.Kept) != len(kept) || slices.ContainsFunc(freed.Kept, wrong) {
-		c.t.Fatalf("kept %v, want %v", freed.Kept, kept)
+		t.Fatalf("kept %v, want %v", freed.Kept, kept)
 	}
-	return freed
 }
 
 // wantContent is wantFiles without the local ignore file.
@@ -87,9 +91,11 @@ func TestLeaveOffKeepsWhatTheRelayLacks(t *testing.T) {
 	})
 	b.readOnly.Store(true)
 	kept := map[string]string{"V/a.log": "ignored", "V/Private": "ignored", "V/db": "in use", "V/db-wal": "ignored"}
+	freed, err := b.LeaveOff(t.Context(), []string{"V"}, nil)
+	wantMessage(t, err, "no file can be freed: the relay refused")
 	refused := maps.Clone(kept)
 	maps.Copy(refused, map[string]string{"V/lost": "cannot return", "V/sent": "does not have this version"})
-	b.leaveOff(refused, "V")
+	wantKept(t, freed, refused)
 
 	b.readOnly.Store(false)
 	b.reopen()

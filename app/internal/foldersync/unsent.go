@@ -39,11 +39,10 @@ func (e *unsentError) Error() string {
 		list += " and more"
 	}
 
-	remedy := "before you delete it, move such files out, or remove the rule and sync"
 	if e.leftOff {
-		remedy = "leave it off again to upload them and free their space, or bring it back"
+		return fmt.Sprintf("%v: %s. The directory is left off; leave it off again to upload them and free their space, or bring it back", errUnsent, list)
 	}
-	return fmt.Sprintf("%v: %s. A rule ignores the directory; %s", errUnsent, list, remedy)
+	return fmt.Sprintf("%v: %s. The directory is ignored; before you delete it, move such files out, or remove its rule and sync", errUnsent, list)
 }
 
 func (e *unsentError) Unwrap() error { return errUnsent }

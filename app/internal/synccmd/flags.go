@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"strings"
 
 	"filippo.io/age"
 
@@ -15,6 +16,7 @@ import (
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/cause"
 	"hearth/relay/client"
 )
 
@@ -98,20 +100,24 @@ var hints = []struct {
 	{foldersync.ErrInUse, `pause the folder in the window, or stop the other "hearth sync" or the service hearth-sync`},
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
 	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
+	{foldersync.ErrDataFull, "delete files that are not synced; the other computers would delete synced ones too"},
 	{foldersync.ErrState, "make room on the data folder's disk, or for a clean-up in the system's temporary folder. If neither is full, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder. If the stream was created again, " +
 		startOver + ".\n        " + forgotten},
 	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},
 	{client.ErrUnavailable, `check the relay with "hearth status"; start the relay or "hearth link", or choose a relay with --relay`},
-	{client.ErrQuota, `on the relay's computer, run "hearth cleanup DIR", free up disk space, or raise the quota. ` +
-		"A clean-up needs about 30 MB of free disk space, because it copies what stays"},
-	{client.ErrForbidden, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"; if not, check the access key`},
+	{client.ErrQuota, `on the relay's computer, free up disk space, raise the quota, or run "hearth cleanup DIR", which needs about 30 MB of free disk space.` +
+		"\n        A refused file keeps the space of its uploaded part: move it out of the folder, and add --unfinished"},
 	{client.ErrNoBlobs, "update Hearth on the relay's computer, or use --format 1"},
 	{foldersync.ErrNotOwner, "sync the folder on such a computer, then run this command there with the --data of its running relay or link"},
 	{foldersync.ErrOldFormat, `upgrade it with "hearth sync DIR --move-to STREAM". Erasing the old stream then frees its space, and destroys the earlier versions`},
 }
 
 func withHint(err error) error {
+	if errors.Is(err, client.ErrForbidden) && strings.Contains(err.Error(), cause.Erased) {
+		return terminal.WithHint(err, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"`)
+	}
+
 	for _, h := range hints {
 		if errors.Is(err, h.err) && terminal.Hint(err) == "" {
 			return terminal.WithHint(err, h.hint)

@@ -49,7 +49,7 @@ func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Fold
 
 	if present {
 		backup, _ := folderrelay.DescribeBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data))
-		fmt.Fprintf(p.out, "This uploads the files in %s, reads them back from the relay, and deletes them on this computer only.\n", names)
+		fmt.Fprintf(p.out, "This uploads the files in %s, checks that the relay has them, and deletes them on this computer only.\n", names)
 		fmt.Fprintln(p.out, terminal.Printable(backup))
 		if err := requireYes(ctx, c.Yes); err != nil {
 			return err
@@ -57,13 +57,15 @@ func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Fold
 	}
 
 	freed, err := folder.LeaveOff(ctx, s.leaveOff, func(f foldersync.Freed) {
-		p.draw(fmt.Sprintf("Freeing %s of %s", formatSize(f.Bytes), formatSize(f.Total)))
+		p.draw(fmt.Sprintf("Checking %s of %s", formatSize(f.Read), formatSize(f.Total)))
 	})
 	p.clear()
-	if err != nil && freed.Total > 0 {
-		return terminal.WithHint(err, fmt.Sprintf("%s was freed; run the command again for the rest", formatSize(freed.Bytes)))
+	if err != nil && freed.Bytes == 0 {
+		fmt.Fprintln(p.out, "Nothing was deleted or left off.")
+		return err
 	}
 	if err != nil {
+		fmt.Fprintf(p.out, "Left off: %s. Freed %s so far; run the command again for the rest.\n", names, formatSize(freed.Bytes))
 		return err
 	}
 
@@ -77,7 +79,7 @@ func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Fold
 	}
 
 	summary := "Left off: " + names + "."
-	if present {
+	if freed.Bytes > 0 {
 		summary += " Freed " + formatFiles(freed.Bytes, freed.Files) + "."
 	}
 	if len(freed.Kept) > 0 {
@@ -94,7 +96,7 @@ func warnIfTooLarge(out io.Writer, l foldersync.Listing, leaveOff []string) erro
 		return nil
 	}
 
-	fmt.Fprintf(out, "Warning: %s of the folder does not fit on this disk, which has room for %s.\n", formatSize(missing), formatSize(l.Room))
+	fmt.Fprintf(out, "Warning: %s of the folder does not fit on this disk, which has room for %s. Hearth keeps a reserve free.\n", formatSize(missing), formatSize(l.Room))
 	largest := slices.DeleteFunc(slices.Clone(l.Directories), func(d foldersync.Directory) bool {
 		return path.Dir(d.Path) != "." || d.Due == 0 || slices.Contains(leaveOff, d.Path)
 	})

@@ -19,7 +19,7 @@ func TestJoinWarnsIfTheFolderDoesNotFit(t *testing.T) {
 		t.Fatalf("a folder that fits: %q, %v", &out, err)
 	}
 
-	want := `Warning: 700 B of the folder does not fit on this disk, which has room for 200 B.
+	want := `Warning: 700 B of the folder does not fit on this disk, which has room for 200 B. Hearth keeps a reserve free.
 To leave a directory off this computer, add --leave-off PATH. The largest are:
 SIZE   FILES  STATE        DIRECTORY
 800 B  2      to download  Videos

@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/term"
@@ -31,8 +33,8 @@ type printer struct {
 	out, errs  io.Writer
 	dir, data  string // the synced folder and the data folder
 	isTerminal bool
-	drawn      bool // the progress line is visible
-	format     int  // from --format, or 0
+	drawn      string // the visible progress line, or ""
+	format     int    // from --format, or 0
 
 	upToDate  bool
 	result    string // how the last summary began
@@ -120,27 +122,41 @@ func (p *printer) printResult(s foldersync.Status) {
 		warnOnce(fmt.Sprintf("the stream keeps format %d: --format applies only to a new stream, and --move-to upgrades one", s.Format))
 	}
 
-	result := "Synced"
+	var exceptions []string
+	skipped := 0
 	for _, problem := range s.Problems {
-		if problem.OnlyHere {
-			result = "Synced, except for files that are only on this computer"
-		} else if problem.Held && result == "Synced" {
-			result = "Synced, except for large files"
+		switch {
+		case problem.NoSpace:
+			exceptions = append(exceptions, "files that do not fit")
+			warnOnce(problem.Message + ". Free some space, or leave a directory off with --leave-off")
+			continue
+		case problem.Held:
+			exceptions = append(exceptions, "large files")
+			warnOnce(problem.Message)
+			continue
+		case problem.OnlyHere:
+			exceptions = append(exceptions, "files that are only on this computer")
 		}
 
+		skipped++
 		text := "skipped " + problem.Path + ": " + problem.Message
 		if problem.Purged {
 			text += " (to upload it again, use --upload-purged PATH)"
 		}
 		warnOnce(text)
 	}
+
+	result := "Synced"
+	if len(exceptions) > 0 {
+		result += ", except for " + strings.Join(slices.Compact(exceptions), " and ")
+	}
 	for _, name := range s.Conflicts {
 		warnOnce("conflict: the other version is kept as " + name)
 	}
 	if !p.upToDate || result != p.result || s.Sent+s.Received > 0 {
 		summary := fmt.Sprintf("%s: %s sent, %d received", result, terminal.Plural(uint64(s.Sent), "change", "changes"), s.Received)
-		if len(s.Problems) > 0 {
-			summary += fmt.Sprintf(", %d skipped", len(s.Problems))
+		if skipped > 0 {
+			summary += fmt.Sprintf(", %d skipped", skipped)
 		}
 		fmt.Fprintln(p.out, summary+".")
 	}
@@ -171,17 +187,17 @@ func describeProgress(s foldersync.Status) string {
 
 // draw replaces the progress line.
 func (p *printer) draw(text string) {
-	if p.isTerminal {
+	if p.isTerminal && text != p.drawn {
 		p.clear()
-		p.drawn = true
+		p.drawn = text
 		fmt.Fprint(p.errs, text)
 	}
 }
 
 // clear erases the progress line.
 func (p *printer) clear() {
-	if p.drawn {
+	if p.drawn != "" {
 		fmt.Fprintf(p.errs, "\r%*s\r", progressWidth, "")
-		p.drawn = false
+		p.drawn = ""
 	}
 }

@@ -289,6 +289,9 @@ func syncOnce(ctx context.Context, folder *foldersync.Folder) error {
 	}
 	var failed uint64
 	for _, p := range status.Problems {
+		if p.NoSpace {
+			return errors.New("the folder does not fit on this disk")
+		}
 		if !p.Skipped {
 			failed++
 		}
