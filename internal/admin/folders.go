@@ -42,6 +42,7 @@ type Folders interface {
 
 	// LeaveOff syncs a folder, and keeps the directory at path off this computer. It deletes the files
 	// that it has read back from the relay, and returns their bytes and what it has kept.
+	// If it fails without freeing a byte, the directory syncs as before.
 	LeaveOff(ctx context.Context, dir, path string, progress func(LeaveOffProgress)) (freed int64, kept []console.FileProblem, err error)
 
 	// BringBack makes the next sync download a directory that is left off.
@@ -111,7 +112,7 @@ type FolderDetails struct {
 	MassChanges []MassChange // oldest first
 	Conflicts   []Conflict
 	LeftOff     []string // the directories that are left off this computer; as current as the summary
-	Held        bool     // large files wait for the home network
+	Held        string   // says which large files wait for the home network, or is ""
 
 	// While the folder syncs.
 	From string        // the computer from which it receives, or ""

@@ -33,13 +33,16 @@ func (m *Manager) DescribeBackup(ctx context.Context, dir string) (text string, 
 // LeaveOff implements [admin.Folders].
 func (m *Manager) LeaveOff(ctx context.Context, dir, path string, progress func(admin.LeaveOffProgress)) (int64, []console.FileProblem, error) {
 	onStatus := func(s foldersync.Status) { progress(admin.LeaveOffProgress{Done: s.DoneBytes, Total: s.TotalBytes}) }
-	onFreed := func(f foldersync.Freed) {
-		progress(admin.LeaveOffProgress{Deleting: true, Done: f.Bytes, Total: f.Total})
-	}
 
 	ctx = m.limited(ctx)
 	var freed foldersync.Freed
 	err := m.edit(dir, func(f *folder) error {
+		onFreed := func(freed foldersync.Freed) {
+			if status := *f.status.Load(); status.State != console.FolderSyncing { // no worker would notice a change
+				f.publish(status, console.FolderSyncing, "")
+			}
+			progress(admin.LeaveOffProgress{Deleting: true, Done: freed.Read, Total: freed.Total})
+		}
 		return m.withOpen(ctx, f, onStatus, func(open *foldersync.Folder) (err error) {
 			freed, err = open.LeaveOff(ctx, []string{path}, onFreed)
 			return err

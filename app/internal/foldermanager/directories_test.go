@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/relay/console"
 )
@@ -69,13 +68,6 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	check(t, f.BringBack(t.Context(), f.dir, "Videos"))
 	apptest.Eventually(t, "the film is back", func() bool { return exists(name) })
 	f.waitForLeftOff()
-}
-
-func TestNoSpaceNoticeNamesNoFlag(t *testing.T) {
-	got := convertProblems([]foldersync.Problem{{Path: ".", Message: "2 files do not fit. Free some space, or use --leave-off", NoSpace: true}})
-	if want := (console.FileProblem{Path: ".", Message: "2 files do not fit.", NoSpace: true}); got[0] != want {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
 }
 
 func TestJoinLeavesOff(t *testing.T) {

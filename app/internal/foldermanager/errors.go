@@ -14,7 +14,8 @@ const forgottenPassphrase = "If you have forgotten it, use the recovery file. If
 // plainErrors replaces the messages that use the protocol's terms.
 var plainErrors = []plainError{
 	{client.ErrWrongPassphrase, "wrong passphrase. " + forgottenPassphrase},
-	{client.ErrQuota, "no storage left on the relay. Free up space, or raise the relay's quota"},
+	{client.ErrQuota, "no storage left on the relay. Raise its quota, or choose More > Free up space. A refused file keeps the space " +
+		"of its uploaded part: move it out of the folder, and also remove the unfinished uploads"},
 	{client.ErrForbidden, "the relay refuses the folder: this device is revoked or may only read, or the folder was erased there"},
 	{client.ErrNotFound, "the relay no longer has the folder"},
 	{client.ErrReplaced, "the folder on the relay was replaced"},

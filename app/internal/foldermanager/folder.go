@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
+	"hearth/internal/cause"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -209,7 +210,10 @@ func (f *folder) report(s foldersync.Status) {
 	// A pass can end while large files still move. A failed pass lists no problems.
 	if s.Phase == foldersync.Idle || s.Phase == foldersync.Syncing && s.Downloaded {
 		next.Problems = convertProblems(s.Problems)
-		held := slices.ContainsFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held })
+		var held string
+		if i := slices.IndexFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held }); i >= 0 {
+			held = s.Problems[i].Message
+		}
 		f.update(func(d *admin.FolderDetails) { d.Held = held })
 	}
 
@@ -229,8 +233,8 @@ func (f *folder) report(s foldersync.Status) {
 
 func convertProblems(problems []foldersync.Problem) (list []console.FileProblem) {
 	for _, p := range problems {
-		if p.NoSpace { // the window has a button in place of the advice, which names a flag
-			p.Message, _, _ = strings.Cut(p.Message, " Free some space")
+		if p.Held { // see admin.FolderDetails
+			continue
 		}
 		list = append(list, console.FileProblem{
 			Path: p.Path, Message: p.Message, Skipped: p.Skipped, Purged: p.Purged, TooLarge: p.TooLarge, OnlyHere: p.OnlyHere, NoSpace: p.NoSpace,
@@ -274,7 +278,7 @@ func (f *folder) fail(err error) {
 	case isMoved:
 		state = console.FolderLocked
 		f.movedTo.Store(&moved.Stream)
-	case errors.Is(err, client.ErrForbidden):
+	case errors.Is(err, client.ErrForbidden) && strings.Contains(err.Error(), cause.Erased):
 		message += ". If it has moved to a new passphrase, enter that under More > Move to a new passphrase, or remove it here and join it again"
 	case isOffline(err):
 		state = console.FolderOffline
@@ -285,6 +289,7 @@ func (f *folder) fail(err error) {
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
 			"Files that left the folder while it was syncing count as deleted, and History restores them"
+	case errors.Is(err, foldersync.ErrDataFull):
 	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
 		message += ". To start over, remove the folder here and join it again"
 	}

@@ -194,14 +194,14 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 		t.Helper()
 		got := f.List()[0]
 		details := f.Details(f.dir)
-		if len(got.Problems) != n || len(got.Conflicts) != n || len(details.MassChanges) != n || details.Held != (n > 0) {
+		if len(got.Problems) != n || len(got.Conflicts) != n || len(details.MassChanges) != n || len(details.Held) != n {
 			t.Errorf("got %+v and %+v, want %d of each notice", got, details, n)
 		}
 	}
 
 	folder.report(foldersync.Status{
 		Phase: foldersync.Syncing, TotalBytes: 100, Downloaded: true,
-		Problems: []foldersync.Problem{{Path: ".", Held: true}}, Conflicts: []string{"copy"}, MassChanges: []admin.MassChange{{Number: 1}},
+		Problems: []foldersync.Problem{{Path: ".", Message: "1", Held: true}, {Path: "link"}}, Conflicts: []string{"copy"}, MassChanges: []admin.MassChange{{Number: 1}},
 	})
 	want(1)
 	folder.report(foldersync.Status{Phase: foldersync.Syncing, DoneBytes: 10, TotalBytes: 100})

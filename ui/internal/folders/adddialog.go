@@ -15,7 +15,6 @@ import (
 	"github.com/adrg/xdg"
 
 	"hearth/internal/admin"
-	"hearth/internal/diskspace"
 	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -152,8 +151,7 @@ func (d *addDialog) measure(dir string) {
 	d.dialog.Show(widgets.Page(widgets.NewLabel("Measuring the folder…", style.ColorMuted), widgets.ButtonRow(d.cancelButton())), nil)
 	d.job.Start(env, func(ctx context.Context) (func(), error) {
 		preview, err := env.Folders.Preview(ctx, dir)
-		free := freeSpace(dir)
-		return func() { d.showForm(preview, free) }, err
+		return func() { d.showForm(preview) }, err
 	}, func(err error) {
 		d.failure.SetOrHide(printable(format.Error(err)))
 		again := widgets.PrimaryButton("Another folder…", d.choose)
@@ -161,16 +159,7 @@ func (d *addDialog) measure(dir string) {
 	}, func() {})
 }
 
-// freeSpace returns the available bytes of the disk of dir, which need not exist, or 0 if they are unknown.
-func freeSpace(dir string) uint64 {
-	free, total := diskspace.Of(dir)
-	if total == 0 {
-		free, _ = diskspace.Of(filepath.Dir(dir))
-	}
-	return free
-}
-
-func (d *addDialog) showForm(p console.FolderPreview, free uint64) {
+func (d *addDialog) showForm(p console.FolderPreview) {
 	join := d.request.Join
 	color := theme.ColorNameForeground
 	if join && p.Files > 0 {
@@ -183,9 +172,6 @@ func (d *addDialog) showForm(p console.FolderPreview, free uint64) {
 
 	if d.listed > 0 {
 		text := size(d.listed) + " on the relay, with earlier versions."
-		if free > 0 {
-			text += " This disk has " + format.ByteSize(free) + " free."
-		}
 		d.form.Add(widgets.VBox(2, widgets.NewParagraph(text, style.ColorMuted), d.selective))
 	}
 

@@ -2,7 +2,9 @@ package folders
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -21,7 +23,8 @@ type smallDisk struct {
 	*fakeManager
 	dirs []admin.Directory
 	room int64
-	slow bool // LeaveOff lasts until it is canceled
+	slow bool  // LeaveOff lasts until it is canceled
+	part int64 // and has then freed these bytes
 	kept []console.FileProblem
 }
 
@@ -44,7 +47,10 @@ func (m *smallDisk) DescribeBackup(context.Context, string) (string, bool, error
 func (m *smallDisk) LeaveOff(ctx context.Context, _, path string, _ func(admin.LeaveOffProgress)) (int64, []console.FileProblem, error) {
 	if m.slow {
 		<-ctx.Done()
-		return 0, nil, ctx.Err()
+		return m.part, nil, ctx.Err()
+	}
+	if m.Err != nil {
+		return 0, m.kept, m.Err
 	}
 	return 8e9, m.kept, m.record("leave off %s", path)
 }
@@ -126,15 +132,8 @@ func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "**raw**", "0003")
 	s.press(fyne.KeyEnd)
 	s.TapDialog("Leave off…")
-	uitest.WantText(t, s.Dialog(), "“Videos/4999”", "1.0 MB", "no backup yet")
+	uitest.WantText(t, s.Dialog(), "“Videos/4999”", "no backup yet")
 
-	m.slow = true
-	s.button("Delete from this computer").OnTapped()
-	s.TapDialog("Cancel")
-	uitest.WantText(t, s.Dialog(), "Stopped.")
-	s.wantCalls()
-
-	m.slow = false
 	s.TapDialog("Delete from this computer")
 	s.wantCalls("leave off Videos/4999")
 	uitest.WantText(t, s.Dialog(), "Freed 8.0 GB", "52 items stay", "Videos/4999/0.mov", "does not have this version", "and 2 more")
@@ -144,6 +143,44 @@ func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "4999", "Left off, files remain")
 	s.TapDialog("Up")
 	uitest.WantText(t, s.Dialog(), "Partly left off")
+}
+
+func TestUnfinishedLeaveOffSaysWhatIsTrue(t *testing.T) {
+	s, m := openSmallDisk(t, 1e9, admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9, Present: true})
+	dir := t.TempDir()
+	s.fake.Folders[0].Dir = dir
+	s.Reload()
+	if err := errors.Join(os.Mkdir(dir+"/Videos", 0o700), os.WriteFile(dir+"/Videos/unsent", make([]byte, 300), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+
+	s.chooseMore(chooseDirectories)
+	start := func() {
+		s.TapDialog("Leave off…")
+		uitest.WantText(t, s.Dialog(), "up to 300 B")
+		s.button("Delete from this computer").OnTapped()
+	}
+	wantOutcome := func(texts ...string) {
+		t.Helper()
+		s.Drain()
+		uitest.WantText(t, s.Dialog(), texts...)
+		s.TapDialog("Done")
+	}
+
+	m.slow = true
+	start()
+	widgets.CloseTopDialog(s.Canvas)
+	wantOutcome("Nothing was deleted or left off.")
+
+	m.part = 2e9
+	start()
+	s.TapDialog("Cancel")
+	wantOutcome("“Videos” is left off. Freed 2.0 GB so far.")
+
+	m.slow = false
+	m.Err = errors.New("no storage left")
+	start()
+	wantOutcome("Nothing was deleted or left off.", "No storage left.")
 }
 
 func TestCardLeadsToBringBack(t *testing.T) {
@@ -193,10 +230,15 @@ var familyDirectories = []admin.Directory{
 
 func TestJoinThatDoesNotFit(t *testing.T) {
 	s, _ := openSmallDisk(t, 4e9, familyDirectories...)
+	s.Frame.Resize(fyne.NewSize(569, 449))
 	s.tap("Join…")
-	uitest.WantText(t, s.Dialog(), "12 GB on the relay", "free.")
+	uitest.WantText(t, s.Dialog(), "12 GB on the relay")
 	s.Submit("secret")
-	uitest.WantText(t, s.Dialog(), "10 GB to download", "only 4.0 GB", "Join with what fits")
+	uitest.WantText(t, s.Dialog(), "10 GB to download", "only 4.0 GB", "reserve", "Join with what fits")
+	join := s.button("Join with what fits")
+	if bottom := fyne.CurrentApp().Driver().AbsolutePositionForObject(join).Y + join.Size().Height; bottom > 449 {
+		t.Errorf("the button ends at %v, below the window", bottom)
+	}
 	s.wantCalls()
 	s.wantDisabled("Leave off") // Letters is already here
 

@@ -2,6 +2,9 @@ package folders
 
 import (
 	"context"
+	"errors"
+	"io/fs"
+	"path/filepath"
 	"sync/atomic"
 
 	"fyne.io/fyne/v2/theme"
@@ -73,6 +76,7 @@ func (d *directoryDialog) showList(listing admin.Listing) {
 func (d *directoryDialog) askLeaveOff(dir admin.Directory) {
 	d.prepare("Checking the backups…", func(ctx context.Context) (func(), error) {
 		backup, protected, err := d.screen.manager.DescribeBackup(ctx, d.dir)
+		used := diskUsage(ctx, filepath.Join(d.dir, filepath.FromSlash(dir.Path)))
 		color := theme.ColorNameWarning
 		if protected {
 			color = theme.ColorNameForeground
@@ -80,45 +84,80 @@ func (d *directoryDialog) askLeaveOff(dir admin.Directory) {
 
 		return func() {
 			d.leaving = dir
-			d.message.Hide()
 			back := widgets.NewButton("Back", d.load)
 			d.form = widgets.Page(
 				widgets.Bold("Leave "+listPaths([]string{dir.Path})+" off this computer?"),
-				widgets.NewParagraph("Hearth syncs the folder, and deletes each file of this directory here once it has read it back from the relay. "+
-					"That frees about "+size(dir.Bytes-dir.Absent)+". Files that you put there later are not uploaded.", theme.ColorNameForeground),
+				widgets.NewParagraph("Hearth uploads its files, checks that the relay has them, and deletes them here. "+
+					"That frees up to "+size(used)+". Files that you put there later are not uploaded.", theme.ColorNameForeground),
 				widgets.NewParagraph(printable(backup), color),
-				d.message, widgets.ButtonRow(back, d.task.Button),
+				widgets.ButtonRow(back, d.task.Button),
 			)
 			d.dialog.Show(d.form, back)
 		}, err
 	})
 }
 
+// diskUsage returns the bytes of all readable files in dir, also of new ones and of partial downloads.
+func diskUsage(ctx context.Context, dir string) (bytes int64) {
+	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() {
+			if info, err := entry.Info(); err == nil {
+				bytes += info.Size()
+			}
+		}
+		return ctx.Err()
+	})
+	return bytes
+}
+
 func (d *directoryDialog) leaveOff() {
 	path := d.leaving.Path
-	var deleting atomic.Bool
-	d.task.OnProgress = func(done, total uint64) {
+	var latest atomic.Pointer[admin.LeaveOffProgress] // the task drops reports, so its figures may be of the last step
+	d.task.OnProgress = func(uint64, uint64) {
+		p := latest.Load()
 		step := "Syncing first… "
-		if deleting.Load() {
-			step = "Reading back and deleting… "
+		if p.Deleting {
+			step = "Checking the relay’s copies… "
 		}
-		d.message.Set(step + format.ByteSize(done) + " of " + format.ByteSize(total))
+		d.message.Set(step + size(p.Done) + " of " + size(p.Total))
+	}
+
+	// Only the outcome of canceled work tells whether it has deleted files.
+	outcome := make(chan func(), 1)
+	d.task.OnFailure = func(error) {
+		d.prepare("Stopping…", func(context.Context) (func(), error) { return <-outcome, nil })
 	}
 
 	d.startTask(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		freed, kept, err := d.screen.manager.LeaveOff(ctx, d.dir, path, func(p admin.LeaveOffProgress) {
-			deleting.Store(p.Deleting)
 			if p.Total > 0 {
+				latest.Store(&p)
 				progress(uint64(p.Done), uint64(p.Total))
 			}
 		})
-		return func() { d.showFreed(freed, kept) }, err
+		show := func() { d.showOutcome(freed, kept, err) }
+		outcome <- show
+		return show, nil
 	})
+	d.dialog.CancelOnEscape(d.task.Cancel)
 }
 
-func (d *directoryDialog) showFreed(freed int64, kept []console.FileProblem) {
-	const height = 260 // the dialog fits a window of 800×600
-	page := widgets.Page(widgets.NewParagraph(listPaths([]string{d.leaving.Path})+" is left off. Freed "+size(freed)+".", theme.ColorNameForeground))
+func (d *directoryDialog) showOutcome(freed int64, kept []console.FileProblem, err error) {
+	text := listPaths([]string{d.leaving.Path}) + " is left off."
+	switch {
+	case err != nil && freed == 0:
+		text = "Nothing was deleted or left off."
+		kept = nil
+	case err != nil:
+		text += " Freed " + size(freed) + " so far. Leave it off again for the rest."
+	case freed > 0:
+		text += " Freed " + size(freed) + "."
+	}
+
+	page := widgets.Page(widgets.NewParagraph(text, theme.ColorNameForeground))
+	if err != nil && !errors.Is(err, context.Canceled) {
+		page.Add(widgets.NewParagraph(printable(format.Error(err)), theme.ColorNameError))
+	}
 	if len(kept) > 0 {
 		rows := widgets.VBox(6)
 		for _, p := range kept[:min(len(kept), maxKeptRows)] {
@@ -130,7 +169,7 @@ func (d *directoryDialog) showFreed(freed int64, kept []console.FileProblem) {
 
 		warning := format.Plural(len(kept), "item stays", "items stay") + " on this computer, which may have the only copy:"
 		page.Add(widgets.NewParagraph(warning, theme.ColorNameWarning))
-		page.Add(widgets.ScrolledUpTo(height, rows))
+		page.Add(widgets.ScrolledUpTo(widgets.DialogSize(rows).Height/2, rows))
 	}
 
 	done := widgets.PrimaryButton("Done", d.load)

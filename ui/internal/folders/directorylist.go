@@ -43,7 +43,6 @@ type directoryList struct {
 }
 
 func newDirectoryList(joining bool, leave, bring func(admin.Directory)) *directoryList {
-	const height = 230 // the dialog fits a window of 800×600
 	l := &directoryList{joining: joining, parent: ".", location: pathLabel("", style.ColorMuted), hint: mutedLine("")}
 	l.header = widgets.NewSortHeader(directoryColumns, func(widgets.SortOrder) { l.refresh() })
 	l.rows = widgets.NewRowList(directoryColumns, style.DenseRowHeight, l)
@@ -57,6 +56,7 @@ func newDirectoryList(joining bool, leave, bring func(admin.Directory)) *directo
 		l.leave.Text = "Leave off"
 	}
 
+	height := min(max(widgets.DialogSize(l.rows).Height-250, 80), 230) // leaves room for the dialog's texts and buttons
 	l.content = widgets.VBox(style.SmallGap,
 		widgets.HBoxGrow(style.SmallGap, 2, l.up, l.open, l.location),
 		widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(l.rows.WithHeader(l.header))),
@@ -205,5 +205,6 @@ func describeRoom(due, room int64) (string, fyne.ThemeColorName) {
 	case due <= room:
 		return size(due) + " to download. The disk has room for " + size(room) + ".", style.ColorMuted
 	}
-	return size(due) + " to download, but the disk has room for only " + size(room) + ". Leave off " + size(due-room) + " or more.", theme.ColorNameWarning
+	return size(due) + " to download, but the disk has room for only " + size(room) + ", as Hearth keeps a reserve. Leave off " + size(due-room) + " or more.",
+		theme.ColorNameWarning
 }

@@ -132,7 +132,7 @@ func Summary(source console.Folders) string {
 	has := func(s console.FolderState) bool {
 		return slices.ContainsFunc(folders, func(f console.Folder) bool { return f.State == s })
 	}
-	holds := func(f console.Folder) bool { return f.State == console.FolderUpToDate && details(source, f).Held }
+	holds := func(f console.Folder) bool { return f.State == console.FolderUpToDate && details(source, f).Held != "" }
 	switch {
 	case len(folders) == 0:
 		return ""
@@ -170,7 +170,7 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 		if countFailures(f)+len(f.Conflicts)+len(d.MassChanges) > 0 || hasOnlyHere(f) || spaceNotice(f) != "" {
 			return "Needs attention", theme.ColorNameWarning
 		}
-		if d.Held {
+		if d.Held != "" {
 			return "Large files wait", theme.ColorNameWarning
 		}
 		return "Up to date", theme.ColorNameSuccess

@@ -41,10 +41,10 @@ func TestHeldFilesAreNotUpToDate(t *testing.T) {
 	s, m := openManaged(t, console.Folder{Dir: "/photos", State: console.FolderUpToDate})
 	m.Settings.HoldLarge = true
 	m.Away = true
-	m.Detail.Held = true
+	m.Detail.Held = "2 large files wait"
 	s.Reload()
 
-	uitest.WantText(t, s.View.content, "Large files wait", "Away from home")
+	uitest.WantText(t, s.View.content, "Large files wait", "2 large files wait.", "Away from home")
 	uitest.WantNoText(t, s.View.content, "Up to date")
 	if got := Rows(m)[0].Status; got != "Large files wait" {
 		t.Errorf("row: %q", got)

@@ -75,6 +75,9 @@ func (d *PagedDialog) ShowCancellable(status fyne.CanvasObject, cancel func()) {
 	d.cancel = cancel
 }
 
+// CancelOnEscape makes Esc call cancel instead of closing the dialog, until the page changes.
+func (d *PagedDialog) CancelOnEscape(cancel func()) { d.cancel = cancel }
+
 // Close hides the dialog if it is open.
 func (d *PagedDialog) Close() {
 	if d.IsOpen() {
