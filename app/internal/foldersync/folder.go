@@ -41,6 +41,7 @@ type Folder struct {
 	sealing   sealSchedule
 	disk      disk
 	progress  progress
+	windows   windowsNames
 	runID     uint16 // see record.Run
 
 	temps    temps
