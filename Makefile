@@ -332,11 +332,14 @@ interop: build ## Test with the Rust client, efema-server, ntfy, SeaweedFS, rclo
 		HEARTH_WEED=$$weed HEARTH_RCLONE=$$rclone HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 -run SeaweedFS ./app
 
 .PHONY: screenshots
-screenshots: build ## Save screenshots of the window in bin/screenshots
-	@scripts/apt-install.sh xvfb openbox xdotool imagemagick curl fonts-dejavu-core
-	scripts/screenshots.sh bin/hearth bin/screenshots
+screenshots: export HEARTH_BIN := $(CURDIR)/bin/hearth
+screenshots: CONFINE := 1
+screenshots: build ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
+	@scripts/apt-install.sh $(TEST_PACKAGES)
+	scripts/confine.sh scripts/screenshots.sh bin/hearth bin/screenshots
 	cp bin/screenshots/overview.png docs/window.png
 	cp bin/screenshots/events.png docs/events.png
+	go test $(TEST_FLAGS) $(EXEC) -count 1 -run 'Guide$$' $(WINDOW) -pictures '$(CURDIR)/docs/images'
 
 .PHONY: lint
 lint: export GOFLAGS += -trimpath # Shares the build cache with the tests.

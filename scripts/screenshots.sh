@@ -93,7 +93,7 @@ publish_samples() {
 # shot NAME captures the window after animations have ended.
 shot() {
 	sleep 1.5
-	import -window "$window" "$folder/$1.png"
+	import -window "$window" +dither -colors 255 -strip "png8:$folder/$1.png"
 }
 
 # open_window starts the program on $data and waits for its window and its relay.

@@ -1,0 +1,196 @@
+package windowtest
+
+import (
+	"crypto/rand"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+)
+
+var pictures = flag.String("pictures", "", "save the pictures of the guides in this `folder`")
+
+// reader follows a guide on a desktop.
+type reader struct {
+	*desktop
+	page string
+}
+
+func newReader(t *testing.T, namespace, guide string) reader {
+	t.Helper()
+	page, err := os.ReadFile("../../../docs/" + guide)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return reader{newDesktop(t, namespace), string(page)}
+}
+
+func (r reader) check(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// openAs opens a small window that has a host name, /srv as its home folder and disk as /mnt, so
+// that pictures show nothing of the computer that takes them.
+func (r reader) openAs(host, disk string) {
+	const format = `#!/bin/sh
+exec unshare --uts --mount sh -ec 'hostname %s; mount --bind %q /srv; mount --bind %q /mnt; HOME=/srv exec "$@"' sh %q "$@"
+`
+	script := fmt.Sprintf(format, host, r.home, disk, r.session.path)
+	r.session.path = filepath.Join(r.t.TempDir(), "hearth")
+	r.check(os.WriteFile(r.session.path, []byte(script), 0o700))
+
+	r.open()
+	r.waitForText("Welcome to Hearth") // the window sets its own size first
+	r.screen.run(r.t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,900,600")
+}
+
+// choose clicks the lowest occurrence of each label, which the guide must name.
+func (r reader) choose(labels ...string) {
+	r.t.Helper()
+	for _, label := range labels {
+		if !strings.Contains(r.page, "**"+label+"**") {
+			r.t.Errorf("the guide does not name %q", label)
+		}
+		r.clickLast(label)
+	}
+}
+
+// picture waits for text, and saves the window if the -pictures flag is set.
+func (r reader) picture(name, text string) {
+	r.t.Helper()
+	r.screen.run(r.t, "xdotool", "mousemove", "0", "0")
+	r.waitForText(text)
+	if *pictures == "" {
+		return
+	}
+
+	id, _, _ := strings.Cut(r.screen.run(r.t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$"), "\n")
+	r.screen.run(r.t, "import", "-window", id, "+dither", "-colors", "255", "-strip", "png8:"+filepath.Join(*pictures, name))
+}
+
+// blocks returns the guide's code blocks in a language, without the indentation of their list.
+func (r reader) blocks(language string) (blocks []string) {
+	page := strings.ReplaceAll(r.page, "\n   ", "\n")
+	for _, match := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(page, -1) {
+		blocks = append(blocks, match[1])
+	}
+	return blocks
+}
+
+// The commands and the program of docs/app-guide.md run as printed.
+func TestAppGuide(t *testing.T) {
+	t.Parallel()
+	network, _ := apptest.NewNamespaces(t)
+	r := newReader(t, network, "app-guide.md")
+	r.open("--name", "Shelf")
+	r.waitForText("Welcome to Hearth")
+
+	repository, err := filepath.Abs("../../..")
+	r.check(err)
+	clone := filepath.Join(t.TempDir(), "clone")
+	r.check(os.Mkdir(clone, 0o700))
+	r.check(os.Symlink(repository, clone+"/../hearth"))
+
+	commands := r.blocks("sh")
+	script := commands[0] + `printf %s "$1" >main.go` + "\n" + commands[1] + commands[2]
+	shell := apptest.CommandIn(network, "sh", "-ec", script, "sh", r.blocks("go")[0])
+	shell.Dir = clone
+	shell.Env = append(os.Environ(), "GOFLAGS=-trimpath") // shares the build cache
+	out, err := shell.CombinedOutput()
+	if err == nil || !strings.Contains(string(out), r.blocks("text")[0]) || !strings.Contains(string(out), "epoch") {
+		t.Fatalf("got %v and %s; want the guide's output and a refused epoch", err, out)
+	}
+
+	r.choose("Streams")
+	r.waitForText("notes")
+	r.choose("Overview")
+	r.picture("app-refusal.png", "notes")
+	r.choose("Refusals")
+	r.waitForText("Mark all as seen")
+}
+
+// Two computers follow docs/guide.md, and a third replaces the lost relay.
+func TestHouseholdGuide(t *testing.T) {
+	if *pictures == "" {
+		t.Skip("other tests cover these steps; `make screenshots` runs this one")
+	}
+	t.Parallel()
+
+	const passphrase = "correct horse battery staple"
+	// A backup on the file system of the data folder would get a warning.
+	disk, err := os.MkdirTemp("/dev/shm", "disk")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(disk) })
+
+	homeNet, laptopNet := apptest.NewNamespaces(t)
+	home := newReader(t, homeNet, "guide.md")
+	laptop := newReader(t, laptopNet, "guide.md")
+	f := &folderPair{t: t, home: home.home + "/Documents", guest: laptop.home + "/Documents", want: map[string]string{}}
+	f.check(os.MkdirAll(f.home+"/Taxes", 0o700))
+	for _, name := range []string{"Budget.ods", "Lease.pdf", "Taxes/Receipts.pdf", "Taxes/Return.pdf", "Taxes/Salary.pdf"} {
+		content := make([]byte, 300_000)
+		_, _ = rand.Read(content) // it never fails
+		f.write(f.home, name, string(content))
+	}
+
+	home.openAs("Desktop", disk)
+	home.choose("Keep my data on this computer", "Add folder…", "Documents")
+	home.waitForText("The first sync uploads")
+	home.fill(passphrase, passphrase)
+	home.picture("add-folder.png", "The first sync uploads")
+	home.choose("Add")
+	home.waitForText("Up to date")
+
+	home.choose("Add device…", "Start sharing")
+	home.picture("add-device.png", "Valid once")
+	laptop.openAs("Laptop", disk)
+	laptop.connect(home.readCode())
+	laptop.waitForText("Not on this computer")
+	laptop.click("Join…")
+	laptop.waitForText("The files are downloaded")
+	laptop.fill(passphrase)
+	laptop.choose("Join")
+	f.waitUntilEqual("joining")
+	home.choose("Close")
+
+	home.click("Backups")
+	home.choose("Change folder…")
+	home.waitForText("Choose")
+	home.submitText("/mnt")
+	home.choose("Save recovery file…")
+	home.waitForText("Save the recovery file")
+	home.submitText("recovery.txt")
+	home.choose("Done", "Back up daily")
+	home.picture("backups.png", "Running normally")
+
+	f.check(os.RemoveAll(f.guest + "/Taxes"))
+	home.choose("Folders", "History")
+	home.picture("history.png", "3 deleted in Taxes")
+	home.choose("Restore folder to before this change", "Restore files", "Done")
+	f.waitUntilEqual("the undo")
+
+	home.stop()
+	f.write(f.guest, "Letter.odt", "written after the backup")
+	spare := newReader(t, homeNet, "guide.md")
+	f.check(os.Rename(home.home+"/recovery.txt", spare.home+"/recovery.txt"))
+	f.home = spare.home + "/Documents"
+	spare.openAs("Spare", disk)
+	spare.choose("Restore my Hearth")
+	spare.click("recovery.txt")
+	spare.clickLast("Open")
+	spare.picture("restore.png", "Created by")
+	spare.choose("Restore", "Take over")
+	spare.waitForText("The files are downloaded")
+	spare.choose("Join")
+	f.waitUntilEqual("the restore")
+}
