@@ -64,9 +64,14 @@ func (d *downloader) stage(head record, l local, resumable bool) *stagedFile {
 // freeSpace returns the bytes that further downloads may add to the disk.
 func (d *downloader) freeSpace() int64 {
 	if d.room == nil {
-		d.room = new(roomAt(d.tree.root.Name()) - d.transfers.unwritten())
+		d.room = new(d.transfers.roomAt(d.tree.root.Name()))
 	}
 	return *d.room
+}
+
+// fits reports whether the disk has room for head to replace l.
+func (d *downloader) fits(head record, l local) bool {
+	return mayUseReserve(l, head) || d.need(head) <= max(d.freeSpace(), 0)
 }
 
 // idleParts returns the earlier downloads of the content of head.
@@ -145,16 +150,26 @@ func (d *downloader) installFile(s *stagedFile) (fileState, error) {
 
 // fail handles a file that was not installed. It returns an error that affects more than the file.
 func (d *downloader) fail(s *stagedFile, err error) error {
+	name := s.target.Path
 	d.abandon(s)
 	d.temps.cleaned = false // the temporary file may have moved with its directory
 
-	if errors.Is(err, errLost) && d.foundLosses() {
-		d.queue.dirty[s.target.Path] = true
-	} else if e, ok := errors.AsType[*fileError](err); ok && !errors.Is(err, errChanged) {
-		err = d.queue.postpone(d.log.index, s.target, e.err)
+	// Something else has filled the disk. The next round blocks the file.
+	d.room = nil
+	if s.err != nil && !errors.Is(err, errLost) && !d.fits(s.version, s.target) {
+		d.queue.dirty[name] = true
+		return nil
 	}
-	if errors.Is(err, errLost) && slices.Contains(d.filled, s) { // the pull since may have found a copy
-		d.queue.dirty[s.target.Path] = true
+
+	// The next pull may find another copy, and so may the pull since a transfer has ended.
+	isLost := errors.Is(err, errLost)
+	lostSincePull := isLost && d.foundLosses()
+	if lostSincePull || isLost && slices.Contains(d.filled, s) {
+		d.queue.dirty[name] = true
+	}
+
+	if e, ok := errors.AsType[*fileError](err); ok && !lostSincePull && !errors.Is(err, errChanged) {
+		err = d.queue.postpone(d.log.index, s.target, e.err)
 	}
 	return d.queue.tolerate(err)
 }

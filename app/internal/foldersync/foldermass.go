@@ -18,11 +18,17 @@ type massWatch struct {
 	announced, end uint64
 	suspects       []admin.MassChange
 	delayed        time.Time // when a burst last grew although it seemed over, as on a slow line
+	due            time.Time // the earliest next search during a backlog
 }
 
 // findMassChanges updates [Status.MassChanges]. It looks at the files with recent versions
 // first. Only the whole log tells renames and the numbers of changes.
 func (f *Folder) findMassChanges() error {
+	start := time.Now()
+	if start.Before(f.mass.due) && f.hasBacklog() {
+		return nil
+	}
+
 	if err := f.restoreUnannounced(); err != nil {
 		return err
 	}
@@ -69,6 +75,7 @@ func (f *Folder) findMassChanges() error {
 	}
 
 	f.mass = massWatch{announced: next, end: end, suspects: suspects, delayed: delayed}
+	f.mass.due = start.Add(scanShare * time.Since(start))
 	return f.db.setAnnounced(next)
 }
 

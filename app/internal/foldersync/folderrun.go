@@ -15,7 +15,7 @@ const (
 	// retryInterval is the time between two passes that retry problems, and check the marker.
 	retryInterval = time.Minute
 
-	// scanShare keeps the scans that a large download causes below 1/5 of the time.
+	// During a backlog, scans and the search for mass changes each take at most 1/scanShare of the time.
 	scanShare = 5
 )
 
@@ -87,6 +87,8 @@ func (f *Folder) Run(ctx context.Context) error {
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case err == nil && f.isBusy(): // the transfer that has failed may fail again
+			continue
 		case err == nil:
 			backoff = minBackoff
 			continue

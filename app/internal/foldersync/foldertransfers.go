@@ -43,9 +43,7 @@ func (f *Folder) awaitTransfer(ctx context.Context) error {
 // stopTransfers ends all transfers, and forgets what waits. Partial downloads stay.
 func (f *Folder) stopTransfers() {
 	for _, j := range f.transfers.remove(func(*job) bool { return true }) {
-		if !j.isUpload() {
-			f.temps.release(j.staged)
-		}
+		f.temps.release(j.staged)
 	}
 
 	if len(f.queue.waiting) > 0 {

@@ -81,15 +81,12 @@ func (m *merger) fetch(l local, head record) error {
 
 // checkDownload fails if head is held back, or does not fit.
 func (m *merger) checkDownload(l local, head record) error {
-	if mayUseReserve(l, head) {
-		return nil
-	}
-
-	if m.metered && head.size() > heldSize && !l.sameContent(head) {
+	isHeld := m.metered && head.size() > heldSize && !isIgnoreLike(l.Path)
+	if isHeld && !l.sameContent(head) {
 		return errHeld
 	}
-	if need := m.downloads.need(head); need > max(m.downloads.freeSpace(), 0) {
-		return spaceError(need)
+	if !m.downloads.fits(head, l) {
+		return spaceError(m.downloads.need(head))
 	}
 	return nil
 }

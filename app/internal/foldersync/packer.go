@@ -92,7 +92,7 @@ func (p *packer) grow(ctx context.Context, n int) (err error) {
 	}
 
 	const overhead = 1 << 10 // more than that of a piece
-	if b.buffer, err = up.take(ctx, b.size+maxChunk2+overhead, true); err != nil {
+	if b.buffer, err = up.take(ctx, b.size+maxChunk2+overhead); err != nil {
 		return err
 	}
 	b.data = append(b.buffer.data, b.data...)

@@ -136,9 +136,7 @@ func (p *pass) collect() (failure error) {
 	for _, t := range f.transfers.collect() {
 		p.log.addDamage(t.log)
 		for _, j := range t.jobs {
-			if !j.isUpload() {
-				f.temps.release(j.staged)
-			}
+			f.temps.release(j.staged)
 		}
 
 		switch {
@@ -193,7 +191,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 		renames: renames, watch: p.watch,
 	}
 	order := &scheduler{
-		queue: q, transfers: f.transfers, uploads: p.uploads, renames: renames,
+		index: f.db, queue: q, transfers: f.transfers, uploads: p.uploads, renames: renames,
 		temps: &f.temps, tree: t, ignore: &f.ignore, metered: f.isMetered(),
 	}
 	m := &merger{
@@ -266,10 +264,18 @@ func (p *pass) repair(ctx context.Context) error {
 	}
 
 	paths, err := p.log.index.filesNeeding(missing)
-	for _, name := range paths {
-		p.folder.queue.work[name] = task{}
+	if err != nil {
+		return err
 	}
-	return err
+
+	for _, name := range paths {
+		f, err := p.log.index.file(name)
+		if err != nil {
+			return err
+		}
+		p.folder.queue.work[name] = task{size: f.base.size()}
+	}
+	return nil
 }
 
 // resetStream starts over after the relay was restored or wiped. The index is reset last,

@@ -11,7 +11,7 @@ type progress struct {
 	background func() int64 // see [transfers.moved]
 	reported   time.Time
 
-	settled int64 // bytes of the paths that are done
+	settled int64 // bytes of the files that are done
 	partial int64 // bytes that the round has moved since
 }
 
@@ -28,16 +28,16 @@ func (p *progress) restart() {
 	p.expect(0, 0, "")
 }
 
-// expect sets the paths and bytes that remain, and the computer from which most of them come.
-func (p *progress) expect(paths int, bytes int64, from string) {
-	p.status.Total = p.status.Done + paths
+// expect sets the files and bytes that remain, and the computer from which most of them come.
+func (p *progress) expect(files int, bytes int64, from string) {
+	p.status.Total = p.status.Done + files
 	p.status.TotalBytes = p.settled + bytes
-	if paths > 0 || p.status.Done == 0 { // the end of a download is no upload
+	if files > 0 || p.status.Done == 0 { // the end of a download is no upload
 		p.status.From = from
 	}
 }
 
-// complete counts a path as done.
+// complete counts a file as done.
 func (p *progress) complete(bytes int64) {
 	p.status.Done = min(p.status.Done+1, p.status.Total)
 	p.settled += bytes

@@ -122,6 +122,16 @@ func (q *queue) resume(name string) {
 	}
 }
 
+// requeue returns a waiting path to the work, as if it had just been found.
+func (q *queue) requeue(name string) {
+	t := q.waiting[name]
+	delete(q.waiting, name)
+	q.work[name] = task{}
+	if !t.incoming {
+		q.work[name] = task{size: t.size}
+	}
+}
+
 // pushBacklog puts waiting paths at the front of the backlog.
 func (q *queue) pushBacklog(names ...string) {
 	for _, name := range slices.Backward(names) {
@@ -129,17 +139,17 @@ func (q *queue) pushBacklog(names ...string) {
 	}
 }
 
-// remaining counts the work and the waiting paths that are not blocked. It names the computer from
-// which most bytes come, if any.
-func (q *queue) remaining() (paths int, bytes int64, from string) {
+// remaining counts the files that are in the work, or wait and are not blocked. It names the computer
+// from which most bytes come, if any.
+func (q *queue) remaining() (files int, bytes int64, from string) {
 	var incoming int64
 	for _, tasks := range []map[string]task{q.work, q.waiting} {
 		for _, t := range tasks {
-			if t.blocked != nil {
+			if t.blocked != nil || t.dir {
 				continue
 			}
 
-			paths++
+			files++
 			bytes += t.size
 			if t.incoming {
 				incoming += t.size
@@ -151,7 +161,7 @@ func (q *queue) remaining() (paths int, bytes int64, from string) {
 	if incoming < bytes/2 {
 		from = ""
 	}
-	return paths, bytes, from
+	return files, bytes, from
 }
 
 // clear forgets the waiting paths, which the next full scan finds again.

@@ -23,7 +23,7 @@ type span struct {
 	pieces  []piece
 	damaged bool // the blob is known to be
 
-	buffer  *buffer       // nil if it is small
+	buffer  *buffer       // nil if it is small, or exceeds the budget
 	entered chan struct{} // closed when the request is sent
 	done    chan struct{} // closed when data and err are set
 	data    [][]byte      // by piece; nil for a corrupt one
@@ -89,16 +89,17 @@ func countAdjacent(spans []*span, limit int64) (n int, length int64) {
 	return n, length
 }
 
-// takeSpan joins the leading spans, and returns the rest. Without wait, it returns no span while
-// the line's memory is in use.
-func (r *replica) takeSpan(ctx context.Context, spans []*span, wait bool) (s *span, rest []*span, err error) {
+// takeSpan joins the leading spans, and returns the rest. While the line's memory is in use, it
+// returns no span unless force is set. Waiting could deadlock, because the caller may hold a
+// blob's buffer.
+func (r *replica) takeSpan(spans []*span, force bool) (s *span, rest []*span) {
 	limit := r.line.down.requestSize()
 	n, length := countAdjacent(spans, limit)
 	s = spans[0]
 	if length > smallBuffer {
-		s.buffer, err = r.line.down.take(ctx, max(length, limit), wait) // equal sizes can be reused
-		if s.buffer == nil {
-			return nil, spans, err
+		s.buffer = r.line.down.tryTake(max(length, limit)) // equal sizes can be reused
+		if s.buffer == nil && !force {
+			return nil, spans
 		}
 	}
 
@@ -106,7 +107,7 @@ func (r *replica) takeSpan(ctx context.Context, spans []*span, wait bool) (s *sp
 	for _, next := range spans[1:n] {
 		s.pieces = append(s.pieces, next.pieces...)
 	}
-	return s, spans[n:], nil
+	return s, spans[n:]
 }
 
 // readSpans delivers spans in order, while it reads the next ones. It notes the missing blobs
@@ -153,10 +154,7 @@ func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(has
 		}
 
 		var s *span
-		if s, spans, err = r.takeSpan(ctx, spans, len(started) == 0); err != nil {
-			return nil, err
-		}
-
+		s, spans = r.takeSpan(spans, len(started) == 0)
 		starved = s == nil
 		if !starved {
 			r.startRead(ctx, s)

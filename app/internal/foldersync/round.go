@@ -23,7 +23,7 @@ type round struct {
 
 	loadRules func() (changed bool, err error)
 
-	committing []int64 // the sizes of the merged files, which are done after the commit
+	committing []string // the merged files, which are done after the commit
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -56,8 +56,10 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 
-	for _, size := range r.committing {
-		r.progress.complete(size)
+	for _, name := range r.committing {
+		if hasFailed := r.queue.problems[name] != nil || r.queue.dirty[name]; !hasFailed {
+			r.progress.complete(r.queue.work[name].size)
+		}
 	}
 	clear(r.queue.work)
 	r.progress.expect(r.queue.remaining())
@@ -67,7 +69,10 @@ func (r *round) run(ctx context.Context) error {
 // plan returns the paths to merge, as [scheduler.plan] does.
 func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 	dirty := r.queue.takeDirty()
-	r.scheduler.cancelStale(dirty)
+	if err := r.scheduler.cancelStale(dirty); err != nil {
+		return nil, nil, err
+	}
+
 	wanted, err := r.scanner.findWork(ctx, dirty)
 	if err != nil {
 		return nil, nil, err
@@ -152,10 +157,10 @@ func (r *round) settle(name string, err error) error {
 	case err != nil:
 		r.queue.failed = append(r.queue.failed, name)
 		return r.queue.tolerate(err)
-	case t.size == 0:
+	case t.size > 0:
+		r.committing = append(r.committing, name)
+	case !t.dir:
 		r.progress.complete(0)
-	default:
-		r.committing = append(r.committing, t.size)
 	}
 	return nil
 }

@@ -33,10 +33,11 @@ func (s *scanner) scan(ctx context.Context, dir string) error {
 				s.watch(at.disk)
 			}
 			if name != "." && known[name] != stampOf(at.info) {
-				s.queue.work[name] = task{}
+				t := task{stamp: stampOf(at.info), dir: at.info.IsDir()}
 				if at.isFile() {
-					s.queue.work[name] = task{size: at.info.Size()}
+					t.size = at.info.Size()
 				}
+				s.queue.work[name] = t
 			}
 			delete(known, name)
 		},
@@ -109,7 +110,7 @@ func (s *scanner) addMissing(ctx context.Context, known map[string]stamp) error 
 
 		switch at, err := s.tree.lookup(name); {
 		case excluded == nil && stamp != stampHidden && !errors.Is(err, errPlaceholder):
-			s.queue.work[name] = task{deletion: true, late: true}
+			s.queue.work[name] = task{deletion: true, late: true, dir: stamp.isDir()}
 			if stamp.isDir() && !s.disk.modes {
 				f, _ := s.log.index.file(name) // its merge reports a failure
 				s.renames.losesPrivateDir = s.renames.losesPrivateDir || f.base.Privacy == private

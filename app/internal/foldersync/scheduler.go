@@ -16,6 +16,7 @@ const roundFiles = 2 * batchFiles
 // scheduler chooses the paths that a round merges: new changes first, then the files whose
 // transfers have ended, and then a part of the backlog.
 type scheduler struct {
+	index     *index
 	queue     *queue
 	transfers *transfers
 	uploads   *uploader
@@ -30,26 +31,34 @@ type scheduler struct {
 }
 
 // cancelStale ends the jobs whose results would be of no use. Their paths are merged again.
-func (s *scheduler) cancelStale(dirty map[string]bool) {
+func (s *scheduler) cancelStale(dirty map[string]bool) error {
 	q := s.queue
-	for _, j := range s.transfers.remove(func(j *job) bool { return s.isStale(j, dirty) }) {
+	stale := s.transfers.remove(func(j *job) bool { return s.isStale(j, dirty) })
+	for _, j := range stale {
 		s.canceled = true
 		q.pushBacklog(j.file.Path)
-		if !j.isUpload() {
-			s.temps.release(j.staged)
+		s.temps.release(j.staged)
+	}
+
+	for _, j := range stale {
+		if j.isUpload() || !q.outdated[j.file.Path] {
+			continue
 		}
+
+		f, err := s.index.file(j.file.Path)
+		if err != nil {
+			return err
+		}
+		s.temps.reassign(s.tree, j.staged.temp, f.head)
 	}
 
 	for name := range q.outdated {
-		if t, waits := q.waiting[name]; waits {
-			delete(q.waiting, name)
-			q.work[name] = task{}
-			if !t.incoming {
-				q.work[name] = task{size: t.size}
-			}
+		if _, waits := q.waiting[name]; waits {
+			q.requeue(name)
 		}
 	}
 	clear(q.outdated)
+	return nil
 }
 
 func (s *scheduler) isStale(j *job, dirty map[string]bool) bool {
@@ -120,10 +129,12 @@ func (s *scheduler) reviseWaiting(dirty map[string]bool, wanted map[hash]bool) {
 	var blocked []string
 	for name, t := range q.waiting {
 		found, isFound := q.work[name]
-		changed := isFound && (found.deletion != t.deletion || found.size != t.size)
-		vanished := !isFound && t.blocked != nil && covers(dirty, name)
-		if s.transfers.jobs[name] == nil && (changed || vanished) {
+		if isFound && t.differs(found) && s.transfers.jobs[name] == nil {
 			delete(q.waiting, name)
+			continue
+		}
+		if !isFound && t.blocked != nil && covers(dirty, name) { // it is gone or ignored, or a repair
+			q.requeue(name)
 			continue
 		}
 
@@ -146,7 +157,7 @@ func (s *scheduler) unblock(blocked []string) {
 		return
 	}
 
-	room := roomAt(s.tree.root.Name()) - s.transfers.unwritten()
+	room := s.transfers.roomAt(s.tree.root.Name())
 	var free []string
 	for _, name := range blocked {
 		t := s.queue.waiting[name]

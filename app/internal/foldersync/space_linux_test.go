@@ -1,8 +1,11 @@
 package foldersync
 
 import (
+	"context"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -59,5 +62,30 @@ func TestSmallDisk(t *testing.T) {
 	syncAll(b, a)
 	if got := b.files(); len(got) != 10 || !maps.Equal(got, a.files()) {
 		t.Errorf("b has %d files, or differs", len(got))
+	}
+}
+
+func TestDiskFillsDuringDownload(t *testing.T) {
+	dir := t.TempDir()
+	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=8m") != nil {
+		t.Skip("needs root")
+	}
+	defer unix.Unmount(dir, unix.MNT_DETACH)
+
+	_, a, b := pair(t, nil)
+	b.o.Dir = filepath.Join(dir, "folder")
+	check(t, os.Mkdir(b.o.Dir, 0o755))
+	b.reopen()
+	a.write(files{"video": randomText(4 << 20)})
+	syncAll(a)
+
+	b.transfers.hold = func(context.Context) { os.WriteFile(filepath.Join(dir, "other"), make([]byte, 6<<20), 0o644) }
+	b.options.OnStatus = func(s Status) {
+		if s.Done+s.Earlier > 0 {
+			t.Errorf("the video counts as done: %+v", s)
+		}
+	}
+	if p := b.mustSync().Problems; len(p) != 1 || !p[0].NoSpace {
+		t.Errorf("the problems are %+v", p)
 	}
 }

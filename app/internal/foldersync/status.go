@@ -20,8 +20,8 @@ const (
 // Status is a snapshot of a folder's progress. Its slices are never modified.
 type Status struct {
 	Phase                 Phase
-	Done, Total           int    // paths checked and to check; both are 0 while the stream is read
-	DoneBytes, TotalBytes int64  // of these paths
+	Done, Total           int    // files checked and to check; both are 0 while the stream is read
+	DoneBytes, TotalBytes int64  // of these files
 	Earlier               int    // the sum of Done in all earlier rounds
 	EarlierBytes          int64  // and that of DoneBytes
 	From                  string // the computer from which most of these bytes come, or ""; untrusted text

@@ -1,11 +1,16 @@
 package foldersync
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // task describes a path that needs a merge.
 type task struct {
 	deletion bool  // probably
 	late     bool  // it waits for the new paths, which may be its new name
+	dir      bool  // progress counts only files
+	stamp    stamp // as scanned, if it differs from that of the base
 	size     int64 // bytes to send or receive, at most
 	found    int64 // when a round first found it, in Unix seconds; the sync time of its version
 	blocked  error // why it does not even wait for its turn, or nil
@@ -30,6 +35,7 @@ func (t task) withPending(f fileState) task {
 	}
 
 	t.deletion = t.deletion || newer.Kind == kindNone
+	t.dir = cmp.Or(newer.Kind, f.base.Kind) == kindDir
 	t.late = t.deletion && !t.incoming
 	t.size = max(t.size, newer.size())
 	return t
@@ -41,4 +47,10 @@ func (t task) unblocked() task {
 	t.need = 0
 	t.found = time.Now().Unix()
 	return t
+}
+
+// differs reports whether a waiting path has changed, according to the task that a scan has found.
+func (t task) differs(found task) bool {
+	replaced := t.blocked != nil && found.stamp != t.stamp // the user may have copied it in
+	return replaced || found.deletion != t.deletion || found.size != t.size
 }

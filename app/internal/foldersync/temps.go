@@ -93,9 +93,22 @@ func (p *temps) remove(t *tree, disk string) {
 	delete(p.parts, disk)
 }
 
-// release marks the file of s as idle, if it is a partial download.
+// release marks the file of s as idle, if it is a partial download. s is nil for an upload.
 func (p *temps) release(s *stagedFile) {
+	if s == nil {
+		return
+	}
 	if _, ok := p.parts[s.temp]; ok {
 		p.parts[s.temp] = true
+	}
+}
+
+// reassign gives a partial download to a newer version of its file. The chunks that have kept
+// their places need not be fetched again.
+func (p *temps) reassign(t *tree, disk string, version record) {
+	renamed := path.Join(path.Dir(disk), partName(version))
+	if resumable(version) && t.root.Rename(disk, renamed) == nil {
+		delete(p.parts, disk)
+		p.parts[renamed] = true
 	}
 }

@@ -83,6 +83,10 @@ func (ts *transfers) writerOf(temp string) *job {
 func (ts *transfers) start(ctx context.Context, log *replica, t *tree) error {
 	for _, upload := range []bool{true, false} {
 		limit := capacity(log.line, upload)
+		if !ts.admits(upload, limit) {
+			continue
+		}
+
 		jobs := slices.DeleteFunc(slices.Clone(ts.queued), func(j *job) bool { return j.isUpload() != upload })
 		slices.SortStableFunc(jobs, func(a, b *job) int {
 			return cmp.Or(cmp.Compare(max(a.size, limit), max(b.size, limit)), cmp.Compare(b.found, a.found))
@@ -223,19 +227,20 @@ func (ts *transfers) moved() (bytes int64) {
 	return bytes
 }
 
-// unwritten returns the bytes that the downloads will still add to the disk.
-func (ts *transfers) unwritten() (bytes int64) {
+// roomAt returns the bytes that further downloads may add to dir's disk, after the jobs have added theirs.
+func (ts *transfers) roomAt(dir string) int64 {
+	room := roomAt(dir)
 	for _, j := range ts.jobs {
 		if !j.isUpload() && !j.hasEnded() {
-			bytes += j.size - j.present
+			room -= j.size - j.present
 		}
 	}
 	for _, t := range ts.active {
 		if !t.isUpload() && !t.collected {
-			bytes -= max(t.moved.Load()-t.present(), 0)
+			room += max(t.moved.Load()-t.present(), 0)
 		}
 	}
-	return bytes
+	return room
 }
 
 // runsAbove reports whether a running transfer holds a file above a size in bytes.

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
+	"hearth/app/internal/apptest"
 	"hearth/relay/client"
 )
 
@@ -178,5 +180,100 @@ func TestCopyLeavesFinishedDownloadAlone(t *testing.T) {
 	b.pass()
 	if b.files()["video"] != video {
 		t.Error("the finished download is not in place")
+	}
+}
+
+func TestCopyEndsBlockedDownload(t *testing.T) {
+	t.Parallel()
+	want := files{"video": randomText(heldSize + 1)}
+	_, a, b := pair(t, nil)
+	a.write(want)
+	syncAll(a)
+	b.options.Metered = func() bool { return true }
+	if s := b.mustSync(); len(s.Problems) != 1 {
+		t.Fatalf("the download is not held: %+v", s)
+	}
+
+	b.write(want)
+	syncAll(b)
+	wantFiles(want, b)
+}
+
+func TestScanKeepsHeldRepair(t *testing.T) {
+	t.Parallel()
+	want := files{"video": randomText(heldSize + 1)}
+	w, a, b := pair(t, nil)
+	a.write(want)
+	syncAll(a)
+
+	blobs, _ := w.blobFiles()
+	for _, name := range blobs {
+		check(t, os.Remove(name))
+	}
+	w.verify()
+	a.reopen()
+
+	metered := true
+	a.options.Metered = func() bool { return metered }
+	for range 2 {
+		if p := a.mustSync().Problems; len(p) != 1 || !strings.HasPrefix(p[0].Message, "1 large file (10 MB)") {
+			t.Fatalf("the repair is not held: %+v", p)
+		}
+	}
+
+	metered = false
+	syncAll(a, b)
+	wantFiles(want, b)
+}
+
+func TestEditKeepsPartialDownload(t *testing.T) {
+	t.Parallel()
+	const size = 6 << 20
+	_, a, b := pair(t, nil)
+	a.write(files{"video": randomText(size)})
+	syncAll(a)
+
+	s := b.stallAfter(5)
+	b.pass(".")
+	s.await(t)
+	apptest.Eventually(t, "the chunks are written", func() bool { return b.transfers.moved() > size/3 })
+
+	want := files{"video": randomText(size) + "a title"}
+	a.write(want)
+	syncAll(a)
+	b.pass()
+	s.resume()
+	syncAll(b)
+	wantFiles(want, b)
+	wantTraffic(t, "the whole download", &b.downloaded, size+size/4)
+}
+
+// The rounds of other folders can hold the line's memory while they wait for their own downloads.
+func TestDownloadNeedsNoFreeMemory(t *testing.T) {
+	t.Parallel()
+	want := files{"video": randomText(2 << 20)}
+	_, a, b := pair(t, nil)
+	a.write(want)
+	syncAll(a)
+
+	if !lineTo(b.relay.URL).down.memory.TryAcquire(lineMemory) {
+		t.Fatal("the memory is in use")
+	}
+	defer lineTo(b.relay.URL).down.memory.Release(lineMemory)
+	syncAll(b)
+	wantFiles(want, b)
+}
+
+func TestProgressCountsFiles(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	a.write(files{"2025/May/photo": "1", "2025/June/photo": "2"})
+	for _, c := range []*computer{a, b} {
+		total := 0
+		c.options.OnStatus = func(s Status) { total = max(total, s.Total) }
+		syncAll(c)
+		if total != 2 {
+			t.Errorf("%s counts %d files", c.o.Computer(), total)
+		}
 	}
 }

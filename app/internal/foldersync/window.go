@@ -162,24 +162,30 @@ type buffer struct {
 	size int64
 }
 
-// take returns an empty buffer for n bytes. If the memory is in use, it waits or returns nil.
-func (w *window) take(ctx context.Context, n int64, wait bool) (*buffer, error) {
-	if !wait && !w.memory.TryAcquire(n) {
-		return nil, nil //nolint:nilnil // the caller tries again later
+// take returns an empty buffer for n bytes. It waits while the memory is in use.
+func (w *window) take(ctx context.Context, n int64) (*buffer, error) {
+	if err := w.memory.Acquire(ctx, n); err != nil {
+		return nil, err
 	}
-	if wait {
-		if err := w.memory.Acquire(ctx, n); err != nil {
-			return nil, err
-		}
-	}
+	return w.newBuffer(n), nil
+}
 
+// tryTake is like take, but returns nil instead of waiting.
+func (w *window) tryTake(n int64) *buffer {
+	if !w.memory.TryAcquire(n) {
+		return nil
+	}
+	return w.newBuffer(n)
+}
+
+func (w *window) newBuffer(n int64) *buffer {
 	b, ok := w.buffers.Get().(*buffer)
 	if !ok || int64(cap(b.data)) < n {
 		b = &buffer{data: make([]byte, n)}
 	}
 	b.data = b.data[:0]
 	b.size = n
-	return b, nil
+	return b
 }
 
 // release returns a buffer, which may be nil.

@@ -59,14 +59,14 @@ func TestWindowStartsOver(t *testing.T) {
 
 func TestBuffersShareTheBudget(t *testing.T) {
 	l := newLine(minWindow)
-	b, err := l.up.take(t.Context(), lineMemory-1, true)
+	b, err := l.up.take(t.Context(), lineMemory-1)
 	check(t, err)
-	if other, _ := l.down.take(t.Context(), 2, false); other != nil {
+	if other := l.down.tryTake(2); other != nil {
 		t.Fatal("the budget is exceeded")
 	}
 
 	l.up.release(b)
-	if other, _ := l.down.take(t.Context(), 2, false); other == nil {
+	if other := l.down.tryTake(2); other == nil {
 		t.Error("the memory has not returned")
 	}
 }
