@@ -23,6 +23,7 @@ type batch struct {
 	downloads   *downloader
 	dates       dirDates
 	status      *Status
+	windows     *windowsNames
 	checkMarker func() error
 	crashPoint  func()
 
@@ -95,6 +96,7 @@ func (b *batch) commit(ctx context.Context) error {
 	for _, f := range versions {
 		if !b.dates.sent[f.base.Path] {
 			b.status.Sent++
+			b.windows.noteSent(f.base)
 		}
 	}
 	return b.uploads.push(ctx, versions...)

@@ -40,6 +40,11 @@ func (f *Folder) reportResult() error {
 	}
 	f.status.Problems = limitUnsent(f.status.Problems, problems)
 
+	f.status.Warning, err = f.windows.warning(f.db)
+	if err != nil {
+		return err
+	}
+
 	if f.isBusy() {
 		f.progress.report(Syncing)
 		return nil

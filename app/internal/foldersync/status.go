@@ -35,6 +35,7 @@ type Status struct {
 	Recovered time.Time // when the relay was last found restored or wiped
 
 	Problems  []Problem // sorted by path
+	Warning   string    // about a name that Windows forbids, or ""; untrusted text
 	Conflicts []string  // paths of the conflict copies in the folder, sorted
 
 	// MassChanges lasts until they are undone or dismissed with [DismissMassChanges]. The oldest is first.

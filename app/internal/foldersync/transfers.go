@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/wake"
 )
 
 const (
@@ -162,7 +162,7 @@ func (ts *transfers) launch(ctx context.Context, t *transfer) {
 		hold(ctx)
 
 		close(t.done)
-		appstate.Signal(ts.ended)
+		wake.Signal(ts.ended)
 	}()
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/wake"
 	"hearth/relay/client"
 )
 
@@ -132,7 +132,7 @@ func (w *window) enter(n int64, force bool) bool {
 func (w *window) leave(n, deliveredBefore int64, took time.Duration, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	defer appstate.Signal(w.freed)
+	defer wake.Signal(w.freed)
 
 	w.inFlight -= n
 	w.lastEnd = time.Now()
