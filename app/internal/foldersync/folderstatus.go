@@ -94,7 +94,7 @@ func (f *Folder) blockedNotices() (notices []Problem) {
 
 	if unfit > 0 {
 		missing := needed - f.transfers.roomAt(f.options.Dir)
-		message := fmt.Sprintf("this disk lacks %s for %s, which %s not downloaded. Free some space, or leave a directory off with --leave-off",
+		message := fmt.Sprintf("this disk lacks %s for %s, which %s not downloaded",
 			humanize.Bytes(roundUp(max(missing, 1))), english.Plural(unfit, "file", ""), english.PluralWord(unfit, "is", "are"))
 		notices = append(notices, Problem{Path: ".", Message: message, NoSpace: true})
 	}

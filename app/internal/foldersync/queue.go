@@ -39,7 +39,7 @@ type queue struct {
 	excluded map[string]bool // paths whose heads are known to be ignored
 	outdated map[string]bool // waiting paths with a new version, or "." after a purge
 
-	unsent   map[string]bool // directories that are left off, where no watcher sees new files
+	unsent   map[string]bool // directories that are left off; no watcher sees new files in their subdirectories
 	scanned  time.Time       // the end of the last full scan
 	scanTime time.Duration   // its duration
 	merged   int             // paths in the last round
@@ -67,6 +67,9 @@ func newQueue() *queue {
 func (q *queue) takeDirty() map[string]bool {
 	dirty := make(map[string]bool)
 	for name := range q.dirty {
+		if dir := path.Dir(name); q.unsent[dir] { // its notice covers the whole directory
+			name = dir
+		}
 		if isIgnoreLike(name) {
 			name = path.Dir(name) // its rules may have changed
 		}

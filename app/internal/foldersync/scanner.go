@@ -82,6 +82,7 @@ func (s *scanner) scan(ctx context.Context, dir string) error {
 		}
 		if unsent.leftOff {
 			s.queue.unsent[name] = true
+			s.watch(disk)
 		}
 		if len(unsent.files) > 0 {
 			s.queue.problems[name] = &unsent
