@@ -35,6 +35,9 @@ type LinkState struct {
 	// WrongRelay means that another relay answers at Address, as after a reinstallation.
 	WrongRelay bool `json:"wrong_relay,omitempty"`
 
+	// Offline means that the relay is unreachable without a sign of a fault, as for a laptop away from home.
+	Offline bool `json:"offline,omitempty"`
+
 	Relay   string `json:"relay"`   // the relay's name
 	Address string `json:"address"` // the relay's last known HOST:PORT
 	URL     string `json:"url"`     // address for apps on this computer

@@ -48,13 +48,14 @@ func New(folder string, isDefault bool) (*Manager, error) {
 }
 
 // Value reports whether Hearth starts at login. The entry is the only record of the
-// setting, so changes made by other tools are respected.
+// setting, so changes made by other tools are respected. An entry for another data folder
+// yields false with [console.OriginFile].
 func (m *Manager) Value() console.Value[bool] {
 	command, err := m.Entry.Read()
-	if err != nil || !m.matches(command) {
+	if err != nil || len(command) == 0 {
 		return console.Value[bool]{Origin: console.OriginDefault}
 	}
-	return console.Value[bool]{Value: true, Origin: console.OriginFile}
+	return console.Value[bool]{Value: m.matches(command), Origin: console.OriginFile}
 }
 
 // matches reports whether command starts a relay on the same data folder.

@@ -74,8 +74,8 @@ func TestAutostart(t *testing.T) {
 	other := &Manager{a.Entry, []string{"/opt/hearth", "--minimized", "--data", "/srv/hearth"}}
 	do(other.Repair())
 	want(true, a.Command...)
-	if other.Value().Value {
-		t.Error("start at login is enabled for another data folder")
+	if got := other.Value(); got.Value || got.Origin != console.OriginFile {
+		t.Errorf("another data folder has %+v", got)
 	}
 	do(a.Set(false))
 	want(false)

@@ -203,11 +203,14 @@ func checkTheme(theme console.Theme) error {
 	}
 }
 
+// NamePrefix precedes the host name in the default name of a relay.
+const NamePrefix = "Hearth on "
+
 // defaultName derives the relay name from the host name.
 func defaultName() string {
 	host, err := os.Hostname()
 	host, _, _ = strings.Cut(host, ".")
-	name := "Hearth on " + host
+	name := NamePrefix + host
 	if err != nil || host == "" || checkName(name) != nil {
 		return "Hearth"
 	}

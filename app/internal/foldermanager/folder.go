@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
+	"hearth/app/internal/link"
 	"hearth/internal/admin"
 	"hearth/internal/cause"
 	"hearth/relay/client"
@@ -282,6 +283,9 @@ func (f *folder) fail(err error) {
 		message += ". If it has moved to a new passphrase, enter that under More > Move to a new passphrase, or remove it here and join it again"
 	case isOffline(err):
 		state = console.FolderOffline
+		if link.IsUnreachable(err) {
+			message = "" // the link's state has it
+		}
 	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
 		state = console.FolderLocked
 	case errors.Is(err, folderrelay.ErrOtherRelay):

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
@@ -121,12 +122,12 @@ func (f finder) ForFolder(state string) (client.Relay, error) {
 }
 
 // DeviceName returns an [foldersync.Options.Computer] for the name that the relay on a data folder has in
-// its settings, or that the linked relay has for this device.
+// its settings, without [config.NamePrefix], or that the linked relay has for this device.
 func DeviceName(data string) func() string {
 	return func() string {
 		run, _ := remote.ReadRunFile(data) // only a label
 		if run != nil && !run.Link {
-			return run.Name
+			return strings.TrimPrefix(run.Name, config.NamePrefix)
 		}
 		credentials, _ := link.Load(data)
 		return credentials.Name

@@ -10,7 +10,6 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/certs"
-	"hearth/internal/locate"
 	"hearth/relay/console"
 )
 
@@ -96,14 +95,14 @@ func (l *Link) check(ctx context.Context) error {
 		defer u.close()
 		next.Status, next.Message, next.upstream = console.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
 	}
+	next.Offline = next.Status == console.LinkUnreachable && !needsUser(runtime.GOOS, err)
 	previous := l.status.Swap(&next)
 	if next.Address != previous.Address {
 		l.log.Info("the relay answers at a new address", "from", previous.Address, "to", next.Address)
 	}
 
 	// These causes need the user, and usually follow an ordinary outage.
-	_, hasCopy := errors.AsType[*locate.CopyError](err)
-	newCause := (hasCopy || next.WrongRelay) && next.Message != previous.Message
+	newCause := needsUser(runtime.GOOS, err) && next.Message != previous.Message
 	switch {
 	case next.Status == previous.Status && !newCause:
 	case next.Status == console.LinkConnected:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"strings"
 	"syscall"
 
 	"hearth/internal/certs"
@@ -20,6 +21,16 @@ const localNetworkAdvice = "allow Hearth, or the terminal that runs it, in Syste
 func localNetworkDenied(goos string, err error) bool {
 	return goos == "darwin" && errors.Is(err, syscall.EHOSTUNREACH)
 }
+
+// needsUser reports whether a connection error on the operating system goos is more than an outage.
+func needsUser(goos string, err error) bool {
+	_, hasCopy := errors.AsType[*locate.CopyError](err)
+	return hasCopy || errors.Is(err, certs.ErrWrongRelay) || localNetworkDenied(goos, err)
+}
+
+// IsUnreachable reports whether a link refused a request because its relay is unreachable. The
+// cause arrives as text.
+func IsUnreachable(err error) bool { return strings.Contains(err.Error(), `" is unreachable at `) }
 
 // unreachable returns the message for a connection error on the operating system goos.
 func unreachable(goos string, state console.LinkState, err error) string {

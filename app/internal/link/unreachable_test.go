@@ -1,6 +1,7 @@
 package link
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/certs"
 	"hearth/internal/locate"
 	"hearth/relay/console"
 )
@@ -33,8 +35,24 @@ func TestLocalNetworkAdvice(t *testing.T) {
 		if got := unreachable(test.goos, console.LinkState{}, test.err); strings.Contains(got, permission) != test.link {
 			t.Errorf("%s, %v: link says %q", test.goos, test.err, got)
 		}
+		if needsUser(test.goos, test.err) != test.link {
+			t.Errorf("%s, %v: needsUser is not %t", test.goos, test.err, test.link)
+		}
 		if got := terminal.Hint(withPairingHint(test.goos, test.err)); strings.Contains(got, permission) != test.pairing {
 			t.Errorf("%s, %v: pairing says %q", test.goos, test.err, got)
 		}
+	}
+}
+
+func TestOutage(t *testing.T) {
+	for _, err := range []error{certs.ErrWrongRelay, new(locate.CopyError)} {
+		if !needsUser("linux", err) {
+			t.Errorf("%T counts as an ordinary outage", err)
+		}
+	}
+
+	refusal := errors.New(unreachable("linux", console.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH))
+	if !IsUnreachable(refusal) || IsUnreachable(errors.New("the bucket is unreachable")) {
+		t.Error("IsUnreachable does not recognize the link's message alone")
 	}
 }
