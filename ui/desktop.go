@@ -272,7 +272,7 @@ func (v *mainWindow) updateDesktop() {
 		if v.refusals != nil {
 			alerts = alertsOf(v.status, v.refusals.All)
 		}
-		v.desktop.onLinkState(link.State(), len(link.DeviceStatus().Problems) > 0, alerts)
+		v.desktop.onLinkState(v.linkState(), len(link.DeviceStatus().Problems) > 0, alerts)
 	case v.reachable:
 		v.desktop.onOverview(v.status, v.refusals.All)
 	default:

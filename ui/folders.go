@@ -3,7 +3,6 @@ package ui
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
 	"time"
 
@@ -40,7 +39,7 @@ func (di *desktopIntegration) onFolders(source console.Folders) {
 		key := fmt.Sprint(issue.Link.Change, " ", issue.Link.Folder)
 		if !slices.Contains(state.Announced, key) {
 			state.Announced = append(state.Announced, key)
-			di.env.SaveState(func(err error) { slog.Warn("cannot save the window's state", "error", err) })
+			di.env.SaveState(shell.LogSaveError)
 			di.notify("Many files were deleted or overwritten", issue.Title+" Open Hearth to undo it.")
 		}
 	}

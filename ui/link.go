@@ -7,6 +7,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -14,11 +15,37 @@ import (
 // linkPollInterval is how often a linked window reads the link's state.
 const linkPollInterval = time.Second
 
+// maxOffline is how long a linked computer can be offline without a warning.
+const maxOffline = format.Day
+
+// linkState returns the link's state, in which a long outage counts as a fault. It saves the
+// start of an outage, so that a restart does not hide its length.
+func (v *mainWindow) linkState() console.LinkState {
+	s := v.env.Link.State()
+	since := v.env.State.OfflineSince
+	switch {
+	case s.Status == console.LinkConnected:
+		since = time.Time{}
+	case s.Status == console.LinkUnreachable && (since.IsZero() || since.After(v.env.Now())):
+		since = v.env.Now()
+	case s.Offline && v.env.Now().Sub(since) >= maxOffline:
+		s.Offline = false
+		s.Message = "Nothing has synced since " + format.DateTime(since) + ", so later changes are only on this computer. " + format.Sentence(s.Message)
+	}
+
+	if !since.Equal(v.env.State.OfflineSince) {
+		v.env.State.OfflineSince = since
+		v.env.SaveState(shell.LogSaveError)
+	}
+	return s
+}
+
 // watchLink reloads v when the link's state changes, and replaces it when this computer's
 // rights do, until ctx is done.
 func (m *modeSwitcher) watchLink(ctx context.Context, v *mainWindow, shown mode) {
 	var state console.LinkState
 	var status admin.DeviceStatus
+	var reloaded time.Time
 	for tick := time.Tick(linkPollInterval); ; {
 		select {
 		case <-ctx.Done():
@@ -27,9 +54,11 @@ func (m *modeSwitcher) watchLink(ctx context.Context, v *mainWindow, shown mode)
 		}
 
 		newState, newStatus := m.link.State(), m.link.DeviceStatus()
-		newStatus.Time = time.Time{} // every report has a new one, which Overview reads once a minute
-		if newState != state || !reflect.DeepEqual(newStatus, status) {
+		newStatus.Time = time.Time{}                                    // every report has a new one, which Overview reads once a minute
+		aged := newState.Offline && time.Since(reloaded) >= time.Minute // see maxOffline
+		if aged || newState != state || !reflect.DeepEqual(newStatus, status) {
 			state, status = newState, newStatus
+			reloaded = time.Now()
 			v.reload()
 		}
 

@@ -78,14 +78,31 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	h, l := screentest.New(t), newFakeLink()
 	h.AddKey("Phone")
 	m, reload := newModes(h, l)
-	for _, title := range []string{automationsTitle, backupsTitle, streamsTitle, refusalsTitle, devicesTitle} {
-		m.main.showTitle(title)
-		reload()
-		uitest.WantText(t, h.Frame.Content(), "needs an administrator", "“Laptop”")
+	wantKeys := func(want string) {
+		t.Helper()
+		got := ""
+		for _, s := range m.main.shortcuts() {
+			got += string(s.key)
+		}
+		if got != want {
+			t.Errorf("got the shortcuts %s, want %s", got, want)
+		}
 	}
+	wantKeys("1679RF1")
+	if n := len(m.main.sidebar.items); n != 3 {
+		t.Errorf("got %d screens, want Overview, Folders and Settings", n)
+	}
+	m.main.navigate(shell.Link{To: shell.ToDevices})
+	reload()
+	uitest.WantText(t, h.Frame.Content(), "turn on Administrator")
 
 	l.remote = h.Env.Console
 	m.followLink()
+	wantKeys("123456789FDRF1")
+	if got := m.main.currentScreen().Title(); got != settingsTitle {
+		t.Errorf("the screen changed to %s", got)
+	}
+	m.main.showTitle(devicesTitle)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Phone", "Add device…")
 	m.main.env.OnSettingsChanged(console.Values{Desktop: console.Desktop{Theme: console.Value[console.Theme]{Value: console.ThemeDark}}})
@@ -108,7 +125,43 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	l.remote = nil
 	m.followLink()
 	reload()
-	uitest.WantText(t, h.Frame.Content(), "needs an administrator")
+	wantKeys("1679RF1")
+	if got := m.main.currentScreen().Title(); got != overviewTitle {
+		t.Errorf("got %s in place of Devices, want Overview", got)
+	}
+}
+
+func TestOfflineWarnsAfterADay(t *testing.T) {
+	const quiet = "Offline. Changes sync when you are back."
+	h, l := screentest.New(t), newFakeLink()
+	m, reload := newModes(h, l)
+	m.main.env.Now = func() time.Time { return h.Now }
+	bar := m.main.statusBar.content
+	connected := l.released.Current
+	offline := console.LinkState{Status: console.LinkUnreachable, Offline: true, Message: "no answer at 192.0.2.20"}
+	show := func(s console.LinkState, after time.Duration) {
+		reload()
+		l.released.Current = s
+		h.Now = h.Now.Add(after)
+		reload()
+	}
+
+	show(offline, 0)
+	uitest.WantText(t, bar, quiet)
+	uitest.WantNoText(t, h.Frame.Content(), "192.0.2.20")
+
+	l.report.Problems = []string{"The last backup failed."}
+	show(offline, maxOffline-time.Minute)
+	uitest.WantText(t, bar, "1 issue needs attention")
+	l.report.Problems = nil
+
+	show(console.LinkState{Status: console.LinkConnecting}, 0) // as after a restart
+	show(offline, time.Minute)
+	uitest.WantText(t, bar, "Cannot reach the relay", "Nothing has synced since", "No answer at 192.0.2.20.")
+
+	show(connected, 0)
+	show(offline, maxOffline)
+	uitest.WantText(t, bar, quiet)
 }
 
 func TestLinkedStatus(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"hearth/ui/internal/shell"
 )
 
+var toConnection = shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
+
 // navigate opens the destination of a link.
 func (v *mainWindow) navigate(l shell.Link) {
 	switch l.To {
@@ -29,14 +31,14 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showScreen(v.automations)
 		v.automations.ShowRule(l.Rule)
 	case shell.ToDevices:
-		v.showTitle(devicesTitle)
+		v.showOwnerScreen(devicesTitle)
 	case shell.ToNetwork:
 		v.showNetwork()
 	case shell.ToSettings:
 		v.showScreen(v.settings)
 		v.settings.ShowTab(cmp.Or(l.Tab, settings.GeneralTab))
 	case shell.ToBackups:
-		v.showTitle(backupsTitle)
+		v.showOwnerScreen(backupsTitle)
 	case shell.ToSyncedFolders:
 		v.showTitle(foldersTitle)
 	case shell.UndoMassChange, shell.DismissMassChanges:
@@ -54,6 +56,15 @@ func (v *mainWindow) navigate(l shell.Link) {
 	}
 }
 
+// showOwnerScreen shows a screen that needs an administrator, or else how to become one.
+func (v *mainWindow) showOwnerScreen(title string) {
+	if v.env.Console == nil {
+		v.navigate(toConnection)
+		return
+	}
+	v.showTitle(title)
+}
+
 // showNetwork shows how the relay is reached.
 func (v *mainWindow) showNetwork() {
 	tab := settings.NetworkTab
@@ -67,7 +78,7 @@ func (v *mainWindow) showNetwork() {
 func (v *mainWindow) addDevice() {
 	switch {
 	case v.env.Console == nil || !v.env.Connected():
-		v.showTitle(devicesTitle) // it says why
+		v.showOwnerScreen(devicesTitle) // it says why
 	case v.addDialog == nil:
 		v.showNetwork()
 	default:

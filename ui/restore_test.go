@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -16,7 +15,6 @@ import (
 // Any linked computer finds the steps, but only while the relay is out of reach.
 func TestRelayIsLost(t *testing.T) {
 	const label = "The relay is lost…"
-	connection := shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
 	for _, isAdmin := range []bool{false, true} {
 		h, l := screentest.New(t), newFakeLink()
 		if isAdmin {
@@ -33,10 +31,10 @@ func TestRelayIsLost(t *testing.T) {
 			m.main.load(t.Context())()
 		}
 
-		for _, show := range []func(){func() { m.main.showTitle(backupsTitle) }, func() { m.main.navigate(connection) }} {
+		for _, link := range []shell.Link{{To: shell.ToBackups}, toConnection} {
 			runner.Group.Wait() // background work reads the status
 			l.released.Current.Status = console.LinkConnected
-			show()
+			m.main.navigate(link)
 			reload()
 			uitest.WantNoText(t, h.Frame.Content(), label)
 

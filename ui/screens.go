@@ -1,23 +1,16 @@
 package ui
 
 import (
-	"context"
-
-	"fyne.io/fyne/v2"
-
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/folders"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/refusals"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streams"
-	"hearth/ui/internal/style"
-	"hearth/ui/internal/widgets"
 )
 
 // Titles of the screens.
@@ -45,10 +38,6 @@ func (v *mainWindow) addScreens(o Options) {
 
 	if env.Console != nil {
 		v.addOwnerScreens(o)
-	} else {
-		for _, title := range []string{devicesTitle, automationsTitle, backupsTitle, streamsTitle, refusalsTitle} {
-			v.screens = append(v.screens, newLockedScreen(env, title))
-		}
 	}
 
 	v.overview = overview.New(env, v.streams)
@@ -81,32 +70,4 @@ func (v *mainWindow) addOwnerScreens(o Options) {
 		v.updateIssues()
 	})
 	v.screens = append(v.screens, backups.New(env, v.window), v.streams, v.refusals)
-}
-
-// lockedScreen stands in for a screen on a linked computer that is no administrator.
-type lockedScreen struct {
-	env     *shell.Env
-	title   string
-	advice  *widgets.Paragraph
-	lost    shell.RelayLostButton
-	content fyne.CanvasObject
-}
-
-func newLockedScreen(env *shell.Env, title string) *lockedScreen {
-	s := &lockedScreen{env: env, title: title, advice: widgets.NewParagraph("", style.ColorMuted), lost: shell.NewRelayLostButton(env)}
-	s.content = widgets.EmptyState("This screen needs an administrator", s.advice, s.lost.Content)
-	return s
-}
-
-func (s *lockedScreen) Title() string                        { return s.title }
-func (s *lockedScreen) Content() fyne.CanvasObject           { return s.content }
-func (s *lockedScreen) NeedsPolling() bool                   { return false }
-func (s *lockedScreen) Load(context.Context) (func(), error) { return s.RefreshTimes, nil }
-
-func (s *lockedScreen) RefreshTimes() {
-	s.lost.Update()
-	link := s.env.Link.State()
-	s.advice.Set("Open " + s.title + " on “" + format.ShortenMiddle(link.Relay, format.MaxTitleLen) + "” or on an administrator's computer. " +
-		"To use it here, turn on Administrator for “" + format.ShortenMiddle(link.Device, format.MaxTitleLen) + "” under Devices there. " +
-		"If the relay has no window, run “hearth pair --admin” on it, and pair again under Settings.")
 }

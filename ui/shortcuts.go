@@ -24,7 +24,8 @@ func (s shortcut) binding() fyne.Shortcut {
 	return &desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}
 }
 
-// numberedScreens is the order of the number keys. It is older than the sidebar's.
+// numberedScreens is the order of the number keys. It is older than the sidebar's. A missing screen
+// leaves a gap.
 var numberedScreens = []string{
 	overviewTitle, streamsTitle, refusalsTitle, devicesTitle, automationsTitle, settings.NetworkTab, foldersTitle, backupsTitle, settingsTitle,
 }
@@ -32,7 +33,7 @@ var numberedScreens = []string{
 // shortcuts returns all key bindings of the window.
 func (v *mainWindow) shortcuts() []shortcut {
 	var list []shortcut
-	for _, title := range numberedScreens {
+	for i, title := range numberedScreens {
 		show := func() { v.showTitle(title) }
 		switch {
 		case title == settings.NetworkTab:
@@ -40,12 +41,16 @@ func (v *mainWindow) shortcuts() []shortcut {
 		case v.findScreen(title) == nil:
 			continue
 		}
-		n := strconv.Itoa(len(list) + 1)
+		n := strconv.Itoa(i + 1)
 		list = append(list, shortcut{withModifier(n), "Show " + title, fyne.KeyName(n), show})
 	}
+	if v.env.Console != nil {
+		list = append(list,
+			shortcut{withModifier("F"), "Go to the filter", fyne.KeyF, v.focusFilter},
+			shortcut{withModifier("D"), "Add a device", fyne.KeyD, v.addDevice},
+		)
+	}
 	return append(list,
-		shortcut{withModifier("F"), "Go to the filter", fyne.KeyF, v.focusFilter},
-		shortcut{withModifier("D"), "Add a device", fyne.KeyD, v.addDevice},
 		shortcut{withModifier("R"), "Refresh", fyne.KeyR, v.reload},
 		shortcut{"Tab, Shift+Tab", "Go to the next or previous control", "", nil},
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},

@@ -86,7 +86,10 @@ func TestShortcutsFitSmallWindow(t *testing.T) {
 
 // The numbers are those of the released window, in every role.
 func TestNumberKeys(t *testing.T) {
-	for _, linked := range []bool{false, true} {
+	for linked, want := range map[bool]string{
+		false: "1Overview 2Streams 3Refusals 4Devices 5Automations 6Settings 7Folders 8Backups 9Settings",
+		true:  "1Overview 6Settings 7Folders 9Settings",
+	} {
 		h := screentest.New(t)
 		h.Env.Folders = &screentest.FakeFolders{}
 		if linked {
@@ -94,12 +97,15 @@ func TestNumberKeys(t *testing.T) {
 		}
 		s := openWindow(t, h, Options{})
 		var got []string
-		for _, key := range s.window.shortcuts()[:9] {
+		for _, key := range s.window.shortcuts() {
+			if key.key < "1" || key.key > "9" {
+				continue
+			}
 			key.run()
 			s.Reload()
 			got = append(got, string(key.key)+s.window.currentScreen().Title())
 		}
-		if want := "1Overview 2Streams 3Refusals 4Devices 5Automations 6Settings 7Folders 8Backups 9Settings"; strings.Join(got, " ") != want {
+		if strings.Join(got, " ") != want {
 			t.Errorf("linked %t: got %q, want %q", linked, got, want)
 		}
 	}

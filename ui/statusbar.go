@@ -10,7 +10,6 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -25,6 +24,8 @@ type statusBar struct {
 	navigate    func(shell.Link)
 	serviceHint string
 	issues      int
+
+	keysRequired bool // even of apps on this computer
 
 	dot                    *widgets.Panel
 	state, access, address *widgets.Label
@@ -111,11 +112,10 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 	if b.serviceHint != "" {
 		access += " · Running as a service"
 	}
-	url := ""
-	if len(o.URLs) > 0 {
-		url = o.URLs[0]
+	if b.keysRequired {
+		access += " · Key required"
 	}
-	b.showAddress(access, color, url)
+	b.showAddress(access, color, format.LocalURL(o.URLs))
 }
 
 // showLink displays a relay on another computer.
@@ -124,13 +124,16 @@ func (b *statusBar) showLink(s console.LinkState, list []shell.Issue) {
 
 	relay := format.ShortenMiddle(s.Relay, format.MaxTitleLen)
 	access := "Not connected to " + relay
-	toConnection := shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
 	switch s.Status {
 	case console.LinkConnected:
 		access = "Connected to " + relay
 	case console.LinkUnreachable:
-		b.setState("Cannot reach the relay", theme.ColorNameWarning, format.Sentence(s.Message))
-		b.setFix("Connection", toConnection)
+		if !s.Offline {
+			b.setState("Cannot reach the relay", theme.ColorNameWarning, format.Sentence(s.Message))
+			b.setFix("Connection", toConnection)
+		} else if len(list) == 0 {
+			b.setState("Offline. Changes sync when you are back.", style.ColorMuted, "")
+		}
 	case console.LinkRevoked:
 		b.setState("No access to the relay", theme.ColorNameError, format.Sentence(s.Message))
 		b.setFix("Connection", toConnection)

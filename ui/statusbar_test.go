@@ -42,7 +42,7 @@ func TestStatusBar(t *testing.T) {
 	many := []string{"http://192.168.1.5:2451", "http://[2001:db8::5]:2451", "http://127.0.0.1:2451"}
 	show(console.Overview{Open: true, URLs: many})
 	s.window.showOverview(console.Overview{Open: true, URLs: many})
-	uitest.WantText(t, h.content, "192.168.1.5:2451")
+	uitest.WantText(t, h.content, "Address for apps http://127.0.0.1:2451")
 	s.window.showNetwork()
 	uitest.WantText(t, s.window.content, many...)
 }

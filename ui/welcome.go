@@ -2,7 +2,6 @@ package ui
 
 import (
 	"context"
-	"log/slog"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -11,6 +10,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/backups"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -56,7 +56,7 @@ func (v *mainWindow) endWelcome() {
 	}
 	v.welcoming = false
 	v.env.State.Welcomed = true
-	v.env.SaveState(func(err error) { slog.Warn("cannot save the window's state", "error", err) })
+	v.env.SaveState(shell.LogSaveError)
 	widgets.Swap(v.content, v.frame)
 }
 

@@ -305,6 +305,7 @@ func (v *mainWindow) showOverview(o console.Overview) {
 	}
 	v.status, v.reachable = o, true
 	v.env.Started = o.Started
+	v.overview.SampleDisk(o)
 	if v.addDialog != nil {
 		v.addDialog.Update(o)
 	}
@@ -313,7 +314,7 @@ func (v *mainWindow) showOverview(o console.Overview) {
 	case v.env.Link != nil:
 		v.streams.SetURL(v.env.Link.State().URL)
 	case len(o.URLs) > 0:
-		v.streams.SetURL(o.URLs[0])
+		v.streams.SetURL(format.LocalURL(o.URLs))
 	}
 }
 
@@ -373,8 +374,9 @@ func (v *mainWindow) updateIssues() {
 
 	list := health.Issues()
 	if v.env.Link != nil {
-		v.statusBar.showLink(v.env.Link.State(), list)
+		v.statusBar.showLink(v.linkState(), list)
 	} else {
+		v.statusBar.keysRequired = v.desktop != nil && v.desktop.values.RequireKeys
 		v.statusBar.show(v.status, list)
 	}
 	if v.shows(v.overview) {

@@ -62,6 +62,13 @@ func TestTwoNewComputers(t *testing.T) {
 		t.Error("want at most 10 clicks and 4 fields")
 	}
 
+	for _, d := range []*desktop{home, guest} {
+		apptest.Eventually(t, "Hearth starts at login", func() bool {
+			_, err := os.Stat(filepath.Join(d.home, "autostart", "hearth.desktop"))
+			return err == nil
+		})
+	}
+
 	f.write(f.guest, "reply.txt", "written on the laptop")
 	f.waitUntilEqual("an edit")
 	guest.waitForText("Up to date")
@@ -75,7 +82,7 @@ func TestTwoNewComputers(t *testing.T) {
 	home.Run(0, "Declined", "recovery", "decline")
 	guest.waitForText("Running normally")
 	guest.click("Devices")
-	guest.waitForText("needs an administrator")
+	guest.waitForText("Not an administrator")
 	home.click("Overview")
 	home.waitForText("Running normally") // Hearth's own refusals raise no issue
 }

@@ -86,6 +86,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	home.stop()
 	guest.open()
 	guest.waitForTray("Folders: waiting for the relay")
+	guest.waitForText("Changes sync when you are back")
 	guest.waitForText("Waiting for the relay")
 	f.write(f.guest, "http/travel-notes.txt", "written without a connection")
 	f.write(f.guest, "dial.go", "edited on the laptop")
@@ -96,10 +97,10 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	f.waitUntilEqual("offline edits")
 	home.waitForTray("Folders: need attention")
 	guest.waitForTray("Folders: need attention")
-	home.waitForText("Both versions are in")
+	home.waitForText("Each version is in")
 
 	guest.tray.click("Open Hearth")
-	guest.click("Keep the other")
+	guest.clickLast("Keep")
 	f.want["dial.go"] = "edited on the laptop"
 	delete(f.want, "dial"+conflictMark)
 	f.waitUntilEqual("resolving the conflict")

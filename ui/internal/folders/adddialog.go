@@ -32,7 +32,9 @@ type addDialog struct {
 	request console.FolderRequest
 	listed  int64 // the bytes on the relay of the folder to join; 0 if the relay does not list it
 
-	selective            *widget.Check
+	renamed, taken string // the proposed directory with a number, and the one without; or empty
+
+	selective, login     *widget.Check
 	passphrase, repeated *widgets.Entry
 	failure              *widgets.Paragraph
 	start                *widgets.Button
@@ -45,6 +47,8 @@ func (v *Screen) newAddDialog(title string) *addDialog {
 	d.passphrase = newEntry(true, d.submit)
 	d.repeated = newEntry(true, d.submit)
 	d.selective = widgets.NewCheck("Choose which directories to download", func(bool) {})
+	d.login = widgets.NewCheck("Start Hearth when I log in", func(bool) {})
+	d.login.Checked = true
 	d.dialog = widgets.NewPagedDialog(v.window, title, 540, func() { d.job.Cancel() })
 	if !d.dialog.Open() {
 		return nil
@@ -90,6 +94,9 @@ func (v *Screen) openJoinDialog(f admin.RelayFolder, dir string) {
 	d.listed = f.Size
 	if dir == "" {
 		dir = unusedDir(f.Name)
+		if filepath.Base(dir) != f.Name {
+			d.renamed, d.taken = dir, filepath.Join(filepath.Dir(dir), f.Name)
+		}
 	}
 	d.measure(dir)
 }
@@ -151,7 +158,11 @@ func (d *addDialog) measure(dir string) {
 	d.dialog.Show(widgets.Page(widgets.NewLabel("Measuring the folder…", style.ColorMuted), widgets.ButtonRow(d.cancelButton())), nil)
 	d.job.Start(env, func(ctx context.Context) (func(), error) {
 		preview, err := env.Folders.Preview(ctx, dir)
-		return func() { d.showForm(preview) }, err
+		offersLogin := d.screen.offersLogin(ctx)
+		return func() {
+			d.login.Hidden = !offersLogin
+			d.showForm(preview)
+		}, err
 	}, func(err error) {
 		d.failure.SetOrHide(printable(format.Error(err)))
 		again := widgets.PrimaryButton("Another folder…", d.choose)
@@ -170,6 +181,10 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 	place := widgets.HBoxGrow(style.SmallGap, 0, pathLabel(shortPath(d.request.Dir), theme.ColorNameForeground), widgets.NewButton("Change…", d.choose))
 	d.form = widgets.Page(widgets.Field("Folder", place), widgets.NewParagraph(describeUpload(p, join), color), warnings)
 
+	if d.request.Dir == d.renamed {
+		reason := widgets.NewParagraph(printable(shortPath(d.taken))+" is not empty, so this name has a number.", style.ColorMuted)
+		d.form.Add(widgets.HBoxGrow(style.SmallGap, 0, reason, widgets.NewButton("Merge instead", func() { d.measure(d.taken) })))
+	}
 	if d.listed > 0 {
 		text := size(d.listed) + " on the relay, with earlier versions."
 		d.form.Add(widgets.VBox(2, widgets.NewParagraph(text, style.ColorMuted), d.selective))
@@ -193,6 +208,7 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 	useFile := widgets.NewButton("Use the recovery file…", d.chooseRecoveryFile)
 	useFile.Hidden = !join || d.screen.manager == nil
 
+	d.form.Add(d.login)
 	d.form.Add(d.failure)
 	d.form.Add(widgets.HBoxGrow(style.SmallGap, 1, useFile, widgets.ButtonRow(d.cancelButton(), d.start)))
 	d.dialog.Show(d.form, d.passphrase)
@@ -263,7 +279,7 @@ func (d *addDialog) submit() {
 	d.start.Disable()
 	d.showError(nil)
 	d.job.Start(d.screen.env, func(ctx context.Context) (func(), error) {
-		return d.dialog.Close, d.screen.env.Folders.Add(ctx, request)
+		return d.finish, d.screen.env.Folders.Add(ctx, request)
 	}, d.showError, d.start.Enable)
 }
 
@@ -281,12 +297,20 @@ func (d *addDialog) join(join joinFunc) {
 		if stopped, ok := errors.AsType[choiceError](err); ok {
 			page := &joinPage{
 				env: env, dialog: d.dialog, job: &d.job, listing: stopped.listing, join: join,
-				onBack: func() { d.showError(nil) }, onJoined: d.dialog.Close,
+				onBack: func() { d.showError(nil) }, onJoined: d.finish,
 			}
 			return page.show, nil
 		}
-		return d.dialog.Close, err
+		return d.finish, err
 	}, d.showError, func() {})
+}
+
+// finish closes the dialog after the folder was added.
+func (d *addDialog) finish() {
+	d.dialog.Close()
+	if d.login.Checked && !d.login.Hidden {
+		d.screen.startAtLogin()
+	}
 }
 
 func (d *addDialog) showError(err error) {

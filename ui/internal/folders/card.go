@@ -187,9 +187,7 @@ func (c *card) listFiles() {
 		rows = append(rows, widget.NewSeparator(), widgets.Bold(format.Plural(n, "conflict", "conflicts")),
 			widgets.NewParagraph(conflictAdvice, style.ColorMuted))
 	}
-	for _, conflict := range conflicts[:min(len(conflicts), c.limit)] {
-		rows = append(rows, c.screen.conflictRow(c.folder, conflict))
-	}
+	rows = append(rows, c.screen.conflictRows(c.folder.Dir, conflicts[:min(len(conflicts), c.limit)])...)
 
 	var failures, onlyHere, skipped []console.FileProblem
 	for _, p := range c.folder.Problems {

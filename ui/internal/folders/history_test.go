@@ -136,28 +136,3 @@ func TestLargeHistoryFitsSmallWindow(t *testing.T) {
 		t.Errorf("the page needs %v", size)
 	}
 }
-
-func TestConflictButtons(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/notes"})
-	at := time.Date(2020, 3, 14, 9, 26, 0, 0, time.Local)
-	conflict := admin.Conflict{
-		Original: console.FileVersion{Path: "a.md", Computer: "Desktop", Time: at, Size: 2000},
-		Copy:     console.FileVersion{Path: "copy.md", Computer: "Laptop", Time: at.Add(time.Hour), Size: 3000},
-	}
-	show := func(want string) {
-		t.Helper()
-		m.Detail.Conflicts = []admin.Conflict{conflict}
-		s.Reload()
-		uitest.WantText(t, s.View.content, want)
-	}
-	show("This one: 2020-03-14 09:26, Desktop, 2.0 kB The other: 2020-03-14 10:26, Laptop, 3.0 kB")
-	s.tap("Keep this one")
-	s.tap("Keep the other")
-	s.wantCalls("resolve copy.md false", "resolve copy.md true")
-
-	conflict.Original.Deleted = true
-	show("This one: deleted")
-	conflict.IsDir = true
-	show("This one: a folder")
-	uitest.WantNoText(t, s.View.content, "Keep the other")
-}

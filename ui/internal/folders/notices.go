@@ -3,16 +3,13 @@ package folders
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
-
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
-	"hearth/ui/internal/widgets"
 )
 
 // details returns what source knows about f beyond the released fields.
@@ -45,7 +42,7 @@ func MassChanges(source console.Folders, folders ...console.Folder) (list []shel
 			list = append(list, shell.Issue{
 				Severity: shell.Warning,
 				Title:    format.ShortenMiddle(printable(m.Computer), format.MaxTitleLen) + " " + what + " in " + quotedName(f) + ".",
-				Advice:   format.DateTime(m.Time) + ". The earlier versions are in History.",
+				Advice:   format.When(m.Time, time.Now()) + ". The earlier versions are in History.",
 				Button:   "Undo…", Link: shell.Link{To: shell.UndoMassChange, Folder: f.Dir, Change: m.Number},
 				OtherButton: dismiss, OtherLink: shell.Link{To: shell.DismissMassChanges, Folder: f.Dir},
 			})
@@ -63,35 +60,7 @@ func (v *Screen) Follow(l shell.Link) {
 	v.run("Cannot dismiss the notice", func(context.Context) error { return v.manager.DismissMassChanges(l.Folder) })
 }
 
-func (v *Screen) conflictRow(f console.Folder, c admin.Conflict) fyne.CanvasObject {
-	if c.Original.Path == "" {
-		return widgets.NewParagraph(printable(c.Copy.Path), theme.ColorNameForeground)
-	}
-
-	describe := func(file console.FileVersion) string {
-		return v.origin(file.Time, file.Computer) + ", " + size(file.Size)
-	}
-	original := describe(c.Original)
-	if c.IsDir {
-		original = "a folder"
-	} else if c.Original.Deleted {
-		original = "deleted"
-	}
-
-	resolve := func(keepCopy bool) {
-		v.run("Cannot resolve the conflict", func(context.Context) error { return v.manager.ResolveConflict(f.Dir, c.Copy.Path, keepCopy) })
-	}
-	keepCopy := widgets.NewButton("Keep the other", func() { resolve(true) })
-	keepCopy.Hidden = c.IsDir
-	return widgets.Notice(printable(c.Original.Path), theme.ColorNameForeground, "This one: "+original+"\nThe other: "+describe(c.Copy),
-		widgets.NewButton("Keep this one", func() { resolve(false) }), keepCopy)
-}
-
 // origin returns a text such as "Today 14:02, Laptop".
 func (v *Screen) origin(t time.Time, computer string) string {
-	when := format.DateTime(t)
-	if format.Date(t) == format.Date(v.env.Now()) {
-		when = "Today " + t.Local().Format(format.ClockLayout)
-	}
-	return when + ", " + printable(computer)
+	return strings.TrimSuffix(format.When(t, v.env.Now())+", "+printable(computer), ", ")
 }

@@ -23,7 +23,7 @@ const maxTextLen = 1000
 
 const notJoined = "Not on this computer"
 
-const conflictAdvice = "Both versions are in the folder. The one that you do not keep stays in History."
+const conflictAdvice = "Each version is in the folder. A version that you do not keep stays in History."
 
 // Issues returns the conditions that need the user. An unreachable relay is not one of them.
 func Issues(source console.Folders) []shell.Issue {
@@ -177,6 +177,9 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 	case console.FolderPaused:
 		return "Paused", style.ColorMuted
 	case console.FolderOffline:
+		if f.Message == "" { // the link is down, which the status bar explains
+			return "Waiting for the relay", style.ColorMuted
+		}
 		return "Waiting for the relay", theme.ColorNameWarning
 	default:
 		return "Not syncing", theme.ColorNameError

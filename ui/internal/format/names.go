@@ -3,6 +3,7 @@ package format
 import (
 	"strings"
 
+	"hearth/internal/locate"
 	"hearth/relay/console"
 )
 
@@ -80,4 +81,14 @@ func OriginNote(o console.Origin) string {
 	default:
 		return ""
 	}
+}
+
+// LocalURL returns the relay's loopback URL, which needs no key, or else its first. It returns "" for none.
+func LocalURL(urls []string) (local string) {
+	for _, url := range urls {
+		if local == "" || locate.IsLoopback(strings.TrimPrefix(url, "http://")) {
+			local = url
+		}
+	}
+	return local
 }

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -41,6 +42,9 @@ func Date(t time.Time) string { return t.Local().Format(time.DateOnly) }
 
 // DateTime formats t to the minute.
 func DateTime(t time.Time) string { return Date(t) + " " + t.Local().Format(ClockLayout) }
+
+// When is like DateTime, but writes the date of now as "Today".
+func When(t, now time.Time) string { return strings.Replace(DateTime(t), Date(now), "Today", 1) }
 
 // Timestamp formats t to the second, followed by its age if recent.
 func Timestamp(t, now time.Time) string {

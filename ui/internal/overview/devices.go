@@ -58,7 +58,7 @@ func (v *Screen) linkLines() []line {
 	switch s.Status {
 	case console.LinkConnected:
 	case console.LinkUnreachable:
-		own, relay, color = "Not connected", "Not reachable", theme.ColorNameWarning
+		own, relay, color = "Not connected", "Not reachable", style.ColorMuted // the status bar warns of a fault
 	case console.LinkRevoked:
 		own, relay, color = "No access", "Unknown", theme.ColorNameError
 	case console.LinkOff, console.LinkConnecting:

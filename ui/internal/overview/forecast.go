@@ -1,39 +1,62 @@
 package overview
 
 import (
+	"slices"
 	"time"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 )
 
 const (
-	// minUptime is the uptime needed for a meaningful write rate.
-	minUptime = 10 * time.Minute
+	// forecastPeriod is the time over which growth is measured. It evens out a first upload.
+	forecastPeriod = 7 * format.Day
 
 	// maxForecast exceeds the lifetime of a disk.
 	maxForecast = 10 * 365 * format.Day
 )
 
-// timeUntilFull estimates when the disk fills up at the last hour's write rate. It
-// returns "" if the free space is unknown or there were no writes.
-func timeUntilFull(free uint64, minutes []console.Minute, uptime time.Duration) string {
-	bytes := uint64(0)
-	for _, m := range minutes {
-		bytes += m.Bytes
+// SampleDisk saves the state of the relay's disk once a day, and drops the samples that
+// timeUntilFull no longer needs.
+func (v *Screen) SampleDisk(o console.Overview) {
+	now := sampleOf(o, v.env.Now())
+	samples := slices.DeleteFunc(v.env.State.Disk, func(s shell.DiskSample) bool { return s.Relay != now.Relay || s.Time.After(now.Time) })
+	for len(samples) > 1 && now.Time.Sub(samples[1].Time) >= forecastPeriod {
+		samples = samples[1:]
 	}
-	switch {
-	case free == 0 || bytes == 0:
+	v.env.State.Disk = samples
+
+	if len(samples) == 0 || now.Time.Sub(samples[len(samples)-1].Time) >= format.Day {
+		v.env.State.Disk = append(samples, now)
+		v.env.SaveState(shell.LogSaveError)
+	}
+}
+
+func sampleOf(o console.Overview, now time.Time) shell.DiskSample {
+	return shell.DiskSample{Relay: o.ID, Time: now, Used: o.DiskUsed + o.BlobBytes, Free: o.DiskFree}
+}
+
+// timeUntilFull estimates when the disk fills up at the rate since the first sample. Growth counts
+// only if it has also taken free space, which content in a bucket does not. It returns "" without
+// a week of samples, without growth, or beyond the lifetime of a disk.
+func timeUntilFull(samples []shell.DiskSample, now shell.DiskSample) string {
+	if len(samples) == 0 || now.Free == 0 {
 		return ""
-	case uptime < minUptime:
-		return "not enough data yet"
 	}
-	// Use hours, because the result can overflow a time.Duration.
-	hours := float64(free) / float64(bytes) * min(uptime, time.Hour).Hours()
-	if hours >= maxForecast.Hours() {
-		return "more than 10 years at the current rate"
+
+	first := samples[0]
+	period := now.Time.Sub(first.Time)
+	growth := min(float64(now.Used)-float64(first.Used), float64(first.Free)-float64(now.Free))
+	if period < forecastPeriod || growth <= 0 {
+		return ""
 	}
-	return "about " + approximate(time.Duration(hours*float64(time.Hour))) + " at the current rate"
+
+	left := float64(now.Free) / growth * float64(period)
+	if left >= float64(maxForecast) {
+		return ""
+	}
+	return "Time until full: about " + approximate(time.Duration(left)) + " at the recent rate."
 }
 
 // approximate formats d in the largest unit that fits at least twice.

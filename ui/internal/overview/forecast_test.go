@@ -1,32 +1,51 @@
 package overview
 
 import (
-	"math"
 	"testing"
 	"time"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest/screentest"
 )
 
 func TestTimeUntilFull(t *testing.T) {
+	start := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
+	first := []shell.DiskSample{{Time: start, Used: 10e9, Free: 77e9}}
 	for _, test := range []struct {
-		free, bytes uint64
-		since       time.Duration
-		want        string
+		days       time.Duration
+		used, free uint64
+		want       string
 	}{
-		{0, 1000, time.Hour, ""},
-		{1e12, 0, time.Hour, ""},
-		{1e12, 1e6, time.Minute, "not enough data yet"},
-		{1e9, 1e9, 24 * time.Hour, "about 60 minutes at the current rate"},
-		{1e9, 1e9, 30 * time.Minute, "about 30 minutes at the current rate"},
-		{10e9, 1e8, 24 * time.Hour, "about 4 days at the current rate"},
-		{75e9, 5e6, 24 * time.Hour, "about 20 months at the current rate"},
-		{75e9, 2e6, 24 * time.Hour, "about 4 years at the current rate"},
-		{math.MaxUint64, 1, 24 * time.Hour, "more than 10 years at the current rate"},
+		{6, 50e9, 37e9, ""},
+		{7, 17e9, 70e9, "Time until full: about 2 months at the recent rate."},
+		{7, 80e9, 7e9, "Time until full: about 16 hours at the recent rate."},
+		{7, 10e9 + 13e6, 77e9 - 13e6, ""}, // a century
+		{7, 10e9, 7e9, ""},                // another program took the space
+		{7, 80e9, 77e9, ""},               // the content is in a bucket
+		{7, 5e9, 82e9, ""},
+		{7, 17e9, 0, ""},
 	} {
-		minutes := []console.Minute{{Bytes: test.bytes / 2}, {Bytes: test.bytes - test.bytes/2}}
-		if got := timeUntilFull(test.free, minutes, test.since); got != test.want {
-			t.Errorf("%d free, %d written, after %v: %q, want %q", test.free, test.bytes, test.since, got, test.want)
+		now := shell.DiskSample{Time: start.Add(test.days * format.Day), Used: test.used, Free: test.free}
+		if got := timeUntilFull(first, now); got != test.want {
+			t.Errorf("%+v: got %q", test, got)
 		}
+	}
+}
+
+func TestDiskSamplesCoverAWeek(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	for range 60 {
+		s.Now = s.Now.Add(format.Day / 2)
+		s.View.SampleDisk(console.Overview{ID: "first"})
+	}
+	if samples := s.Env.State.Disk; len(samples) != 8 || s.Now.Sub(samples[0].Time) < forecastPeriod {
+		t.Errorf("got %v at %v", samples, s.Now)
+	}
+
+	s.View.SampleDisk(console.Overview{ID: "second"})
+	if samples := s.Env.State.Disk; len(samples) != 1 {
+		t.Errorf("another relay has the samples %v", samples)
 	}
 }

@@ -102,7 +102,7 @@ func (h Health) Issues() []shell.Issue {
 	list = append(list, h.backupIssues()...)
 	list = append(list, h.Inbox.issues()...)
 	if h.UnseenRefusals > 0 {
-		list.add(shell.Warning, format.Plural(h.UnseenRefusals, "new refusal.", "new refusals."), console.Explain(h.NewestRefusal).Title,
+		list.add(shell.Info, format.Plural(h.UnseenRefusals, "new refusal.", "new refusals."), console.Explain(h.NewestRefusal).Title,
 			"View refusals", shell.Link{To: shell.ToRefusals})
 	}
 

@@ -73,7 +73,7 @@ func TestIssues(t *testing.T) {
 				Network: console.Neighbourhood{Trouble: "multicast is blocked"},
 			},
 			[]summary{
-				{"2 new refusals.", shell.Warning, shell.ToRefusals},
+				{"2 new refusals.", shell.Info, shell.ToRefusals},
 				{"Devices may not find this relay automatically.", shell.Warning, shell.ToNetwork},
 				{"Anyone on this network can read and write.", shell.Reminder, shell.ToSettings},
 			},

@@ -39,7 +39,6 @@ type Screen struct {
 	streams *streams.Screen // supplies the stream list; nil without a console
 
 	health      Health
-	minutes     []console.Minute
 	plan        console.Backups
 	offsite     *admin.Offsite // nil for an older relay
 	mostActive  []activeStream
@@ -111,10 +110,6 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		return v.render, nil
 	}
 
-	activity, err := v.env.Console.Activity(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("cannot load the activity: %w", err)
-	}
 	plan, err := v.env.Console.Backups(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list backups: %w", err)
@@ -136,7 +131,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		showRestored()
 		showStreams()
 		v.mostActive = mostActive(v.streams.Listed())
-		v.minutes, v.plan = activity.Minutes, plan
+		v.plan = plan
 		v.offsite = offsite
 		v.loaded, v.lastReload = true, v.env.Now()
 		v.render()
@@ -229,11 +224,7 @@ func (v *Screen) showStorage() {
 	}
 	v.storage.note.Set(note)
 
-	forecast := timeUntilFull(o.DiskFree, v.minutes, v.env.Now().Sub(o.Started))
-	if forecast != "" {
-		forecast = "Time until full: " + forecast + "."
-	}
-	v.bar.forecast.SetOrHide(forecast)
+	v.bar.forecast.SetOrHide(timeUntilFull(v.env.State.Disk, sampleOf(o, v.env.Now())))
 }
 
 func (v *Screen) showProtection() {

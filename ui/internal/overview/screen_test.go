@@ -65,7 +65,7 @@ func TestActiveStreams(t *testing.T) {
 	}
 	s.Reload()
 	uitest.WantText(t, s.View.active.content, "notes 6 3 just now calendar 1 1 just now", "2 refusals in the last 24 hours")
-	uitest.WantText(t, s.View.storage.content, "Time until full: not enough data yet.")
+	uitest.WantNoText(t, s.View.storage.content, "Time until full")
 
 	for _, label := range []string{"notes", "2 refusals in the last 24 hours", "Folders", "Devices", "Last backup"} {
 		uitest.TapText(t, s.View.Content(), label)

@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
 
@@ -76,15 +77,13 @@ func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 // rebuilding an open menu closes it.
 func (t *Tray) Update(o console.Overview, fixed bool) {
 	s := trayState{status: statusOf(o), name: o.Name, onNetwork: o.Open || o.Shared, fixed: fixed, folders: t.state.folders}
-	if len(o.URLs) > 0 {
-		s.url = o.URLs[0]
-	}
+	s.url = format.LocalURL(o.URLs)
 	t.set(s)
 }
 
 // UpdateLink shows the state of the link to another computer's relay, and whether that has problems.
 func (t *Tray) UpdateLink(s console.LinkState, problems bool) {
-	status := linkStatusOf(s.Status)
+	status := linkStatusOf(s)
 	if problems && status == statusConnected {
 		status = statusError
 	}

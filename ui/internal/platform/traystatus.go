@@ -20,6 +20,7 @@ const (
 	statusShared                   // reachable with a key
 	statusConnecting
 	statusConnected
+	statusOffline
 	statusUnreachable
 	statusRevoked
 	statusError // needs attention
@@ -38,11 +39,14 @@ func statusOf(o console.Overview) trayStatus {
 	}
 }
 
-func linkStatusOf(s console.LinkStatus) trayStatus {
-	switch s {
+func linkStatusOf(s console.LinkState) trayStatus {
+	switch s.Status {
 	case console.LinkConnected:
 		return statusConnected
 	case console.LinkUnreachable:
+		if s.Offline {
+			return statusOffline
+		}
 		return statusUnreachable
 	case console.LinkRevoked:
 		return statusRevoked
@@ -84,6 +88,8 @@ func (s trayStatus) String() string {
 		return "connecting"
 	case statusConnected:
 		return "connected"
+	case statusOffline:
+		return "offline"
 	case statusUnreachable:
 		return "not reachable"
 	case statusRevoked:

@@ -15,6 +15,9 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+const administratorAdvice = "To manage devices, backups and automations here, turn on Administrator for this computer under Devices on the relay. " +
+	"If the relay has no window, run “hearth pair --admin” on it, and pair again."
+
 // connectionPage is the Connection tab of a linked computer. It sends no request to the relay.
 type connectionPage struct {
 	link admin.Link
@@ -59,7 +62,7 @@ func (v *Screen) newConnectionPage() *connectionPage {
 func (p *connectionPage) show() {
 	s, status := p.link.State(), p.link.DeviceStatus()
 	relay := "“" + format.ShortenMiddle(s.Relay, format.MaxTitleLen) + "”"
-	access := format.Sentence(format.Access(s.Access)) + " Not an administrator."
+	access := format.Sentence(format.Access(s.Access)) + " Not an administrator. " + administratorAdvice
 	if p.link.Remote() != nil {
 		access = format.Sentence(format.Access(s.Access)) + " Administrator."
 	}

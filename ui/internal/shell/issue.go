@@ -2,9 +2,12 @@ package shell
 
 import (
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -20,17 +23,23 @@ type Issue struct {
 	OtherLink   Link
 }
 
-// Row shows the issue with its buttons.
+// Row shows the issue with its icon and buttons.
 func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
-	color := theme.ColorNameForeground
-	if m.Severity != Warning {
-		color = theme.ColorNameError
+	color, icon := theme.ColorNameError, fyne.Resource(theme.NewErrorThemedResource(theme.ErrorIcon()))
+	switch m.Severity {
+	case Warning:
+		color, icon = theme.ColorNameForeground, theme.NewWarningThemedResource(theme.WarningIcon())
+	case Info:
+		color, icon = theme.ColorNameForeground, theme.NewColoredResource(theme.InfoIcon(), style.ColorMuted)
+	case Critical, Reminder:
 	}
+
 	other := widgets.NewButton(m.OtherButton, func() { follow(m.OtherLink) })
 	other.Hidden = m.OtherButton == ""
 	button := widgets.NewButton(m.Button, func() { follow(m.Link) })
 	button.Hidden = m.Button == ""
-	return widgets.Notice(m.Title, color, m.Advice, other, button)
+	left := widgets.HBox(0, widget.NewIcon(icon))
+	return container.NewBorder(nil, nil, left, nil, widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Notice(m.Title, color, m.Advice, other, button)))
 }
 
 // Severity ranks issues.
@@ -41,6 +50,7 @@ const (
 	Critical Severity = iota // needs action now
 	Warning                  // needs attention
 	Reminder                 // a risky setting that the user chose
+	Info                     // no data is at risk
 )
 
 // Link points to the place where an issue can be fixed.

@@ -23,6 +23,8 @@ type State struct {
 	RefusalsSeen  time.Time       `json:"refusals_seen,omitzero"`   // time of the newest seen refusal
 	Announced     []string        `json:"announced,omitempty"`      // mass changes that had a notification
 	Welcomed      bool            `json:"welcomed,omitempty"`       // the first start is over
+	OfflineSince  time.Time       `json:"offline_since,omitzero"`   // zero while the link is up
+	Disk          []DiskSample    `json:"disk,omitempty"`           // oldest first
 
 	// RecoveryDeclined lists the directories of the folders that the recovery file need not cover.
 	RecoveryDeclined []string `json:"recovery_declined,omitempty"`
@@ -30,6 +32,14 @@ type State struct {
 	path    string
 	latest  atomic.Pointer[[]byte] // the newest snapshot
 	writing sync.Mutex
+}
+
+// DiskSample is the state of a relay's disk at one time. Sizes are in bytes.
+type DiskSample struct {
+	Relay string    `json:"relay"` // its ID
+	Time  time.Time `json:"time"`
+	Used  uint64    `json:"used"` // by the relay
+	Free  uint64    `json:"free"`
 }
 
 // LoadState reads the state from a data folder. An unreadable file yields the defaults.
@@ -56,6 +66,9 @@ func (e *Env) SaveState(onError func(error)) {
 	write := e.State.snapshot()
 	e.RunAsync(func(context.Context) (func(), error) { return func() {}, write() }, onError)
 }
+
+// LogSaveError is the onError of [Env.SaveState] for a change that the user did not ask for.
+func LogSaveError(err error) { slog.Warn("cannot save the window's state", "error", err) }
 
 // snapshot returns a function that writes this or a later state from any goroutine.
 func (s *State) snapshot() (write func() error) {

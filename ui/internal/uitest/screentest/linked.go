@@ -49,8 +49,11 @@ func (l *Linked) SetAddresses(addresses []string) error {
 // Desktop returns Settings.
 func (l *Linked) Desktop() (console.Desktop, error) { return l.Settings, nil }
 
-// ChangeDesktop applies a change of the theme unless Err is set.
+// ChangeDesktop applies a change of the theme unless Err is set, and records one of start at login.
 func (l *Linked) ChangeDesktop(c console.DesktopChange) error {
+	if c.Login != nil {
+		return l.SetLogin(*c.Login)
+	}
 	if l.Err == nil && c.Theme != nil {
 		l.Settings.Theme.Value = *c.Theme
 	}
