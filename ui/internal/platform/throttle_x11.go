@@ -9,7 +9,7 @@ package platform
 static int hearthPending(void *display) { return XPending(display); }
 static int hearthConnection(void *display) { return ConnectionNumber((Display *)display); }
 */
-import "hearth/internal/wake"
+import "C"
 
 import (
 	"log/slog"
@@ -21,6 +21,8 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/go-gl/glfw/v3.4/glfw"
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/wake"
 )
 
 // Start enables the throttle. Call it before queuing any update, and call end after the
