@@ -127,10 +127,15 @@ func printDirectories(out io.Writer, dirs []foldersync.Directory) error {
 	fmt.Fprintln(table, "SIZE\tFILES\tSTATE\tDIRECTORY")
 	for _, d := range dirs {
 		state := "here"
-		if d.LeftOff {
+		switch {
+		case d.LeftOff && d.Absent < d.Bytes:
+			state = "left off, files remain"
+		case d.LeftOff:
 			state = "left off"
-		} else if d.Due > 0 {
+		case d.Due > 0:
 			state = "to download"
+		case d.Absent > 0:
+			state = "partly here"
 		}
 		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", formatSize(d.Bytes), d.Files, state, terminal.Printable(d.Path))
 	}

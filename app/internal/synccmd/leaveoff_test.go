@@ -29,3 +29,16 @@ SIZE   FILES  STATE        DIRECTORY
 		t.Errorf("got %q, %v", &out, err)
 	}
 }
+
+func TestDirectoryStatesNameWhatIsHere(t *testing.T) {
+	for want, d := range map[string]foldersync.Directory{
+		"partly here":            {Path: "d", Bytes: 2, Absent: 1},
+		"left off, files remain": {Path: "d", Bytes: 2, Absent: 1, LeftOff: true},
+		"left off":               {Path: "d", Bytes: 2, Absent: 2, LeftOff: true},
+	} {
+		var out strings.Builder
+		if err := printDirectories(&out, []foldersync.Directory{d}); err != nil || !strings.Contains(out.String(), "  "+want+"  ") {
+			t.Errorf("got %q, %v; want %q", &out, err, want)
+		}
+	}
+}
