@@ -40,27 +40,11 @@ func (l Listing) Shortfall(dirs []string) int64 {
 
 // ListDirectories describes a folder as of the last sync. It needs no relay, and works during a sync.
 func ListDirectories(data, dir string) (l Listing, err error) {
-	err = withSynced(data, dir, func(x *index, t *tree) error {
+	err = withTree(data, dir, func(x *index, t *tree) error {
 		l, err = listDirectories(x, t)
 		return err
 	})
 	return l, err
-}
-
-// withSynced calls do with the index and the tree of a folder, which may be syncing.
-func withSynced(data, dir string, do func(*index, *tree) error) error {
-	x, _, err := openHistory(data, dir)
-	if err != nil {
-		return err
-	}
-	defer x.Close()
-
-	t, err := openSynced(data, dir, x)
-	if err != nil {
-		return err
-	}
-	defer t.root.Close()
-	return do(x, t)
 }
 
 func listDirectories(x *index, t *tree) (Listing, error) {
@@ -127,7 +111,7 @@ func measureFile(rules *ignoreRules, head record) Directory {
 // LeftOff returns the directories of the folder that the local ignore file names. It is much
 // faster than [ListDirectories], but misses those that only a pattern such as Vid*/ matches.
 func LeftOff(data, dir string) (dirs []string, err error) {
-	err = withSynced(data, dir, func(x *index, t *tree) error {
+	err = withTree(data, dir, func(x *index, t *tree) error {
 		var rules ignoreRules
 		if _, err := rules.load(t); err != nil {
 			return err
