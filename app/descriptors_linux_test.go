@@ -5,35 +5,16 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"runtime"
 	"testing"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"hearth/app/internal/apptest"
 )
 
 // dialFrom connects to addr from the source address in a network namespace.
-func dialFrom(namespace, source, addr string) (conn net.Conn, err error) {
-	ns, err := os.Open("/run/netns/" + namespace)
-	if err != nil {
-		return nil, err
-	}
-	defer ns.Close()
-
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		runtime.LockOSThread() // the thread ends with the goroutine
-		if err = unix.Setns(int(ns.Fd()), unix.CLONE_NEWNET); err != nil {
-			return
-		}
-		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(source)}, Timeout: apptest.Timeout}
-		conn, err = dialer.Dial("tcp", addr)
-	}()
-	<-done
-	return conn, err
+func dialFrom(namespace, source, addr string) (net.Conn, error) {
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(source)}, Timeout: apptest.Timeout}
+	return apptest.InNamespace(namespace, func() (net.Conn, error) { return dialer.Dial("tcp", addr) })
 }
 
 // Under a low descriptor limit, one neighbour cannot lock out another, and all neighbours

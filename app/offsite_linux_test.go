@@ -4,47 +4,21 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
 	"filippo.io/age"
-	"golang.org/x/sys/unix"
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/bucket/buckettest"
 )
-
-// startBucketIn serves a bucket on the loopback interface of a namespace.
-func startBucketIn(t *testing.T, namespace string) (s *buckettest.Server) {
-	t.Helper()
-	ns, err := os.Open("/run/netns/" + namespace)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ns.Close()
-
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		runtime.LockOSThread() // the thread ends with the goroutine
-		if err = unix.Setns(int(ns.Fd()), unix.CLONE_NEWNET); err == nil {
-			s = buckettest.Start(t)
-		}
-	}()
-	<-done
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
 
 // An administrator's computer passes its key to the relay, which alone can reach the bucket.
 func TestAdministratorBacksUpOffsite(t *testing.T) {
 	clearAWS(t)
 	nasNet, laptopNet := apptest.NewNamespaces(t)
 	nas, laptop := apptest.NewComputer(t, headlessBinary(t), nasNet), apptest.NewComputer(t, headlessBinary(t), laptopNet)
-	s3 := startBucketIn(t, nasNet)
+	s3 := apptest.StartIn(t, nasNet, buckettest.Start)
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

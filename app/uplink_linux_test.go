@@ -1,17 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"net"
-	"os"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
-
-	"golang.org/x/sys/unix"
 
 	"hearth/app/internal/apptest"
 )
@@ -34,7 +29,7 @@ type stall struct {
 // connect makes the server reachable in a namespace, at the same address.
 func (u *uplink) connect(namespace string) {
 	u.t.Helper()
-	listener, err := inNamespace(namespace, func() (net.Listener, error) { return net.Listen("tcp", u.addr) })
+	listener, err := apptest.InNamespace(namespace, func() (net.Listener, error) { return net.Listen("tcp", u.addr) })
 	if err != nil {
 		u.t.Fatal(err)
 	}
@@ -91,36 +86,5 @@ func (u *uplink) interrupt(size int64, start, meanwhile func()) {
 }
 
 func dialIn(namespace, addr string) (net.Conn, error) {
-	return inNamespace(namespace, func() (net.Conn, error) { return net.Dial("tcp", addr) })
-}
-
-// inNamespace opens a socket in a network namespace, or in the test's if the name is empty.
-func inNamespace[T any](namespace string, open func() (T, error)) (socket T, err error) {
-	if namespace == "" {
-		return open()
-	}
-
-	target, err := os.Open("/run/netns/" + namespace)
-	if err != nil {
-		return socket, err
-	}
-	defer target.Close()
-
-	runtime.LockOSThread()
-	original, err := os.Open("/proc/thread-self/ns/net")
-	if err != nil {
-		return socket, err
-	}
-	defer original.Close()
-
-	if err := unix.Setns(int(target.Fd()), unix.CLONE_NEWNET); err != nil {
-		return socket, err
-	}
-	socket, err = open()
-	if leaveErr := unix.Setns(int(original.Fd()), unix.CLONE_NEWNET); leaveErr != nil {
-		return socket, cmp.Or(err, leaveErr)
-	}
-
-	runtime.UnlockOSThread() // after an error, the thread ends with its goroutine
-	return socket, err
+	return apptest.InNamespace(namespace, func() (net.Conn, error) { return net.Dial("tcp", addr) })
 }

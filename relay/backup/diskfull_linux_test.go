@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/mounttest"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
 )
@@ -16,18 +17,8 @@ import (
 // Running out of space keeps existing backups and leaves no partial file. Backups resume
 // once space is freed.
 func TestFullFolder(t *testing.T) {
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("mounts a tmpfs: needs root and no -short")
-	}
 	disk := t.TempDir()
-	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=4m"); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := syscall.Unmount(disk, 0); err != nil {
-			t.Error(err)
-		}
-	})
+	mounttest.Tmpfs(t, disk, "4m")
 	s := newStore(t)
 	mgr := newManager(t, s, backup.Plan{Folder: disk, Keep: 5})
 	first := backUp(t, mgr, disk)
@@ -78,12 +69,8 @@ func TestNoSpace(t *testing.T) {
 
 // A disk that fills up during the copying keeps the older backup. Backups resume once they fit.
 func TestFullFolderWithBlobs(t *testing.T) {
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("mounts a tmpfs: needs root and no -short")
-	}
 	l := newLibrary(t, backup.Plan{Keep: 1, Incremental: true})
-	l.must(syscall.Mount("tmpfs", l.folder, "tmpfs", 0, "size=1m"))
-	t.Cleanup(func() { l.must(syscall.Unmount(l.folder, 0)) })
+	mounttest.Tmpfs(t, l.folder, "1m")
 	prepareFolder(t, l.mgr)
 	old := l.put(400_000)
 	first := l.backUp()

@@ -2,39 +2,20 @@ package backup_test
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
+	"hearth/internal/mounttest"
 	"hearth/relay/backup"
 )
-
-// mountDisk mounts a file system of 4 MiB until unmount is called or the test ends.
-func mountDisk(t *testing.T, point string) (unmount func()) {
-	t.Helper()
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("mounts a tmpfs: needs root and no -short")
-	}
-	if err := syscall.Mount("tmpfs", point, "tmpfs", 0, "size=4m"); err != nil {
-		t.Fatal(err)
-	}
-
-	unmount = func() {
-		if err := syscall.Unmount(point, 0); err != nil && !errors.Is(err, syscall.EINVAL) {
-			t.Error(err)
-		}
-	}
-	t.Cleanup(unmount)
-	return unmount
-}
 
 // The empty mount point of an unplugged disk is not marked again, but a second disk is.
 func TestUnpluggedDisk(t *testing.T) {
 	for _, saved := range []bool{true, false} {
 		point := t.TempDir()
-		unplug := mountDisk(t, point)
+		unplug := mounttest.Tmpfs(t, point, "4m")
 		m := backup.Maker{Source: newStore(t), Relay: relayID, Dir: t.TempDir()}
 		plan := backup.Plan{Folder: t.TempDir(), Keep: 2}
 		if saved {
@@ -61,7 +42,7 @@ func TestUnpluggedDisk(t *testing.T) {
 			t.Errorf("got %v and the files %q", err, left)
 		}
 
-		mountDisk(t, point)
+		mounttest.Tmpfs(t, point, "4m")
 		if err := cron(); err != nil {
 			t.Errorf("second disk: %v", err)
 		}
@@ -71,7 +52,7 @@ func TestUnpluggedDisk(t *testing.T) {
 // An earlier release has recorded no mount point, so a start must.
 func TestUnpluggedAfterUpgrade(t *testing.T) {
 	plan := backup.Plan{Folder: t.TempDir(), Keep: 2}
-	unplug := mountDisk(t, plan.Folder)
+	unplug := mounttest.Tmpfs(t, plan.Folder, "4m")
 	s := newStore(t)
 	backUp(t, newManager(t, s, plan), plan.Folder)
 
@@ -84,7 +65,7 @@ func TestUnpluggedAfterUpgrade(t *testing.T) {
 // Keeping fewer backups makes room on a full disk, but never costs the last one.
 func TestKeepFewerOnFullDisk(t *testing.T) {
 	plan := backup.Plan{Folder: t.TempDir(), Keep: 3}
-	mountDisk(t, plan.Folder) // for three backups
+	mounttest.Tmpfs(t, plan.Folder, "4m") // for three backups
 	s := newStore(t)
 	mgr := newManager(t, s, plan)
 	for range 3 {

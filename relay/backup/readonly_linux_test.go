@@ -2,27 +2,17 @@ package backup_test
 
 import (
 	"errors"
-	"os"
 	"syscall"
 	"testing"
 
+	"hearth/internal/mounttest"
 	"hearth/relay/backup"
 )
 
 // A read-only folder yields an AccessError.
 func TestReadOnlyFolder(t *testing.T) {
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("mounts a tmpfs: needs root and no -short")
-	}
 	disk := t.TempDir()
-	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=4m"); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := syscall.Unmount(disk, 0); err != nil {
-			t.Error(err)
-		}
-	})
+	mounttest.Tmpfs(t, disk, "4m")
 	remount := func(flags uintptr) {
 		if err := syscall.Mount("tmpfs", disk, "tmpfs", syscall.MS_REMOUNT|flags, ""); err != nil {
 			t.Fatal(err)

@@ -48,8 +48,7 @@ func FuzzHandler(f *testing.F) {
 		req.Header.Set("Content-Type", mediaType)
 		w := httptest.NewRecorder()
 		r.handler.ServeHTTP(w, req)
-		a := response{w.Code, w.Header(), w.Body.Bytes()}
-		a.check(t, method)
+		a := readResponse(t, method, w.Result())
 		if a.status == http.StatusInternalServerError {
 			t.Errorf("got %+v, want no internal error", a.problem(t))
 		}

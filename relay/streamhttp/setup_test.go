@@ -14,7 +14,6 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -25,6 +24,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/relaytest"
 	"hearth/relay/notify"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -301,54 +301,17 @@ type response struct {
 // do sends a request and checks the invariants of the response.
 func (r *relay) do(t testing.TB, method, target string, header http.Header, body io.Reader) response {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, r.url+target, body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, values := range header {
-		req.Header[name] = values
-		if name == "Host" {
-			req.Host = values[0]
-		}
-	}
-	resp, err := r.client.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return readResponse(t, method, resp)
+	return readResponse(t, method, relaytest.Send(t, r.client, method, r.url+target, header, body))
 }
 
+// readResponse reads a response and checks its invariants.
 func readResponse(t testing.TB, method string, resp *http.Response) response {
 	t.Helper()
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a := response{resp.StatusCode, resp.Header, body}
-	a.check(t, method)
-	return a
-}
-
-// check checks the headers and framing required of every response.
-func (a response) check(t testing.TB, method string) {
-	t.Helper()
-	for name, want := range map[string]string{
-		"Cache-Control":                "no-store",
-		"X-Content-Type-Options":       "nosniff",
-		"Cross-Origin-Resource-Policy": "same-origin",
-	} {
-		if got := a.header.Get(name); got != want {
-			t.Errorf("%s: %q, want %q", name, got, want)
-		}
-	}
-	size, err := strconv.Atoi(a.header.Get("Content-Length"))
-	if err != nil || method != http.MethodHead && size != len(a.body) || method == http.MethodHead && len(a.body) > 0 {
-		t.Errorf("%d bytes of body with Content-Length %q", len(a.body), a.header.Get("Content-Length"))
-	}
+	a := response{resp.StatusCode, resp.Header, relaytest.ReadBody(t, method, resp)}
 	if a.status >= 300 && method != http.MethodHead {
 		a.problem(t)
 	}
+	return a
 }
 
 // problem decodes a refusal and checks that its code matches the status.

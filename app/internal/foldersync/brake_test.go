@@ -143,7 +143,7 @@ func (c *computer) stallAfter(requests int64) *stall {
 	s.passing.Store(requests)
 	c.t.Cleanup(s.resume)
 
-	c.hook.Store(new(func(_ http.ResponseWriter, req *http.Request) bool {
+	c.intercept(func(_ http.ResponseWriter, req *http.Request) bool {
 		var first, last int64
 		fmt.Sscanf(req.Header.Get("Range"), "bytes=%d-%d", &first, &last)
 		if max(req.ContentLength, last-first) < minChunk2 || s.passing.Add(-1) >= 0 {
@@ -161,7 +161,7 @@ func (c *computer) stallAfter(requests int64) *stall {
 			s.canceled.Add(1)
 			return true
 		}
-	}))
+	})
 	return s
 }
 

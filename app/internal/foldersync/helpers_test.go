@@ -194,8 +194,13 @@ type computer struct {
 
 	downloaded atomic.Int64 // bytes
 
-	hook  atomic.Pointer[func(http.ResponseWriter, *http.Request) bool] // reports whether it has answered
+	hook  atomic.Pointer[func(http.ResponseWriter, *http.Request) bool] // see intercept
 	brake *brake                                                        // if set, all content moves in transfers
+}
+
+// intercept shows serve each request of c first. The relay gets those that serve declines.
+func (c *computer) intercept(serve func(http.ResponseWriter, *http.Request) bool) {
+	c.hook.Store(&serve)
 }
 
 type countingWriter struct {

@@ -3,9 +3,6 @@ package foldersync
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,25 +12,6 @@ import (
 
 	"hearth/relay/client"
 )
-
-// intercept puts a proxy between c and the relay. It passes on the requests that serve declines.
-func (c *computer) intercept(serve func(http.ResponseWriter, *http.Request) bool) {
-	relay, err := c.o.Relay()
-	check(c.t, err)
-	target, err := url.Parse(relay.URL)
-	check(c.t, err)
-
-	proxy := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if !serve(w, req) {
-			proxy.ServeHTTP(w, req)
-		}
-	}))
-	c.t.Cleanup(server.Close)
-
-	c.o.Relay = func() (client.Relay, error) { return client.Relay{URL: server.URL}, nil }
-	c.options.Relay = c.o.Relay
-}
 
 // withoutChecks acts like a relay from before the route for checks.
 func withoutChecks(w http.ResponseWriter, req *http.Request) bool {

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/mounttest"
 )
 
 // dropCapabilities makes permissions apply to the test's goroutine, even under root.
@@ -48,10 +50,7 @@ func TestReplacedByUnsyncableIsNotDeleted(t *testing.T) {
 
 func TestFullDiskAndUnmount(t *testing.T) {
 	dir := t.TempDir()
-	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k") != nil {
-		t.Skip("needs root")
-	}
-	defer unix.Unmount(dir, unix.MNT_DETACH)
+	mounttest.Tmpfs(t, dir, "64k")
 	_, a, b := pair(t, files{"f": "0"})
 	b.o.Dir = dir
 	b.reopen()
@@ -73,10 +72,7 @@ func TestFullDiskAndUnmount(t *testing.T) {
 
 func TestMountWithinFolderDeletesNothing(t *testing.T) {
 	_, a, b := pair(t, files{"disk/hidden": "0"})
-	if testing.Short() || unix.Mount("tmpfs", a.path("disk"), "tmpfs", 0, "size=64k") != nil {
-		t.Skip("needs root")
-	}
-	defer unix.Unmount(a.path("disk"), unix.MNT_DETACH)
+	mounttest.Tmpfs(t, a.path("disk"), "64k")
 	a.apply(files{"disk/mounted": "1", "other": "1"})
 	b.apply(files{"disk/new": "2"})
 	syncAll(b)

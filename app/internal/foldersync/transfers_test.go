@@ -222,14 +222,14 @@ func TestTransferOutlastsAnOutage(t *testing.T) {
 	for _, c := range []*computer{a, b} {
 		c.narrow()
 		var failures, holds atomic.Int64
-		c.hook.Store(new(func(w http.ResponseWriter, req *http.Request) bool {
+		c.intercept(func(w http.ResponseWriter, req *http.Request) bool {
 			fails := (req.ContentLength > minChunk2 || req.Header.Get("Range") != "") && failures.Add(1) == 2
 			if fails {
 				io.Copy(io.Discard, req.Body)
 				w.WriteHeader(http.StatusGatewayTimeout)
 			}
 			return fails
-		}))
+		})
 		c.transfers.patience = outagePatience
 		c.transfers.hold = func(context.Context) { holds.Add(1) }
 

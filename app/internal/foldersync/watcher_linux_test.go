@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/mounttest"
 )
 
 // watchLocal returns a watcher of dir, and a function that runs its check after some minutes.
@@ -149,10 +150,7 @@ func TestScanAfterWatchFails(t *testing.T) {
 
 func TestScanAfterRemount(t *testing.T) {
 	dir := t.TempDir()
-	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k") != nil {
-		t.Skip("needs root")
-	}
-	defer unix.Unmount(dir, unix.MNT_DETACH)
+	mounttest.Tmpfs(t, dir, "64k")
 	w, checkAfter := watchLocal(t, dir)
 
 	check(t, unix.Unmount(dir, 0))

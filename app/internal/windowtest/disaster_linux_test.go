@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/bucket"
+	"hearth/internal/bucket/buckettest"
 )
 
 // household holds the bucket and the recovery file, which survive the computers, and the expected files.
@@ -119,7 +120,7 @@ func TestRecoverFromDisaster(t *testing.T) {
 	homeNet, guestNet := apptest.NewNamespaces(t)
 	d := newDesktop(t, homeNet)
 	h := household{
-		t: t, bucket: startBucket(t, homeNet).Config("my relay"),
+		t: t, bucket: apptest.StartIn(t, homeNet, buckettest.Start).Config("my relay"),
 		recoveryFile: filepath.Join(d.home, "recovery.txt"), files: make(map[string]map[string]string),
 	}
 	h.setUpAndDestroy(apptest.NewComputer(t, guiBinary(t), homeNet), apptest.NewComputer(t, guiBinary(t), guestNet))

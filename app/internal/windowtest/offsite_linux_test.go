@@ -3,11 +3,8 @@ package windowtest
 import (
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
-
-	"golang.org/x/sys/unix"
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/bucket/buckettest"
@@ -33,36 +30,12 @@ func (d *desktop) scroll(wheel string) {
 	d.screen.run(d.t, "xdotool", "mousemove", "400", "300", "click", "--repeat", "30", "--delay", "10", wheel)
 }
 
-// startBucket serves a bucket on the loopback interface of a network namespace.
-func startBucket(t *testing.T, namespace string) (server *buckettest.Server) {
-	t.Helper()
-	ns, err := os.Open("/run/netns/" + namespace)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ns.Close()
-
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		runtime.LockOSThread() // the thread ends with the goroutine
-		if err = unix.Setns(int(ns.Fd()), unix.CLONE_NEWNET); err == nil {
-			server = buckettest.Start(t)
-		}
-	}()
-	<-done
-	if err != nil {
-		t.Fatal(err)
-	}
-	return server
-}
-
 // The window sets up off-site backups, which must stay encrypted.
 func TestOffsiteBackup(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
-	b := startBucket(t, network).Config("my relay")
+	b := apptest.StartIn(t, network, buckettest.Start).Config("my relay")
 
 	d.Run(0, "", "publish", "diary", `{"type":"precious"}`)
 	d.press("ctrl+8")

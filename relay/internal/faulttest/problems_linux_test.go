@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"hearth/internal/mounttest"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
@@ -46,16 +47,8 @@ func wantProblem(t *testing.T, dir, title string) {
 }
 
 func TestLowDiskReachesChannel(t *testing.T) {
-	relaytest.SkipIfShort(t)
 	disk := t.TempDir()
-	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=200m"); err != nil {
-		t.Skipf("cannot mount a tmpfs: %v", err)
-	}
-	t.Cleanup(func() {
-		if err := syscall.Unmount(disk, syscall.MNT_DETACH); err != nil {
-			t.Error(err)
-		}
-	})
+	mounttest.Tmpfs(t, disk, "200m")
 	wantProblem(t, filepath.Join(disk, "data"), "low disk space")
 }
 

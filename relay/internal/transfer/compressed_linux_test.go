@@ -1,11 +1,11 @@
 package transfer_test
 
 import (
-	"fmt"
 	"os"
-	"syscall"
+	"strconv"
 	"testing"
 
+	"hearth/internal/mounttest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/internal/datadir"
@@ -41,15 +41,11 @@ func TestProgressOfCompressedRestore(t *testing.T) {
 
 // An import needs room for the entries, however small their file is.
 func TestImportOfCompressedBackupNeedsRoom(t *testing.T) {
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("mounts a tmpfs: needs root and no -short")
-	}
 	to := newBlobRelay(t)
 	file, err := os.ReadFile(backUpZeros(t, 12))
 	to.must(err)
 
-	to.must(syscall.Mount("tmpfs", to.dir, "tmpfs", 0, fmt.Sprint("size=", datadir.LowSpace+6<<20)))
-	t.Cleanup(func() { to.must(syscall.Unmount(to.dir, 0)) })
+	mounttest.Tmpfs(t, to.dir, strconv.Itoa(datadir.LowSpace+6<<20))
 	if err := to.load(file); !relaytest.IsError[*store.FullError](err) {
 		t.Errorf("got %v, want a *store.FullError", err)
 	}

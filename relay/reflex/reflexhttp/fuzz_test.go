@@ -64,8 +64,7 @@ func FuzzHandler(f *testing.F) {
 		req.Header.Set("Authorization", "Bearer "+r.OwnerToken())
 		w := httptest.NewRecorder()
 		r.ServeHTTP(w, req)
-		a := response{w.Code, w.Header(), w.Body.Bytes()}
-		a.check(t, method)
+		a := readResponse(t, method, w.Result())
 		if a.status == http.StatusInternalServerError {
 			t.Errorf("got %s, want no internal error", a.body)
 		}

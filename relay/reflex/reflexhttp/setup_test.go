@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -20,6 +19,7 @@ import (
 
 	"hearth/internal/testhook"
 	"hearth/relay"
+	"hearth/relay/internal/relaytest"
 )
 
 func init() { testhook.NoVerify = "true" }
@@ -171,61 +171,24 @@ type response struct {
 // do sends a request and checks the invariants of the response.
 func (h *testRelay) do(t testing.TB, method, target string, header http.Header, body io.Reader) response {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+h.address+target, body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, values := range header {
-		req.Header[name] = values
-		if name == "Host" {
-			req.Host = values[0]
-		}
-	}
-	resp, err := h.client.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return readResponse(t, method, resp)
+	return readResponse(t, method, relaytest.Send(t, h.client, method, "http://"+h.address+target, header, body))
 }
 
+// readResponse reads a response and checks its invariants.
 func readResponse(t testing.TB, method string, resp *http.Response) response {
 	t.Helper()
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a := response{resp.StatusCode, resp.Header, body}
-	a.check(t, method)
-	return a
-}
-
-// check checks the headers and framing required of every response.
-func (a response) check(t testing.TB, method string) {
-	t.Helper()
+	a := response{resp.StatusCode, resp.Header, relaytest.ReadBody(t, method, resp)}
 	if a.status == http.StatusNoContent {
-		if a.header.Get("Cache-Control") != "no-store" || len(a.body) > 0 {
-			t.Errorf("got 204 with %v and %q, want no-store and no body", a.header, a.body)
-		}
-		return
+		return a
 	}
-	for name, want := range map[string]string{
-		"Cache-Control":                "no-store",
-		"Content-Type":                 "application/json",
-		"X-Content-Type-Options":       "nosniff",
-		"Cross-Origin-Resource-Policy": "same-origin",
-	} {
-		if got := a.header.Get(name); got != want {
-			t.Errorf("%s: %q, want %q", name, got, want)
-		}
-	}
-	size, err := strconv.Atoi(a.header.Get("Content-Length"))
-	if err != nil || method != http.MethodHead && size != len(a.body) || method == http.MethodHead && len(a.body) > 0 {
-		t.Errorf("%d bytes of body with Content-Length %q", len(a.body), a.header.Get("Content-Length"))
+
+	if got := a.header.Get("Content-Type"); got != "application/json" {
+		t.Errorf("Content-Type: %q, want JSON", got)
 	}
 	if method != http.MethodHead && !json.Valid(a.body) {
 		t.Errorf("invalid JSON: %.200q", a.body)
 	}
+	return a
 }
 
 // rejection decodes a refusal and checks that its type matches the status.

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"hearth/internal/mounttest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -20,7 +21,7 @@ import (
 // still work, and all writes resume without a restart once space is freed.
 func TestDiskFull(t *testing.T) {
 	t.Parallel()
-	disk := mountTmpfs(t, "size=48m")
+	disk := mountTmpfs(t, "48m")
 	path, ballast := filepath.Join(disk, "hearth.db"), filepath.Join(disk, "ballast")
 	s := open(t, path, sqlite.Options{})
 	t.Cleanup(func() { closeStore(t, s) }) // before the unmount
@@ -115,7 +116,7 @@ func TestDiskFull(t *testing.T) {
 // be retried.
 func TestPublishOnFullDisk(t *testing.T) {
 	t.Parallel()
-	disk := mountTmpfs(t, "size=48m")
+	disk := mountTmpfs(t, "48m")
 	path, ballast := filepath.Join(disk, "hearth.db"), filepath.Join(disk, "ballast")
 	s := open(t, path, sqlite.Options{})
 	t.Cleanup(func() { closeStore(t, s) }) // before the unmount
@@ -160,7 +161,7 @@ func TestPublishOnFullDisk(t *testing.T) {
 // Close succeeds on a full disk and keeps the WAL. A later Close checkpoints it.
 func TestStopOnFullDisk(t *testing.T) {
 	t.Parallel()
-	disk := mountTmpfs(t, "size=16m")
+	disk := mountTmpfs(t, "16m")
 	path, ballast := filepath.Join(disk, "hearth.db"), filepath.Join(disk, "ballast")
 	s := open(t, path, sqlite.Options{})
 	t.Cleanup(func() { closeStore(t, s) }) // before the unmount
@@ -183,7 +184,7 @@ func TestStopOnFullDisk(t *testing.T) {
 // On a read-only disk, Open returns an AccessError and OpenReader works.
 func TestReadOnlyDisk(t *testing.T) {
 	t.Parallel()
-	disk := mountTmpfs(t, "")
+	disk := mountTmpfs(t, "48m")
 	path := filepath.Join(disk, "hearth.db")
 	s := open(t, path, sqlite.Options{})
 	write(t, s, "notes", "a", "b")
@@ -208,20 +209,10 @@ func TestReadOnlyDisk(t *testing.T) {
 }
 
 // mountTmpfs mounts a tmpfs until the test ends.
-func mountTmpfs(t *testing.T, options string) string {
+func mountTmpfs(t *testing.T, size string) string {
 	t.Helper()
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("mounting a tmpfs needs root and is skipped with -short")
-	}
 	disk := t.TempDir()
-	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, options); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := syscall.Unmount(disk, 0); err != nil {
-			t.Error(err)
-		}
-	})
+	mounttest.Tmpfs(t, disk, size)
 	return disk
 }
 

@@ -1,0 +1,2 @@
+// Package mounttest mounts small disks for tests on Linux.
+package mounttest
