@@ -222,6 +222,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	}
 	r.console = r.newConsole()
 	r.SetAdminConsole(r.Console())
+	r.automation.engine.Resume(ctx) // before anything publishes
 	r.startVerification()
 	r.background.Go(func() { r.observer.Run(r.ctx) })
 	r.background.Go(func() { r.keys.Run(r.ctx, o.Logger) })
@@ -242,6 +243,9 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 func (r *Relay) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if !isAdmin(req) { // or showing a backup's progress would slow it
 		r.activity.note()
+	}
+	if hooks.Matches(req) || isReflex(req) || isMCP(req) { // a job may report right after a sleep
+		r.automation.engine.Resume(req.Context())
 	}
 	r.handler.ServeHTTP(w, req)
 }

@@ -39,6 +39,10 @@ type RuleReset struct {
 type RuleDue struct {
 	Rule string    `json:"rule"` // the rule with the earliest deadline
 	At   time.Time `json:"at"`   // the deadline
+
+	// The relay was off or asleep. Absences with from_save get a grace period if their
+	// deadline has passed or is near.
+	Resumed bool `json:"resumed,omitempty"`
 }
 
 // RuleInstalled records that a rule was created or updated.

@@ -36,6 +36,9 @@
 // set back, stream time leads it and keeps advancing; see package clock. The evaluator then
 // appends one rule_due, so that the store knows the lead.
 //
+// After a start or a sleep, [Engine.Resume] appends a rule_due that postpones the deadlines of
+// jobs, so their grace period is in the log too.
+//
 // At most 128 due scopes of a rule fire per envelope, because an envelope's results
 // commit atomically. The rest fire at the next envelopes, or at further rule_due events.
 //

@@ -56,6 +56,9 @@ type Engine struct {
 	wakeup    chan struct{} // wakes Run
 	ticker    *ticker
 
+	resumeMu  sync.Mutex // held while Resume writes
+	lastAwake time.Time  // wall clock at the last call of Resume
+
 	mu         sync.Mutex
 	changeSeq  uint64            // counts rule changes
 	dirty      map[string]uint64 // spaces to reload, with their latest changeSeq

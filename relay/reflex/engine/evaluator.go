@@ -106,6 +106,7 @@ func (v *evaluator) sleep(ctx context.Context, woken <-chan struct{}, wait time.
 
 // work evaluates all pending events and due deadlines, and returns the next deadline.
 func (v *evaluator) work(ctx context.Context) (next int64, err error) {
+	v.engine.Resume(ctx)
 	if err := v.engine.acquire(ctx); err != nil {
 		return never, err
 	}

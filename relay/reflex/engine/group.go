@@ -53,7 +53,7 @@ func newGroup(members []*activeRule) *group {
 // error.
 func (g *group) forEach(e *envelope, fn func(*activeRule) error) error {
 	for _, m := range g.timed {
-		if m.state.earliest <= e.TS || m.matchesType(e.Type) {
+		if m.state.earliest <= e.TS || e.Type == ruleDue || m.matchesType(e.Type) {
 			if err := fn(m); err != nil {
 				return err
 			}

@@ -18,7 +18,7 @@ type simulation struct {
 // step evaluates the next envelope. Like an evaluator, it skips irrelevant ones.
 func (sim *simulation) step(e *envelope) (rules.Outcome, error) {
 	sim.memory.beginEnvelope()
-	if !sim.matchesType(e.Type) && !sim.memory.hasDue(e.TS) {
+	if !sim.matchesType(e.Type) && e.Type != ruleDue && !sim.memory.hasDue(e.TS) {
 		return rules.Outcome{Stage: rules.Filtered}, nil
 	}
 	return sim.evaluate(e)

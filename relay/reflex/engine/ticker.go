@@ -56,6 +56,7 @@ func (t *ticker) run(ctx context.Context) {
 // work publishes all due ticks and returns how long to sleep. It fails if the schedules
 // cannot be loaded or the store is closed.
 func (t *ticker) work(ctx context.Context) (wait time.Duration, err error) {
+	t.engine.Resume(ctx)
 	if !t.loaded {
 		if err := t.load(ctx); err != nil {
 			return 0, err

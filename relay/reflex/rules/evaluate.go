@@ -80,6 +80,9 @@ func (r *Rule) Evaluate(p *Progress, m Memory, e *Envelope, maxDepth int) (Outco
 	v := evaluation{rule: r, progress: p, memory: m, envelope: e, maxDepth: maxDepth}
 	p.Cursor = e.Seq
 	e.searched, e.cost, e.diagnostics = 0, 0, Diagnostics{}
+	if err := v.grantGrace(); err != nil {
+		return Outcome{}, err
+	}
 	if err := v.fireDue(); err != nil {
 		return Outcome{}, err
 	}
@@ -207,6 +210,7 @@ func (v *evaluation) advance(s *State) (members []Member, complete bool, err err
 		complete = len(s.Members) == len(p.Steps)
 	case Absence:
 		s.Members, s.Deadline, s.Chain = []Member{current}, e.TS+int64(p.Within), e.Chain
+		s.Graces = 0
 	default:
 		return []Member{current}, true, nil
 	}

@@ -19,6 +19,7 @@ type State struct {
 	Members  []Member   `json:"members,omitempty"`  // the partial match
 	Deadline int64      `json:"deadline,omitempty"` // when an absence fires, in Unix microseconds; 0 if none
 	Chain    string     `json:"chain,omitempty"`    // correlation ID of the event that set Deadline
+	Graces   int        `json:"graces,omitempty"`   // grace periods since that event
 	Seen     []Sighting `json:"seen,omitempty"`     // dedupe keys, oldest first
 	Fired    []int64    `json:"fired,omitempty"`    // firing times in the throttle window, oldest first
 
