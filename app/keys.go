@@ -23,6 +23,7 @@ type keysCommand struct {
 	List   keysListCommand   `cmd:"" default:"withargs" help:"List access keys (default)."`
 	Add    keysAddCommand    `cmd:"" help:"Create an access key and print it once."`
 	Admin  keysAdminCommand  `cmd:"" help:"Let a linked computer manage the relay, or stop that with --off."`
+	Alert  keysAlertCommand  `cmd:"" help:"Alert when a computer has not synced for 14 days, or stop that with --off."`
 	Revoke keysRevokeCommand `cmd:"" help:"Revoke an access key and disconnect its device."`
 }
 
@@ -35,6 +36,7 @@ Examples:
   hearth keys add laptop
   hearth keys add dashboard --space home --access read --expires 30d
   hearth keys admin laptop
+  hearth keys alert laptop --off
   hearth keys revoke laptop`
 }
 
@@ -99,6 +101,8 @@ func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
+var syncNotes = map[string]string{console.SyncAlertRaised: ", not syncing", console.SyncAlertOff: ", alert off"}
+
 func keyStatus(k console.Key) string {
 	switch {
 	case !k.Revoked.IsZero():
@@ -106,9 +110,9 @@ func keyStatus(k console.Key) string {
 	case !k.Active(time.Now()):
 		return "expired " + terminal.FormatTime(k.Expires)
 	case !k.Expires.IsZero():
-		return "expires " + terminal.FormatTime(k.Expires)
+		return "expires " + terminal.FormatTime(k.Expires) + syncNotes[k.SyncAlert]
 	}
-	return "active"
+	return "active" + syncNotes[k.SyncAlert]
 }
 
 type keysAdminCommand struct {
@@ -128,6 +132,26 @@ func (c keysAdminCommand) Run(ctx context.Context, out io.Writer) error {
 		role = "not " + role
 	}
 	_, err = fmt.Fprintf(out, "%s (ID %s) is %s.\n", terminal.Printable(key.Name), key.ID, role)
+	return err
+}
+
+type keysAlertCommand struct {
+	config.FolderFlag
+	Key string `arg:"" name:"id-or-label" help:"ID or label of the computer's key."`
+	Off bool   `help:"Turn the alert off, as for a computer that is rarely used."`
+}
+
+// Run sets whether a device raises an alert when it stops syncing.
+func (c keysAlertCommand) Run(ctx context.Context, out io.Writer) error {
+	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Owner, id string) error { return o.SetSyncAlert(ctx, id, !c.Off) })
+	if err != nil {
+		return err
+	}
+	alert := "an alert"
+	if c.Off {
+		alert = "no alert"
+	}
+	_, err = fmt.Fprintf(out, "%s (ID %s) raises %s if it stops syncing folders.\n", terminal.Printable(key.Name), key.ID, alert)
 	return err
 }
 

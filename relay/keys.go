@@ -57,6 +57,11 @@ func (r *Relay) onKeyChange(change keyring.Change, key console.Key) {
 	r.hub.Nudge()
 }
 
+func (r *Relay) onSilentDevice(key console.Key) {
+	r.options.Logger.Warn("device has stopped syncing", "id", key.ID, "name", key.Name)
+	r.systemEvents.ReportKey(key.Space, reflex.DeviceSilent{Key: key.ID, Name: key.Name})
+}
+
 // Keys lists the access keys, like [console.Devices].
 func (r *ReadOnlyRelay) Keys(ctx context.Context) ([]console.Key, error) {
 	stored, err := r.reader.AccessKeys(ctx)

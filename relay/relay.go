@@ -107,6 +107,7 @@ type Relay struct {
 	console        *consoleservice.Service
 	activity       activity
 	clockMonitor   consoleservice.ClockMonitor
+	syncMonitor    *consoleservice.SyncMonitor
 	systemEvents   *systemevents.Publisher
 	automation     automation
 	streams        *streamhttp.Handler
@@ -211,6 +212,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.clockMonitor.Logger = o.Logger
 	r.clockMonitor.Now() // the first reading
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
+	r.syncMonitor = consoleservice.NewSyncMonitor(r.keys, r.store)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
 	r.backups, r.offsite = newBackupManagers(dir, r.store.Reader, r.blobs, r.ID(), o, r.hub.Nudge, r.activity.idle)
@@ -230,6 +232,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.background.Go(func() { r.backups.Run(r.ctx) })
 	r.background.Go(func() { r.offsite.Run(r.ctx) })
 	r.background.Go(func() { r.console.WatchBackups(r.ctx, o.Logger, r.hub.Nudge) })
+	r.background.Go(func() { r.syncMonitor.Run(r.ctx, o.Logger, r.onSilentDevice, r.hub.Nudge) })
 	r.background.Go(r.watchBucket)
 	r.background.Go(func() { r.clockMonitor.Run(r.ctx) })
 	r.background.Go(func() { r.systemEvents.Run(r.store) })

@@ -50,6 +50,10 @@ type Editor interface {
 	console.Hooks
 	Administrators
 
+	// SetSyncAlert sets whether the device with the given key ID raises an alert when it stops
+	// syncing, or returns console.ErrNotFound. A change restarts the count of days.
+	SetSyncAlert(ctx context.Context, id string, on bool) error
+
 	// ChannelRules lists the unarchived rules that send alerts to a channel.
 	ChannelRules(ctx context.Context, channel string) ([]console.RuleRef, error)
 

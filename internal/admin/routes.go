@@ -81,6 +81,21 @@ func (c Client) SetAdmin(ctx context.Context, id string, admin bool) error {
 	return setAdmin.do(ctx, c, adminChange{ID: id, Admin: admin})
 }
 
+type syncAlertChange struct {
+	ID string `json:"id"`
+	On bool   `json:"on"`
+}
+
+var setSyncAlert = declareCommand(
+	Route{Pattern: "POST /keys/sync-alert", MaxBody: maxSmallRequest, NotFound: keyNotFound},
+	func(o Owner, ctx context.Context, a syncAlertChange) error { return o.SetSyncAlert(ctx, a.ID, a.On) },
+)
+
+// SetSyncAlert implements [Owner].
+func (c Client) SetSyncAlert(ctx context.Context, id string, on bool) error {
+	return setSyncAlert.do(ctx, c, syncAlertChange{ID: id, On: on})
+}
+
 // Pairing.
 
 type pairingID struct {

@@ -60,7 +60,20 @@ type Key struct {
 	LastSeen time.Time `json:"last_seen,omitzero"` // zero if the key was never used
 	Waiting  int       `json:"waiting"`            // open long polls, sockets and MCP sessions
 	Traffic  uint64    `json:"traffic"`            // bytes written and read since the key was created
+
+	Synced    time.Time `json:"synced,omitzero"`      // the last sync of a folder; zero if unknown
+	SyncAlert string    `json:"sync_alert,omitempty"` // a SyncAlert constant; empty if the device never synced
 }
+
+// SilentDays is how long a device may sync no folder before it raises an alert.
+const SilentDays = 14
+
+// Values of [Key.SyncAlert].
+const (
+	SyncAlertOn     = "on"
+	SyncAlertOff    = "off"
+	SyncAlertRaised = "raised" // the device has not synced for SilentDays
+)
 
 // Active reports whether the key is neither revoked nor expired at now.
 func (k Key) Active(now time.Time) bool {

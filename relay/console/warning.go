@@ -18,6 +18,7 @@ const (
 	WarningBlobsOffline      = "blobs_offline"      // the blob store is missing as a whole
 	WarningClock             = "clock"              // streams hold events dated in the future
 	WarningDatabaseLost      = "database_lost"      // an empty database has replaced a missing one
+	WarningDeviceSilent      = "device_silent"      // a device has stopped syncing folders
 	WarningForwarded         = "forwarded"          // a forwarder makes network clients look local
 	WarningOffsiteFailed     = "offsite_failed"     // the last off-site backup failed or is incomplete
 	WarningOtherBackups      = "other_backups"      // some backups hold data that the relay lacks

@@ -145,6 +145,12 @@ type KeyRevoked struct {
 	Name string `json:"name"` // the device's display name
 }
 
+// DeviceSilent reports that a device has not synced a folder for 14 days.
+type DeviceSilent struct {
+	Key  string `json:"key"`  // the key ID
+	Name string `json:"name"` // the device's display name
+}
+
 // Noticed is a notification to the owner from a rule's notify action. It cannot be
 // disabled.
 type Noticed struct {
@@ -172,6 +178,7 @@ func (DiskLow) typeAndKind() (string, SystemEventKind)       { return "disk_low"
 func (DiskOK) typeAndKind() (string, SystemEventKind)        { return "disk_ok", DiskRoom }
 func (DevicePaired) typeAndKind() (string, SystemEventKind)  { return "device_paired", Devices }
 func (KeyRevoked) typeAndKind() (string, SystemEventKind)    { return "key_revoked", Devices }
+func (DeviceSilent) typeAndKind() (string, SystemEventKind)  { return "device_silent", Devices }
 func (Noticed) typeAndKind() (string, SystemEventKind)       { return "noticed", "" }
 func (LeftOut) typeAndKind() (string, SystemEventKind)       { return "left_out", "" }
 
@@ -201,6 +208,7 @@ func SystemEvents() []SystemEvent {
 		DiskOK{},
 		DevicePaired{},
 		KeyRevoked{},
+		DeviceSilent{},
 		Noticed{},
 		LeftOut{},
 	}

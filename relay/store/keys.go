@@ -18,4 +18,15 @@ type AccessKey struct {
 
 	AdminDigest []byte `json:"admin_digest,omitempty"` // of a linked computer's second key; 32 bytes or empty
 	Admin       bool   `json:"admin,omitempty"`        // the second key permits the owner's operations
+
+	Sync KeySync `json:"sync,omitzero"`
+}
+
+// KeySync records how long a device has not synced a folder.
+type KeySync struct {
+	Last     time.Time `json:"last,omitzero"`      // the last sync; zero if unknown
+	Counted  time.Time `json:"counted,omitzero"`   // Days counts up to here; zero if the device never synced
+	Days     int       `json:"days,omitempty"`     // without a sync, while the relay ran
+	Reported bool      `json:"reported,omitempty"` // a channel has the alert
+	Muted    bool      `json:"muted,omitempty"`    // the owner has turned the alert off
 }

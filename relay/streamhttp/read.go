@@ -40,5 +40,8 @@ func (x *request) read() error {
 	defer page.Release()
 	err = x.send(http.StatusOK, page.Chunks...)
 	o.Observer.Read(ctx, x.client, ref, page.Value, page.Size, page.Took, err)
+	if after != nil && o.Synced != nil {
+		o.Synced(x.client, ref)
+	}
 	return nil
 }

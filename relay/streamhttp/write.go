@@ -46,6 +46,9 @@ func (x *request) write() error {
 		return err
 	}
 	o.Observer.Wrote(ctx, x.client, ref, written, len(body.Bytes), time.Since(start))
+	if o.Synced != nil {
+		o.Synced(x.client, ref)
+	}
 	// The batch is committed even if the client misses the response.
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Written{
 		Stream:   written.Stream,

@@ -37,6 +37,7 @@ var warningSummaries = map[string]string{
 	console.WarningBlobsOffline:      "The relay cannot find its stored files.",
 	console.WarningClock:             "The relay's clock is or was wrong.",
 	console.WarningDatabaseLost:      "The relay has lost its database and started empty.",
+	console.WarningDeviceSilent:      "A computer has stopped syncing.",
 	console.WarningForwarded:         "Other computers may be able to use the relay without a key.",
 	console.WarningOffsiteFailed:     "The last off-site backup failed.",
 	console.WarningOtherBackups:      "Some backups hold data that the relay lacks.",

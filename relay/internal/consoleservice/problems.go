@@ -20,12 +20,13 @@ const failureAge = time.Hour
 // problemQueryTimeout keeps a failing database from delaying the report about it.
 const problemQueryTimeout = 2 * time.Second
 
-// Problems returns the relay's current problems. Only blobs and undelivered alerts depend on the
-// database. failure is the error of background work on the database, or nil.
+// Problems returns the relay's current problems. Only blobs, devices and undelivered alerts depend on
+// the database. failure is the error of background work on the database, or nil.
 func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
+	prefix := cmp.Or(svc.relay.Name, "Hearth") + ": "
 	add := func(title, text string) {
 		if text != "" {
-			list = append(list, systemevents.Problem{Title: cmp.Or(svc.relay.Name, "Hearth") + ": " + title, Text: text})
+			list = append(list, systemevents.Problem{Title: prefix + title, Text: text})
 		}
 	}
 	add("backup failed", backupProblem(svc.backups.State()))
@@ -83,7 +84,7 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 	for _, w := range svc.undeliveredWarnings(ctx) {
 		add("alerts not delivered", w.Title+" "+w.Advice)
 	}
-	return list
+	return append(list, svc.silenceProblems(ctx, prefix)...)
 }
 
 func (svc *Service) refusedRecently(code protocol.Code) bool {

@@ -14,6 +14,7 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -35,6 +36,7 @@ type Reader interface {
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 	Rules(ctx context.Context, space string) ([]store.Rule, uint64, error)
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
+	AccessKeys(ctx context.Context) ([]store.AccessKey, error)
 	Hooks(ctx context.Context) ([]store.Hook, error)
 	ErasedNames(ctx context.Context) (map[store.Ref]time.Time, error)
 }
@@ -174,6 +176,9 @@ func (sv StoreView) Overview(ctx context.Context) (console.Overview, error) {
 	}
 	sv.addBlobStatus(ctx, &o, list)
 	sv.addAdopted(ctx, &o, list)
+	for _, key := range sv.silentKeys(ctx) {
+		o.Warnings = append(o.Warnings, silenceWarning(keyring.Describe(key)))
+	}
 	return o, nil
 }
 

@@ -36,6 +36,8 @@ const (
 	Revoked  Change = "revoked"
 	Promoted Change = "promoted"
 	Demoted  Change = "demoted"
+
+	AlertChanged Change = "sync alert"
 )
 
 // Keyring implements [console.Devices]. It is safe for concurrent use.
@@ -99,7 +101,7 @@ func Describe(key store.AccessKey) console.Key {
 	return console.Key{
 		ID: access.Digest(key.Digest).ID(), Name: key.Name, Space: key.Space, Access: level, Rate: key.Rate,
 		Created: key.Created, Expires: key.Expires, Revoked: key.Revoked, LastSeen: key.LastSeen, Traffic: key.Traffic,
-		Linked: len(key.AdminDigest) > 0, Admin: key.Admin,
+		Linked: len(key.AdminDigest) > 0, Admin: key.Admin, Synced: key.Sync.Last, SyncAlert: syncAlert(key.Sync),
 	}
 }
 
@@ -167,6 +169,9 @@ func (k *Keyring) add(ctx context.Context, d Device, makeUnique bool) (Paired, e
 	key := store.AccessKey{
 		Digest: digest[:], Name: name, Space: cmp.Or(d.Space, access.DefaultSpace), Write: d.Access != console.AccessRead,
 		Rate: d.Rate, Created: storedTime(time.Now()), Expires: storedTime(d.Expires),
+	}
+	if previous != nil {
+		key.Sync = RestartCount(previous.key.Sync)
 	}
 	var adminSecret string
 	if d.Link {

@@ -26,6 +26,9 @@ const (
 type Problem struct {
 	Title string // constant for each kind of problem
 	Text  string
+
+	// Sent, if set, is called after a check in which a channel has accepted the problem.
+	Sent func(context.Context) error
 }
 
 // ProblemOptions configures a [ProblemReporter].
@@ -67,25 +70,47 @@ func (r *ProblemReporter) Run(ctx context.Context) {
 		case <-time.After(problemCheckInterval):
 		}
 		maps.DeleteFunc(r.muted, func(_ problemKey, until time.Time) bool { return !time.Now().Before(until) })
-		for name, channel := range r.options.Settings().Channels {
-			if channel.Problems {
-				r.report(ctx, name, channel)
+		r.check(ctx)
+	}
+}
+
+// check sends the current problems to the channels that ask for them.
+func (r *ProblemReporter) check(ctx context.Context) {
+	channels := maps.Clone(r.options.Settings().Channels)
+	maps.DeleteFunc(channels, func(_ string, c actions.Channel) bool { return !c.Problems })
+	if len(channels) == 0 {
+		return
+	}
+
+	for _, p := range r.options.Problems() {
+		sent := false
+		for name, channel := range channels {
+			if r.report(ctx, name, channel, p) {
+				sent = true
 			}
+		}
+		if !sent || p.Sent == nil {
+			continue
+		}
+		if err := p.Sent(context.WithoutCancel(ctx)); err != nil {
+			r.options.Logger.Warn("cannot record a reported problem", "problem", p.Title, "error", err)
 		}
 	}
 }
 
-func (r *ProblemReporter) report(ctx context.Context, name string, channel actions.Channel) {
-	for _, p := range r.options.Problems() {
-		key := problemKey{channel, p.Title}
-		if _, muted := r.muted[key]; muted {
-			continue
-		}
-		pause := problemRepeat
-		if err := r.options.Push(ctx, channel, p.Title, p.Text); err != nil && ctx.Err() == nil {
-			r.options.Logger.Warn("cannot report a problem", "channel", name, "problem", p.Title, "error", err)
-			pause = problemRetry
-		}
-		r.muted[key] = time.Now().Add(pause)
+// report sends a problem unless it is muted, and reports whether the channel accepted it.
+func (r *ProblemReporter) report(ctx context.Context, name string, channel actions.Channel, p Problem) bool {
+	key := problemKey{channel, p.Title}
+	if _, muted := r.muted[key]; muted {
+		return false
 	}
+
+	pause := problemRepeat
+	err := r.options.Push(ctx, channel, p.Title, p.Text)
+	if err != nil && ctx.Err() == nil {
+		r.options.Logger.Warn("cannot report a problem", "channel", name, "problem", p.Title, "error", err)
+		pause = problemRetry
+	}
+	r.muted[key] = time.Now().Add(pause)
+	return err == nil
 }

@@ -28,7 +28,7 @@ func TestProblemsDoNotFlood(t *testing.T) {
 				if time.Since(start)%time.Minute != 0 {
 					return nil
 				}
-				return []Problem{{"disk", time.Now().String()}}
+				return []Problem{{Title: "disk", Text: time.Now().String()}}
 			},
 			Push: func(context.Context, actions.Channel, string, string) error {
 				if sent = append(sent, time.Since(start)); len(sent) == 1 {

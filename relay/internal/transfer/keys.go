@@ -58,8 +58,10 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 		if !before.Revoked.IsZero() {
 			continue // added below
 		}
+		key.Sync = keyring.RestartCount(key.Sync) // the device may have synced since the backup
 		if existed {
 			key.AdminDigest = before.AdminDigest
+			key.Sync = before.Sync
 		}
 		demoted := key.Admin && !before.Admin
 		key.Admin = before.Admin

@@ -18,11 +18,17 @@ func (r *Reader) AccessKeys(ctx context.Context) (list []store.AccessKey, err er
 		if !conn.hasVersion(adminsVersion) {
 			selected = keyColumns + ", x'', 0"
 		}
+		if conn.hasVersion(silenceVersion) {
+			selected += ", " + syncColumns
+		} else {
+			selected += ", 0, 0, 0, 0, 0"
+		}
 		return bind(conn.Prep(`SELECT ` + selected + ` FROM access_key ORDER BY created_at`)).each(func(c *columns) bool {
 			list = append(list, store.AccessKey{
 				Digest: c.blob(), Name: c.text(), Space: c.text(), Write: c.bool(), Rate: uint32(c.uint()),
 				Created: c.time(), Expires: c.time(), Revoked: c.time(), LastSeen: c.time(), Traffic: c.uint(),
 				AdminDigest: c.blob(), Admin: c.bool(),
+				Sync: store.KeySync{Last: c.time(), Counted: c.time(), Days: int(c.int()), Reported: c.bool(), Muted: c.bool()},
 			})
 			return true
 		})
@@ -38,10 +44,13 @@ func (r *Reader) AccessKeys(ctx context.Context) (list []store.AccessKey, err er
 	return list, nil
 }
 
-const keyColumns = "digest, name, space, writable, rate, created_at, expires_at, revoked_at, seen_at, traffic"
+const (
+	keyColumns  = "digest, name, space, writable, rate, created_at, expires_at, revoked_at, seen_at, traffic"
+	syncColumns = "synced_at, counted_at, silent_days, reported, muted"
+)
 
 // PutAccessKeys creates or updates keys atomically. An update changes only the name, the
-// usage and Admin, and may add a revocation.
+// usage, Admin and Sync, and may add a revocation.
 func (s *Store) PutAccessKeys(ctx context.Context, keys ...store.AccessKey) error {
 	return s.writer.do(ctx, keysOp(keys))
 }
@@ -67,13 +76,16 @@ func (k keysOp) step(t *transaction) (bool, error) { return true, putKeys(t.w.qu
 func (keysOp) committed() bool { return true }
 
 func putKeys(conn *connection, keys []store.AccessKey) error {
-	stmt := conn.Prep(`INSERT INTO access_key (` + keyColumns + `, admin_digest, admin)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+	stmt := conn.Prep(`INSERT INTO access_key (` + keyColumns + `, admin_digest, admin, ` + syncColumns + `)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT (digest) DO UPDATE SET name = excluded.name, seen_at = excluded.seen_at, traffic = excluded.traffic,
-			admin = excluded.admin, revoked_at = iif(revoked_at = 0, excluded.revoked_at, revoked_at)`)
+			admin = excluded.admin, revoked_at = iif(revoked_at = 0, excluded.revoked_at, revoked_at),
+			synced_at = excluded.synced_at, counted_at = excluded.counted_at, silent_days = excluded.silent_days,
+			reported = excluded.reported, muted = excluded.muted`)
 	for _, k := range keys {
 		err := bind(stmt).blob(k.Digest).text(k.Name).text(k.Space).bool(k.Write).uint(uint64(k.Rate)).
-			time(k.Created).time(k.Expires).time(k.Revoked).time(k.LastSeen).uint(k.Traffic).blob(k.AdminDigest).bool(k.Admin).exec()
+			time(k.Created).time(k.Expires).time(k.Revoked).time(k.LastSeen).uint(k.Traffic).blob(k.AdminDigest).bool(k.Admin).
+			time(k.Sync.Last).time(k.Sync.Counted).int(int64(k.Sync.Days)).bool(k.Sync.Reported).bool(k.Sync.Muted).exec()
 		if err != nil {
 			return err
 		}

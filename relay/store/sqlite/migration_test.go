@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	native "zombiezen.com/go/sqlite"
@@ -246,16 +247,16 @@ func TestMigrateEvents(t *testing.T) {
 	}
 }
 
-// A key from before the second keys migrates unchanged.
-func TestMigrateKeys(t *testing.T) {
-	t.Parallel()
+// createVersion returns the path of a database with an earlier schema, after running statements.
+func createVersion(t *testing.T, version int, statements string) string {
+	t.Helper()
 	path := tempPath(t)
-	names, err := filepath.Glob("migrations/000[1-6]_*.sql")
+	names, err := filepath.Glob("migrations/*.sql")
 	if err != nil {
 		t.Fatal(err)
 	}
-	script := "PRAGMA application_id = 0x48727468; PRAGMA user_version = 6;"
-	for _, name := range names {
+	script := fmt.Sprintf("PRAGMA application_id = 0x48727468; PRAGMA user_version = %d;", version)
+	for _, name := range names[:version] {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -266,11 +267,44 @@ func TestMigrateKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = sqlitex.ExecuteScript(conn, script+"INSERT INTO access_key VALUES (zeroblob(32), 'phone', 'home', 1, 7, 0, 0, 0, 0, 5);", nil)
+	err = sqlitex.ExecuteScript(conn, script+statements, nil)
 	if err = errors.Join(err, conn.Close()); err != nil {
 		t.Fatal(err)
 	}
+	return path
+}
 
+// The upgrade starts the count of silent days for the keys that have written to a folder.
+func TestMigrateSilence(t *testing.T) {
+	t.Parallel()
+	path := createVersion(t, 9, `
+		INSERT INTO space VALUES (1, 'default', 1);
+		INSERT INTO stream VALUES (1, 1, 'photos', 0, zeroblob(16), 0, 0, 0, zeroblob(32), 0, 1, 1),
+			(2, 1, 'notes', 0, zeroblob(16), 0, 0, 0, zeroblob(32), 0, 1, 1);
+		INSERT INTO blob_stream (stream) VALUES (1);
+		INSERT INTO run VALUES (1 << 38 | 1, 1, 0, 1, 'ab000000', x''), (2 << 38 | 1, 1, 0, 1, 'cd000000', x'');
+		INSERT INTO access_key VALUES (unhex('ab' || hex(zeroblob(31))), 'laptop', 'default', 1, 0, 1, 0, 0, 1, 0, x'', 0),
+			(unhex('cd' || hex(zeroblob(31))), 'app', 'default', 1, 0, 2, 0, 0, 1, 0, x'', 0);`)
+	r, err := sqlite.OpenReader(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	keys, err := r.AccessKeys(t.Context())
+	if err = errors.Join(err, r.Close()); err != nil || len(keys) != 2 || keys[0].Sync != (store.KeySync{}) {
+		t.Fatalf("before the upgrade: got %+v, %v", keys, err)
+	}
+
+	start := time.Now().Truncate(time.Second)
+	keys, err = open(t, path, sqlite.Options{}).AccessKeys(t.Context())
+	if err != nil || keys[0].Sync.Counted.Before(start) || keys[0].Sync.Days != 0 || keys[1].Sync != (store.KeySync{}) {
+		t.Errorf("got %+v, %v, want a count from now for the laptop only", keys, err)
+	}
+}
+
+// A key from before the second keys migrates unchanged.
+func TestMigrateKeys(t *testing.T) {
+	t.Parallel()
+	path := createVersion(t, 6, "INSERT INTO access_key VALUES (zeroblob(32), 'phone', 'home', 1, 7, 0, 0, 0, 0, 5);")
 	got, err := open(t, path, sqlite.Options{}).AccessKeys(t.Context())
 	want := []store.AccessKey{{Digest: make([]byte, 32), Name: "phone", Space: "home", Write: true, Rate: 7, Traffic: 5}}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {

@@ -91,6 +91,9 @@ const (
 
 	// lineageVersion added the timelines.
 	lineageVersion = 9
+
+	// silenceVersion added how long each device has not synced.
+	silenceVersion = 10
 )
 
 // schemaVersion returns the number of migrations applied to a database.

@@ -48,7 +48,7 @@ func withControls(cells *widgets.Row, controls *fyne.Container) fyne.CanvasObjec
 	return widgets.HBoxGrow(0, 0, cells, widgets.FixedWidth(controlsWidth, controls))
 }
 
-func newDeviceRow(toggleAdmin, rename, revoke func(console.Key)) *deviceRow {
+func newDeviceRow(toggleAdmin, edit, revoke func(console.Key)) *deviceRow {
 	r := &deviceRow{cells: widgets.NewRow(&columns, style.TwoLineRowHeight)}
 	r.admin = widgets.NewCheck("Administrator", func(bool) {
 		r.showAdmin() // the switch follows the relay, which may refuse
@@ -56,7 +56,7 @@ func newDeviceRow(toggleAdmin, rename, revoke func(console.Key)) *deviceRow {
 	})
 	r.controls = widgets.HBox(4,
 		widgets.FixedWidth(adminWidth, r.admin),
-		widgets.NewIconButton("", theme.DocumentCreateIcon(), func() { rename(r.key) }),
+		widgets.NewIconButton("", theme.DocumentCreateIcon(), func() { edit(r.key) }),
 		widgets.NewButton("Revoke…", func() { revoke(r.key) }),
 	)
 	r.content = widgets.VBox(0, widget.NewSeparator(), withControls(r.cells, r.controls))
@@ -95,6 +95,8 @@ func cells(k console.Key, own bool, now time.Time) []string {
 	switch {
 	case !k.Active(now):
 		access = "expired"
+	case k.SyncAlert == console.SyncAlertRaised:
+		seen = "not syncing"
 	case own:
 		seen = "this computer"
 	case k.Waiting > 0:

@@ -45,7 +45,7 @@ type Screen struct {
 	lines        *fyne.Container
 	table, empty *fyne.Container
 	more         *widgets.Button
-	renameDialog *widgets.PagedDialog
+	editDialog   *widgets.PagedDialog
 	cards        *fyne.Container
 	content      fyne.CanvasObject
 }
@@ -54,11 +54,11 @@ type Screen struct {
 func New(env *shell.Env, w fyne.Window) *Screen {
 	v := &Screen{
 		env: env, window: w, limit: pageSize,
-		share:        shell.NewShareSwitch(env),
-		message:      widgets.NewMessage(theme.ColorNameForeground),
-		adminNote:    widgets.NewParagraph(adminNote, style.ColorMuted),
-		lines:        widgets.VBox(0),
-		renameDialog: widgets.NewPagedDialog(w, "Rename device", 440, func() {}),
+		share:      shell.NewShareSwitch(env),
+		message:    widgets.NewMessage(theme.ColorNameForeground),
+		adminNote:  widgets.NewParagraph(adminNote, style.ColorMuted),
+		lines:      widgets.VBox(0),
+		editDialog: widgets.NewPagedDialog(w, "Edit device", 440, func() {}),
 	}
 	v.more = widgets.NewButton("Show more", func() { v.limit += pageSize; v.render() })
 	v.table = widgets.VBox(style.SmallGap, widgets.Card(widgets.VBox(0, newHeader(), v.lines)), v.more, v.adminNote)
@@ -125,7 +125,7 @@ func (v *Screen) render() {
 	before := v.cards.MinSize()
 	n := min(len(v.keys), v.limit)
 	for len(v.rows) < n {
-		row := newDeviceRow(v.toggleAdmin, v.rename, v.confirmRevoke)
+		row := newDeviceRow(v.toggleAdmin, v.edit, v.confirmRevoke)
 		v.rows = append(v.rows, row)
 		v.lines.Add(row.content)
 	}
@@ -145,17 +145,26 @@ func (v *Screen) isOwn(key console.Key) bool {
 	return v.env.Link != nil && v.env.Link.DeviceStatus().KeyID == key.ID
 }
 
-func (v *Screen) rename(key console.Key) {
-	d := v.renameDialog
+func (v *Screen) edit(key console.Key) {
+	d := v.editDialog
 	if !d.Open() {
 		return
 	}
 	name, failure := widgets.NewEntry(), widgets.NewMessage(theme.ColorNameError)
-	page := widgets.Page(widgets.Field("Name", name), failure)
+	alert := widgets.NewCheck(fmt.Sprintf("Alert when it has not synced for %d days", console.SilentDays), func(bool) {})
+	alertWasOn := key.SyncAlert != console.SyncAlertOff
+	alert.Checked = alertWasOn
+	alert.Hidden = key.SyncAlert == ""
+	page := widgets.Page(widgets.Field("Name", name), alert, failure)
 	save := func() {
 		text := strings.TrimSpace(name.Text)
+		alertOn := alert.Checked
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			return func() { d.Close(); v.env.Reload() }, v.env.Console.RenameKey(ctx, key.ID, text)
+			err := v.env.Console.RenameKey(ctx, key.ID, text)
+			if err == nil && alertOn != alertWasOn {
+				err = v.env.Console.SetSyncAlert(ctx, key.ID, alertOn)
+			}
+			return func() { d.Close(); v.env.Reload() }, err
 		}, func(err error) {
 			failure.SetOrHide(format.Error(err))
 			d.Show(page, name)
@@ -163,7 +172,7 @@ func (v *Screen) rename(key console.Key) {
 	}
 	name.SetText(key.Name)
 	name.OnSubmitted = widgets.GuardArg(func(string) { save() })
-	page.Add(widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), widgets.PrimaryButton("Rename", save)))
+	page.Add(widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), widgets.PrimaryButton("Save", save)))
 	d.Show(page, name)
 	name.TypedShortcut(&fyne.ShortcutSelectAll{})
 }

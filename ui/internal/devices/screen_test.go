@@ -10,6 +10,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
@@ -139,6 +140,23 @@ func TestRename(t *testing.T) {
 	}
 }
 
+func TestSyncAlertSwitch(t *testing.T) {
+	s := openScreen(t, "Phone", "Laptop")
+	edit := func(row int) { test.Tap(s.View.rows[row].controls.Objects[1].(*widgets.Button)) }
+	edit(0)
+	uitest.WantNoText(t, s.Dialog(), "Alert when") // it never synced
+	s.TapDialog("Cancel")
+
+	s.View.rows[1].key.SyncAlert = console.SyncAlertRaised
+	edit(1)
+	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(false)
+	s.TapDialog("Save")
+	s.Reload()
+	if got := s.View.keys[1].SyncAlert; got != console.SyncAlertOff {
+		t.Errorf("the alert is %q, want it off", got)
+	}
+}
+
 func TestCells(t *testing.T) {
 	now := time.Date(2026, 3, 10, 12, 0, 0, 0, time.Local)
 	past, future := now.Add(-2*time.Hour), now.AddDate(0, 0, 1)
@@ -146,6 +164,7 @@ func TestCells(t *testing.T) {
 		"read only|never|never|0 B":             {Access: console.AccessRead},
 		"read and write|never|connected|1.2 MB": {LastSeen: past, Waiting: 1, Traffic: 1_200_000},
 		"read and write|2026-03-11|2 h ago|0 B": {LastSeen: past, Expires: future},
+		"read and write|never|not syncing|0 B":  {LastSeen: now, Waiting: 1, SyncAlert: console.SyncAlertRaised},
 		"expired|2026-03-10|never|0 B":          {Expires: past},
 	} {
 		if got := cells(key, false, now)[1:]; !slices.Equal(got, strings.Split(want, "|")) {

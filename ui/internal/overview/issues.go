@@ -151,6 +151,8 @@ func warningFix(w console.Warning) (button string, link shell.Link) {
 		return "Repair…", shell.Link{To: shell.RepairBlobs}
 	case console.WarningClock:
 		return "Details", shell.Link{To: shell.ToStreams}
+	case console.WarningDeviceSilent:
+		return "View devices", shell.Link{To: shell.ToDevices}
 	case console.WarningForwarded:
 		return "Settings", toTab(settings.AdvancedTab)
 	case console.WarningDuplicateID:

@@ -1,0 +1,148 @@
+package consoleservice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"hearth/internal/clock"
+	"hearth/internal/recovery"
+	"hearth/internal/wake"
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/keyring"
+	"hearth/relay/internal/systemevents"
+	"hearth/relay/store"
+)
+
+// syncPause is the shortest time between two checks, so that they do not follow the request rate.
+const syncPause = time.Second
+
+// SyncMonitor notices the devices that have stopped syncing folders. A link's probes show only
+// that it is connected.
+type SyncMonitor struct {
+	keys   *keyring.Keyring
+	blobs  blobstore.Inventory
+	wakeup chan struct{}
+
+	mu       sync.Mutex
+	requests map[keyRequest]bool // since the last check
+}
+
+type keyRequest struct {
+	key    string
+	stream store.Ref
+}
+
+// NewSyncMonitor returns a monitor that is idle until Run is called.
+func NewSyncMonitor(keys *keyring.Keyring, blobs blobstore.Inventory) *SyncMonitor {
+	return &SyncMonitor{keys: keys, blobs: blobs, wakeup: make(chan struct{}, 1), requests: make(map[keyRequest]bool)}
+}
+
+// NoteRequest notes that a client has written to a stream or read from its cursor. It does no I/O.
+func (m *SyncMonitor) NoteRequest(c access.Client, stream store.Ref) {
+	if c.Key == "" || c.Owner || stream.Name == recovery.Stream {
+		return
+	}
+
+	m.mu.Lock()
+	m.requests[keyRequest{c.Key, stream}] = true
+	m.mu.Unlock()
+	wake.Signal(m.wakeup)
+}
+
+// Run calls silent for each device whose alert it raises, and changed when an alert may have begun
+// or ended. It returns when ctx is done.
+func (m *SyncMonitor) Run(ctx context.Context, log *slog.Logger, silent func(console.Key), changed func()) {
+	var awake uptime
+	for {
+		saved, err := m.recordSyncs(ctx)
+
+		// After a start or a sleep, the devices need time to reconnect, and the clock to be set.
+		var raised []console.Key
+		if err == nil && awake.get() >= wakeGrace {
+			raised, err = m.keys.CountSilence(ctx)
+		}
+		if err != nil && ctx.Err() == nil {
+			log.Warn("cannot record which devices sync", "error", err)
+		}
+		for _, key := range raised {
+			silent(key)
+		}
+		if saved || len(raised) > 0 {
+			changed()
+		}
+
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(syncPause):
+		}
+		select {
+		case <-ctx.Done():
+		case <-m.wakeup:
+		case <-time.After(overdueCheckInterval - syncPause):
+		}
+	}
+}
+
+// recordSyncs passes the requests to folders on to the keyring. A folder is a stream with blobs.
+func (m *SyncMonitor) recordSyncs(ctx context.Context) (saved bool, err error) {
+	m.mu.Lock()
+	requests := m.requests
+	m.requests = make(map[keyRequest]bool)
+	m.mu.Unlock()
+	if len(requests) == 0 {
+		return false, nil
+	}
+
+	folders, err := m.blobs.BlobStreams(context.WithoutCancel(ctx))
+	for r := range requests {
+		if slices.ContainsFunc(folders, func(f blobstore.Usage) bool { return f.Ref == r.stream }) {
+			wrote, recordErr := m.keys.RecordSync(ctx, r.key)
+			saved = saved || wrote
+			err = errors.Join(err, recordErr)
+		}
+	}
+	return saved, err
+}
+
+// silentKeys returns the active keys whose alert is raised.
+func (sv StoreView) silentKeys(ctx context.Context) []store.AccessKey {
+	keys, _ := sv.store.AccessKeys(ctx) // a failing database is reported elsewhere
+	return slices.DeleteFunc(keys, func(stored store.AccessKey) bool {
+		key := keyring.Describe(stored)
+		return key.SyncAlert != console.SyncAlertRaised || !key.Active(clock.Now())
+	})
+}
+
+func silenceWarning(key console.Key) console.Warning {
+	advice := "Start Hearth on that computer, and check its folders. If it is rarely used, turn this alert off in Devices, " +
+		"or with hearth keys alert " + key.ID + " --off."
+	if !key.Synced.IsZero() {
+		advice = "It last synced on " + key.Synced.Local().Format("2 Jan 2006") + ". " + advice
+	}
+	title := fmt.Sprintf("“%s” has not synced for %d days or more.", key.Name, console.SilentDays)
+	return console.Warning{Code: console.WarningDeviceSilent, Title: title, Advice: advice}
+}
+
+// silenceProblems returns the silent devices that no channel has been told about.
+func (svc *Service) silenceProblems(ctx context.Context, titlePrefix string) (list []systemevents.Problem) {
+	for _, stored := range svc.silentKeys(ctx) {
+		if stored.Sync.Reported {
+			continue
+		}
+		key := keyring.Describe(stored)
+		w := silenceWarning(key)
+		list = append(list, systemevents.Problem{
+			Title: titlePrefix + key.Name + " has stopped syncing", Text: w.Title + " " + w.Advice,
+			Sent: func(ctx context.Context) error { return svc.MarkReported(ctx, key.ID) },
+		})
+	}
+	return list
+}
