@@ -113,6 +113,7 @@ type FolderDetails struct {
 	Conflicts   []Conflict
 	LeftOff     []string // the directories that are left off this computer; as current as the summary
 	Held        string   // says which large files wait for the home network, or is ""
+	Warning     string   // about a name that Windows forbids, or ""; untrusted text
 
 	// While the folder syncs.
 	From string        // the computer from which it receives, or ""

@@ -1,4 +1,4 @@
-// Package appstate keeps the program's small state files and signals changes of state.
+// Package appstate keeps the program's small state files.
 package appstate
 
 import (

@@ -12,13 +12,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/link"
 	"hearth/internal/admin"
 	"hearth/internal/cause"
+	"hearth/internal/wake"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -215,7 +215,10 @@ func (f *folder) report(s foldersync.Status) {
 		if i := slices.IndexFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held }); i >= 0 {
 			held = s.Problems[i].Message
 		}
-		f.update(func(d *admin.FolderDetails) { d.Held = held })
+		f.update(func(d *admin.FolderDetails) {
+			d.Held = held
+			d.Warning = s.Warning
+		})
 	}
 
 	switch s.Phase {
@@ -260,7 +263,7 @@ func (f *folder) update(change func(*admin.FolderDetails)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	change(&f.details)
-	appstate.Signal(f.changed)
+	wake.Signal(f.changed)
 }
 
 func (f *folder) reportWeekly(_ int64, err error) {
@@ -269,7 +272,7 @@ func (f *folder) reportWeekly(_ int64, err error) {
 		slog.Warn("cannot free up space", "folder", f.options.Dir, "error", err)
 		f.weeklyFailure.Store(new(reword(err).Error()))
 	}
-	appstate.Signal(f.changed)
+	wake.Signal(f.changed)
 }
 
 func (f *folder) fail(err error) {
@@ -303,7 +306,7 @@ func (f *folder) fail(err error) {
 func (f *folder) publish(next console.Folder, state console.FolderState, message string) {
 	next.State, next.Message = state, message
 	f.status.Store(&next)
-	appstate.Signal(f.changed)
+	wake.Signal(f.changed)
 }
 
 // isOffline includes a refused token, which means that the relay or link has restarted.

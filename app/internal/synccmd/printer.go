@@ -150,6 +150,9 @@ func (p *printer) printResult(s foldersync.Status) {
 	if len(exceptions) > 0 {
 		result += ", except for " + strings.Join(slices.Compact(exceptions), " and ")
 	}
+	if s.Warning != "" {
+		warnOnce(s.Warning)
+	}
 	for _, name := range s.Conflicts {
 		warnOnce("conflict: the other version is kept as " + name)
 	}

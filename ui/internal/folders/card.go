@@ -132,7 +132,7 @@ func (c *card) set(f console.Folder, now time.Time) (resized bool) {
 	c.fixes.Hidden = c.resume.Hidden && c.retry.Hidden && c.accept.Hidden
 
 	sameDetails := slices.Equal(c.details.Conflicts, oldDetails.Conflicts) && slices.Equal(c.details.MassChanges, oldDetails.MassChanges) &&
-		slices.Equal(c.details.LeftOff, oldDetails.LeftOff) && c.details.Held == oldDetails.Held
+		slices.Equal(c.details.LeftOff, oldDetails.LeftOff) && c.details.Held == oldDetails.Held && c.details.Warning == oldDetails.Warning
 	sameRows := sameDetails && f.Dir == old.Dir && slices.Equal(f.Problems, old.Problems) && now.Day() == c.day
 	if !sameRows {
 		c.day = now.Day()
@@ -178,8 +178,10 @@ func (c *card) listFiles() {
 		rows = append(rows, widget.NewSeparator(), widgets.Padded(issue.Row(c.screen.Follow), 0, 4))
 	}
 	rows = append(rows, c.spaceRows()...)
-	if held := c.details.Held; held != "" {
-		rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(format.Sentence(held), style.ColorMuted))
+	for _, note := range []string{c.details.Held, c.details.Warning} {
+		if note != "" {
+			rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(format.Sentence(printable(note)), style.ColorMuted))
+		}
 	}
 
 	conflicts := c.details.Conflicts

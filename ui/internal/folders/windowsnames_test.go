@@ -1,0 +1,19 @@
+package folders
+
+import (
+	"testing"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+)
+
+func TestWindowsNameIsNoIssue(t *testing.T) {
+	s, m := openManaged(t, console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	m.Detail.Warning = `names with ":" are synced, but never reach Windows. If you use Windows, rename "d/a:b" and any like it`
+	s.Reload()
+
+	uitest.WantText(t, s.View.content, "Up to date", `Names with ":" are synced`)
+	if issues := Issues(m); len(issues) > 0 {
+		t.Errorf("got the issues %v", issues)
+	}
+}
