@@ -125,6 +125,7 @@ func TestDoubtfulRules(t *testing.T) {
 		`Private\raw*`, `Private\`, `\Private\*`, `.\Private`, "./Private", `"Private"`, "'Private/'", "“Private”", "  Private", "Private\t", "private", "*.jpg",
 		"Private # secret", "(?d)(?i)Private", "raw [1]", "raw [1*", "Private//raw*", "x\rPrivate\r", "/home/me/Notes/Private", "~/Notes/Private",
 		`C:\Users\me\Notes\Private`, "*\n!*/\n!*.JPG\n./Private",
+		"*.{log,JPG}", "*.{log, jpg}", "{Private,Taxes}/", "{e,f}.{JPG,png}", "*.log, *.JPG", "*.JPG *.log", "*.log;*.JPG",
 	} {
 		rules, err := rulesOf(t, files{ignoreName: text})
 		check(t, err)
@@ -144,7 +145,10 @@ func TestDoubtfulRules(t *testing.T) {
 		}
 	}
 
-	for _, text := range []string{"private\n!Private", "*.JPG\n![e-g].JPG", "Private #2", "# Private", "/Notes/*", "**/Notes/*", `Private\ raw*`} {
+	for _, text := range []string{
+		"private\n!Private", "*.JPG\n![e-g].JPG", "Private #2", "# Private", "/Notes/*", "**/Notes/*", `Private\ raw*`,
+		"*.{log,cr2}", "{Private}", "# *.{log,JPG}", "#{a,Private}", "IMG *.JPG",
+	} {
 		rules, err := rulesOf(t, files{ignoreName: text, "other/" + ignoreName: "*"})
 		check(t, err)
 		if err := rules.check(private, false); err != nil {
@@ -161,7 +165,7 @@ func TestDoubtfulRules(t *testing.T) {
 
 // Whatever precedes it, a quoted name on the last line is held back.
 func FuzzIgnoreFile(f *testing.F) {
-	for _, text := range []string{"", "!*", `C:\Notes\x`, "/notes/", "![", "\"\r!\\", "é/notes/ # x"} {
+	for _, text := range []string{"", "!*", `C:\Notes\x`, "/notes/", "![", "\"\r!\\", "é/notes/ # x", "{!a,}{b,c}", "*.a, *.b"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

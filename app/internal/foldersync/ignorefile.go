@@ -22,6 +22,12 @@ var (
 	// decoration matches Syncthing's prefixes and a comment after a pattern.
 	decoration = regexp.MustCompile(`^(\(\?[di]\))+|\s+#\D.*`)
 
+	// alternatives matches a shell's braces, as in *.{log,cr2}. Its length limit bounds their expansion.
+	alternatives = regexp.MustCompile(`\{[^{},]{0,50},[^{}]{0,150}\}`)
+
+	// nextPattern matches the start of a second pattern on a line, as in "*.log, *.cr2".
+	nextPattern = regexp.MustCompile(`[,;| \t]+\*\.`)
+
 	// literal reads brackets as part of a name, and a backslash as a separator.
 	literal = strings.NewReplacer(`\ `, `\ `, `\#`, `\#`, `\!`, `\!`, `\[`, `\[`, `\]`, `]`, `[`, `\[`, `\\`, `/`, `\`, `/`, `//`, `/`)
 )
@@ -79,7 +85,7 @@ func parseIgnoreFile(name, text, folder string) ignoreFile {
 			continue
 		}
 
-		patterns := probablePattern(line, strings.ToLower(norm.NFC.String(folder)))
+		patterns := splitPattern(probablePattern(line, strings.ToLower(norm.NFC.String(folder))))
 		if rest, ok := strings.CutPrefix(line, "!"); ok {
 			patterns = line + "\n!" + probablePattern(rest, "")
 		}
@@ -102,6 +108,26 @@ func probablePattern(line, folder string) string {
 		return line[1:]
 	}
 	return line
+}
+
+// splitPattern adds a line for each pattern that a list or braces probably stand for. It expands
+// the first braces, and lets any others match everything.
+func splitPattern(pattern string) string {
+	if strings.HasPrefix(pattern, "*.") && nextPattern.MatchString(pattern) {
+		return pattern + "\n" + nextPattern.ReplaceAllString(pattern, "\n*.")
+	}
+
+	at := alternatives.FindStringIndex(pattern)
+	if at == nil {
+		return pattern
+	}
+
+	lines := []string{pattern}
+	rest := alternatives.ReplaceAllString(pattern[at[1]:], "*")
+	for choice := range strings.SplitSeq(pattern[at[0]+1:at[1]-1], ",") {
+		lines = append(lines, pattern[:at[0]]+strings.TrimSpace(choice)+rest)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // doubtError is [errDoubtful] with its cause.
