@@ -29,7 +29,7 @@ type backupCommand struct {
 	Recipient   *string           `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
 	Incremental *bool             `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
 	bucketFlags
-	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE"`
+	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE" type:"size"`
 	Forget       bool         `help:"Remove the bucket and its key from the settings. Its backups stay."`
 	Reread       bool         `help:"Read every copy in backup-blobs, and replace the damaged ones. From a bucket, this downloads them all."`
 	DeleteOthers bool         `help:"Make no backup. List the backups that hold data which this relay lacks, and delete them after confirmation."`

@@ -28,6 +28,8 @@ const (
 	isoComponent = `(?:([+-]?\d+(?:[.,]\d+)?)`
 )
 
+const thousandsAdvice = ", because the point does not group thousands: leave it out, or write another number of decimals to confirm"
+
 // The patterns match a duration without its sign.
 var (
 	isoRegexp = regexp.MustCompile(`(?i)^P` + isoComponent + `Y)?` + isoComponent + `M)?` + isoComponent + `W)?` + isoComponent + `D)?` +
@@ -37,6 +39,12 @@ var (
 	// termRegexp matches a number, its unit and a separator. A comma before three digits
 	// may group thousands, so it is not a decimal comma.
 	termRegexp = regexp.MustCompile(`^(\d+,\d{1,2}|\d+(?:\.\d+)?|\.\d+) ?(\pL+)(?:,? (?:and )?)?`)
+
+	// monthsRegexp matches an m that probably means months, as in 1y6m and 2m15d.
+	monthsRegexp = regexp.MustCompile(`(?i)\d ?(y|years?)[ ,and]*[\d.]+ ?m(\PL|$)|\d ?m[ ,and]*[\d.]+ ?[wd]`)
+
+	// thousandsRegexp matches a number such as 1.500, which is 1500 in many countries.
+	thousandsRegexp = regexp.MustCompile(`^[1-9]\d{0,2}\.\d{3}(\D|$)`)
 )
 
 // Duration parses a duration of up to 292 years, truncated to nanoseconds. It accepts an
@@ -56,6 +64,9 @@ func Duration(text string) (time.Duration, error) {
 	}
 	text, negative := cutSign(text)
 	numbers, units := splitDuration(text)
+	if len(numbers) == 0 && (strings.HasSuffix(text, "M") || strings.HasSuffix(text, "mo")) {
+		return 0, fmt.Errorf("%w; write out months or minutes", ErrDuration)
+	}
 	if len(numbers) == 0 {
 		return 0, ErrDuration
 	}
@@ -76,8 +87,8 @@ func Duration(text string) (time.Duration, error) {
 }
 
 // DurationWarning describes a valid duration that is probably a mistake: P5M is five
-// months and 05:00 is five hours. It returns "" for all other text. The result has no
-// "warning:" prefix.
+// months, 05:00 is five hours, 1y6m has six minutes, and 1.000d is one day. It returns "" for
+// all other text. The result has no "warning:" prefix.
 func DurationWarning(text string) string {
 	d, err := Duration(text)
 	if err != nil || d == 0 {
@@ -92,6 +103,12 @@ func DurationWarning(text string) string {
 		short := FormatDuration(d.Abs())
 		return fmt.Sprintf("%s means %s (hours:minutes), not a time of day or %s: write %s to confirm", text, short, FormatDuration(d.Abs()/60), short)
 	}
+	if monthsRegexp.MatchString(text) && !isoRegexp.MatchString(text) {
+		return fmt.Sprintf("the m in %s means minutes: write months, or min to confirm", text)
+	}
+	if thousandsRegexp.MatchString(text) && d.Abs() >= time.Minute { // programs print 1.234s
+		return fmt.Sprintf("%s means %s%s", text, FormatDuration(d.Abs()), thousandsAdvice)
+	}
 	return ""
 }
 
@@ -105,6 +122,19 @@ func FormatDuration(d time.Duration) string {
 		text = strings.TrimSuffix(text, "0m")
 	}
 	return text
+}
+
+// SpellDuration writes a positive duration in the largest unit that divides it, as in "90 minutes".
+func SpellDuration(d time.Duration) string {
+	for _, name := range []string{"day", "hour", "minute", "second"} {
+		switch unit := unitsByName[name]; {
+		case d == unit:
+			return "1 " + name
+		case d%unit == 0:
+			return fmt.Sprintf("%d %ss", d/unit, name)
+		}
+	}
+	return FormatDuration(d)
 }
 
 // cutSign normalizes white space and removes a leading sign.

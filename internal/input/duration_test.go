@@ -25,7 +25,7 @@ func TestDuration(t *testing.T) {
 		}
 	}
 	for want, texts := range map[error][]string{
-		ErrDuration:      {"", "-", "90", "P", "PT", "P1DT", "5M", "1,000s", "1h30", "1h and", "--1d", "1e3s", "3 moons", strings.Repeat("1d", 101)},
+		ErrDuration:      {"", "-", "90", "P", "PT", "P1DT", "5M", "1mo", "1Y6M", "1,000s", "1h30", "1h and", "--1d", "1e3s", "3 moons", strings.Repeat("1d", 101)},
 		ErrDurationRange: {"293y", "P1000Y", "9999999h"},
 	} {
 		for _, text := range texts {
@@ -38,9 +38,14 @@ func TestDuration(t *testing.T) {
 
 func TestDurationWarning(t *testing.T) {
 	for text, want := range map[string]string{
-		"P5M":   "P5M means 150 days, because M without T is months: write PT5M for minutes, or 150d to confirm",
-		"05:00": "05:00 means 5h (hours:minutes), not a time of day or 5m: write 5h to confirm",
-		"PT5M":  "", "P1Y5M": "", "05:00:00": "", "1 day 05:00": "", "5 months": "", "soon": "",
+		"P5M":         "P5M means 150 days, because M without T is months: write PT5M for minutes, or 150d to confirm",
+		"05:00":       "05:00 means 5h (hours:minutes), not a time of day or 5m: write 5h to confirm",
+		"1y6m":        "the m in 1y6m means minutes: write months, or min to confirm",
+		"2m 15d":      "the m in 2m 15d means minutes: write months, or min to confirm",
+		"1 year, 6 m": "the m in 1 year, 6 m means minutes: write months, or min to confirm",
+		"1.000d":      "1.000d means 24h" + thousandsAdvice,
+		"1y6min":      "", "1y 6 months": "", "1d30m": "", "1 day 30m": "", "P1M2D": "", "1.234s": "", "1.25d": "",
+		"PT5M": "", "P1Y5M": "", "05:00:00": "", "1 day 05:00": "", "5 months": "", "soon": "",
 	} {
 		if got := DurationWarning(text); got != want {
 			t.Errorf("DurationWarning(%q) = %q, want %q", text, got, want)

@@ -7,10 +7,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/dustin/go-humanize"
-
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/input"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )
@@ -40,10 +39,10 @@ type Rate int64
 // ParseRate parses a number of bytes per second with an optional unit.
 func ParseRate(text string) (int64, error) {
 	size := strings.TrimSuffix(strings.TrimSpace(text), "/s")
-	bytes, err := humanize.ParseBytes(size)
+	bytes, err := input.Size(size)
 
-	// ParseBytes ignores commas, and would read the megabits of "Mb" as megabytes.
-	if err != nil || bytes > math.MaxInt64 || strings.Contains(size, ",") || strings.HasSuffix(size, "Mb") {
+	// Size would read the megabits of "Mb" as megabytes.
+	if err != nil || bytes > math.MaxInt64 || strings.HasSuffix(size, "Mb") {
 		return 0, errors.New(`the limit must be bytes per second, such as "500 kB" or "2 MB", or "0" for none; 8 Mbit/s is 1 MB`)
 	}
 	return int64(bytes), nil

@@ -34,6 +34,12 @@ func TestFlagsAndVariables(t *testing.T) {
 		{"", "--data=~/old", "data=" + filepath.Join(home, "old"), "using "},
 		{"", "a,b - ~ --every 1d", "every=24h0m0s files=[a,b - " + home + "]", ""},
 		{"", "--every 05:00", "every=5h0m0s", "05:00 means"},
+		{"", "--every 1y6m", "every=8760h6m0s", "the m in 1y6m means minutes"},
+		{"", "--every 1mo", "write out months or minutes", ""},
+		{"HEARTH_PORT=010", "", "listen=127.0.0.1:10 ", ""},
+		{"HEARTH_PORT=0x10", "", "listen=127.0.0.1:16 ", ""},
+		{"", "--limit 500Kb", "every=<nil>", "500Kb means 500 kB, not bits"},
+		{"", "--limit 8Mbit", "8 Mbit/s is 1 MB", ""},
 		{"", "--every 24", "must be a duration such as", ""},
 	} {
 		t.Run(test.variable+" "+test.args, func(t *testing.T) {
@@ -44,6 +50,7 @@ func TestFlagsAndVariables(t *testing.T) {
 			var flags struct {
 				RelayFlags
 				Every *time.Duration
+				Limit *Rate    `type:"size"`
 				Files []string `arg:"" optional:"" type:"path"`
 			}
 			var stderr strings.Builder

@@ -1,10 +1,12 @@
 package config
 
 import (
+	"encoding"
 	"errors"
 	"fmt"
 	"io"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -35,6 +37,8 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		kong.WithBeforeReset(filterEnvironment),
 		kong.NamedMapper("path", kong.MapperFunc(decodePath)),
 		kong.NamedMapper("interval", mapper(parseInterval)),
+		kong.NamedMapper("size", warningMapper(warnings, input.SizeWarning)),
+		kong.NamedMapper("moment", warningMapper(warnings, momentWarning)),
 		kong.TypeMapper(reflect.TypeFor[bool](), boolMapper{}),
 		typeMapper(parseDuration),
 		typeMapper(parseLogLevel),
@@ -66,6 +70,33 @@ func mapper[T any](parse func(string) (T, error)) kong.MapperFunc {
 		target.Set(reflect.ValueOf(value))
 		return nil
 	}
+}
+
+// warningMapper decodes an [encoding.TextUnmarshaler], and prints the warning about its text, if any.
+func warningMapper(warnings io.Writer, warn func(string) string) kong.MapperFunc {
+	return func(ctx *kong.DecodeContext, target reflect.Value) error {
+		var text string
+		if err := ctx.Scan.PopValueInto("value", &text); err != nil {
+			return err
+		}
+
+		value := reflect.Indirect(target).Addr().Interface().(encoding.TextUnmarshaler)
+		if err := value.UnmarshalText([]byte(text)); err != nil {
+			return err
+		}
+		if warning := warn(text); warning != "" {
+			terminal.PrintWarning(warnings, warning)
+		}
+		return nil
+	}
+}
+
+// momentWarning is [input.DurationWarning] for an age. Text such as 09:30 is a time of day there.
+func momentWarning(text string) string {
+	if strings.Contains(text, ":") {
+		return ""
+	}
+	return input.DurationWarning(strings.TrimSuffix(text, " ago"))
 }
 
 // decodePath decodes one path into a string, or appends paths to a slice.
@@ -107,8 +138,15 @@ func parseBool(text string) (bool, error) {
 	return false, errors.New("must be true or false")
 }
 
+// leadingZeros would make a number such as 010 octal.
+var leadingZeros = regexp.MustCompile(`^0+(\d)`)
+
+func cleanNumber(text string) string {
+	return leadingZeros.ReplaceAllString(strings.TrimSpace(text), "$1")
+}
+
 func parseInt(text string) (int, error) {
-	n, err := strconv.ParseInt(strings.TrimSpace(text), 0, 0)
+	n, err := strconv.ParseInt(cleanNumber(text), 0, 0)
 	if err != nil {
 		return 0, errors.New("must be a whole number, such as 20")
 	}
@@ -117,7 +155,7 @@ func parseInt(text string) (int, error) {
 
 func parseUint[T uint | uint16 | uint64](text string) (T, error) {
 	limit := uint64(^T(0))
-	n, err := strconv.ParseUint(strings.TrimSpace(text), 0, 64)
+	n, err := strconv.ParseUint(cleanNumber(text), 0, 64)
 	if err != nil || n > limit {
 		return 0, fmt.Errorf("must be a whole number from 0 to %d", limit)
 	}

@@ -105,10 +105,14 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return warnings, checkBackupEvery(every)
 	case "offsite_limit":
 		f.OffsiteLimit = new(Rate)
-		return nil, f.OffsiteLimit.UnmarshalText(bytes.Trim(value, `"`))
+		value = bytes.Trim(value, `"`)
+		if warning := input.SizeWarning(string(value)); warning != "" {
+			warnings = append(warnings, warning)
+		}
+		return warnings, f.OffsiteLimit.UnmarshalText(value)
 	case "quotas":
-		f.Quotas, err = parseQuotas(value)
-		return nil, err
+		f.Quotas, warnings, err = parseQuotas(value)
+		return warnings, err
 	case "trusted_proxies":
 		var list []string
 		if err := unmarshal(value, &list); err != nil {

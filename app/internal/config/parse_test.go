@@ -53,12 +53,15 @@ func TestParseFileErrors(t *testing.T) {
 
 func TestParseFileWarnings(t *testing.T) {
 	for member, want := range map[string]string{
-		"\"name\": \"K\xfcche\"":     "save it as UTF-8",
-		`"hosts": ["*.example.com"]`: "matches nothing",
-		`"trusted_proxies": [""]`:    "matches nothing",
-		`"port": "x", "port": 1`:     "replaces the same key",
-		`"backup_every": "P5M"`:      "means 150 days",
-		`"backup_folder": "b"`:       "use an absolute path",
+		"\"name\": \"K\xfcche\"":      "save it as UTF-8",
+		`"hosts": ["*.example.com"]`:  "matches nothing",
+		`"trusted_proxies": [""]`:     "matches nothing",
+		`"port": "x", "port": 1`:      "replaces the same key",
+		`"backup_every": "P5M"`:       "means 150 days",
+		`"backup_every": "1m2d"`:      "means minutes",
+		`"offsite_limit": "500Kb"`:    "not bits",
+		`"quotas": {"a": "1.500 MB"}`: "means 1.5 MB",
+		`"backup_folder": "b"`:        "use an absolute path",
 	} {
 		if f, err := ParseFile([]byte("{" + member + "}")); err != nil || len(f.warnings) != 1 || !strings.Contains(f.warnings[0], want) {
 			t.Errorf("%s: got %q, %v; want %s", member, f.warnings, err, want)

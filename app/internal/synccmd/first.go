@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"hearth/app/internal/foldersync"
@@ -87,6 +90,31 @@ func (c *Sync) describeJoin(s *session, p foldersync.Preview, out io.Writer) err
 		fmt.Fprintf(out, "Written by: %s. Files on both sides: %d.\n", formatNames(p.Computers), p.Shared)
 	}
 	return warnIfTooLarge(out, p.Listing, s.leaveOff)
+}
+
+// createDir offers to create a directory that was never synced. Scripts need --yes, because the
+// path may be mistyped or on a disk that is not mounted.
+func (c *Sync) createDir(ctx context.Context, data string) error {
+	_, err := os.Lstat(c.Dir)
+	if !errors.Is(err, fs.ErrNotExist) || foldersync.SavedStream(foldersync.StateDir(data, c.Dir)) != "" {
+		return nil
+	}
+
+	missing := terminal.WithHint(fmt.Errorf("%s does not exist", c.Dir), "check the path, mount its disk, or create the directory")
+	if _, err := os.Stat(filepath.Dir(filepath.Clean(c.Dir))); err != nil || c.MoveTo != nil {
+		return missing
+	}
+
+	if !c.Yes {
+		err := askYes(ctx, terminal.Printable(c.Dir)+" does not exist. Create it?")
+		if errors.Is(err, terminal.ErrNoTerminal) {
+			return missing
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return os.Mkdir(c.Dir, 0o700)
 }
 
 // confirm asks only in a terminal, so that scripts need no flag.

@@ -16,7 +16,7 @@ import (
 type History struct {
 	File    string  `arg:"" type:"path" help:"A synced folder, or a file or directory in it, even a deleted one."`
 	Changes bool    `help:"List the changes by time and computer." xor:"mode"`
-	AsOf    *moment `help:"Show what restoring the state at a time would do: a date (its end), RFC 3339, 09:30, yesterday or 2h." placeholder:"TIME" xor:"mode"`
+	AsOf    *moment `help:"Show what restoring the state at a time would do: a date (its end), RFC 3339, 09:30, yesterday or 2h." placeholder:"TIME" type:"moment" xor:"mode"`
 	Before  *int    `help:"Show what restoring the state before a change would do." placeholder:"CHANGE" xor:"mode"`
 	Undo    *int    `help:"Show what undoing a change, or the mass change that it starts, would do. Later edits stay." placeholder:"CHANGE" xor:"mode"`
 	Yes     bool    `help:"Restore that state, on all computers." xor:"target"`

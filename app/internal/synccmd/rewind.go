@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -21,8 +22,15 @@ import (
 // maxPlanned is the number of files that a plan lists, except in JSON.
 const maxPlanned = 50
 
+// monthsOrMinutes matches an age such as 1M or 1Y6M, but not 1H30M or PT5M.
+var monthsOrMinutes = regexp.MustCompile(`^[^PpHh]*\d\s*M([^\pL][^Ss]*)?$`)
+
 // parseMoment parses a time in the past. A day without a time of day means its end.
 func parseMoment(text string, now time.Time) (time.Time, error) {
+	if monthsOrMinutes.MatchString(text) {
+		return time.Time{}, errors.New(`M may be months or minutes: write them out, as in "6 months" or "30 minutes"`)
+	}
+
 	text = strings.ToUpper(strings.Join(strings.Fields(text), " "))
 	if clock, ok := strings.CutPrefix(text, "YESTERDAY"); ok {
 		text = now.AddDate(0, 0, -1).Format(time.DateOnly) + clock

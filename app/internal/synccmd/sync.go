@@ -14,12 +14,12 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
-	"github.com/dustin/go-humanize"
 
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/input"
 	"hearth/relay/protocol"
 )
 
@@ -30,7 +30,7 @@ type Sync struct {
 	Flags
 	Traffic
 	Identity         string   `help:"Join with the recovery file instead of the passphrase." type:"path" placeholder:"FILE"`
-	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE"`
+	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE" type:"size"`
 	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
 	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined (repeatable)." placeholder:"PATH" sep:"none"`
 	LeaveOff         []string `help:"Upload a directory, free its space on this computer only, and stop downloading it; then sync (repeatable)." placeholder:"PATH" sep:"none"`
@@ -80,9 +80,8 @@ type fileSize int64
 
 // UnmarshalText parses a size with an optional unit.
 func (s *fileSize) UnmarshalText(text []byte) error {
-	n, err := humanize.ParseBytes(string(text))
-	// ParseBytes would read "1,5 MB" as 15 MB.
-	if err != nil || n == 0 || n > foldersync.MaxFileSizeLimit || strings.Contains(string(text), ",") {
+	n, err := input.Size(string(text))
+	if err != nil || n == 0 || n > foldersync.MaxFileSizeLimit {
 		return errors.New("must be a size of at most 64GiB, such as 500MB")
 	}
 	*s = fileSize(n)
@@ -107,6 +106,9 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 		return withHint(listDirectories(out, data, c.Dir))
 	}
 	if !c.Forget {
+		if err := c.createDir(ctx, data); err != nil {
+			return err
+		}
 		return withHint(c.sync(ctx, data, newPrinter(out, os.Stderr)))
 	}
 

@@ -1,7 +1,6 @@
 package ruleeditor
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -58,21 +57,10 @@ func isPlain(s string) bool {
 // minutes". It returns other text unchanged.
 func formatDuration(text string) string {
 	d, err := input.Duration(text)
-	if err != nil || d <= 0 {
+	if err != nil || d <= 0 || d%time.Second != 0 {
 		return text
 	}
-	for _, unit := range []struct {
-		length time.Duration
-		name   string
-	}{{format.Day, "day"}, {time.Hour, "hour"}, {time.Minute, "minute"}, {time.Second, "second"}} {
-		switch {
-		case d == unit.length:
-			return "1 " + unit.name
-		case d%unit.length == 0:
-			return fmt.Sprintf("%d %ss", d/unit.length, unit.name)
-		}
-	}
-	return text
+	return input.SpellDuration(d)
 }
 
 // splitNames splits a comma-separated list.
