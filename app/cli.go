@@ -50,6 +50,7 @@ type commandLine struct {
 
 	Alerts    alertsCommand      `cmd:"" heading:"Alerts and automations" help:"List or dismiss alerts."`
 	Channels  channelsCommand    `cmd:"" help:"Manage the channels that send alerts to phones."`
+	Jobs      jobsCommand        `cmd:"" help:"Get alerts when a cron job fails or does not run."`
 	Hooks     hooksCommand       `cmd:"" help:"Manage incoming webhooks."`
 	Rules     rulescmd.Rules     `cmd:"" help:"Manage automation rules."`
 	Runs      rulescmd.Runs      `cmd:"" help:"Manage automation runs."`

@@ -127,7 +127,7 @@ func (r *recipes) paste(title string, edits ...string) string {
 func (r *recipes) runJob(output, command string) {
 	r.t.Helper()
 	_, line, _ := strings.Cut(output, "* * * ")
-	r.shell(regexp.MustCompile(`^\S+`).ReplaceAllLiteralString(line, "("+command+")"))
+	r.shell(regexp.MustCompile(`^[^;]+`).ReplaceAllLiteralString(line, "("+command+")"))
 }
 
 func (r *recipes) countAlerts(text string) int {
@@ -166,37 +166,56 @@ func TestRecipePhoneAlert(t *testing.T) {
 	r.wantRequest(`"first\n1\n`, `3000\ndisk full`)
 }
 
+// addJob runs the job recipe, and returns the cron line.
+func (r *recipes) addJob(edits ...string) string {
+	r.t.Helper()
+	return r.paste("A job did not report", edits...)
+}
+
+func (r *recipes) wantJob(status string) {
+	r.t.Helper()
+	apptest.Eventually(r.t, "the job is "+status, func() bool {
+		return strings.Contains(r.shell("hearth jobs list --json"), `"status": "`+status+`"`)
+	})
+}
+
 func TestRecipeJobFailsAndRecovers(t *testing.T) {
 	r := startRecipes(t)
-	line := r.paste("Cron job monitor")
+	line := r.addJob()
+	url := hookURL.FindString(line)
+	r.wantJob("waiting")
 	r.runJob(line, "true")
-	r.runJob(line, "echo no space; exit 3")
-	r.wantAlerts(1, `"title":"backup job failed with status 3","text":"no space`)
-	r.shell(`curl -fsS "$1/start" "$1/fail"`, hookURL.FindString(line))
-	r.wantAlerts(1, `"title":"backup job failed","text":"It sent no output."`)
-	r.shell(`curl -fsS "$1?status=fail"`, hookURL.FindString(line))
-	r.wantAlerts(2, `"title":"backup job failed",`)
-	r.runJob(line, `printf "caf\351"; exit 7`)
-	r.wantAlerts(1, `"text":"café"`)
+	r.wantJob("ok")
+	r.runJob(line, "exit 3")
+	r.wantAlerts(1, `"title":"backup failed","text":"Exit status 3. It sent no output."`)
+	r.shell(`curl -fsS "$1/start" "$1/fail" "$1/log"`, url)
+	r.wantAlerts(1, `"title":"backup failed","text":"It reported a failure. It sent no output."`)
+	r.wantJob("failed")
+	r.shell(`curl -fsS "$1?status=fail"`, url)
+	r.wantAlerts(2, `"text":"It reported a failure.`)
+	r.shell(`(printf "caf\351"; exit 7) >job.out 2>&1; curl -fsS -H Content-Type:text/plain -T job.out "$1/$?"`, url)
+	r.wantAlerts(1, `"text":"Exit status 7. café"`)
 
 	r.runJob(line, "true")
 	r.runJob(line, "true")
-	r.runJob(line, "echo rc=1; false")
-	r.wantAlerts(1, `"text":"rc=1`)
-	r.wantAlerts(1, `"title":"backup job works again"`)
-	if got := strings.Count(r.shell("hearth follow job-backup --type rule_fired --once"), "works again"); got != 1 {
+	r.wantJob("ok")
+	r.runJob(line, "false")
+	r.wantAlerts(1, `"text":"Exit status 1.`)
+	r.wantAlerts(1, `"title":"backup works again"`)
+	if got := strings.Count(r.shell("hearth follow job-reports --type rule_fired --once"), "works again"); got != 1 {
 		t.Errorf("got %d reports of recovery, want 1", got)
 	}
 }
 
-func TestRecipeJobStaysDown(t *testing.T) {
-	const late = `"title":"backup job is late"`
+func TestRecipeJobIsLate(t *testing.T) {
+	const late = `"title":"backup did not report"`
 	r := startRecipes(t)
-	line := r.paste("Cron job monitor", "25h", "1s")
+	line := r.addJob()
+	r.shell(`hearth rules show "backup did not report" | sed 's/\(within"*: \)[^,]*/\1"1s"/' | hearth rules apply -`)
 	r.wantAlerts(1, late)
-	r.wantAlerts(2, `"title":"backup job is still down"`)
+	r.wantJob("late")
 	r.runJob(line, "true")
-	r.wantAlerts(1, `"title":"backup job works again"`)
+	r.wantAlerts(1, `"title":"backup works again"`)
 
 	apptest.Eventually(t, "a job that keeps failing is late", func() bool {
 		r.shell(`curl -fsS "$1/start" "$1/log" "$1/1"`, hookURL.FindString(line))
@@ -236,8 +255,8 @@ func TestRecipesCombined(t *testing.T) {
 	r := startRecipes(t)
 	message := r.paste("Phone alert")
 	_, homeAssistant, _ := strings.Cut(r.paste("Home Assistant"), "rest_command:")
-	backup := r.paste("Cron job monitor", "[]", "[phone]")
-	photos := r.paste("Cron job monitor", "[]", "[phone]", "job=backup", "job=photos")
+	backup := r.addJob("1d", "1d --channel phone")
+	photos := r.addJob("1d", "1d --channel phone", "backup", "photos")
 	r.paste("Alertmanager", "[]", "[phone]")
 	r.paste("Sensor threshold", "[]", "[phone]")
 
@@ -247,8 +266,8 @@ func TestRecipesCombined(t *testing.T) {
 	r.wantRequest("Still here.")
 	r.runJob(backup, "exit 1")
 	r.runJob(photos, "exit 2")
-	r.wantRequest("backup job failed with status 1")
-	r.wantRequest("photos job failed with status 2")
+	r.wantRequest("backup failed", "Exit status 1.")
+	r.wantRequest("photos failed", "Exit status 2.")
 
 	var commands map[string]map[string]string
 	r.check(yaml.Unmarshal([]byte(homeAssistant), &commands))
@@ -267,6 +286,6 @@ func TestRecipesOnSharedRelay(t *testing.T) {
 	device := &recipes{t: t, dir: t.TempDir(), namespace: guestNet}
 
 	device.shell(`curl -fsS "$1?tC=-20"`, hookURL.FindString(r.paste("Sensor threshold")))
-	r.runJob(r.paste("Cron job monitor"), "false")
-	r.wantAlerts(1, "backup job failed")
+	r.runJob(r.addJob(), "false")
+	r.wantAlerts(1, "backup failed")
 }

@@ -36,7 +36,7 @@ func (r *job) wait() error {
 	return err
 }
 
-func jobs(ts *testscript.TestScript) map[string]*job {
+func scriptJobs(ts *testscript.TestScript) map[string]*job {
 	return ts.Value(jobsKey{}).(map[string]*job)
 }
 
@@ -62,12 +62,12 @@ func cmdStart(ts *testscript.TestScript, neg bool, args []string) {
 			_ = r.wait()
 		}
 	})
-	jobs(ts)[args[0]] = r
+	scriptJobs(ts)[args[0]] = r
 }
 
 // findJob returns the named job or fails the script.
 func findJob(ts *testscript.TestScript, name string) *job {
-	r := jobs(ts)[name]
+	r := scriptJobs(ts)[name]
 	if r == nil {
 		ts.Fatalf("unknown job %q", name)
 	}

@@ -42,7 +42,7 @@ func newHookCard(v *hookList) *hookCard {
 	c.name.Truncate, c.event.Truncate, c.summary.Truncate = true, true, true
 	c.rule = widgets.NewButton("", func() { v.createRule(c.item.Ref(), cmp.Or(c.item.LastEvent.Type, c.item.Type)) })
 	c.stream = widgets.NewButton("Show events", func() { v.env.Navigate(shell.Link{To: shell.ToStream, Stream: c.item.Ref()}) })
-	remove := widgets.NewButton("Delete…", func() { v.confirmDelete(c.item.Name) })
+	remove := widgets.NewButton("Delete…", func() { v.confirmDelete(c.item.Hook) })
 	c.body = widgets.VBox(style.SmallGap,
 		widgets.VBox(2, c.name, c.settings),
 		c.refusal,

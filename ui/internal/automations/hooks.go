@@ -7,6 +7,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/jobs"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -103,12 +104,19 @@ func (v *hookList) show(items []hookItem, more bool) {
 	}
 }
 
-func (v *hookList) confirmDelete(name string) {
+func (v *hookList) confirmDelete(hook console.Hook) {
 	w := widgets.WindowOf(v.body)
-	text := "The URL of “" + name + "” stops working immediately. Its events and rules are kept."
+	text := "The URL of “" + hook.Name + "” stops working immediately. Its events and rules are kept."
+	if jobs.Is(hook) {
+		text = "The URL of “" + hook.Name + "” stops working immediately, and the job's rules are archived. Its events are kept."
+	}
+
 	shell.Confirm(w, "Delete this hook?", text, "Delete hook", func() {
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			return v.reload, v.env.Console.DeleteHook(ctx, name)
+			if jobs.Is(hook) {
+				return v.reload, jobs.Delete(ctx, v.env.Console, hook)
+			}
+			return v.reload, v.env.Console.DeleteHook(ctx, hook.Name)
 		}, func(err error) { widgets.ShowError(w, "Cannot delete the hook", err) })
 	})
 }

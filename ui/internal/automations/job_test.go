@@ -12,12 +12,14 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
+	"hearth/internal/jobs"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -45,7 +47,7 @@ func (o *sharedOwner) ShareInfo(ctx context.Context) (console.ShareInfo, error) 
 }
 
 func (o *sharedOwner) PutRule(ctx context.Context, in console.StreamRef, text string) (console.Rule, error) {
-	if o.ruleErr != nil {
+	if o.ruleErr != nil && strings.Contains(text, "works again") { // the last rule
 		return console.Rule{}, o.ruleErr
 	}
 	return o.Owner.PutRule(ctx, in, text)
@@ -126,7 +128,7 @@ func cron(t *testing.T, command string) (string, error) {
 	if strings.Contains(command, "%") {
 		t.Errorf("cron ends %q at its percent sign", command)
 	}
-	cmd := exec.CommandContext(t.Context(), "/bin/sh", "-c", "true && "+command)
+	cmd := exec.CommandContext(t.Context(), "/bin/sh", "-c", "true; "+command)
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
 	out, err := cmd.CombinedOutput()
 	return string(out), err
@@ -136,7 +138,7 @@ func TestJobCommands(t *testing.T) {
 	f := newJobFixture(t)
 	uitest.TapText(t, f.View.body, jobTitle)
 	f.Drain()
-	uitest.WantText(t, f.Dialog(), "after 25 hours")
+	uitest.WantText(t, f.Dialog(), "after 26 hours")
 	f.create("Nightly backup (NAS)")
 	commands := f.commands()
 	if len(commands) != 2 {
@@ -158,12 +160,12 @@ func TestJobCommands(t *testing.T) {
 	f.Drain()
 	uitest.WantText(t, f.View.body, "Last event: Nightly backup (NAS)")
 
-	// A lost command is replaced by removing both parts and starting again.
+	// A lost command is replaced by deleting the job and starting again.
 	uitest.TapText(t, f.View.body, "Delete…")
 	f.TapDialog("Delete hook")
+	f.want([3]int{0, 0, 0})
 	f.View.selectTab(tabRules)
-	uitest.TapText(t, f.View.body, "Archive…")
-	f.TapDialog("Archive")
+	f.Drain()
 	f.open()
 	f.create("Nightly backup (NAS)")
 	if out, err := cron(t, f.commands()[1]); err != nil {
@@ -172,7 +174,7 @@ func TestJobCommands(t *testing.T) {
 	if out, _ := cron(t, commands[0]); !strings.Contains(out, "404") {
 		t.Errorf("old URL: %q, want 404", out)
 	}
-	f.want([3]int{1, 1, 0})
+	f.want([3]int{1, 3, 0})
 }
 
 func TestJobCommandsOfAdministrator(t *testing.T) {
@@ -184,11 +186,11 @@ func TestJobCommandsOfAdministrator(t *testing.T) {
 }
 
 func TestJobThatNeverReports(t *testing.T) {
-	for _, name := range []string{"Nightly backup (NAS)", `Büro, "Süd" {{1+1}} 100%`} {
+	for _, name := range []string{"Nightly backup (NAS)", `Büro, "Süd" {{1+1}} 100% $limit`} {
 		t.Run(name, func(t *testing.T) {
 			f := newJobFixture(t)
-			j := job{name: name, silence: "100 ms", phone: &console.ChannelRequest{Type: console.ChannelNtfy, URL: f.ntfy, Topic: "a"}}
-			if _, err := j.create(t.Context(), f.owner); err != nil {
+			channel := &console.ChannelRequest{Type: console.ChannelNtfy, URL: f.ntfy, Topic: "a"}
+			if _, err := addJob(t.Context(), f.owner, jobs.Spec{Name: name, Limit: 100 * time.Millisecond}, channel); err != nil {
 				t.Fatal(err)
 			}
 			var notices []console.Notice
@@ -222,9 +224,9 @@ func TestJobWithPhone(t *testing.T) {
 	uitest.FindAll[*widget.RadioGroup](f.Dialog())[0].SetSelected("Month")
 	f.create("second")
 	f.TapDialog("Done")
-	f.want([3]int{2, 2, 1})
-	for name, within := range map[string]string{"first": "25 hours", "second": "32 days"} {
-		r, err := f.owner.Rule(t.Context(), job{name: name}.rule())
+	f.want([3]int{2, 6, 1})
+	for name, within := range map[string]string{"first": "26 hours", "second": "32 days"} {
+		r, err := f.owner.Rule(t.Context(), console.RuleRef{Space: "default", Name: name + " did not report"})
 		if err != nil || !strings.Contains(r.Text, `"phone"`) {
 			t.Errorf("rule %s = %s, %v; want the phone", name, r.Text, err)
 		}
@@ -238,13 +240,13 @@ func TestJobIsNeverHalfCreated(t *testing.T) {
 	f := newJobFixture(t)
 	f.open()
 	f.addPhone("no server")
-	for name, want := range map[string]string{
-		" ": "must not be empty", strings.Repeat("ü", 500): "too long", "job": "The server must be a URL",
-	} {
+	f.create("job")
+	uitest.WantText(t, f.Dialog(), "The server must be a URL")
+	uitest.FindAll[*widgets.Entry](f.Dialog())[1].SetText(f.ntfy)
+	for name, want := range map[string]string{" ": "must not be empty", strings.Repeat("ü", 500): "too long"} {
 		f.create(name)
 		uitest.WantText(t, f.Dialog(), want)
 	}
-	uitest.FindAll[*widgets.Entry](f.Dialog())[1].SetText(f.ntfy)
 	f.owner.ruleErr = errors.New("the disk is full")
 	f.create("job")
 	uitest.WantText(t, f.Dialog(), "The disk is full.")
@@ -256,9 +258,9 @@ func TestJobIsNeverHalfCreated(t *testing.T) {
 	f.create("job")
 	f.TapDialog("Done")
 	f.open()
-	for name, want := range map[string]string{"job": "already has an alert", "JOB": "already exists"} {
+	for name, want := range map[string]string{"job": "already exists", "JOB": "already exists"} {
 		f.create(name)
 		uitest.WantText(t, f.Dialog(), want)
 	}
-	f.want([3]int{1, 1, 0})
+	f.want([3]int{1, 3, 0})
 }

@@ -3,11 +3,14 @@ package automations
 import (
 	"context"
 	"strings"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/input"
+	"hearth/internal/jobs"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"
@@ -21,21 +24,19 @@ const (
 	jobDialogWidth = 700
 )
 
-// jobPeriods maps how often a job runs to the silence that raises an alert. The margin lets
-// the job finish late.
-var jobPeriods = []widgets.Option[string]{
-	{Name: "5 minutes", Value: "10 minutes"},
-	{Name: "Hour", Value: "75 minutes"},
-	{Name: "Day", Value: "25 hours"},
-	{Name: "Week", Value: "171 hours"},
-	{Name: "Month", Value: "32 days"},
+var jobPeriods = []widgets.Option[time.Duration]{
+	{Name: "5 minutes", Value: 5 * time.Minute},
+	{Name: "Hour", Value: time.Hour},
+	{Name: "Day", Value: format.Day},
+	{Name: "Week", Value: 7 * format.Day},
+	{Name: "Month", Value: 30 * format.Day},
 }
 
 // jobDialog asks for a job's name and period, then shows the command that reports the job.
 type jobDialog struct {
 	env       *shell.Env
 	dialog    *widgets.PagedDialog // locked while saving
-	job       job
+	job       jobs.Spec
 	onCreated func(console.RuleRef)
 
 	name   *widgets.Entry
@@ -68,10 +69,10 @@ func (d *jobDialog) showForm(channels []console.Channel) {
 	period := widget.NewRadioGroup(widgets.OptionNames(jobPeriods), widgets.GuardArg(func(name string) {
 		for _, p := range jobPeriods {
 			if p.Name == name {
-				d.job.silence = p.Value
+				d.job.Limit = jobs.Limit(p.Value)
 			}
 		}
-		hint.Set("You get an alert on Overview after " + d.job.silence + " without a report, also if the job never starts.")
+		hint.Set("You get an alert on Overview if the job fails, after " + input.SpellDuration(d.job.Limit) + " without a success, and when it works again.")
 	}))
 	period.Horizontal = true
 	period.Required = true
@@ -106,7 +107,7 @@ func (d *jobDialog) channelChoice(channels []console.Channel) fyne.CanvasObject 
 
 	options = append(options, widgets.Option[string]{Name: "No phone"})
 	var list *widgets.DropDown
-	list = widgets.NewDropDown(widgets.OptionNames(options), func(string) { d.job.channel = widgets.SelectedValue(options, list) })
+	list = widgets.NewDropDown(widgets.OptionNames(options), func(string) { d.job.Channel = widgets.SelectedValue(options, list) })
 	list.SetSelectedIndex(0)
 	return widgets.Field("Send to", list)
 }
@@ -117,20 +118,21 @@ func (d *jobDialog) create() {
 	if d.dialog.Locked {
 		return
 	}
-	j := d.job
-	j.name = strings.TrimSpace(d.name.Text)
+	spec := d.job
+	spec.Name = strings.TrimSpace(d.name.Text)
+	var newPhone *console.ChannelRequest
 	if d.phone.Content.Visible() {
-		j.phone = new(d.phone.Request())
+		newPhone = new(d.phone.Request())
 	}
 
 	d.dialog.Locked = true
 	d.cancel.Disable()
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
-		hook, err := j.create(ctx, d.env.Console)
+		hook, err := addJob(ctx, d.env.Console, spec, newPhone)
 		info := shareInfo(ctx, d.env, hook)
 		return func() {
 			d.dialog.Locked = false
-			d.onCreated(j.rule())
+			d.onCreated(jobs.Rule(hook.Hook))
 			d.page = jobCommands(d.env, hook, info, d.dialog.Close)
 			d.relayout()
 		}, err

@@ -1,0 +1,260 @@
+// Package jobs sets up the hook and the rules that alert when a periodic job fails, is silent, or works again.
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hearth/internal/escape"
+	"hearth/relay/console"
+)
+
+// stream receives the reports of all jobs. Their event types tell them apart.
+const stream = "job-reports"
+
+const day = 24 * time.Hour
+
+// The names of a job's rules are its name with these suffixes.
+const (
+	silent    = " did not report"
+	failed    = " failed"
+	recovered = " works again"
+	late      = " is late" // jobs of the first recipe have this for silent, and a reminder
+	stillDown = " is still down"
+)
+
+// Filters for the reports of a job. The query ?status=fail counts as a failure.
+const (
+	report     = `{"kind": "on", "types": ["$job"]}`
+	statusFail = `{"kind": "where", "field": "data.status", "op": "eq", "value": "fail"}`
+	failure    = `{"kind": "any", "of": [{"kind": "on", "types": ["$job.fail"]}, {"kind": "all", "of": [` + report + `, ` + statusFail + `]}]}`
+	success    = `{"kind": "all", "of": [` + report + `, {"kind": "not", "filter": ` + statusFail + `}]}`
+)
+
+// ruleTexts holds a job's rules. They set no title, so a job's name is never read as an expression.
+var ruleTexts = []string{
+	`{"name": "$job` + silent + `",
+	"when": {"filter": ` + report + `, "pattern": {"kind": "absence", "within": "$limit", "from_save": true}},
+	"then": {"action": "notify", "params": {"priority": "high", "channels": [$channel]}}}`,
+
+	`{"name": "$job` + failed + `",
+	"when": {"filter": ` + failure + `, "throttle": {"at_most": 5, "per": "1d"}},
+	"then": {"action": "notify", "params": {"priority": "high", "channels": [$channel], "text":
+		"{{ has(event.exit_status) ? 'Exit status ' + string(event.exit_status) : 'It reported a failure' }}. ` +
+		`{{ has(event.body) ? event.body : event.data != null ? event.data : 'It sent no output.' }}"}}}`,
+
+	`{"name": "$job` + recovered + `",
+	"when": {"filter": {"kind": "on", "types": ["$job", "$job.fail", "rule_fired"]}, "pattern": {"kind": "sequence", "within": "3650d", "steps": [
+		{"kind": "any", "of": [` + failure + `, {"kind": "where", "field": "rule", "op": "eq", "value": "$job` + silent + `"}]}, ` + success + `]}},
+	"then": {"action": "notify", "params": {"text": "It succeeded at {{ localTime(ts) }}.", "channels": [$channel]}}}`,
+}
+
+// Relay is the operations of a running relay that jobs need.
+type Relay interface {
+	console.Hooks
+	console.Automations
+}
+
+// Spec describes a new job.
+type Spec struct {
+	Name    string
+	Limit   time.Duration // the silence that raises an alert
+	Channel string        // may be empty
+}
+
+// Limit returns the silence that raises an alert for a job with the given period. The margin
+// covers a slow run, the end of summer time, and a month of 31 days.
+func Limit(every time.Duration) time.Duration {
+	switch {
+	case every < time.Hour:
+		return every + 5*time.Minute
+	case every < day:
+		return every + 15*time.Minute
+	case every < 7*day:
+		return every + 2*time.Hour
+	case every < 28*day:
+		return every + 3*time.Hour
+	}
+	return every + 2*day
+}
+
+// Rule returns the rule that alerts when the job of a new hook is silent.
+func Rule(hook console.Hook) console.RuleRef {
+	return console.RuleRef{Space: hook.Space, Name: hook.Name + silent}
+}
+
+// Add creates a job's hook and rules. It replaces nothing. If a step fails, it removes the earlier ones.
+func Add(ctx context.Context, r Relay, spec Spec) (console.NewHook, error) {
+	if err := checkUnused(ctx, r, spec.Name); err != nil {
+		return console.NewHook{}, err
+	}
+
+	hook, err := r.AddHook(ctx, console.HookSpec{Name: spec.Name, Stream: stream})
+	if err != nil {
+		return console.NewHook{}, err
+	}
+
+	channel := ""
+	if spec.Channel != "" {
+		channel = `"` + escape.JSONString(spec.Channel) + `"`
+	}
+	values := strings.NewReplacer("$job", escape.JSONString(hook.Name), "$channel", channel, "$limit", spec.Limit.String())
+
+	for _, text := range ruleTexts {
+		_, err := r.PutRule(ctx, hook.Ref(), values.Replace(text))
+		if err == nil {
+			continue
+		}
+
+		if invalid, ok := errors.AsType[*console.TextError](err); ok && len(invalid.Mistakes) > 0 {
+			err = errors.New(invalid.Mistakes[0].Reason) // the user has not seen the text
+		}
+		if undoErr := Delete(context.WithoutCancel(ctx), r, hook.Hook); undoErr != nil {
+			err = fmt.Errorf("%w; the incomplete job could not be removed, so delete it yourself", err)
+		}
+		return console.NewHook{}, err
+	}
+	return hook, nil
+}
+
+// checkUnused fails if a job has the name, or if a new one would replace a rule.
+func checkUnused(ctx context.Context, r Relay, name string) error {
+	if _, err := Find(ctx, r, name); err == nil {
+		return fmt.Errorf("the job %q already exists: choose another name, or delete it first", name)
+	}
+
+	rules, err := r.Rules(ctx)
+	if err != nil {
+		return err
+	}
+	for _, rule := range rules {
+		if rule.Space == "default" && isRuleOf(name, rule) {
+			return fmt.Errorf("the rule %q already exists: choose another name, or archive that rule", rule.Name)
+		}
+	}
+	return nil
+}
+
+func isRuleOf(prefix string, rule console.Rule) bool {
+	suffix, ok := strings.CutPrefix(rule.Name, prefix)
+	return ok && slices.Contains([]string{silent, failed, recovered, stillDown, late}, suffix)
+}
+
+// Is reports whether a hook belongs to a job. Jobs of the first recipe have a stream each.
+func Is(hook console.Hook) bool {
+	return hook.Stream == stream || hook.Stream == "job-"+hook.Name && hook.Type == "job"
+}
+
+// prefix returns the start of the names of a job's rules.
+func prefix(hook console.Hook) string {
+	if hook.Stream == stream {
+		return hook.Name
+	}
+	return hook.Name + " job"
+}
+
+// rulesOf selects the rules of a job by their suffixes.
+func rulesOf(hook console.Hook, all []console.Rule) map[string]console.Rule {
+	rules := make(map[string]console.Rule)
+	for _, rule := range all {
+		inStream := len(rule.Streams) == 1 && rule.Space == hook.Space && rule.Streams[0].Stream == hook.Stream
+		if inStream && isRuleOf(prefix(hook), rule) {
+			rules[strings.TrimPrefix(rule.Name, prefix(hook))] = rule
+		}
+	}
+	return rules
+}
+
+// Find returns the hook of the job with the given name, in any case.
+func Find(ctx context.Context, r Relay, name string) (console.Hook, error) {
+	hooks, err := r.ListHooks(ctx)
+	if err != nil {
+		return console.Hook{}, err
+	}
+
+	for _, hook := range hooks {
+		if Is(hook) && strings.EqualFold(hook.Name, name) {
+			return hook, nil
+		}
+	}
+	return console.Hook{}, fmt.Errorf("there is no job %q", name)
+}
+
+// Delete removes a job and keeps its reports. The hook goes last, so a failed call can be repeated.
+func Delete(ctx context.Context, r Relay, hook console.Hook) error {
+	all, err := r.Rules(ctx)
+	if err != nil {
+		return err
+	}
+	for _, rule := range rulesOf(hook, all) {
+		if err := r.ArchiveRule(ctx, rule.RuleRef); err != nil {
+			return err
+		}
+	}
+
+	err = r.DropSchedule(ctx, hook.Space, prefix(hook)+" reminder")
+	if err != nil && !errors.Is(err, console.ErrNotFound) {
+		return err
+	}
+	return r.DeleteHook(ctx, hook.Name)
+}
+
+// Job is the state of a job.
+type Job struct {
+	Name       string    `json:"name"`
+	Status     string    `json:"status"` // ok, waiting, failed, late or unwatched
+	LastReport time.Time `json:"last_report,omitzero"`
+	Due        time.Time `json:"due,omitzero"` // when silence raises an alert
+}
+
+// List returns the jobs, oldest first.
+func List(ctx context.Context, r Relay) ([]Job, error) {
+	all, err := r.Rules(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	hooks, err := r.ListHooks(ctx)
+	list := []Job{}
+	for _, hook := range hooks {
+		if Is(hook) {
+			list = append(list, describe(hook, rulesOf(hook, all)))
+		}
+	}
+	return list, err
+}
+
+func describe(hook console.Hook, rules map[string]console.Rule) Job {
+	job := Job{Name: hook.Name, Status: "unwatched", LastReport: hook.LastEvent.At}
+	watch, ok := rules[silent]
+	if !ok {
+		watch = rules[late]
+	}
+	if !watch.On {
+		return job
+	}
+	job.Due = watch.Streams[0].Due
+
+	// A later /start or /log hides a failure from the hook, but not from the rules.
+	var failedAt, recoveredAt time.Time
+	if rules[failed].On && rules[recovered].On {
+		failedAt = rules[failed].Streams[0].FiredAt
+		recoveredAt = rules[recovered].Streams[0].FiredAt
+	}
+
+	switch {
+	case hook.LastEvent.Type == hook.Type+".fail", failedAt.After(recoveredAt) && failedAt.After(hook.Created):
+		job.Status = "failed"
+	case watch.Streams[0].Overdue:
+		job.Status = "late"
+	case job.LastReport.IsZero():
+		job.Status = "waiting"
+	default:
+		job.Status = "ok"
+	}
+	return job
+}
