@@ -52,7 +52,12 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	check(t, os.Mkdir(filepath.Join(f.dir, "Videos", ".git"), 0o700))
 	check(t, os.WriteFile(filepath.Join(f.dir, "Videos", ".git", "HEAD"), []byte("ref"), 0o600))
 	var last admin.LeaveOffProgress
-	freed, kept, err := f.LeaveOff(t.Context(), f.dir, "Videos", func(p admin.LeaveOffProgress) { last = p })
+	freed, kept, err := f.LeaveOff(t.Context(), f.dir, "Videos", func(p admin.LeaveOffProgress) {
+		last = p
+		if p.Deleting && f.List()[0].State == console.FolderUpToDate {
+			t.Error("the folder is up to date although nothing watches it")
+		}
+	})
 	check(t, err)
 	if freed != int64(len(film)) || exists(name) || !last.Deleting || len(kept) != 1 || !strings.HasPrefix(kept[0].Path, "Videos/.git") {
 		t.Errorf("freed %d bytes and kept %+v; last progress %+v", freed, kept, last)

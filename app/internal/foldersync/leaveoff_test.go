@@ -346,3 +346,18 @@ func TestLeftOffDirectoryIsRenamed(t *testing.T) {
 		}
 	})
 }
+
+func TestLeftOffDirectoryIsWatched(t *testing.T) {
+	t.Parallel()
+	_, _, b := pair(t, files{"V/film": "1"})
+	b.leaveOff(nil, "V")
+	b.apply(files{"V": emptyDir})
+
+	var watched []string
+	check(t, b.sync(t.Context(), everything(), func(dir string) { watched = append(watched, dir) }))
+	b.apply(files{"V/new": "2"})
+	b.pass("V/new")
+	if got := b.status.Problems; !slices.Contains(watched, "V") || len(got) != 1 || !got[0].OnlyHere {
+		t.Errorf("it watches %q, and reports %+v", watched, got)
+	}
+}
