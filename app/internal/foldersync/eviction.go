@@ -92,8 +92,14 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 		},
 	}
 
-	if err := walkEach(ctx, w, dirs); err != nil {
-		return nil, nil, err
+	for i, dir := range dirs {
+		at, err := w.tree.lookup(dir)
+		if err != nil {
+			return nil, nil, err
+		}
+		if at.info != nil && !withinOne(path.Dir(dir), dirs) && slices.Index(dirs, dir) == i {
+			w.walk(ctx, dir, at)
+		}
 	}
 
 	for _, name := range names {
@@ -215,30 +221,6 @@ func (e *eviction) fail(name string, err error) {
 		err = failure.err
 	}
 	e.keep(name, err.Error(), false)
-}
-
-// walkEach walks the dirs that exist, and no path twice.
-func walkEach(ctx context.Context, w walker, dirs []string) error {
-	for i, dir := range dirs {
-		at, err := w.tree.lookup(dir)
-		if err != nil {
-			return err
-		}
-		if at.info != nil && !withinOne(path.Dir(dir), dirs) && slices.Index(dirs, dir) == i {
-			w.walk(ctx, dir, at)
-		}
-	}
-	return nil
-}
-
-// measureParts returns the bytes of the partial downloads within dirs.
-func measureParts(ctx context.Context, rules *ignoreRules, dirs []string) (bytes int64) {
-	w := walker{
-		tree: rules.tree, ignore: rules, part: func(disk string) { bytes += partSize(rules.tree, disk) },
-		visit: func(string, location) {}, ignored: func(string, location) {}, skip: func(string, error) {},
-	}
-	_ = walkEach(ctx, w, dirs) // the eviction reports a failure
-	return bytes
 }
 
 // dropMissingBases forgets the paths within dirs that are not here, so that a sync does not send their deletion.

@@ -11,7 +11,7 @@ import (
 // Freed is the progress or the result of [Folder.LeaveOff].
 type Freed struct {
 	Files       int   // deleted on this computer
-	Bytes       int64 // of these files, and in the result also of partial downloads
+	Bytes       int64 // of these files
 	Read, Total int64 // the bytes that are read back, and that have to be
 
 	// Kept lists what stays on this computer and why, sorted by path. A later LeaveOff may free
@@ -37,10 +37,8 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 	}
 
 	var before []leftOffRule
-	var partial int64
-	err = f.withRules(dirs, func(rules *ignoreRules) error {
+	err = f.withRules(nil, func(rules *ignoreRules) error {
 		before = leftOffRules(rules.localFile().text)
-		partial = measureParts(ctx, rules, dirs) // which the sync deletes
 		return nil
 	})
 	if err != nil {
@@ -48,9 +46,7 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 	}
 
 	defer func() {
-		if err == nil {
-			freed.Bytes += partial
-		} else if freed.Bytes == 0 {
+		if err != nil && freed.Bytes == 0 {
 			err = cmp.Or(f.removeNewRules(dirs, before), err)
 		}
 	}()

@@ -70,7 +70,7 @@ func TestLeaveOffCountsWhatItReadsAndFrees(t *testing.T) {
 		check(t, err)
 
 		last := reports[len(reports)-1]
-		if len(reports) < 3 || last.Read != 3*size || last.Total != 3*size || freed.Bytes != 3*size+int64(len("partial")) {
+		if len(reports) < 3 || last.Read != 3*size || last.Total != 3*size || freed.Bytes != 3*size {
 			t.Errorf("freed %+v after %+v", freed, reports)
 		}
 		b.wantContent(files{})
