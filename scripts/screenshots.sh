@@ -154,7 +154,7 @@ for theme in light dark; do
 	sleep 1
 	xdotool mousemove --window "$window" 900 572 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 753 550 click 1 mousemove --window "$window" 400 700
+	xdotool mousemove --window "$window" 770 535 click 1 mousemove --window "$window" 400 700
 	shot "events$suffix"
 
 	install_rules

@@ -125,8 +125,7 @@ func TestHouseholdGuide(t *testing.T) {
 	t.Parallel()
 
 	const passphrase = "correct horse battery staple"
-	// A backup on the file system of the data folder would get a warning.
-	disk, err := os.MkdirTemp("/dev/shm", "disk")
+	disk, err := os.MkdirTemp("/dev/shm", "disk") //nolint:usetesting // backups need another file system than the data
 	if err != nil {
 		t.Fatal(err)
 	}
