@@ -44,7 +44,7 @@ func (d *disk) probe(t *tree) {
 
 	const mode = 0o641 // no mount option gives it to all files
 	_ = t.root.Chmod(name, mode)
-	t.setModified(name, time.Now().Add(-time.Hour).UnixNano())
+	setModified(t.root, name, time.Now().Add(-time.Hour).UnixNano())
 	if info, err := t.root.Lstat(name); err == nil {
 		d.probed = true
 		d.modes = info.Mode().Perm() == mode

@@ -29,6 +29,7 @@ type filler struct {
 
 	current *stagedFile // whose temporary file is open
 	file    *os.File
+	parent  treeParent
 }
 
 // extent is the place of a chunk in a staged file.
@@ -166,7 +167,7 @@ func (f *filler) open(s *stagedFile) {
 		return
 	}
 	f.close()
-	if f.file, s.err = f.tree.openTemp(s); s.err == nil {
+	if f.file, s.err = f.tree.openTemp(s, &f.parent); s.err == nil {
 		f.current = s
 	}
 }

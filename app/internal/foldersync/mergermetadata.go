@@ -57,7 +57,7 @@ func (m *merger) adopt(l local, f fileState) {
 	if isNew := !f.isSynced(); isNew && l.Kind == kindDir {
 		m.batch.dates.received[l.Path] = true
 	} else if isNew && l.Kind == kindFile && l.Modified != f.head.Modified {
-		m.tree.setModified(l.disk, f.head.Modified)
+		setModified(m.tree.root, l.disk, f.head.Modified)
 		if info, err := m.tree.root.Lstat(l.disk); err == nil && info.ModTime().UnixNano() != l.Modified {
 			state.modified = info.ModTime().UnixNano()
 			state.stamp = stampUnknown // a write may have come between
@@ -92,7 +92,7 @@ func (m *merger) dateDirectories(ctx context.Context) error {
 				return err
 			}
 		case m.batch.dates.received[name] && f.head.Modified != 0:
-			m.tree.setModified(l.disk, f.head.Modified)
+			setModified(m.tree.root, l.disk, f.head.Modified)
 		}
 	}
 	return nil

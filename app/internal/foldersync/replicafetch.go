@@ -304,7 +304,8 @@ func (r *replica) readFromEntry(ctx context.Context, seq uint64, h hash) (data [
 
 // fill writes the temporary files of staged. It records a failure of one file in its err.
 func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advance func(bytes int64)) error {
-	f := &filler{log: r, tree: t, advance: advance, needs: make(map[hash][]extent)}
+	f := &filler{log: r, tree: t, advance: advance, needs: make(map[hash][]extent), parent: treeParent{root: t.root}}
+	defer f.parent.close()
 	defer f.close()
 
 	for _, s := range staged {

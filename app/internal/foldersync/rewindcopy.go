@@ -119,7 +119,7 @@ func (r *rewind) copyBatch(ctx context.Context, t *tree, steps []*step, advance 
 func dateDirs(t *tree, steps []*step) {
 	for _, s := range steps {
 		if s.Kind == kindDir && s.Modified != 0 {
-			t.setModified(s.Path, s.Modified)
+			setModified(t.root, s.Path, s.Modified)
 		}
 	}
 }

@@ -161,7 +161,7 @@ func (t *tree) mkdir(l local) error {
 		}
 		return failFile(l.Path, t.explainName(err, path.Dir(l.disk)))
 	}
-	t.inheritOwner(l.disk)
+	inheritOwner(t.root, l.disk)
 	t.dirs[l.Path] = &directory{disk: l.disk}
 	t.changed[path.Dir(l.disk)] = true
 	return nil

@@ -52,12 +52,12 @@ func readSized(read func([]byte) (int, error)) []byte {
 }
 
 // inheritOwner gives what root creates to the owner of its directory.
-func (t *tree) inheritOwner(disk string) {
+func inheritOwner(root *os.Root, disk string) {
 	if os.Geteuid() != 0 {
 		return
 	}
-	if info, err := t.root.Lstat(path.Dir(disk)); err == nil && info.Sys().(*syscall.Stat_t).Uid != 0 {
+	if info, err := root.Lstat(path.Dir(disk)); err == nil && info.Sys().(*syscall.Stat_t).Uid != 0 {
 		stat := info.Sys().(*syscall.Stat_t)
-		_ = t.root.Lchown(disk, int(stat.Uid), int(stat.Gid)) // FAT has no owners
+		_ = root.Lchown(disk, int(stat.Uid), int(stat.Gid)) // FAT has no owners
 	}
 }

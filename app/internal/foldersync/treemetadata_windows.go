@@ -42,4 +42,4 @@ func (t *tree) copyMetadata(file *os.File, old location) (fs.FileMode, error) {
 }
 
 // inheritOwner does nothing, because a new file inherits its directory's ACL.
-func (t *tree) inheritOwner(string) {}
+func inheritOwner(*os.Root, string) {}

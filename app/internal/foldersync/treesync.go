@@ -28,9 +28,12 @@ type flusher struct {
 // syncStaged dates the temporary files and makes them durable. install reports any failure.
 func (t *tree) syncStaged(files ...*stagedFile) {
 	files = slices.DeleteFunc(slices.Clone(files), func(s *stagedFile) bool { return s.source != nil || s.err != nil })
+	parent := treeParent{root: t.root}
 	for _, s := range files {
-		t.setModified(s.temp, s.version.Modified)
+		dir, name := parent.resolve(s.temp)
+		setModified(dir, name, s.version.Modified)
 	}
+	parent.close()
 
 	if t.flusher == nil || len(files) < 2 {
 		if len(files) <= maxSingleSyncs || !syncFileSystem(t.root) {

@@ -49,9 +49,10 @@ func (t *tree) stagePart(version record, target local) *stagedFile {
 
 // openTemp opens a temporary file for writing. The file gets the metadata of the one that it
 // replaces before any content. It stays writable until install, because syncing reopens it.
-func (t *tree) openTemp(s *stagedFile) (*os.File, error) {
+func (t *tree) openTemp(s *stagedFile, parent *treeParent) (*os.File, error) {
+	dir, name := parent.resolve(s.temp)
 	if s.opened {
-		return t.root.OpenFile(s.temp, os.O_WRONLY, 0)
+		return dir.OpenFile(name, os.O_WRONLY, 0)
 	}
 	s.opened = true
 
@@ -65,11 +66,11 @@ func (t *tree) openTemp(s *stagedFile) (*os.File, error) {
 		old = t.former[s.target.Path]
 	}
 	if !old.isFile() {
-		defer t.inheritOwner(s.temp)
-		return t.root.OpenFile(s.temp, flags, s.modeFrom(0o666))
+		defer inheritOwner(dir, name)
+		return dir.OpenFile(name, flags, s.modeFrom(0o666))
 	}
 
-	file, err := t.root.OpenFile(s.temp, flags, 0o600)
+	file, err := dir.OpenFile(name, flags, 0o600)
 	if err != nil {
 		return nil, err
 	}
@@ -110,8 +111,8 @@ func (t *tree) discard(s *stagedFile) {
 
 // setModified sets a modification time in Unix nanoseconds. It sets the access time too,
 // because FUSE drivers such as that of exFAT ignore a request for one alone.
-func (t *tree) setModified(disk string, modified int64) {
-	_ = t.root.Chtimes(disk, time.Now(), time.Unix(0, modified)) // some shares refuse this
+func setModified(root *os.Root, disk string, modified int64) {
+	_ = root.Chtimes(disk, time.Now(), time.Unix(0, modified)) // some shares refuse this
 }
 
 // install renames a synced temporary file to its target, unless the target has changed.
