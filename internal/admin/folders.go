@@ -116,8 +116,9 @@ type FolderDetails struct {
 	Warning     string   // about a name that Windows forbids, or ""; untrusted text
 
 	// While the folder syncs.
-	From string        // the computer from which it receives, or ""
-	Left time.Duration // 0 if unknown
+	From     string        // the computer from which it receives, or ""
+	BothWays bool          // it sends and receives
+	Left     time.Duration // 0 if unknown
 
 	FolderSummary
 }

@@ -70,6 +70,7 @@ func (m *Manager) Details(dir string) admin.FolderDetails {
 	defer f.mu.Unlock()
 	d := f.details
 	d.From = f.transfer.from
+	d.BothWays = f.transfer.last.BothWays
 	d.Left = f.transfer.left(time.Now())
 	return d
 }

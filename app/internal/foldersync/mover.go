@@ -42,7 +42,7 @@ func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
 		return err
 	}
 	m.progress.restart()
-	m.progress.expect(0, total, "")
+	m.progress.expect(workload{bytes: total})
 
 	err = m.from.index.heads(func(head record) error {
 		if f, err := m.to.index.file(head.Path); err != nil || f.head.Vector.includes(head.Vector) {

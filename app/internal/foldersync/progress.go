@@ -15,6 +15,13 @@ type progress struct {
 	partial int64 // bytes that the round has moved since
 }
 
+// workload is a number of files to send or receive.
+type workload struct {
+	files           int
+	bytes, incoming int64  // of all of them, and of those to receive
+	from            string // a computer from which they come
+}
+
 // restart begins a new count.
 func (p *progress) restart() {
 	s := p.status
@@ -25,16 +32,23 @@ func (p *progress) restart() {
 	p.settled = 0
 	p.partial = 0
 	p.reported = time.Time{}
-	p.expect(0, 0, "")
+	p.expect(workload{})
 }
 
-// expect sets the files and bytes that remain, and the computer from which most of them come.
-func (p *progress) expect(files int, bytes int64, from string) {
-	p.status.Total = p.status.Done + files
-	p.status.TotalBytes = p.settled + bytes
-	if files > 0 || p.status.Done == 0 { // the end of a download is no upload
-		p.status.From = from
+// expect sets the work that remains.
+func (p *progress) expect(w workload) {
+	s := p.status
+	s.Total = s.Done + w.files
+	s.TotalBytes = p.settled + w.bytes
+	if w.files == 0 && s.Done > 0 { // the end of a download is no upload
+		return
 	}
+
+	s.From = w.from
+	if w.incoming < w.bytes/2 {
+		s.From = ""
+	}
+	s.BothWays = min(w.incoming, w.bytes-w.incoming) > smallFile
 }
 
 // complete counts a file as done.

@@ -142,29 +142,23 @@ func (q *queue) pushBacklog(names ...string) {
 	}
 }
 
-// remaining counts the files that are in the work, or wait and are not blocked. It names the computer
-// from which most bytes come, if any.
-func (q *queue) remaining() (files int, bytes int64, from string) {
-	var incoming int64
+// remaining counts the files that are in the work, or wait and are not blocked.
+func (q *queue) remaining() (w workload) {
 	for _, tasks := range []map[string]task{q.work, q.waiting} {
 		for _, t := range tasks {
 			if t.blocked != nil || t.dir {
 				continue
 			}
 
-			files++
-			bytes += t.size
+			w.files++
+			w.bytes += t.size
 			if t.incoming {
-				incoming += t.size
-				from = max(from, t.from)
+				w.incoming += t.size
+				w.from = max(w.from, t.from)
 			}
 		}
 	}
-
-	if incoming < bytes/2 {
-		from = ""
-	}
-	return files, bytes, from
+	return w
 }
 
 // clear forgets the waiting paths, which the next full scan finds again.

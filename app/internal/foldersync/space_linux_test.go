@@ -9,14 +9,13 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/mounttest"
 )
 
 func TestSmallDisk(t *testing.T) {
 	dir := t.TempDir()
-	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=8m") != nil {
-		t.Skip("needs root")
-	}
-	defer unix.Unmount(dir, unix.MNT_DETACH)
+	mounttest.Tmpfs(t, dir, "8m")
 
 	_, a, b := pair(t, files{"note": "0"})
 	b.o.Dir = dir
@@ -67,10 +66,7 @@ func TestSmallDisk(t *testing.T) {
 
 func TestDiskFillsDuringDownload(t *testing.T) {
 	dir := t.TempDir()
-	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=8m") != nil {
-		t.Skip("needs root")
-	}
-	defer unix.Unmount(dir, unix.MNT_DETACH)
+	mounttest.Tmpfs(t, dir, "8m")
 
 	_, a, b := pair(t, nil)
 	b.o.Dir = filepath.Join(dir, "folder")

@@ -25,6 +25,7 @@ type Status struct {
 	Earlier               int    // the sum of Done in all earlier rounds
 	EarlierBytes          int64  // and that of DoneBytes
 	From                  string // the computer from which most of these bytes come, or ""; untrusted text
+	BothWays              bool   // more than a small file remains in each direction
 	Sent, Received        int    // changes since the folder was last idle
 	Err                   error
 	Downloaded            bool // a pass has just ended, at worst with refused uploads; transfers may go on

@@ -261,7 +261,7 @@ func TestProgressCountsWhatHasArrived(t *testing.T) {
 	b.pass(".")
 	s.await(t)
 	apptest.Eventually(t, "a span counts", func() bool { return b.pass().DoneBytes >= minChunk2 })
-	if got := b.status; got.DoneBytes > b.downloaded.Load() || got.TotalBytes != size || got.Done != 0 || got.From != "a" {
+	if got := b.status; got.DoneBytes > b.downloaded.Load() || got.TotalBytes != size || got.Done != 0 || got.From != "a" || got.BothWays {
 		t.Errorf("with %d bytes downloaded: %+v", b.downloaded.Load(), got)
 	}
 }
@@ -328,6 +328,9 @@ func TestMeteredLineHoldsLargeFiles(t *testing.T) {
 	s := a.stallAfter(0)
 	a.pass(".")
 	apptest.Eventually(t, "both directions hang", func() bool { return s.hanging.Load() >= 2 })
+	if !a.status.BothWays {
+		t.Errorf("the status names one direction: %+v", a.status)
+	}
 	metered.Store(true)
 	if !a.mustHoldTransfer() {
 		t.Error("the transfers do not notice the change")

@@ -25,13 +25,13 @@ func scanFiles(n int) files {
 // failPass runs a pass as [Folder.Run] does, while the relay serves no blobs.
 func (c *computer) failPass() {
 	c.t.Helper()
-	c.hook.Store(new(func(w http.ResponseWriter, req *http.Request) bool {
+	c.intercept(func(w http.ResponseWriter, req *http.Request) bool {
 		fails := req.Header.Get("Range") != ""
 		if fails {
 			w.WriteHeader(http.StatusBadGateway)
 		}
 		return fails
-	}))
+	})
 	defer c.hook.Store(nil)
 
 	c.queue.running = true

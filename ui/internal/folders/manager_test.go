@@ -143,6 +143,10 @@ func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
 	m.Detail = admin.FolderDetails{From: "Laptop", Left: 110 * time.Second}
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Receiving", "18 of 61 files from Laptop", "About 2 min left")
+	m.Detail.BothWays = true
+	s.Reload()
+	uitest.WantText(t, s.View.content, "Sending and receiving")
+	uitest.WantNoText(t, s.View.content, "from Laptop")
 
 	s.tap("Upload removed files again…")
 	s.TapDialog("Upload again")

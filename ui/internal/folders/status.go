@@ -159,6 +159,9 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 	case console.FolderStarting:
 		return "Starting…", style.ColorMuted
 	case console.FolderSyncing:
+		if d.BothWays {
+			return "Sending and receiving", theme.ColorNamePrimary
+		}
 		if d.From != "" {
 			return "Receiving", theme.ColorNamePrimary
 		}
@@ -193,7 +196,7 @@ func describeFacts(f console.Folder, d admin.FolderDetails, now time.Time) (text
 		if f.Total > 1 {
 			text = "· " + format.Number(f.Done) + " of " + format.Number(f.Total) + " files "
 		}
-		if d.From != "" {
+		if d.From != "" && !d.BothWays {
 			text += "from " + printable(d.From)
 		}
 	case f.State == console.FolderOffline && !f.LastSync.IsZero():
