@@ -10,6 +10,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -79,7 +80,7 @@ func (c *History) listChanges(data, dir, name string, out io.Writer) error {
 	changes = slices.DeleteFunc(changes, func(c admin.Change) bool { return !slices.ContainsFunc(c.Files, touches) })
 
 	return terminal.PrintList(out, c.JSON, changes, "No changes have been synced.", "CHANGE\tSYNCED\tCOMPUTER\tFILES\tWHERE", func(t io.Writer, c admin.Change) {
-		what := countEdits(c.Edits)
+		what := c.Summary(strconv.Itoa)
 		if c.Restore {
 			what = "restore: " + what
 		}
@@ -92,16 +93,6 @@ func (c *History) listChanges(data, dir, name string, out io.Writer) error {
 }
 
 func within(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
-
-func countEdits(e admin.Edits) string {
-	var parts []string
-	for i, n := range []int{e.Added, e.Changed, e.Deleted, e.Renamed} {
-		if n > 0 {
-			parts = append(parts, fmt.Sprint(n, " ", []admin.Action{admin.Added, admin.Changed, admin.Deleted, admin.Renamed}[i]))
-		}
-	}
-	return strings.Join(parts, ", ")
-}
 
 // rewind plans, restores or copies an earlier state.
 func (c *History) rewind(ctx context.Context, o foldersync.Options, name string, out io.Writer) (err error) {
@@ -181,7 +172,7 @@ func (c *History) printPlan(out io.Writer, plan admin.RewindPlan, when string) {
 		fmt.Fprintf(out, "The folder has moved to the stream %q, so a restore only writes files here. If you follow the move, repeat it.\n", plan.MovedTo)
 	}
 
-	counts := countEdits(plan.Edits)
+	counts := plan.Summary(strconv.Itoa)
 	switch {
 	case len(plan.Files) == 0:
 		fmt.Fprintf(out, "No file to restore (%s).\n", when)
