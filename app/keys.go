@@ -45,7 +45,7 @@ type keysAddCommand struct {
 	Label   string         `arg:"" help:"Name of the device or app."`
 	Space   string         `help:"Space that the key can use (default: default)." default:"default" placeholder:"SPACE"`
 	Access  console.Access `help:"read, or write (default), which includes reading." enum:"read,write" default:"write" placeholder:"ACCESS"`
-	Expires *time.Duration `help:"Lifetime, such as 12h or 30d (default: unlimited)." placeholder:"DURATION"`
+	Expires *time.Duration `help:"Lifetime, such as 12h or 30d (default: unlimited)." placeholder:"DURATION" type:"lifetime"`
 	Rate    uint64         `help:"Maximum requests per minute (default: unlimited)." placeholder:"N"`
 	JSON    bool           `help:"Print JSON."`
 }

@@ -30,13 +30,20 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		if warning := intervalWarning(text, "--at"); warning != "" {
 			terminal.PrintWarning(warnings, warning)
 		}
+		warnOfMinutes(warnings, text)
 		every, err := input.Duration(text)
 		return &every, err
+	}
+	parseLifetime := func(text string) (*time.Duration, error) {
+		warnOfMinutes(warnings, text)
+		d, err := parseDuration(text)
+		return &d, err
 	}
 	return []kong.Option{
 		kong.WithBeforeReset(filterEnvironment),
 		kong.NamedMapper("path", kong.MapperFunc(decodePath)),
 		kong.NamedMapper("interval", mapper(parseInterval)),
+		kong.NamedMapper("lifetime", mapper(parseLifetime)),
 		kong.NamedMapper("size", warningMapper(warnings, input.SizeWarning)),
 		kong.NamedMapper("moment", warningMapper(warnings, momentWarning)),
 		kong.TypeMapper(reflect.TypeFor[bool](), boolMapper{}),
@@ -46,6 +53,15 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		typeMapper(parseUint[uint]),
 		typeMapper(parseUint[uint16]),
 		typeMapper(parseUint[uint64]),
+	}
+}
+
+var fewMinutes = regexp.MustCompile(`^([1-9]|1[0-2]) ?m$`)
+
+// warnOfMinutes warns of a value such as 6m for a flag where months are more likely.
+func warnOfMinutes(warnings io.Writer, text string) {
+	if fewMinutes.MatchString(text) {
+		terminal.PrintWarning(warnings, "the m in "+text+" means minutes: write months, or min to confirm")
 	}
 }
 
