@@ -2,6 +2,7 @@ package main
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -47,7 +48,7 @@ func TestHelpReachesEveryCommand(t *testing.T) {
 			if name == "" {
 				name = strings.ReplaceAll(strings.ToLower(field.Name), "deadletters", "dead-letters")
 			}
-			child := append(path[:len(path):len(path)], name)
+			child := slices.Concat(path, []string{name})
 			if !strings.Contains(page, "\n  "+strings.Join(child, " ")+" ") {
 				t.Errorf("the page of %q lacks %q", path, child)
 			}

@@ -29,7 +29,7 @@ var monthsOrMinutes = regexp.MustCompile(`^[^PpHh]*\d\s*M([^\pL][^Ss]*)?$`)
 // parseMoment parses a time in the past. A day without a time of day means its end.
 func parseMoment(text string, now time.Time) (time.Time, error) {
 	if monthsOrMinutes.MatchString(text) {
-		return time.Time{}, errors.New(`M may be months or minutes: write them out, as in "6 months" or "30 minutes"`)
+		return time.Time{}, errors.New(`the M may be months or minutes: write them out, as in "6 months" or "30 minutes"`)
 	}
 
 	text = strings.ToUpper(strings.Join(strings.Fields(text), " "))
