@@ -415,3 +415,16 @@ func TestSyncedGitRepositoriesKeepWorking(t *testing.T) {
 	a.mustSync()
 	wantFiles(files{"code/sub": emptyDir}, a)
 }
+
+func TestListThatIncludesNothingIsReported(t *testing.T) {
+	for line, reported := range map[string]bool{"!*.{jpg,png}": true, "!*.jpg, *.png": true, "!*.jpg": false, `!\{a,b}`: false} {
+		rules, err := rulesOf(t, files{ignoreName: "*\n" + line})
+		check(t, err)
+
+		var got error
+		rules.syntaxErrors(func(_ string, err error) { got = err })
+		if (got != nil) != reported || reported && !strings.HasPrefix(got.Error(), "line 2 ") {
+			t.Errorf("%s: got %v", line, got)
+		}
+	}
+}

@@ -42,6 +42,7 @@ type ignoreFile struct {
 	name, text string
 	exact      *gitignore.Matcher // empty if the file has the wrong name or place
 	probable   *gitignore.Matcher // what the author probably meant, in lowercase
+	lists      []int              // the numbers of the "!" lines that name several patterns, and so include none
 }
 
 func isIgnoreLike(name string) bool { return ignoreLike.MatchString(path.Base(firstOriginal(name))) }
@@ -88,6 +89,9 @@ func parseIgnoreFile(name, text, folder string) ignoreFile {
 		patterns := splitPattern(probablePattern(line, strings.ToLower(norm.NFC.String(folder))))
 		if rest, ok := strings.CutPrefix(line, "!"); ok {
 			patterns = line + "\n!" + probablePattern(rest, "")
+			if splitPattern(rest) != rest && !strings.Contains(rest, `\{`) {
+				f.lists = append(f.lists, i+1)
+			}
 		}
 		f.probable.AddPatternsWithSource([]byte(patterns), dir, fmt.Sprintf("line %d of %s; %s", i+1, name, advice))
 	}

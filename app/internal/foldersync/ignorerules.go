@@ -219,6 +219,9 @@ func (r *ignoreRules) syntaxErrors(report func(name string, err error)) {
 		for _, err := range f.exact.Errors() {
 			report(f.name, fmt.Errorf("line %d: %s", err.Line, err.Message))
 		}
+		for _, line := range f.lists {
+			report(f.name, fmt.Errorf(`line %d includes no files: give each pattern its own "!" line, without braces`, line))
+		}
 	}
 }
 
