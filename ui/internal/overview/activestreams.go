@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -31,7 +32,7 @@ type activeStream struct {
 }
 
 // mostActive returns the streams with the most writes in the last hour, and among equals
-// those written last. It excludes the system stream.
+// those written last. It excludes Hearth's own streams.
 func mostActive(all []console.Stream) []activeStream {
 	var list []activeStream
 	for i := range all {
@@ -39,7 +40,7 @@ func mostActive(all []console.Stream) []activeStream {
 		for _, n := range s.Hour {
 			s.sum += int(n)
 		}
-		if s.Name != console.RelayStream {
+		if s.Name != console.RelayStream && s.Name != recovery.Stream {
 			list = append(list, s)
 		}
 	}
@@ -72,7 +73,10 @@ func (v *Screen) showStreams() {
 
 	refusals, color := "No refusals", style.ColorMuted
 	if n := v.health.RecentRefusals; n > 0 {
-		refusals, color = format.Plural(n, "refusal", "refusals"), theme.ColorNamePrimary
+		refusals = format.Plural(n, "refusal", "refusals")
+	}
+	if v.health.UnseenRefusals > 0 { // the others are routine, or known
+		color = theme.ColorNamePrimary
 	}
 	v.active.note.SetColored(refusals+" in the last 24 hours", color)
 }
