@@ -5,6 +5,7 @@ import (
 
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
+	"hearth/internal/macos"
 	"hearth/relay/client"
 )
 
@@ -46,6 +47,9 @@ func reword(err error) error {
 	if _, moved := errors.AsType[*foldersync.MovedError](err); moved {
 		return plainError{err, "the folder has moved to a new passphrase. Enter it; your unsynced changes are kept. " +
 			"If nobody in your household moved it, History still restores your files on this computer"}
+	}
+	if advice := macos.Advice(err); advice != "" {
+		return plainError{err, err.Error() + "; " + advice}
 	}
 	for _, plain := range plainErrors {
 		if errors.Is(err, plain.err) {

@@ -6,14 +6,13 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/mounttest"
 )
 
 func TestFullDataFolder(t *testing.T) {
 	dir := t.TempDir()
-	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=1m") != nil {
-		t.Skip("needs root")
-	}
-	defer unix.Unmount(dir, unix.MNT_DETACH)
+	mounttest.Tmpfs(t, dir, "1m")
 
 	name := filepath.Join(dir, "index.db")
 	x, err := openIndex(name)
