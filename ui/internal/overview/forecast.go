@@ -28,7 +28,7 @@ func (v *Screen) SampleDisk(o console.Overview) {
 	v.env.State.Disk = samples
 
 	if len(samples) == 0 || now.Time.Sub(samples[len(samples)-1].Time) >= format.Day {
-		v.env.State.Disk = append(samples, now)
+		v.env.State.Disk = append(v.env.State.Disk, now)
 		v.env.SaveState(shell.LogSaveError)
 	}
 }

@@ -14,7 +14,7 @@ func TestTimeUntilFull(t *testing.T) {
 	start := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
 	first := []shell.DiskSample{{Time: start, Used: 10e9, Free: 77e9}}
 	for _, test := range []struct {
-		days       time.Duration
+		days       int
 		used, free uint64
 		want       string
 	}{
@@ -27,7 +27,7 @@ func TestTimeUntilFull(t *testing.T) {
 		{7, 5e9, 82e9, ""},
 		{7, 17e9, 0, ""},
 	} {
-		now := shell.DiskSample{Time: start.Add(test.days * format.Day), Used: test.used, Free: test.free}
+		now := shell.DiskSample{Time: start.AddDate(0, 0, test.days), Used: test.used, Free: test.free}
 		if got := timeUntilFull(first, now); got != test.want {
 			t.Errorf("%+v: got %q", test, got)
 		}
