@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/wake"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -100,10 +101,7 @@ func TestKillWithCommands(t *testing.T) {
 					n := c.next
 					c.mu.Unlock()
 					err = c.send(t, client, base, n)
-					select {
-					case first <- struct{}{}:
-					default:
-					}
+					wake.Signal(first)
 				}
 			})
 		}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/wake"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
@@ -189,15 +190,9 @@ func TestKill(t *testing.T) {
 		for range killWriters {
 			writers.Go(func() {
 				for o.write(c, base) == nil { // until the relay is killed
-					select {
-					case first <- struct{}{}:
-					default:
-					}
+					wake.Signal(first)
 				}
-				select {
-				case first <- struct{}{}: // avoids a hang if every write fails
-				default:
-				}
+				wake.Signal(first) // avoids a hang if every write fails
 			})
 		}
 		<-first
