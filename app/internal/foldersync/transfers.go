@@ -11,9 +11,8 @@ import (
 )
 
 const (
-	// A transfer takes files until they fill transferWindows windows, or maxTransferBytes.
-	transferWindows  = 4
-	maxTransferBytes = 32 << 20
+	// A transfer takes files until they fill transferWindows windows.
+	transferWindows = 4
 
 	// overtakeFactor is how many times smaller a transfer must be to run beside another one.
 	overtakeFactor = 4
@@ -118,7 +117,7 @@ func capacity(l *line, upload bool) int64 {
 	if upload {
 		w = l.up
 	}
-	return min(transferWindows*w.size(), maxTransferBytes)
+	return transferWindows * w.size()
 }
 
 // admits reports whether a transfer may start. Files of equal size never move side by side, so
