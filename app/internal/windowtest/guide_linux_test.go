@@ -175,7 +175,7 @@ func TestHouseholdGuide(t *testing.T) {
 	f.check(os.RemoveAll(f.guest + "/Taxes"))
 	home.choose("Folders", "History")
 	home.picture("history.png", "3 deleted in Taxes")
-	home.choose("Restore folder to before this change", "Restore files", "Done")
+	home.choose("Undo this change", "Restore files", "Done")
 	f.waitUntilEqual("the undo")
 
 	home.stop()

@@ -53,13 +53,13 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 	page := s.View.Content()
 	s.tap("History")
 	uitest.WantText(t, page, "Today 15:00, Laptop 1 deleted in Trip", "2025-06-30 15:00, NAS", "Trip/a.jpg 3.0 MB · deleted")
-	uitest.WantNoText(t, page, "Also undoes")
+	uitest.WantNoText(t, page, "also undoes")
 
 	// A new change appears and does not move the selection.
 	m.Timeline = append(m.Timeline, admin.Change{Number: 3, Restore: true, Edits: admin.Edits{Added: 2}})
 	m.Detail.Revision++
 	s.Reload()
-	uitest.WantText(t, page, "Restore: 2 added", "Also undoes 1 later change.")
+	uitest.WantText(t, page, "Restore: 2 added", "also undoes 1 later change.")
 
 	s.tapLink("Open a copy", 0)
 	s.tapLink("Restore", 0)
@@ -73,7 +73,13 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 		s.TapDialog(answer)
 	}
 	s.TapDialog("Done")
-	s.wantCalls("copy Trip/a.jpg 4", console.FileVersion{Path: "Trip/a.jpg", Number: 4, Size: 3e6}, admin.Rewind{Path: ".", Before: 2})
+
+	s.tap("Undo this change")
+	uitest.WantText(t, s.Dialog(), "Later edits stay.")
+	s.TapDialog("Restore files")
+	s.TapDialog("Done")
+	s.wantCalls("copy Trip/a.jpg 4", console.FileVersion{Path: "Trip/a.jpg", Number: 4, Size: 3e6},
+		admin.Rewind{Path: ".", Before: 2}, admin.Rewind{Path: ".", Undo: 2})
 
 	s.tap("Folders")
 	uitest.WantText(t, page, "Join by name…")

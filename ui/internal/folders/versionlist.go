@@ -24,6 +24,7 @@ type versionList struct {
 	title   *widgets.Label
 	list    *widget.List
 	note    *widgets.Paragraph
+	undo    *widgets.Button
 	rewind  *widgets.Button
 	body    *fyne.Container
 	content fyne.CanvasObject
@@ -33,9 +34,13 @@ func newVersionList(p *historyPage) *versionList {
 	const rowHeight = 43 // the list adds padding
 	l := &versionList{page: p, title: widgets.Bold("Loading…"), note: widgets.SmallPrint("")}
 	l.title.Truncate = true
-	l.rewind = widgets.PrimaryButton("Restore folder to before this change", func() {
+	l.undo = widgets.PrimaryButton("Undo this change", func() {
+		p.screen.confirmRewind(p.folder, admin.Rewind{Path: ".", Undo: p.changes[p.selected].Number})
+	})
+	l.rewind = widgets.NewButton("Restore folder to before this change", func() {
 		p.screen.confirmRewind(p.folder, admin.Rewind{Path: ".", Before: p.changes[p.selected].Number})
 	})
+	l.undo.Hide()
 	l.rewind.Hide()
 
 	l.list = widget.NewList(func() int { return l.count }, func() fyne.CanvasObject {
@@ -47,7 +52,8 @@ func newVersionList(p *historyPage) *versionList {
 	l.list.OnSelected = widgets.GuardArg(func(int) { l.list.UnselectAll() })
 
 	header := widgets.VBox(0, widgets.Padded(l.title, style.Gap, 14), widget.NewSeparator())
-	footer := widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(style.SmallGap, l.note, widgets.ButtonRow(l.rewind)), style.Gap, 10))
+	actions := widgets.VBox(style.SmallGap, l.note, widgets.ButtonRow(l.undo), widgets.ButtonRow(l.rewind))
+	footer := widgets.VBox(0, widget.NewSeparator(), widgets.Padded(actions, style.Gap, 10))
 	l.body = container.NewBorder(header, footer, nil, nil, l.list)
 	l.content = widgets.Card(l.body)
 	return l
@@ -77,7 +83,7 @@ func (l *versionList) showChange(c admin.Change, later int) {
 
 	note := "You can undo the restore from History."
 	if later > 0 {
-		note = "Also undoes " + format.Plural(later, "later change", "later changes") + ". " + note
+		note = "Undo keeps later edits. Restoring the folder also undoes " + format.Plural(later, "later change", "later changes") + "."
 	}
 	if c.Changed > 0 {
 		note = "For a changed file, the links give the earlier version.\n" + note
@@ -118,5 +124,6 @@ func (l *versionList) show(title, note string, count int) {
 	l.title.Set(title)
 	l.note.Set(note)
 	l.rewind.Hidden = count == 0 || l.page.shown.byFile
+	l.undo.Hidden = l.rewind.Hidden
 	l.body.Refresh()
 }
