@@ -26,7 +26,7 @@ var sharedRows = []string{
 	`INSERT INTO rule VALUES (1, 1, 'rule')`,
 	`INSERT INTO version VALUES (1, 1, 1, 1, 0, x'7b7d', x'', x'', 'why', 5)`,
 	`INSERT INTO schedule VALUES (1, 1, 'daily', x'7b7d', 6), (2, 2, 'daily', x'7b7d', 6)`,
-	`INSERT INTO access_key VALUES (zeroblob(32), 'phone', 'default', 1, 0, 1, 2, 3, 4, 5, zeroblob(32), 1)`,
+	`INSERT INTO access_key VALUES (zeroblob(32), 'phone', 'default', 1, 0, 1, 2, 3, 4, 5, zeroblob(32), 1, 6, 7, 8, 1, 1)`,
 	`INSERT INTO hook VALUES (zeroblob(32), '{}')`,
 	`INSERT INTO erased_stream VALUES ('default', 'earlier', 7)`,
 }
