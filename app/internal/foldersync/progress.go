@@ -40,7 +40,7 @@ func (p *progress) expect(w workload) {
 	s := p.status
 	s.Total = s.Done + w.files
 	s.TotalBytes = p.settled + w.bytes
-	if w.files == 0 && s.Done > 0 { // the end of a download is no upload
+	if w.files == 0 && s.Done > 0 { // a finished transfer keeps its direction
 		return
 	}
 

@@ -1,0 +1,97 @@
+package foldersync
+
+import (
+	"errors"
+	"strings"
+	"testing"
+)
+
+func TestDoubtfulRules(t *testing.T) {
+	const private = "Private/raw [1]/f.JPG"
+	for _, text := range []string{
+		`Private\raw*`, `Private\`, `\Private\*`, `.\Private`, "./Private", `"Private"`, "'Private/'", "“Private”", "  Private", "Private\t", "private", "*.jpg",
+		"Private # secret", "(?d)(?i)Private", "raw [1]", "raw [1*", "Private//raw*", "x\rPrivate\r", "/home/me/Notes/Private", "~/Notes/Private",
+		`C:\Users\me\Notes\Private`, "*\n!*/\n!*.JPG\n./Private",
+		"*.{log,JPG}", "*.{log, jpg}", "{Private,Taxes}/", "{e,f}.{JPG,png}", "*.log, *.JPG", "*.JPG *.log", "*.log;*.JPG",
+	} {
+		rules, err := rulesOf(t, files{ignoreName: text})
+		check(t, err)
+		if err := rules.check(private, false); !errors.Is(err, errDoubtful) {
+			t.Errorf("%q: got %v", text, err)
+		}
+		if err := rules.check("Public", true); err != nil {
+			t.Errorf("%q excludes another directory: %v", text, err)
+		}
+	}
+
+	for _, name := range []string{".hearthignore.txt", "hearthignore", ".HearthIgnore", ".hearth-ignore", ".hearthignore.local.txt", "Private/.hearthignore"} {
+		rules, err := rulesOf(t, files{name: "raw*"})
+		check(t, err)
+		if err := rules.check(private, false); !errors.Is(err, errDoubtful) || !strings.Contains(err.Error(), "line 1 of "+name) {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+
+	for _, text := range []string{
+		"private\n!Private", "*.JPG\n![e-g].JPG", "Private #2", "# Private", "/Notes/*", "**/Notes/*", `Private\ raw*`,
+		"*.{log,cr2}", "{Private}", "# *.{log,JPG}", "#{a,Private}", "IMG *.JPG",
+	} {
+		rules, err := rulesOf(t, files{ignoreName: text, "other/" + ignoreName: "*"})
+		check(t, err)
+		if err := rules.check(private, false); err != nil {
+			t.Errorf("%q: got %v", text, err)
+		}
+	}
+
+	for want, content := range map[string]files{"plain text": {".hearthignore.rtf": `{\rtf1 Private}`}, "cloud": {"..hearthignore.icloud": "stub"}} {
+		if _, err := rulesOf(t, content); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v: got %v", content, err)
+		}
+	}
+}
+
+func TestListThatIncludesNothingIsReported(t *testing.T) {
+	for line, reported := range map[string]bool{"!*.{jpg,png}": true, "!*.jpg, *.png": true, "!*.jpg": false, `!\{a,b}`: false} {
+		rules, err := rulesOf(t, files{ignoreName: "*\n" + line})
+		check(t, err)
+
+		var got error
+		rules.syntaxErrors(func(_ string, err error) { got = err })
+		if (got != nil) != reported || reported && !strings.HasPrefix(got.Error(), "line 2 ") {
+			t.Errorf("%s: got %v", line, got)
+		}
+	}
+}
+
+// Whatever precedes it, a quoted name on the last line is held back.
+func FuzzIgnoreFile(f *testing.F) {
+	for _, text := range []string{"", "!*", `C:\Notes\x`, "/notes/", "![", "\"\r!\\", "é/notes/ # x", "{!a,}{b,c}", "*.a, *.b"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if parseIgnoreFile(ignoreName, text+"\n\"Private\"", "Notes").doubt("d/Private", true) == nil {
+			t.Error("the directory is not held back")
+		}
+	})
+}
+
+func TestDoubtfulPathsWait(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, b := w.pair(nil)
+		a.apply(files{
+			ignoreName: `Private\raw`, "Private/raw/f": "private", "Private/g": "1",
+			"d/" + ignoreName: "/secret", "d/secret": "private", "e/" + ignoreName: "\xff", "e/f": "private",
+		})
+		a.wantProblems(map[string]string{"Private/raw": "line 1 of .hearthignore", "d/secret": "top of the folder", "e": "UTF-8"})
+		a.apply(files{"e": gone})
+		a.wantNotices(map[string]string{"Private/raw": "line 1", "d/secret": "line 1"})
+		syncAll(b)
+
+		a.apply(files{ignoreName: "Private/raw", "d/" + ignoreName: gone, "d/secret": "1"})
+		syncAll(a, b)
+		wantFiles(files{ignoreName: "Private/raw", "Private/g": "1", "d/secret": "1"}, b)
+		if b.stored()["private"] {
+			t.Error("a doubtful file was uploaded")
+		}
+	})
+}
