@@ -1,0 +1,2 @@
+export { type ErrorCode, HearthError } from './errors.js'
+export type { Handler, Journal, Options, Status, Store, Stream } from './types.js'

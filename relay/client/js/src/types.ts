@@ -1,0 +1,110 @@
+import type { HearthError } from './errors.js'
+
+/** The options of `open`. It needs `stream`, and `passphrase` or `key`. */
+export interface Options {
+  /** The address of the relay or link. The default is `http://127.0.0.1:2451`. */
+  url?: string | undefined
+  /** An access key. It is sent only over HTTPS or to this computer. */
+  accessKey?: string | undefined
+  /** The name: 1 to 64 characters from `a-z 0-9 - _ .`, starting with a letter or digit. */
+  stream: string
+  /** Creates a missing stream. Otherwise `open` fails with `not_found`. */
+  create?: boolean | undefined
+  /** Used byte for byte, without trimming or Unicode normalization. */
+  passphrase?: string | undefined
+  /** A stored `stream.key`, or its first 32 bytes. It is tried first, and skips Argon2id. */
+  key?: Uint8Array | undefined
+  /** The first items of a new stream. They are written once, together with the key entry. */
+  initial?: readonly Uint8Array[] | undefined
+  /** Holds the local copy and the queue. The default is IndexedDB; in Node, pass `fileStore(dir)`. */
+  store?: Store | undefined
+}
+
+/**
+ * Connects a stream to the app's state, which must be a CRDT: an item or snapshot can arrive
+ * twice, and queued items arrive before their place in the stream is known. All functions are
+ * synchronous. If one throws, the stream stops with `handler` until it is opened again.
+ */
+export interface Handler {
+  /** Merges items into the state. The items that this Stream pushes arrive once they are read back. */
+  apply(items: Uint8Array[]): void
+  /** Merges a result of `save` into the state. Without it, a new device reads the whole stream. */
+  load?(snapshot: Uint8Array): void
+  /** Returns the whole state. The app must have pushed every local change. It requires `load`. */
+  save?(): Uint8Array
+  /** Combines items that have not been sent yet into one. */
+  merge?(items: Uint8Array[]): Uint8Array
+  /**
+   * Returns the items, of up to 16 MB each, that the state has and the relay's history lacks.
+   * That history is a snapshot, if any, and the items after it. With this function, the stream
+   * resets itself after `ahead` and `diverged`.
+   */
+  missing?(snapshot: Uint8Array | undefined, items: Iterable<Uint8Array>): Uint8Array[]
+}
+
+/** The state of a stream's connection and queue. */
+export interface Status {
+  /** The stream has read to the relay's head, and follows it. */
+  readonly online: boolean
+  /** The number of items, of all tabs, that have not been read back from the relay. */
+  readonly queued: number
+  /** The current failure. */
+  readonly error: HearthError | undefined
+}
+
+/** One device's access to a stream. */
+export interface Stream {
+  /** A value for `Options.key`, in the format of the Go client. Store it as a secret. */
+  readonly key: Uint8Array
+  readonly status: Status
+
+  /**
+   * Applies the local copy and the queue before it returns, and then syncs until `close`. Call it
+   * once. The promise resolves when the relay's head is applied. It stays pending while the
+   * stream retries, and rejects if the stream stops or closes first. It may be ignored.
+   */
+  sync(handler: Handler): Promise<void>
+
+  /**
+   * Queues an item of up to 4 MiB, and resolves once it is in the store. It needs no network.
+   * After the error `store`, the item stays in memory and is retried, so do not push it again.
+   */
+  push(item: Uint8Array): Promise<void>
+
+  /** Resolves once the queue is empty. It requires `sync`, and rejects if the stream stops or the relay refuses a write. */
+  flush(): Promise<void>
+
+  /** Reconnects now, also after an error that stopped the stream. */
+  retry(): void
+
+  /**
+   * Starts over after `not_found`, `replaced`, `ahead` or `diverged`. It recreates a missing stream
+   * with the same key; a stream with another key must match the passphrase. One transaction replaces
+   * the local copy with the relay's history, and the queue with the result of `Handler.missing`.
+   * Without that function, the queue is kept. If it fails, the store is unchanged. It requires `sync`.
+   */
+  reset(): Promise<void>
+
+  /** Calls listener after each change of the status, and returns a function that removes it. */
+  on(event: 'status', listener: (status: Status) => void): () => void
+
+  /** Stops syncing, and resolves once earlier pushes are stored. The queue stays in the store. */
+  close(): Promise<void>
+}
+
+/** Opens the journal of a stream. */
+export type Store = (stream: string) => Journal
+
+/** A list of opaque records with increasing numbers, which tabs or processes share. */
+export interface Journal {
+  /** Identifies the journal among the tabs. */
+  readonly name: string
+  /** Returns the records after a number, or all if that record is gone. `last` is 0 in an empty journal. */
+  read(after: number): Promise<{ records: Uint8Array[]; last: number }>
+  /**
+   * Adds a record atomically and returns its number, or returns undefined if `after` is not the last
+   * number. A `replace` also deletes the earlier records. A `cache` record may be lost in a power failure.
+   */
+  write(after: number, record: Uint8Array, mode: 'append' | 'cache' | 'replace'): Promise<number | undefined>
+  close(): void
+}
