@@ -30,9 +30,9 @@ export interface Handler {
   apply(items: Uint8Array[]): void
   /** Merges a result of `save` into the state. Without it, a new device reads the whole stream. */
   load?(snapshot: Uint8Array): void
-  /** Returns the whole state. The app must have pushed every local change. It requires `load`. */
-  save?(): Uint8Array
-  /** Combines items that have not been sent yet into one. */
+  /** Returns the whole state. It must return undefined while a local change is not pushed. It requires `load`. */
+  save?(): Uint8Array | undefined
+  /** Combines items that have not been sent yet into one. If it throws, they are sent as they are. */
   merge?(items: Uint8Array[]): Uint8Array
   /**
    * Returns the items, of up to 16 MB each, that the state has and the relay's history lacks.
@@ -59,11 +59,11 @@ export interface Stream {
   readonly status: Status
 
   /**
-   * Applies the local copy and the queue before it returns, and then syncs until `close`. Call it
-   * once. The promise resolves when the relay's head is applied. It stays pending while the
-   * stream retries, and rejects if the stream stops or closes first. It may be ignored.
+   * Applies the local copy and the queue before it returns, and then syncs until `close` or the
+   * signal. Only one call can be active. The promise resolves when the relay's head is applied.
+   * It stays pending while the stream retries, and rejects if the stream stops or closes first. It may be ignored.
    */
-  sync(handler: Handler): Promise<void>
+  sync(handler: Handler, signal?: AbortSignal): Promise<void>
 
   /**
    * Queues an item of up to 4 MiB, and resolves once it is in the store. It needs no network.

@@ -9,13 +9,13 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 
-/** Starts a relay with the given settings.json. The caller must close it. */
-export async function startRelay(settings = {}) {
+/** Starts a relay with the given settings.json and flags of `hearth serve`. The caller must close it. */
+export async function startRelay(settings = {}, ...flags) {
   if (!process.env.HEARTH_BIN) {
     throw new Error('set HEARTH_BIN to the path of the hearth program')
   }
 
-  const relay = new Relay(await mkdtemp(join(tmpdir(), 'hearth-js-')))
+  const relay = new Relay(await mkdtemp(join(tmpdir(), 'hearth-js-')), flags)
   await mkdir(relay.data)
   await relay.configure(settings)
   await relay.start()
@@ -38,7 +38,8 @@ class Relay {
   url = 'http://127.0.0.1:0'
   #child
 
-  constructor(root) {
+  constructor(root, flags) {
+    this.flags = flags
     this.root = root
     this.data = join(root, 'data')
   }
@@ -59,7 +60,7 @@ class Relay {
   }
 
   async start() {
-    this.#child = spawn(process.env.HEARTH_BIN, ['serve', '--listen', new URL(this.url).host], { env: this.#env })
+    this.#child = spawn(process.env.HEARTH_BIN, ['serve', '--listen', new URL(this.url).host, ...this.flags], { env: this.#env })
 
     let log = ''
     this.#child.stderr.on('data', (text) => {

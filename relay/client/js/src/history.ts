@@ -1,0 +1,88 @@
+// Reads a stream from its start.
+
+import { random } from './bytes.js'
+import type { Entry } from './chain.js'
+import { HearthError, hasCode } from './errors.js'
+import { lock, resolveKey, type Secrets } from './keyentry.js'
+import type { Remote } from './remote.js'
+import { DEVICE_SIZE, KEY_SIZE, Key } from './seal.js'
+import { findSnapshot } from './snapshot.js'
+import type { History } from './state.js'
+import { Refusal } from './wire.js'
+
+/** What a missing stream is created from. Without a key entry, it gets a new key. */
+export interface Template {
+  keyEntry: Uint8Array | undefined
+  initial: readonly Uint8Array[]
+}
+
+/** A stream's key, a history, and the relay's head when the reading started. */
+export interface Joined {
+  key: Key
+  history: History
+  head: number
+}
+
+/** Reads and unlocks the key entry. With a template, it first creates a missing stream. */
+export async function join(remote: Remote, secrets: Secrets, template: Template | undefined, signal: AbortSignal): Promise<Joined> {
+  let known = secrets
+  const page = await remote.read(undefined, signal, 1).catch(async (error: unknown) => {
+    if (!template || !hasCode(error, 'not_found')) {
+      throw error
+    }
+    known = { ...secrets, key: await create(remote, secrets, template, signal) }
+    return remote.read(undefined, signal, 1)
+  })
+
+  const keyEntry = page.entries[0]?.data ?? new Uint8Array()
+  const key = await resolveKey(keyEntry, known)
+  return { key, history: { keyEntry, snapshot: undefined, entries: [], cursor: page.end }, head: page.head }
+}
+
+/** Returns the history up to the furthest snapshot, or the given one if there is none. */
+export async function skipToSnapshot(remote: Remote, { key, history, head }: Joined, signal: AbortSignal): Promise<History> {
+  const found = await findSnapshot(remote, key, { identity: history.cursor.identity, head }, signal)
+  return found ? { keyEntry: history.keyEntry, entries: [], ...found } : history
+}
+
+/** Returns a history extended to the relay's head. */
+export async function readToHead(remote: Remote, history: History, signal: AbortSignal): Promise<History> {
+  const page = await remote.read(history.cursor, signal)
+  const entries = history.entries.concat(page.entries.map(({ epoch, data }) => ({ epoch, data })))
+  const longer = { ...history, entries, cursor: page.end }
+  return page.end.position === page.head ? longer : readToHead(remote, longer, signal)
+}
+
+/** Decrypts entries one at a time, and skips foreign ones. */
+export function* openItems(key: Key, entries: Iterable<Entry>): Generator<Uint8Array> {
+  for (const { data, epoch } of entries) {
+    const item = key.openItem(data, epoch)
+    if (item) {
+      yield item
+    }
+  }
+}
+
+/** Writes the key entry and the initial items, unless another device is first. It returns the key that it used. */
+async function create(remote: Remote, secrets: Secrets, template: Template, signal: AbortSignal): Promise<Key> {
+  let { key } = secrets
+  let { keyEntry } = template
+  if (!key || !keyEntry) {
+    if (!secrets.passphrase) {
+      throw new HearthError('not_found', 'the stream is not on the relay, and creating it requires a passphrase')
+    }
+    key = new Key(random(KEY_SIZE))
+    keyEntry = await lock(key, secrets.passphrase)
+  }
+
+  const device = random(DEVICE_SIZE)
+  const entries = template.initial.map((item) => key.sealItem(item, device, 0))
+  try {
+    await remote.append(undefined, 0, [keyEntry, ...entries], signal)
+  } catch (error) {
+    if (!(error instanceof Refusal && error.reason === 'out_of_place')) {
+      throw error
+    }
+  }
+  return key
+}

@@ -1,0 +1,217 @@
+import { equal, random } from './bytes.js'
+import type { Entry } from './chain.js'
+import { HearthError, wrap } from './errors.js'
+import { openItems } from './history.js'
+import { resolveKey, type Secrets } from './keyentry.js'
+import { DEVICE_SIZE, type Key } from './seal.js'
+import { openSnapshot } from './snapshot.js'
+import { type Change, decodeChange, encodeChange, reduce, type State } from './state.js'
+import type { Handler, Journal } from './types.js'
+
+/** Limits the bytes in one call of `apply`, because a page of compressed items could fill the memory. */
+const APPLY_BYTES = 8 << 20
+const WRITE_MODES = { base: 'replace', read: 'cache', push: 'append', batch: 'append' } as const
+
+/** Returns the state in a journal, if it has one, and the number of its last record. */
+export async function readState(journal: Journal): Promise<{ state: State | undefined; last: number }> {
+  const { records, last } = await journal.read(0).catch(storeFailed)
+  const state = records.map(decodeChange).reduce(reduce, undefined)
+  if (!state && last !== 0) {
+    throw new HearthError('corrupt', 'the local store lacks its first record')
+  }
+  return { state, last }
+}
+
+export function storeFailed(error: unknown): never {
+  throw new HearthError('store', 'cannot use the local store', error)
+}
+
+/** Keeps one tab's state and handler in step with the journal that all tabs share. */
+export class Replica {
+  state: State
+  key: Key
+  handler: Handler | undefined
+  /** Set once the handler has missed an item. Its state must then not be saved or compared. */
+  failure: HearthError | undefined
+  /** The items that wait for the store. */
+  readonly pending: Uint8Array[] = []
+  onChange = (): void => {}
+
+  readonly #journal: Journal
+  readonly #passphrase: string | undefined
+  readonly #channel: BroadcastChannel
+  #last: number
+  #tail: Promise<unknown> = Promise.resolve()
+  #closed = false
+
+  constructor(journal: Journal, last: number, state: State, { key, passphrase }: Secrets & { key: Key }) {
+    this.state = state
+    this.key = key
+    this.#journal = journal
+    this.#last = last
+    this.#passphrase = passphrase
+
+    // A failure here recurs in the next transaction, which reports it.
+    this.#channel = new BroadcastChannel(journal.name)
+    this.#channel.onmessage = () => this.refresh().catch(() => {})
+  }
+
+  get secrets(): Secrets {
+    return { key: this.key, passphrase: this.#passphrase }
+  }
+
+  /** Sets the handler, and gives it the whole state. */
+  attach(handler: Handler): void {
+    this.handler = handler
+    this.failure = undefined
+    this.#deliverState()
+    this.#call(() => this.pending.length > 0 && handler.apply([...this.pending]))
+  }
+
+  /** Adopts the changes of other tabs. */
+  refresh(): Promise<void> {
+    return this.#serialize(() => this.#catchUp())
+  }
+
+  /**
+   * Stores and adopts the change that prepare returns, if any. If another tab was faster, it adopts that
+   * tab's changes and calls prepare again. onCommit runs before the change is adopted.
+   */
+  update(prepare: (state: State) => Change | undefined, onCommit?: () => void): Promise<void> {
+    return this.#serialize(async () => {
+      for (let change = prepare(this.state); change; change = prepare(this.state)) {
+        if (await this.#write(change)) {
+          onCommit?.()
+          this.state = reduce(this.state, change) ?? this.state
+          return this.onChange()
+        }
+        await this.#catchUp()
+      }
+    })
+  }
+
+  /** Passes the items in entries to the handler. */
+  deliver(entries: Entry[]): void {
+    this.#call((handler) => {
+      let items: Uint8Array[] = []
+      let size = 0
+      for (const item of openItems(this.key, entries)) {
+        if (size > APPLY_BYTES) {
+          handler.apply(items)
+          items = []
+          size = 0
+        }
+        items.push(item)
+        size += item.length
+      }
+
+      if (items.length > 0) {
+        handler.apply(items)
+      }
+    })
+  }
+
+  /** Passes a snapshot, if any, and the entries after it to the handler. */
+  deliverHistory({ snapshot, entries }: Pick<State, 'snapshot' | 'entries'>): void {
+    this.#call((handler) => {
+      if (snapshot && !handler.load) {
+        throw new HearthError('handler', 'the local copy starts with a snapshot, so the handler needs load')
+      }
+      return snapshot && handler.load?.(openSnapshot(this.key, snapshot))
+    })
+    this.deliver(entries)
+  }
+
+  /** Decrypts the first count entries of the queue, or all. */
+  queuedItems(count?: number): Uint8Array[] {
+    return [...openItems(this.key, this.#inEpoch(this.state.queue.slice(0, count)))]
+  }
+
+  /** Closes the journal after the transactions that have started. */
+  close(): Promise<void> {
+    return this.#serialize(async () => {
+      this.#closed = true
+      this.#channel.close()
+      this.#journal.close()
+    })
+  }
+
+  #serialize(task: () => Promise<void>): Promise<void> {
+    const result = this.#tail.then(() => (this.#closed ? Promise.reject(new HearthError('closed', 'the stream is closed')) : task()))
+    this.#tail = result.catch(() => {})
+    return result
+  }
+
+  async #write(change: Change): Promise<boolean> {
+    const number = await this.#journal.write(this.#last, encodeChange(change), WRITE_MODES[change.type]).catch(storeFailed)
+    if (number === undefined) {
+      return false
+    }
+
+    this.#last = number
+    this.#channel.postMessage(null)
+    return true
+  }
+
+  async #catchUp(): Promise<void> {
+    const { records, last } = await this.#journal.read(this.#last).catch(storeFailed)
+    if (last === 0) {
+      // The store was evicted or deleted, so this tab has the only copy of the queue.
+      const state = { ...this.state, device: random(DEVICE_SIZE) }
+      this.#last = 0
+      if (!(await this.#write({ type: 'base', state }))) {
+        return this.#catchUp()
+      }
+      this.state = state
+      return this.onChange()
+    }
+
+    const changes = records.map(decodeChange)
+    const base = changes.findLastIndex(({ type }) => type === 'base')
+    for (const change of changes.slice(Math.max(base, 0))) {
+      await this.#adopt(change)
+    }
+
+    this.#last = last
+    this.onChange()
+  }
+
+  async #adopt(change: Change): Promise<void> {
+    if (change.type === 'base') {
+      const key = await resolveKey(change.state.keyEntry, this.secrets)
+      if (!equal(change.state.device, this.state.device)) {
+        // Another tab has refilled an evicted store, perhaps without this queue.
+        for (const item of this.queuedItems()) {
+          this.pending.push(item)
+        }
+      }
+      this.key = key
+    }
+
+    this.state = reduce(this.state, change) ?? this.state
+    if (change.type === 'base') {
+      this.#deliverState()
+    } else if (change.type !== 'batch') {
+      this.deliver(change.type === 'read' ? change.entries : this.#inEpoch(change.entries))
+    }
+  }
+
+  #deliverState(): void {
+    this.deliverHistory(this.state)
+    this.deliver(this.#inEpoch(this.state.queue))
+  }
+
+  #inEpoch(entries: Uint8Array[]): Entry[] {
+    return entries.map((data) => ({ epoch: this.state.epoch, data }))
+  }
+
+  #call(use: (handler: Handler) => unknown): void {
+    try {
+      if (this.handler && !this.failure) {
+        use(this.handler)
+      }
+    } catch (error) {
+      this.failure = wrap(error, 'handler', 'the app cannot apply an item or snapshot')
+    }
+  }
+}

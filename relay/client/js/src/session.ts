@@ -1,0 +1,232 @@
+import { equal } from './bytes.js'
+import type { Cursor, LinkedEntry } from './chain.js'
+import { HearthError, hasCode, wrap } from './errors.js'
+import { skipToSnapshot } from './history.js'
+import { type Notifier, sleep } from './notifier.js'
+import { adaptBatch, fixBatch } from './queue.js'
+import type { Remote } from './remote.js'
+import type { Replica } from './replica.js'
+import { MAX_BLOB, SNAPSHOT_INTERVAL, sealSnapshot } from './snapshot.js'
+import { followSocket } from './socket.js'
+import type { Change, State } from './state.js'
+
+/** The pause in milliseconds before a step that made no progress is repeated. */
+const PAUSE = 1000
+const QUOTA_PAUSE = 30_000
+
+/** What a session needs of its stream. */
+export interface Context {
+  remote: Remote
+  replica: Replica
+  /** Notified after each change of the replica. */
+  changed: Notifier
+  /** Reports that the relay refuses writes, or with undefined that it has taken one. */
+  onWrite(refusal: HearthError | undefined): void
+}
+
+/** One connection to the relay. Its tasks run until they fail or the signal aborts. */
+export class Session {
+  readonly #context: Context
+  readonly #remote: Remote
+  readonly #replica: Replica
+  readonly #signal: AbortSignal
+  /** The position up to which a snapshot was considered. */
+  #considered: number
+  /** Whether this tab wrote an entry at which a snapshot is due. */
+  #uploads = false
+  #sending: Promise<unknown> = Promise.resolve()
+
+  constructor(context: Context, signal: AbortSignal) {
+    this.#context = context
+    this.#remote = context.remote
+    this.#replica = context.replica
+    this.#signal = signal
+
+    const { cursor, entries } = context.replica.state
+    this.#considered = cursor.position - entries.length
+  }
+
+  /** Reads to the relay's head. A new device starts at a snapshot. */
+  async start(): Promise<void> {
+    const { state, key, handler } = this.#replica
+    if (state.cursor.position === 1 && handler?.load) {
+      const { head } = await this.#remote.read(state.cursor, this.#signal, 1)
+      const history = await skipToSnapshot(this.#remote, { key, history: state, head }, this.#signal)
+
+      await this.#replica.update((current) => {
+        if (!history.snapshot || current.cursor !== state.cursor) {
+          return undefined
+        }
+
+        this.#replica.deliverHistory(history)
+
+        // The snapshot may cover the batch, which would then never be read back. So it is sealed anew.
+        return { type: 'base', state: { ...current, ...history, fixed: 0 } }
+      })
+      this.#considered = history.cursor.position
+    }
+
+    await this.#pull()
+  }
+
+  /** Receives new entries, on the live socket if possible. */
+  async follow(): Promise<never> {
+    const receive = (after: Cursor, entries: LinkedEntry[]): Promise<void> => this.#receive(after, entries)
+
+    for (;;) {
+      const started = performance.now()
+      const { cursor } = this.#replica.state
+      const accepted = await followSocket(this.#remote, cursor, receive, this.#signal)
+
+      // A relay without the socket is asked for it again only now and then.
+      do {
+        const before = this.#replica.state.cursor
+        const asked = performance.now()
+        if (!accepted) {
+          await this.#remote.poll(before, this.#signal)
+        }
+
+        await this.#pull()
+        if (this.#replica.state.cursor === before) {
+          await sleep((accepted ? started : asked) + PAUSE - performance.now(), this.#signal)
+        }
+      } while (!accepted && performance.now() - started < 60 * PAUSE)
+    }
+  }
+
+  /** Sends the queue. If the relay refuses only writes, reading goes on. */
+  async send(): Promise<never> {
+    for (;;) {
+      await this.#until(() => this.#replica.state.queue.length > 0)
+
+      try {
+        await this.#sendBatch()
+      } catch (error) {
+        if (!(error instanceof HearthError && hasCode(error, 'quota', 'forbidden', 'too_large'))) {
+          throw error
+        }
+        this.#context.onWrite(error)
+        await this.#until(() => this.#replica.state.queue.length === 0, error.code === 'quota' ? QUOTA_PAUSE : undefined)
+      }
+    }
+  }
+
+  /** Replaces the local entries with a snapshot when one is due. The writer of the due entry also uploads it. */
+  async compact(): Promise<never> {
+    const replica = this.#replica
+
+    for (;;) {
+      await this.#until(() => this.#isIdle() && crossesInterval(this.#considered, replica.state.cursor.position))
+      await this.#sending
+
+      let snapshot: Uint8Array | undefined
+      let upload = false
+      await replica.update((state) => {
+        if (!this.#isIdle()) {
+          snapshot = undefined
+          return undefined
+        }
+
+        upload ||= this.#uploads
+        this.#uploads = false
+        this.#considered = state.cursor.position
+        snapshot = this.#save(state) ?? (upload && state.entries.length === 0 ? state.snapshot : undefined)
+        return snapshot && { type: 'base', state: { ...state, snapshot, entries: [] } }
+      })
+
+      if (upload && snapshot && snapshot.length <= MAX_BLOB) {
+        // Without the snapshot, new devices read the log.
+        await this.#remote.putBlob(replica.state.cursor.identity, snapshot, this.#signal).catch(() => {})
+      }
+    }
+  }
+
+  /** An unsent edit in a snapshot would stall the devices that lack it. */
+  #isIdle(): boolean {
+    const { state, pending, failure } = this.#replica
+    return state.queue.length === 0 && pending.length === 0 && !failure && !this.#signal.aborted
+  }
+
+  /** Returns a new snapshot if the entries since the last one outweigh it. */
+  #save({ entries, snapshot, cursor }: State): Uint8Array | undefined {
+    const { handler, key } = this.#replica
+    const weight = entries.reduce((size, { data }) => size + data.length, 0)
+    if (!handler?.load || weight <= (snapshot?.length ?? 0)) {
+      return undefined
+    }
+
+    try {
+      const saved = handler.save?.()
+      return saved && sealSnapshot(key, cursor, saved)
+    } catch (error) {
+      throw wrap(error, 'handler', 'the app cannot save its state')
+    }
+  }
+
+  async #sendBatch(): Promise<void> {
+    if (this.#replica.state.fixed === 0) {
+      return fixBatch(this.#replica)
+    }
+
+    const sent = this.#replica.state
+    const append = this.#remote.append(sent.cursor.identity, sent.epoch, sent.queue.slice(0, sent.fixed), this.#signal)
+    const confirm = append.then((last) => {
+      this.#uploads ||= crossesInterval(last - sent.fixed, last)
+      this.#context.onWrite(undefined)
+    })
+    this.#sending = confirm.catch(() => {})
+
+    try {
+      await confirm
+    } catch (error) {
+      return adaptBatch(this.#replica, sent, error)
+    }
+
+    const readBack = await this.#until(() => this.#replica.state.queue[0] !== sent.queue[0], PAUSE)
+    if (!readBack) {
+      await this.#pull() // the socket may be dead
+    }
+  }
+
+  async #pull(): Promise<void> {
+    for (;;) {
+      const after = this.#replica.state.cursor
+      const page = await this.#remote.read(after, this.#signal)
+
+      await this.#receive(after, page.entries)
+      if (page.end.position === page.head) {
+        return
+      }
+    }
+  }
+
+  /** Applies and stores the verified entries after a cursor, without those that another tab or task has stored. */
+  #receive(after: Cursor, entries: LinkedEntry[]): Promise<void> {
+    return this.#replica.update(({ cursor }): Change | undefined => {
+      this.#signal.throwIfAborted()
+
+      const known = cursor.position - after.position
+      const last = entries.at(-1)
+      if (!last || known >= entries.length) {
+        return undefined
+      }
+
+      const previous = known === 0 ? after : entries[known - 1]
+      if (!previous || !equal(previous.link, cursor.link)) {
+        throw new HearthError('unavailable', 'the local copy changed during a read')
+      }
+
+      const fresh = entries.slice(known).map(({ epoch, data }) => ({ epoch, data }))
+      this.#replica.deliver(fresh)
+      return { type: 'read', entries: fresh, cursor: { position: last.position, identity: after.identity, link: last.link } }
+    })
+  }
+
+  #until(condition: () => boolean, timeout?: number): Promise<boolean> {
+    return this.#context.changed.until(condition, this.#signal, timeout)
+  }
+}
+
+function crossesInterval(from: number, to: number): boolean {
+  return Math.floor(to / SNAPSHOT_INTERVAL) > Math.floor(from / SNAPSHOT_INTERVAL)
+}

@@ -1,0 +1,70 @@
+// A snapshot is a cursor, then a piece with the app's state at that cursor; see docs/design/javascript.md.
+
+import { bigEndian, concat, uint64, utf8 } from './bytes.js'
+import type { Cursor } from './chain.js'
+import { hasCode } from './errors.js'
+import type { Remote } from './remote.js'
+import type { Key } from './seal.js'
+
+/** A snapshot is due at each multiple of this position. */
+export const SNAPSHOT_INTERVAL = 1000
+export const MAX_BLOB = 16 << 20
+
+const CURSOR_SIZE = 56
+const LABEL = utf8('hearth/snapshot/v1')
+/** Any write key can add junk, so a new device looks at the newest blobs only, and tries few. */
+const MAX_CANDIDATES = 8
+const MAX_TRIES = 3
+
+export function sealSnapshot(key: Key, { position, identity, link }: Cursor, state: Uint8Array): Uint8Array {
+  const header = concat(uint64(position), identity, link)
+  return concat(header, key.sealPiece(state, concat(LABEL, header)))
+}
+
+/** Returns the state in a snapshot. It throws `corrupt`. */
+export function openSnapshot(key: Key, snapshot: Uint8Array): Uint8Array {
+  return key.openPiece(snapshot.subarray(CURSOR_SIZE), concat(LABEL, snapshot.subarray(0, CURSOR_SIZE)))
+}
+
+/** Returns the furthest snapshot that belongs to the relay's history up to head, if it finds one. */
+export async function findSnapshot(
+  remote: Remote,
+  key: Key,
+  { identity, head }: { identity: Uint8Array; head: number },
+  signal: AbortSignal,
+): Promise<{ snapshot: Uint8Array; cursor: Cursor } | undefined> {
+  if (head < SNAPSHOT_INTERVAL) {
+    return undefined
+  }
+
+  // The log has everything, so no failure here matters.
+  const ids = await remote.listBlobs(identity, signal).catch(() => [])
+  const reads = ids.slice(0, MAX_CANDIDATES).map(async (id) => {
+    const header = await remote.getBlob(identity, id, signal, CURSOR_SIZE).catch(() => new Uint8Array())
+    return { id, position: parseCursor(header).position }
+  })
+
+  // A restore keeps newer blobs.
+  const candidates = (await Promise.all(reads)).filter(({ position }) => position >= SNAPSHOT_INTERVAL && position <= head)
+  candidates.sort((a, b) => b.position - a.position)
+
+  for (const { id } of candidates.slice(0, MAX_TRIES)) {
+    try {
+      const snapshot = await remote.getBlob(identity, id, signal)
+      openSnapshot(key, snapshot)
+
+      const cursor = parseCursor(snapshot)
+      await remote.read(cursor, signal, 1)
+      return { snapshot, cursor }
+    } catch (error) {
+      if (hasCode(error, 'unavailable')) {
+        break
+      }
+    }
+  }
+  return undefined
+}
+
+function parseCursor(snapshot: Uint8Array): Cursor {
+  return { position: bigEndian(snapshot.subarray(0, 8)), identity: snapshot.slice(8, 24), link: snapshot.slice(24, CURSOR_SIZE) }
+}

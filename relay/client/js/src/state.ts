@@ -1,0 +1,82 @@
+// A device's state is the sum of the changes in its journal. It holds only ciphertext.
+
+import { sha256 } from '@noble/hashes/sha2.js'
+import { decode, encode } from 'cborg'
+import { concat, equal } from './bytes.js'
+import type { Cursor, Entry } from './chain.js'
+import { HearthError } from './errors.js'
+
+const FORMAT = 1
+const CHECKSUM_SIZE = 8
+
+/** A copy of a stream up to a cursor. */
+export interface History {
+  keyEntry: Uint8Array
+  snapshot: Uint8Array | undefined
+  /** The entries after the snapshot or the key entry. */
+  entries: Entry[]
+  cursor: Cursor
+}
+
+export interface State extends History {
+  /** Names the writer in items. A store that was evicted gets a new one. */
+  device: Uint8Array
+  /** Counts the resets. */
+  generation: number
+  /** The entries that have not been read back, sealed in `epoch`. */
+  queue: Uint8Array[]
+  epoch: number
+  /** The length of the batch at the front of the queue. The relay may have it, so it must be sent unchanged. */
+  fixed: number
+}
+
+export type Change =
+  | { type: 'base'; state: State }
+  | { type: 'read'; entries: Entry[]; cursor: Cursor }
+  | { type: 'push'; entries: Uint8Array[]; fixed: number }
+  | { type: 'batch'; replaces: number; entries: Uint8Array[]; fixed: number; epoch: number }
+
+/** Returns the state after a change. It modifies the given state. */
+export function reduce(state: State | undefined, change: Change): State | undefined {
+  if (change.type === 'base') {
+    return change.state
+  }
+  if (!state) {
+    return undefined // an interrupted replacement left this change in front of its base
+  }
+
+  switch (change.type) {
+    case 'read': {
+      const last = state.queue[state.fixed - 1]
+      for (const entry of change.entries) {
+        state.entries.push(entry)
+      }
+
+      const readBack = last !== undefined && change.entries.some(({ data }) => equal(data, last))
+      const queue = readBack ? state.queue.slice(state.fixed) : state.queue
+      return { ...state, cursor: change.cursor, queue, fixed: readBack ? 0 : state.fixed }
+    }
+    case 'push':
+      return { ...state, queue: state.queue.concat(change.entries), fixed: change.fixed }
+    case 'batch':
+      return { ...state, queue: change.entries.concat(state.queue.slice(change.replaces)), fixed: change.fixed, epoch: change.epoch }
+  }
+}
+
+/** Returns a record: the format, a checksum, and the change in CBOR. */
+export function encodeChange(change: Change): Uint8Array {
+  const body = encode(change)
+  return concat(header(body), body)
+}
+
+export function decodeChange(record: Uint8Array): Change {
+  const body = record.subarray(1 + CHECKSUM_SIZE)
+  if (!equal(record.subarray(0, 1 + CHECKSUM_SIZE), header(body))) {
+    throw new HearthError('corrupt', 'the local store is damaged, or was written by a newer version')
+  }
+  return decode(body)
+}
+
+function header(body: Uint8Array): Uint8Array {
+  return Uint8Array.of(FORMAT, ...sha256(body).subarray(0, CHECKSUM_SIZE))
+}

@@ -1,0 +1,291 @@
+import { concat, hex } from './bytes.js'
+import { HearthError, hasCode, wrap } from './errors.js'
+import { Notifier } from './notifier.js'
+import { storePending } from './queue.js'
+import type { Remote } from './remote.js'
+import type { Replica } from './replica.js'
+import { reset } from './reset.js'
+import { Session } from './session.js'
+import type { Handler, Status, Stream } from './types.js'
+import { Refusal } from './wire.js'
+
+/** The size in bytes of the largest item that `push` accepts. */
+export const MAX_ITEM = 4 << 20
+
+// These delays are in milliseconds.
+const STORE_RETRY = 1000
+const MIN_BACKOFF = 250
+const MAX_BACKOFF = 15_000
+
+/** Returns the reason why an item cannot be pushed, if there is one. */
+export function itemError(item: Uint8Array): HearthError | undefined {
+  if (!(item instanceof Uint8Array)) {
+    return new HearthError('invalid', 'an item must be a Uint8Array')
+  }
+  return item.length > MAX_ITEM ? new HearthError('too_large', `the item has ${item.length} bytes; the limit is ${MAX_ITEM}`) : undefined
+}
+
+/** Runs one session after another, and reports their status. */
+export class OpenStream implements Stream {
+  status: Status = { online: false, queued: 0, error: undefined }
+
+  readonly #remote: Remote
+  readonly #replica: Replica
+  readonly #initial: readonly Uint8Array[]
+  readonly #changed = new Notifier()
+  readonly #listeners = new Set<(status: Status) => void>()
+  readonly #lifetime = new AbortController()
+  /** Ends the call of sync. */
+  #syncing: AbortController | undefined
+  /** Ends the current session, or the wait for the next. */
+  #attempt = new AbortController()
+  #history: string
+  #online = false
+  #failures = 0
+  #errors: { session?: HearthError; write?: HearthError; item?: HearthError; store?: HearthError } = {}
+  #storeTimer: ReturnType<typeof setTimeout> | undefined
+  #closing: Promise<void> | undefined
+
+  constructor(remote: Remote, replica: Replica, initial: readonly Uint8Array[]) {
+    this.#remote = remote
+    this.#replica = replica
+    this.#initial = initial
+    this.#history = this.#historyID()
+
+    replica.onChange = () => this.#onChange()
+    globalThis.addEventListener?.('online', () => this.retry(), { signal: this.#lifetime.signal })
+    this.#publish()
+  }
+
+  get key(): Uint8Array {
+    return concat(this.#replica.key.secret, this.#replica.state.keyEntry)
+  }
+
+  sync(handler: Handler, signal?: AbortSignal): Promise<void> {
+    this.#lifetime.signal.throwIfAborted()
+    signal?.throwIfAborted()
+    if (this.#syncing) {
+      throw new HearthError('invalid', 'the stream is syncing already')
+    }
+
+    const syncing = new AbortController()
+    this.#syncing = syncing
+    signal?.addEventListener('abort', () => this.#stop(), { signal: syncing.signal })
+
+    this.#replica.attach(handler)
+    void this.#run(syncing.signal)
+
+    const synced = this.#waitFor(() => this.#online)
+    synced.catch(() => {}) // the status has the error too
+    return synced
+  }
+
+  async push(item: Uint8Array): Promise<void> {
+    this.#lifetime.signal.throwIfAborted()
+
+    const invalid = itemError(item)
+    this.#errors.item = invalid
+    if (invalid) {
+      this.#publish()
+      throw invalid
+    }
+
+    this.#replica.pending.push(new Uint8Array(item))
+    this.#publish()
+    await this.#store()
+  }
+
+  async flush(): Promise<void> {
+    await this.#waitFor(() => this.status.queued === 0 || this.#errors.write !== undefined)
+    if (this.#errors.write) {
+      throw this.#errors.write
+    }
+  }
+
+  retry(): void {
+    this.#errors.session = undefined
+    this.#errors.write = undefined
+    this.#online = false
+    this.#attempt.abort()
+    this.#publish()
+  }
+
+  async reset(): Promise<void> {
+    const signal = this.#syncSignal()
+    await reset(this.#remote, this.#replica, { keyEntry: this.#replica.state.keyEntry, initial: this.#initial }, signal)
+  }
+
+  on(_event: 'status', listener: (status: Status) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  close(): Promise<void> {
+    this.#lifetime.abort(new HearthError('closed', 'the stream is closed'))
+    this.#stop()
+
+    this.#closing ??= storePending(this.#replica).finally(() => this.#replica.close())
+    return this.#closing
+  }
+
+  #stop(): void {
+    this.#syncing?.abort(new HearthError('closed', 'the stream has stopped syncing'))
+    this.#syncing = undefined
+    this.#replica.handler = undefined
+    this.retry()
+  }
+
+  async #run(syncing: AbortSignal): Promise<void> {
+    while (!syncing.aborted) {
+      const attempt = new AbortController()
+      const session = new AbortController()
+      this.#attempt = attempt
+      attempt.signal.addEventListener('abort', () => session.abort())
+
+      const failure = await this.#connect(session.signal).catch((error: unknown) => wrap(error, 'unavailable', 'the sync failed'))
+      session.abort()
+      if (!attempt.signal.aborted) {
+        await this.#pause(failure, attempt.signal).catch(() => {})
+      }
+    }
+  }
+
+  /** Runs a session until it fails. */
+  async #connect(signal: AbortSignal): Promise<never> {
+    const replica = this.#replica
+    const onWrite = (refusal: HearthError | undefined): void => {
+      this.#errors.write = refusal
+      this.#failures = 0
+      this.#publish()
+    }
+
+    await replica.refresh()
+    this.#checkHandler()
+
+    const session = new Session({ remote: this.#remote, replica, changed: this.#changed, onWrite }, signal)
+    try {
+      await session.start()
+      this.#checkHandler()
+      signal.throwIfAborted()
+
+      this.#online = true
+      this.#errors.session = undefined
+      this.#publish()
+
+      const watch = this.#changed.until(() => replica.failure !== undefined, signal).then(() => Promise.reject(replica.failure))
+      return await Promise.race([session.follow(), session.send(), session.compact(), watch])
+    } catch (error) {
+      if (hasCode(error, 'ahead', 'diverged') && replica.handler?.missing && !signal.aborted) {
+        this.#online = false
+        this.#publish()
+        await reset(this.#remote, replica, undefined, signal)
+      }
+      throw error
+    }
+  }
+
+  /** Reports the failure of a session, and waits for the backoff or, if that cannot help, for `retry`. */
+  async #pause(failure: HearthError, signal: AbortSignal): Promise<void> {
+    // Failing writes must back off even though each session connects.
+    const wasHealthy = this.#online && this.status.queued === 0
+    this.#failures = wasHealthy ? 0 : this.#failures + 1
+    this.#online = false
+    this.#errors.session = failure
+    this.#publish()
+
+    const backoff = Math.min(MIN_BACKOFF * 2 ** this.#failures, MAX_BACKOFF) * (0.5 + Math.random() / 2)
+    const delay = Math.max(backoff, failure instanceof Refusal ? failure.delay : 0)
+    await this.#changed.until(() => false, signal, isFinal(failure) ? undefined : delay)
+  }
+
+  /** Stores the pending items. After a failure, it tries again until the stream closes. */
+  async #store(): Promise<void> {
+    try {
+      await storePending(this.#replica)
+      this.#errors.store = undefined
+    } catch (error) {
+      this.#errors.store = wrap(error, 'store', 'cannot queue the item')
+
+      clearTimeout(this.#storeTimer)
+      this.#storeTimer = setTimeout(() => this.#storeLater(), STORE_RETRY)
+      throw this.#errors.store
+    } finally {
+      this.#publish()
+    }
+  }
+
+  #storeLater(): void {
+    if (!this.#closing) {
+      this.#store().catch(() => {}) // the status has the error
+    }
+  }
+
+  #onChange(): void {
+    const history = this.#historyID()
+    if (history !== this.#history) {
+      this.#history = history
+      this.retry()
+      this.#storeLater()
+    }
+
+    if (this.#replica.state.queue.length === 0) {
+      this.#errors.write = undefined
+    }
+    this.#publish()
+  }
+
+  /** Changes when any tab resets the stream or refills an evicted store. */
+  #historyID(): string {
+    const { device, generation } = this.#replica.state
+    return `${hex(device)}.${generation}`
+  }
+
+  #publish(): void {
+    const queued = this.#replica.state.queue.length + this.#replica.pending.length
+    const error = this.#errors.item ?? this.#errors.store ?? this.#errors.session ?? this.#errors.write
+
+    const { status } = this
+    if (status.online !== this.#online || status.queued !== queued || status.error !== error) {
+      const next = { online: this.#online, queued, error }
+      this.status = next
+
+      // A listener that throws must not break a transaction.
+      for (const listener of this.#listeners) {
+        queueMicrotask(() => this.#listeners.has(listener) && listener(next))
+      }
+    }
+    this.#changed.notify()
+  }
+
+  /** Waits for a condition, and rejects if the stream stops first. */
+  async #waitFor(condition: () => boolean): Promise<void> {
+    let failure: HearthError | undefined
+    await this.#changed.until(() => {
+      const { session } = this.#errors
+      failure = session && isFinal(session) ? session : undefined
+      return failure !== undefined || condition()
+    }, this.#syncSignal())
+
+    if (failure) {
+      throw failure
+    }
+  }
+
+  #syncSignal(): AbortSignal {
+    this.#lifetime.signal.throwIfAborted()
+    if (!this.#syncing) {
+      throw new HearthError('invalid', 'call sync first')
+    }
+    return this.#syncing.signal
+  }
+
+  #checkHandler(): void {
+    if (this.#replica.failure) {
+      throw this.#replica.failure
+    }
+  }
+}
+
+function isFinal(error: HearthError): boolean {
+  return !hasCode(error, 'unavailable', 'store', 'quota')
+}

@@ -1,0 +1,173 @@
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { rm } from 'node:fs/promises'
+import { test } from 'node:test'
+import { fileURLToPath } from 'node:url'
+import { concat, utf8 } from '../dist/bytes.js'
+import { Remote } from '../dist/remote.js'
+import { sealSnapshot } from '../dist/snapshot.js'
+import { device, key, numbered, passphrase, readLog, streamKey } from './app.js'
+import { startRelay, until } from './relay.js'
+
+const signal = new AbortController().signal
+const unmerged = { without: ['merge'] }
+
+async function setup(t) {
+  const relay = await startRelay()
+  t.after(() => relay.close())
+
+  const remote = new Remote({ url: relay.url, stream: 'notes' })
+  const a = await device(relay, 'notes', unmerged)
+  t.after(() => a.stream.close())
+
+  const { identity } = await remote.read(undefined, signal, 1)
+  const blobs = async () => (await remote.listBlobs(identity, signal)).length
+  return { relay, remote, a, blobs }
+}
+
+async function newDevice(relay) {
+  const app = await device(relay, 'notes')
+  await app.synced
+  await app.stream.close()
+  return app
+}
+
+async function wipe(relay) {
+  await relay.stop()
+  await rm(relay.data, { recursive: true })
+  await relay.start()
+}
+
+test('after a restore, devices push what the relay lacks', async (t) => {
+  const { relay, a } = await setup(t)
+  const away = await device(relay, 'notes')
+  await a.send('old')
+  const backup = await relay.backup()
+
+  await away.send('from away')
+  await until(() => a.lines.has('from away'))
+  await a.stream.close()
+  await away.send('only away')
+  await away.stream.close()
+  await relay.restore(backup)
+
+  // This device is ahead. Its writes then make the other one diverge.
+  const first = await device(relay, 'notes', { dir: a.dir })
+  await first.synced
+  await first.send('new 1')
+  await first.send('new 2')
+
+  const second = await device(relay, 'notes', { dir: away.dir })
+  await second.synced
+  await second.stream.flush()
+  assert.deepEqual((await readLog(relay, 'notes')).sort(), ['from away', 'new 1', 'new 2', 'old', 'only away'])
+})
+
+test('without Handler.missing, the app decides, and reset keeps the queue', async (t) => {
+  const { relay, a } = await setup(t)
+  await a.stream.close()
+
+  const backup = await relay.backup()
+  const b = await device(relay, 'notes', { without: ['missing'] })
+  await b.send('lost')
+
+  await relay.restore(backup)
+  await assert.rejects(b.send('queued'), { code: 'ahead' })
+
+  await b.stream.reset()
+  await b.stream.flush()
+  assert.deepEqual(await readLog(relay, 'notes'), ['queued'])
+})
+
+test('a new device starts at a snapshot, also after a restore behind a later one', async (t) => {
+  const { relay, a, blobs } = await setup(t)
+  await a.send(...numbered('first', 1000))
+  await until(async () => (await blobs()) === 1)
+  await a.send('tail')
+
+  const b = await newDevice(relay)
+  assert.deepEqual([b.loads, b.applied, b.lines], [1, ['tail'], a.lines])
+
+  const backup = await relay.backup()
+  await a.send(...numbered('second', 1000))
+  await until(async () => (await blobs()) === 2)
+
+  await relay.restore(backup)
+  await until(async () => (await newDevice(relay)).lines.size === 2001)
+  assert.equal((await readLog(relay, 'notes')).length, 2001)
+
+  // The new history passes the position of the snapshot that the restore left.
+  const writer = await device(relay, 'notes', { without: ['merge', 'save'] })
+  await writer.send(...numbered('third', 1100))
+  const c = await newDevice(relay)
+  assert.deepEqual([c.loads, c.lines], [1, writer.lines])
+})
+
+test('junk blobs only make a new device read the log', async (t) => {
+  const { relay, remote, a, blobs } = await setup(t)
+  await a.send(...numbered('line', 1000))
+  await until(async () => (await blobs()) === 1)
+  await a.send('tail')
+
+  const { end } = await remote.read(undefined, signal)
+  const put = (blob) => remote.putBlob(end.identity, blob, signal)
+  const header = sealSnapshot(key, end, utf8('')).subarray(0, 56)
+  const moved = sealSnapshot(key, { ...end, position: 1000 }, utf8('forged')).subarray(56)
+
+  await put(utf8('short'))
+  await put(concat(header, moved))
+  await put(header)
+  const b = await newDevice(relay)
+  assert.deepEqual([b.loads, b.lines], [1, a.lines])
+
+  await put(concat(header, utf8('junk')))
+  const c = await newDevice(relay)
+  assert.deepEqual([c.loads, c.lines], [0, a.lines])
+})
+
+test('a kill at any step of the replacement loses nothing', async (t) => {
+  const { relay, a } = await setup(t)
+  const backup = await relay.backup()
+  await a.send('only here')
+  await a.stream.close()
+
+  for (const step of ['link', 'first deletion', 'second deletion']) {
+    await relay.restore(backup)
+
+    const script = fileURLToPath(new URL('victim.js', import.meta.url))
+    const child = spawn(process.execPath, [script, relay.url, a.dir, Buffer.from(streamKey).toString('hex'), step], { stdio: 'inherit' })
+    assert.deepEqual(await once(child, 'exit'), [null, 'SIGKILL'])
+
+    const again = await device(relay, 'notes', { dir: a.dir })
+    await again.synced
+    await again.stream.flush()
+    await again.stream.close()
+    assert.deepEqual(await readLog(relay, 'notes'), ['only here'])
+  }
+})
+
+test('reset recreates a missing stream, and joins a replaced one', async (t) => {
+  const { relay, a } = await setup(t)
+  await a.send('mine')
+
+  await wipe(relay)
+  await until(() => a.stream.status.error?.code === 'not_found')
+  await a.stream.reset()
+  await a.stream.flush()
+  assert.deepEqual(await readLog(relay, 'notes'), ['mine'])
+  await a.stream.close()
+
+  await wipe(relay)
+  const other = await device(relay, 'notes', { key: undefined, passphrase, initial: [utf8('theirs')] })
+  const keyOnly = await device(relay, 'notes', { dir: a.dir })
+  await assert.rejects(keyOnly.synced, { code: 'replaced' })
+  await assert.rejects(keyOnly.stream.reset(), { code: 'wrong_passphrase' })
+  await keyOnly.stream.close()
+
+  const b = await device(relay, 'notes', { dir: a.dir, passphrase })
+  await b.stream.reset()
+  await b.stream.flush()
+  assert.deepEqual(b.stream.key, other.stream.key)
+  assert.deepEqual(await readLog(relay, 'notes', { key: b.stream.key }), ['theirs', 'mine'])
+})

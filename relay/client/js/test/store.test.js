@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { readdir, rm, truncate } from 'node:fs/promises'
+import { join } from 'node:path'
+import { after, test } from 'node:test'
+import { promisify } from 'node:util'
+import { fileStore } from 'hearth-client'
+import { Remote } from '../dist/remote.js'
+import { device, numbered, readLog } from './app.js'
+import { startProxy } from './proxy.js'
+import { startRelay, until } from './relay.js'
+
+const relay = await startRelay()
+after(() => relay.close())
+
+/** Returns a way to the relay that works while its field `up` is true. */
+async function line(t) {
+  const proxy = await startProxy(t, relay, (_, forward) => (proxy.up ? forward() : undefined))
+  proxy.up = true
+  return proxy
+}
+
+test('offline tabs agree, survive a restart, and send their edits merged and once', async (t) => {
+  const proxy = await line(t)
+  const a = await device(proxy, 'tabs')
+  proxy.up = false
+
+  const tabs = [a, await device(proxy, 'tabs', { dir: a.dir }), await device(proxy, 'tabs', { dir: a.dir })]
+  for (const round of numbered('round', 10)) {
+    await Promise.all(tabs.map((tab, i) => tab.add(`${round}-${i}`)))
+  }
+  await until(() => tabs.every((tab) => tab.lines.size === 30 && tab.stream.status.queued === 30))
+
+  await a.stream.close()
+  tabs[0] = await device(proxy, 'tabs', { dir: a.dir })
+  assert.deepEqual(tabs[0].lines, a.lines)
+
+  proxy.up = true
+  for (const { stream } of tabs) {
+    stream.retry()
+  }
+  await Promise.all(tabs.map(({ stream }) => stream.flush()))
+  assert.deepEqual((await readLog(relay, 'tabs')).sort(), [...a.lines].sort())
+
+  const { head } = await new Remote({ url: relay.url, stream: 'tabs' }).read(undefined, new AbortController().signal)
+  assert.equal(head, 3)
+})
+
+test('an open tab refills an evicted store', async (t) => {
+  const proxy = await line(t)
+  const a = await device(proxy, 'evicted')
+  await a.send('sent')
+  proxy.up = false
+  await a.add('before')
+
+  await rm(a.dir, { recursive: true })
+  await a.add('after')
+  await a.stream.close()
+
+  const again = await device(relay, 'evicted', { dir: a.dir })
+  await again.stream.flush()
+  assert.deepEqual(await readLog(relay, 'evicted'), ['sent', 'before', 'after'])
+})
+
+test('an open tab keeps its queue if a new tab refills an evicted store', async (t) => {
+  const proxy = await line(t)
+  const a = await device(proxy, 'refilled')
+  proxy.up = false
+  await a.add('one')
+  await a.add('two')
+
+  await rm(a.dir, { recursive: true })
+  await device(relay, 'refilled', { dir: a.dir })
+  a.stream.retry()
+  await until(async () => new Set(await readLog(relay, 'refilled')).size === 2)
+})
+
+test('a full store is reported, and takes the item later', async () => {
+  let full = false
+  const files = fileStore(await relay.tempDir())
+  const store = (stream) => {
+    const journal = files(stream)
+    const write = journal.write.bind(journal)
+    journal.write = (...args) => (full ? Promise.reject(new Error('no space left')) : write(...args))
+    return journal
+  }
+  const a = await device(relay, 'quota', { store })
+
+  full = true
+  await assert.rejects(a.add('one'), { code: 'store', message: /no space left/ })
+  assert.deepEqual([a.stream.status.queued, a.stream.status.error.code], [1, 'store'])
+
+  full = false
+  await a.stream.flush()
+  assert.deepEqual(await readLog(relay, 'quota'), ['one'])
+  assert.equal(a.stream.status.error, undefined)
+})
+
+test('a socket that died silently, as in sleep, does not hold up the queue', async (t) => {
+  const sockets = []
+  const { WebSocket } = globalThis
+  globalThis.WebSocket = class extends WebSocket {
+    constructor(...args) {
+      super(...args)
+      sockets.push(this)
+    }
+  }
+  t.after(() => Object.assign(globalThis, { WebSocket }))
+
+  const a = await device(relay, 'sleep')
+  await a.send('awake')
+  for (const socket of sockets) {
+    socket.onmessage = null
+  }
+
+  await a.send('asleep')
+  assert.deepEqual(a.applied, ['awake', 'asleep'])
+})
+
+test('close stores an earlier push, and a damaged store is refused', async () => {
+  const a = await device(relay, 'damaged')
+  await Promise.all([a.add('last words'), a.stream.close()])
+
+  const again = await device(relay, 'damaged', { dir: a.dir })
+  await again.stream.close()
+  assert.ok(again.lines.has('last words'))
+
+  await truncate(join(a.dir, 'damaged', '2'), 20)
+  await assert.rejects(device(relay, 'damaged', { dir: a.dir }), { code: 'corrupt', message: /local store/ })
+})
+
+test('a snapshot replaces the stored entries', async () => {
+  const a = await device(relay, 'compact', { without: ['merge'] })
+  await a.send(...numbered('line', 1000))
+  await until(async () => (await readdir(join(a.dir, 'compact'))).length === 1)
+
+  const again = await device(relay, 'compact', { dir: a.dir })
+  assert.deepEqual([again.loads, again.applied, again.lines], [1, [], a.lines])
+})
+
+test('processes that share a directory lose no write', async () => {
+  // Each record holds a counter that is one higher than the last. Every third one replaces the others.
+  const script = `
+    import assert from 'node:assert'
+    import { fileStore } from ${JSON.stringify(import.meta.resolve('hearth-client'))}
+    const journal = fileStore(process.argv[1])('counter')
+    for (let done = 0, known = 0; done < 60; ) {
+      const { records, last } = await journal.read(known)
+      records.forEach((record, i) => assert.equal(record[0], last - records.length + i + 1))
+      known = last
+      done += (await journal.write(last, Uint8Array.of(last + 1), last % 3 ? 'append' : 'replace')) ? 1 : 0
+    }`
+  const dir = await relay.tempDir()
+  await Promise.all([1, 2, 3].map(() => promisify(execFile)(process.execPath, ['--input-type=module', '-e', script, dir])))
+
+  const { last } = await fileStore(dir)('counter').read(0)
+  assert.equal(last, 180)
+})
