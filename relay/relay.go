@@ -55,7 +55,8 @@ type Options struct {
 	Hosts     []string
 	HostNames func() []string
 
-	// Origins lists the web origins that may send requests.
+	// Origins lists the web origins that count as ordinary clients. Others need an access key,
+	// and get only /v1, /blobs/v1 and the live sockets of opaque streams.
 	Origins []string
 
 	// TrustedProxies lists the proxies that may send X-Forwarded-For. Requests with that
@@ -182,7 +183,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	}
 	requestGuard, err := guard.New(guard.Rules{
 		Hosts: o.Hosts, HostNames: r.hostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
-		OnNetwork: r.onNetwork, AnyHost: r.hasHookToken, Forwarded: r.onForwarded,
+		OnNetwork: r.onNetwork, AnyHost: r.hasHookToken, Forwarded: r.onForwarded, AdmitForeign: true,
 	})
 	if err != nil {
 		return nil, err

@@ -37,7 +37,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	r.requireKeys.Store(r.options.RequireKeys)
 	auth := access.Authenticator{
 		Open: r.open.Load, OpenGrant: r.openGrant.Load, Shared: r.shared.Load, KeysRequired: r.requireKeys.Load,
-		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport,
+		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport, Foreign: guard.IsForeign,
 	}
 	r.initAutomation(reading)
 	r.streams = streamhttp.New(streamhttp.Options{

@@ -47,4 +47,6 @@ type DeviceStatus struct {
 	Addresses []string  `json:"addresses"`          // HOST:PORT, home network first
 	Problems  []string  `json:"problems"`           // one sentence each; empty if the relay is healthy
 	BackedUp  time.Time `json:"backed_up,omitzero"` // zero for never
+
+	ServesPages bool `json:"serves_pages,omitempty"` // the relay confines a foreign origin to its key
 }

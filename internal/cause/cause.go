@@ -12,4 +12,5 @@ const (
 	NotAdmin       = "is not an administrator"
 	WrongCode      = "the pairing code is wrong"
 	Revoked        = "this key was revoked"
+	PageNeedsKey   = `a web page needs an access key: create one with "hearth keys add"`
 )

@@ -47,6 +47,10 @@ type Door struct {
 	// Transport reports whether the client uses TLS, and whether it came through a trusted
 	// proxy.
 	Transport func(*http.Request) (secure, proxied bool)
+
+	// Foreign reports whether the client is a web page of an unlisted origin. It always needs
+	// an access key, and is never the owner.
+	Foreign func(*http.Request) bool
 }
 
 // Enter authenticates r. The error is an [*UnauthorizedError], a [*ForbiddenError], an
@@ -58,7 +62,9 @@ func (d *Door) Enter(r *http.Request) (Client, error) {
 	if d.Transport != nil {
 		v.Secure, v.Proxied = d.Transport(r)
 	}
-	v.Pinned = r.TLS != nil && r.TLS.ServerName == certs.IdentityName && !v.Proxied
+	v.Foreign = d.Foreign != nil && d.Foreign(r)
+	direct := !v.Proxied && !v.Foreign // a link forwards pages over its pinned connection
+	v.Pinned = direct && r.TLS != nil && r.TLS.ServerName == certs.IdentityName
 	if _, _, basic := r.BasicAuth(); basic {
 		return v, errBasicPassword
 	}
@@ -90,7 +96,8 @@ func bearerToken(headers []string) string {
 // headers, send it after the request; the result then replaces that of Enter. The errors
 // are those of Enter.
 func (d *Door) Show(v Client, key string) (Client, error) {
-	v.Key, v.Grant, v.Owner = "", nil, v.Loopback && d.isOwnerToken(key)
+	v.Key, v.Grant = "", nil
+	v.Owner = v.Loopback && !v.Foreign && d.isOwnerToken(key)
 	if v.Owner {
 		return v, nil
 	}
@@ -125,6 +132,8 @@ func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
 		return v, errLocalOnly
 	case d.needsTLS(v):
 		return v, &HTTPSRequiredError{}
+	case v.Foreign:
+		return v, errForeignNoKey
 	case v.Loopback && !d.requiresKeys(), r.URL.Path == "/health":
 		return v, nil
 	case !d.isOpen():

@@ -24,6 +24,7 @@ type Visitor struct {
 	Secure   bool       // the client uses TLS
 	Proxied  bool       // the request came through a trusted proxy
 	Pinned   bool       // the client's own TLS connection uses the relay's identity certificate
+	Foreign  bool       // the client is a web page of an unlisted origin, and has only its key's rights
 	Grant    *Grant     // limits the client; nil for the owner token and keyless local clients
 }
 

@@ -28,6 +28,8 @@ var (
 	errNoKey      = &UnauthorizedError{"this relay requires a key: pair the device, or ask the relay's owner for a key"}
 	errNotPinned  = &UnauthorizedError{"an administrator's key is valid only through the link on its computer"}
 	errLocalOnly  = &ForbiddenError{"this relay accepts local clients only: its owner can share it with the network"}
+
+	errForeignNoKey = &UnauthorizedError{cause.PageNeedsKey}
 )
 
 // HTTPSRequiredError reports that a network client used plain HTTP.

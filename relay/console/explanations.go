@@ -200,10 +200,11 @@ var explanations = []struct {
 		hint:  "If the name is yours, add it to “hosts” in settings.json in the data folder and restart Hearth. Otherwise no action is needed.",
 	},
 	{
-		code:  "origin_refused",
-		title: "A website tried to use this relay through a browser.",
-		cause: "Requests from other websites are blocked. The page received no data.",
-		hint:  "If the page is yours, add its origin to “allowed_origins” in settings.json in the data folder and restart Hearth. Otherwise no action is needed.",
+		code:    "origin_refused",
+		title:   "A website tried to use this relay through a browser.",
+		cause:   "The page received no data.{reason}",
+		hint:    "If the page is yours, give it its own access key on the Devices screen. For events, add its origin to “allowed_origins” in settings.json instead. Otherwise no action is needed.",
+		routine: true,
 	},
 	{
 		code:  "forbidden",

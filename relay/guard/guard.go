@@ -37,6 +37,11 @@ type Rules struct {
 	// Origins lists allowed web origins as scheme://host[:port].
 	Origins []string
 
+	// AdmitForeign passes other origins on to /v1, /blobs/v1 and live sockets, with CORS
+	// headers. Any website can then reach the next handler, which must demand an access key
+	// if [IsForeign] reports true.
+	AdmitForeign bool
+
 	// TrustedProxies lists the peers whose X-Forwarded-For is honored. Requests with
 	// forwarding headers from other peers are refused.
 	TrustedProxies []netip.Prefix
@@ -52,6 +57,8 @@ type Guard struct {
 	origins   map[origin]struct{}
 	trusted   []netip.Prefix
 	local     localNames
+
+	admitForeign bool
 }
 
 // New returns a guard, or an error if a host or origin is invalid.
@@ -64,6 +71,8 @@ func New(rules Rules) (*Guard, error) {
 		forwarded: rules.Forwarded,
 		origins:   make(map[origin]struct{}),
 		trusted:   rules.TrustedProxies,
+
+		admitForeign: rules.AdmitForeign,
 	}
 	for _, text := range rules.Hosts {
 		name, ok := canonicalHost(text)
@@ -85,19 +94,9 @@ func New(rules Rules) (*Guard, error) {
 // Refuser writes the response to a refused request.
 type Refuser func(w http.ResponseWriter, r *http.Request, refusal error)
 
-const (
-	// responseTimeout is the default write deadline: one minute for the longest long
-	// poll, and another for a slow client to read a short response.
-	responseTimeout = 2 * time.Minute
-
-	// preflightMaxAge is the CORS preflight cache time in seconds. It is short so that
-	// settings changes apply soon.
-	preflightMaxAge = "600"
-
-	// corsMethods and corsHeaders cover v1, blobs, reflexr.v1 and MCP Streamable HTTP.
-	corsMethods = "GET, HEAD, POST, PUT, DELETE"
-	corsHeaders = "Authorization, Content-Type, Hearth-Space, Hearth-Run, Mcp-Session-Id, Mcp-Protocol-Version, Last-Event-ID"
-)
+// responseTimeout is the default write deadline: one minute for the longest long
+// poll, and another for a slow client to read a short response.
+const responseTimeout = 2 * time.Minute
 
 // Handler passes allowed requests to next and calls refuse with a [*RefusedError] for the
 // rest. Behind a trusted proxy, RemoteAddr is set to the client's address. Every request
@@ -125,23 +124,24 @@ func (g *Guard) Handler(next http.Handler, refuse Refuser) http.Handler {
 			return
 		}
 		resolved = g.resolveForwarder(resolved)
-		allowed, refusal := g.checkOrigin(r, secure)
+		kind, refusal := g.checkOrigin(r, secure)
 		if refusal != nil {
 			refuse(w, r, refusal)
 			return
 		}
-		if allowed != "" {
-			header.Set("Access-Control-Allow-Origin", allowed)
-			header.Add("Vary", "Origin")
-			if r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "" {
-				header.Set("Access-Control-Allow-Methods", corsMethods)
-				header.Set("Access-Control-Allow-Headers", corsHeaders)
-				header.Set("Access-Control-Max-Age", preflightMaxAge)
-				w.WriteHeader(http.StatusNoContent)
-				return
-			}
+
+		answered := false
+		switch kind {
+		case listedOrigin:
+			answered = listedPolicy.apply(w, r)
+		case foreignOrigin:
+			answered = foreignPolicy.apply(w, r)
+			resolved = markForeign(resolved)
+		case ownOrigin:
 		}
-		next.ServeHTTP(w, resolved)
+		if !answered {
+			next.ServeHTTP(w, resolved)
+		}
 	})
 }
 

@@ -39,29 +39,41 @@ func originOf(scheme, hostPort string) (origin, bool) {
 	return o, true
 }
 
-// checkOrigin refuses cross-site browser requests. For an origin in Rules.Origins, it
-// returns the Origin header as sent.
-func (g *Guard) checkOrigin(r *http.Request, secure bool) (allowed string, refusal *RefusedError) {
+// originKind classifies the sender of an admitted request.
+type originKind int
+
+const (
+	ownOrigin     originKind = iota // the server's own page, or not a browser
+	listedOrigin                    // in Rules.Origins
+	foreignOrigin                   // see Rules.AdmitForeign
+)
+
+// checkOrigin classifies a request, or refuses it as a cross-site browser request.
+func (g *Guard) checkOrigin(r *http.Request, secure bool) (originKind, *RefusedError) {
 	if sent := r.Header.Values("Origin"); len(sent) > 0 {
 		o, ok := parseOrigin(sent[0])
 		if !ok || len(sent) > 1 {
-			return "", refused(OriginRefused, "null or invalid Origin header")
+			return 0, refused(OriginRefused, "null or invalid Origin header")
 		}
 		if _, ok := g.origins[o]; ok {
-			return sent[0], nil
+			return listedOrigin, nil
 		}
+
 		scheme := "http"
 		if secure {
 			scheme = "https"
 		}
 		if own, ok := originOf(scheme, r.Host); !ok || o != own {
-			return "", refused(OriginRefused, "origin %.120q is not allowed: to allow it, add it to allowed_origins in the relay's settings.json", sent[0])
+			if g.admitForeign && servesForeign(r) {
+				return foreignOrigin, nil
+			}
+			return 0, refused(OriginRefused, "origin %.120q may not use this route: to allow it, add it to allowed_origins in the relay's settings.json", sent[0])
 		}
 	}
 	for _, site := range r.Header.Values("Sec-Fetch-Site") {
 		if site != "same-origin" && site != "none" {
-			return "", refused(OriginRefused, "cross-site requests are not allowed")
+			return 0, refused(OriginRefused, "cross-site requests are not allowed")
 		}
 	}
-	return "", nil
+	return ownOrigin, nil
 }

@@ -17,6 +17,7 @@ type Follower struct {
 	Hello  Hello // from DecodeHello
 
 	WithoutData bool        // omit the data of opaque entries
+	OpaqueOnly  bool        // refuse a stream of events, also one that is created later
 	Lead        FrameHeader // writes the transport's frame header
 	Room        guard.Room  // the client's memory budget for outgoing frames
 }
@@ -50,6 +51,9 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 	if stream.Damage != nil {
 		return nil, Welcome{}, stream.Damage
 	}
+	if f.OpaqueOnly && stream.Kind == store.Events {
+		return nil, Welcome{}, errNotOpaque
+	}
 	feed.advance(stream.Head)
 	from, reason, err := s.resumePosition(ctx, f.Hello, ref, stream)
 	if err != nil {
@@ -68,8 +72,24 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 		feed:   feed, pages: s.feeds.pages, budget: f.Room, header: f.Lead,
 		upTo: stream.Head, complete: complete, filter: newFilter(types), unwatch: unwatch,
 	}
+	if f.OpaqueOnly && stream.Head == 0 {
+		sub.admit = func(ctx context.Context) error { return s.requireOpaque(ctx, ref) }
+	}
 	sub.moveTo(from)
 	return sub, w, nil
+}
+
+var errNotOpaque = &Rejection{
+	Type:    Forbidden,
+	Message: "this origin may follow only opaque streams: for events, add it to allowed_origins in settings.json",
+}
+
+func (s *Service) requireOpaque(ctx context.Context, ref store.Ref) error {
+	stream, err := s.store.Stream(ctx, ref)
+	if err == nil && stream.Kind == store.Events {
+		return errNotOpaque
+	}
+	return err
 }
 
 // cursorOf returns the cursor at the head of s, or "" if s does not exist.

@@ -36,6 +36,9 @@ type Subscription struct {
 
 	unwatch func() // from WatchMoves
 
+	// admit, if not nil, must succeed before the first entry is sent.
+	admit func(context.Context) error
+
 	upTo     uint64 // the head in the welcome frame
 	complete []byte // the replay_complete frame; nil once sent
 
@@ -112,6 +115,11 @@ func (s *Subscription) next(ctx context.Context, limit int) ([]byte, error) {
 			need, err = s.fillFromStore(ctx, s.feed.currentHead(), limit)
 		} else {
 			need, err = s.fillReplay(ctx, limit)
+		}
+	}
+	if err == nil && s.admit != nil && s.at.Seq > 0 {
+		if err = s.admit(ctx); err == nil {
+			s.admit = nil
 		}
 	}
 	switch {

@@ -24,6 +24,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 	"hearth/relay/guard"
 )
@@ -68,6 +69,7 @@ type Link struct {
 	closed bool                        // guarded by saveMu; the file may belong to another link
 	run    *remote.RunFile             // guarded by saveMu; nil once the file is removed
 
+	pending     netkit.Pending // the sockets of foreign origins that wait for a hello
 	homing      homing
 	status      atomic.Pointer[status]
 	checked     chan struct{} // closed after the first attempt to connect
@@ -89,7 +91,7 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 	// No proxy is trusted, because its remote clients would get the key too.
 	requestGuard, err := guard.New(guard.Rules{
 		Hosts: o.Settings.Hosts(), Origins: o.Settings.Saved.AllowedOrigins, AnyHost: isHookSender,
-		Forwarded: func(string) bool { return true },
+		Forwarded: func(string) bool { return true }, AdmitForeign: true,
 	})
 	if err != nil {
 		return nil, err

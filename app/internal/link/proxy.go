@@ -22,6 +22,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
+	"hearth/relay/guard"
 	"hearth/relay/protocol"
 )
 
@@ -30,6 +31,11 @@ const noAdminKey = `this computer is not an administrator, and was paired by an 
 
 // serveHTTP handles a request that has passed the guard.
 func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
+	if guard.IsForeign(r) {
+		l.serveForeign(w, r)
+		return
+	}
+
 	if w.Header().Get("Access-Control-Allow-Origin") != "" {
 		w.Header().Set("Access-Control-Expose-Headers", "*") // the relay does not see the origin
 	}
@@ -141,6 +147,9 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
 			wake.Signal(l.recheck)
 			message := unreachable(runtime.GOOS, s.LinkState, err)
+			if guard.IsForeign(r) {
+				message = unreachableForPage
+			}
 			if _, unsent := errors.AsType[dialError](err); !unsent && r.Method != http.MethodGet {
 				message += "; the request may have been applied"
 			}
@@ -192,5 +201,8 @@ func rewrite(p *httputil.ProxyRequest, authorization []string) {
 	// Browsers send the cookies of every other server on localhost.
 	for _, name := range []string{"Origin", "Sec-Fetch-Site", "Referer", "Cookie"} {
 		p.Out.Header.Del(name)
+	}
+	if guard.IsForeign(p.In) {
+		p.Out.Header.Set("Origin", foreignOrigin)
 	}
 }

@@ -50,7 +50,7 @@ func TestProxyGuard(t *testing.T) {
 	for _, test := range []struct{ path, name, value, want string }{
 		{"/v1/limits", "Host", "example.com", "host_refused"},
 		{"/v1/limits", "Host", "identity.hearth.invalid", "host_refused"},
-		{"/v1/limits", "Origin", "https://example.com", "origin_refused"},
+		{"/health", "Origin", "https://example.com", "origin_refused"},
 		{"/v1/limits", "Origin", "null", "origin_refused"},
 		{"/v1/limits", "Sec-Fetch-Site", "cross-site", "origin_refused"},
 		{"/v1/limits", "X-Forwarded-For", "192.0.2.1", "proxy"},

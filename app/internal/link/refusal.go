@@ -33,7 +33,7 @@ func refuseGuarded(w http.ResponseWriter, r *http.Request, err error) {
 	case protocol.HostRefused:
 		message = "host not allowed: use localhost, or add it to hosts in this computer's settings.json"
 	case protocol.OriginRefused:
-		message = "origin not allowed: to allow it, add it to allowed_origins in this computer's settings.json"
+		message = "this origin may not use this route: to allow it, add it to allowed_origins in this computer's settings.json"
 	default:
 	}
 	refuse(w, r, code, message)

@@ -2,7 +2,6 @@ package faulttest_test
 
 import (
 	"bufio"
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -11,7 +10,6 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -32,30 +30,21 @@ const (
 // handshakes records the WebSocket handshakes that the browser reports.
 type handshakes struct {
 	mu     sync.Mutex
-	opened map[string]int      // successes per page
-	failed map[string][]string // error messages per page
+	opened map[string]int // successes per page
 }
 
 func (h *handshakes) record(msg devtoolsMessage) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	switch msg.Method {
-	case "Network.webSocketHandshakeResponseReceived":
+	if msg.Method == "Network.webSocketHandshakeResponseReceived" {
 		h.opened[msg.SessionID]++
-	case "Network.webSocketFrameError":
-		var failure struct {
-			Message string `json:"errorMessage"`
-		}
-		if json.Unmarshal(msg.Params, &failure) == nil {
-			h.failed[msg.SessionID] = append(h.failed[msg.SessionID], failure.Message)
-		}
 	}
 }
 
-func (h *handshakes) of(p *tab) (opened int, failed []string) {
+func (h *handshakes) of(p *tab) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.opened[p.session], slices.Clone(h.failed[p.session])
+	return h.opened[p.session]
 }
 
 // TestBrowserFollows runs the documented examples: a Python program publishes and a web
@@ -70,7 +59,13 @@ func TestBrowserFollows(t *testing.T) {
 	const examples = "../../../docs/examples"
 	pages := httptest.NewServer(http.FileServer(http.Dir(examples)))
 	defer pages.Close()
-	foreign := httptest.NewServer(http.FileServer(http.Dir(examples)))
+	source, err := os.ReadFile(examples + "/live.html")
+	if err != nil {
+		t.Fatal(err)
+	}
+	foreign := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, "<!doctype html><script>prompt = () => null</script>%s", source) // the user enters no key
+	}))
 	defer foreign.Close()
 
 	dir, address := t.TempDir(), freeAddress(t)
@@ -78,7 +73,7 @@ func TestBrowserFollows(t *testing.T) {
 	t.Setenv(envServeOrigins, pages.URL)
 	p := startProcess(t, dir)
 
-	seen := &handshakes{opened: make(map[string]int), failed: make(map[string][]string)}
+	seen := &handshakes{opened: make(map[string]int)}
 	browser := startChromium(t, seen.record)
 	query := "/live.html?" + url.Values{"relay": {"http://" + address}, "stream": {"kitchen"}}.Encode()
 	page, other := browser.open(t, pages.URL+query), browser.open(t, foreign.URL+query)
@@ -117,12 +112,18 @@ func TestBrowserFollows(t *testing.T) {
 		t.Errorf("published %d events, page shows %d; from row %d: want %v, got %v", len(want), len(have), i,
 			want[min(i, len(want)):min(i+3, len(want))], have[min(i, len(have)):min(i+3, len(have))])
 	}
-	if opened, _ := seen.of(page); opened < relayStarts {
+	if opened := seen.of(page); opened < relayStarts {
 		t.Errorf("the page opened %d sockets, want at least %d", opened, relayStarts)
 	}
 	t.Logf("%d events across %d relay starts", len(have), relayStarts)
-	if opened, failed := seen.of(other); opened > 0 || !strings.Contains(strings.Join(failed, "\n"), "Unexpected response code: 403") {
-		t.Errorf("foreign origin opened %d sockets with errors %q, want none and a 403", opened, failed)
+
+	var text string
+	relaytest.Eventually(t, "the foreign page to be refused", func() bool {
+		other.evaluate(`document.body.innerText`, &text)
+		return strings.Contains(text, "needs an access key")
+	})
+	if strings.Contains(text, "counted") {
+		t.Errorf("the foreign page shows events: %.200q", text)
 	}
 }
 

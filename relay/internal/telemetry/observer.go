@@ -90,6 +90,12 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console
 	if r.Code == string(protocol.Internal) {
 		level = slog.LevelError
 	}
+	if isKeylessPage(v, r) {
+		level = slog.LevelDebug
+		v.Space = "" // raises no event and lists no device
+		r.Code = string(protocol.OriginRefused)
+		r.Folder = false
+	}
 	r.Stream = truncateName(r.Stream) // client input: bounded here, quoted by the logger
 	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", clientAddr(v)), slog.String("action", string(r.Action)),
 		slog.String("stream", r.Stream), slog.String("code", r.Code), slog.String("error", access.Redact(fmt.Sprint(cause))))

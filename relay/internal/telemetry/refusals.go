@@ -4,7 +4,9 @@ import (
 	"slices"
 	"sync"
 
+	"hearth/relay/access"
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 )
 
 // maxRefusals limits the list of recent refusals to about 100 kB.
@@ -37,8 +39,22 @@ func (r *refusalLog) add(refusal console.Refusal) {
 // isRepeat reports whether a and b have the same client, request, code and cause, so that a
 // routine refusal does not hide another.
 func isRepeat(a, b console.Refusal) bool {
+	// Any website can cause these, with any stream and action.
+	if a.Code == b.Code && a.Hook == b.Hook {
+		if a.Code == string(protocol.OriginRefused) || a.Code == string(protocol.HostRefused) && a.Client == b.Client {
+			return true
+		}
+	}
+
 	return a.Code == b.Code && a.Action == b.Action && a.Space == b.Space && a.Stream == b.Stream && a.Client == b.Client && a.Key == b.Key &&
 		a.Hook == b.Hook && console.Explain(a).Title == console.Explain(b).Title
+}
+
+// isKeylessPage reports whether a web page was refused that showed neither a known key nor a
+// hook's token.
+func isKeylessPage(v access.Client, r console.Refusal) bool {
+	page := v.Foreign || r.Code == string(protocol.OriginRefused)
+	return page && v.Key == "" && r.Hook == ""
 }
 
 // recent returns the refusals, newest first.

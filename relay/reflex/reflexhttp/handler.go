@@ -16,6 +16,7 @@ import (
 	"context"
 	"net/http"
 
+	"hearth/internal/netkit"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
@@ -50,7 +51,8 @@ type Options struct {
 // [access.FromContext].
 type Handler struct {
 	options Options
-	gate    *guard.Gate // tracks WebSockets, which http.Server does not
+	gate    *guard.Gate    // tracks WebSockets, which http.Server does not
+	pending netkit.Pending // the sockets of foreign origins that wait for a hello
 }
 
 // New returns a handler. Close it when done.

@@ -238,7 +238,7 @@ func TestRefusedHandshake(t *testing.T) {
 		status int
 		kind   string
 	}{
-		"foreign origin":          {http.MethodGet, upgradeHeader("Origin", "https://elsewhere.example"), 403, "forbidden"},
+		"null origin":             {http.MethodGet, upgradeHeader("Origin", "null"), 403, "forbidden"},
 		"foreign host":            {http.MethodGet, upgradeHeader("Host", "elsewhere.example"), 403, "forbidden"},
 		"plain":                   {http.MethodGet, nil, 422, "validation_failed"},
 		"another upgrade":         {http.MethodGet, upgradeHeader("Upgrade", "h2c"), 422, "validation_failed"},

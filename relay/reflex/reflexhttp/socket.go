@@ -12,6 +12,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"hearth/internal/netkit"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/reflex"
@@ -207,7 +208,7 @@ func (s *socket) handleHello() {
 	hello, err := s.readHello()
 	timer.Stop()
 	switch _, disconnected := errors.AsType[*guard.BodyError](err); {
-	case disconnected:
+	case disconnected, s.isClosing():
 		return
 	case err != nil:
 		s.refuse(err)
@@ -222,7 +223,7 @@ func (s *socket) handleHello() {
 	}
 	sub, welcome, err := s.handler.options.Service.Follow(s.ctx, reflex.Follower{
 		Caller: callerOf(s.client), Stream: s.stream, Hello: hello,
-		WithoutData: s.withoutData, Lead: appendTextHeader, Room: s.sending,
+		WithoutData: s.withoutData, OpaqueOnly: s.client.Foreign, Lead: appendTextHeader, Room: s.sending,
 	})
 	if err != nil {
 		s.refuse(err)
@@ -241,6 +242,11 @@ const maxHello = 256 << 10
 
 // readHello reads the first message. The error is a *guard.BodyError if none arrives.
 func (s *socket) readHello() (reflex.Hello, error) {
+	if s.client.Foreign {
+		remove := s.handler.pending.Add(func() { s.close(websocket.StatusTryAgainLater, netkit.EvictedReason) })
+		defer remove()
+	}
+
 	kind, src, err := s.ws.Reader(context.Background())
 	if err != nil {
 		return reflex.Hello{}, &guard.BodyError{Err: err}

@@ -12,6 +12,11 @@ import (
 	"hearth/relay/reflex"
 )
 
+var errForeignCommand = &reflex.Rejection{
+	Type:    reflex.Forbidden,
+	Message: "this origin may only follow: to send commands, add it to allowed_origins in settings.json",
+}
+
 // readLoop handles messages until the connection ends. Once the socket is closing, it
 // discards them.
 func (s *socket) readLoop() {
@@ -49,6 +54,10 @@ func (s *socket) handleReadError(err error) {
 // handleMessage handles one message. An error ends the read loop.
 func (s *socket) handleMessage(kind websocket.MessageType, src io.Reader) error {
 	if s.isClosing() {
+		return discard(src)
+	}
+	if s.client.Foreign {
+		s.refuse(errForeignCommand)
 		return discard(src)
 	}
 	if kind != websocket.MessageText {
