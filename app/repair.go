@@ -66,6 +66,13 @@ func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
 			v.Faults = slices.DeleteFunc(v.Faults, admin.IsBlobFault)
 		}
 
+		if c.GiveUp && !repair.Complete() {
+			if err := c.giveUp(ctx, out, o, repair); err != nil {
+				return err
+			}
+			repair = admin.Repair{} // giveUp has printed it
+		}
+
 		result := repairResult{Verification: consolehttp.VerificationOf(v), Repair: repair}
 		result.Sound = v.Sound() && repair.Complete()
 		if c.JSON {

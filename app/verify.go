@@ -32,6 +32,10 @@ type verifyCommand struct {
 	From     string `help:"Also search this backup folder or file on the relay's computer, or s3://BUCKET/PREFIX instead of the off-site bucket." placeholder:"BACKUP" type:"path"`
 	Identity string `help:"Recovery file for encrypted backups that are not incremental. The relay must be stopped." placeholder:"FILE" type:"path"`
 	bucketFlags
+
+	GiveUp     bool `help:"After the repair, delete the blobs of an app's stream that are still lost."`
+	NotAFolder bool `name:"not-a-folder" help:"Allow --give-up in a space that may hold synced folders."`
+	Yes        bool `help:"Give up without confirmation."`
 }
 
 // Help returns the detailed help text.
@@ -39,6 +43,8 @@ func (verifyCommand) Help() string {
 	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Without --repair, nothing is changed.
 
 With --repair, it then searches the backup folder and the off-site bucket for the missing and corrupt blobs. It replaces a blob only by a copy that has the right hash, and changes no backup. Corrupt entries need a restore. To verify a backup, use hearth restore --dry-run.
+
+No app need upload a lost blob again, so --give-up deletes those of one app's stream, after asking. The relay must run. For a synced folder, use hearth cleanup DIR --give-up instead.
 
 The exit code is 0 if all data is intact, or has been repaired, and 1 if any is corrupt. Each corrupt stream is listed with its first bad position.
 
@@ -50,6 +56,7 @@ Examples:
   hearth verify notes
   hearth verify --repair
   hearth verify --repair --from /media/stick/hearth
+  hearth verify notes --space notes --repair --give-up
   hearth verify --json --data /srv/hearth`
 }
 
@@ -60,6 +67,12 @@ var errCorrupt = errors.New("the data is corrupt")
 func (c verifyCommand) Validate() error {
 	if !c.Repair && (c.From != "" || c.Identity != "" || c.bucketFlags != bucketFlags{}) {
 		return errors.New("--from, --identity, --endpoint and --region need --repair")
+	}
+	if !c.GiveUp && (c.NotAFolder || c.Yes) {
+		return errors.New("--not-a-folder and --yes need --give-up")
+	}
+	if c.GiveUp && (!c.Repair || c.Stream == "" || c.JSON) {
+		return errors.New("--give-up needs --repair and the name of a stream, and cannot print JSON")
 	}
 	return nil
 }
@@ -156,6 +169,7 @@ func (c verifyCommand) printVerification(out io.Writer, v console.Verification, 
 	case !repair.Complete():
 		fmt.Fprintln(t, "result\tcorrupt: sync a computer that has the files, or search another backup with --from;")
 		fmt.Fprintln(t, "\tto give up what has no copy, run hearth cleanup DIR --give-up")
+		fmt.Fprintln(t, "\t"+admin.GiveUpAppAdvice)
 	default:
 		fmt.Fprintln(t, "result\tintact: all hash chains are valid and complete")
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
 
@@ -22,6 +23,25 @@ type Blobs interface {
 
 	// ProtectedBlobs lists the blobs of a stream that the data from before a restore needs.
 	ProtectedBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error)
+}
+
+// GiveUpAppAdvice tells the owner how to end the warning about an app's lost blobs.
+const GiveUpAppAdvice = "For an app's stream, run hearth verify NAME --space SPACE --repair --give-up."
+
+// IsAppSpace reports whether a space belongs to apps alone: it has keys, and none is a link's or
+// has ever synced a folder. The relay cannot tell a folder by its content, which is encrypted.
+func IsAppSpace(space string, keys []console.Key) bool {
+	found := false
+	for _, key := range keys {
+		if key.Space != space {
+			continue
+		}
+		if key.Linked || key.SyncAlert != "" {
+			return false
+		}
+		found = true
+	}
+	return found && space != "default" // local folders use it without a key
 }
 
 // MaxDeletion is the maximum number of blobs in a BlobDeletion.

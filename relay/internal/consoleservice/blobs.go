@@ -12,6 +12,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -32,25 +33,43 @@ func (sv StoreView) addBlobTotals(ctx context.Context, streams []console.Stream)
 	return err
 }
 
+// isAppSpace is [admin.IsAppSpace]. If the keys cannot be read, any space may hold folders.
+func (sv StoreView) isAppSpace(ctx context.Context, space string) bool {
+	stored, err := sv.store.AccessKeys(ctx)
+	var keys []console.Key
+	for _, key := range stored {
+		keys = append(keys, keyring.Describe(key))
+	}
+	return err == nil && admin.IsAppSpace(space, keys)
+}
+
 // addBlobStatus adds the totals of all blobs and the warnings about them to o.
 func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list []blobstore.Usage) {
 	var lost uint64
 	var names []string
+	onlyApps := true
 	for _, u := range list {
 		o.Blobs += u.Count
 		o.BlobBytes += u.Bytes
 		if u.Lost > 0 {
 			lost += u.Lost
 			names = append(names, qualifiedName(u.Ref))
+			onlyApps = onlyApps && sv.isAppSpace(ctx, u.Space)
 		}
 	}
 
 	if lost > 0 {
+		advice := "Check the relay's disk or bucket. Run hearth verify --repair to take sound copies from the backups. "
+		if onlyApps {
+			advice += "Then give up what has no copy. " + admin.GiveUpAppAdvice
+		} else {
+			advice += "Computers that sync the folder upload its current files again within a day. " +
+				"Then hearth cleanup DIR --give-up lists what is still lost, and gives it up."
+		}
 		o.Warnings = append(o.Warnings, console.Warning{
-			Code:  console.WarningBlobsLost,
-			Title: fmt.Sprintf("Stored files of %s are missing or corrupt (blobs affected: %d).", listNames(names), lost),
-			Advice: "Check the relay's disk or bucket. Computers that sync the folder upload its current files again within a day. " +
-				"Run hearth verify --repair to take sound copies from the backups. Then hearth cleanup DIR --give-up lists what is still lost, and gives it up.",
+			Code:   console.WarningBlobsLost,
+			Title:  fmt.Sprintf("Stored files of %s are missing or corrupt (blobs affected: %d).", listNames(names), lost),
+			Advice: advice,
 		})
 	}
 

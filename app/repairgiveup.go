@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/relay/protocol"
+)
+
+// giveUp deletes the blobs of an app's stream that a repair has left lost, after a confirmation.
+func (c verifyCommand) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair admin.Repair) error {
+	t := terminal.NewTable(out)
+	printRepair(t, repair)
+	if err := t.Flush(); err != nil {
+		return err
+	}
+
+	name := admin.StreamName(c.only())
+	shown, err := o.LostBlobs(ctx, name)
+	if err != nil {
+		return err
+	}
+	stream, err := o.Stream(ctx, c.only())
+	if err != nil {
+		return err
+	}
+	if err := c.confirmGiveUp(ctx, o); err != nil {
+		return err
+	}
+
+	// An app may have put a blob again during the prompt.
+	lost, err := o.LostBlobs(ctx, name)
+	if err != nil {
+		return err
+	}
+	lost = slices.DeleteFunc(lost, func(id protocol.BlobID) bool { return !slices.Contains(shown, id) })
+
+	head := fmt.Sprintf("%d.%s.%s", stream.Head, stream.Identity, stream.Link)
+	for ids := range slices.Chunk(lost, admin.MaxDeletion) {
+		if _, err := o.DeleteBlobs(ctx, admin.BlobDeletion{Space: c.Space, Stream: c.Stream, Retirement: head, IDs: ids}); err != nil {
+			return err
+		}
+	}
+
+	left, err := o.LostBlobs(ctx, name)
+	if err != nil {
+		return err
+	}
+	if len(left) > 0 {
+		return errors.New("some lost blobs remain, because a before-restore folder in the data folder needs them, or they were lost just now")
+	}
+	_, err = fmt.Fprintf(out, "Gave up %s.\n", terminal.Plural(uint64(len(lost)), "blob", "blobs"))
+	return err
+}
+
+// confirmGiveUp refuses a stream that may be a folder, whose computers would not learn of the loss.
+func (c verifyCommand) confirmGiveUp(ctx context.Context, o admin.Owner) error {
+	keys, err := o.Keys(ctx)
+	if err != nil {
+		return err
+	}
+	if !c.NotAFolder && !admin.IsAppSpace(c.Space, keys) {
+		return terminal.WithHint(fmt.Errorf("nothing was given up, because %q may be a synced folder", c.Stream),
+			`for a folder, run "hearth cleanup DIR --give-up", which names the files. For an app's stream, add --not-a-folder`)
+	}
+	if c.Yes {
+		return nil
+	}
+
+	yes, err := terminal.Confirm(ctx, "Delete the lost blobs, with any readable parts? No repair can bring them back.")
+	if errors.Is(err, terminal.ErrNoTerminal) {
+		return terminal.WithHint(errors.New("giving up needs a confirmation"), "run it in a terminal, or add --yes")
+	}
+	if err == nil && !yes {
+		return errors.New("nothing was given up")
+	}
+	return err
+}
