@@ -49,13 +49,14 @@ func (c *clockTest) passDays(n int) {
 // computer is a linked computer that has written to the folder "photos".
 type computer struct {
 	*clockTest
-	key keyring.Paired
+	key   keyring.Paired
+	agent string // User-Agent
 }
 
 func (c *clockTest) pair(name, previous string) computer {
 	key, err := c.keys.Pair(c.t.Context(), keyring.Device{KeyRequest: console.KeyRequest{Name: name}, Link: true, Previous: previous})
 	c.must(err)
-	return computer{c, key}
+	return computer{c, key, console.SyncUserAgent}
 }
 
 func (c *clockTest) addLaptop() computer {
@@ -73,6 +74,7 @@ func (d computer) send(method, path string, body []byte) {
 	r.RemoteAddr = "127.0.0.1:1234"
 	r.Header.Set("Content-Type", protocol.MediaType)
 	r.Header.Set("Authorization", "Bearer "+d.key.Secret)
+	r.Header.Set("User-Agent", d.agent)
 	w := httptest.NewRecorder()
 	d.ServeHTTP(w, r)
 	if w.Code != http.StatusOK {
@@ -255,6 +257,20 @@ func TestRestoreRestartsSilence(t *testing.T) {
 		c.passDays(13)
 		c.wantSilent()
 		c.passDays(2)
+		c.wantSilent("laptop")
+	})
+}
+
+// An app's stream may have blobs too, and nobody expects an app to run every fortnight.
+func TestSilentAppRaisesNoAlert(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		c.addLaptop()
+		app := c.pair("app", "")
+		app.agent = "Mozilla/5.0"
+		app.create("notes", true)
+		app.sync("notes")
+
+		c.passDays(console.SilentDays + 1)
 		c.wantSilent("laptop")
 	})
 }

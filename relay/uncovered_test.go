@@ -2,6 +2,8 @@ package relay_test
 
 import (
 	"encoding/hex"
+	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +16,9 @@ import (
 	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/relaytest"
+	"hearth/relay/protocol"
 )
 
 func (r blobRelay) newKey() string {
@@ -133,4 +138,38 @@ func TestProtectionWaitsForKeys(t *testing.T) {
 		want("needs the earlier recovery file")
 		backUp()
 	}
+}
+
+// The owner is not asked to cover an app's stream, until a folder may be in its space.
+func TestAppSpaceNeedsNoCover(t *testing.T) {
+	t.Parallel()
+	r := startBlobRelay(t, t.TempDir(), relay.Options{})
+	key, err := r.owner.AddKey(t.Context(), console.KeyRequest{Name: "notes", Space: "notes"})
+	r.check(err)
+	send := func(method, path, body, agent string) {
+		t.Helper()
+		got := r.do(method, path, strings.NewReader(body), "Authorization", "Bearer "+key.Secret, "Content-Type", protocol.MediaType, "User-Agent", agent)
+		if !strings.HasPrefix(got, "200") {
+			t.Fatalf("%s %s: %q", method, path, got)
+		}
+	}
+	uncovered := func() int {
+		p, err := r.owner.Protection(t.Context(), admin.ProtectionQuery{Recheck: true})
+		r.check(err)
+		return len(p.Uncovered)
+	}
+
+	batch := string(protocol.Batch{Entries: protocol.NewEntries([]byte("x"))}.Append(nil))
+	send(http.MethodPost, "/v1/streams/list/entries", batch, "app")
+	stream, err := r.owner.Stream(t.Context(), console.StreamRef{Space: "notes", Name: "list"})
+	r.check(err)
+	send(http.MethodPut, fmt.Sprintf("/blobs/v1/streams/list/%s/%s", stream.Identity, blobID("snapshot")), "snapshot", "app")
+	_, err = r.owner.BackUp(t.Context(), "", nil)
+	r.check(err)
+	if n := uncovered(); n != 0 {
+		t.Errorf("%d uncovered folders, want none", n)
+	}
+
+	send(http.MethodPost, "/v1/streams/list/entries", batch, console.SyncUserAgent)
+	relaytest.Eventually(t, "the stream to count as a folder", func() bool { return uncovered() == 1 })
 }

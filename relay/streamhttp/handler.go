@@ -55,7 +55,7 @@ type Options struct {
 	Blobs           *blobstore.Service
 	BlobTransferred func(ctx context.Context, v access.Client, action Action, stream string, bytes int64)
 
-	// Synced, if set, receives each append, and each read after a cursor. It must return quickly.
+	// Synced, if set, receives folder sync's appends, and its reads after a cursor. It must return quickly.
 	Synced func(v access.Client, ref store.Ref)
 
 	// Metrics serves /metrics to loopback clients. If nil, the route returns 404.

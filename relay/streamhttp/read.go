@@ -40,7 +40,7 @@ func (x *request) read() error {
 	defer page.Release()
 	err = x.send(http.StatusOK, page.Chunks...)
 	o.Observer.Read(ctx, x.client, ref, page.Value, page.Size, page.Took, err)
-	if after != nil && o.Synced != nil {
+	if after != nil && o.Synced != nil && x.isFolderSync() {
 		o.Synced(x.client, ref)
 	}
 	return nil

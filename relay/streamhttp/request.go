@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hearth/relay/access"
+	"hearth/relay/console"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -48,6 +49,9 @@ func (x *request) ref() (store.Ref, error) {
 	name, err := protocol.ParseName(x.params.Stream)
 	return store.Ref{Space: x.client.Space, Name: string(name)}, err
 }
+
+// isFolderSync reports whether the client is Hearth's folder sync rather than an app.
+func (x *request) isFolderSync() bool { return x.r.UserAgent() == console.SyncUserAgent }
 
 // send writes a CBOR response. It fails if the client does not read it.
 func (x *request) send(status int, chunks ...[]byte) error {

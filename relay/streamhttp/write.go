@@ -46,7 +46,7 @@ func (x *request) write() error {
 		return err
 	}
 	o.Observer.Wrote(ctx, x.client, ref, written, len(body.Bytes), time.Since(start))
-	if o.Synced != nil {
+	if o.Synced != nil && x.isFolderSync() {
 		o.Synced(x.client, ref)
 	}
 	// The batch is committed even if the client misses the response.

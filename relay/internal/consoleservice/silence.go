@@ -44,7 +44,7 @@ func NewSyncMonitor(keys *keyring.Keyring, blobs blobstore.Inventory) *SyncMonit
 	return &SyncMonitor{keys: keys, blobs: blobs, wakeup: make(chan struct{}, 1), requests: make(map[keyRequest]bool)}
 }
 
-// NoteRequest notes that a client has written to a stream or read from its cursor. It does no I/O.
+// NoteRequest notes that folder sync has written to a stream or read from its cursor. It does no I/O.
 func (m *SyncMonitor) NoteRequest(c access.Client, stream store.Ref) {
 	if c.Key == "" || c.Owner || stream.Name == recovery.Stream {
 		return
@@ -91,7 +91,7 @@ func (m *SyncMonitor) Run(ctx context.Context, log *slog.Logger, silent func(con
 	}
 }
 
-// recordSyncs passes the requests to folders on to the keyring. A folder is a stream with blobs.
+// recordSyncs passes the requests to streams with blobs on to the keyring.
 func (m *SyncMonitor) recordSyncs(ctx context.Context) (saved bool, err error) {
 	m.mu.Lock()
 	requests := m.requests

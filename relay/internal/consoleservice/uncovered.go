@@ -39,7 +39,7 @@ type storedEntry struct {
 }
 
 // coverage lists the folders that have an entry for recipient, and those that have none, except
-// the declined ones and the streams that a move has replaced.
+// the declined ones, the streams that a move has replaced, and those in an app's space.
 func (sv StoreView) coverage(ctx context.Context, recipient string) (covered []coveredFolder, uncovered []admin.UncoveredFolder, err error) {
 	all, err := sv.store.BlobStreams(ctx)
 	if err != nil {
@@ -57,6 +57,10 @@ func (sv StoreView) coverage(ctx context.Context, recipient string) (covered []c
 		entries, err := sv.recoveryEntries(ctx, space)
 		if err != nil {
 			return nil, nil, err
+		}
+
+		if len(entries) == 0 && sv.isAppSpace(ctx, space) {
+			continue
 		}
 
 		for _, f := range folders {
