@@ -193,6 +193,8 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *fol
 		return fmt.Errorf("this relay has no folder %q: use the name that Folders shows on the other computer, and connect both to the same relay", o.Stream)
 	case errors.Is(err, client.ErrWrongPassphrase) && foldername.Generation(o.Stream) > 1:
 		return fmt.Errorf("%w: this folder has moved to a new one. If that move was stopped, finish it first. %s", admin.ErrWrongPassphrase, forgottenPassphrase)
+	case errors.Is(err, client.ErrWrongPassphrase) && !known:
+		return fmt.Errorf("%w, or this is an app's data and not a folder. %s", admin.ErrWrongPassphrase, forgottenPassphrase)
 	case err != nil:
 		return err
 	}

@@ -250,3 +250,24 @@ func TestReadOnlyDeviceIsToldWhyAddFails(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestJoinRefusesAnAppStream(t *testing.T) {
+	f := newFixture(t)
+	app, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: "list", Passphrase: passphrase, Create: true})
+	check(t, err)
+	defer app.Close()
+	check(t, app.Push([]byte("item")))
+	check(t, app.Flush(t.Context()))
+	check(t, app.EnableBlobs(t.Context()))
+
+	dir := filepath.Join(t.TempDir(), "List")
+	for _, entered := range []string{passphrase, "another"} {
+		err := f.Add(t.Context(), console.FolderRequest{Dir: dir, Stream: "list", Passphrase: entered, Join: true})
+		if err == nil || !strings.Contains(err.Error(), "an app's data") {
+			t.Errorf("with %q: got %v, want an error that names the app", entered, err)
+		}
+	}
+	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the refused join left its directory: %v", err)
+	}
+}

@@ -20,7 +20,7 @@ var (
 	ErrNotSynced   = errors.New("not a synced folder")
 	ErrOtherStream = errors.New("the folder belongs to another stream")
 	ErrNested      = errors.New("synced folders cannot contain each other")
-	ErrNotFolder   = errors.New("the stream holds another app's data; choose another name")
+	ErrNotFolder   = errors.New("the stream holds an app's data, not a folder; choose another name")
 	ErrNewerFormat = errors.New("a newer version of Hearth has synced this folder; update Hearth")
 	ErrOldFormat   = errors.New("the folder has format 1, which cannot free space")
 	ErrNotOwner    = errors.New("only the relay's computer or an administrator can free up space")
