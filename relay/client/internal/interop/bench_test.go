@@ -18,6 +18,7 @@ func BenchmarkClients(b *testing.B) {
 	for _, name := range relayNames {
 		for _, size := range []int{100, 256} {
 			b.Run(fmt.Sprintf("%s/%dB", name, size), func(b *testing.B) {
+				needs(b, *deviceProgram)
 				compareClients(b, startRelay(b, name, b.TempDir()), notes(100_000, size))
 			})
 		}

@@ -1,5 +1,5 @@
-// Package interop runs the Go client beside the Rust client, against Hearth and efema-server.
-// "make interop" and "make bench-client" build the programs and pass their paths.
+// Package interop runs the Go client beside the Rust and JavaScript clients, against Hearth and
+// efema-server. "make interop", "make test-js" and "make bench-client" build the programs and pass their paths.
 package interop
 
 import (
@@ -26,6 +26,7 @@ var (
 	hearthProgram = flag.String("hearth", "", "path of hearth")
 	peerProgram   = flag.String("peer", "", "path of efema-server")
 	deviceProgram = flag.String("device", "", "path of rust-device")
+	jsPackage     = flag.String("js", "", "folder of the compiled JavaScript client")
 )
 
 var relayNames = []string{"hearth", "efema-server"}
@@ -34,6 +35,13 @@ func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// needs skips the test if the path of a program was not passed.
+func needs(t testing.TB, path string) {
+	if path == "" {
+		t.Skip(`needs the programs that "make interop" builds`)
 	}
 }
 
@@ -46,14 +54,13 @@ type relay struct {
 
 // startRelay starts the named relay on a data folder, with a new access key.
 func startRelay(t testing.TB, name, data string, flags ...string) relay {
-	if *deviceProgram == "" {
-		t.Skip(`needs the programs that "make interop" builds`)
-	}
 	program, addKey := *hearthProgram, []string{"keys", "add", rand.Text()}
 	if name != "hearth" {
 		program, addKey = *peerProgram, []string{"keys", "add", "default", "write"}
 		flags = append(flags, "--rate", "1000000")
 	}
+	needs(t, program)
+
 	key, err := exec.Command(program, append(addKey, "--data", data)...).Output()
 	check(t, err)
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))

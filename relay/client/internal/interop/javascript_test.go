@@ -1,0 +1,70 @@
+package interop
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"hearth/relay/client"
+)
+
+// jsDevice pushes and then pulls the whole stream. It keeps no state, and reports only the items.
+func jsDevice(ctx context.Context, o client.Options, c command) ([]entry, time.Duration, error) {
+	script := filepath.Join(*jsPackage, "test", "device.js")
+	cmd := exec.CommandContext(ctx, "node", script, o.Relay.URL, o.Relay.AccessKey, o.Stream, o.State, o.Passphrase)
+	if c.push != nil {
+		cmd.Stdin = strings.NewReader(strings.Join(c.push, "\n") + "\n")
+	}
+
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, 0, fmt.Errorf("%s: %w: %s", script, err, &stderr)
+	}
+
+	var entries []entry
+	for line := range strings.Lines(string(out)) {
+		entries = append(entries, entry{item: strings.TrimSuffix(line, "\n")})
+	}
+	return entries, 0, nil
+}
+
+// Each client creates a stream, to which all write and which all read. Go and Rust compress, and
+// raise the epoch to 1, which JavaScript must follow.
+func TestJavaScriptSharesStreams(t *testing.T) {
+	needs(t, *jsPackage)
+	names := []string{"javascript", "go"}
+	if *deviceProgram != "" {
+		names = append(names, "rust")
+	}
+	devices := map[string]device{"javascript": jsDevice, "go": goDevice, "rust": rustDevice}
+
+	eachRelay(t, func(t *testing.T, r relay) {
+		for _, creator := range names {
+			t.Run(creator, func(t *testing.T) {
+				var want []string
+				for _, writer := range slices.Insert(slices.Clone(names), 0, creator) {
+					items := []string{"", "Grüße from " + writer, strings.Repeat(rand.Text(), 100)}
+					if len(want) == 0 {
+						items = append(items, strings.Repeat("note", client.MaxItem/4))
+					}
+					devices[writer].must(t, r.options(t, creator, "pässphrase"), command{push: items, group: 2})
+					want = append(want, items...)
+				}
+
+				for _, reader := range names {
+					t.Log("reading with", reader)
+					got := devices[reader].must(t, r.options(t, creator, "pässphrase"), command{})
+					wantItems(t, itemsOf(got, false), want...)
+				}
+			})
+		}
+	})
+}
