@@ -64,8 +64,11 @@ MISHAPS := ./internal/mishaptest
 # In the order in which they start. The first two mostly wait, and suffer most from a busy CPU.
 WHOLE_PROGRAM := $(WINDOW) $(MULTICAST) $(CONFINED) $(MISHAPS)
 
+# The tests of the Go client with other implementations.
+INTEROP_PACKAGE := ./relay/client/internal/interop
+
 # With -short, every test in these packages skips.
-NEVER_SHORT := $(WINDOW) $(MISHAPS) ./internal/compat ./relay/client/internal/interop
+NEVER_SHORT := $(WINDOW) $(MISHAPS) ./internal/compat $(INTEROP_PACKAGE)
 
 # The packages that make check tests, such as PKG=./ui/...
 PKG = $(call packages-except,$(NEVER_SHORT))
@@ -73,7 +76,7 @@ PKG = $(call packages-except,$(NEVER_SHORT))
 packages-except = $(filter-out $1,$(patsubst hearth/%,./%,$(shell go list -e -buildvcs=false -tags $(TEST_TAGS) ./...)))
 
 # The packages that contain the tests that match a pattern of the form ^(A|B)$.
-packages-with = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=.cache '^func $(patsubst ^%$$,%,$1)\b' .)))
+packages-with = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=.cache --exclude-dir=node_modules '^func $(patsubst ^%$$,%,$1)\b' .)))
 
 # Packages at a time. The extra one uses a CPU while another waits for the disk or a timer.
 TEST_JOBS = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
@@ -114,6 +117,14 @@ HEADLESS_PACKAGES = $(sort $(dir $(shell grep -rl --include='*.go' '^//go:build.
 
 PYTHON := $(CURDIR)/.cache/python
 PYTHON_REQUIREMENTS := zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1 zstandard==0.26.0
+
+# The JavaScript client. Its benchmark has its own dependencies, which tests do not need.
+JS := relay/client/js
+JS_MODULES := $(JS)/node_modules/.package-lock.json
+JS_BENCH_MODULES := $(JS)/bench/node_modules/.package-lock.json
+
+# Makes a target that needs Node. Without Node it says so, and fails only in CI.
+if-node = if scripts/check-node.sh; then $(MAKE) --no-print-directory $1; else [[ $$CI != true ]] && echo "Skipping make $1."; fi
 
 INTEROP ?= ../shared/interop/rust-client
 INTEROP_CLIENTS := c03 c04 c09
@@ -182,6 +193,25 @@ $(HEADLESS:%=headless/%): headless/%:
 	CGO_ENABLED=0 GOOS=$(*D) GOARCH=$(*F) go build $(BUILD_FLAGS) -tags headless \
 		-o bin/hearth-$(*D)-$(*F)$(if $(filter windows,$(*D)),.exe) ./app
 
+.PHONY: build-js
+build-js: $(JS_MODULES)
+	rm -rf $(JS)/dist
+	npm --prefix $(JS) run build
+
+.PHONY: js
+js: build-js ## Pack the JavaScript client into dist; needs Node
+	@mkdir -p dist
+	cd $(JS) && npm pack --ignore-scripts --loglevel warn --pack-destination '$(CURDIR)/dist'
+
+.PHONY: example-js
+example-js: $(JS_MODULES) ## Serve the JavaScript example, a shopping list; needs a running relay
+	npm --prefix $(JS) run example
+
+# npm writes this file last.
+%/node_modules/.package-lock.json: %/package.json %/package-lock.json
+	@scripts/check-node.sh
+	cd $* && npm ci --ignore-scripts --no-audit --no-fund
+
 .PHONY: package
 package package-windows: LDFLAGS += -s -w # Strip debug info; panics still show line numbers.
 package: build headless ## Build the Linux packages and all headless archives in dist
@@ -229,14 +259,14 @@ test: build ## Install test dependencies and run all tests
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
 	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(RACE_SHORT)|$(ALONE)' $(call packages-except,$(WHOLE_PROGRAM))
 	go test $(RACE) $(TEST_FLAGS) -p 1 -run '$(ALONE)' $(call packages-with,$(ALONE))
-	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) $(WHOLE_PROGRAM:./%=test/%) test/no-race test/race-short
+	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race test/race-short
 
 # Is not empty for root, except in most containers.
 can-confine = $(shell ((EUID == 0)) && scripts/confine.sh echo yes 2>/dev/null)
 EXEC = $(if $(CONFINE),-exec "'$(CURDIR)/scripts/confine.sh'")
 
 # The last steps of make test, which sets their environment.
-.PHONY: $(WHOLE_PROGRAM:./%=test/%) test/no-race test/race-short
+.PHONY: $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race test/race-short
 $(CONFINED:./%=test/%): test/%:
 	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(ALONE)' ./$*
 $(MULTICAST:./%=test/%): test/%:
@@ -245,10 +275,22 @@ $(WINDOW:./%=test/%): test/%:
 	scripts/rerun.sh go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
 $(MISHAPS:./%=test/%): test/%:
 	go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
+test/js:
+	+@$(call if-node,test-js)
 test/no-race:
 	go test $(TEST_FLAGS) -run '$(NO_RACE)|$(RACE_SHORT)' $(call packages-with,$(NO_RACE)) $(call packages-with,$(RACE_SHORT))
 test/race-short:
 	go test $(RACE) $(TEST_FLAGS) -short -run '$(RACE_SHORT)' $(call packages-with,$(RACE_SHORT))
+
+.PHONY: test-js
+test-js: export HEARTH_BIN ?= $(CURDIR)/bin/hearth
+test-js: export HEARTH_GO_READER := $(CURDIR)/.cache/js/reader
+test-js: $(JS_MODULES) $(if $(HEARTH_BIN),,build) ## Test the JavaScript client in Node and Chromium, and with Go
+	@scripts/apt-install.sh chromium iproute2
+	go build -trimpath -buildvcs=false -o .cache/js/reader $(INTEROP_PACKAGE)/reader
+	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) test
+	go test $(TEST_FLAGS) $(EXEC) -count 1 -run JavaScript $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
+	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) run test:browser
 
 .PHONY: check
 check: ## Run the quick tests, or those of PKG=./ui/...; needs no display and no root
@@ -290,6 +332,12 @@ bench-client: ## Benchmark the Go client against the Rust client
 	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
 	@scripts/client-interop.sh .cache/bench/bin/hearth $(PEER_VERSION) -run '^$$' -bench . -benchtime 3x
 
+.PHONY: bench-js
+bench-js: $(JS_MODULES) $(JS_BENCH_MODULES) ## Benchmark the Yjs provider against y-websocket
+	@scripts/apt-install.sh chromium
+	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
+	@npm --prefix $(JS)/bench --silent start -- '$(CURDIR)/.cache/bench/bin/hearth' '$(CURDIR)/.cache/bench'
+
 .PHONY: bench-folders
 bench-folders: ## Benchmark hearth sync against Syncthing; needs root; BENCH="-only photos" selects scenarios
 	@scripts/apt-install.sh syncthing iproute2
@@ -322,7 +370,8 @@ fuzz: ## Fuzz each target for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery ./app/internal/foldersync
 
 .PHONY: interop
-interop: build ## Test with the Rust client, efema-server, ntfy, SeaweedFS, rclone and the clients in INTEROP
+interop: build ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone and the clients in INTEROP
+	+@$(call if-node,build-js)
 	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
 	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
 	@scripts/apt-install.sh $(TEST_PACKAGES)
@@ -354,7 +403,13 @@ lint: ## Check format, code, known vulnerabilities and scripts
 	.cache/bin/golangci-lint run
 	.cache/bin/golangci-lint run --build-tags headless $(HEADLESS_PACKAGES)
 	scripts/vulncheck.sh .cache/bin/govulncheck -tags $(TEST_TAGS) ./...
+	+@$(call if-node,lint-js)
+
+.PHONY: lint-js
+lint-js: $(JS_MODULES) $(JS_BENCH_MODULES) ## Check the types, format and code of the JavaScript client
+	npm --prefix $(JS) run lint
+	npm --prefix $(JS)/bench run lint
 
 .PHONY: clean
 clean: ## Remove build output; tools stay in ~/.cache/hearth-build
-	rm -rf bin dist .cache
+	rm -rf bin dist .cache $(JS)/{,bench/}{dist,node_modules}

@@ -2,6 +2,9 @@ module hearth
 
 go 1.26.8
 
+// Packages from npm can contain Go files.
+ignore node_modules
+
 require (
 	cel.dev/cel-go v0.33.2
 	filippo.io/age v1.3.2
