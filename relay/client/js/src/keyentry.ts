@@ -1,7 +1,7 @@
 // A key entry is a stream key locked with a passphrase, then its sealed generation; see docs/entries.md.
 
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js'
-import { argon2id } from 'hash-wasm'
+import { argon2idAsync } from '@noble/hashes/argon2.js'
 import { bigEndian, concat, equal, random, uint32, uint64, utf8 } from './bytes.js'
 import { HearthError } from './errors.js'
 import { decrypt, KEY_SIZE, Key, NONCE_SIZE } from './seal.js'
@@ -38,9 +38,9 @@ export function checkKeyEntry(entry: Uint8Array): void {
     throw new HearthError('corrupt', 'the first entry is not a key entry; another kind of app may use the stream')
   }
 
-  const { memorySize, iterations, parallelism } = parameters(entry)
+  const { m, t, p } = parameters(entry)
   const within = (n: number, min: number, max: number): boolean => n >= min && n <= max
-  if (!within(memorySize, 19 << 10, 1 << 20) || !within(iterations, 2, 16) || !within(parallelism, 1, 16)) {
+  if (!within(m, 19 << 10, 1 << 20) || !within(t, 2, 16) || !within(p, 1, 16)) {
     throw new HearthError('corrupt', 'invalid Argon2id parameters: want 19 MiB to 1 GiB, 2 to 16 passes and 1 to 16 lanes')
   }
 }
@@ -106,19 +106,17 @@ function lockContext(header: Uint8Array): Uint8Array {
   return concat(utf8('lacodda-seal/v1/locked'), header, utf8('efema/stream-key/v1'))
 }
 
-function parameters(header: Uint8Array): { memorySize: number; iterations: number; parallelism: number } {
-  return {
-    memorySize: bigEndian(header.subarray(2, 6)),
-    iterations: bigEndian(header.subarray(6, 10)),
-    parallelism: bigEndian(header.subarray(10, 14)),
-  }
+/** Returns Argon2id's memory in KiB, passes and lanes. */
+function parameters(header: Uint8Array): { m: number; t: number; p: number } {
+  return { m: bigEndian(header.subarray(2, 6)), t: bigEndian(header.subarray(6, 10)), p: bigEndian(header.subarray(10, 14)) }
 }
 
 async function derive(header: Uint8Array, passphrase: string): Promise<Uint8Array> {
-  const salt = header.subarray(SALT_OFFSET, KEY_ID_OFFSET)
+  // It yields only every 200 ms, because a hidden tab's timers can take a second each.
+  const options = { ...parameters(header), dkLen: KEY_SIZE, maxmem: 1 << 30, asyncTick: 200 }
   try {
-    return await argon2id({ ...parameters(header), password: utf8(passphrase), salt, hashLength: KEY_SIZE, outputType: 'binary' })
+    return await argon2idAsync(utf8(passphrase), header.subarray(SALT_OFFSET, KEY_ID_OFFSET), options)
   } catch (error) {
-    throw new HearthError('invalid', "cannot run Argon2id, which needs memory and, in a page with a CSP, 'wasm-unsafe-eval'", error)
+    throw new HearthError('invalid', `cannot run Argon2id with ${options.m >> 10} MiB; pass the stream key instead`, error)
   }
 }

@@ -80,9 +80,14 @@ export class Replica {
   update(prepare: (state: State) => Change | undefined, onCommit?: () => void): Promise<void> {
     return this.#serialize(async () => {
       for (let change = prepare(this.state); change; change = prepare(this.state)) {
+        const { handler } = this
         if (await this.#write(change)) {
           onCommit?.()
           this.state = reduce(this.state, change) ?? this.state
+
+          if (this.handler !== handler) {
+            this.#deliverState() // it was attached during the write
+          }
           return this.onChange()
         }
         await this.#catchUp()

@@ -72,7 +72,7 @@ export function encodeChange(change: Change): Uint8Array {
 export function decodeChange(record: Uint8Array): Change {
   const body = record.subarray(1 + CHECKSUM_SIZE)
   if (!equal(record.subarray(0, 1 + CHECKSUM_SIZE), header(body))) {
-    throw new HearthError('corrupt', 'the local store is damaged, or was written by a newer version')
+    throw new HearthError('corrupt', 'the local store is damaged or from a newer version; deleting it loses only the unsent items')
   }
   return decode(body)
 }

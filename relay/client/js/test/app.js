@@ -1,6 +1,5 @@
 // A small app for tests: a grow-only set of lines.
 
-import { after } from 'node:test'
 import { fileStore, open } from 'hearth-client'
 import { utf8 } from '../dist/bytes.js'
 import { lock } from '../dist/keyentry.js'
@@ -12,7 +11,12 @@ export const key = new Key(new Uint8Array(32).fill(7))
 export const streamKey = Uint8Array.of(...key.secret, ...(await lock(key, passphrase)))
 
 const streams = []
-after(() => Promise.allSettled(streams.map((stream) => stream.close())))
+
+/** Closes all devices, and then the relay, which removes their stores. */
+export async function closeAll(relay) {
+  await Promise.allSettled(streams.splice(0).map((stream) => stream.close()))
+  await relay.close()
+}
 
 const parse = (data) => Buffer.from(data).toString().split('\n')
 const format = (lines) => utf8([...lines].join('\n'))

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { concat, utf8 } from '../dist/bytes.js'
 import { Remote } from '../dist/remote.js'
 import { sealSnapshot } from '../dist/snapshot.js'
-import { device, key, numbered, passphrase, readLog, streamKey } from './app.js'
+import { closeAll, device, key, numbered, passphrase, readLog, streamKey } from './app.js'
 import { startRelay, until } from './relay.js'
 
 const signal = new AbortController().signal
@@ -15,11 +15,10 @@ const unmerged = { without: ['merge'] }
 
 async function setup(t) {
   const relay = await startRelay()
-  t.after(() => relay.close())
+  t.after(() => closeAll(relay))
 
   const remote = new Remote({ url: relay.url, stream: 'notes' })
   const a = await device(relay, 'notes', unmerged)
-  t.after(() => a.stream.close())
 
   const { identity } = await remote.read(undefined, signal, 1)
   const blobs = async () => (await remote.listBlobs(identity, signal)).length

@@ -4,14 +4,14 @@ import { readdir, rm, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { promisify } from 'node:util'
-import { fileStore } from 'hearth-client'
+import { fileStore, open } from 'hearth-client'
 import { Remote } from '../dist/remote.js'
-import { device, numbered, readLog } from './app.js'
+import { closeAll, device, numbered, readLog, streamKey } from './app.js'
 import { startProxy } from './proxy.js'
 import { startRelay, until } from './relay.js'
 
 const relay = await startRelay()
-after(() => relay.close())
+after(() => closeAll(relay))
 
 /** Returns a way to the relay that works while its field `up` is true. */
 async function line(t) {
@@ -129,6 +129,21 @@ test('close stores an earlier push, and a damaged store is refused', async () =>
   await assert.rejects(device(relay, 'damaged', { dir: a.dir }), { code: 'corrupt', message: /local store/ })
 })
 
+test('a handler that takes over during a write misses nothing', async (t) => {
+  await (await device(relay, 'remount')).send('one')
+
+  const stream = await open({ url: relay.url, stream: 'remount', key: streamKey, store: fileStore(await relay.tempDir()) })
+  t.after(() => stream.close())
+
+  const first = new AbortController()
+  await new Promise((resolve) => stream.sync({ apply: resolve }, first.signal))
+  first.abort()
+
+  const items = []
+  await stream.sync({ apply: (more) => items.push(...more) })
+  assert.equal(items.length, 1)
+})
+
 test('a snapshot replaces the stored entries', async () => {
   const a = await device(relay, 'compact', { without: ['merge'] })
   await a.send(...numbered('line', 1000))
@@ -142,7 +157,7 @@ test('processes that share a directory lose no write', async () => {
   // Each record holds a counter that is one higher than the last. Every third one replaces the others.
   const script = `
     import assert from 'node:assert'
-    import { fileStore } from ${JSON.stringify(import.meta.resolve('hearth-client'))}
+    import { fileStore, open } from ${JSON.stringify(import.meta.resolve('hearth-client'))}
     const journal = fileStore(process.argv[1])('counter')
     for (let done = 0, known = 0; done < 60; ) {
       const { records, last } = await journal.read(known)

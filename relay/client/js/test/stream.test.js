@@ -5,12 +5,12 @@ import { after, test } from 'node:test'
 import { fileStore, MAX_ITEM, open } from 'hearth-client'
 import { utf8 } from '../dist/bytes.js'
 import { Remote } from '../dist/remote.js'
-import { device, key, numbered, passphrase, readLog, streamKey } from './app.js'
+import { closeAll, device, key, numbered, passphrase, readLog, streamKey } from './app.js'
 import { startProxy } from './proxy.js'
 import { startRelay, until } from './relay.js'
 
 const relay = await startRelay({ quotas: { small: '20 kB' } })
-after(() => relay.close())
+after(() => closeAll(relay))
 
 const signal = new AbortController().signal
 
