@@ -1,0 +1,134 @@
+import * as Y from 'yjs'
+import { HearthError, hasCode } from './errors.js'
+import { MAX_ITEM } from './stream.js'
+import type { Handler, Stream } from './types.js'
+
+/** Syncs a Yjs document through a stream. The stream's status has the connection and the errors. */
+export class HearthProvider {
+  /** Resolves when the local copy is applied. It needs no network. */
+  readonly loaded: Promise<void>
+  /** Resolves when the relay's head is first applied. It rejects if syncing stops before that. */
+  readonly synced: Promise<void>
+
+  readonly #stream: Stream
+  readonly #doc: Y.Doc
+  readonly #lifetime = new AbortController()
+  /** Receives the local copy too, while a document that already has content is loading. */
+  #copy: Y.Doc | undefined
+  /** The state vector before an edit that is too large. Later edits depend on that edit, so they wait. */
+  #held: Uint8Array | undefined
+
+  /** Starts to sync. A stream serves one provider at a time. Content that doc already has is pushed too. */
+  constructor(stream: Stream, doc: Y.Doc) {
+    if (!(doc instanceof Y.Doc)) {
+      throw new HearthError('invalid', 'doc is not a Y.Doc, or the app has loaded two copies of Yjs; see "npm ls yjs"')
+    }
+
+    this.#stream = stream
+    this.#doc = doc
+    this.#copy = doc.store.clients.size > 0 ? new Y.Doc() : undefined
+    doc.on('update', this.#onUpdate)
+    doc.on('destroy', this.destroy)
+
+    const handler: Handler = {
+      apply: (items) => this.#receive((target) => applyAll(target, items)),
+      load: (snapshot) => this.#receive((target) => Y.applyUpdateV2(target, snapshot)),
+      save: () => (this.#held ? undefined : Y.encodeStateAsUpdateV2(doc)),
+      merge: Y.mergeUpdates,
+      missing: (snapshot, items) => difference(doc, replay(snapshot, items)),
+    }
+    this.synced = stream.sync(handler, this.#lifetime.signal)
+
+    const { error } = stream.status
+    this.loaded = hasCode(error, 'handler') ? Promise.reject(error) : Promise.resolve()
+    this.loaded.catch(() => {}) // the app may use the status instead
+
+    const earlier = this.#copy ? difference(doc, this.#copy) : []
+    this.#copy = undefined
+    for (const update of earlier) {
+      this.#onUpdate(update, undefined)
+    }
+  }
+
+  /** Stops syncing, as destroying the document does. The stream keeps its queue and stays open. */
+  readonly destroy = (): void => {
+    this.#doc.off('update', this.#onUpdate)
+    this.#doc.off('destroy', this.destroy)
+    this.#lifetime.abort()
+  }
+
+  readonly #onUpdate = (update: Uint8Array, origin: unknown): void => {
+    if (origin === this) {
+      return
+    }
+
+    // The held edits fit again once the user has deleted the large content.
+    const item = this.#held ? Y.encodeStateAsUpdate(this.#doc, this.#held) : update
+    this.#held = item.length > MAX_ITEM ? stateBefore(this.#doc, item) : undefined
+
+    // The status shows a failure too, and the stream retries its store.
+    this.#stream.push(item).catch(console.error)
+  }
+
+  /** Runs change in one remote transaction. An observer that throws does not stop the stream. */
+  #receive(change: (target: Y.Doc) => void): void {
+    if (this.#copy) {
+      change(this.#copy)
+    }
+
+    let applied = false
+    const apply = (): void => {
+      change(this.#doc)
+      applied = true
+    }
+
+    try {
+      Y.transact(this.#doc, apply, this, false)
+    } catch (error) {
+      if (!applied) {
+        throw error
+      }
+      console.error(error)
+    }
+  }
+}
+
+/** Applies the items that are Yjs updates, and skips the others. */
+function applyAll(doc: Y.Doc, items: Iterable<Uint8Array>): void {
+  for (const item of items) {
+    try {
+      Y.decodeUpdate(item) // applyUpdate alone would apply the first half of a truncated update
+      Y.applyUpdate(doc, item)
+    } catch (error) {
+      console.warn(`hearth-client: skipped an item of ${item.length} bytes that is not a Yjs update: ${error}`)
+    }
+  }
+}
+
+function replay(snapshot: Uint8Array | undefined, items: Iterable<Uint8Array>): Y.Doc {
+  const doc = new Y.Doc()
+  if (snapshot) {
+    Y.applyUpdateV2(doc, snapshot)
+  }
+
+  doc.transact(() => applyAll(doc, items))
+  return doc
+}
+
+/** Returns an update with what doc has and other lacks, if there is any. It changes other. */
+function difference(doc: Y.Doc, other: Y.Doc): Uint8Array[] {
+  const update = Y.encodeStateAsUpdate(doc, Y.encodeStateVector(other))
+
+  // A state vector does not show deletions, so only applying the update tells whether it is needed.
+  const before = Y.snapshot(other)
+  Y.applyUpdate(other, update)
+  const changed = !Y.equalSnapshots(before, Y.snapshot(other))
+
+  return changed || other.store.pendingStructs || other.store.pendingDs ? [update] : []
+}
+
+/** Returns the state vector that doc has without update. */
+function stateBefore(doc: Y.Doc, update: Uint8Array): Uint8Array {
+  const clocks = Y.decodeStateVector(Y.encodeStateVector(doc))
+  return Y.encodeStateVector(new Map([...clocks, ...Y.parseUpdateMeta(update).from]))
+}

@@ -1,0 +1,291 @@
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import { fileStore, open } from 'hearth-client'
+import { HearthProvider } from 'hearth-client/yjs'
+import * as Y from 'yjs'
+import { startRelay, until } from './relay.js'
+
+let relay
+let key // shared by all streams, so that Argon2id runs once
+
+before(async () => {
+  relay = await startRelay()
+})
+after(() => relay.close())
+
+async function openStream(name, options = {}) {
+  const store = options.store ?? fileStore(options.dir ?? (await relay.tempDir()))
+  const secret = { passphrase: 'four or more random words', key }
+  const stream = await open({ url: relay.url, stream: name, create: true, initial: options.initial, store, ...secret })
+  key = stream.key
+  return stream
+}
+
+/** Connects a document to a stream, as a new device unless options name a `dir` or `store`. */
+async function device(t, name, options = {}) {
+  const stream = await openStream(name, options)
+  const doc = options.doc ?? new Y.Doc()
+  const provider = new HearthProvider(stream, doc)
+  t.after(() => stream.close())
+  return { stream, doc, provider, text: doc.getText() }
+}
+
+/** Returns the text that a new device gets. */
+async function relayText(t, name) {
+  const { stream, provider, text } = await device(t, name)
+  await provider.synced
+  await stream.close()
+  return text.toString()
+}
+
+async function head(name) {
+  return JSON.parse(await relay.run('streams', '--json')).find((stream) => stream.name === name).head
+}
+
+function updateWith(content) {
+  const doc = new Y.Doc()
+  doc.getText().insert(0, content)
+  return Y.encodeStateAsUpdate(doc)
+}
+
+test('offline edits load without the relay, and become one entry', async (t) => {
+  const dir = await relay.tempDir()
+  const first = await device(t, 'offline', { dir })
+  await first.provider.synced
+  await relay.stop()
+  await until(() => first.stream.status.error)
+
+  for (let i = 0; i < 30; i++) {
+    first.text.insert(i, 'x')
+  }
+  await until(() => first.stream.status.queued === 1)
+  await first.stream.close()
+
+  const second = await device(t, 'offline', { dir })
+  await second.provider.loaded
+  assert.equal(second.text.length, 30)
+
+  await relay.start()
+  await second.stream.flush()
+  assert.equal(await relayText(t, 'offline'), 'x'.repeat(30))
+  assert.equal(await head('offline'), 2)
+})
+
+test('content from before the provider is pushed once, and so is a deletion', async (t) => {
+  const dir = await relay.tempDir()
+  const doc = new Y.Doc()
+  doc.getText().insert(0, 'earlier')
+
+  for (const want of [2, 2, 3]) {
+    if (want === 3) {
+      doc.getText().delete(5, 2)
+    }
+
+    const { stream, provider } = await device(t, 'earlier', { dir, doc })
+    await stream.flush()
+    provider.destroy()
+    assert.equal(await head('earlier'), want)
+  }
+  assert.equal(await relayText(t, 'earlier'), 'earli')
+})
+
+test('two creators write the initial content once', async (t) => {
+  const devices = await Promise.all([0, 1].map(() => device(t, 'template', { initial: [updateWith('Title')] })))
+  await Promise.all(devices.map(({ provider }) => provider.synced))
+  assert.deepEqual(
+    devices.map(({ text }) => text.toString()),
+    ['Title', 'Title'],
+  )
+})
+
+test('a destroyed provider leaves the stream to the next, with the same or a new document', async (t) => {
+  const { stream, doc, text, provider } = await device(t, 'remount')
+  text.insert(0, 'a')
+  provider.destroy()
+  text.insert(1, 'b')
+
+  new HearthProvider(stream, doc)
+  text.insert(2, 'c')
+  doc.destroy()
+
+  const next = new Y.Doc()
+  await new HearthProvider(stream, next).loaded
+  assert.equal(next.getText().toString(), 'abc')
+  await assert.rejects(provider.synced, { code: 'closed' })
+
+  await stream.flush()
+  assert.equal(await relayText(t, 'remount'), 'abc')
+})
+
+test('updates of another provider are pushed, and received ones are neither pushed nor undone', async (t) => {
+  const [a, b] = [await device(t, 'origins'), await device(t, 'origins')]
+  const undo = new Y.UndoManager(b.text)
+
+  Y.applyUpdate(a.doc, updateWith('imported'), 'another provider')
+  await until(() => b.text.length > 0)
+  await b.stream.flush()
+  assert.equal(undo.canUndo(), false)
+  assert.equal(await head('origins'), 2)
+})
+
+test('items that are not Yjs updates change nothing', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => {})
+  const whole = updateWith('truncated')
+  const junk = [Buffer.from('{"from":"another app"}'), Buffer.alloc(40, 0xff), ...Array.from(whole, (_, n) => whole.subarray(0, n))]
+
+  await device(t, 'junk', { initial: [...junk, updateWith('good')] })
+  warn.mock.resetCalls()
+  assert.equal(await relayText(t, 'junk'), 'good')
+  assert(warn.mock.callCount() >= junk.length)
+})
+
+test('an observer that throws does not stop the stream', async (t) => {
+  const logged = t.mock.method(console, 'error', () => {})
+  const [a, b] = [await device(t, 'observer'), await device(t, 'observer')]
+  b.text.observe(() => assert.fail('a bug in the app'))
+
+  for (const length of [1, 2]) {
+    a.text.insert(0, 'x')
+    await until(() => b.text.length === length)
+  }
+  assert.equal(b.stream.status.error, undefined)
+  assert.equal(logged.mock.callCount(), 2)
+})
+
+test('a document of another copy of Yjs is refused', async (t) => {
+  const stream = await openStream('copies')
+  t.after(() => stream.close())
+  t.mock.method(console, 'error', () => {})
+
+  const other = await import(`${import.meta.resolve('yjs')}?copy`)
+  assert.throws(() => new HearthProvider(stream, new other.Doc()), { code: 'invalid', message: /two copies of Yjs/ })
+})
+
+test('an edit above the limit is reported, and later ones follow when it is deleted', async (t) => {
+  t.mock.method(console, 'error', () => {})
+  const { stream, text } = await device(t, 'large')
+  text.insert(0, 'before ')
+  text.insert(7, 'x'.repeat(5 << 20))
+  text.insert(text.length, 'after')
+  await stream.flush()
+  assert.equal(stream.status.error?.code, 'too_large')
+
+  text.delete(7, 5 << 20)
+  await stream.flush()
+  assert.equal(stream.status.error, undefined)
+  assert.equal(await relayText(t, 'large'), 'before after')
+})
+
+test('a failing store is reported and loses no edit', async (t) => {
+  t.mock.method(console, 'error', () => {})
+  const dir = await relay.tempDir()
+  let full = false
+
+  function store(name) {
+    const journal = fileStore(dir)(name)
+    const write = journal.write.bind(journal)
+    journal.write = (...args) => (full ? Promise.reject(new Error('no space left')) : write(...args))
+    return journal
+  }
+
+  const stream = await openStream('full', { store })
+  const doc = new Y.Doc()
+  const provider = new HearthProvider(stream, doc)
+  await provider.synced
+
+  full = true
+  doc.getText().insert(0, 'kept')
+  await until(() => stream.status.error?.code === 'store')
+
+  full = false
+  await until(() => !stream.status.error)
+  await stream.flush()
+  assert.equal(await relayText(t, 'full'), 'kept')
+
+  full = true
+  doc.getText().insert(0, 'lost')
+  await assert.rejects(stream.close(), { code: 'store' })
+})
+
+test('a new device starts from a snapshot, and from the log after a restore behind it', async (t) => {
+  const source = new Y.Doc()
+  const initial = []
+  source.on('update', (update) => initial.push(update))
+  for (let i = 0; i < 997; i++) {
+    source.getText().insert(i, 'x')
+  }
+
+  const { stream, text } = await device(t, 'snapshot', { initial })
+  await until(() => text.length === 997)
+  const backup = await relay.backup()
+
+  for (const letter of 'ab') {
+    text.insert(text.length, letter)
+    await stream.flush()
+  }
+
+  await until(async () => {
+    const reader = await openStream('snapshot')
+    const doc = new Y.Doc()
+    await reader.sync({ apply() {}, load: (snapshot) => Y.applyUpdateV2(doc, snapshot) })
+    await reader.close()
+    return doc.getText().length === 999
+  })
+
+  const dir = await relay.tempDir()
+  const late = await device(t, 'snapshot', { dir })
+  await late.provider.synced
+  await late.stream.close()
+  await stream.close()
+
+  await relay.restore(backup)
+  assert.equal(await relayText(t, 'snapshot'), 'x'.repeat(997))
+
+  const returned = await device(t, 'snapshot', { dir })
+  await returned.provider.synced
+  await returned.stream.flush()
+  assert.equal(await relayText(t, 'snapshot'), `${'x'.repeat(997)}ab`)
+})
+
+test('a deletion that a restore has lost is pushed again', async (t) => {
+  const { stream, text } = await device(t, 'deletion')
+  text.insert(0, 'keep drop')
+  await stream.flush()
+  const backup = await relay.backup()
+
+  text.delete(4, 5)
+  await stream.flush()
+  await relay.restore(backup)
+  stream.retry()
+  await until(async () => (await relayText(t, 'deletion')) === 'keep')
+})
+
+for (const when of ['before', 'after']) {
+  test(`a kill ${when} the recovery's write loses no edit`, async (t) => {
+    const name = `killed-${when}`
+    const dir = await relay.tempDir()
+    const first = await device(t, name, { dir })
+    const backup = await relay.backup()
+
+    first.text.insert(0, 'sent')
+    await first.stream.flush()
+    await relay.stop()
+    first.text.insert(4, ' queued')
+    await first.stream.close()
+    await relay.start()
+    await relay.restore(backup)
+
+    const argument = JSON.stringify({ url: relay.url, dir, key: [...first.stream.key], when })
+    const child = spawn(process.execPath, [join(import.meta.dirname, 'yjs-killed.js'), argument], { stdio: 'inherit' })
+    assert.deepEqual(await once(child, 'exit'), [null, 'SIGKILL'])
+
+    const second = await device(t, name, { dir })
+    assert.equal(second.text.toString(), 'sent queued')
+    await second.provider.synced
+    await second.stream.flush()
+    assert.equal(await relayText(t, name), 'sent queued')
+  })
+}
