@@ -1,0 +1,90 @@
+import { open } from 'hearth-client'
+import { HearthProvider } from 'hearth-client/yjs'
+import * as Y from 'yjs'
+
+const $ = (selector) => document.querySelector(selector)
+
+async function start({ url, accessKey, passphrase, key }) {
+  const stream = await open({ url, accessKey, stream: 'shopping', create: true, passphrase, key })
+  const doc = new Y.Doc()
+  const items = doc.getMap('items')
+  items.observe(() => render(items))
+  stream.on('status', showStatus)
+  await new HearthProvider(stream, doc).loaded
+  const add = (text) => items.set(crypto.randomUUID(), { text, added: Date.now(), done: false })
+
+  $('#add').onsubmit = (event) => {
+    event.preventDefault()
+    add(event.target.text.value)
+    event.target.reset()
+  }
+
+  $('#reset').onclick = () => stream.reset().catch((error) => showStatus({ ...stream.status, error }))
+
+  // Edits that the store has refused exist only in this tab.
+  window.onbeforeunload = () => (stream.status.error?.code === 'store' ? true : undefined)
+
+  localStorage.shopping = JSON.stringify({ url, accessKey, key: [...stream.key] })
+  showStatus(stream.status)
+  $('#join').hidden = true
+  $('main').hidden = false
+}
+
+function render(items) {
+  const focused = document.activeElement.id
+  const sorted = [...items].sort(([, a], [, b]) => a.added - b.added)
+  $('ul').replaceChildren(...sorted.map(([id, item]) => row(items, id, item)))
+  $(`[id="${CSS.escape(focused)}"]`)?.focus()
+}
+
+function row(items, id, item) {
+  const element = $('template').content.cloneNode(true)
+  element.querySelector('span').textContent = item.text
+  element.querySelector('button').onclick = () => items.delete(id)
+
+  const box = element.querySelector('input')
+  box.id = id
+  box.checked = item.done
+  box.onchange = () => items.set(id, { ...item, done: box.checked })
+  return element
+}
+
+function showStatus({ online, queued, error }) {
+  const changes = queued === 1 ? '1 change' : `${queued} changes`
+  $('#status').textContent = `${online ? 'Online' : 'Offline'}, ${queued > 0 ? `${changes} to send` : 'nothing to send'}`
+  $('#error').textContent = error?.message ?? ''
+  $('#reset').hidden = !['not_found', 'replaced'].includes(error?.code)
+}
+
+function askToJoin(error) {
+  $('#error').textContent = error?.message ?? ''
+  $('#join').inert = false
+  $('#join').hidden = false
+}
+
+$('#join').onsubmit = (event) => {
+  event.preventDefault()
+  event.target.inert = true
+  start(Object.fromEntries(new FormData(event.target))).catch(askToJoin)
+}
+
+// The list and its unsent changes stay in IndexedDB.
+$('#settings').onclick = () => {
+  localStorage.shopping = JSON.stringify({ ...JSON.parse(localStorage.shopping), key: undefined })
+  location.reload()
+}
+
+// The address that serve.js prints has the access key in its fragment.
+const offeredKey = new URLSearchParams(location.hash.slice(1)).get('accessKey')
+const saved = JSON.parse(localStorage.shopping ?? '{}')
+history.replaceState(null, '', location.pathname)
+$('#join').url.value = saved.url ?? 'http://127.0.0.1:2451'
+$('#join').accessKey.value = offeredKey || saved.accessKey || ''
+
+if (saved.key) {
+  start({ ...saved, key: Uint8Array.from(saved.key) }).catch(askToJoin)
+} else {
+  askToJoin()
+}
+
+navigator.serviceWorker?.register('worker.js')
