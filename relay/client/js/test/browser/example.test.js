@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { startRelay } from '../relay.js'
+import { passphrase, startProfile, startProgram } from './harness.js'
+
+const example = join(import.meta.dirname, '../../example')
+
+test("the README's lines are those of the example", async () => {
+  const readme = await readFile(join(example, '../../../../README.md'), 'utf8')
+  const lines = /```js\n(.*?)\n```/s.exec(readme)[1].split('\n').filter(Boolean)
+  assert.equal(lines.length, 10)
+
+  const source = await readFile(join(example, 'app.js'), 'utf8')
+  const shown = source
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => lines.includes(line))
+  assert.deepEqual(shown, lines)
+})
+
+test('the shopping list', async (t) => {
+  const relay = await startRelay()
+  t.after(() => relay.close())
+
+  const env = {
+    HEARTH_BIN: process.env.HEARTH_BIN,
+    HEARTH_DATA: relay.data,
+    HOME: relay.root,
+    KEY_FILE: join(relay.root, 'key'),
+    PORT: '0',
+  }
+  const server = await startProgram(t, [process.execPath, join(example, 'serve.js')], /http:\S+/, env)
+
+  async function enter(page, words) {
+    await page.getByLabel('Relay').fill(relay.url)
+    await page.getByLabel('Passphrase').fill(words)
+    await page.getByRole('button', { name: 'Open the list' }).click()
+  }
+
+  async function add(page, text) {
+    await page.getByLabel('Item', { exact: true }).fill(text)
+    await page.keyboard.press('Enter')
+  }
+
+  const [alice, bob] = await Promise.all([startProfile(t), startProfile(t)]).then((profiles) => profiles.map((p) => p.pages()[0]))
+  const errors = []
+  for (const page of [alice, bob]) {
+    page.on('pageerror', (error) => errors.push(error))
+    await page.goto(server.match)
+  }
+
+  await t.test('shows markup as text on another device, after a wrong passphrase', async () => {
+    await enter(alice, passphrase)
+    await add(alice, '<b>Milk</b>')
+
+    await enter(bob, 'other words')
+    await bob.getByRole('alert').getByText('passphrase').waitFor()
+    await enter(bob, passphrase)
+    await bob.getByLabel('<b>Milk</b>').check()
+    await alice.getByRole('checkbox', { checked: true }).waitFor()
+    assert.equal(await bob.locator('li b').count(), 0)
+  })
+
+  await t.test('has its own space, and leaves no key in the address', async () => {
+    const streams = JSON.parse(await relay.run('streams', '--json'))
+    assert.deepEqual(
+      streams.map(({ space }) => space),
+      ['shopping'],
+    )
+    assert.doesNotMatch(alice.url(), /efema_/)
+  })
+
+  await t.test('reloads without its server and the relay, and sends the changes later', async () => {
+    await alice.evaluate(() => navigator.serviceWorker.ready)
+    await server.stop()
+    await relay.stop()
+    await alice.getByRole('status').getByText('Offline').waitFor()
+
+    await add(alice, 'Eggs')
+    await alice.getByText('Offline, 1 change to send').waitFor()
+    await alice.reload()
+    await alice.getByLabel('Eggs').waitFor()
+    await alice.getByRole('button', { name: 'Remove' }).first().click()
+
+    await relay.start()
+    await bob.getByLabel('Eggs').waitFor()
+    await bob.getByLabel('Milk').waitFor({ state: 'detached' })
+    await alice.getByText('Online, nothing to send').waitFor()
+  })
+
+  assert.deepEqual(errors, [])
+})

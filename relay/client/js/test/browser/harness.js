@@ -1,0 +1,113 @@
+// Runs Chromium, the page's server and other programs. Each stops when its test ends.
+
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import { tmpdir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { build } from 'esbuild'
+import { chromium } from 'playwright-core'
+import { startRelay, until } from '../relay.js'
+
+export const passphrase = 'four or more random words'
+
+/** Starts a relay, and returns it with the options of an app that has its own space. */
+export async function relayWithKey(t, settings) {
+  const relay = await startRelay(settings)
+  t.after(() => relay.close())
+
+  const accessKey = await relay.addKey('app', '--space', 'app')
+  return { relay, options: { url: relay.url, accessKey, passphrase } }
+}
+
+/** Starts a program, and waits for a line of its output that matches pattern. */
+export async function startProgram(t, [command, ...args], pattern, env = {}) {
+  const child = spawn(command, args, { env: { PATH: process.env.PATH, ...env } })
+  const exited = once(child, 'exit')
+  const stop = () => child.kill('SIGKILL') && exited
+  t.after(stop)
+
+  let log = ''
+  child.stderr.on('data', (text) => {
+    log += text
+  })
+
+  for await (const line of createInterface(child.stdout)) {
+    const match = pattern.exec(line)
+    if (match) {
+      return { match: match[0], stop }
+    }
+  }
+  throw new Error(`${command} did not start: ${log}`)
+}
+
+/** Serves a page that runs script, and returns its address. */
+export async function servePage(t, script = join(import.meta.dirname, 'page.js')) {
+  const { outputFiles } = await build({ entryPoints: [script], bundle: true, format: 'esm', write: false })
+  const server = createServer((request, response) => {
+    const isScript = request.url === '/page.js'
+    response.setHeader('Content-Type', isScript ? 'text/javascript' : 'text/html')
+    response.end(isScript ? outputFiles[0].contents : '<!doctype html><script type="module" src="page.js"></script>')
+  })
+
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => server.close().closeAllConnections())
+  return `http://localhost:${server.address().port}/`
+}
+
+/** Starts the Chromium in $CHROMIUM or on the PATH, with an empty profile. */
+export async function startProfile(t, args = []) {
+  const candidates = process.env.PATH.split(delimiter).map((dir) => join(dir, 'chromium'))
+  const executablePath = process.env.CHROMIUM ?? candidates.find(existsSync)
+  assert(executablePath, 'install chromium, or set CHROMIUM to its path')
+
+  const dir = await mkdtemp(join(tmpdir(), 'hearth-chromium-'))
+  const profile = await chromium.launchPersistentContext(dir, { executablePath, args: ['--disable-gpu', '--disable-quic', ...args] })
+  t.after(async () => {
+    await profile.close()
+    await rm(dir, { recursive: true, force: true, maxRetries: 5 })
+  })
+  return profile
+}
+
+/** Opens page.js in a new tab. The result has the functions of its app, and `kill`. */
+export async function newTab(profile, address) {
+  const page = await profile.newPage()
+  await page.goto(address)
+
+  const tab = { page, kill: () => kill(page) }
+  for (const name of await page.evaluate(() => Object.keys(app))) {
+    tab[name] = (argument) => page.evaluate(([name, argument]) => app[name](argument), [name, argument])
+  }
+  return tab
+}
+
+/** Opens a new tab and its stream. */
+export async function openTab(profile, address, options) {
+  const tab = await newTab(profile, address)
+  assert.equal(await tab.open(options), undefined)
+  return tab
+}
+
+/** Kills the tab's process, so that none of its code runs again. */
+async function kill(page) {
+  const session = await page.context().newCDPSession(page)
+  const crashed = page.waitForEvent('crash')
+  session.send('Page.crash').catch(() => {}) // it never responds
+  await crashed
+  await page.close()
+}
+
+/** Waits until each device has exactly these items, and checks that they agree on the order. */
+export async function converge(devices, items) {
+  const want = JSON.stringify(items.toSorted())
+  for (const device of devices) {
+    const equal = async () => JSON.stringify((await device.items()).toSorted()) === want
+    await until(equal).catch(async () => assert.fail(`want ${want}, got ${await device.items()}: ${JSON.stringify(await device.status())}`))
+    assert.deepEqual(await device.items(), await devices[0].items())
+  }
+}
