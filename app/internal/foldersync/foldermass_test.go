@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -228,4 +229,25 @@ func TestMoveKeepsOpenNotices(t *testing.T) {
 		t.Errorf("after the undo, b announces %+v", got)
 	}
 	wantFiles(numbered("d", 8, "dismissed"), a, b)
+}
+
+func TestMassChangeIsAnnouncedAfterBacklog(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, numbered("photos", 60, "good"))
+	a.apply(files{"photos": gone})
+	for i := range 30 {
+		a.write(files{fmt.Sprint("scan ", i): seededText(byte(i), 200_000)})
+	}
+	a.narrow()
+
+	due := time.Now().Add(time.Hour) // as after a very slow search
+	a.mass.due = due
+	a.pass(".")
+	if !a.hasBacklog() || !a.mass.due.Equal(due) {
+		t.Fatalf("backlog: %v; next search at %v", a.hasBacklog(), a.mass.due)
+	}
+
+	if got := a.mustSync().MassChanges; len(got) != 1 || got[0].Deleted != 60 {
+		t.Errorf("announced %+v", got)
+	}
 }

@@ -3,9 +3,11 @@ package foldersync
 import (
 	"context"
 	"maps"
+	"net/http"
 	"os"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"hearth/app/internal/apptest"
 )
@@ -50,4 +52,36 @@ func TestRun(t *testing.T) {
 	waitFor(Retrying)
 	a.failAfter.Store(never)
 	arrives(files{"x/e/f": "3"})
+}
+
+// A pass that starts a transfer succeeds, which must not reset the backoff.
+func TestFailingTransferBacksOff(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	a.write(files{"video": randomText(3 << 20)})
+	syncAll(a)
+	b.intercept(func(w http.ResponseWriter, req *http.Request) bool {
+		if req.Header.Get("Range") == "" {
+			return false
+		}
+		w.WriteHeader(http.StatusTeapot)
+		return true
+	})
+
+	ctx, cancel := context.WithCancel(t.Context())
+	var failures []time.Time
+	b.options.OnStatus = func(s Status) {
+		if s.Phase == Retrying {
+			failures = append(failures, time.Now())
+		}
+		if len(failures) == 4 {
+			cancel()
+		}
+	}
+	wantError(t, b.Run(ctx), context.Canceled)
+
+	// A busy machine only lengthens the pause.
+	if pause := failures[3].Sub(failures[2]); pause < 4*minBackoff {
+		t.Errorf("the third pause took %v", pause)
+	}
 }
