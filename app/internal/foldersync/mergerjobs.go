@@ -17,6 +17,12 @@ var (
 	errNoSpace  = errors.New("it does not fit on the disk")
 )
 
+// heldError is errHeld with the size of the file, which the task of a rehash lacks.
+type heldError int64
+
+func (e heldError) Error() string { return errHeld.Error() }
+func (e heldError) Unwrap() error { return errHeld }
+
 // spaceError is errNoSpace with the bytes that a download needs.
 type spaceError int64
 
@@ -45,7 +51,7 @@ func (m *merger) uploadLater(l local) error {
 		return nil //nolint:nilerr // the uploader handles a refusal
 	}
 	if m.metered && size > heldSize {
-		return errHeld
+		return heldError(size)
 	}
 
 	// A running sync would cancel each transfer of a file that keeps changing.
@@ -83,7 +89,7 @@ func (m *merger) fetch(l local, head record) error {
 func (m *merger) checkDownload(l local, head record) error {
 	isHeld := m.metered && head.size() > heldSize && !isIgnoreLike(l.Path)
 	if isHeld && !l.sameContent(head) {
-		return errHeld
+		return heldError(head.size())
 	}
 	if !m.downloads.fits(head, l) {
 		return spaceError(m.downloads.need(head))

@@ -151,7 +151,9 @@ func (r *round) settle(name string, err error) error {
 		r.queue.wait(name, t)
 	case isAny(err, errHeld, errNoSpace):
 		need, _ := errors.AsType[spaceError](err)
+		held, _ := errors.AsType[heldError](err)
 		t.blocked = err
+		t.size = max(t.size, int64(held))
 		t.need = int64(need)
 		r.queue.wait(name, t)
 	case err != nil:

@@ -212,6 +212,7 @@ func TestScanKeepsHeldRepair(t *testing.T) {
 	}
 	w.verify()
 	a.reopen()
+	a.disk = disk{probed: true} // as on Windows, the first pass also rehashes the file
 
 	metered := true
 	a.options.Metered = func() bool { return metered }
