@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { until } from '../relay.js'
+import { defer } from './defer.js'
 import { converge, newTab, openTab, passphrase, relayWithKey, servePage, startProfile, startProgram } from './harness.js'
 
 const hearth = process.env.HEARTH_BIN
@@ -70,7 +71,7 @@ test('a page in another network namespace syncs over TLS', { skip: process.getui
   const [home, phone] = ['home', 'phone'].map((name) => `hearth-js-${name}-${process.pid}`)
   for (const namespace of [home, phone]) {
     await run('ip', 'netns', 'add', namespace)
-    t.after(() => run('ip', 'netns', 'delete', namespace))
+    defer(t, () => run('ip', 'netns', 'delete', namespace))
     await run('ip', '-n', namespace, 'link', 'set', 'lo', 'up')
   }
 
@@ -84,9 +85,10 @@ test('a page in another network namespace syncs over TLS', { skip: process.getui
   }
 
   const data = await mkdtemp(join(tmpdir(), 'hearth-js-'))
+  defer(t, () => rm(data, { recursive: true }))
+
   const inHome = ['ip', 'netns', 'exec', home, hearth]
   await startProgram(t, [...inHome, 'serve', '--share', '--data', data], /listening on/, { HOME: data })
-  t.after(() => rm(data, { recursive: true }))
 
   const accessKey = await run(...inHome, 'keys', 'add', 'phone', '--space', 'app', '--data', data)
   const ca = await run(...inHome, 'ca', '--data', data)

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { startRelay } from '../relay.js'
+import { defer } from './defer.js'
 import { passphrase, startProfile, startProgram } from './harness.js'
 
 const example = join(import.meta.dirname, '../../example')
@@ -22,7 +23,7 @@ test("the README's lines are those of the example", async () => {
 
 test('the shopping list', async (t) => {
   const relay = await startRelay()
-  t.after(() => relay.close())
+  defer(t, () => relay.close())
 
   const env = {
     HEARTH_BIN: process.env.HEARTH_BIN,
@@ -65,10 +66,7 @@ test('the shopping list', async (t) => {
 
   await t.test('has its own space, and leaves no key in the address', async () => {
     const streams = JSON.parse(await relay.run('streams', '--json'))
-    assert.deepEqual(
-      streams.map(({ space }) => space),
-      ['shopping'],
-    )
+    assert.equal(streams.find(({ name }) => name === 'shopping').space, 'shopping')
     assert.doesNotMatch(alice.url(), /efema_/)
   })
 

@@ -12,13 +12,14 @@ import { createInterface } from 'node:readline'
 import { build } from 'esbuild'
 import { chromium } from 'playwright-core'
 import { startRelay, until } from '../relay.js'
+import { defer } from './defer.js'
 
 export const passphrase = 'four or more random words'
 
 /** Starts a relay, and returns it with the options of an app that has its own space. */
 export async function relayWithKey(t, settings) {
   const relay = await startRelay(settings)
-  t.after(() => relay.close())
+  defer(t, () => relay.close())
 
   const accessKey = await relay.addKey('app', '--space', 'app')
   return { relay, options: { url: relay.url, accessKey, passphrase } }
@@ -29,7 +30,7 @@ export async function startProgram(t, [command, ...args], pattern, env = {}) {
   const child = spawn(command, args, { env: { PATH: process.env.PATH, ...env } })
   const exited = once(child, 'exit')
   const stop = () => child.kill('SIGKILL') && exited
-  t.after(stop)
+  defer(t, stop)
 
   let log = ''
   child.stderr.on('data', (text) => {
@@ -55,7 +56,7 @@ export async function servePage(t, script = join(import.meta.dirname, 'page.js')
   })
 
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  t.after(() => server.close().closeAllConnections())
+  defer(t, () => server.close().closeAllConnections())
   return `http://localhost:${server.address().port}/`
 }
 
@@ -66,11 +67,11 @@ export async function startProfile(t, args = []) {
   assert(executablePath, 'install chromium, or set CHROMIUM to its path')
 
   const dir = await mkdtemp(join(tmpdir(), 'hearth-chromium-'))
+  defer(t, () => rm(dir, { recursive: true, force: true, maxRetries: 5 }))
+
   const profile = await chromium.launchPersistentContext(dir, { executablePath, args: ['--disable-gpu', '--disable-quic', ...args] })
-  t.after(async () => {
-    await profile.close()
-    await rm(dir, { recursive: true, force: true, maxRetries: 5 })
-  })
+  profile.setDefaultTimeout(60_000) // it only ends a test that hangs
+  defer(t, () => profile.close())
   return profile
 }
 

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
+import { defer } from './defer.js'
 
 /** Starts a line to the relay at url. It stops when the test ends. */
 export async function startLine(t, url) {
@@ -9,7 +10,7 @@ export async function startLine(t, url) {
   await once(line.server.listen(0, '127.0.0.1'), 'listening')
   line.url = `http://127.0.0.1:${line.server.address().port}`
 
-  t.after(() => {
+  defer(t, () => {
     line.cut()
     line.server.close()
   })

@@ -6,6 +6,7 @@ import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { until } from '../relay.js'
+import { defer } from './defer.js'
 import { converge, openTab, passphrase, relayWithKey, servePage, startProfile } from './harness.js'
 import { startLine } from './line.js'
 
@@ -50,7 +51,7 @@ test('the tarball syncs Node and two profiles through an offline spell, a killed
   const { fileStore } = await import(pathToFileURL(join(project, 'node.js')))
   const node = globalThis.app
   assert.equal(await node.open({ ...options, store: fileStore(join(project, 'store')) }), undefined)
-  t.after(() => node.close())
+  defer(t, () => node.close())
 
   const address = await servePage(t, join(project, 'page.js'))
   const [laptop, tablet] = await Promise.all([startProfile(t), startProfile(t)])

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '../relay.js'
+import { defer } from './defer.js'
 import { converge, openTab, relayWithKey, servePage, startProfile } from './harness.js'
 import { startLine } from './line.js'
 
@@ -14,14 +15,10 @@ test('tabs of one profile', async (t) => {
     const line = await startLine(t, relay.url)
     const first = await openTab(profile, address, { ...options, url: line.url, stream })
     await first.synced()
-    t.after(() =>
-      Promise.all(
-        profile
-          .pages()
-          .slice(1)
-          .map((page) => page.close()),
-      ),
-    )
+    defer(t, async () => {
+      const [, ...tabs] = profile.pages()
+      await Promise.all(tabs.map((page) => page.close()))
+    })
 
     const key = await first.key()
     const another = () => openTab(profile, address, { url: line.url, accessKey: options.accessKey, stream, key })
