@@ -23,7 +23,7 @@ func (m *modeSwitcher) continueRestore(restored *backups.Restored) {
 	}
 
 	// The takeover is first, because the folders' content may be in a bucket.
-	backups.OfferTakeover(v.env, v.window, func() {
+	backups.OfferTakeover(v.env, v.window, restored, func() {
 		if v.folders != nil {
 			v.folders.JoinRestored(restored.RecoveryFile, restored.Folders)
 		}

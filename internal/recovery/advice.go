@@ -68,13 +68,16 @@ func Exposure(path string) string {
 		case exists(filepath.Join(dir, syncMarker)):
 			return "This place is inside a synced folder. Anyone who can open that folder gets the recovery file, also from its history, " +
 				"and after a fire you cannot reach it there."
-		case exists(filepath.Join(dir, backupMarker)):
+		case IsBackupFolder(dir):
 			return "This place is inside a backup folder. Anyone who gets that disk can read the backups, and the recovery file is lost with them."
 		case dir == filepath.Dir(dir):
 			return ""
 		}
 	}
 }
+
+// IsBackupFolder reports whether dir has the marker of a backup folder.
+func IsBackupFolder(dir string) bool { return exists(filepath.Join(dir, backupMarker)) }
 
 // OnThisComputer reports whether path seems to be on the computer's own disk, and not on a
 // memory stick or a share.

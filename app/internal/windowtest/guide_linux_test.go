@@ -192,4 +192,5 @@ func TestHouseholdGuide(t *testing.T) {
 	spare.waitForText("The files are downloaded")
 	spare.choose("Join")
 	f.waitUntilEqual("the restore")
+	spare.Run(0, "/mnt/hearth-", "backup") // only the folder's owner uses this name
 }

@@ -3,6 +3,7 @@ package windowtest
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -82,6 +83,41 @@ func TestBackUpAndRestore(t *testing.T) {
 	apptest.Eventually(t, "the note is dismissed", func() bool {
 		_, err := os.Stat(filepath.Join(d.Folder, "restored.json"))
 		return err != nil
+	})
+}
+
+// A new relay continues the backups on a disk that has another path than on the lost relay.
+func TestRestoreFromMovedDisk(t *testing.T) {
+	t.Parallel()
+	network, _ := apptest.NewNamespaces(t)
+	d := newDesktop(t, network)
+	before := t.TempDir()
+	after := filepath.Join(d.home, "disk")
+
+	lost := apptest.NewComputer(t, guiBinary(t), network)
+	lost.Run(0, "", "keys", "add", "Laptop")
+	lost.Run(0, "", "backup", "--every", "1d", before)
+	lost.Run(0, "", "recovery", "create", filepath.Join(d.home, "recovery.txt"))
+	lost.Run(0, "", "backup")
+	if err := os.Rename(before, after); err != nil {
+		t.Fatal(err)
+	}
+
+	d.open()
+	d.click("Restore my Hearth")
+	d.click("recovery.txt")
+	d.clickLast("Open")
+	d.click("Other backup")
+	d.click("Backup folder")
+	d.waitForText("Choose the backup folder")
+	d.submitText(after)
+	d.waitForText("is intact")
+	d.clickLast("Restore")
+	d.waitForText("If the earlier relay still runs")
+	d.clickLast("Take over")
+	apptest.Eventually(t, "the relay backs up to the new path as its owner", func() bool {
+		out, err := d.Command("backup").CombinedOutput()
+		return err == nil && strings.Contains(string(out), filepath.Join(after, "hearth-")) // a guest's name starts with "copy-"
 	})
 }
 

@@ -38,6 +38,7 @@ type RestoreDialog struct {
 
 // Restored is what the steps after a restore need.
 type Restored struct {
+	File         string               // the backup; empty if it is in a bucket
 	RecoveryFile string               // empty if none was used
 	Folders      []admin.BackupFolder // empty if unknown
 	NewRelay     bool                 // the relay had no data
@@ -156,7 +157,7 @@ func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
 	}, func(err error) {
 		if err == nil {
 			d.dialog.Close()
-			d.onFinish(&Restored{RecoveryFile: request.RecoveryFile, Folders: p.folders, NewRelay: p.Unused()})
+			d.onFinish(&Restored{File: request.File, RecoveryFile: request.RecoveryFile, Folders: p.folders, NewRelay: p.Unused()})
 			return
 		}
 

@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -30,13 +32,30 @@ type takeoverStep struct {
 	job    *shell.Job
 	login  *widget.Check // hidden and unchecked unless start at login is off
 
-	blobsForeign bool // the relay's content is in a bucket that it cannot use yet
+	blobsForeign bool       // the relay's content is in a bucket that it cannot use yet
+	move         folderMove // zero unless the backup folder has another path on this computer
+}
+
+// folderMove is the saved path of a backup folder, and its path on this computer.
+type folderMove struct{ from, to string }
+
+// findMove detects that a new relay lacks its saved backup folder, and was restored from another.
+func findMove(saved console.Value[string], restored *Restored) folderMove {
+	if !restored.NewRelay || restored.File == "" || saved.Origin != console.OriginFile {
+		return folderMove{}
+	}
+
+	source := filepath.Dir(restored.File)
+	if recovery.IsBackupFolder(saved.Value) || !recovery.IsBackupFolder(source) {
+		return folderMove{}
+	}
+	return folderMove{from: saved.Value, to: source}
 }
 
 // OfferTakeover asks whether a restored relay takes over its storage, if another copy owns it. A
 // takeover can also turn on start at login, which a restore for a test must not. It calls next
-// afterwards, whatever the answer.
-func OfferTakeover(env *shell.Env, w fyne.Window, next func()) {
+// afterwards, whatever the answer. If the backup folder has moved, a takeover saves its new path.
+func OfferTakeover(env *shell.Env, w fyne.Window, restored *Restored, next func()) {
 	s := &takeoverStep{env: env, login: widgets.NewCheck("Start Hearth when I log in", func(bool) {})}
 	s.dialog = widgets.NewPagedDialog(w, "Continue the backups", dialogWidth, func() {
 		s.job.Cancel()
@@ -47,7 +66,17 @@ func OfferTakeover(env *shell.Env, w fyne.Window, next func()) {
 	}
 
 	s.start("Checking the backup storage…", func(ctx context.Context) (func(), error) {
-		places, err := foreignPlaces(ctx, env.Console)
+		settings, err := env.Console.Settings(ctx)
+		if err != nil {
+			return nil, err
+		}
+
+		move := findMove(settings.BackupFolder, restored)
+		skipFolder := settings.BackupFolder.Origin == console.OriginDefault || move.to != ""
+		places, err := foreignPlaces(ctx, env.Console, skipFolder)
+		if move.to != "" {
+			places = append(places, move.to)
+		}
 		if len(places) == 0 {
 			return s.dialog.Close, err
 		}
@@ -58,9 +87,9 @@ func OfferTakeover(env *shell.Env, w fyne.Window, next func()) {
 		}
 		isBlobStore := func(place string) bool { return bucket.IsURL(place) && place != offsite.Bucket.URL }
 
-		settings, err := env.Console.Settings(ctx)
-		offerLogin := err == nil && !env.Missing.Settings && !settings.Login.Value
+		offerLogin := !env.Missing.Settings && !settings.Login.Value
 		return func() {
+			s.move = move
 			s.blobsForeign = slices.ContainsFunc(places, isBlobStore)
 			s.login.Checked = offerLogin
 			s.login.Hidden = !offerLogin
@@ -87,6 +116,13 @@ func (s *takeoverStep) ask(places []string, problem error) {
 				}
 			}
 
+			if s.move.to != "" {
+				change := console.Change{BackupChange: console.BackupChange{BackupFolder: &s.move.to}}
+				if _, err := s.env.Console.Change(ctx, change); err != nil {
+					return nil, err
+				}
+			}
+
 			_, err := s.env.Console.TakeOver(ctx, admin.Takeover{})
 			return s.dialog.Close, err
 		}, func(err error) { s.ask(places, err) })
@@ -99,19 +135,27 @@ func (s *takeoverStep) ask(places []string, problem error) {
 		forTest = "If this restore is only a test, choose Not now, and read the files with “Get files…” in Backups."
 	}
 
+	again := "The Backups screen offers the takeover again."
+	if s.move.to != "" {
+		effect += " The backup folder " + oneLine(s.move.from) + " is not available here, so a takeover saves the new path. " +
+			"Then update the recovery file under Backups."
+		again = "To take over later, first choose the folder under Backups."
+	}
+
 	later := widgets.NewButton("Not now", s.dialog.Close)
 	s.dialog.Show(widgets.Page(
 		text("The backup is restored, but the earlier relay still owns "+oneLine(strings.Join(places, " and "))+". "+effect),
 		text("If the earlier relay still runs, a takeover stops its backups there, and it can delete nothing there. "+
 			"Turn it off, because devices cannot tell the two apart."),
-		text(forTest+" The Backups screen offers the takeover again."),
+		text(forTest+" "+again),
 		s.login, errorText(problem),
 		widgets.ButtonRow(later, widgets.PrimaryButton("Take over", takeOver)),
 	), later)
 }
 
 // foreignPlaces returns the places that a takeover affects, or none if the relay needs no takeover.
-func foreignPlaces(ctx context.Context, c admin.Owner) ([]string, error) {
+// With skipFolder, it does not wait for the relay to read its backup folder.
+func foreignPlaces(ctx context.Context, c admin.Owner, skipFolder bool) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, ownerTimeout)
 	defer cancel()
 
@@ -119,10 +163,6 @@ func foreignPlaces(ctx context.Context, c admin.Owner) ([]string, error) {
 		return b.Failed != "" || len(b.Kept)+len(b.Others) > 0
 	}
 	for {
-		settings, err := c.Settings(ctx)
-		if err != nil {
-			return nil, err
-		}
 		local, err := c.Backups(ctx)
 		if err != nil {
 			return nil, err
@@ -133,7 +173,7 @@ func foreignPlaces(ctx context.Context, c admin.Owner) ([]string, error) {
 		}
 
 		places, bucket := offsite.Foreign, offsite.Bucket.URL
-		localRead := settings.BackupFolder.Origin == console.OriginDefault || isRead(local)
+		localRead := skipFolder || isRead(local)
 		switch {
 		case len(places) > 0 && bucket != "" && !slices.Contains(places, bucket):
 			return append(places, bucket), nil

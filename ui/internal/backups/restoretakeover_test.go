@@ -3,6 +3,8 @@ package backups
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"fyne.io/fyne/v2/widget"
@@ -56,7 +58,7 @@ func TestOfferTakeover(t *testing.T) {
 	} {
 		owner, continued := &restoredOwner{Owner: relay, foreign: c.foreign, err: c.err}, 0
 		h.Env.Console = owner
-		OfferTakeover(h.Env, h.Frame, func() { continued++ })
+		OfferTakeover(h.Env, h.Frame, &Restored{}, func() { continued++ })
 		h.Drain()
 		for i, button := range c.buttons {
 			uitest.WantText(t, h.Dialog(), "still owns "+sampleBucket.URL, "If the earlier relay still runs")
@@ -87,7 +89,7 @@ func TestTakeoverStartsAtLogin(t *testing.T) {
 		h.Values.BackupFolder.Origin = console.OriginDefault
 		h.Values.Login.Value = c.on
 		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true}
-		OfferTakeover(h.Env, h.Frame, func() {})
+		OfferTakeover(h.Env, h.Frame, &Restored{}, func() {})
 		h.Drain()
 		if c.on {
 			uitest.WantNoText(t, h.Dialog(), label)
@@ -108,7 +110,7 @@ func TestTakeoverExplainsBlobStore(t *testing.T) {
 		h := screentest.New(t)
 		h.Values.BackupFolder.Origin = console.OriginDefault
 		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true, others: []string{place}}
-		OfferTakeover(h.Env, h.Frame, func() {})
+		OfferTakeover(h.Env, h.Frame, &Restored{}, func() {})
 		h.Drain()
 
 		uitest.WantText(t, h.Dialog(), place)
@@ -116,6 +118,63 @@ func TestTakeoverExplainsBlobStore(t *testing.T) {
 			uitest.WantText(t, h.Dialog(), "files cannot be downloaded", "Get files…")
 		} else {
 			uitest.WantNoText(t, h.Dialog(), "files cannot be downloaded")
+		}
+	}
+}
+
+// newBackupFolder returns a folder that has the marker of a backup folder.
+func newBackupFolder(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "hearth-backups.json"), []byte("{}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestFindMove(t *testing.T) {
+	source := newBackupFolder(t)
+	file := filepath.Join(source, "a.backup")
+	saved := func(path string) console.Value[string] {
+		return console.Value[string]{Value: path, Origin: console.OriginFile}
+	}
+	gone := filepath.Join(t.TempDir(), "gone")
+
+	for name, c := range map[string]struct {
+		saved    console.Value[string]
+		restored Restored
+		want     string
+	}{
+		"other path":        {saved(gone), Restored{File: file, NewRelay: true}, source},
+		"empty mount point": {saved(t.TempDir()), Restored{File: file, NewRelay: true}, source},
+		"same path":         {saved(source), Restored{File: file, NewRelay: true}, ""},
+		"copy of a folder":  {saved(newBackupFolder(t)), Restored{File: file, NewRelay: true}, ""},
+		"single file":       {saved(gone), Restored{File: filepath.Join(t.TempDir(), "a.backup"), NewRelay: true}, ""},
+		"bucket":            {saved(gone), Restored{NewRelay: true}, ""},
+		"relay with data":   {saved(gone), Restored{File: file}, ""},
+		"no saved folder":   {console.Value[string]{Value: gone, Origin: console.OriginDefault}, Restored{File: file, NewRelay: true}, ""},
+	} {
+		if got := findMove(c.saved, &c.restored); got.to != c.want {
+			t.Errorf("%s: got %+v, want a move to %q", name, got, c.want)
+		}
+	}
+}
+
+func TestTakeoverSavesMovedFolder(t *testing.T) {
+	source := newBackupFolder(t)
+	for button, want := range map[string]int{"Take over": 1, "Not now": 0} {
+		h := screentest.New(t)
+		h.Values.BackupFolder = console.Value[string]{Value: "/mnt/gone", Origin: console.OriginFile}
+		h.Values.Login.Value = true
+		owner := &restoredOwner{Owner: h.Env.Console}
+		h.Env.Console = owner
+		OfferTakeover(h.Env, h.Frame, &Restored{File: filepath.Join(source, "a.backup"), NewRelay: true}, func() {})
+		h.Drain()
+		uitest.WantText(t, h.Dialog(), "still owns "+source, "/mnt/gone is not available")
+
+		h.TapDialog(button)
+		if owner.takeovers != want || len(h.Applied) != want || want > 0 && *h.Applied[0].BackupFolder != source {
+			t.Errorf("%s: %d takeovers after the changes %+v", button, owner.takeovers, h.Applied)
 		}
 	}
 }
