@@ -166,7 +166,7 @@ func (l *backupList) Row(i int) widgets.RowState {
 
 	note := encryptionLabel(b.Backup)
 	if reason := retention.Reason(b.Reason); reason == retention.Weekly || reason == retention.Monthly {
-		note += " · " + b.Reason
+		note += " · kept longer (" + b.Reason + ")"
 	}
 
 	row := widgets.RowState{Cells: []string{format.DateTime(b.Made), b.destination(), format.ByteSize(size), note}}

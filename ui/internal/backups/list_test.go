@@ -58,3 +58,18 @@ func TestListHasBothDestinations(t *testing.T) {
 		t.Errorf("Restore… opens %q, want %q", chosen, want)
 	}
 }
+
+// The first daily backup is also the first of its month, which must not read like a schedule.
+func TestListExplainsRetention(t *testing.T) {
+	s, v := openBackups(t)
+	kept := dailyBackups(s.Now, 2)
+	kept[0].Reason = "daily"
+	kept[1].Reason = "monthly"
+	v.show(screenState{home: console.Backups{Folder: "/nas", Keep: 7, Kept: kept}})
+
+	for i, suffix := range []string{"", " · kept longer (monthly)"} {
+		if got, want := v.list.Row(i).Cells[3], encryptionLabel(kept[i])+suffix; got != want {
+			t.Errorf("note of a %s backup = %q, want %q", kept[i].Reason, got, want)
+		}
+	}
+}
