@@ -148,7 +148,7 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	}
 	switch {
 	case result.ID == "":
-		fmt.Fprintln(t, "relay\tgets a new key and ID on its next start; unencrypted backups omit the key")
+		fmt.Fprintln(t, "relay\tgets a new key and ID on its next start, because the backup has none; only encrypted backups can hold one")
 	case result.ID != result.OldID:
 		fmt.Fprintf(t, "relay\tID %s restored\n", result.ID)
 	}
