@@ -97,8 +97,10 @@ export class OpenStream implements Stream {
 
   async flush(): Promise<void> {
     await this.#waitFor(() => this.status.queued === 0 || this.#errors.write !== undefined)
-    if (this.#errors.write) {
-      throw this.#errors.write
+
+    const failure = this.#errors.write ?? this.#errors.item
+    if (failure) {
+      throw failure
     }
   }
 

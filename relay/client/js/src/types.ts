@@ -71,7 +71,10 @@ export interface Stream {
    */
   push(item: Uint8Array): Promise<void>
 
-  /** Resolves once the queue is empty. It requires `sync`, and rejects if the stream stops or the relay refuses a write. */
+  /**
+   * Resolves once the queue is empty. It requires `sync`. It rejects if the stream stops, the relay
+   * refuses a write, or the last `push` refused its item.
+   */
   flush(): Promise<void>
 
   /** Reconnects now, also after an error that stopped the stream. */

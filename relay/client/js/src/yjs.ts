@@ -63,7 +63,7 @@ export class HearthProvider {
     }
 
     // The held edits fit again once the user has deleted the large content.
-    const item = this.#held ? Y.encodeStateAsUpdate(this.#doc, this.#held) : update
+    const item = this.#held ? Y.encodeStateAsUpdate(withoutDeleted(this.#doc), this.#held) : update
     this.#held = item.length > MAX_ITEM ? stateBefore(this.#doc, item) : undefined
 
     // The status shows a failure too, and the stream retries its store.
@@ -113,6 +113,11 @@ function replay(snapshot: Uint8Array | undefined, items: Iterable<Uint8Array>): 
 
   doc.transact(() => applyAll(doc, items))
   return doc
+}
+
+/** Returns a copy of doc without the deleted content that an UndoManager keeps. */
+function withoutDeleted(doc: Y.Doc): Y.Doc {
+  return replay(Y.encodeStateAsUpdateV2(doc), [])
 }
 
 /** Returns an update with what doc has and other lacks, if there is any. It changes other. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { readdir, rm, truncate } from 'node:fs/promises'
+import { cp, readdir, rm, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { promisify } from 'node:util'
@@ -44,6 +44,22 @@ test('offline tabs agree, survive a restart, and send their edits merged and onc
 
   const { head } = await new Remote({ url: relay.url, stream: 'tabs' }).read(undefined, new AbortController().signal)
   assert.equal(head, 3)
+})
+
+test('a copied store sends the shared batch once, and each copy its own edits', async (t) => {
+  const proxy = await line(t)
+  const original = await device(proxy, 'copied')
+  proxy.up = false
+  await original.add('shared')
+  await original.stream.close()
+
+  const dirs = [original.dir, await relay.tempDir()]
+  await cp(dirs[0], dirs[1], { recursive: true })
+
+  const copies = await Promise.all(dirs.map((dir) => device(relay, 'copied', { dir })))
+  await Promise.all(copies.map((copy, i) => copy.send(`copy ${i}`)))
+  await until(() => copies.every(({ lines }) => lines.size === 3))
+  assert.deepEqual((await readLog(relay, 'copied')).sort(), ['copy 0', 'copy 1', 'shared'])
 })
 
 test('an open tab refills an evicted store', async (t) => {

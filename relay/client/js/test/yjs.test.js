@@ -167,10 +167,11 @@ test('a document of another copy of Yjs is refused', async (t) => {
 test('an edit above the limit is reported, and later ones follow when it is deleted', async (t) => {
   t.mock.method(console, 'error', () => {})
   const { stream, text } = await device(t, 'large')
+  new Y.UndoManager(text) // an editor has one, and it keeps deleted content
   text.insert(0, 'before ')
   text.insert(7, 'x'.repeat(5 << 20))
   text.insert(text.length, 'after')
-  await stream.flush()
+  await assert.rejects(stream.flush(), { code: 'too_large' })
   assert.equal(stream.status.error?.code, 'too_large')
 
   text.delete(7, 5 << 20)
