@@ -11,9 +11,10 @@ let provider
 
 globalThis.app = {
   /** Opens the stream, and returns the error if that fails. */
-  async open({ key, ...options }) {
+  async open({ key, initial = [], ...options }) {
+    const binary = { key: key && Uint8Array.from(key), initial: initial.map((item) => Uint8Array.from(item)) }
     try {
-      stream = await open({ stream: 'list', create: true, key: key && Uint8Array.from(key), ...options })
+      stream = await open({ stream: 'list', create: true, ...binary, ...options })
     } catch ({ code, message }) {
       return { code, message }
     }
