@@ -35,6 +35,7 @@ export class Session {
   /** Whether this tab wrote an entry at which a snapshot is due. */
   #uploads = false
   #sending: Promise<unknown> = Promise.resolve()
+  #snapshotting = Promise.resolve()
 
   constructor(context: Context, signal: AbortSignal) {
     this.#context = context
@@ -111,34 +112,48 @@ export class Session {
     }
   }
 
-  /** Replaces the local entries with a snapshot when one is due. The writer of the due entry also uploads it. */
+  /** Takes each snapshot when it is due. */
   async compact(): Promise<never> {
-    const replica = this.#replica
-
     for (;;) {
-      await this.#until(() => this.#isIdle() && crossesInterval(this.#considered, replica.state.cursor.position))
-      await this.#sending
-
-      let snapshot: Uint8Array | undefined
-      let upload = false
-      await replica.update((state) => {
-        if (!this.#isIdle()) {
-          snapshot = undefined
-          return undefined
-        }
-
-        upload ||= this.#uploads
-        this.#uploads = false
-        this.#considered = state.cursor.position
-        snapshot = this.#save(state) ?? (upload && state.entries.length === 0 ? state.snapshot : undefined)
-        return snapshot && { type: 'base', state: { ...state, snapshot, entries: [] } }
-      })
-
-      if (upload && snapshot && snapshot.length <= MAX_BLOB) {
-        // Without the snapshot, new devices read the log.
-        await this.#remote.putBlob(replica.state.cursor.identity, snapshot, this.#signal).catch(() => {})
-      }
+      await this.#until(() => this.#isDue())
+      await this.snapshotIfDue()
     }
+  }
+
+  /** Resolves once a snapshot that is due or under way is finished. */
+  snapshotIfDue(): Promise<void> {
+    this.#snapshotting = this.#snapshotting.then(() => (this.#isDue() ? this.#snapshot() : undefined))
+    return this.#snapshotting
+  }
+
+  /** Replaces the local entries with a snapshot. The writer of the due entry also uploads it. */
+  async #snapshot(): Promise<void> {
+    const replica = this.#replica
+    await this.#sending
+
+    let snapshot: Uint8Array | undefined
+    let upload = false
+    await replica.update((state) => {
+      if (!this.#isIdle()) {
+        snapshot = undefined
+        return undefined
+      }
+
+      upload ||= this.#uploads
+      this.#uploads = false
+      this.#considered = state.cursor.position
+      snapshot = this.#save(state) ?? (upload && state.entries.length === 0 ? state.snapshot : undefined)
+      return snapshot && { type: 'base', state: { ...state, snapshot, entries: [] } }
+    })
+
+    if (upload && snapshot && snapshot.length <= MAX_BLOB) {
+      // Without the snapshot, new devices read the log.
+      await this.#remote.putBlob(replica.state.cursor.identity, snapshot, this.#signal).catch(() => {})
+    }
+  }
+
+  #isDue(): boolean {
+    return this.#isIdle() && crossesInterval(this.#considered, this.#replica.state.cursor.position)
   }
 
   /** An unsent edit in a snapshot would stall the devices that lack it. */

@@ -39,6 +39,7 @@ export class OpenStream implements Stream {
   #syncing: AbortController | undefined
   /** Ends the current session, or the wait for the next. */
   #attempt = new AbortController()
+  #session: Session | undefined
   #history: string
   #online = false
   #failures = 0
@@ -102,6 +103,9 @@ export class OpenStream implements Stream {
     if (failure) {
       throw failure
     }
+
+    // Otherwise a program that pushes or closes right after each flush would never upload a snapshot.
+    await this.#session?.snapshotIfDue().catch(() => {}) // the session reports a failure
   }
 
   retry(): void {
@@ -165,6 +169,8 @@ export class OpenStream implements Stream {
     this.#checkHandler()
 
     const session = new Session({ remote: this.#remote, replica, changed: this.#changed, onWrite }, signal)
+    this.#session = session
+
     try {
       await session.start()
       this.#checkHandler()

@@ -72,8 +72,8 @@ export interface Stream {
   push(item: Uint8Array): Promise<void>
 
   /**
-   * Resolves once the queue is empty. It requires `sync`. It rejects if the stream stops, the relay
-   * refuses a write, or the last `push` refused its item.
+   * Resolves once the queue is empty and a snapshot that is due is uploaded. It requires `sync`. It rejects
+   * if the stream stops, the relay refuses a write, or the last `push` refused its item.
    */
   flush(): Promise<void>
 

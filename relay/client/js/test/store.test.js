@@ -169,6 +169,17 @@ test('a snapshot replaces the stored entries', async () => {
   assert.deepEqual([again.loads, again.applied, again.lines], [1, [], a.lines])
 })
 
+test('a program that closes right after a flush leaves a snapshot', async () => {
+  const writer = await device(relay, 'script', { without: ['merge'] })
+  await writer.send(...numbered('line', 1000))
+  await writer.stream.close()
+
+  const reader = await device(relay, 'script')
+  await reader.synced
+  assert.equal(reader.loads, 1)
+  assert.equal(reader.lines.size, 1000)
+})
+
 test('processes that share a directory lose no write', async () => {
   // Each record holds a counter that is one higher than the last. Every third one replaces the others.
   const script = `
