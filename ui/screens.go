@@ -1,6 +1,8 @@
 package ui
 
 import (
+	"slices"
+
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
@@ -25,8 +27,13 @@ const (
 	settingsTitle    = "Settings"
 )
 
-// localScreens work while a linked relay is out of reach.
-var localScreens = []string{overviewTitle, foldersTitle, settingsTitle}
+// worksOffline reports whether s works while a linked relay is out of reach.
+func (v *mainWindow) worksOffline(s shell.Screen) bool {
+	if s.Title() == devicesTitle {
+		return devices.HasPhones(v.env)
+	}
+	return slices.Contains([]string{overviewTitle, foldersTitle, settingsTitle}, s.Title())
+}
 
 // addScreens creates the screens in the order of the sidebar.
 func (v *mainWindow) addScreens(o Options) {
@@ -38,6 +45,8 @@ func (v *mainWindow) addScreens(o Options) {
 
 	if env.Console != nil {
 		v.addOwnerScreens(o)
+	} else if devices.HasPhones(env) {
+		v.screens = append(v.screens, devices.New(env, v.window))
 	}
 
 	v.overview = overview.New(env, v.streams)

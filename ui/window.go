@@ -153,7 +153,7 @@ func (v *mainWindow) showScreen(s shell.Screen) {
 // The screen keeps its unsaved input meanwhile.
 func (v *mainWindow) fillSlot() {
 	s := v.currentScreen()
-	usable := v.env.Connected() || v.env.Console == nil || slices.Contains(localScreens, s.Title())
+	usable := v.env.Connected() || v.env.Console == nil || v.worksOffline(s)
 	content := s.Content()
 	if !usable {
 		content = v.offline

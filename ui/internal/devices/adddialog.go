@@ -3,6 +3,7 @@ package devices
 import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -23,6 +24,7 @@ type AddDialog struct {
 	source      *codeSource
 	permissions *permissionForm
 	codePage    *codePage
+	phone       *phoneDialog // nil if the program serves no phones
 }
 
 // step identifies the page that an AddDialog shows.
@@ -38,7 +40,7 @@ const (
 
 // NewAddDialog returns a closed dialog. It calls testNetwork to start the network test.
 func NewAddDialog(env *shell.Env, w fyne.Window, testNetwork func()) *AddDialog {
-	d := &AddDialog{env: env, testNetwork: testNetwork}
+	d := &AddDialog{env: env, testNetwork: testNetwork, phone: newPhoneDialog(env, w)}
 	d.dialog = widgets.NewPagedDialog(w, "Add device", 560, func() { d.setStep(stepClosed) })
 	d.source = newCodeSource(env, d.showPairing)
 	return d
@@ -83,7 +85,7 @@ func (d *AddDialog) start() {
 		return
 	}
 	d.step = stepCode
-	d.codePage = newCodePage(d.permissions.content, widgets.ButtonRow(
+	d.codePage = newCodePage(d.phoneHint(), d.permissions.content, widgets.ButtonRow(
 		widgets.NewButton("Test the network", func() { d.Close(); d.testNetwork() }),
 		widgets.NewButton("Other apps…", d.showKeyForm),
 		widgets.NewButton("Close", d.Close),
@@ -91,10 +93,25 @@ func (d *AddDialog) start() {
 	d.renewCode()
 }
 
+// phoneHint leads to the dialog for phones, which need neither sharing nor this code.
+func (d *AddDialog) phoneHint() fyne.CanvasObject {
+	add := widgets.NewButton(addPhoneLabel, func() {
+		d.Close()
+		d.env.Navigate(shell.Link{To: shell.ToDevices})
+		d.phone.add()
+	})
+	row := widgets.HBoxGrow(style.SmallGap, 0, paragraph("Is it a phone or a tablet?"), add)
+
+	hint := widgets.VBox(style.SmallGap, row, widget.NewSeparator())
+	hint.Hidden = d.phone == nil
+	return hint
+}
+
 func (d *AddDialog) askToShare() {
 	d.setStep(stepShare)
 	failure := widgets.NewMessage(theme.ColorNameError)
 	page := widgets.Page(
+		d.phoneHint(),
 		paragraph("Other devices can connect once you share this relay on your network. Each device needs its own key, and its traffic is encrypted."),
 		failure,
 	)

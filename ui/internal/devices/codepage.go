@@ -28,7 +28,7 @@ type codePage struct {
 	content          fyne.CanvasObject
 }
 
-func newCodePage(permissions, buttons fyne.CanvasObject, renew func()) *codePage {
+func newCodePage(phoneHint, permissions, buttons fyne.CanvasObject, renew func()) *codePage {
 	p := &codePage{
 		code:     widgets.Mono(""),
 		validity: widgets.NewLabel("", style.ColorMuted),
@@ -41,6 +41,7 @@ func newCodePage(permissions, buttons fyne.CanvasObject, renew func()) *codePage
 	p.center = container.NewCenter(p.code)
 	p.copy = widgets.NewCopyButton("Copy code", func() string { return p.code.Text }).Button
 	p.content = widgets.Page(
+		phoneHint,
 		paragraph("On the other computer, open Hearth, choose “Connect to my Hearth” and enter this code. Keep this dialog open."),
 		widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(p.center, 0, style.Gap)),
 		widgets.HBoxGrow(style.SmallGap, 0, p.validity, p.copy, p.renew),

@@ -16,7 +16,7 @@ import (
 func (d *AddDialog) showKeyForm() {
 	d.setStep(stepKey)
 	name, failure := widgets.NewEntry(), widgets.NewMessage(theme.ColorNameError)
-	name.SetPlaceHolder("Such as Phone")
+	name.SetPlaceHolder("Such as Notes app")
 	page := widgets.Page(
 		paragraph("Create a key for an app that connects to this relay directly."),
 		widgets.VBox(style.SmallGap, widgets.Field("Name", name), d.permissions.content),

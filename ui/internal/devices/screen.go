@@ -1,4 +1,4 @@
-// Package devices implements the Devices screen and the dialogs that connect two computers.
+// Package devices implements the Devices screen and the dialogs that connect computers and phones.
 package devices
 
 import (
@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -29,9 +30,12 @@ const (
 		"open Folders and choose More > Move to a new passphrase for each."
 
 	ownAdvice = " To undo this, you need the relay's computer or another administrator."
+
+	notAdminNote = "Not an administrator: this computer manages only its own phones. Other devices are managed on the relay's computer."
+	offlineNote  = "Computers and apps can be managed again as soon as the relay can be reached."
 )
 
-// Screen lists the devices that have a key.
+// Screen lists the devices that have a key, and this computer's phones.
 type Screen struct {
 	env    *shell.Env
 	window fyne.Window
@@ -46,7 +50,11 @@ type Screen struct {
 	table, empty *fyne.Container
 	more         *widgets.Button
 	editDialog   *widgets.PagedDialog
+	relayCards   *fyne.Container
+	relayNote    *widgets.Paragraph // replaces relayCards
+	phones       *phoneList         // nil if the program serves no phones
 	cards        *fyne.Container
+	height       float32 // of cards at the last layout
 	content      fyne.CanvasObject
 }
 
@@ -57,19 +65,26 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 		share:      shell.NewShareSwitch(env),
 		message:    widgets.NewMessage(theme.ColorNameForeground),
 		adminNote:  widgets.NewParagraph(adminNote, style.ColorMuted),
+		relayNote:  widgets.NewMessage(style.ColorMuted),
 		lines:      widgets.VBox(0),
 		editDialog: widgets.NewPagedDialog(w, "Edit device", 440, func() {}),
 	}
 	v.more = widgets.NewButton("Show more", func() { v.limit += pageSize; v.render() })
 	v.table = widgets.VBox(style.SmallGap, widgets.Card(widgets.VBox(0, newHeader(), v.lines)), v.more, v.adminNote)
-	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No devices yet",
+	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No computers or apps yet",
 		widgets.NewParagraph("Choose “Add device” to connect a computer or an app. Each gets its own key, which you can revoke here.", style.ColorMuted),
 	)))
 	v.table.Hidden, v.empty.Hidden = true, true
 
 	sharing := widgets.Card(widgets.Padded(v.share.Content, style.Gap, 10))
 	sharing.Hidden = env.Link != nil // turning it off would lock this computer out
-	v.cards = widgets.VBox(style.Gap, sharing, v.message, v.table, v.empty)
+	v.relayCards = widgets.VBox(style.Gap, sharing, v.message, v.table, v.empty)
+	v.cards = widgets.VBox(style.Gap, v.relayCards, v.relayNote)
+	if dialog := newPhoneDialog(env, w); dialog != nil {
+		v.phones = newPhoneList(dialog, v.relayout)
+		v.cards.Add(v.phones.content)
+	}
+
 	v.content = widgets.Scrolled(v.cards)
 	return v
 }
@@ -83,11 +98,28 @@ func (v *Screen) Content() fyne.CanvasObject { return v.content }
 // NeedsPolling returns true, because reads send no change signal.
 func (v *Screen) NeedsPolling() bool { return true }
 
-// RefreshTimes does nothing, because polling updates the times.
-func (v *Screen) RefreshTimes() {}
+// RefreshTimes reloads the phones, which does not depend on the relay. Polling updates the other times.
+func (v *Screen) RefreshTimes() {
+	if v.phones != nil {
+		v.phones.loader.Reload()
+	}
+}
+
+// HasPhones reports whether the program serves phones. The screen is then of use without the relay.
+func HasPhones(env *shell.Env) bool {
+	_, ok := env.Folders.(admin.Phones)
+	return ok
+}
 
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
+	switch {
+	case v.env.Console == nil:
+		return func() { v.setRelayNote(notAdminNote) }, nil
+	case !v.env.Connected():
+		return func() { v.setRelayNote(offlineNote) }, nil
+	}
+
 	keys, err := v.env.Console.Keys(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list devices: %w", err)
@@ -104,7 +136,24 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		}
 		v.keys = list
 		v.render()
+		v.setRelayNote("")
 	}, nil
+}
+
+// setRelayNote shows text in place of the relay's devices, unless it is empty, and reloads the phones.
+func (v *Screen) setRelayNote(text string) {
+	v.relayNote.SetOrHide(text)
+	v.relayCards.Hidden = text != ""
+	v.relayout()
+	v.RefreshTimes()
+}
+
+// relayout refreshes the screen if its height has changed.
+func (v *Screen) relayout() {
+	if v.cards.MinSize().Height != v.height {
+		v.content.Refresh()
+		v.height = v.cards.MinSize().Height
+	}
 }
 
 // listed returns the active keys, followed by those that expired recently.
@@ -122,7 +171,6 @@ func listed(keys []console.Key, now time.Time) []console.Key {
 }
 
 func (v *Screen) render() {
-	before := v.cards.MinSize()
 	n := min(len(v.keys), v.limit)
 	for len(v.rows) < n {
 		row := newDeviceRow(v.toggleAdmin, v.edit, v.confirmRevoke)
@@ -135,9 +183,7 @@ func (v *Screen) render() {
 	}
 	v.adminNote.Hidden = !slices.ContainsFunc(v.keys, canAdminister)
 	v.table.Hidden, v.empty.Hidden, v.more.Hidden = n == 0, n > 0, n == len(v.keys)
-	if v.cards.MinSize() != before {
-		v.content.Refresh()
-	}
+	v.relayout()
 }
 
 // isOwn reports whether this computer uses the key.

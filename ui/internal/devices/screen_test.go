@@ -181,7 +181,7 @@ func TestSmallWindowShowsColumns(t *testing.T) {
 
 func TestShowMore(t *testing.T) {
 	v := openScreen(t).View
-	uitest.WantText(t, v.content, "No devices yet")
+	uitest.WantText(t, v.content, "No computers or apps yet")
 	for i := range pageSize + 1 {
 		v.keys = append(v.keys, console.Key{Space: "default", Name: "sensor " + strconv.Itoa(i)})
 	}

@@ -43,8 +43,8 @@ type Form struct {
 func NewForm(env *shell.Env, relayout func()) *Form {
 	f := &Form{Status: widgets.NewMessage(theme.ColorNameError), relayout: relayout, server: widgets.NewEntry()}
 	f.topic = "hearth-" + strings.ToLower(rand.Text()[:topicSymbols])
-	code := newQRCode()
-	f.server.OnChanged = widgets.GuardArg(func(server string) { setQRCode(code, subscriptionLink(server, f.topic)) })
+	code := widgets.NewQRCode()
+	f.server.OnChanged = widgets.GuardArg(func(server string) { widgets.SetQRCode(code, subscriptionLink(server, f.topic)) })
 	f.server.SetText(defaultServer)
 
 	f.Content = widgets.HBoxGrow(style.Gap, 1, code, widgets.VBox(style.SmallGap,

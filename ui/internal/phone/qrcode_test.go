@@ -9,6 +9,7 @@ import (
 	"github.com/makiuchi-d/gozxing/qrcode"
 
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
 )
 
 func TestQRCodeDecodes(t *testing.T) {
@@ -20,8 +21,8 @@ func TestQRCodeDecodes(t *testing.T) {
 		"https://user:secret@[2001:db8:1111:2222:3333:4444:5555:6666]:24510": "ntfy://[2001:db8:1111:2222:3333:4444:5555:6666]:24510/" + topic,
 	} {
 		for _, scale := range []int{1, 2} {
-			q := newQRCode()
-			setQRCode(q, subscriptionLink(server, topic))
+			q := widgets.NewQRCode()
+			widgets.SetQRCode(q, subscriptionLink(server, topic))
 			c := software.NewCanvas()
 			c.SetPadded(false)
 			c.SetScale(float32(scale))
@@ -45,9 +46,9 @@ func TestQRCodeDecodes(t *testing.T) {
 func TestInvalidServerClearsCode(t *testing.T) {
 	uitest.UseApp()
 	for _, server := range []string{"", "ntfy.example.com", "https://" + strings.Repeat("a", 5000)} {
-		q := newQRCode()
-		setQRCode(q, "earlier")
-		setQRCode(q, subscriptionLink(server, "topic"))
+		q := widgets.NewQRCode()
+		widgets.SetQRCode(q, "earlier")
+		widgets.SetQRCode(q, subscriptionLink(server, "topic"))
 		if q.Image != nil {
 			t.Errorf("%.20q has a code", server)
 		}

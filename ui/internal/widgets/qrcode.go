@@ -1,4 +1,4 @@
-package phone
+package widgets
 
 import (
 	"fyne.io/fyne/v2"
@@ -9,15 +9,16 @@ import (
 // qrSide gives a typical link four pixels per module, enough for a phone camera.
 const qrSide = 185
 
-func newQRCode() *canvas.Image {
+// NewQRCode returns a blank image for SetQRCode.
+func NewQRCode() *canvas.Image {
 	image := &canvas.Image{FillMode: canvas.ImageFillContain, ScaleMode: canvas.ImageScalePixels}
 	image.SetMinSize(fyne.NewSquareSize(qrSide))
 	return image
 }
 
-// setQRCode shows text black on white in every theme, because some cameras cannot read an
+// SetQRCode shows text black on white in every theme, because some cameras cannot read an
 // inverted code. Text that is empty or too long leaves the image blank.
-func setQRCode(image *canvas.Image, text string) {
+func SetQRCode(image *canvas.Image, text string) {
 	image.Image = nil
 	// Medium recovers 15% of the code, enough for reflections on a screen.
 	code, err := qrcode.New(text, qrcode.Medium)

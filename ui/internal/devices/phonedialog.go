@@ -1,0 +1,182 @@
+package devices
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/internal/admin"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// pairingPollInterval is how often the dialog checks whether its code has been used.
+const pairingPollInterval = time.Second
+
+// phoneDialog adds or changes a phone, and shows its QR code or a password.
+type phoneDialog struct {
+	env    *shell.Env
+	window fyne.Window
+	phones admin.Phones
+
+	dialog *widgets.PagedDialog
+	cancel func() // stops watching the code
+}
+
+// newPhoneDialog returns a closed dialog, or nil if the program serves no phones.
+func newPhoneDialog(env *shell.Env, w fyne.Window) *phoneDialog {
+	phones, ok := env.Folders.(admin.Phones)
+	if !ok {
+		return nil
+	}
+	return &phoneDialog{env: env, window: w, phones: phones, cancel: func() {}}
+}
+
+// open reports false if a dialog is already open.
+func (d *phoneDialog) open(title string) bool {
+	dialog := widgets.NewPagedDialog(d.window, title, 560, func() {
+		d.cancel()
+		d.env.Reload()
+	})
+	if !dialog.Open() {
+		return false
+	}
+
+	d.dialog = dialog
+	return true
+}
+
+func (d *phoneDialog) add() {
+	if d.open("Add phone") {
+		d.showForm(admin.PhoneRequest{})
+	}
+}
+
+func (d *phoneDialog) change(r admin.PhoneRequest) {
+	if d.open("Change phone") {
+		d.showForm(r)
+	}
+}
+
+// run calls work in the background. Meanwhile the dialog has no button to press twice.
+func (d *phoneDialog) run(work func(context.Context) (func(), error), onError func(error)) {
+	d.dialog.Show(paragraph("Saving…"), nil)
+	d.dialog.CancelOnEscape(func() {})
+	d.env.RunAsync(work, onError)
+}
+
+func (d *phoneDialog) showError(err error) {
+	d.showResult(widgets.NewParagraph(format.Error(err), theme.ColorNameError))
+}
+
+// showResult shows a text above a Close button and further buttons.
+func (d *phoneDialog) showResult(text fyne.CanvasObject, buttons ...fyne.CanvasObject) {
+	buttons = slices.Insert(buttons, 0, fyne.CanvasObject(widgets.NewButton("Close", d.dialog.Close)))
+	d.dialog.Show(widgets.Page(text, widgets.ButtonRow(buttons...)), nil)
+}
+
+// showCode shows a QR code with the phone's problem, if any, until the code is used or expires.
+func (d *phoneDialog) showCode(r admin.PhoneRequest, code admin.PhoneCode, problem string) {
+	image := widgets.NewQRCode()
+	widgets.SetQRCode(image, code.URL)
+
+	steps := widgets.VBox(style.SmallGap, paragraph("On a phone in this network, scan the code with the camera and open its link."))
+	if r.HTTP {
+		steps.Add(widgets.NewParagraph(admin.PlainHTTPWarning, theme.ColorNameWarning))
+	} else {
+		steps.Add(paragraph("If the browser warns about the certificate, choose to continue."))
+	}
+	steps.Add(widgets.NewParagraph("Valid once, until "+code.Expires.Local().Format(format.ClockLayout)+".", style.ColorMuted))
+
+	failure := widgets.NewMessage(theme.ColorNameError)
+	failure.SetOrHide(format.Sentence(problem))
+	copyLink := widgets.NewCopyButton("Copy link", func() string { return code.URL })
+	d.showResult(widgets.Page(widgets.HBoxGrow(style.Gap, 1, image, steps), failure), copyLink.Button)
+
+	d.watch(r, code, problem)
+}
+
+// watch updates the dialog when the code is used or expires, or the problem changes.
+func (d *phoneDialog) watch(r admin.PhoneRequest, code admin.PhoneCode, problem string) {
+	dialog := d.dialog
+	d.cancel = d.env.RunCancellable(func(ctx context.Context) (func(), error) {
+		p, err := d.awaitChange(ctx, r.Name, code.Expires, problem)
+		return func() {
+			switch {
+			case !dialog.IsOpen():
+			case !p.CodeUnused:
+				text := "“" + r.Name + "” is connected. Bookmark the page on the phone. For a WebDAV app, tap “Connect an app” there."
+				d.showResult(widgets.NewParagraph(text, theme.ColorNameSuccess))
+			case p.Problem != problem:
+				d.showCode(r, code, p.Problem)
+			default:
+				d.showResult(paragraph("The code has expired."), widgets.PrimaryButton("New code…", func() { d.showForm(r) }))
+			}
+		}, err
+	}, func(err error) {
+		if dialog.IsOpen() {
+			d.showError(err)
+		}
+	})
+}
+
+func (d *phoneDialog) awaitChange(ctx context.Context, name string, expires time.Time, problem string) (admin.Phone, error) {
+	for {
+		phones, err := d.phones.Phones()
+		if err != nil {
+			return admin.Phone{}, err
+		}
+		i := slices.IndexFunc(phones, func(p admin.Phone) bool { return p.Name == name })
+		if i < 0 {
+			return admin.Phone{}, fmt.Errorf("“%s” has been revoked", name)
+		}
+
+		p := phones[i]
+		if !p.CodeUnused || p.Problem != problem || !d.env.Now().Before(expires) {
+			return p, nil
+		}
+
+		select {
+		case <-ctx.Done():
+			return p, ctx.Err()
+		case <-time.After(pairingPollInterval):
+		}
+	}
+}
+
+// offerPassword asks before it creates a password for apps.
+func (d *phoneDialog) offerPassword(p admin.Phone) {
+	if !d.open("Password for apps") {
+		return
+	}
+
+	create := func(context.Context) (func(), error) {
+		login, err := d.phones.NewPhonePassword(p.Name)
+		return func() { d.showLogin(login, p.HTTP) }, err
+	}
+	d.showResult(
+		paragraph("A WebDAV app on “"+p.Name+"” needs a password, which opens all of the phone's folders."),
+		widgets.PrimaryButton("Create password", func() { d.run(create, d.showError) }),
+	)
+}
+
+func (d *phoneDialog) showLogin(login admin.PhoneLogin, plain bool) {
+	page := widgets.Page(
+		paragraph("Choose WebDAV in the app, and enter these. The password is not shown again."),
+		widgets.VBox(0,
+			widgets.Field("Address", widgets.Copyable(widgets.Mono(login.URL))),
+			widgets.Field("User", widgets.Copyable(widgets.Mono(login.User))),
+			widgets.Field("Password", widgets.Copyable(widgets.Mono(login.Password))),
+		),
+	)
+	if plain {
+		page.Add(widgets.NewParagraph(admin.PlainHTTPWarning+" Limit the app to your home Wi-Fi.", theme.ColorNameWarning))
+	}
+	d.showResult(page)
+}

@@ -1,0 +1,164 @@
+package devices
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/relay/console/render"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+	encryptedLabel = "Encrypted (HTTPS)"
+	encryptedNote  = "The browser warns about the certificate. An iPhone may then play no video, and apps such as Obsidian may not connect."
+	plainLabel     = "Plain HTTP"
+	plainNote      = "For those phones and apps. " + admin.PlainHTTPWarning
+
+	// folderListHeight fits three and a half folders, which shows that a longer list scrolls.
+	folderListHeight = 120
+
+	// maxFolderLen is the number of characters of a path that fit beside its checkbox.
+	maxFolderLen = 48
+)
+
+// phoneForm asks what a phone may do.
+type phoneForm struct {
+	name             *widgets.Entry
+	dirs             []string
+	checks           []*widget.Check // for each of dirs
+	readOnly         *widget.Check
+	encrypted, plain *widget.RadioGroup // separate, because each has a note
+}
+
+// showForm shows the form for an existing phone, or for a new one if old has no name.
+func (d *phoneDialog) showForm(old admin.PhoneRequest) {
+	f := &phoneForm{name: widgets.NewEntry(), readOnly: widgets.NewCheck("Read-only", func(bool) {})}
+	for _, folder := range d.env.Folders.List() {
+		f.dirs = append(f.dirs, folder.Dir)
+	}
+	if len(f.dirs) == 0 {
+		d.showResult(
+			paragraph("A phone opens folders that this computer syncs. Add or join a folder first."),
+			widgets.PrimaryButton("Go to Folders", func() {
+				d.dialog.Close()
+				d.env.Navigate(shell.Link{To: shell.ToSyncedFolders})
+			}),
+		)
+		return
+	}
+
+	failure := widgets.NewMessage(theme.ColorNameError)
+	page := widgets.Page(f.build(old), failure)
+	fail := func(err error) {
+		failure.SetOrHide(format.Error(err))
+		d.dialog.Show(page, f.name)
+	}
+	submit := func() {
+		r, err := f.request()
+		if err != nil {
+			fail(err)
+			return
+		}
+		d.run(func(context.Context) (func(), error) {
+			code, err := d.save(r, old.Name == "")
+			return func() { d.showCode(r, code, "") }, err
+		}, fail)
+	}
+
+	f.name.OnSubmitted = widgets.GuardArg(func(string) { submit() })
+	page.Add(widgets.ButtonRow(widgets.NewButton("Cancel", d.dialog.Close), widgets.PrimaryButton("Save and show code", submit)))
+	d.dialog.Show(page, f.name)
+}
+
+// save refuses a new phone with a name that is taken, because the other phone would get its folders.
+func (d *phoneDialog) save(r admin.PhoneRequest, isNew bool) (admin.PhoneCode, error) {
+	phones, err := d.phones.Phones()
+	if err != nil {
+		return admin.PhoneCode{}, err
+	}
+
+	taken := slices.ContainsFunc(phones, func(p admin.Phone) bool { return strings.EqualFold(p.Name, r.Name) })
+	if isNew && taken {
+		return admin.PhoneCode{}, fmt.Errorf("“%s” exists. Choose another name, or More in that phone's row", r.Name)
+	}
+	return d.phones.AddPhone(r)
+}
+
+// build returns the fields with the values of old. A new phone has no transport, because neither
+// suits everyone.
+func (f *phoneForm) build(old admin.PhoneRequest) fyne.CanvasObject {
+	folders := widgets.VBox(0)
+	for _, dir := range f.dirs {
+		check := widgets.NewCheck(format.ShortenMiddle(render.Line(dir, len(dir)), maxFolderLen), func(bool) {})
+		check.Checked = slices.Contains(old.Dirs, dir) || old.Name == "" && len(f.dirs) == 1
+		f.checks = append(f.checks, check)
+		folders.Add(check)
+	}
+
+	f.name.SetPlaceHolder("Such as Anna's phone")
+	f.readOnly.Checked = old.ReadOnly
+	f.encrypted = newTransport(encryptedLabel, func() { f.plain.SetSelected("") })
+	f.plain = newTransport(plainLabel, func() { f.encrypted.SetSelected("") })
+	if old.Name != "" {
+		f.name.SetText(old.Name)
+		f.name.Disable()
+		f.encrypted.SetSelected(encryptedLabel)
+	}
+	if old.HTTP {
+		f.plain.SetSelected(plainLabel)
+	}
+
+	return widgets.VBox(style.SmallGap,
+		widgets.Field("Name", f.name),
+		widgets.Field("Folders", widgets.ScrolledUpTo(folderListHeight, folders)),
+		widgets.Field("Access", f.readOnly),
+		widgets.VBox(0, f.encrypted, indented(widgets.NewParagraph(encryptedNote, style.ColorMuted))),
+		widgets.VBox(0, f.plain, indented(widgets.NewParagraph(plainNote, theme.ColorNameWarning))),
+	)
+}
+
+func newTransport(label string, onSelect func()) *widget.RadioGroup {
+	radio := widget.NewRadioGroup([]string{label}, widgets.GuardArg(func(selected string) {
+		if selected != "" {
+			onSelect()
+		}
+	}))
+	radio.Required = true
+	return radio
+}
+
+// indented aligns a note with the label of a radio button.
+func indented(o fyne.CanvasObject) fyne.CanvasObject {
+	return widgets.NewContainer(widgets.LeftMargin(28), o)
+}
+
+// request returns the input, or an error that names what is missing.
+func (f *phoneForm) request() (admin.PhoneRequest, error) {
+	r := admin.PhoneRequest{Name: strings.TrimSpace(f.name.Text), ReadOnly: f.readOnly.Checked, HTTP: f.plain.Selected != ""}
+	for i, check := range f.checks {
+		if check.Checked {
+			r.Dirs = append(r.Dirs, f.dirs[i])
+		}
+	}
+
+	switch {
+	case r.Name == "":
+		return r, errors.New("enter a name for the phone")
+	case len(r.Dirs) == 0:
+		return r, errors.New("choose at least one folder")
+	case !r.HTTP && f.encrypted.Selected == "":
+		return r, errors.New("choose Encrypted or Plain HTTP")
+	}
+	return r, nil
+}

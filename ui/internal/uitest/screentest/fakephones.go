@@ -1,0 +1,53 @@
+package screentest
+
+import (
+	"slices"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+)
+
+// FakePhones adds [admin.Phones] to [FakeFolders], in memory.
+type FakePhones struct {
+	FakeFolders
+	Added []admin.Phone
+	Code  admin.PhoneCode
+}
+
+// ServePhones gives the harness folders that serve phones. Call it before creating a screen.
+func (h *Harness) ServePhones(dirs ...string) *FakePhones {
+	f := &FakePhones{Code: admin.PhoneCode{URL: "https://192.0.2.20:2452/.hearth/pair#code", Expires: h.Now.Add(10 * time.Minute)}}
+	for _, dir := range dirs {
+		f.Folders = append(f.Folders, console.Folder{Dir: dir})
+	}
+
+	h.Env.Folders = f
+	return f
+}
+
+// Phones returns Added.
+func (f *FakePhones) Phones() ([]admin.Phone, error) { return slices.Clone(f.Added), nil }
+
+// AddPhone adds or replaces a phone unless Err is set, and returns Code.
+func (f *FakePhones) AddPhone(r admin.PhoneRequest) (admin.PhoneCode, error) {
+	if err := f.RevokePhone(r.Name); err != nil {
+		return admin.PhoneCode{}, err
+	}
+
+	f.Added = append(f.Added, admin.Phone{PhoneRequest: r, URL: "https://192.0.2.20:2452", CodeUnused: true})
+	return f.Code, nil
+}
+
+// NewPhonePassword records "password NAME".
+func (f *FakePhones) NewPhonePassword(name string) (admin.PhoneLogin, error) {
+	return admin.PhoneLogin{URL: "https://192.0.2.20:2452", User: "anna", Password: "secret"}, f.record("password " + name)
+}
+
+// RevokePhone removes a phone unless Err is set.
+func (f *FakePhones) RevokePhone(name string) error {
+	if f.Err == nil {
+		f.Added = slices.DeleteFunc(f.Added, func(p admin.Phone) bool { return p.Name == name })
+	}
+	return f.Err
+}

@@ -1,0 +1,82 @@
+package ui
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// stoppedService does not list its keys.
+type stoppedService struct{ admin.Owner }
+
+func (stoppedService) Keys(context.Context) ([]console.Key, error) {
+	return nil, errors.New("connection refused")
+}
+
+func TestPhonesNeedNoRelay(t *testing.T) {
+	for want, prepare := range map[string]func(*screentest.Harness){
+		"Not an administrator": func(h *screentest.Harness) { h.Link(false) },
+		"can be managed again": func(h *screentest.Harness) { h.Link(true).Current.Status = console.LinkUnreachable },
+		"Cannot list devices":  func(h *screentest.Harness) { h.Env.Console = stoppedService{h.Env.Console} },
+	} {
+		h := screentest.New(t)
+		fake := h.ServePhones("/Photos")
+		fake.Added = []admin.Phone{{PhoneRequest: admin.PhoneRequest{Name: "Anna"}}}
+		prepare(h)
+
+		s := openWindow(t, h, Options{})
+		uitest.TapText(t, s.window.content, devicesTitle)
+		s.Reload()
+		uitest.WantText(t, s.window.content, want, "Add phone…", "Anna")
+
+		uitest.TapText(t, s.window.content, "Revoke…")
+		s.TapDialog("Revoke phone")
+		if len(fake.Added) > 0 {
+			t.Errorf("%s: the phone is not revoked", want)
+		}
+	}
+}
+
+func TestPhonesFitSmallWindow(t *testing.T) {
+	h := screentest.New(t)
+	h.Relay.SetShared(true)
+	var dirs []string
+	for i := range 30 {
+		dirs = append(dirs, "/"+strings.Repeat("W", 200)+strconv.Itoa(i))
+	}
+	request := admin.PhoneRequest{Name: strings.Repeat("W", 64), Dirs: dirs, ReadOnly: true, HTTP: true}
+	h.ServePhones(dirs...).Added = []admin.Phone{{PhoneRequest: request, Problem: strings.Repeat("a long problem ", 20)}}
+
+	s := openWindow(t, h, Options{})
+	s.Frame.Resize(fyne.NewSize(800, 600))
+	wantFit := func(what string, o fyne.CanvasObject) {
+		t.Helper()
+		if got := o.MinSize(); got.Width > 800 || got.Height > 600 {
+			t.Errorf("%s needs %v", what, got)
+		}
+	}
+	dialog := func() fyne.CanvasObject { return uitest.FindAll[*widget.PopUp](s.Dialog())[0].Content }
+
+	s.window.showTitle(devicesTitle)
+	s.Reload()
+	wantFit("Devices", s.window.content)
+
+	s.window.addDialog.Update(console.Overview{Open: true})
+	s.window.addDevice()
+	s.Drain()
+	wantFit("Add device", dialog())
+
+	s.TapDialog("Add phone…")
+	s.TapDialog("Save and show code") // adds an error
+	wantFit("Add phone", dialog())
+}
