@@ -145,7 +145,7 @@ type bodyStream struct {
 
 func (b *bodyStream) Read(p []byte) (filled int, _ error) {
 	for filled < len(p) && b.err == nil {
-		_ = b.control.SetReadDeadline(b.due.after(int(b.read)))
+		_ = b.control.SetReadDeadline(b.due.after(b.read))
 		n, err := b.request.Body.Read(p[filled:])
 		filled += n
 		b.read += int64(n)
@@ -214,7 +214,7 @@ func readBody(conn ReadDeadliner, src io.Reader, length int64, b []byte, limit i
 			// One extra byte detects an oversized body.
 			b = grow(b, int(limit)+1)
 		}
-		_ = conn.SetReadDeadline(due.after(len(b)))
+		_ = conn.SetReadDeadline(due.after(int64(len(b))))
 		n, err := src.Read(b[len(b):cap(b)])
 		b = b[:len(b)+n]
 		switch {
@@ -242,7 +242,7 @@ func Send(w http.ResponseWriter, pieces ...[]byte) error {
 	for _, piece := range pieces {
 		for len(piece) > 0 {
 			step := piece[:min(len(piece), sendStep)]
-			_ = control.SetWriteDeadline(due.after(sent))
+			_ = control.SetWriteDeadline(due.after(int64(sent)))
 			n, err := w.Write(step)
 			if err != nil {
 				return err
@@ -263,9 +263,10 @@ func newDeadline() deadline { return deadline{time.Now()} }
 
 // after returns the next deadline once n bytes are transferred: the earlier of the stall
 // timeout and the limit set by the minimum rate.
-func (d deadline) after(n int) time.Time {
+func (d deadline) after(n int64) time.Time {
 	next := time.Now().Add(stallTimeout)
-	overall := d.start.Add(stallTimeout + time.Duration(n)*time.Second/minBytesPerSecond)
+	earned := float64(n) / minBytesPerSecond * float64(time.Second) // integers overflow at 9.2 GB
+	overall := d.start.Add(stallTimeout + time.Duration(earned))
 	if overall.Before(next) {
 		return overall
 	}

@@ -133,8 +133,8 @@ func TestDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		due := newDeadline()
-		in := func(n int) time.Duration { return due.after(n).Sub(start) }
-		got := []time.Duration{in(0), in(16 << 20)}
+		in := func(n int64) time.Duration { return due.after(n).Sub(start) }
+		got := []time.Duration{in(0), in(10e9)}
 		time.Sleep(20 * time.Second)
 		got = append(got, in(0), in(minBytesPerSecond*5), in(16<<20))
 		want := []time.Duration{stallTimeout, stallTimeout, stallTimeout, stallTimeout + 5*time.Second, 20*time.Second + stallTimeout}
