@@ -197,14 +197,21 @@ func withTree(data, dir string, do func(*index, *tree) error) error {
 
 // openSynced opens a synced folder, unless it is missing or has been replaced.
 func openSynced(data, dir string, x *index) (*tree, error) {
-	m, err := readState(StateDir(data, dir))
+	state := StateDir(data, dir)
+	m, err := readState(state)
 	if err != nil {
 		return nil, err
 	}
 	if err := m.check(dir); err != nil {
 		return nil, err
 	}
-	return openTree(dir, MaxFileSizeLimit, x.chunking)
+
+	t, err := openTree(dir, MaxFileSizeLimit, x.chunking)
+	if err != nil {
+		return nil, err
+	}
+	t.state = state
+	return t, nil
 }
 
 // conflictName returns the nth candidate, from 1, for the path of a conflict copy of r.

@@ -221,7 +221,7 @@ func (f *Folder) checkBringBack(rules *ignoreRules, dir, text string) error {
 		}
 	}
 
-	if newMatcher(text).MatchPath(dir, true) || rules.scope(".").ignoresEverywhere(dir) {
+	if newMatcher(text).MatchPath(dir, true) || rules.scope(".").ignoresEverywhere(dir, true) {
 		return fmt.Errorf("a hand-written rule ignores %s; change it in %s or %s", dir, localIgnoreName, ignoreName)
 	}
 

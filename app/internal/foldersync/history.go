@@ -131,7 +131,11 @@ func withTimeline[T any](data, dir string, read func(*timeline) ([]T, error)) ([
 }
 
 func openHistory(data, dir string) (*index, marker, error) {
-	state := StateDir(data, dir)
+	return openState(StateDir(data, dir), dir)
+}
+
+// openState opens the index in the state directory of dir, without the lock of a sync.
+func openState(state, dir string) (*index, marker, error) {
 	m, err := readState(state)
 	if err != nil {
 		return nil, m, fmt.Errorf("%s: %w", dir, err)

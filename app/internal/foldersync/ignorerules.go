@@ -33,6 +33,8 @@ type ignoreRules struct {
 	tree   *tree
 	scopes map[string]scope // by directory, since the last load
 
+	admitsScratch bool // the default rules exclude no scratch files, only such directories
+
 	leaving []string // the directories that [Folder.LeaveOff] is uploading; see staysOff
 	lifted  []string // those, and their parents that are left off
 
@@ -152,9 +154,9 @@ func (s scope) checkDefaults(name string, isDir bool) (err error) {
 	return err
 }
 
-// ignoresEverywhere reports whether the shared rules exclude a directory.
-func (s scope) ignoresEverywhere(dir string) bool {
-	return slices.ContainsFunc(s.files, func(f ignoreFile) bool { return isIgnoreFile(f.name) && f.exact.MatchPath(dir, true) })
+// ignoresEverywhere reports whether the shared rules exclude a path.
+func (s scope) ignoresEverywhere(name string, isDir bool) bool {
+	return slices.ContainsFunc(s.files, func(f ignoreFile) bool { return isIgnoreFile(f.name) && f.exact.MatchPath(name, isDir) })
 }
 
 // leavesOffContents reports whether a local rule such as /Videos/* excludes whatever a directory
@@ -189,7 +191,9 @@ func (r *ignoreRules) check(name string, isDir bool) error {
 		return errJournal
 	}
 
-	if err := s.checkDefaults(name, isDir); err != nil {
+	err := s.checkDefaults(name, isDir)
+	admitted := r.admitsScratch && !isDir && errors.Is(err, errIgnored)
+	if err != nil && !admitted {
 		return err
 	}
 

@@ -13,7 +13,17 @@ func (x *index) pending(visit func(name string, f fileState)) error {
 
 // pendingExcept is like pending, but saves decoding the paths that skip matches.
 func (x *index) pendingExcept(skip func(name string) bool, visit func(name string, f fileState)) error {
-	return x.query("SELECT path, head, base FROM files INDEXED BY pending WHERE head IS NOT base", func(s *sqlite.Stmt) error {
+	return x.pendingBelow(".", skip, visit)
+}
+
+// pendingBelow is like pendingExcept, for the paths below dir.
+func (x *index) pendingBelow(dir string, skip func(name string) bool, visit func(name string, f fileState)) error {
+	from, to := dir+"/", dir+"0" // '0' follows '/'
+	if dir == "." {
+		from, to = "", "\xff"
+	}
+
+	return x.query("SELECT path, head, base FROM files INDEXED BY pending WHERE head IS NOT base AND path >= ? AND path < ?", func(s *sqlite.Stmt) error {
 		name := s.ColumnText(0)
 		if skip(name) {
 			return nil
@@ -25,5 +35,5 @@ func (x *index) pendingExcept(skip func(name string) bool, visit func(name strin
 		}
 		visit(name, f)
 		return nil
-	})
+	}, from, to)
 }

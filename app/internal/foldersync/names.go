@@ -22,6 +22,8 @@ const (
 	maxPath = 4096 // bytes
 )
 
+var errReservedName = errors.New("the name is reserved for Hearth")
+
 var windowsInvalid = regexp.MustCompile(`(?i)[<>:"\\|?*\x00-\x1f]|[. ](/|$)|(^|/)(con|prn|aux|nul|conin\$|conout\$|(com|lpt)[1-9¹²³]) *(\.|/|$)`)
 
 // isReserved reports whether name is a marker or a temporary file. These are never synced.
@@ -44,7 +46,7 @@ func checkPath(name string) error {
 	}
 	for part := range strings.SplitSeq(name, "/") {
 		if isReserved(part) {
-			return errors.New("the name is reserved for Hearth")
+			return errReservedName
 		}
 	}
 	return nil

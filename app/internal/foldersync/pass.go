@@ -92,6 +92,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 	defer t.root.Close()
+	t.state = f.state
 
 	received := f.status.Received
 	r := p.newRound(t, before)

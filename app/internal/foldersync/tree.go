@@ -17,6 +17,7 @@ import (
 // follows no symbolic links. It caches directories, so it is used for one round only.
 type tree struct {
 	root        *os.Root
+	state       string // the state directory with the lock for changes; "" if the caller holds it, or needs none
 	fileSystem  uint64 // of root
 	maxFileSize int64
 	chunking    func(size int64) (format, error) // see index.chunking
@@ -181,6 +182,8 @@ func (t *tree) explainName(err error, needed string) error {
 
 // remove deletes an unchanged file or an empty directory.
 func (t *tree) remove(l local) error {
+	defer t.lock()()
+
 	if err := t.checkUnchanged(l); err != nil {
 		return err
 	}
@@ -217,12 +220,20 @@ func (t *tree) conflictCopy(r record) (local, error) {
 	}
 }
 
-// moveAside turns a file into a conflict copy, and returns the path of the copy.
+// moveAside turns an unchanged file into a conflict copy, and returns the path of the copy.
 func (t *tree) moveAside(l local) (string, error) {
+	defer t.lock()()
+
 	to, err := t.conflictCopy(l.record)
 	if err != nil {
 		return "", err
 	}
+
+	// An earlier copy may be all that is left of l.
+	if err := t.checkStamp(l); err != nil {
+		return "", err
+	}
+
 	t.former[l.Path] = location{disk: to.disk, info: l.info}
 	return to.Path, failFile(l.Path, t.rename(l.disk, to.disk))
 }

@@ -86,6 +86,15 @@ func (t *tree) openTemp(s *stagedFile, parent *treeParent) (*os.File, error) {
 	return file, nil
 }
 
+// createTemp is openTemp for a single file.
+func (t *tree) createTemp(s *stagedFile) (*os.File, error) {
+	parent := treeParent{root: t.root}
+	defer parent.close()
+
+	file, err := t.openTemp(s, &parent)
+	return file, failFile(s.target.Path, err)
+}
+
 // modeFrom returns mode with the version's executable bit, and at a new path with its privacy.
 func (s *stagedFile) modeFrom(mode fs.FileMode) fs.FileMode {
 	if s.target.Kind != kindFile {
@@ -140,6 +149,8 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 	if s.err != nil {
 		return nil, failFile(s.target.Path, s.err)
 	}
+
+	defer t.lock()()
 
 	if s.source != nil && t.checkUnchanged(*s.source) != nil {
 		return nil, failFile(s.target.Path, errChanged)

@@ -69,7 +69,7 @@ func (u unsentSearch) check(ctx context.Context, name, disk string) (unsent unse
 		return unsent, nil //nolint:nilerr // it would not be synced without the rule either
 	}
 
-	unsent.leftOff = f.head.Kind == kindDir && !scope.ignoresEverywhere(name)
+	unsent.leftOff = f.head.Kind == kindDir && !scope.ignoresEverywhere(name, true)
 	unsent.files, err = u.find(ctx, name, disk)
 	return unsent, err
 }
