@@ -7,12 +7,20 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"time"
 
+	"hearth/internal/netkit"
 	"hearth/relay/guard"
 )
 
 // maxRecord is the most plaintext in a TLS record, in bytes.
 const maxRecord = 16 << 10
+
+// OptionalTLS is [netkit.OptionalTLS] with connections that support [SendCoalesced].
+func OptionalTLS(l net.Listener, config *tls.Config, timeout time.Duration) net.Listener {
+	startTLS := func(conn net.Conn) net.Conn { return tls.Server(&coalescingConn{Conn: conn}, config) }
+	return netkit.OptionalTLS(l, startTLS, timeout)
+}
 
 type connKey struct{}
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"hearth/internal/netkit"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
@@ -147,7 +148,7 @@ func (h *upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 // readConn is the connection as given to the WebSocket library, which only reads. Its
 // writes, all close frames, are queued; Close is a no-op.
 type readConn struct {
-	httpkit.PrefixConn
+	netkit.PrefixConn
 	socket *socket
 	err    error // result of the last read
 }

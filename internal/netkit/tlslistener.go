@@ -1,8 +1,7 @@
-package httpkit
+package netkit
 
 import (
 	"context"
-	"crypto/tls"
 	"io"
 	"net"
 	"time"
@@ -12,11 +11,11 @@ import (
 // HTTP request starts with it.
 const handshakeRecord = 22
 
-// OptionalTLS returns a listener that accepts both plain and TLS connections on l. It
-// closes a connection that sends nothing within timeout; a silent client delays no other.
-// The caller must close the listener.
-func OptionalTLS(l net.Listener, config *tls.Config, timeout time.Duration) net.Listener {
-	o := &optionalTLS{Listener: l, config: config, timeout: timeout, conns: make(chan net.Conn), errs: make(chan error)}
+// OptionalTLS returns a listener that accepts both plain and TLS connections on l, and passes
+// the latter through startTLS. It closes a connection that sends nothing within timeout; a silent
+// client delays no other. The caller must close the listener.
+func OptionalTLS(l net.Listener, startTLS func(net.Conn) net.Conn, timeout time.Duration) net.Listener {
+	o := &optionalTLS{Listener: l, startTLS: startTLS, timeout: timeout, conns: make(chan net.Conn), errs: make(chan error)}
 	o.ctx, o.cancel = context.WithCancel(context.Background())
 	go o.acceptLoop()
 	return o
@@ -24,12 +23,12 @@ func OptionalTLS(l net.Listener, config *tls.Config, timeout time.Duration) net.
 
 type optionalTLS struct {
 	net.Listener
-	config  *tls.Config
-	timeout time.Duration
-	conns   chan net.Conn
-	errs    chan error      // unbuffered, so that the server's backoff paces acceptLoop
-	ctx     context.Context // canceled by Close
-	cancel  context.CancelFunc
+	startTLS func(net.Conn) net.Conn
+	timeout  time.Duration
+	conns    chan net.Conn
+	errs     chan error      // unbuffered, so that the server's backoff paces acceptLoop
+	ctx      context.Context // canceled by Close
+	cancel   context.CancelFunc
 }
 
 func (l *optionalTLS) Accept() (net.Conn, error) {
@@ -76,11 +75,26 @@ func (l *optionalTLS) classify(raw net.Conn) {
 	_ = raw.SetReadDeadline(time.Time{})
 	var conn net.Conn = &PrefixConn{Conn: raw, Prefix: first}
 	if first[0] == handshakeRecord {
-		conn = tls.Server(&coalescingConn{Conn: conn}, l.config)
+		conn = l.startTLS(conn)
 	}
 	select {
 	case l.conns <- conn:
 	case <-l.ctx.Done():
 		_ = raw.Close()
 	}
+}
+
+// PrefixConn is a connection whose reads return Prefix first.
+type PrefixConn struct {
+	net.Conn
+	Prefix []byte
+}
+
+func (c *PrefixConn) Read(b []byte) (int, error) {
+	if len(c.Prefix) == 0 {
+		return c.Conn.Read(b)
+	}
+	n := copy(b, c.Prefix)
+	c.Prefix = c.Prefix[n:]
+	return n, nil
 }
