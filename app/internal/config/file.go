@@ -67,6 +67,9 @@ type File struct {
 	Quotas         map[string]uint64 // bytes by space
 	Automations    *Automations
 
+	PhoneListen               *ListenAddr
+	PhoneTLSCert, PhoneTLSKey *string
+
 	BlobStore, BlobStoreEndpoint, BlobStoreRegion *string // the relay reads these itself
 
 	members  map[string]json.RawMessage // all keys, as written
@@ -126,6 +129,7 @@ func (f *File) fields() map[string]any {
 		"offsite_bucket": &f.OffsiteBucket, "offsite_endpoint": &f.OffsiteEndpoint, "offsite_region": &f.OffsiteRegion,
 		"offsite_every": &f.OffsiteEvery, "offsite_keep": &f.OffsiteKeep, "offsite_limit": &f.OffsiteLimit,
 		"offsite_at": &f.OffsiteAt, "offsite_keep_weekly": &f.OffsiteKeepWeekly, "offsite_keep_monthly": &f.OffsiteKeepMonthly,
+		"phone_listen": &f.PhoneListen, "phone_tls_cert": &f.PhoneTLSCert, "phone_tls_key": &f.PhoneTLSKey,
 		"blob_store": &f.BlobStore, "blob_store_endpoint": &f.BlobStoreEndpoint, "blob_store_region": &f.BlobStoreRegion,
 	}
 	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {

@@ -110,6 +110,9 @@ func (f *File) decode(key string) (warnings []string, err error) {
 			warnings = append(warnings, warning)
 		}
 		return warnings, f.OffsiteLimit.UnmarshalText(value)
+	case "phone_listen":
+		f.PhoneListen = new(ListenAddr)
+		return nil, f.PhoneListen.UnmarshalText([]byte(text))
 	case "quotas":
 		f.Quotas, warnings, err = parseQuotas(value)
 		return warnings, err
@@ -149,6 +152,10 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return expandPath(f.TLSCert), nil
 	case "tls_key":
 		return expandPath(f.TLSKey), nil
+	case "phone_tls_cert":
+		return expandPath(f.PhoneTLSCert), nil
+	case "phone_tls_key":
+		return expandPath(f.PhoneTLSKey), nil
 	}
 	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {
 		if e.key == key && e.loadLabel == "" {

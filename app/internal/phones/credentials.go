@@ -1,0 +1,166 @@
+package phones
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// cookieLifetime is the most that browsers allow. Each visit of a directory renews it.
+	cookieLifetime = 400 * 24 * time.Hour
+
+	maxPairBody = 1 << 10 // bytes
+)
+
+var (
+	errUnknown     = &refusal{http.StatusUnauthorized, "This phone is not connected, or the password is wrong. On the computer, add the phone and scan its code."}
+	errPlainHTTP   = &refusal{http.StatusForbidden, "This phone may not use plain HTTP. Use the address with https://, or add the phone again and allow HTTP."}
+	errBadCode     = &refusal{http.StatusForbidden, "This code has been used or has expired. On the computer, add the phone again for a new code."}
+	errNeedsCookie = &refusal{http.StatusForbidden, "Only the phone's browser can create a password."}
+	errManySecrets = &refusal{http.StatusConflict, fmt.Sprintf("This phone already has %d passwords. Revoke it and add it again.", maxSecrets)}
+	errNotSaved    = &refusal{http.StatusServiceUnavailable, "The computer cannot save its list of phones. Its disk may be full."}
+)
+
+// newSecret returns at least 128 random bits, in characters that a phone's keyboard starts with.
+func newSecret() string { return strings.ToLower(rand.Text()) }
+
+// digest returns the stored form of a secret. A random secret needs no salt, and comparing
+// digests reveals nothing through its timing.
+func digest(secret string) string {
+	sum := sha256.Sum256([]byte(secret))
+	return hex.EncodeToString(sum[:])
+}
+
+func (p *phone) addPassword() (string, error) {
+	if len(p.Passwords) >= maxSecrets {
+		return "", errManySecrets
+	}
+
+	password := newSecret()
+	p.Passwords = append(p.Passwords, digest(password))
+	return password, nil
+}
+
+func cookieName(r *http.Request) string {
+	if r.TLS != nil {
+		return "__Host-hearth-phone"
+	}
+	return "hearth-phone"
+}
+
+func setCookie(w http.ResponseWriter, r *http.Request, secret string) {
+	http.SetCookie(w, &http.Cookie{ //nolint:gosec // The owner may allow plain HTTP.
+		Name: cookieName(r), Value: secret, Path: "/", MaxAge: int(cookieLifetime.Seconds()),
+		Secure: r.TLS != nil, HttpOnly: true, SameSite: http.SameSiteStrictMode,
+	})
+}
+
+// authenticate returns the phone whose secret r carries, or nil. cookie is that secret, unless
+// it is a password.
+func (reg *registry) authenticate(r *http.Request) (_ *phone, cookie string) {
+	if user, password, ok := r.BasicAuth(); ok {
+		// Keyboards add capitals and spaces.
+		sum := digest(strings.ToLower(strings.TrimSpace(password)))
+		user = strings.TrimSpace(user)
+		return reg.find(func(p *phone) bool { return slices.Contains(p.Passwords, sum) && strings.EqualFold(p.user(), user) }), ""
+	}
+
+	c, err := r.Cookie(cookieName(r))
+	if err != nil {
+		return nil, ""
+	}
+	sum := digest(c.Value)
+	return reg.find(func(p *phone) bool { return slices.Contains(p.Cookies, sum) }), c.Value
+}
+
+// challenge asks an app for its password. A browser would show a dialog instead of the page that
+// explains pairing.
+func challenge(w http.ResponseWriter, r *http.Request) {
+	_, noCookie := r.Cookie(cookieName(r))
+	navigates := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "application/xhtml+xml")
+	if noCookie != nil && !navigates {
+		w.Header().Set("WWW-Authenticate", `Basic realm="Hearth", charset="UTF-8"`)
+	}
+}
+
+// pair trades a code for a cookie.
+func (l *listener) pair(w http.ResponseWriter, r *http.Request, reg *registry) error {
+	r.Body = http.MaxBytesReader(w, r.Body, maxPairBody)
+	sum := digest(r.PostFormValue("code"))
+	hasCode := func(p *phone) bool { return p.Code == sum && time.Now().Before(p.CodeExpires) }
+
+	switch p := reg.find(hasCode); {
+	case p == nil:
+		return errBadCode
+	case r.TLS == nil && !p.HTTP:
+		return errPlainHTTP
+	}
+
+	cookie := newSecret()
+	err := l.editPhone(hasCode, errBadCode, func(p *phone) error {
+		p.Code = ""
+		p.CodeExpires = time.Time{}
+		p.Cookies = append(p.Cookies, digest(cookie))
+		p.Cookies = p.Cookies[max(0, len(p.Cookies)-maxSecrets):]
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	setCookie(w, r, cookie)
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// newPassword answers with what a WebDAV app asks for.
+func (l *listener) newPassword(w http.ResponseWriter, r *request) error {
+	if !r.byCookie {
+		return errNeedsCookie
+	}
+
+	var password string
+	isCaller := func(p *phone) bool { return p.ID == r.phone.ID }
+	err := l.editPhone(isCaller, errUnknown, func(p *phone) (err error) {
+		password, err = p.addPassword()
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	_ = json.NewEncoder(w).Encode(map[string]string{ // fails only if the phone has gone
+		"url":       scheme(r.secure) + r.Host + "/",
+		"local_url": rootURL(r.secure, l.localName, l.port),
+		"user":      r.phone.user(),
+		"password":  password,
+	})
+	return nil
+}
+
+// editPhone changes the phone that matches, or returns missing. Every error is a refusal.
+func (l *listener) editPhone(match func(*phone) bool, missing error, change func(*phone) error) error {
+	_, err := l.server.edit(func(reg *registry) error {
+		if p := reg.find(match); p != nil {
+			return change(p)
+		}
+		return missing
+	})
+	if _, refused := errors.AsType[*refusal](err); err == nil || refused {
+		return err
+	}
+
+	slog.Warn("cannot save a phone's new secret", "error", err)
+	return errNotSaved
+}

@@ -1,0 +1,92 @@
+package phones
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"hearth/app/internal/appstate"
+	"hearth/internal/admin"
+	"hearth/relay"
+)
+
+const (
+	stoppedProblem = `Phones are served only while the window or "hearth sync --all" runs.`
+	copiedProblem  = "This data folder was copied or moved. Add the phone again, and give its apps new passwords."
+	networkProblem = "This computer is not on the network on which the phone was added. If this is your network, add the phone again."
+)
+
+// status is what the server tells other processes, in its file.
+type status struct {
+	Version      string               `json:"version"` // of the registry that it has applied
+	Port         uint16               `json:"port"`    // 0 unless it listens
+	Problem      string               `json:"problem"`
+	LastRequests map[string]time.Time `json:"last_requests"` // by phone ID
+
+	running bool
+}
+
+func (s *Store) status() (st status) {
+	_ = appstate.ReadJSON(s.data, statusFile, &st) // a running server replaces a bad file
+
+	lock := flock.New(filepath.Join(s.data, serverLock), flock.SetFlag(os.O_RDONLY))
+	defer lock.Close()
+
+	free, err := lock.TryRLock()
+	st.running = err == nil && !free
+	if !st.running {
+		st.Port = 0
+		st.Problem = stoppedProblem
+	}
+	return st
+}
+
+// Phones implements [admin.Phones].
+func (s *Store) Phones() (list []admin.Phone, err error) {
+	reg, err := readRegistry(s.data, nil)
+	if err != nil || len(reg.Phones) == 0 {
+		return nil, err
+	}
+	owner, err := relay.FolderID(s.data)
+	if err != nil {
+		return nil, err
+	}
+
+	st := s.status()
+	e, settingsErr := readEndpoint(s.data)
+	for _, p := range reg.Phones {
+		row := admin.Phone{LastRequest: st.LastRequests[p.ID], CodeUnused: p.Code != ""}
+		row.PhoneRequest = admin.PhoneRequest{Name: p.Name, ReadOnly: p.ReadOnly, HTTP: p.HTTP}
+
+		var folderProblem string
+		for _, f := range reg.foldersOf(p) {
+			if dir := f.dir(s.data); dir != "" {
+				row.Dirs = append(row.Dirs, dir)
+			} else {
+				folderProblem = fmt.Sprintf("The folder %q is no longer synced here. Add the phone again with the folders that it needs.", f.Title)
+			}
+		}
+
+		switch {
+		case p.Owner != owner:
+			row.Problem = copiedProblem
+		case settingsErr != nil:
+			row.Problem = unservedProblem(settingsErr)
+		default:
+			row.URL = e.url(p, st)
+			row.Problem = cmp.Or(st.Problem, e.problem(p), folderProblem)
+		}
+		list = append(list, row)
+	}
+
+	slices.SortFunc(list, func(a, b admin.Phone) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+	return list, nil
+}
+
+func unservedProblem(err error) string { return fmt.Sprintf("Phones cannot connect: %v.", err) }

@@ -1,0 +1,197 @@
+package phones
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/gofrs/flock"
+	"golang.org/x/text/unicode/norm"
+
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/escape"
+	"hearth/internal/wake"
+	"hearth/relay"
+)
+
+const (
+	maxName     = 64  // characters
+	maxPhones   = 100 // far more than a household has
+	maxSecrets  = 100 // passwords of a phone, and also its cookies
+	maxNetworks = 16  // of a phone; the oldest is dropped
+
+	codeLifetime = 10 * time.Minute
+
+	// waitTimeout limits the wait for another process's edit, and for the server to apply one.
+	waitTimeout  = 5 * time.Second
+	waitInterval = 10 * time.Millisecond
+)
+
+var _ admin.Phones = (*Store)(nil)
+
+// Store manages the phones of a data folder. The server may run in any process, or not at all.
+type Store struct {
+	data    string
+	changed chan struct{} // wakes a server in this process; otherwise nil
+}
+
+// NewStore returns the store of a data folder.
+func NewStore(data string) *Store { return &Store{data: data} }
+
+// AddPhone implements [admin.Phones]. A changed phone keeps its secrets.
+func (s *Store) AddPhone(r admin.PhoneRequest) (admin.PhoneCode, error) {
+	name := cleanName(r.Name)
+	if name == "" || utf8.RuneCountInString(name) > maxName || escape.TerminalLine(name) != name {
+		return admin.PhoneCode{}, fmt.Errorf("a phone's name must have 1 to %d printable characters", maxName)
+	}
+	if len(r.Dirs) == 0 {
+		return admin.PhoneCode{}, errors.New("a phone needs at least one folder")
+	}
+
+	e, err := readEndpoint(s.data)
+	if err != nil {
+		return admin.PhoneCode{}, err
+	}
+
+	code := newSecret()
+	p := &phone{ID: rand.Text(), Name: name, ReadOnly: r.ReadOnly, HTTP: r.HTTP, Networks: e.privateNetworks()}
+	p.Code = digest(code)
+	p.CodeExpires = time.Now().Add(codeLifetime)
+	if e.host(p) == "" {
+		return admin.PhoneCode{}, errors.New("this computer is on no private network or VPN: connect it to the phone's Wi-Fi, and check phone_listen if you have set it")
+	}
+
+	if err := s.apply(func(reg *registry) error { return reg.put(s.data, p, r.Dirs) }); err != nil {
+		return admin.PhoneCode{}, err
+	}
+	return admin.PhoneCode{URL: e.url(p, s.status()) + pairPath[1:] + "#" + code, Expires: p.CodeExpires}, nil
+}
+
+func cleanName(name string) string { return norm.NFC.String(strings.TrimSpace(name)) }
+
+// put adds p with the folders at dirs, in the place of any phone with its name.
+func (reg *registry) put(data string, p *phone, dirs []string) (err error) {
+	for _, dir := range dirs {
+		name, err := reg.register(data, dir)
+		if err != nil {
+			return err
+		}
+		p.Folders = append(p.Folders, name)
+	}
+	slices.Sort(p.Folders)
+	p.Folders = slices.Compact(p.Folders)
+
+	if p.Owner, err = relay.FolderID(data); err != nil {
+		return err
+	}
+
+	old := reg.named(p.Name)
+	if old == nil {
+		if len(reg.Phones) >= maxPhones {
+			return fmt.Errorf("there are already %d phones: revoke one first", maxPhones)
+		}
+		reg.Phones = append(reg.Phones, p)
+		return nil
+	}
+
+	if old.Owner == p.Owner { // the original of a copy may have revoked these secrets since
+		p.ID = old.ID
+		p.Cookies = old.Cookies
+		p.Passwords = old.Passwords
+		p.Networks = mergeNetworks(p.Networks, old.Networks)
+	}
+	*old = *p
+	return nil
+}
+
+// NewPhonePassword implements [admin.Phones]. Earlier passwords stay valid.
+func (s *Store) NewPhonePassword(name string) (admin.PhoneLogin, error) {
+	e, err := readEndpoint(s.data)
+	if err != nil {
+		return admin.PhoneLogin{}, err
+	}
+
+	var login admin.PhoneLogin
+	_, err = s.edit(func(reg *registry) (err error) {
+		p := reg.named(name)
+		if p == nil {
+			return unknownPhone(name)
+		}
+		if owner, _ := relay.FolderID(s.data); owner != p.Owner {
+			return errors.New(copiedProblem)
+		}
+
+		login.User = p.user()
+		login.URL = e.url(p, s.status())
+		if login.URL == "" {
+			return errors.New(networkProblem)
+		}
+		login.Password, err = p.addPassword()
+		return err
+	})
+	return login, err
+}
+
+// RevokePhone implements [admin.Phones].
+func (s *Store) RevokePhone(name string) error {
+	return s.apply(func(reg *registry) error {
+		p := reg.named(name)
+		if p == nil {
+			return unknownPhone(name)
+		}
+		reg.Phones = slices.DeleteFunc(reg.Phones, func(other *phone) bool { return other == p })
+		return nil
+	})
+}
+
+func unknownPhone(name string) error {
+	return terminal.WithHint(fmt.Errorf("no phone has the name %.80q", name), `"hearth phones" lists the phones`)
+}
+
+// edit changes phones.json under its lock, and returns the new version.
+func (s *Store) edit(change func(*registry) error) (version string, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
+	defer cancel()
+
+	lock := flock.New(filepath.Join(s.data, editLock), flock.SetPermissions(0o600))
+	if _, err := lock.TryLockContext(ctx, waitInterval); err != nil {
+		return "", fmt.Errorf("cannot lock the phones of the data folder %s: %w", s.data, err)
+	}
+	defer lock.Close()
+
+	reg, err := readRegistry(s.data, nil)
+	if err != nil {
+		return "", err
+	}
+	if err := change(reg); err != nil {
+		return "", err
+	}
+	if err := reg.write(s.data); err != nil {
+		return "", fmt.Errorf("cannot save the phones: %w", err)
+	}
+	return reg.version, nil
+}
+
+// apply is like edit, but also waits until a running server has applied the change.
+func (s *Store) apply(change func(*registry) error) error {
+	version, err := s.edit(change)
+	if err != nil {
+		return err
+	}
+	wake.Signal(s.changed)
+
+	// On a full disk, the server applies the change but cannot say so.
+	for start := time.Now(); time.Since(start) < waitTimeout; time.Sleep(waitInterval) {
+		if st := s.status(); !st.running || st.Version == version {
+			break
+		}
+	}
+	return nil
+}
