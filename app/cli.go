@@ -31,6 +31,7 @@ type commandLine struct {
 	Sync    synccmd.Sync    `cmd:"" heading:"Folders" help:"Keep a folder equal on several computers."`
 	History synccmd.History `cmd:"" help:"List or restore the versions of a synced file."`
 	Cleanup synccmd.Cleanup `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
+	Phones  phonesCommand   `cmd:"" help:"Let phones browse and upload to synced folders."`
 
 	Backup   backupCommand   `cmd:"" heading:"Backups" help:"Create or schedule backups."`
 	Restore  restoreCommand  `cmd:"" help:"Restore a backup."`

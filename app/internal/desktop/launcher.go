@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
 	"hearth/app/internal/foldermanager"
+	"hearth/app/internal/phones"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -47,6 +48,7 @@ type session struct {
 	folder   string
 	instance *instance
 	synced   *foldermanager.Manager
+	phones   *phones.Server
 }
 
 // open starts the relay, resumes a link or attaches to a running service. If the data folder

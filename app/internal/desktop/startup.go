@@ -16,6 +16,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/phones"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -61,6 +62,8 @@ func (s *startup) start(ctx context.Context) bool {
 		s.quit()
 	default:
 		sess.synced.Start()
+		warn := func(problem string) { sess.log.Warn("phones are not served", "problem", problem) }
+		sess.phones = phones.Start(sess.folder, warn)
 	}
 	s.session.Store(sess)
 	return sess != nil

@@ -10,6 +10,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"hearth/app/internal/foldermanager"
+	"hearth/app/internal/phones"
 	"hearth/app/internal/terminal"
 	"hearth/relay/console"
 	"hearth/ui"
@@ -68,7 +70,7 @@ func (s *startup) windowOptions() (console.Console, ui.Options) {
 	sess := s.session.Load()
 	return sess.backend.Console(), ui.Options{
 		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,
-		Restorer: restorer{s.Reader, sess.folder, sess.backend}, Folders: sess.synced,
+		Restorer: restorer{s.Reader, sess.folder, sess.backend}, Folders: foldersAndPhones{sess.synced, sess.phones.Store},
 		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
 		Lost: func() {
 			sess.log.Warn("display connection lost; exiting")
@@ -79,8 +81,15 @@ func (s *startup) windowOptions() (console.Console, ui.Options) {
 	}
 }
 
-// Close stops the synced folders, releases the data folder and stops the backend.
+// foldersAndPhones lets the window find the phones in its folders.
+type foldersAndPhones struct {
+	*foldermanager.Manager
+	*phones.Store
+}
+
+// Close stops the phones and synced folders, releases the data folder and stops the backend.
 func (sess *session) Close() error {
+	sess.phones.Close()
 	sess.synced.Close()
 	return errors.Join(sess.instance.Close(), sess.backend.Close())
 }

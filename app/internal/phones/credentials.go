@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -18,7 +19,8 @@ const (
 	// cookieLifetime is the most that browsers allow. Each visit of a directory renews it.
 	cookieLifetime = 400 * 24 * time.Hour
 
-	maxPairBody = 1 << 10 // bytes
+	maxPairBody    = 1 << 10  // bytes
+	maxRefusedBody = 64 << 20 // bytes; a large password database
 )
 
 var (
@@ -87,8 +89,15 @@ func (reg *registry) authenticate(r *http.Request) (_ *phone, cookie string) {
 func challenge(w http.ResponseWriter, r *http.Request) {
 	_, noCookie := r.Cookie(cookieName(r))
 	navigates := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "application/xhtml+xml")
-	if noCookie != nil && !navigates {
-		w.Header().Set("WWW-Authenticate", `Basic realm="Hearth", charset="UTF-8"`)
+	if noCookie == nil || navigates {
+		return
+	}
+	w.Header().Set("WWW-Authenticate", `Basic realm="Hearth", charset="UTF-8"`)
+
+	// Keepass2Android sends each upload once without a password, and reads the challenge only
+	// after the whole body. The guard's read deadline limits the time.
+	if r.Header.Get("Expect") == "" {
+		_, _ = io.CopyN(io.Discard, r.Body, maxRefusedBody)
 	}
 }
 

@@ -28,14 +28,6 @@ const (
 	refreshInterval = 5 * time.Second
 )
 
-// Options configures a [Server].
-type Options struct {
-	Data string
-
-	// OnProblem receives each new reason why phones are not served.
-	OnProblem func(sentence string)
-}
-
 // Server listens while a phone exists and no other process serves the data folder.
 type Server struct {
 	*Store
@@ -63,15 +55,16 @@ type grant struct {
 	end   context.CancelFunc
 }
 
-// Start starts a server in the background. The caller must call Close.
-func Start(o Options) *Server {
-	s := &Server{Store: &Store{data: o.Data, changed: make(chan struct{}, 1)}}
+// Start starts a server in the background. onProblem receives each new reason why phones are not
+// served, as a sentence. The caller must call Close.
+func Start(data string, onProblem func(string)) *Server {
+	s := &Server{Store: &Store{data: data, changed: make(chan struct{}, 1)}}
 	s.grants = make(map[string]grant)
 	s.lastRequests = make(map[string]time.Time)
 
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() { s.run(ctx, o.OnProblem) })
+	running.Go(func() { s.run(ctx, onProblem) })
 	s.stop = func() {
 		cancel()
 		running.Wait()

@@ -89,4 +89,13 @@ func (s *Store) Phones() (list []admin.Phone, err error) {
 	return list, nil
 }
 
+// Phone returns the phone with a name.
+func (s *Store) Phone(name string) (admin.Phone, error) {
+	list, err := s.Phones()
+	if i := slices.IndexFunc(list, func(p admin.Phone) bool { return strings.EqualFold(p.Name, cleanName(name)) }); i >= 0 {
+		return list[i], nil
+	}
+	return admin.Phone{}, cmp.Or(err, unknownPhone(name))
+}
+
 func unservedProblem(err error) string { return fmt.Sprintf("Phones cannot connect: %v.", err) }

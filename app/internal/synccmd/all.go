@@ -13,6 +13,7 @@ import (
 
 	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/foldersync"
+	"hearth/app/internal/phones"
 	"hearth/app/internal/terminal"
 )
 
@@ -37,6 +38,10 @@ func (c *Sync) syncAll(ctx context.Context, data string, out io.Writer) error {
 		fmt.Fprintln(out, `No folders to sync yet. Add one with "hearth sync DIR --once".`)
 	}
 	if !c.Once {
+		warn := func(problem string) { terminal.PrintWarning(os.Stderr, problem) }
+		server := phones.Start(data, warn)
+		defer server.Close()
+
 		c.supervise(ctx, data, out, os.Stderr)
 		return nil
 	}

@@ -1,0 +1,142 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/phones"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+)
+
+type phonesCommand struct {
+	config.FolderFlag
+	List     phonesListCommand     `cmd:"" default:"withargs" help:"List the phones (default)."`
+	Add      phonesAddCommand      `cmd:"" help:"Add or change a phone, and show a QR code for its browser."`
+	Password phonesPasswordCommand `cmd:"" help:"Create a password for a WebDAV app and print it once."`
+	Revoke   phonesRevokeCommand   `cmd:"" help:"Remove a phone and end its open requests."`
+}
+
+// Help returns the detailed help text.
+func (phonesCommand) Help() string {
+	return `This computer serves its synced folders to phones on TCP port 2452, as a page and as WebDAV, while the window or "hearth sync --all" runs. It admits only VPNs and the private networks on which a phone was added.
+
+Examples:
+
+  hearth phones add "Anna's phone" ~/Photos ~/Notes
+  hearth phones add tablet ~/Photos --read-only --http
+  hearth phones password "Anna's phone"
+  hearth phones revoke tablet`
+}
+
+// ProvideStore supplies the subcommands with the phones of the data folder.
+func (c *phonesCommand) ProvideStore() (*phones.Store, error) {
+	data, err := c.Path()
+	return phones.NewStore(data), err
+}
+
+type phonesAddCommand struct {
+	Name     string   `arg:"" help:"Name of the phone. Repeating the command replaces its folders and flags."`
+	Dirs     []string `arg:"" name:"dir" type:"path" help:"The synced folders that it may use."`
+	ReadOnly bool     `help:"Let the phone only read."`
+	HTTP     bool     `help:"Allow plain HTTP, which is not encrypted, for apps that refuse a self-signed certificate."`
+}
+
+const phoneInstructions = `Scan the code with the phone's camera, or open this address in its browser:
+
+  %s
+
+It works once and for ten minutes. If nothing loads, allow the port in this computer's firewall.
+`
+
+// Run adds the phone.
+func (c phonesAddCommand) Run(store *phones.Store, out io.Writer) error {
+	code, err := store.AddPhone(admin.PhoneRequest(c))
+	if err != nil {
+		return err
+	}
+	defer warnAboutPhone(store, c.Name)
+
+	if err := terminal.PrintQRCode(out, code.URL); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, phoneInstructions, code.URL)
+	return err
+}
+
+// warnAboutPhone prints what the owner must know before using a new secret.
+func warnAboutPhone(store *phones.Store, name string) {
+	p, _ := store.Phone(name) // the secret is valid even so
+	if p.HTTP {
+		terminal.PrintWarning(os.Stderr, "This phone may use plain HTTP. "+admin.PlainHTTPWarning+" Limit its apps to the home Wi-Fi.")
+	}
+	if p.Problem != "" {
+		terminal.PrintWarning(os.Stderr, p.Problem)
+	}
+}
+
+type phonesPasswordCommand struct {
+	Name string `arg:"" help:"Name of the phone."`
+	JSON bool   `help:"Print JSON."`
+}
+
+// Run creates a password.
+func (c phonesPasswordCommand) Run(store *phones.Store, out io.Writer) error {
+	login, err := store.NewPhonePassword(c.Name)
+	if err != nil {
+		return err
+	}
+	defer warnAboutPhone(store, c.Name)
+
+	if c.JSON {
+		return terminal.PrintJSON(out, map[string]string{"url": login.URL, "user": login.User, "password": login.Password})
+	}
+	const text = "Address:  %s\nUser:     %s\nPassword: %s\n\nThe password cannot be shown again. Earlier ones stay valid until you revoke the phone.\n"
+	_, err = fmt.Fprintf(out, text, login.URL, login.User, login.Password)
+	return err
+}
+
+type phonesListCommand struct{}
+
+// Run lists the phones, and then their problems.
+func (phonesListCommand) Run(store *phones.Store, out io.Writer) error {
+	list, err := store.Phones()
+	if err != nil {
+		return err
+	}
+
+	const empty = `No phones. Add one with "hearth phones add NAME DIR".`
+	err = terminal.PrintList(out, false, list, empty, "NAME\tACCESS\tADDRESS\tLAST REQUEST\tFOLDERS", func(t io.Writer, p admin.Phone) {
+		access := "write"
+		if p.ReadOnly {
+			access = "read"
+		}
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\n", terminal.Printable(p.Name), access, cmp.Or(p.URL, "-"),
+			terminal.FormatTime(p.LastRequest), terminal.Printable(strings.Join(p.Dirs, ", ")))
+	})
+
+	for _, p := range list {
+		if p.Problem != "" {
+			terminal.PrintWarning(os.Stderr, p.Name+": "+p.Problem)
+		}
+	}
+	return err
+}
+
+type phonesRevokeCommand struct {
+	Name string `arg:"" help:"Name of the phone."`
+}
+
+// Run revokes the phone.
+func (c phonesRevokeCommand) Run(store *phones.Store, out io.Writer) error {
+	if err := store.RevokePhone(c.Name); err != nil {
+		return err
+	}
+
+	_, err := fmt.Fprintf(out, "Revoked %s. The files that it has downloaded stay on it.\n", terminal.Printable(c.Name))
+	return err
+}
