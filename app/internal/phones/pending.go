@@ -2,12 +2,6 @@ package phones
 
 import "net/http"
 
-func serveDAV(w http.ResponseWriter, _ *request) { w.WriteHeader(http.StatusNotImplemented) }
-
-func serveFile(w http.ResponseWriter, _ *request) { w.WriteHeader(http.StatusNotImplemented) }
-
-func statusOf(err error) (int, string) { return http.StatusServiceUnavailable, err.Error() }
-
 // The page.
 
 type page struct{}

@@ -1,0 +1,34 @@
+// Usage: node webdav.mjs NODE_MODULES URL USER PASSWORD
+// Uses the folder /photos through npm's webdav, the library of Remotely Save.
+import assert from 'node:assert/strict'
+import { Readable } from 'node:stream'
+import { pathToFileURL } from 'node:url'
+
+const [modules, url, username, password] = process.argv.slice(2)
+const { createClient } = await import(pathToFileURL(`${modules}/webdav/dist/node/index.js`))
+const client = createClient(`${url}/photos`, { username, password })
+
+assert.deepEqual((await client.getDAVCompliance('/')).compliance, ['1'])
+assert.equal(await client.exists('/vault'), false)
+await client.createDirectory('/vault/é & ü', { recursive: true })
+
+const note = '/vault/é & ü/50% + #1.md'
+await client.putFileContents(note, Readable.from(['stre', 'amed']))
+assert.equal(await client.putFileContents(note, 'other', { overwrite: false }), false)
+assert.equal(await client.getFileContents(note, { format: 'text' }), 'streamed')
+
+const listing = await client.getDirectoryContents('/vault/é & ü')
+assert.deepEqual(
+  listing.map(({ filename, type, size }) => ({ filename, type, size })),
+  [{ filename: note, type: 'file', size: 8 }],
+)
+await assert.rejects(client.getDirectoryContents('/', { deep: true }), { status: 403 })
+
+const { etag } = await client.stat('/old.md')
+await client.putFileContents('/old.md', 'new', { headers: { 'If-Match': etag } })
+await assert.rejects(client.putFileContents('/old.md', 'stale', { headers: { 'If-Match': etag } }), { status: 412 })
+
+await client.copyFile(note, '/vault/copy.md')
+await client.moveFile('/vault/copy.md', '/vault/moved.md')
+await client.createDirectory('/empty')
+await client.deleteFile('/empty')
