@@ -1,6 +1,6 @@
 // Command folders benchmarks "hearth sync": speed beside Syncthing, bytes transferred and
-// stored, slow lines, CPU time, memory and scaling. It needs Linux and a network namespace
-// with only loopback.
+// stored, slow lines, CPU time, memory and scaling; and WebDAV for phones beside rclone. It
+// needs Linux and a network namespace with only loopback.
 //
 // A timed trial starts two connected, idle computers, moves files into the first folder,
 // and waits until the second folder has them all.
@@ -25,8 +25,11 @@ func main() {
 		names = append(names, s.name)
 	}
 
+	forPhones := func(name string) bool { return strings.HasPrefix(name, "phone-") }
+	defaults := slices.DeleteFunc(slices.Clone(names), forPhones)
+
 	var b bench
-	only := flag.String("only", strings.Join(names, ","), "scenarios to run")
+	only := flag.String("only", strings.Join(defaults, ","), "scenarios to run")
 	flag.IntVar(&b.rounds, "rounds", 3, "rounds of each comparison; the median counts")
 	flag.IntVar(&b.shrink, "shrink", 1, "divide each workload by this, for a quick check")
 	flag.StringVar(&b.earlier.program, "earlier", "", "an earlier Hearth `program`, which joins the comparisons with Syncthing")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 )
 
 var (
@@ -34,6 +35,10 @@ var scenarios = []struct {
 	{"large", workload{1, 4 << 30}, (*bench).memory},
 	{"folders", workload{6, 250e6}, (*bench).folders},
 	{"many", workload{100_000, 1e3}, (*bench).many},
+	{"phone-list", workload{10_000, 1e3}, compareDAV("listing", "a", (*phone).list)},
+	{"phone-upload", photos, compareDAV("upload", "camera", (*phone).upload)},
+	{"phone-download", photos, compareDAV("download", "a", (*phone).download)},
+	{"phone-memory", workload{1, 4e9}, (*bench).uploadMemory},
 }
 
 // compare times the first sync with Syncthing, Hearth and the earlier Hearth, if there is one.
@@ -66,10 +71,21 @@ func (b *bench) scaling(ctx context.Context, w workload) error {
 	return err
 }
 
-// timing holds the seconds of a first sync in each round.
+// timing holds the seconds of each round.
 type timing struct {
 	elapsed []float64
 	cpu     [][]float64 // by process, then by round
+}
+
+func (t *timing) add(elapsed time.Duration, cpu []float64) {
+	if t.cpu == nil {
+		t.cpu = make([][]float64, len(cpu))
+	}
+
+	t.elapsed = append(t.elapsed, elapsed.Seconds())
+	for process, seconds := range cpu {
+		t.cpu[process] = append(t.cpu[process], seconds)
+	}
 }
 
 func (t timing) ratio(to timing) float64 { return median(t.elapsed) / median(to.elapsed) }
@@ -85,19 +101,12 @@ func (t timing) String() string {
 // alternate times the first sync of the trials in turns.
 func (b *bench) alternate(ctx context.Context, trials ...trial) ([]timing, error) {
 	times := make([]timing, len(trials))
-	for round := range b.rounds {
+	for range b.rounds {
 		for i, t := range trials {
 			if err := t.run(ctx, b.scratch, t.measureFirstSync); err != nil {
 				return nil, err
 			}
-
-			if round == 0 {
-				times[i].cpu = make([][]float64, len(t.cpu))
-			}
-			times[i].elapsed = append(times[i].elapsed, t.firstSync.Seconds())
-			for process, seconds := range t.cpu {
-				times[i].cpu[process] = append(times[i].cpu[process], seconds)
-			}
+			times[i].add(t.firstSync, t.cpu)
 		}
 	}
 	return times, nil
