@@ -23,6 +23,7 @@
 //   - History: timeline, step, burst, selection, rewind, archive and conflict.
 //   - Clean-up and move: cleanup, decision, foldermove and mover.
 //   - Recovery: seal, sealed and coverage. A [Reader] reads a folder that is not synced here.
+//   - Phones: [Served] reads and changes the files beside a sync, through a view.
 //
 // A type's methods are in its own file, or in files whose names begin with the type's. A type
 // embeds only plain values, such as a record.

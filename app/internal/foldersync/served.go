@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -41,11 +42,18 @@ type Served struct {
 	data, dir string
 	patience  time.Duration // see historyWait
 	reserve   uint64        // see uploadReserve
+
+	mu     sync.Mutex
+	recent *view // see withRecentView; guarded by mu
 }
+
+// served holds a [*Served] for each data folder and folder, so that callers share its recent view.
+var served sync.Map
 
 // Serve returns the files of the folder at dir. Each call of a method checks the folder anew.
 func Serve(data, dir string) *Served {
-	return &Served{data: data, dir: dir, patience: historyWait, reserve: uploadReserve}
+	s, _ := served.LoadOrStore([2]string{data, dir}, &Served{data: data, dir: dir, patience: historyWait, reserve: uploadReserve})
+	return s.(*Served)
 }
 
 // Info describes a file or directory.
@@ -68,7 +76,7 @@ func newInfo(name string, info fs.FileInfo) Info {
 
 // Stat describes a file or directory.
 func (s *Served) Stat(name string) (info Info, err error) {
-	err = s.withView(name, func(v *view, name string) error {
+	err = s.withRecentView(name, func(v *view, name string) error {
 		l, err := v.findExisting(name)
 		if err == nil {
 			info = newInfo(name, l.info)
@@ -106,7 +114,7 @@ func (s *Served) List(name string) (list []Info, err error) {
 
 // Open opens a file for reading. The caller must close it.
 func (s *Served) Open(name string) (file *os.File, info Info, err error) {
-	err = s.withView(name, func(v *view, name string) error {
+	err = s.withRecentView(name, func(v *view, name string) error {
 		l, err := v.findExisting(name)
 		if err != nil {
 			return err
@@ -129,6 +137,31 @@ func (s *Served) Open(name string) (file *os.File, info Info, err error) {
 		return nil
 	})
 	return file, info, err
+}
+
+// withRecentView is like withView, but first tries a view that is up to a second old. That saves
+// reading a large directory for each of its thumbnails. Only a new view decides on a failure.
+func (s *Served) withRecentView(name string, do func(v *view, name string) error) error {
+	s.mu.Lock()
+	if s.recent == nil {
+		if s.recent, _ = openView(s); s.recent != nil { // withView meets the same error
+			time.AfterFunc(time.Second, s.dropRecent)
+		}
+	}
+	done := s.recent != nil && s.recent.stamps == s.recent.readStamps() && do(s.recent, norm.NFC.String(name)) == nil
+	s.mu.Unlock()
+
+	if done {
+		return nil
+	}
+	return s.withView(name, do)
+}
+
+func (s *Served) dropRecent() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.recent.close()
+	s.recent = nil
 }
 
 // withView calls do with a new view and name in NFC. It starts over if a file changes meanwhile.

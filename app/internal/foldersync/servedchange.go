@@ -65,7 +65,7 @@ func (s *Served) Rename(ctx context.Context, from, to string, source, target Con
 		}
 
 		next, err := v.findTarget(to, old.Kind == kindDir)
-		changesCase := errors.Is(err, ErrCollision) && v.isAt(old, next.disk)
+		changesCase := errors.Is(err, ErrCollision) && strings.EqualFold(from, to)
 		if err != nil && !changesCase {
 			return err
 		}
@@ -86,7 +86,7 @@ func (s *Served) Rename(ctx context.Context, from, to string, source, target Con
 		}
 
 		if changesCase {
-			return v.change(ctx, []local{old}, func() error { return failFile(to, v.tree.rename(old.disk, next.disk)) })
+			return v.changeCase(ctx, old, next)
 		}
 		return v.replace(ctx, old, next)
 	})

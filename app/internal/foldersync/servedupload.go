@@ -52,7 +52,7 @@ func (s *Served) CreateNumbered(name string, size int64) (*Upload, error) {
 }
 
 func (s *Served) start(u *Upload) (*Upload, error) {
-	err := s.withView(u.name, func(v *view, name string) error {
+	err := s.withRecentView(u.name, func(v *view, name string) error {
 		target, err := u.findTarget(v, name)
 		if err != nil {
 			return err

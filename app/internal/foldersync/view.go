@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path"
+	"path/filepath"
 	"strings"
 	"time"
 )
@@ -23,13 +25,14 @@ var (
 	}
 )
 
-// view is a folder during one call of [Served]. It only reads the index.
+// view is a folder for one call of [Served], or a few. It only reads the index.
 type view struct {
 	state    string // see StateDir
 	patience time.Duration
 	index    *index
 	tree     *tree
 	rules    ignoreRules
+	stamps   [3]stamp // see readStamps
 }
 
 func openView(s *Served) (*view, error) {
@@ -46,6 +49,7 @@ func openView(s *Served) (*view, error) {
 	}
 
 	v := &view{state: state, patience: s.patience, index: x, tree: t, rules: ignoreRules{admitsScratch: true}}
+	v.stamps = v.readStamps()
 	err = m.check(dir) // the open tree keeps the disk mounted
 	if err == nil && !x.hasJoined {
 		err = errJoining
@@ -58,6 +62,16 @@ func openView(s *Served) (*view, error) {
 		return nil, err
 	}
 	return v, nil
+}
+
+// readStamps returns the stamps of the files that decide what is served.
+func (v *view) readStamps() (stamps [3]stamp) {
+	for i, name := range []string{markerName, ignoreName, localIgnoreName} {
+		if info, err := os.Stat(filepath.Join(v.tree.root.Name(), name)); err == nil {
+			stamps[i] = stampOf(info)
+		}
+	}
+	return stamps
 }
 
 func (v *view) close() {

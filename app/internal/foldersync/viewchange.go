@@ -32,12 +32,6 @@ func (v *view) findSource(name string, c Condition) (local, []local, error) {
 	return l, files, err
 }
 
-// isAt reports whether l is also at another path on disk.
-func (v *view) isAt(l local, disk string) bool {
-	info, err := v.tree.root.Lstat(disk)
-	return err == nil && os.SameFile(info, l.info)
-}
-
 // contents returns l and all paths within it, children first. It fails if one is hidden or lacking.
 func (v *view) contents(l local) ([]local, error) {
 	if l.Path == "." {
@@ -197,6 +191,18 @@ func (v *view) replace(ctx context.Context, source, target local) error {
 		}
 		return err
 	})
+}
+
+// changeCase renames l to a name that the disk takes for its own.
+func (v *view) changeCase(ctx context.Context, l, next local) error {
+	err := v.change(ctx, []local{l}, func() error { return failFile(l.Path, v.tree.rename(l.disk, next.disk)) })
+	if err != nil {
+		return err
+	}
+
+	clear(v.tree.dirs)
+	_, err = v.findTarget(next.Path, l.Kind == kindDir) // some systems ignore such a rename
+	return err
 }
 
 // findDoomed returns the file, if any, whose content no longer syncs once source is renamed to target.
