@@ -60,16 +60,24 @@ export async function servePage(t, script = join(import.meta.dirname, 'page.js')
   return `http://localhost:${server.address().port}/`
 }
 
-/** Starts the Chromium in $CHROMIUM or on the PATH, with an empty profile. */
-export async function startProfile(t, args = []) {
+/** Returns the path of the Chromium in $CHROMIUM or on the PATH. */
+export function findChromium() {
   const candidates = process.env.PATH.split(delimiter).map((dir) => join(dir, 'chromium'))
   const executablePath = process.env.CHROMIUM ?? candidates.find(existsSync)
   assert(executablePath, 'install chromium, or set CHROMIUM to its path')
+  return executablePath
+}
 
+/** Starts Chromium with an empty profile. The options are those of Playwright. */
+export async function startProfile(t, args = [], options = {}) {
   const dir = await mkdtemp(join(tmpdir(), 'hearth-chromium-'))
   defer(t, () => rm(dir, { recursive: true, force: true, maxRetries: 5 }))
 
-  const profile = await chromium.launchPersistentContext(dir, { executablePath, args: ['--disable-gpu', '--disable-quic', ...args] })
+  const profile = await chromium.launchPersistentContext(dir, {
+    executablePath: findChromium(),
+    args: ['--disable-gpu', '--disable-quic', ...args],
+    ...options,
+  })
   profile.setDefaultTimeout(60_000) // it only ends a test that hangs
   defer(t, () => profile.close())
   return profile

@@ -1,0 +1,74 @@
+package phones
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// wantPage requests a page as a browser does, and checks its status and parts of its text.
+func wantPage(t *testing.T, p *testPhone, path string, status int, parts ...string) string {
+	t.Helper()
+	got := p.do(http.MethodGet, path, "", "Accept", "text/html")
+	if got.status != status || got.header.Get("Content-Security-Policy") != pagePolicy {
+		t.Fatalf("GET %s = %+v, want status %d and the page's policy", path, got, status)
+	}
+	for _, part := range parts {
+		if !strings.Contains(got.body, part) {
+			t.Errorf("GET %s lacks %q:\n%s", path, part, got.body)
+		}
+	}
+	return got.body
+}
+
+func TestDirectoryPage(t *testing.T) {
+	h := newHome(t)
+	for i, name := range []string{"old.jpg", "new.heic", "newest, 1.txt"} {
+		h.write("a/"+name, "x")
+		modified := time.Date(2024, 4, 15+10*i, 12, 0, 0, 0, time.UTC)
+		check(t, os.Chtimes(filepath.Join(h.dir, "a", name), modified, modified))
+	}
+	h.write("a/Zoo/notes.txt", "x")
+	h.write("a/bar/notes.txt", "x")
+
+	body := wantPage(t, h.phone, "/photos/a/", http.StatusOK, `class="grid"`, "2 folders · 3 files",
+		`<source type="image/heic" srcset="./new.heic">`, `src="/.hearth/thumbnail/photos/a/old.jpg?v=`)
+	var got []string
+	for _, match := range regexp.MustCompile(`<a href="\./([^"]*)|<h2>([^<]*)`).FindAllStringSubmatch(body, -1) {
+		got = append(got, match[1]+match[2])
+	}
+	want := []string{"bar/", "Zoo/", "May 2024", "newest%2C%201.txt", "April 2024", "new.heic", "old.jpg"}
+	if !slices.Equal(got, want) {
+		t.Errorf("entries = %q, want %q", got, want)
+	}
+
+	wantPage(t, h.phone, "/photos/a/Zoo/", http.StatusOK, `class="list"`, "1 file")
+	for _, from := range []string{"-1", "x", "6", "99999999999999999999"} {
+		wantPage(t, h.phone, "/photos/a/?view=other&from="+from, http.StatusOK, `class="grid"`)
+	}
+	if got := h.phone.do(http.MethodGet, "/photos/a", ""); got.header.Get("Location") != "/photos/a/" {
+		t.Errorf("a directory without a slash: %+v", got)
+	}
+}
+
+func TestErrorPages(t *testing.T) {
+	h := newHome(t)
+	wantPage(t, h.phone, "/.hearth/other", http.StatusNotFound, "Not found", "Show folders")
+	wantPage(t, h.phone, "/.hearth/thumbnail/", http.StatusNotFound)
+	if body := wantPage(t, h.phone, "/photos/%3Cb%3E", http.StatusNotFound); strings.Contains(body, "<b>") {
+		t.Errorf("a name became markup:\n%s", body)
+	}
+	if got := h.phone.do(http.MethodGet, "/.hearth/other", ""); got.body != "There is no page at this address.\n" {
+		t.Errorf("an app gets %+v, want plain text", got)
+	}
+
+	h.stops[h.dir]()
+	check(t, os.Rename(h.dir, h.dir+" unplugged"))
+	wantPage(t, h.phone, "/", http.StatusOK, "Not available")
+	wantPage(t, h.phone, "/photos/", http.StatusServiceUnavailable, "Not available right now")
+}

@@ -1,0 +1,139 @@
+package phones
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/sync/semaphore"
+
+	"hearth/internal/diskspace"
+	"hearth/relay/durable"
+)
+
+const (
+	// maxThumbnailBytes holds about 30,000 thumbnails. The cache also leaves this much of its disk free.
+	maxThumbnailBytes = 1 << 30
+
+	// blockSize is added to the size of each cached file, so that empty ones count.
+	blockSize = 4 << 10
+
+	// blankImage stands in for a thumbnail that cannot be made. The page has an icon behind it.
+	blankImage = `<svg xmlns="http://www.w3.org/2000/svg"/>`
+)
+
+// thumbnailCache makes thumbnails one at a time, and keeps them in a directory. An empty file
+// records that an image has none.
+type thumbnailCache struct {
+	dir   string
+	limit int64 // in bytes
+
+	turn *semaphore.Weighted // guards decoding and room
+	room int64               // bytes that fit before the next trim
+}
+
+func newThumbnailCache(dir string) *thumbnailCache {
+	return &thumbnailCache{dir: dir, limit: maxThumbnailBytes, turn: semaphore.NewWeighted(1)}
+}
+
+// serve sends the thumbnail of the file at urlPath.
+func (c *thumbnailCache) serve(w http.ResponseWriter, r *request, urlPath string) error {
+	t, err := r.locateFile(urlPath)
+	if err != nil {
+		return err
+	}
+	file, info, err := t.files.Open(t.path)
+	if err != nil {
+		return err
+	}
+	defer file.Close() //nolint:errcheck // only read
+
+	key := sha256.Sum256([]byte(file.Name() + "\x00" + info.ETag))
+	thumbnail, err := c.get(r.Context(), fmt.Sprintf("%x.jpg", key[:16]), file, info.Size)
+	if err != nil {
+		return err
+	}
+
+	const keep = "private, max-age=604800" // a week
+	if len(thumbnail) == 0 {
+		respond(w, http.StatusOK, "image/svg+xml", keep, []byte(blankImage))
+	} else {
+		respond(w, http.StatusOK, "image/jpeg", keep, thumbnail)
+	}
+	return nil
+}
+
+// get returns the thumbnail that is cached under name, or else makes it from file.
+func (c *thumbnailCache) get(ctx context.Context, name string, file *os.File, size int64) ([]byte, error) {
+	path := filepath.Join(c.dir, name)
+	if thumbnail, err := durable.ReadFile(path); err == nil {
+		return thumbnail, nil
+	}
+
+	if err := c.turn.Acquire(ctx, 1); err != nil {
+		return nil, err
+	}
+	defer c.turn.Release(1)
+
+	thumbnail, err := makeThumbnail(file, size)
+	if _, isReadError := errors.AsType[*fs.PathError](err); isReadError {
+		return nil, err
+	}
+
+	_ = c.store(path, thumbnail) // the next request makes it again
+	return thumbnail, nil
+}
+
+func (c *thumbnailCache) store(path string, thumbnail []byte) error {
+	if err := durable.MakeFolder(c.dir); err != nil {
+		return err
+	}
+	if free, total := diskspace.Of(c.dir); total > 0 && free < maxThumbnailBytes {
+		return nil
+	}
+
+	cost := int64(len(thumbnail)) + blockSize
+	if cost > c.room {
+		if err := c.trim(); err != nil {
+			return err
+		}
+	}
+
+	c.room -= cost
+	return durable.WriteFile(path, thumbnail)
+}
+
+// trim deletes the oldest thumbnails until a tenth of the limit is free, and measures the room.
+func (c *thumbnailCache) trim() error {
+	entries, err := os.ReadDir(c.dir)
+	if err != nil {
+		return err
+	}
+
+	var files []fs.FileInfo
+	c.room = c.limit
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil {
+			files = append(files, info)
+			c.room -= info.Size() + blockSize
+		}
+	}
+
+	slices.SortFunc(files, func(a, b fs.FileInfo) int { return a.ModTime().Compare(b.ModTime()) })
+	for _, info := range files {
+		if c.room >= c.limit/10 {
+			break
+		}
+		if err := os.Remove(filepath.Join(c.dir, info.Name())); err != nil {
+			return err
+		}
+		c.room += info.Size() + blockSize
+	}
+	return nil
+}

@@ -1,0 +1,280 @@
+// The page for phones, from pairing to revocation. HEARTH_VIDEO_MB sets the size of the uploaded video.
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { createCipheriv } from 'node:crypto'
+import { appendFile, mkdir, readdir, readFile, stat, utimes, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { until } from '../relay.js'
+import { pair, startHousehold } from './household.js'
+
+const videoMB = Number(process.env.HEARTH_VIDEO_MB ?? 20)
+const sliceSize = 8 << 20
+const markup = `<img src=x onerror=alert(1)> "a" & 'b' 100% #1?.png`
+const date = new Date('2024-05-15T12:00:00Z')
+const pixel = Buffer.from('R0lGODlhAQABAIAAAMJUGwAAACwAAAAAAQABAAACAkQBADs=', 'base64')
+
+/** Writes ffmpeg's test pattern, with padding before its index, so that it plays only through Range requests. */
+async function writeVideo(path) {
+  const video = await readFile(join(import.meta.dirname, 'minute.mp4'))
+  const index = video.lastIndexOf('moov') - 4
+  const padding = Buffer.from('....free')
+  padding.writeUInt32BE(8 + videoMB * 1e6)
+  await writeFile(path, Buffer.concat([video.subarray(0, index), padding]))
+
+  const noise = createCipheriv('aes-128-ctr', Buffer.alloc(16), Buffer.alloc(16))
+  for (let i = 0; i < videoMB; i++) {
+    await appendFile(path, noise.update(Buffer.alloc(1e6)))
+  }
+  await appendFile(path, video.subarray(index))
+  await utimes(path, date, date)
+}
+
+/** Writes 205 photos, one for each day before the date, and a directory of odd files. */
+async function writePhotos(dir) {
+  for (let i = 1; i <= 205; i++) {
+    const modified = new Date(date - i * 86_400_000)
+    await writeFile(join(dir, `${i}.gif`), pixel)
+    await utimes(join(dir, `${i}.gif`), modified, modified)
+  }
+
+  await mkdir(join(dir, 'Odd #1'))
+  await writeFile(join(dir, 'Odd #1', markup), pixel)
+  await writeFile(join(dir, 'Odd #1', 'javascript:alert(1)'), 'text')
+  await writeFile(join(dir, 'Odd #1', `${'long'.repeat(50)}.heic`), 'not a photo')
+}
+
+/** Returns the paths of the unfinished uploads in dir. */
+async function temporaryFiles(dir) {
+  const entries = await readdir(dir, { withFileTypes: true })
+  return entries.filter((entry) => entry.isFile() && /^\.hearth.*tmp/.test(entry.name)).map((entry) => join(dir, entry.name))
+}
+
+/** Waits until an unfinished upload in dir is larger than size, and returns its status. */
+async function waitForUpload(dir, size) {
+  await until(async () => (await temporaryFiles(dir)).length > 0)
+  const [path] = await temporaryFiles(dir)
+  await until(async () => (await stat(path)).size > size)
+  return stat(path)
+}
+
+async function choose(page, files) {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Upload' }).tap()])
+  await chooser.setFiles(files)
+}
+
+async function closeSheet(page) {
+  await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Done' }).tap()])
+}
+
+test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }, async (t) => {
+  const home = await startHousehold(t, writePhotos)
+  const address = await home.addPhone('Anna', '--http')
+  const { origin } = new URL(address)
+  const video = join(home.root, 'clip.mp4')
+  await writeVideo(video)
+
+  const page = await home.openBrowser()
+  const problems = []
+  page.on('pageerror', (error) => problems.push(error.message))
+  page.on('console', (message) => /Content Security Policy/.test(message.text()) && problems.push(message.text()))
+
+  const devtools = await page.context().newCDPSession(page)
+  const limitUpload = (uploadThroughput) =>
+    devtools.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput })
+  await devtools.send('Network.enable')
+
+  await t.test('pairs once with the address in the QR code', async () => {
+    assert.equal(origin, 'http://192.168.78.1:2452')
+    await page.goto(origin)
+    await page.getByRole('heading', { name: 'This phone is not connected' }).waitFor()
+
+    await pair(page, address)
+    await page.getByText('This connection is not encrypted').waitFor()
+    assert.equal(await page.evaluate(() => isSecureContext), false)
+
+    await page.goto(address)
+    await page.getByRole('button', { name: 'Connect' }).tap()
+    await page.getByText('has expired').waitFor()
+  })
+
+  await t.test('shows thumbnails by month, 200 at a time', async () => {
+    await page.goto(origin)
+    await page.getByRole('link', { name: 'Photos 206 items' }).tap()
+    await page.getByText('1 folder · 205 files').waitFor()
+    await until(() =>
+      page
+        .locator('.grid img')
+        .first()
+        .evaluate((image) => image.naturalWidth === 384),
+    )
+    assert.equal(await page.locator('.files a').count(), 199)
+
+    await page.locator('#more').evaluate((link) => link.scrollIntoView())
+    await page.locator('#more').waitFor({ state: 'detached' })
+    const names = Array.from({ length: 205 }, (_, i) => `${i + 1}.gif`)
+    assert.deepEqual(await page.locator('.files .name').allTextContents(), names)
+
+    const months = await page.locator('.files h2').allTextContents()
+    assert.deepEqual([months.length, months[0], months.at(-1)], [8, 'May 2024', 'October 2023'])
+  })
+
+  await t.test('steps through photos, and Back closes the viewer', async () => {
+    await page.getByRole('link', { name: 'List' }).tap()
+    await page.locator('.list [data-name="1.gif"]').tap()
+    assert(await page.getByRole('button', { name: 'Previous' }).isDisabled())
+
+    await page.getByRole('button', { name: 'Next' }).tap()
+    await until(() => page.locator('#stage img[alt="2.gif"]').evaluate((image) => image.naturalWidth === 1))
+
+    await page.goBack()
+    await page.locator('#viewer').waitFor({ state: 'hidden' })
+    assert.equal(page.url(), `${origin}/photos/?view=list`)
+  })
+
+  await t.test('keeps names as text, and downloads', async () => {
+    await page.getByRole('link', { name: 'Odd #1' }).tap()
+    await page.getByRole('link', { name: '.heic' }).tap()
+    await page.getByText('cannot show the file').waitFor()
+    await page.getByRole('button', { name: 'Close' }).tap()
+    await until(() => page.evaluate(() => history.state === null))
+
+    await page.getByRole('link', { name: markup }).tap()
+    assert.equal(await page.locator('#caption').textContent(), markup)
+    const [photo] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Download' }).tap()])
+    assert.deepEqual(await readFile(await photo.path()), pixel)
+    await page.goBack()
+
+    const [other] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'javascript:' }).tap()])
+    assert.equal(await readFile(await other.path(), 'utf8'), 'text')
+  })
+
+  await t.test('fits 320 px', async () => {
+    await page.setViewportSize({ width: 320, height: 568 })
+    for (const path of ['/', '/photos/', '/photos/Odd%20%231/?view=list', '/.hearth/connect', '/.hearth/pair', '/photos/missing']) {
+      await page.goto(origin + path)
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320, path)
+    }
+    await page.setViewportSize({ width: 390, height: 844 })
+  })
+
+  await t.test('shows a password for an app, with an address that the phone reaches', async () => {
+    await page.goto(origin)
+    await page.getByRole('link', { name: 'Notes and passwords' }).tap()
+    await page.getByRole('button', { name: 'Create a password' }).tap()
+    await page.locator('#login').waitFor()
+
+    const [url, user, password] = await page.locator('#login code').allTextContents()
+    const headers = { Authorization: `Basic ${btoa(`${user}:${password}`)}`, Depth: '0' }
+    const options = { method: 'PROPFIND', credentials: 'omit', headers }
+    assert.equal(await page.evaluate(async ([url, options]) => (await fetch(url, options)).status, [url, options]), 207)
+  })
+
+  await t.test('continues an upload after the Wi-Fi was off', async () => {
+    await page.goto(`${origin}/photos/`)
+    await limitUpload(4e6)
+    await choose(page, video)
+    const started = await waitForUpload(home.photos, sliceSize)
+
+    await home.setWiFi('down')
+    await page.getByText('Waiting for the computer').waitFor()
+    assert(!(await readdir(home.photos)).includes('clip.mp4'))
+
+    const offsets = []
+    page.on('request', (request) => request.method() === 'PATCH' && offsets.push(Number(new URL(request.url()).searchParams.get('offset'))))
+    await limitUpload(-1)
+    await home.setWiFi('up')
+    await page.getByText('Uploaded 1 of 1').waitFor()
+    assert(Math.min(...offsets) >= sliceSize, `offsets ${offsets}`)
+
+    const saved = await stat(join(home.photos, 'clip.mp4'))
+    assert.deepEqual([saved.ino, saved.mtime], [started.ino, date])
+    execFileSync('cmp', [video, join(home.photos, 'clip.mp4')])
+    await closeSheet(page)
+  })
+
+  await t.test('seeks in the video', async () => {
+    await page.getByRole('link', { name: 'clip.mp4' }).tap()
+    const player = page.locator('#stage video')
+    await until(() => player.evaluate((video) => video.duration === 60))
+
+    const position = await player.evaluate(async (video) => {
+      video.pause()
+      video.currentTime = 50
+      await new Promise((resolve) => video.addEventListener('seeked', resolve))
+      return video.currentTime
+    })
+    assert.equal(position, 50)
+    await page.goBack()
+  })
+
+  await t.test('replaces no file, and goes on after a refusal', async () => {
+    const file = (name, text) => ({ name, mimeType: 'image/gif', buffer: Buffer.from(text) })
+    await choose(page, [file('1.gif', 'another'), file('.hearthignore', '*'), file(markup, '')])
+    await page.getByText('Uploaded 2 of 3').waitFor()
+    await page.getByText('Saved as 1 (2).gif').waitFor()
+    await page.getByText('Not uploaded').waitFor()
+    assert.equal(await page.locator('#queue .name').last().textContent(), markup)
+
+    assert.deepEqual(await readFile(join(home.photos, '1.gif')), pixel)
+    assert.equal(await readFile(join(home.photos, '1 (2).gif'), 'utf8'), 'another')
+    assert.equal(await readFile(join(home.photos, markup), 'utf8'), '')
+    await closeSheet(page)
+  })
+
+  await t.test('leaves nothing of a canceled upload', async () => {
+    await limitUpload(1e6)
+    await choose(page, video)
+    await waitForUpload(home.photos, 0)
+
+    await page.getByRole('button', { name: 'Cancel' }).tap()
+    await page.getByText('Uploaded 0 of 1').waitFor()
+    await until(async () => (await temporaryFiles(home.photos)).length === 0)
+    await closeSheet(page)
+  })
+
+  await t.test('a second computer ends equal', async () => {
+    const other = join(home.root, 'other')
+    const status = JSON.parse(await home.hearth('status', '--json'))
+    await mkdir(other)
+
+    await until(async () => {
+      await home.sync(other, '--data', join(home.root, 'other-data'), '--relay', status.url)
+      return (await readdir(other)).includes(markup) && (await readdir(other)).includes('clip.mp4')
+    })
+    execFileSync('diff', ['--recursive', '--exclude=.hearth*', home.photos, other])
+  })
+
+  await t.test('a read-only phone browses over TLS, without Upload or a warning', async () => {
+    const guest = await home.openBrowser({ ignoreHTTPSErrors: true })
+    await pair(guest, await home.addPhone('Guest', '--read-only'))
+    assert.match(guest.url(), /^https:/)
+    assert.equal(await guest.getByText('not encrypted').count(), 0)
+
+    await guest.getByRole('link', { name: /^Photos/ }).tap()
+    await guest.getByRole('link', { name: 'clip.mp4' }).waitFor()
+    assert.equal(await guest.getByRole('button', { name: 'Upload' }).count(), 0)
+  })
+
+  await t.test('revocation ends an upload, and then nothing answers', async () => {
+    await choose(page, video)
+    await waitForUpload(home.photos, 0)
+
+    await home.hearth('phones', 'revoke', 'Anna')
+    await page.getByText('Not uploaded: This phone is not connected').waitFor()
+    await until(async () => (await temporaryFiles(home.photos)).length === 0)
+    assert(!(await readdir(home.photos)).includes('clip (2).mp4'))
+
+    for (const path of ['/', '/photos/', '/photos/2.gif', '/.hearth/thumbnail/photos/2.gif', '/.hearth/connect']) {
+      assert.equal((await page.goto(origin + path)).status(), 401, path)
+      await page.getByRole('heading', { name: 'This phone is not connected' }).waitFor()
+    }
+
+    await home.hearth('phones', 'revoke', 'Guest')
+    await until(async () => !(await home.isListening()))
+    await assert.rejects(page.goto(origin), /ERR_CONNECTION_REFUSED/)
+  })
+
+  assert.deepEqual(problems, [])
+})
