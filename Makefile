@@ -93,10 +93,11 @@ export RAPID_SEED ?= 1
 # The released commits that every later version stays compatible with.
 RELEASES := c61a278 b89316e 213324a
 
-# Tests need Python, namespaces, strace, mDNS, a display and a browser.
+# Tests need Python, namespaces, strace, mDNS, a display, a browser and WebDAV clients.
 TEST_PACKAGES := python3 python3-venv exfat-fuse exfatprogs iproute2 strace xvfb openbox \
 	xdotool wmctrl xclip imagemagick tesseract-ocr \
-	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx prometheus-alertmanager
+	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx prometheus-alertmanager \
+	litmus rclone
 
 # objdump comes with the compiler.
 PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip
@@ -131,6 +132,9 @@ INTEROP_CLIENTS := c03 c04 c09
 
 # Prints the path of a real S3 server, or nothing without micromamba.
 FIND_WEED := scripts/conda-tool.sh seaweedfs 4.18 weed HEARTH_WEED
+
+# Likewise for an rclone that is newer than Debian's.
+FIND_RCLONE := scripts/conda-tool.sh rclone 1.73 rclone HEARTH_RCLONE
 
 # How long each fuzz target runs.
 FUZZTIME ?= 20s
@@ -345,6 +349,14 @@ bench-folders: ## Benchmark hearth sync against Syncthing; needs root; BENCH="-o
 	@go build -trimpath -buildvcs=false -o .cache/bench/bin/folders ./bench/folders
 	@scripts/confine.sh .cache/bench/bin/folders $(BENCH) .cache/bench/bin/hearth $(CURDIR)/.cache/bench
 
+.PHONY: bench-phones
+bench-phones: ## Benchmark WebDAV for phones against rclone; needs root; BENCH="-shrink 10" is a quick check
+	@scripts/apt-install.sh rclone iproute2
+	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
+	@go build -trimpath -buildvcs=false -o .cache/bench/bin/folders ./bench/folders
+	@scripts/confine.sh .cache/bench/bin/folders -only phone-list,phone-upload,phone-download,phone-memory $(BENCH) \
+		.cache/bench/bin/hearth $(CURDIR)/.cache/bench
+
 .PHONY: bench-buckets
 bench-buckets: ## Benchmark off-site backups against restic, and blobs in a bucket; needs root; BENCH="-mb 100" scales it
 	@scripts/apt-install.sh restic age time iproute2
@@ -367,18 +379,28 @@ soak: ## Check for data loss after SOAK_KILLS kills, and in SOAK_SEEDS series of
 
 .PHONY: fuzz
 fuzz: ## Fuzz each target for FUZZTIME
-	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery ./app/internal/foldersync
+	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery ./app/internal/foldersync ./app/internal/phones
 
 .PHONY: interop
-interop: build ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone and the clients in INTEROP
+interop: build ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone, Joplin and the clients in INTEROP
 	+@$(call if-node,build-js)
 	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
 	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	ntfy=$$(scripts/conda-tool.sh ntfy 2.21.0 ntfy HEARTH_NTFY) && HEARTH_NTFY=$$ntfy HEARTH_BIN=$(CURDIR)/bin/hearth \
 		go test $(TEST_FLAGS) -count 1 -run Ntfy ./app/internal/server ./app/internal/windowtest
-	weed=$$($(FIND_WEED)) && rclone=$$(scripts/conda-tool.sh rclone 1.73 rclone HEARTH_RCLONE) && \
+	weed=$$($(FIND_WEED)) && rclone=$$($(FIND_RCLONE)) && \
 		HEARTH_WEED=$$weed HEARTH_RCLONE=$$rclone HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 -run SeaweedFS ./app
+	+@$(call if-node,interop-phones)
+
+# Joplin's first installation takes about five minutes.
+.PHONY: interop-phones
+interop-phones: CONFINE = $(can-confine)
+interop-phones: ## Test WebDAV with litmus, a recent rclone, npm's webdav and Joplin; needs Node
+	@scripts/apt-install.sh litmus rclone iproute2 g++ python3
+	rclone=$$($(FIND_RCLONE)) && webdav=$$(scripts/npm-tool.sh webdav 5.11.0) && joplin=$$(scripts/npm-tool.sh joplin 3.5.1 sqlite3) && \
+		HEARTH_RCLONE=$$rclone HEARTH_WEBDAV=$$webdav HEARTH_JOPLIN=$$joplin \
+		go test $(TEST_FLAGS) $(EXEC) -count 1 -run '^Test(Litmus|Rclone|NpmWebDAV|Joplin)$$' ./app/internal/phones
 
 .PHONY: screenshots
 screenshots: export HEARTH_BIN := $(CURDIR)/bin/hearth
