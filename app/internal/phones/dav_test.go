@@ -17,12 +17,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/waittest"
@@ -100,10 +102,21 @@ func wantContents(t testing.TB, dir string, want map[string]string) {
 	}
 }
 
-// joinSecond returns the directory of a second replica of h.dir.
+// joinSecond syncs h.dir's stream with the data folder of a second computer, and returns its directory.
 func joinSecond(h *home) string {
 	dir := foldersync.Resolve(h.t.TempDir())
-	h.sync(dir, foldersync.StreamName(h.dir))
+	folder, err := foldersync.Open(h.t.Context(), foldersync.Options{
+		Dir: dir, Data: h.t.TempDir(), Stream: foldersync.StreamName(h.dir), Passphrase: testPassphrase,
+		Relay: folderrelay.LocalRelay(h.data, h.t.TempDir()),
+	})
+	check(h.t, err)
+
+	var running sync.WaitGroup
+	running.Go(func() { folder.Run(h.t.Context()) })
+	h.t.Cleanup(func() {
+		running.Wait()
+		check(h.t, folder.Close())
+	})
 	return dir
 }
 
