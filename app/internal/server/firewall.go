@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 
+	"hearth/app/internal/config"
 	"hearth/discovery"
 )
 
@@ -125,11 +126,13 @@ func windowsRule(program string, port uint16, vpns []netip.Prefix) (todo, comman
 	)
 	commands := []string{
 		fmt.Sprintf(remove, program),
-		fmt.Sprintf(allow, program, "TCP", port, "localsubnet"),
 		fmt.Sprintf(allow, program, "UDP", mdnsPort, "localsubnet"),
 	}
-	for _, subnet := range vpns {
-		commands = append(commands, fmt.Sprintf(allow, program, "TCP", port, subnet))
+	for _, port := range []uint16{port, config.DefaultPhonePort} { // the removed rules also admitted phones
+		commands = append(commands, fmt.Sprintf(allow, program, "TCP", port, "localsubnet"))
+		for _, subnet := range vpns {
+			commands = append(commands, fmt.Sprintf(allow, program, "TCP", port, subnet))
+		}
 	}
 
 	// PowerShell 5.1 has no &&, and pastes lines in reverse order if they end in LF alone.

@@ -50,9 +50,11 @@ func TestWindowsRule(t *testing.T) {
 	todo, command := windowsRule(`C:\Program Files (x86)\Hearth\hearth.exe`, 2451, []netip.Prefix{netip.MustParsePrefix("100.64.0.0/10")})
 	const program = `program="C:\Program Files (x86)\Hearth\hearth.exe"`
 	want := "netsh advfirewall firewall delete rule name=all dir=in " + program + "\r\n" +
-		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2451 remoteip=localsubnet profile=private\r\n" +
 		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=UDP localport=5353 remoteip=localsubnet profile=private\r\n" +
-		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2451 remoteip=100.64.0.0/10 profile=private"
+		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2451 remoteip=localsubnet profile=private\r\n" +
+		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2451 remoteip=100.64.0.0/10 profile=private\r\n" +
+		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2452 remoteip=localsubnet profile=private\r\n" +
+		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2452 remoteip=100.64.0.0/10 profile=private"
 	if command != want || !strings.Contains(todo, "Command Prompt or PowerShell") {
 		t.Errorf("got %q and\n%s\nwant\n%s", todo, command, want)
 	}
