@@ -47,7 +47,7 @@ RACE_SHORT := ^(TestModel|TestMerge)$$
 ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
 ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestUnpluggedAfterUpgrade|TestKeepFewerOnFullDisk|TestImportOfCompressedBackupNeedsRoom
 ALONE := $(ALONE)|TestShareThatHangs|TestSlowShare|TestScanDelayOnFUSE|TestScanAfterRemount|TestOtherSpellingOfFolder
-ALONE := $(ALONE)|TestFullDiskAndUnmount|TestSmallDisk|TestDiskFillsDuringDownload|TestFullDataFolder|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT|TestServedOnExFAT)$$
+ALONE := $(ALONE)|TestFullDiskAndUnmount|TestSmallDisk|TestDiskFillsDuringDownload|TestFullDataFolder|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT|TestServedOnExFAT|TestRevokePhoneOnFullDisk)$$
 
 # These packages mount, fork or create namespaces throughout, so each has its own
 # namespaces. Without root they run one at a time instead.

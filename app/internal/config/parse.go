@@ -112,7 +112,10 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return warnings, f.OffsiteLimit.UnmarshalText(value)
 	case "phone_listen":
 		f.PhoneListen = new(ListenAddr)
-		return nil, f.PhoneListen.UnmarshalText([]byte(text))
+		if f.PhoneListen.UnmarshalText([]byte(text)) != nil { // its example is the relay's address
+			return nil, fmt.Errorf(`must be an IP address of this computer and a port, such as "0.0.0.0:%d"`, DefaultPhonePort)
+		}
+		return nil, nil
 	case "quotas":
 		f.Quotas, warnings, err = parseQuotas(value)
 		return warnings, err

@@ -77,7 +77,7 @@ func (s *Server) listen(ctx context.Context, e endpoint, owner string) (*listene
 	}
 	tcp, err := server.ListenAt(ctx, e.Listen)
 	if err != nil {
-		return nil, fmt.Errorf("%w; free it, or change phone_listen in %s", err, config.FileName)
+		return nil, fmt.Errorf("%w; phone_listen in %s selects another address", err, config.FileName)
 	}
 
 	l.port = config.ListenerAddr(tcp).Port

@@ -21,8 +21,8 @@ import (
 
 const (
 	// pollInterval is how often the server looks for an edit by another process. Each request
-	// looks too.
-	pollInterval = time.Second
+	// looks too, and an edit waits for the result.
+	pollInterval = 500 * time.Millisecond
 
 	// refreshInterval is how often it reads the settings and networks, and retries a busy port.
 	refreshInterval = 5 * time.Second

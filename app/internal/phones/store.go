@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -64,11 +65,15 @@ func (s *Store) AddPhone(r admin.PhoneRequest) (admin.PhoneCode, error) {
 	p := &phone{ID: rand.Text(), Name: name, ReadOnly: r.ReadOnly, HTTP: r.HTTP, Networks: e.privateNetworks()}
 	p.Code = digest(code)
 	p.CodeExpires = time.Now().Add(codeLifetime)
-	if e.host(p) == "" {
-		return admin.PhoneCode{}, errors.New("this computer is on no private network or VPN: connect it to the phone's Wi-Fi, and check phone_listen if you have set it")
-	}
 
-	if err := s.apply(func(reg *registry) error { return reg.put(s.data, p, r.Dirs) }); err != nil {
+	err = s.apply(func(reg *registry) error {
+		err := reg.put(s.data, p, r.Dirs)
+		if err == nil && e.host(p) == "" {
+			return errors.New("this computer is on no private network or VPN: connect it to the phone's Wi-Fi, and check phone_listen if you have set it")
+		}
+		return err
+	})
+	if err != nil {
 		return admin.PhoneCode{}, err
 	}
 	return admin.PhoneCode{URL: e.url(p, s.status()) + pairPath[1:] + "#" + code, Expires: p.CodeExpires}, nil
@@ -161,7 +166,11 @@ func (s *Store) edit(change func(*registry) error) (version string, err error) {
 	defer cancel()
 
 	lock := flock.New(filepath.Join(s.data, editLock), flock.SetPermissions(0o600))
-	if _, err := lock.TryLockContext(ctx, waitInterval); err != nil {
+	_, err = lock.TryLockContext(ctx, waitInterval)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", terminal.WithHint(fmt.Errorf("the data folder %s does not exist", s.data), "sync a folder first, or choose another data folder with --data")
+	}
+	if err != nil {
 		return "", fmt.Errorf("cannot lock the phones of the data folder %s: %w", s.data, err)
 	}
 	defer lock.Close()

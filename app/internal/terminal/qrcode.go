@@ -11,13 +11,16 @@ import (
 	"golang.org/x/term"
 )
 
-// PrintQRCode prints text as a QR code if out is a terminal. It sets the colors, because not
-// every scanner reads an inverted code.
+// PrintQRCode prints text as a QR code if out is a terminal.
 func PrintQRCode(out io.Writer, text string) error {
 	if f, ok := out.(*os.File); !ok || !term.IsTerminal(int(f.Fd())) {
 		return nil
 	}
+	return writeQRCode(out, text)
+}
 
+// writeQRCode sets the colors, because not every scanner reads an inverted code.
+func writeQRCode(out io.Writer, text string) error {
 	code, err := qrcode.New(text, qrcode.Low)
 	if err != nil {
 		return err

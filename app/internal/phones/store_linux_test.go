@@ -1,0 +1,36 @@
+package phones
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hearth/internal/admin"
+	"hearth/internal/mounttest"
+)
+
+func TestRevokePhoneOnFullDisk(t *testing.T) {
+	h := newHome(t)
+	h.stops[h.dir]()
+
+	small := &home{t: t, data: t.TempDir()}
+	mounttest.Tmpfs(t, small.data, "4m")
+	check(t, os.CopyFS(filepath.Join(small.data, "folders"), os.DirFS(filepath.Join(h.data, "folders"))))
+	small.configure(`{"phone_listen": "127.0.0.1:0"}`)
+	small.store = startServer(t, small.data).Store
+	stolen := small.addPhone(admin.PhoneRequest{Name: "stolen", Dirs: []string{h.dir}})
+	kept := small.addPhone(admin.PhoneRequest{Name: "kept", Dirs: []string{h.dir}})
+
+	if os.WriteFile(filepath.Join(small.data, "filler"), make([]byte, 4<<20), 0o600) == nil {
+		t.Fatal("the disk is not full")
+	}
+	if _, err := small.store.NewPhonePassword("kept"); err == nil || !strings.Contains(err.Error(), "no space") {
+		t.Errorf("a new password: %v", err)
+	}
+
+	check(t, small.store.RevokePhone("stolen"))
+	stolen.wantGet("/", http.StatusUnauthorized)
+	kept.wantGet("/", http.StatusOK)
+}

@@ -1,0 +1,119 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/miekg/dns"
+
+	"hearth/app/internal/apptest"
+)
+
+// A laptop serves a phone at home and through a VPN, but not in a café.
+func TestPhoneNetworks(t *testing.T) {
+	t.Parallel()
+	home, guest := apptest.NewNamespaces(t)
+	laptop := apptest.NewComputer(t, headlessBinary(t), home)
+	_, waitFor := laptop.Start("serve")
+	waitFor("listening on")
+
+	dir := t.TempDir()
+	passphrase := filepath.Join(t.TempDir(), "passphrase")
+	if err := os.WriteFile(passphrase, []byte("correct horse battery staple"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	laptop.Run(0, "", "sync", dir, "--once", "--yes", "--passphrase-file", passphrase)
+	laptop.Start("sync", "--all")
+
+	var login struct{ URL, User, Password string }
+	var localName string
+	dial := func(_ context.Context, network, address string) (net.Conn, error) {
+		return apptest.InNamespace(guest, func() (net.Conn, error) { return net.DialTimeout(network, address, apptest.Timeout) })
+	}
+	phone := http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+	answers := func(addr string) bool {
+		response, err := phone.Get("https://" + login.User + ":" + login.Password + "@" + addr + ":2452/")
+		if err != nil {
+			return false
+		}
+		defer response.Body.Close()
+
+		localName = response.TLS.PeerCertificates[0].DNSNames[0]
+		if response.StatusCode != http.StatusOK {
+			t.Errorf("%s answers with %s", addr, response.Status)
+		}
+		return true
+	}
+	wantAnswer := func(addr string) {
+		t.Helper()
+		apptest.Eventually(t, addr+" answers", func() bool { return answers(addr) })
+	}
+	join := func(name, laptopAddr, phoneAddr string) {
+		for namespace, addr := range map[string]string{home: laptopAddr, guest: phoneAddr} {
+			apptest.IP(t, "-n", namespace, "-4", "address", "flush", "dev", name)
+			apptest.IP(t, "-n", namespace, "address", "add", addr+"/24", "dev", name)
+			apptest.IP(t, "-n", namespace, "link", "set", name, "up")
+		}
+	}
+
+	if answers(apptest.HomeAddr) {
+		t.Error("the port is open without a phone")
+	}
+	laptop.Run(0, "https://"+apptest.HomeAddr+":2452/.hearth/pair#", "phones", "add", "anna", dir)
+	text, err := laptop.Command("phones", "password", "anna", "--json").Output()
+	if err != nil || json.Unmarshal(text, &login) != nil {
+		t.Fatalf("%v: %s", err, text)
+	}
+	wantAnswer(apptest.HomeAddr)
+
+	// The local name follows a new address.
+	join(apptest.LANInterface, "10.78.0.9", "10.78.0.2")
+	wantAnswer("10.78.0.9")
+	laptop.Run(0, "https://10.78.0.9:2452/", "phones")
+	apptest.Eventually(t, "the local name has the new address", func() bool { return resolvesIn(t, guest, localName) == "10.78.0.9" })
+
+	join(apptest.LANInterface, "192.168.7.1", "192.168.7.2")
+	laptop.Run(0, "not on the network on which the phone was added", "phones")
+	if answers("192.168.7.1") {
+		t.Error("the café is served")
+	}
+
+	apptest.IP(t, "link", "add", "wg0", "netns", home, "type", "veth", "peer", "name", "wg0", "netns", guest)
+	join("wg0", "10.9.0.1", "10.9.0.2")
+	wantAnswer("10.9.0.1")
+	laptop.Run(0, "https://10.9.0.1:2452/", "phones")
+
+	laptop.Run(0, "https://192.168.7.1:2452/", "phones", "add", "anna", dir)
+	wantAnswer("192.168.7.1")
+
+	laptop.Run(0, "Revoked", "phones", "revoke", "anna")
+	if _, err := dial(t.Context(), "tcp", "192.168.7.1:2452"); err == nil {
+		t.Error("the port is open after the last revocation")
+	}
+
+	apptest.IP(t, "-n", home, "link", "del", "wg0")
+	join(apptest.LANInterface, "198.51.100.1", "198.51.100.2")
+	laptop.Run(1, "no private network or VPN", "phones", "add", "anna", dir)
+}
+
+// resolvesIn asks the laptop for a name, as a plain DNS client may ask an mDNS responder.
+func resolvesIn(t *testing.T, namespace, name string) string {
+	conn, err := apptest.InNamespace(namespace, func() (net.Conn, error) { return net.Dial("udp", "10.78.0.9:5353") })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+
+	question := new(dns.Msg).SetQuestion(dns.Fqdn(name), dns.TypeA)
+	answer, _, err := new(dns.Client).ExchangeWithConn(question, &dns.Conn{Conn: conn})
+	if err != nil || len(answer.Answer) == 0 {
+		return ""
+	}
+	return dns.Field(answer.Answer[0], 1)
+}
