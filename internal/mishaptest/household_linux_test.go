@@ -76,7 +76,9 @@ func newHousehold(t *testing.T, seed uint64) *household {
 	for _, dir := range []string{relayData, backupDisk, mountPoint, h.desktop.dir, h.laptop.dir} {
 		h.check(os.Mkdir(h.path(dir), 0o700))
 	}
-	h.writeFile(relayData+"/settings.json", []byte(`{"interfaces": ["lo"]}`))
+	for _, c := range h.computers() {
+		h.writeFile(c.data+"/settings.json", []byte(phoneSettings))
+	}
 	if seed%3 == 1 {
 		h.check(os.Mkdir(h.path("large-disk"), 0o700))
 		h.check(os.Symlink(h.path("large-disk"), h.path(relayData, "blobs")))
@@ -158,8 +160,14 @@ func (h *household) read(dir string) map[string]content {
 	return files
 }
 
-// write saves new content in a file. Some files are large enough to have several chunks.
+// write saves new content in a file.
 func (h *household) write(c *computer, name string) {
+	name = filepath.Join(c.dir, name)
+	h.writeFile(name, h.newContent(name))
+}
+
+// newContent returns content for a file. Some is large enough to have several chunks.
+func (h *household) newContent(name string) []byte {
 	size := 1000 + len(h.sums)
 	if h.rand.IntN(50) == 0 {
 		size += 1 << 20
@@ -170,9 +178,9 @@ func (h *household) write(c *computer, name string) {
 	data := make([]byte, size)
 	rand.NewChaCha8(seed).Read(data)
 
-	h.note("write %d to %s/%s", size, c.dir, name)
+	h.note("write %d to %s", size, name)
 	h.sums[content(size)] = sha256.Sum256(data)
-	h.writeFile(filepath.Join(c.dir, name), data)
+	return data
 }
 
 // anyDir returns a directory that a computer syncs.

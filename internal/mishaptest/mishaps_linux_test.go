@@ -20,10 +20,12 @@ type step struct {
 	do    func(*household)
 }
 
-// steps are shuffled into rounds of 51, so that a short test meets every mishap too.
+// steps are shuffled into rounds of 53, so that a short test meets every mishap too.
 var steps = []step{
 	{"import photos", 4, func(h *household) { h.importPhotos(pick(h, h.computers())) }},
 	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
+	{"use a phone with the desktop", 1, func(h *household) { h.usePhone(h.desktop) }},
+	{"use a phone with the paused laptop", 1, func(h *household) { h.usePhone(h.laptop) }},
 	{"sync", 12, func(h *household) { h.sync(pick(h, h.computers())) }},
 	{"back up", 6, (*household).backUp},
 	{"get files from a backup", 1, (*household).getFiles},
@@ -52,7 +54,7 @@ func TestMishaps(t *testing.T) {
 	}
 
 	seeds := number(t, "HEARTH_MISHAP_SEEDS", 2)
-	count := number(t, "HEARTH_MISHAP_STEPS", 51)
+	count := number(t, "HEARTH_MISHAP_STEPS", 53)
 	for seed := 1; seed <= seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
