@@ -9,8 +9,8 @@ import (
 	"hearth/relay/guard"
 )
 
-// copyBufferSize is the number of bytes per system call of a transfer.
-const copyBufferSize = 256 << 10
+// putBufferSize is the number of bytes that PUT writes to disk at a time.
+const putBufferSize = 256 << 10
 
 var errMethod = &refusal{http.StatusMethodNotAllowed, "This method is not supported here."}
 
@@ -95,7 +95,7 @@ func putFile(w http.ResponseWriter, r *request, condition foldersync.Condition) 
 	}
 	defer upload.Abort()
 
-	if _, err := io.CopyBuffer(upload, body, make([]byte, copyBufferSize)); err != nil {
+	if _, err := io.CopyBuffer(upload, body, make([]byte, putBufferSize)); err != nil {
 		return false, err
 	}
 	info, created, err := upload.Commit(r.Context(), modified)

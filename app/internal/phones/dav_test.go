@@ -83,7 +83,9 @@ func contentsOf(dir string) map[string]string {
 	contents := make(map[string]string)
 	fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
-		case err != nil, name == ".", name == ".hearth-sync":
+		case err != nil:
+			return err
+		case name == ".", name == ".hearth-sync":
 		case entry.IsDir():
 			contents[name+"/"] = ""
 		default:
@@ -370,12 +372,12 @@ func TestDAVRenewsDeadlines(t *testing.T) {
 
 	synctest.Test(t, func(t *testing.T) {
 		line := &slowLine{ResponseRecorder: httptest.NewRecorder(), upload: bytes.NewReader(video)}
-		serveDAV(line, &request{Request: httptest.NewRequest("PUT", "/photos/a.mov", line), target: file, phone: new(phone)})
+		serveDAV(line, &request{Request: httptest.NewRequest(http.MethodPut, "/photos/a.mov", line), target: file, phone: new(phone)})
 		if line.Code != 201 || !line.deadline.After(time.Now()) {
 			t.Errorf("PUT: status %d at %v, with the deadline %v", line.Code, time.Now(), line.deadline)
 		}
 
-		serveFile(line, &request{Request: httptest.NewRequest("GET", "/photos/a.mov", nil), target: file})
+		serveFile(line, &request{Request: httptest.NewRequest(http.MethodGet, "/photos/a.mov", http.NoBody), target: file})
 		if !bytes.Equal(line.Body.Bytes(), video) {
 			t.Errorf("GET: %d of %d bytes", line.Body.Len(), len(video))
 		}

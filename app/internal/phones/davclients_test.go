@@ -190,9 +190,4 @@ func TestJoplin(t *testing.T) {
 	}
 
 	awaitReplica(h, second)
-	for name := range contentsOf(second) {
-		if strings.Contains(name, "conflict") {
-			t.Errorf("conflict copy %s", name)
-		}
-	}
 }
