@@ -171,8 +171,8 @@ func TestChangePhone(t *testing.T) {
 func TestPhonePassword(t *testing.T) {
 	s := openPhones(t, annasPhone())
 	uitest.TapText(t, s.View.content, "More")
-	s.choose("Password for apps…")
-	s.TapDialog("Create password")
+	s.choose("New password for apps")
+	s.Drain()
 
 	uitest.WantText(t, s.Dialog(), "Address https://192.0.2.20:2452", "User anna", "Password secret", admin.PlainHTTPWarning)
 	if !slices.Equal(s.fake.Calls, []any{"password Anna"}) {

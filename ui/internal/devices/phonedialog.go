@@ -150,25 +150,19 @@ func (d *phoneDialog) awaitChange(ctx context.Context, name string, expires time
 	}
 }
 
-// offerPassword asks before it creates a password for apps.
-func (d *phoneDialog) offerPassword(p admin.Phone) {
-	if !d.open("Password for apps") {
-		return
+// newPassword creates a password for apps, and shows it.
+func (d *phoneDialog) newPassword(p admin.Phone) {
+	if d.open("Password for apps") {
+		d.run(func(context.Context) (func(), error) {
+			login, err := d.phones.NewPhonePassword(p.Name)
+			return func() { d.showLogin(login, p.HTTP) }, err
+		}, d.showError)
 	}
-
-	create := func(context.Context) (func(), error) {
-		login, err := d.phones.NewPhonePassword(p.Name)
-		return func() { d.showLogin(login, p.HTTP) }, err
-	}
-	d.showResult(
-		paragraph("A WebDAV app on “"+p.Name+"” needs a password, which opens all of the phone's folders."),
-		widgets.PrimaryButton("Create password", func() { d.run(create, d.showError) }),
-	)
 }
 
 func (d *phoneDialog) showLogin(login admin.PhoneLogin, plain bool) {
 	page := widgets.Page(
-		paragraph("Choose WebDAV in the app, and enter these. The password is not shown again."),
+		paragraph("Choose WebDAV in the app, and enter these. The password is not shown again. Earlier ones stay valid."),
 		widgets.VBox(0,
 			widgets.Field("Address", widgets.Copyable(widgets.Mono(login.URL))),
 			widgets.Field("User", widgets.Copyable(widgets.Mono(login.User))),

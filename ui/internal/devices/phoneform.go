@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"golang.org/x/text/unicode/norm"
 
 	"hearth/internal/admin"
 	"hearth/relay/console/render"
@@ -90,7 +91,7 @@ func (d *phoneDialog) save(r admin.PhoneRequest, isNew bool) (admin.PhoneCode, e
 
 	taken := slices.ContainsFunc(phones, func(p admin.Phone) bool { return strings.EqualFold(p.Name, r.Name) })
 	if isNew && taken {
-		return admin.PhoneCode{}, fmt.Errorf("“%s” exists. Choose another name, or More in that phone's row", r.Name)
+		return admin.PhoneCode{}, fmt.Errorf("“%s” exists. To add it again, choose More > Change or new code in its row", r.Name)
 	}
 	return d.phones.AddPhone(r)
 }
@@ -145,7 +146,8 @@ func indented(o fyne.CanvasObject) fyne.CanvasObject {
 
 // request returns the input, or an error that names what is missing.
 func (f *phoneForm) request() (admin.PhoneRequest, error) {
-	r := admin.PhoneRequest{Name: strings.TrimSpace(f.name.Text), ReadOnly: f.readOnly.Checked, HTTP: f.plain.Selected != ""}
+	name := norm.NFC.String(strings.TrimSpace(f.name.Text)) // as the list will have it
+	r := admin.PhoneRequest{Name: name, ReadOnly: f.readOnly.Checked, HTTP: f.plain.Selected != ""}
 	for i, check := range f.checks {
 		if check.Checked {
 			r.Dirs = append(r.Dirs, f.dirs[i])

@@ -92,7 +92,7 @@ func (l *phoneList) newRow() *phoneRow {
 		phone := r.phone // the row may show another one while the menu is open
 		widgets.ShowMenu(more,
 			widgets.NewMenuItem("Change or new code…", func() { l.dialog.change(phone.PhoneRequest) }),
-			widgets.NewMenuItem("Password for apps…", func() { l.dialog.offerPassword(phone) }),
+			widgets.NewMenuItem("New password for apps", func() { l.dialog.newPassword(phone) }),
 		)
 	})
 	more.IconPlacement = widget.ButtonIconTrailingText
