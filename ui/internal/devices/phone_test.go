@@ -161,7 +161,9 @@ func TestChangePhone(t *testing.T) {
 	s := openPhones(t, annasPhone())
 	uitest.WantText(t, s.View.content, "Anna Photos · not encrypted")
 	uitest.TapText(t, s.View.content, "More")
-	s.choose("Change or new code…", "/Notes", "Save and show code")
+	s.choose("Change or new code…")
+	uitest.WantText(t, s.Dialog(), "passwords stay valid")
+	s.choose("/Notes", "Save and show code")
 	s.step()
 
 	s.wantRequests(admin.PhoneRequest{Name: "Anna", Dirs: []string{"/Photos", "/Notes"}, HTTP: true})

@@ -92,7 +92,8 @@ func (d *phoneDialog) showCode(r admin.PhoneRequest, code admin.PhoneCode, probl
 	} else {
 		steps.Add(paragraph("If the browser warns about the certificate, choose to continue."))
 	}
-	steps.Add(widgets.NewParagraph("Valid once, until "+code.Expires.Local().Format(format.ClockLayout)+".", style.ColorMuted))
+	until := code.Expires.Local().Format(format.ClockLayout)
+	steps.Add(widgets.NewParagraph("Valid once, until "+until+". If nothing loads, check this computer's firewall.", style.ColorMuted))
 
 	failure := widgets.NewMessage(theme.ColorNameError)
 	failure.SetOrHide(format.Sentence(problem))
@@ -111,7 +112,7 @@ func (d *phoneDialog) watch(r admin.PhoneRequest, code admin.PhoneCode, problem 
 			switch {
 			case !dialog.IsOpen():
 			case !p.CodeUnused:
-				text := "“" + r.Name + "” is connected. Bookmark the page on the phone. For a WebDAV app, tap “Connect an app” there."
+				text := "“" + r.Name + "” is connected. Bookmark the page on the phone. It also has the steps for WebDAV apps."
 				d.showResult(widgets.NewParagraph(text, theme.ColorNameSuccess))
 			case p.Problem != problem:
 				d.showCode(r, code, p.Problem)

@@ -60,7 +60,10 @@ func (d *phoneDialog) showForm(old admin.PhoneRequest) {
 	}
 
 	failure := widgets.NewMessage(theme.ColorNameError)
-	page := widgets.Page(f.build(old), failure)
+	kept := paragraph("Its browser and passwords stay valid. If the phone is lost, revoke it instead.")
+	kept.Hidden = old.Name == ""
+	page := widgets.Page(kept, f.build(old), failure)
+
 	fail := func(err error) {
 		failure.SetOrHide(format.Error(err))
 		d.dialog.Show(page, f.name)
@@ -91,7 +94,7 @@ func (d *phoneDialog) save(r admin.PhoneRequest, isNew bool) (admin.PhoneCode, e
 
 	taken := slices.ContainsFunc(phones, func(p admin.Phone) bool { return strings.EqualFold(p.Name, r.Name) })
 	if isNew && taken {
-		return admin.PhoneCode{}, fmt.Errorf("“%s” exists. To add it again, choose More > Change or new code in its row", r.Name)
+		return admin.PhoneCode{}, fmt.Errorf("“%s” exists. If it is lost, revoke it first. For a new code, choose More in its row", r.Name)
 	}
 	return d.phones.AddPhone(r)
 }
