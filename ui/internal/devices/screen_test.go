@@ -114,7 +114,7 @@ func (l ownLink) DeviceStatus() admin.DeviceStatus { return admin.DeviceStatus{K
 
 func TestOwnDevice(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Link = ownLink{id: linkLaptop(t, h, true)}
+	h.Env.Link = ownLink{Link: h.Link(true), id: linkLaptop(t, h, true)}
 	s := screentest.Open(h, New(h.Env, h.Frame))
 	s.Reload()
 	uitest.WantText(t, s.View.content, "this computer")
