@@ -53,13 +53,20 @@ const phoneInstructions = `Scan the code with the phone's camera, or open this a
 It works once and for ten minutes. If nothing loads, allow the port in this computer's firewall.
 `
 
+const keptSecretsWarning = `This phone existed, and its browser and passwords keep working. If it was lost, run "hearth phones revoke" and then add the new one.`
+
 // Run adds the phone.
 func (c phonesAddCommand) Run(store *phones.Store, out io.Writer) error {
+	_, unknown := store.Phone(c.Name)
 	code, err := store.AddPhone(admin.PhoneRequest(c))
 	if err != nil {
 		return err
 	}
 	defer warnAboutPhone(store, c.Name)
+
+	if unknown == nil {
+		defer terminal.PrintWarning(os.Stderr, keptSecretsWarning)
+	}
 
 	if err := terminal.PrintQRCode(out, code.URL); err != nil {
 		return err

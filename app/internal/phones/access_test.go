@@ -62,7 +62,7 @@ var accessRoutes = []struct {
 // sendAs sends a request over TLS with a phone's cookie or password, or with no secret if p is nil.
 func (h *home) sendAs(p *testPhone, byCookie bool, method, path string, header ...string) response {
 	h.t.Helper()
-	r, err := http.NewRequestWithContext(h.t.Context(), method, h.secureURL()+path, nil)
+	r, err := http.NewRequestWithContext(h.t.Context(), method, h.secureURL()+path, http.NoBody)
 	check(h.t, err)
 	for i := 0; i < len(header); i += 2 {
 		r.Header.Set(header[i], header[i+1])
@@ -189,7 +189,7 @@ func TestForeignRequestsAreRefused(t *testing.T) {
 
 // localName returns the host in the .local address that the page offers.
 func (h *home) localName() string {
-	r, err := http.NewRequestWithContext(h.t.Context(), "POST", h.url+passwordPath, nil)
+	r, err := http.NewRequestWithContext(h.t.Context(), "POST", h.url+passwordPath, http.NoBody)
 	check(h.t, err)
 	r.AddCookie(h.phone.cookie)
 

@@ -24,6 +24,8 @@ const (
 	serverLock = "phones-server.lock"
 	statusFile = "phones-status.json"
 	certFile   = "phones-tls.pem"
+
+	thumbnailsDir = "thumbnails"
 )
 
 // registry is the content of phones.json.

@@ -39,7 +39,7 @@ type page struct {
 func newPage(data string) *page {
 	return &page{
 		data:       data,
-		thumbnails: newThumbnailCache(filepath.Join(data, "thumbnails")),
+		thumbnails: newThumbnailCache(filepath.Join(data, thumbnailsDir)),
 		uploads:    uploads{byID: make(map[uploadKey]*upload)},
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"image"
+	"image/png"
 	"io"
 	"net"
 	"net/http"
@@ -29,9 +31,9 @@ func listens(url string) bool {
 	return err == nil
 }
 
-func (h *home) wantProblem(name, part string) {
+func (h *home) wantProblem(part string) {
 	h.t.Helper()
-	p, err := h.store.Phone(name)
+	p, err := h.store.Phone("Anna")
 	check(h.t, err)
 	if !strings.Contains(p.Problem, part) || part == "" && p.Problem != "" {
 		h.t.Errorf("problem %q, want %q", p.Problem, part)
@@ -133,8 +135,18 @@ func TestRevocationEndsOpenRequests(t *testing.T) {
 
 func TestListensOnlyWhileAPhoneExists(t *testing.T) {
 	h := newHome(t)
+	var picture strings.Builder
+	check(t, png.Encode(&picture, image.NewGray(image.Rect(0, 0, 8, 8))))
+	h.write("a.png", picture.String())
+	h.phone.wantGet("/.hearth/thumbnail/photos/a.png", http.StatusOK)
+	_, err := os.Stat(filepath.Join(h.data, thumbnailsDir))
+	check(t, err)
+
 	h.configure(fmt.Sprintf(`{"phone_listen": %q}`, strings.TrimPrefix(h.url, "http://")))
 	check(t, NewStore(h.data).RevokePhone("anna"))
+	if _, err := os.Stat(filepath.Join(h.data, thumbnailsDir)); err == nil {
+		t.Error("the thumbnails remain after the last revocation")
+	}
 	if listens(h.url) {
 		t.Error("the port is open after the last revocation")
 	}
@@ -169,7 +181,7 @@ func TestSecondProcessTakesOver(t *testing.T) {
 	}
 
 	second.Close()
-	h.wantProblem("Anna", "only while the window")
+	h.wantProblem("only while the window")
 }
 
 func (h *home) certificate(c *tls.Config) *x509.Certificate {
@@ -187,7 +199,7 @@ func TestBusyPortIsReportedAndRetried(t *testing.T) {
 
 	h.configure(fmt.Sprintf(`{"phone_listen": %q}`, busy.Addr()))
 	h.pairingURL()
-	h.wantProblem("Anna", "is in use by")
+	h.wantProblem("is in use by")
 
 	check(t, busy.Close())
 	h.followServer()
@@ -203,9 +215,9 @@ func TestOwnersCertificate(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "nas.pem")
 
 	h.configure(fmt.Sprintf(`{"phone_tls_cert": %q}`, file))
-	h.wantProblem("Anna", "must be given together")
+	h.wantProblem("must be given together")
 	h.configure(fmt.Sprintf(`{"phone_listen": "127.0.0.1:0", "phone_tls_cert": %q, "phone_tls_key": %[1]q}`, file))
-	h.wantProblem("Anna", "cannot load TLS certificate")
+	h.wantProblem("cannot load TLS certificate")
 
 	check(t, os.WriteFile(file, text, 0o600))
 	code, err := h.store.AddPhone(admin.PhoneRequest{Name: "secure", Dirs: []string{h.dir}})

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -130,13 +131,13 @@ func (s *Store) NewPhonePassword(name string) (admin.PhoneLogin, error) {
 			return unknownPhone(name)
 		}
 		if owner, _ := relay.FolderID(s.data); owner != p.Owner {
-			return errors.New(copiedProblem)
+			return errors.New("this data folder was copied or moved: add the phone again first")
 		}
 
 		login.User = p.user()
 		login.URL = e.url(p, s.status())
 		if login.URL == "" {
-			return errors.New(networkProblem)
+			return errors.New("this computer is not on the phone's network: connect it, or add the phone again on this one")
 		}
 		login.Password, err = p.addPassword()
 		return err
@@ -144,16 +145,26 @@ func (s *Store) NewPhonePassword(name string) (admin.PhoneLogin, error) {
 	return login, err
 }
 
-// RevokePhone implements [admin.Phones].
+// RevokePhone implements [admin.Phones]. The thumbnails go with the last phone.
 func (s *Store) RevokePhone(name string) error {
-	return s.apply(func(reg *registry) error {
+	last := false
+	err := s.apply(func(reg *registry) error {
 		p := reg.named(name)
 		if p == nil {
 			return unknownPhone(name)
 		}
 		reg.Phones = slices.DeleteFunc(reg.Phones, func(other *phone) bool { return other == p })
+		last = len(reg.Phones) == 0
 		return nil
 	})
+	if err != nil || !last {
+		return err
+	}
+
+	if err := os.RemoveAll(filepath.Join(s.data, thumbnailsDir)); err != nil {
+		return fmt.Errorf("the phone is revoked, but its thumbnails remain: %w", err)
+	}
+	return nil
 }
 
 func unknownPhone(name string) error {

@@ -124,13 +124,13 @@ func TestFolderMovesAndIsRemoved(t *testing.T) {
 		h.sync(dir, "other-"+filepath.Base(dir))
 	}
 	h.phone.wantGet("/photos/", http.StatusServiceUnavailable)
-	h.wantProblem("Anna", "no longer synced")
+	h.wantProblem("no longer synced")
 
 	h.sync(rejoined, "photos")
 	h.phone.rights.Dirs = []string{rejoined}
 	h.pairingURL()
 	h.phone.wantGet("/photos/a.txt", http.StatusOK)
-	h.wantProblem("Anna", "")
+	h.wantProblem("")
 }
 
 func TestCopiedDataFolderServesNoPhone(t *testing.T) {
@@ -140,7 +140,7 @@ func TestCopiedDataFolderServesNoPhone(t *testing.T) {
 	check(t, os.CopyFS(copied.data, os.DirFS(h.data)))
 	copied.store = startServer(t, copied.data).Store
 
-	copied.wantProblem("Anna", "copied or moved")
+	copied.wantProblem("copied or moved")
 	if _, err := copied.store.NewPhonePassword("Anna"); err == nil {
 		t.Error("the copy has created a password")
 	}
