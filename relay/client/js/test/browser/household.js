@@ -52,7 +52,8 @@ class Household {
   async start() {
     await this.#connectNamespaces()
     await writeFile(join(this.root, 'passphrase'), passphrase)
-    await startProgram(this, this.#command('serve'), /listening on/)
+    const relay = await startProgram(this, this.#command('serve'), /(?<=listening on )\S+/)
+    this.relayURL = relay.match
     await this.sync(this.photos)
 
     const [command, ...args] = this.#command('sync', '--all')
@@ -103,9 +104,14 @@ class Household {
     return (await run('ss', '--net', this.#home, '-Hltn', 'sport = 2452')) !== ''
   }
 
-  /** Turns the phone's Wi-Fi 'up' or 'down'. */
-  setWiFi(state) {
-    return run('ip', '-n', this.#phone, 'link', 'set', 'eth0', state)
+  /** Gives the phone its address or takes it away, as Wi-Fi does. */
+  setWiFi(on) {
+    return run('ip', '-n', this.#phone, 'address', on ? 'add' : 'delete', '192.168.78.2/24', 'dev', 'eth0')
+  }
+
+  /** Limits what the phone sends to a rate of `tc`, such as 8mbit. */
+  limitUpload(rate) {
+    return run('tc', '-n', this.#phone, 'qdisc', 'replace', 'dev', 'eth0', 'root', 'tbf', 'rate', rate, 'burst', '256k', 'latency', '100ms')
   }
 
   /** Starts a browser on the phone and returns its tab. The options are those of Playwright. */

@@ -80,11 +80,6 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
   page.on('pageerror', (error) => problems.push(error.message))
   page.on('console', (message) => /Content Security Policy/.test(message.text()) && problems.push(message.text()))
 
-  const devtools = await page.context().newCDPSession(page)
-  const limitUpload = (uploadThroughput) =>
-    devtools.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput })
-  await devtools.send('Network.enable')
-
   await t.test('pairs once with the address in the QR code', async () => {
     assert.equal(origin, 'http://192.168.78.1:2452')
     await page.goto(origin)
@@ -172,19 +167,23 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
   })
 
   await t.test('continues an upload after the Wi-Fi was off', async () => {
+    await page.clock.install()
     await page.goto(`${origin}/photos/`)
-    await limitUpload(4e6)
+    await home.limitUpload('32mbit')
     await choose(page, video)
     const started = await waitForUpload(home.photos, sliceSize)
 
-    await home.setWiFi('down')
-    await page.getByText('Waiting for the computer').waitFor()
+    await home.setWiFi(false)
+    await until(async () => {
+      await page.clock.fastForward('01:00') // as behind a locked screen
+      return page.getByText('Waiting for the computer').isVisible()
+    })
     assert(!(await readdir(home.photos)).includes('clip.mp4'))
 
     const offsets = []
     page.on('request', (request) => request.method() === 'PATCH' && offsets.push(Number(new URL(request.url()).searchParams.get('offset'))))
-    await limitUpload(-1)
-    await home.setWiFi('up')
+    await home.limitUpload('10gbit')
+    await home.setWiFi(true)
     await page.getByText('Uploaded 1 of 1').waitFor()
     assert(Math.min(...offsets) >= sliceSize, `offsets ${offsets}`)
 
@@ -224,7 +223,7 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
   })
 
   await t.test('leaves nothing of a canceled upload', async () => {
-    await limitUpload(1e6)
+    await home.limitUpload('1mbit')
     await choose(page, video)
     await waitForUpload(home.photos, 0)
 
@@ -236,17 +235,17 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
 
   await t.test('a second computer ends equal', async () => {
     const other = join(home.root, 'other')
-    const status = JSON.parse(await home.hearth('status', '--json'))
     await mkdir(other)
 
     await until(async () => {
-      await home.sync(other, '--data', join(home.root, 'other-data'), '--relay', status.url)
+      await home.sync(other, '--data', join(home.root, 'other-data'), '--relay', home.relayURL)
       return (await readdir(other)).includes(markup) && (await readdir(other)).includes('clip.mp4')
     })
     execFileSync('diff', ['--recursive', '--exclude=.hearth*', home.photos, other])
   })
 
   await t.test('a read-only phone browses over TLS, without Upload or a warning', async () => {
+    await home.limitUpload('10gbit')
     const guest = await home.openBrowser({ ignoreHTTPSErrors: true })
     await pair(guest, await home.addPhone('Guest', '--read-only'))
     assert.match(guest.url(), /^https:/)
@@ -258,6 +257,7 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
   })
 
   await t.test('revocation ends an upload, and then nothing answers', async () => {
+    await home.limitUpload('1mbit')
     await choose(page, video)
     await waitForUpload(home.photos, 0)
 
