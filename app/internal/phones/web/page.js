@@ -269,7 +269,7 @@ async function uploadFile(file, signal, report) {
       length = 0 // asks for the offset
     }
   } finally {
-    await fetch(url, { method: 'DELETE', signal: AbortSignal.timeout(retryDelay) }).catch(() => {}) // or it expires
+    fetch(url, { method: 'DELETE', keepalive: true }).catch(() => {}) // or it expires
   }
 }
 

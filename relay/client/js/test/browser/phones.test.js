@@ -229,6 +229,7 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
 
     await page.getByRole('button', { name: 'Cancel' }).tap()
     await page.getByText('Uploaded 0 of 1').waitFor()
+    await home.limitUpload('10gbit')
     await until(async () => (await temporaryFiles(home.photos)).length === 0)
     await closeSheet(page)
   })
@@ -245,7 +246,6 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
   })
 
   await t.test('a read-only phone browses over TLS, without Upload or a warning', async () => {
-    await home.limitUpload('10gbit')
     const guest = await home.openBrowser({ ignoreHTTPSErrors: true })
     await pair(guest, await home.addPhone('Guest', '--read-only'))
     assert.match(guest.url(), /^https:/)
@@ -257,11 +257,13 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
   })
 
   await t.test('revocation ends an upload, and then nothing answers', async () => {
+    await home.addPhone('Guest', '--http') // so that plain HTTP is still served
     await home.limitUpload('1mbit')
     await choose(page, video)
     await waitForUpload(home.photos, 0)
 
     await home.hearth('phones', 'revoke', 'Anna')
+    await home.limitUpload('10gbit')
     await page.getByText('Not uploaded: This phone is not connected').waitFor()
     await until(async () => (await temporaryFiles(home.photos)).length === 0)
     assert(!(await readdir(home.photos)).includes('clip (2).mp4'))
