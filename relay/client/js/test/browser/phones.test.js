@@ -184,7 +184,7 @@ test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }
     page.on('request', (request) => request.method() === 'PATCH' && offsets.push(Number(new URL(request.url()).searchParams.get('offset'))))
     await home.limitUpload('10gbit')
     await home.setWiFi(true)
-    await page.getByText('Uploaded 1 of 1').waitFor()
+    await page.getByText('Uploaded 1 of 1').waitFor({ timeout: 120_000 + videoMB * 3000 }) // Playwright copies each request's body
     assert(Math.min(...offsets) >= sliceSize, `offsets ${offsets}`)
 
     const saved = await stat(join(home.photos, 'clip.mp4'))
