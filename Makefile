@@ -357,6 +357,12 @@ bench-phones: ## Benchmark WebDAV for phones against rclone; needs root; BENCH="
 	@scripts/confine.sh .cache/bench/bin/folders -only phone-list,phone-upload,phone-download,phone-memory $(BENCH) \
 		.cache/bench/bin/hearth $(CURDIR)/.cache/bench
 
+.PHONY: bench-page
+bench-page: $(JS_MODULES) ## Time the first screen of 10,000 photos on the page for phones; needs root
+	@scripts/apt-install.sh chromium iproute2
+	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
+	@scripts/confine.sh env HEARTH_BIN='$(CURDIR)/.cache/bench/bin/hearth' node $(JS)/test/browser/phones.bench.js
+
 .PHONY: bench-buckets
 bench-buckets: ## Benchmark off-site backups against restic, and blobs in a bucket; needs root; BENCH="-mb 100" scales it
 	@scripts/apt-install.sh restic age time iproute2
