@@ -180,7 +180,7 @@ func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, cre
 	return info, created, err
 }
 
-// finish dates the file, makes it durable and closes it.
+// finish closes the file, dates it and makes it durable.
 func (u *Upload) finish(modified time.Time) error {
 	if u.tree == nil {
 		return os.ErrClosed
@@ -192,8 +192,16 @@ func (u *Upload) finish(modified time.Time) error {
 	if !time.Unix(0, modified.UnixNano()).Equal(modified) { // zero, or beyond what a version holds
 		modified = time.Now()
 	}
-	setModified(u.tree.root, u.staged.temp, modified.UnixNano())
-	return failFile(u.name, cmp.Or(u.file.Sync(), u.file.Close()))
+
+	// Closing a file can change its date on Windows and on shares.
+	s := u.staged
+	s.version.Modified = modified.UnixNano()
+	s.err = u.file.Close()
+	u.tree.syncStaged(s)
+	if isGone(s.err) {
+		return errTempGone
+	}
+	return failFile(u.name, s.err)
 }
 
 // Abort ends the upload and deletes the temporary file. It does nothing after Commit or Abort.
