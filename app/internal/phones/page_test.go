@@ -56,6 +56,20 @@ func TestDirectoryPage(t *testing.T) {
 	}
 }
 
+func TestIncompleteDirectoryHasNote(t *testing.T) {
+	h := newHome(t)
+	h.stops[h.dir]()
+	h.write("a/here.txt", "x")
+	h.write("a/left.raw", "x")
+	h.sync(h.dir, "photos")
+
+	h.stops[h.dir]()
+	h.write(".hearthignore.local", "*.raw\n")
+	check(t, os.Remove(filepath.Join(h.dir, "a", "left.raw")))
+	h.sync(h.dir, "photos")
+	wantPage(t, h.phone, "/photos/a/", http.StatusOK, "here.txt", "Some files are not shown")
+}
+
 func TestErrorPages(t *testing.T) {
 	h := newHome(t)
 	wantPage(t, h.phone, "/.hearth/other", http.StatusNotFound, "Not found", "Show folders")

@@ -52,7 +52,7 @@ func (c *thumbnailCache) serve(w http.ResponseWriter, r *request, urlPath string
 	if err != nil {
 		return err
 	}
-	defer file.Close() //nolint:errcheck // only read
+	defer file.Close()
 
 	key := sha256.Sum256([]byte(file.Name() + "\x00" + info.ETag))
 	thumbnail, err := c.get(r.Context(), fmt.Sprintf("%x.jpg", key[:16]), file, info.Size)
