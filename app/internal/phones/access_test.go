@@ -189,7 +189,7 @@ func TestForeignRequestsAreRefused(t *testing.T) {
 
 // localName returns the host in the .local address that the page offers.
 func (h *home) localName() string {
-	r, err := http.NewRequestWithContext(h.t.Context(), "POST", h.url+passwordPath, http.NoBody)
+	r, err := http.NewRequestWithContext(h.t.Context(), http.MethodPost, h.url+passwordPath, http.NoBody)
 	check(h.t, err)
 	r.AddCookie(h.phone.cookie)
 

@@ -25,7 +25,7 @@ const (
 
 var (
 	errUnknown     = &refusal{http.StatusUnauthorized, "This phone is not connected, or the password is wrong. On the computer, add the phone and scan its code."}
-	errPlainHTTP   = &refusal{http.StatusForbidden, "This phone may not use plain HTTP. Use the address with https://, or add the phone again and allow HTTP."}
+	errPlainHTTP   = &refusal{http.StatusForbidden, "This phone is not connected, or may not use plain HTTP. Use the address with https://, or add the phone again and allow HTTP."}
 	errBadCode     = &refusal{http.StatusForbidden, "This code has been used or has expired. On the computer, add the phone again for a new code."}
 	errNeedsCookie = &refusal{http.StatusForbidden, "Only the phone's browser can create a password."}
 	errManySecrets = &refusal{http.StatusConflict, fmt.Sprintf("This phone already has %d passwords. Revoke it and add it again.", maxSecrets)}
