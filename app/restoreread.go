@@ -175,8 +175,12 @@ func printExtraction(out io.Writer, c admin.BackupContents, e admin.Extraction) 
 	for _, f := range e.Locked {
 		if f.Unlisted {
 			fmt.Fprintf(t, "left out\t%s needs a passphrase; it is an older folder or another app's data\n", describeStream(f.Stream))
-		} else {
-			fmt.Fprintf(t, "LOCKED\t%s needs its passphrase: repeat the command with --passphrase-file\n", describeStream(f.Stream))
+			continue
+		}
+
+		fmt.Fprintf(t, "LOCKED\t%s needs its passphrase: repeat the command with --passphrase-file\n", describeStream(f.Stream))
+		if f.Stream.Space != defaultSpace {
+			fmt.Fprintln(t, "\tif it is an app's data and not a folder, it has no files to write")
 		}
 	}
 	printOmitted(t, e.Omitted)
