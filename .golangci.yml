@@ -257,7 +257,7 @@ linters:
         path: ^ui/internal/widgets/recover(draw)?\.go$|_test\.go$
         text: Use the panic-safe
       - linters: [forbidigo]
-        path: ^(app|bench|relay/client/example|relay/reflex/schemas/generate)/|_test\.go$
+        path: ^(app|bench|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate)/|_test\.go$
         text: Only the program
       # Deferred closes are for read-only use.
       - linters: [errcheck]
