@@ -22,7 +22,7 @@ async function start({ url, accessKey, passphrase, key }) {
   $('#reset').onclick = () => stream.reset().catch((error) => showStatus({ ...stream.status, error }))
 
   // Edits that the store has refused exist only in this tab.
-  window.onbeforeunload = () => (stream.status.error?.code === 'store' ? true : undefined)
+  window.onbeforeunload = () => (stream.status.unsaved ? true : undefined)
 
   localStorage.shopping = JSON.stringify({ url, accessKey, key: [...stream.key] })
   showStatus(stream.status)

@@ -1,6 +1,6 @@
 // Reads a stream from its start.
 
-import { random } from './bytes.js'
+import { equal, random, utf8 } from './bytes.js'
 import type { Entry } from './chain.js'
 import { HearthError, hasCode } from './errors.js'
 import { lock, resolveKey, type Secrets } from './keyentry.js'
@@ -9,6 +9,8 @@ import { DEVICE_SIZE, KEY_SIZE, Key } from './seal.js'
 import { findSnapshot } from './snapshot.js'
 import type { History } from './state.js'
 import { Refusal } from './wire.js'
+
+const FOLDER_MAGIC = utf8('hearth-sync')
 
 /** What a missing stream is created from. Without a key entry, it gets a new key. */
 export interface Template {
@@ -53,10 +55,13 @@ export async function readToHead(remote: Remote, history: History, signal: Abort
   return page.end.position === page.head ? longer : readToHead(remote, longer, signal)
 }
 
-/** Decrypts entries one at a time, and skips foreign ones. */
+/** Decrypts entries one at a time, and skips foreign ones. It refuses the log of a synced folder, which an app's items would spoil. */
 export function* openItems(key: Key, entries: Iterable<Entry>): Generator<Uint8Array> {
   for (const { data, epoch } of entries) {
     const item = key.openItem(data, epoch)
+    if (item && equal(item.subarray(0, FOLDER_MAGIC.length), FOLDER_MAGIC)) {
+      throw new HearthError('invalid', 'the stream is a synced folder: choose another name, or a key for another space')
+    }
     if (item) {
       yield item
     }

@@ -22,12 +22,12 @@ export function itemError(item: Uint8Array): HearthError | undefined {
   if (!(item instanceof Uint8Array)) {
     return new HearthError('invalid', 'an item must be a Uint8Array')
   }
-  return item.length > MAX_ITEM ? new HearthError('too_large', `the item has ${item.length} bytes; the limit is ${MAX_ITEM}`) : undefined
+  return item.length > MAX_ITEM ? new HearthError('too_large', `not saved: ${item.length} bytes exceed the limit of 4 MiB`) : undefined
 }
 
 /** Runs one session after another, and reports their status. */
 export class OpenStream implements Stream {
-  status: Status = { online: false, queued: 0, error: undefined }
+  status: Status = { online: false, queued: 0, unsaved: false, error: undefined }
 
   readonly #remote: Remote
   readonly #replica: Replica
@@ -250,11 +250,13 @@ export class OpenStream implements Stream {
 
   #publish(): void {
     const queued = this.#replica.state.queue.length + this.#replica.pending.length
+    const unsaved = this.#replica.pending.length > 0 || this.#errors.item !== undefined
     const error = this.#errors.item ?? this.#errors.store ?? this.#errors.session ?? this.#errors.write
 
     const { status } = this
-    if (status.online !== this.#online || status.queued !== queued || status.error !== error) {
-      const next = { online: this.#online, queued, error }
+    const unchanged = status.online === this.#online && status.queued === queued && status.unsaved === unsaved && status.error === error
+    if (!unchanged) {
+      const next = { online: this.#online, queued, unsaved, error }
       this.status = next
 
       // A listener that throws must not break a transaction.

@@ -48,6 +48,8 @@ export interface Status {
   readonly online: boolean
   /** The number of items, of all tabs, that have not been read back from the relay. */
   readonly queued: number
+  /** Closing the page now would lose changes, because they wait for the store or `push` has refused them. */
+  readonly unsaved: boolean
   /** The current failure. */
   readonly error: HearthError | undefined
 }

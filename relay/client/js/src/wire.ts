@@ -38,7 +38,8 @@ export class Refusal extends HearthError {
     const problem = decodeMap(body) ?? new Map<unknown, unknown>()
     const text = problem.get(1)
     const message = typeof text === 'string' ? text.slice(0, 300).replace(/\p{Cc}/gu, ' ') : `HTTP ${status || 'redirect'}`
-    super(CODES.get(problem.get(0)) ?? statusCode(status, message), `the relay refused the request: ${message}`)
+    const code = CODES.get(problem.get(0)) ?? statusCode(status, message)
+    super(code, `${code === 'unavailable' ? 'the relay is unavailable' : 'the relay refused the request'}: ${message}`)
 
     const epoch = problem.get(3)
     const seconds = problem.get(5)

@@ -104,7 +104,7 @@ test('a full store is reported, and takes the item later', async () => {
 
   full = true
   await assert.rejects(a.add('one'), { code: 'store', message: /no space left/ })
-  assert.deepEqual([a.stream.status.queued, a.stream.status.error.code], [1, 'store'])
+  assert.deepEqual([a.stream.status.queued, a.stream.status.unsaved, a.stream.status.error.code], [1, true, 'store'])
 
   full = false
   await a.stream.flush()

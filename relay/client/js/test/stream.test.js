@@ -31,7 +31,7 @@ async function exchange(via, name) {
 
   assert.deepEqual(a.applied, b.applied)
   assert.deepEqual(await readLog(relay, name), a.applied)
-  assert.deepEqual(a.stream.status, { online: true, queued: 0, error: undefined })
+  assert.deepEqual(a.stream.status, { online: true, queued: 0, unsaved: false, error: undefined })
   await Promise.all([a.stream.close(), b.stream.close()])
 }
 
@@ -216,4 +216,24 @@ test('neither the store nor the relay holds plain text or the key', async () => 
       assert.ok(!data.includes('a plain secret') && !data.includes(key.secret), file.name)
     }
   }
+})
+
+test('a change is unsaved until it is in the store', async () => {
+  const { stream } = await device(relay, 'unsaved')
+  const pushed = stream.push(Uint8Array.of(1))
+  assert.equal(stream.status.unsaved, true)
+  await pushed
+  assert.equal(stream.status.unsaved, false)
+
+  await assert.rejects(stream.push(new Uint8Array(MAX_ITEM + 1)), { code: 'too_large' })
+  assert.equal(stream.status.unsaved, true)
+})
+
+test('nothing is written to a synced folder', async () => {
+  const { stream, synced } = await device(relay, 'folder', { initial: [utf8('hearth-sync\x02')] })
+  await stream.push(utf8('an edit'))
+  await assert.rejects(synced, { code: 'invalid', message: /synced folder/ })
+
+  const { head } = await new Remote({ url: relay.url, stream: 'folder' }).read(undefined, new AbortController().signal)
+  assert.equal(head, 2)
 })
