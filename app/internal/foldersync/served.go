@@ -28,7 +28,7 @@ var (
 	ErrName         = errors.New("the name is not allowed")
 	ErrPrecondition = errors.New("the file is not the expected version")
 	ErrTooLarge     = errTooLarge
-	ErrNoSpace      = errors.New("the computer's disk has less than 1 GiB left")
+	ErrNoSpace      = errors.New("the computer's disk would have less than 1 GiB left")
 	ErrUnavailable  = errors.New("not available now")
 	ErrIncomplete   = fmt.Errorf("%w: this computer lacks files that are left off or not downloaded yet", ErrUnavailable)
 )

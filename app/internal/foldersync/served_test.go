@@ -408,6 +408,33 @@ func TestServedWaitsForTheHistory(t *testing.T) {
 	}
 }
 
+func TestServedWaitsUntilALargeFileCanSync(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, nil)
+	start := time.Now()
+	p := a.phone()
+	check(t, p.put("photo", randomText(growingSize+1), nil))
+	check(t, p.remove("photo"))
+
+	if waited := time.Since(start); waited < timestampTick/2 { // a file's date can be coarse
+		t.Errorf("the photo became a conflict copy after %v", waited)
+	}
+}
+
+func TestServedMakesNoCopyOfACopy(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	p := a.phone()
+	check(t, p.Mkdir("d"))
+	check(t, p.put("d/f", "1", nil))
+	check(t, p.remove("d"))
+	wantError(t, p.remove("d"), ErrUnavailable)
+
+	syncAll(a, b)
+	wantCopies(files{"d/f(kept)": "1"}, a, b)
+	check(t, p.remove("d"))
+}
+
 func TestServedMassDeletionCanBeUndone(t *testing.T) {
 	t.Parallel()
 	photos := numbered("photos", 60, "photo")

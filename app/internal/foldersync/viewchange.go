@@ -89,12 +89,17 @@ func (v *view) isSaved(l local) (bool, error) {
 }
 
 // awaitHistory returns the files, by path, that the history still lacks after historyWait. It leaves
-// out scratch files and empty ones.
+// out scratch files and empty ones. It fails for a conflict copy, or each retry would add another.
 func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]local, error) {
 	unsaved := make(map[string]local)
+	patience := v.patience
 	for _, l := range files {
 		if l.Kind != kindFile || l.info.Size() == 0 || v.isScratch(l.Path) {
 			continue
+		}
+
+		if l.info.Size() > growingSize && reliableStamp(l.info) == stampUnknown {
+			patience = v.patience + timestampTick // the sync waits for it to stop changing
 		}
 
 		l, err := v.hash(ctx, l)
@@ -105,7 +110,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 		unsaved[l.Path] = l
 	}
 
-	for deadline := time.Now().Add(v.patience); ; time.Sleep(historyPoll) {
+	for deadline := time.Now().Add(patience); ; time.Sleep(historyPoll) {
 		for name, l := range unsaved {
 			saved, err := v.isSaved(l)
 			if err != nil {
@@ -117,9 +122,16 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 		}
 
 		if len(unsaved) == 0 || time.Now().After(deadline) || ctx.Err() != nil {
-			return unsaved, ctx.Err()
+			break
 		}
 	}
+
+	for name := range unsaved {
+		if conflictOriginal(name) != name {
+			return nil, fmt.Errorf("%w: %q is a conflict copy that has not synced yet", ErrUnavailable, name)
+		}
+	}
+	return unsaved, ctx.Err()
 }
 
 // change calls do under the lock if ctx has not ended and files are unchanged, and makes the result durable.
