@@ -30,12 +30,11 @@ type refusal struct {
 func (r *refusal) Error() string { return r.message }
 
 var (
-	errStopping    = &refusal{http.StatusServiceUnavailable, "The computer is not serving phones at the moment."}
-	errForeign     = &refusal{http.StatusForbidden, "Requests from other sites, through proxies or for other host names are refused. Open the address that the computer shows."}
-	errReadOnly    = &refusal{http.StatusForbidden, "This phone may only read."}
-	errBadPath     = &refusal{http.StatusBadRequest, "The path is not valid."}
-	errOtherFolder = &refusal{http.StatusForbidden, "This phone has no such folder."} // after a 404, apps delete their copies
-	errNotSynced   = &refusal{http.StatusServiceUnavailable, "This folder is no longer synced on the computer."}
+	errStopping  = &refusal{http.StatusServiceUnavailable, "The computer is not serving phones at the moment."}
+	errForeign   = &refusal{http.StatusForbidden, "Requests from other sites, through proxies or for other host names are refused. Open the address that the computer shows."}
+	errReadOnly  = &refusal{http.StatusForbidden, "This phone may only read."}
+	errBadPath   = &refusal{http.StatusBadRequest, "The path is not valid."}
+	errNotSynced = &refusal{http.StatusServiceUnavailable, "This folder is no longer synced on the computer."}
 )
 
 func refuse(w http.ResponseWriter, r *http.Request, err error) {
@@ -79,7 +78,7 @@ func (r *request) locate(urlPath string) (target, error) {
 
 	i := slices.IndexFunc(r.folders, func(f folder) bool { return f.Name == elements[0] })
 	if i < 0 {
-		return target{}, errOtherFolder
+		return target{}, r.unknownFolder()
 	}
 	dir := r.folders[i].dir(r.server.data)
 	if dir == "" {
@@ -88,6 +87,15 @@ func (r *request) locate(urlPath string) (target, error) {
 
 	path := cmp.Or(strings.Join(elements[1:], "/"), ".")
 	return target{folder: r.folders[i], files: foldersync.Serve(r.server.data, dir), path: path}, nil
+}
+
+// unknownFolder returns a refusal that is not 404, after which apps delete their copies.
+func (r *request) unknownFolder() error {
+	var paths []string
+	for _, f := range r.folders {
+		paths = append(paths, "/"+f.Name+"/")
+	}
+	return &refusal{http.StatusForbidden, "This phone has no such folder, only " + strings.Join(paths, ", ")}
 }
 
 // handler checks Host and Origin, and then calls admit.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"image"
+	"image/color"
 	_ "image/gif" // decoder
 	"image/jpeg"
 	_ "image/png" // decoder
@@ -19,7 +20,7 @@ const (
 	// thumbnailSide is in pixels: a third of a phone's width.
 	thumbnailSide = 384
 
-	// maxPixels limits the memory of a decoded image.
+	// maxPixels limits the memory of a decoded image with 8 bits per channel.
 	maxPixels = 50_000_000
 )
 
@@ -55,8 +56,13 @@ func makeThumbnail(file io.ReaderAt, size int64) (_ []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if int64(config.Width)*int64(config.Height) > maxPixels {
-		return nil, fmt.Errorf("the image has more than %d pixels", maxPixels)
+
+	limit := int64(maxPixels)
+	if config.ColorModel == color.RGBA64Model || config.ColorModel == color.NRGBA64Model {
+		limit /= 2
+	}
+	if int64(config.Width)*int64(config.Height) > limit {
+		return nil, fmt.Errorf("the image has more than %d pixels", limit)
 	}
 
 	photo, _, err := image.Decode(io.NewSectionReader(file, 0, size))

@@ -3,6 +3,8 @@ package phones
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/binary"
+	"hash/crc32"
 	"fmt"
 	"image"
 	"image/color"
@@ -84,6 +86,12 @@ func TestThumbnailFormats(t *testing.T) {
 	check(t, gif.EncodeAll(&huge, &gif.GIF{Image: []*image.Paletted{frame}, Delay: []int{0}, Config: image.Config{Width: 8000, Height: 8000}}))
 	if _, err := makeThumbnail(bytes.NewReader(huge.Bytes()), int64(huge.Len())); err == nil || !strings.Contains(err.Error(), "pixels") {
 		t.Errorf("64 megapixels: %v", err)
+	}
+
+	const header = "IHDR\x00\x00\x1f\x40\x00\x00\x0f\xa0\x10\x02\x00\x00\x00"
+	deep := binary.BigEndian.AppendUint32([]byte("\x89PNG\r\n\x1a\n\x00\x00\x00\x0d"+header), crc32.ChecksumIEEE([]byte(header)))
+	if _, err := makeThumbnail(bytes.NewReader(deep), int64(len(deep))); err == nil || !strings.Contains(err.Error(), "pixels") {
+		t.Errorf("32 megapixels with 16 bits: %v", err)
 	}
 }
 
