@@ -128,7 +128,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 
 	for name := range unsaved {
 		if conflictOriginal(name) != name {
-			return nil, fmt.Errorf("%w: %q is a conflict copy that has not synced yet", ErrUnavailable, name)
+			return nil, fmt.Errorf("%w: %q is a conflict copy that the history lacks; wait until it has synced, or delete it on the computer", ErrUnavailable, name)
 		}
 	}
 	return unsaved, ctx.Err()
