@@ -124,7 +124,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		runID:        newRun(), crashPoint: func() {},
 	}
 	f.transfers = newTransfers(filepath.Join(f.state, indexFile))
-	f.progress = progress{status: &f.status, notify: f.notify, background: f.transfers.moved}
+	f.progress = progress{status: &f.status, notify: f.notify, background: f.transfers.moved, outage: f.transfers.outage}
 
 	if err := durable.MakeFolder(f.state); err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ type progress struct {
 	status     *Status
 	notify     func(Status)
 	background func() int64 // see [transfers.moved]
+	outage     func() error // see [transfers.outage]
 	reported   time.Time
 
 	settled int64 // bytes of the files that are done
@@ -71,6 +72,12 @@ func (p *progress) report(phase Phase) {
 	s.Phase = phase
 	s.DoneBytes = min(p.settled+p.partial+p.background(), s.TotalBytes)
 	p.reported = time.Now()
-	p.notify(*s)
+
+	shown := *s
+	if err := p.outage(); err != nil && phase == Syncing {
+		shown.Phase = Retrying
+		shown.Err = err
+	}
+	p.notify(shown)
 	s.Downloaded = false
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"hearth/relay/client"
@@ -32,6 +33,7 @@ type replica struct {
 	// Set in the background: requests wait for their window, and for the end of a short outage.
 	queued   bool
 	patience time.Duration
+	outage   atomic.Pointer[error] // while a request waits for its end
 
 	evidence evidence // see custodyOf
 
@@ -49,11 +51,14 @@ func newReplica(x *index, stream *client.Stream) *replica {
 
 // request runs one put or read of n bytes. It repeats it during an outage, at first without a pause.
 func (r *replica) request(ctx context.Context, w *window, n int64, request func() error) error {
+	defer r.outage.Store(nil)
+
 	err := w.run(ctx, n, r.queued, request)
 	start := time.Now()
 	for errors.Is(err, client.ErrUnavailable) && time.Since(start) < r.patience {
 		err = w.run(ctx, n, r.queued, request)
 		if errors.Is(err, client.ErrUnavailable) {
+			r.outage.Store(new(err))
 			select {
 			case <-ctx.Done():
 				return ctx.Err()

@@ -14,7 +14,7 @@ type Phase int
 const (
 	Syncing  Phase = iota
 	Idle           // up to date, except for Problems
-	Retrying       // the last pass failed with Err
+	Retrying       // the last pass failed with Err, or Err is an outage that holds up a transfer
 )
 
 // Status is a snapshot of a folder's progress. Its slices are never modified.

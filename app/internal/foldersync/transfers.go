@@ -226,6 +226,16 @@ func (ts *transfers) moved() (bytes int64) {
 	return bytes
 }
 
+// outage returns the error with which an active transfer keeps failing, or nil.
+func (ts *transfers) outage() error {
+	for _, t := range ts.active {
+		if err := t.log.outage.Load(); err != nil {
+			return *err
+		}
+	}
+	return nil
+}
+
 // roomAt returns the bytes that further downloads may add to dir's disk, after the jobs have added theirs.
 func (ts *transfers) roomAt(dir string) int64 {
 	room := roomAt(dir)

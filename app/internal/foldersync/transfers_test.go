@@ -241,6 +241,28 @@ func TestTransferOutlastsAnOutage(t *testing.T) {
 	wantFiles(want, b)
 }
 
+// The pass succeeds meanwhile, because only the relay's content is unavailable.
+func TestOutageDuringTransferIsReported(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, nil)
+	a.write(files{"video": randomText(3 << 20)})
+
+	var restored atomic.Bool
+	a.intercept(func(w http.ResponseWriter, req *http.Request) bool {
+		fails := req.ContentLength > minChunk2 && !restored.Load()
+		if fails {
+			io.Copy(io.Discard, req.Body)
+			w.WriteHeader(http.StatusGatewayTimeout)
+		}
+		return fails
+	})
+
+	waitFor := a.run()
+	waitFor(Retrying)
+	restored.Store(true)
+	waitFor(Idle)
+}
+
 func TestProgressCountsWhatHasArrived(t *testing.T) {
 	t.Parallel()
 	const size = 5 << 20
