@@ -76,9 +76,14 @@ func (t *tree) lookup(name string) (location, error) {
 		return location{}, err
 	}
 
+	// A file that appears after a listing looks like a collision, but the next listing has it.
+	const maxListings = 4
+
 	base := path.Base(name)
+	listings := 0
 	for fresh := parent.names == nil; ; fresh = true {
 		if fresh {
+			listings++
 			if parent.names, parent.duplicates, err = t.list(parent.disk); err != nil {
 				return location{}, failFile(path.Dir(name), err)
 			}
@@ -98,7 +103,7 @@ func (t *tree) lookup(name string) (location, error) {
 			return location{}, failFile(name, err)
 		case listed != "":
 			return location{disk: disk, info: info}, nil
-		case fresh:
+		case listings == maxListings:
 			return location{disk: disk, collides: true}, nil
 		}
 	}
