@@ -428,7 +428,12 @@ func TestServedMakesNoCopyOfACopy(t *testing.T) {
 	check(t, p.Mkdir("d"))
 	check(t, p.put("d/f", "1", nil))
 	check(t, p.remove("d"))
-	wantError(t, p.remove("d"), ErrUnavailable)
+	check(t, p.remove("d"))
+
+	kept, err := p.List("d")
+	check(t, err)
+	wantError(t, p.remove("d/"+kept[0].Name), ErrUnavailable)
+	wantError(t, p.put("d/"+kept[0].Name, "2", nil), ErrUnavailable)
 
 	syncAll(a, b)
 	wantCopies(files{"d/f(kept)": "1"}, a, b)

@@ -89,7 +89,7 @@ func (v *view) isSaved(l local) (bool, error) {
 }
 
 // awaitHistory returns the files, by path, that the history still lacks after historyWait. It leaves
-// out scratch files and empty ones. It fails for a conflict copy, or each retry would add another.
+// out scratch files and empty ones. It fails for a single conflict copy, or each retry would add another.
 func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]local, error) {
 	unsaved := make(map[string]local)
 	patience := v.patience
@@ -127,7 +127,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 	}
 
 	for name := range unsaved {
-		if conflictOriginal(name) != name {
+		if len(files) == 1 && conflictOriginal(name) != name {
 			return nil, fmt.Errorf("%w: %q is a conflict copy that the history lacks; wait until it has synced, or delete it on the computer", ErrUnavailable, name)
 		}
 	}
@@ -153,7 +153,7 @@ func (v *view) change(ctx context.Context, files []local, do func() error) error
 	return cmp.Or(err, v.tree.syncDirs())
 }
 
-// remove deletes files in their order. Those that the history lacks become conflict copies, and
+// remove deletes files in their order. Those that the history lacks become or stay conflict copies, and
 // keep their directories.
 func (v *view) remove(ctx context.Context, files []local) error {
 	unsaved, err := v.awaitHistory(ctx, files...)
@@ -163,10 +163,13 @@ func (v *view) remove(ctx context.Context, files []local) error {
 
 	return v.change(ctx, files, func() (err error) {
 		for _, l := range files {
-			if hashed, ok := unsaved[l.Path]; ok {
-				_, err = v.tree.moveAside(hashed)
-			} else {
+			switch hashed, isUnsaved := unsaved[l.Path]; {
+			case !isUnsaved:
 				err = v.tree.remove(l)
+			case conflictOriginal(l.Path) == l.Path:
+				_, err = v.tree.moveAside(hashed)
+			default:
+				continue
 			}
 
 			isOccupied := l.Kind == kindDir && errors.Is(err, fs.ErrExist)
