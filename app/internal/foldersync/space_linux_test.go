@@ -55,7 +55,9 @@ func TestSmallDisk(t *testing.T) {
 
 	check(t, unix.Mount("tmpfs", dir, "tmpfs", unix.MS_REMOUNT, "size=64m"))
 	b.pass() // without a scan
-	if !b.isBusy() {
+
+	// The transfers can end within the pass.
+	if !b.isBusy() && len(b.files()) != 10 {
 		t.Error("the files are not fetched once they fit")
 	}
 	syncAll(b, a)
