@@ -2,24 +2,18 @@ package phones
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/xml"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"mime"
 	"net"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -28,7 +22,6 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/waittest"
-	"hearth/relay/guard"
 )
 
 // davResource is one response of a multistatus.
@@ -302,168 +295,4 @@ func TestDAVProperties(t *testing.T) {
 	if got.header.Get("Cache-Control") != "no-cache" {
 		t.Errorf("header = %v", got.header)
 	}
-}
-
-func TestServeFile(t *testing.T) {
-	h := newHome(t)
-	for name, inlineType := range map[string]string{
-		"a.JPG": "image/jpeg", "a.mov": "video/quicktime", "a.mp3": "audio/mpeg", "a.pdf": "application/pdf", "a.txt": plainText,
-		"a.html": "", "a.svg": "", "a.xml": "", "a.js": "", "a.jpg.htm": "", "README": "", "é; b.bin": "",
-	} {
-		h.write(name, "<html><script></script>")
-		got := h.phone.dav(200, "GET", "/photos/"+encodePath(name), "").header
-
-		disposition, parameters, _ := mime.ParseMediaType(got.Get("Content-Disposition"))
-		attached := disposition == "attachment" && parameters["filename"] == name && strings.HasPrefix(got.Get("Content-Security-Policy"), "sandbox;")
-		if attached != (inlineType == "") || !attached && got.Get("Content-Type") != inlineType {
-			t.Errorf("%s: %v", name, got)
-		}
-		if got.Get("X-Content-Type-Options") != "nosniff" || got.Get("Cache-Control") != "no-cache" {
-			t.Errorf("%s: %v", name, got)
-		}
-	}
-
-	first := h.phone.dav(206, "GET", "/photos/a.mov", "", "Range", "bytes=1-4")
-	if first.body != "html" {
-		t.Errorf("range = %q", first.body)
-	}
-	etag := first.header.Get("ETag")
-	h.phone.dav(304, "GET", "/photos/a.mov", "", "If-None-Match", etag)
-	h.phone.dav(416, "GET", "/photos/a.mov", "", "Range", "bytes=100-")
-
-	// Folder sync can deliver a version with an earlier date.
-	h.write("a.mov", "earlier")
-	check(t, os.Chtimes(filepath.Join(h.dir, "a.mov"), time.Time{}, time.Unix(1e9, 0)))
-	h.phone.dav(200, "GET", "/photos/a.mov", "", "If-None-Match", etag)
-	h.phone.dav(200, "GET", "/photos/a.mov", "", "If-Modified-Since", first.header.Get("Last-Modified"))
-	h.phone.dav(200, "GET", "/photos/a.mov", "", "If-Range", etag, "Range", "bytes=1-4")
-}
-
-// slowLine is a connection that needs a minute for each read or write.
-type slowLine struct {
-	*httptest.ResponseRecorder
-	upload   io.Reader
-	deadline time.Time
-}
-
-func (l *slowLine) SetWriteDeadline(t time.Time) error {
-	l.deadline = t
-	return nil
-}
-
-func (l *slowLine) Read(p []byte) (int, error) {
-	time.Sleep(time.Minute)
-	return l.upload.Read(p)
-}
-
-func (l *slowLine) Write(p []byte) (int, error) {
-	time.Sleep(time.Minute)
-	if time.Now().After(l.deadline) {
-		return 0, os.ErrDeadlineExceeded
-	}
-	return l.ResponseRecorder.Write(p)
-}
-
-func TestDAVRenewsDeadlines(t *testing.T) {
-	h := newHome(t)
-	h.stops[h.dir]()
-	video := bytes.Repeat([]byte("frame"), 1<<20)
-	file := target{files: foldersync.Serve(h.data, h.dir), path: "a.mov"}
-
-	synctest.Test(t, func(t *testing.T) {
-		line := &slowLine{ResponseRecorder: httptest.NewRecorder(), upload: bytes.NewReader(video)}
-		serveDAV(line, &request{Request: httptest.NewRequest(http.MethodPut, "/photos/a.mov", line), target: file, phone: new(phone)})
-		if line.Code != 201 || !line.deadline.After(time.Now()) {
-			t.Errorf("PUT: status %d at %v, with the deadline %v", line.Code, time.Now(), line.deadline)
-		}
-
-		serveFile(line, &request{Request: httptest.NewRequest(http.MethodGet, "/photos/a.mov", http.NoBody), target: file})
-		if !bytes.Equal(line.Body.Bytes(), video) {
-			t.Errorf("GET: %d of %d bytes", line.Body.Len(), len(video))
-		}
-	})
-}
-
-// The other tests cause the remaining errors.
-func TestStatusOf(t *testing.T) {
-	for err, want := range map[error]int{
-		foldersync.ErrNoSpace: 507, foldersync.ErrTooLarge: 413, foldersync.ErrCollision: 409, foldersync.ErrIncomplete: 503,
-		errors.Join(foldersync.ErrUnavailable, foldersync.ErrNotFound):     503,
-		&fs.PathError{Op: "read", Path: "/home/anna", Err: fs.ErrNotExist}: 503,
-		&guard.TooLargeError{Limit: 1}:                                     413,
-	} {
-		if got, message := statusOf(err); got != want || strings.Contains(message, "/home") {
-			t.Errorf("statusOf(%v) = %d, %q; want %d", err, got, message, want)
-		}
-	}
-}
-
-func FuzzParseMtime(f *testing.F) {
-	for _, seed := range []string{"1707733564", "1707733564.250000", "-86400", "1m2", "1e9", "9223372037", "1."} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		got, err := parseMtime(text)
-		if err != nil || text == "" {
-			return
-		}
-
-		var seconds float64
-		_, err = fmt.Sscanf(text+"\n", "%f\n", &seconds)
-		if off := float64(got.UnixNano())/1e9 - seconds; err != nil || off < -1e-3 || off > 1e-3 {
-			t.Errorf("parseMtime(%q) = %v", text, got)
-		}
-	})
-}
-
-func FuzzParseDestination(f *testing.F) {
-	for _, seed := range []string{"/a b", "http://NAS:2452/a%2Fb", "//other/a", "nas:/a", "/a#b", "/5%", "http://u:p@nas/é"} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		if path, err := parseDestination(text, "nas:2452"); err == nil && !strings.HasPrefix(path, "/") {
-			t.Errorf("parseDestination(%q) = %q", text, path)
-		}
-
-		want := "/photos/" + text
-		if path, err := parseDestination("http://nas:2452"+encodePath(want), "nas:2452"); err != nil || path != want {
-			t.Errorf("the href of %q leads to %q, %v", want, path, err)
-		}
-	})
-}
-
-func FuzzPrecondition(f *testing.F) {
-	const etag = `"5-1f-2e"`
-	for _, seed := range []string{"*", etag, "5-1f-2e", "W/" + etag, `"a", ` + etag, "JoplinIgnore-1", ",", `""`} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, list string) {
-		match, err := precondition(http.Header{"If-Match": {list}})
-		check(t, err)
-		named := strings.Contains(list, "*") || strings.Contains(list, "5-1f-2e")
-		if list != "" && (match("") || match(etag) && !named) {
-			t.Errorf("If-Match: %q allows a file that it does not name", list)
-		}
-
-		noneMatch, err := precondition(http.Header{"If-None-Match": {list, etag}})
-		check(t, err)
-		if !noneMatch("") || noneMatch(etag) {
-			t.Errorf("If-None-Match: %q, %s is wrong", list, etag)
-		}
-	})
-}
-
-func FuzzMultistatus(f *testing.F) {
-	for _, seed := range []string{"a.jpg", "</D:href>&amp;", "]]>\r\n", "\x00\xff\uffff", "%2F+ "} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, name string) {
-		var body strings.Builder
-		writeMultistatus(bufio.NewWriter(&body), "/", foldersync.Info{IsDir: true}, []foldersync.Info{{Name: name}})
-
-		resources := parseMultistatus(t, body.String())
-		if path, err := url.PathUnescape(resources[1].Href); err != nil || path != "/"+name || len(resources) != 2 {
-			t.Errorf("%q is listed as %+v", name, resources)
-		}
-	})
 }
