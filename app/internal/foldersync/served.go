@@ -50,7 +50,8 @@ type Served struct {
 // served holds a [*Served] for each data folder and folder, so that callers share its recent view.
 var served sync.Map
 
-// Serve returns the files of the folder at dir. Each call of a method checks the folder anew.
+// Serve returns the files of the folder at dir. Its methods check the folder; a successful read
+// may rely on a check from the last second.
 func Serve(data, dir string) *Served {
 	s, _ := served.LoadOrStore([2]string{data, dir}, &Served{data: data, dir: dir, patience: historyWait, reserve: uploadReserve})
 	return s.(*Served)

@@ -31,8 +31,6 @@ type folder struct {
 	Stream string `json:"stream"`
 }
 
-func (f folder) title() string { return f.Title }
-
 // dir returns the folder's current path, or "" if it is no longer synced.
 func (f folder) dir(data string) string {
 	synced, _ := foldersync.List(data) // an unreadable folder is not served

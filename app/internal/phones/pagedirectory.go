@@ -53,7 +53,7 @@ func (p *page) serveDirectory(w http.ResponseWriter, r *request) {
 
 	view := directoryPage{Name: path.Base(r.path), ReadOnly: r.phone.ReadOnly}
 	if r.path == "." {
-		view.Name = r.folder.title()
+		view.Name = r.folder.Title
 	}
 
 	infos, err := r.files.List(r.path)
@@ -78,7 +78,7 @@ func (p *page) serveDirectory(w http.ResponseWriter, r *request) {
 func (p *page) serveFolders(w http.ResponseWriter, r *request) {
 	var entries []pageEntry
 	for _, f := range r.folders {
-		entries = append(entries, pageEntry{Name: f.title(), URL: "/" + f.Name + "/", Detail: countItems(r, f)})
+		entries = append(entries, pageEntry{Name: f.Title, URL: "/" + f.Name + "/", Detail: countItems(r, f)})
 	}
 
 	render(w, http.StatusOK, "folders", map[string]any{

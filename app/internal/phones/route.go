@@ -183,7 +183,7 @@ func disconnect(ctx context.Context) {
 
 // route calls the handler for r. [http.ServeMux] would redirect, which WebDAV apps do not follow.
 func (l *listener) route(w http.ResponseWriter, r *request) (err error) {
-	gets := r.Method == http.MethodGet || r.Method == http.MethodHead
+	gets := isRead(r.Request)
 	reads := gets || r.Method == http.MethodOptions || r.Method == "PROPFIND"
 	switch {
 	case r.Method == http.MethodPost && r.URL.Path == passwordPath:

@@ -96,7 +96,7 @@ func TestFolderNames(t *testing.T) {
 	check(t, err)
 	var got []string
 	for _, f := range reg.foldersOf(reg.Phones[0]) {
-		got = append(got, f.Name+"="+f.title())
+		got = append(got, f.Name+"="+f.Title)
 	}
 	if want := "folder=写真 folder-2=メモ hearth=.hearth mullers-fotos=Müller’s Fotos photos-2=PHOTOS!"; strings.Join(got, " ") != want {
 		t.Errorf("got %q, want %q", got, want)
