@@ -169,6 +169,12 @@ func (v *BackupView) List(ctx context.Context) (list []ViewedStream, err error) 
 	return list, nil
 }
 
+// HasOnlySnapshots reports whether a stream's blobs are known to be an app's snapshots, so that it
+// is no synced folder. It reads the start of each blob, up to the first that is none.
+func (v *BackupView) HasOnlySnapshots(ctx context.Context, stream console.StreamRef) bool {
+	return v.view.HasOnlySnapshots(ctx, store.Ref(stream))
+}
+
 // VerifyBlobs reads the blobs beside the backup's file. List then counts the lost ones, and the
 // server no longer lists them.
 func (v *BackupView) VerifyBlobs(ctx context.Context, progress func(done, total uint64)) error {

@@ -68,6 +68,37 @@ func TestSelectionAndPassphrase(t *testing.T) {
 	}
 }
 
+func TestSnapshotsAreNoLockedFolder(t *testing.T) {
+	h := newHome(t)
+	h.covered("notes", "Notes", files{"a": "1"})
+	putSnapshot := func(name string) {
+		s, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: h.url}, Stream: name, Passphrase: passphrase, Create: true})
+		h.must(err)
+		defer s.Close()
+		plain, err := client.OpenPlain(client.Relay{URL: h.url}, name)
+		h.must(err)
+		defer plain.Close()
+		head, err := plain.Head(t.Context())
+		h.must(err)
+		_, err = s.PutBlob(t.Context(), slices.Concat(make([]byte, 8), head.ID[:], []byte("link and state")))
+		h.must(err)
+	}
+
+	putSnapshot("app")
+	for _, incremental := range []bool{false, true} {
+		e := h.get(h.backUp(backup.Plan{Incremental: incremental}), admin.BackupSelection{}, t.TempDir())
+		if !e.Complete() || len(e.Locked) != 1 {
+			t.Errorf("incremental %t: got %+v, want all files, and the app named", incremental, e)
+		}
+	}
+
+	h.sync(foldersync.Options{Stream: "photos"}, files{"b": random(1, 100_000)})
+	putSnapshot("photos")
+	if e := h.get(h.backUp(backup.Plan{Incremental: true}), admin.BackupSelection{}, t.TempDir()); e.Complete() {
+		t.Errorf("a snapshot has hidden a locked folder: %+v", e)
+	}
+}
+
 // Any writer can seal a folder under any name.
 func TestFolderNamesStayInsideAndApart(t *testing.T) {
 	h := newHome(t)

@@ -154,6 +154,12 @@ func (b *Backup) openAll(ctx context.Context, passphrase string) ([]*folder, err
 		return nil, err
 	}
 
+	for _, f := range folders {
+		if f.locked() && !f.Unlisted {
+			f.Unlisted = b.view.HasOnlySnapshots(ctx, f.Stream)
+		}
+	}
+
 	needed := slices.ContainsFunc(folders, func(f *folder) bool { return f.locked() && !f.Unlisted })
 	accepted := slices.ContainsFunc(b.folders, func(f *folder) bool { return f.byPassphrase })
 	if passphrase != "" && needed && !accepted {

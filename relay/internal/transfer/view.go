@@ -5,11 +5,13 @@ import (
 	"errors"
 	"io"
 	"path/filepath"
+	"slices"
 
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -137,6 +139,37 @@ func (v *View) VerifyBlobs(ctx context.Context, progress func(done, total uint64
 		done += u.Bytes
 	}
 	return nil
+}
+
+// HasOnlySnapshots reports whether a stream has blobs, and each is a snapshot of the JavaScript
+// client. A snapshot repeats the stream's identity where a folder's blob has a random nonce. A blob
+// that cannot be read counts as no snapshot.
+func (v *View) HasOnlySnapshots(ctx context.Context, ref store.Ref) bool {
+	stream, err := v.Store.Stream(ctx, ref)
+	if err != nil {
+		return false
+	}
+
+	s := blobstore.StreamOf(stream)
+	blobs, err := blobstore.All(ctx, v.Store, s)
+	if err != nil || len(blobs) == 0 {
+		return false
+	}
+	return !slices.ContainsFunc(blobs, func(b blobstore.Blob) bool { return !v.isSnapshot(ctx, s, b.ID) })
+}
+
+func (v *View) isSnapshot(ctx context.Context, s blobstore.Stream, id protocol.BlobID) bool {
+	const offset = 8 // see docs/design/javascript.md
+	var identity protocol.Identity
+
+	content, err := v.blobs.Open(ctx, s.Dir(), id, offset, int64(len(identity)))
+	if err != nil {
+		return false
+	}
+	defer content.Close()
+
+	_, err = io.ReadFull(content, identity[:])
+	return err == nil && identity == s.Identity
 }
 
 // Close closes the files in the view's directory.

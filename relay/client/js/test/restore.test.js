@@ -103,6 +103,16 @@ test('a new device starts at a snapshot, also after a restore behind a later one
   assert.deepEqual([c.loads, c.lines], [1, writer.lines])
 })
 
+test('a check of a backup takes a stream with snapshots for no locked folder', async (t) => {
+  const { relay, a, blobs } = await setup(t)
+  await a.send(...numbered('line', 1000))
+  await until(async () => (await blobs()) === 1)
+
+  const report = await relay.run('restore', '--dry-run', await relay.backup())
+  assert.match(report, /^result +intact$/m)
+  assert.match(report, /^notes .*another app's data$/m)
+})
+
 test('junk blobs only make a new device read the log', async (t) => {
   const { relay, remote, a, blobs } = await setup(t)
   await a.send(...numbered('line', 1000))
