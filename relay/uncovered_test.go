@@ -44,6 +44,13 @@ func (r blobRelay) seal(t *testing.T, key, stream, identityOf string, from ...st
 	r.Append(t, recovery.Stream, 0, []byte("no entry"), e.Encode())
 }
 
+func (r blobRelay) announce(t *testing.T, stream string) {
+	identity, err := hex.DecodeString(r.Stream(t, stream).Identity)
+	r.check(err)
+	e := recovery.Entry{Name: foldername.Display(stream), Stream: stream, Identity: [16]byte(identity)}
+	r.Append(t, recovery.Stream, 0, e.Encode())
+}
+
 func TestUncoveredFolders(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
@@ -94,6 +101,13 @@ func TestUncoveredFolders(t *testing.T) {
 
 	newKey()
 	want("Photos") // in the stream pictures
+
+	r.Append(t, "app", 0, []byte("x"))
+	r.Append(t, "old", 0, []byte("x"))
+	r.announce(t, "old")
+	want("Photos", "Old")
+	r.check(r.PlanBackups(backup.Plan{}, false))
+	want("Photos", "Old")
 }
 
 func TestProtectionWaitsForKeys(t *testing.T) {
@@ -132,6 +146,14 @@ func TestProtectionWaitsForKeys(t *testing.T) {
 	r.addFolder(t, "photos")
 	r.seal(t, plan.Recipient, "photos", "photos")
 	want("Protected")
+
+	// A folder of format 1 has no blobs. An entry without a key covers nothing.
+	r.Append(t, "old", 0, []byte("x"))
+	r.announce(t, "old")
+	backUp()
+	r.seal(t, plan.Recipient, "old", "old")
+	want("does not open “Old” in the last backup")
+	backUp()
 
 	for _, plan.Recipient = range []string{r.newKey(), ""} {
 		r.check(r.PlanBackups(plan, false))

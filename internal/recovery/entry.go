@@ -39,7 +39,7 @@ const (
 var errEntry = errors.New("not a recovery entry")
 
 // Entry holds the keys of one folder, sealed to one public key. Any writer can append one, so its
-// texts are untrusted.
+// texts are untrusted. An entry with neither Recipient nor Sealed only says that a stream is a folder.
 type Entry struct {
 	Recipient string   `cbor:"1,keyasint"`           // the public key
 	Name      string   `cbor:"2,keyasint"`           // of the folder's directory
@@ -89,7 +89,7 @@ func Decode(data []byte) (Entry, error) {
 	if err := decoding.Unmarshal(body, &e); err != nil {
 		return Entry{}, fmt.Errorf("%w: %w", errEntry, err)
 	}
-	if !e.hasValidNames() || len(e.Sealed) == 0 {
+	if !e.hasValidNames() || (e.Recipient == "") != (len(e.Sealed) == 0) {
 		return Entry{}, errEntry
 	}
 	return e, nil
@@ -100,7 +100,7 @@ func (e Entry) hasValidNames() bool {
 	badStream := func(name string) bool { return !fits(name, maxStream) }
 
 	streamsFit := !badStream(e.Stream) && len(e.From) <= MaxFrom && !slices.ContainsFunc(e.From, badStream)
-	return streamsFit && fits(e.Recipient, maxRecipient) && fits(e.Name, maxName)
+	return streamsFit && fits(e.Name, maxName) && (e.Recipient == "" || fits(e.Recipient, maxRecipient))
 }
 
 // digest returns the hash of the plain part.

@@ -82,6 +82,7 @@ func TestDecodeRefusesEntriesBeyondTheLimits(t *testing.T) {
 		"long recipient": func(e *Entry) { e.Recipient = strings.Repeat("a", maxRecipient+1) },
 		"many moves":     func(e *Entry) { e.From = strings.Fields(strings.Repeat("a ", MaxFrom+1)) },
 		"nothing sealed": func(e *Entry) { e.Sealed = nil },
+		"no recipient":   func(e *Entry) { e.Recipient = "" },
 		"too large":      func(e *Entry) { e.Sealed = make([]byte, maxEntry) },
 	} {
 		e := valid

@@ -27,10 +27,14 @@ func (j *job) recordHead(s store.Stream, hasBlobs bool) {
 	}
 }
 
-// LacksEntry reports whether the newest backup has a synced folder, but not the entry at
-// position seq of a recovery stream. A backup that records no positions counts as lacking it.
-func (l Listing) LacksEntry(folder, keys blobstore.Stream, seq uint64) bool {
-	heads := l.newest.Heads
-	_, hasFolder := heads[headKey(folder)]
-	return heads == nil || hasFolder && heads[headKey(keys)] < seq
+// HasFolder reports whether the newest backup has a synced folder with blobs. A backup that records
+// no positions counts as having it.
+func (l Listing) HasFolder(folder blobstore.Stream) bool {
+	_, found := l.newest.Heads[headKey(folder)]
+	return found || l.newest.Heads == nil
+}
+
+// HasEntry reports whether the newest backup records the entry at position seq of a recovery stream.
+func (l Listing) HasEntry(keys blobstore.Stream, seq uint64) bool {
+	return l.newest.Heads[headKey(keys)] >= seq
 }

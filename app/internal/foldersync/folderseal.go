@@ -14,6 +14,8 @@ import (
 type sealSchedule struct {
 	chosen string // the public key of the last attempt
 	next   time.Time
+
+	announce time.Time // when a folder of format 1 next looks for any entry
 }
 
 // sealIfDue seals the folder's key to the chosen public key while that is the relay's recipient.
@@ -32,15 +34,37 @@ func (f *Folder) sealIfDue(ctx context.Context) {
 		err = errVeto
 	}
 	if err == nil {
-		s := sealer{data: f.options.Data, state: f.state, dir: f.options.Dir, stream: f.options.Stream, relay: f.relay}
-		err = s.seal(ctx, f.Key(), chosen)
+		err = f.sealer().seal(ctx, f.Key(), chosen)
 	}
 
-	delay := sealInterval
-	if isAny(err, errVeto, client.ErrUnavailable, client.ErrQuota, context.DeadlineExceeded) {
-		delay = sealRetry
+	f.sealing.chosen = chosen
+	f.sealing.next = nextSearch(err)
+}
+
+// announceIfDue tells the relay that a stream of format 1 is a folder, so that it can name the
+// folder as not covered. The relay knows the others by their blobs. The log must have been read.
+func (f *Folder) announceIfDue(ctx context.Context) {
+	if f.db.format() != format1 || time.Now().Before(f.sealing.announce) {
+		return
 	}
-	f.sealing = sealSchedule{chosen: chosen, next: time.Now().Add(delay)}
+
+	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+	defer cancel()
+
+	err := f.sealer().announce(ctx)
+	f.sealing.announce = nextSearch(err)
+}
+
+func (f *Folder) sealer() sealer {
+	return sealer{data: f.options.Data, state: f.state, dir: f.options.Dir, stream: f.options.Stream, relay: f.relay}
+}
+
+// nextSearch returns when to look for the entry again after an attempt with this result.
+func nextSearch(err error) time.Time {
+	if isAny(err, errVeto, client.ErrUnavailable, client.ErrQuota, context.DeadlineExceeded) {
+		return time.Now().Add(sealRetry)
+	}
+	return time.Now().Add(sealInterval)
 }
 
 var errUnconfirmed = errors.New("the directory is not empty, and anyone with write access can have created the folder; confirm its creator first")

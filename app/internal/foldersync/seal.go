@@ -210,6 +210,40 @@ func (s sealer) appendMissing(ctx context.Context, e recovery.Entry, keys recove
 	return plain.Append(ctx, data)
 }
 
+// announce appends an entry without a key, unless one names the folder. It waits until the relay
+// has a recovery file.
+func (s sealer) announce(ctx context.Context) error {
+	plain, err := client.OpenPlain(s.relay, recovery.Stream)
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+
+	answer, err := plain.Recovery(ctx)
+	switch {
+	case err != nil:
+		return err
+	case answer.ReadOnly:
+		return errReadOnly
+	case answer.Recipient == "":
+		return errVeto
+	}
+
+	e := recovery.Entry{Name: s.name(), Stream: s.stream}
+	if e.Identity, err = streamIdentity(ctx, s.relay, s.stream); err != nil {
+		return err
+	}
+
+	found := false
+	err = scanEntries(ctx, plain, func(other recovery.Entry) {
+		found = found || other.Stream == e.Stream && other.Identity == e.Identity
+	})
+	if found || err != nil {
+		return err
+	}
+	return plain.Append(ctx, e.Encode())
+}
+
 // scanEntries visits the entries of the recovery stream that decode. It returns errUnusable for a
 // stream that another app encrypts, and at the limits.
 func scanEntries(ctx context.Context, plain *client.Plain, visit func(recovery.Entry)) error {

@@ -59,6 +59,39 @@ func TestRecoveryFileReplacesThePassphrase(t *testing.T) {
 	})
 }
 
+func TestRelayNamesUncoveredFolder(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, b := w.pair(files{"a": "1"})
+		uncovered := func(want int) []admin.UncoveredFolder {
+			t.Helper()
+			p, err := w.owner().Protection(t.Context(), admin.ProtectionQuery{})
+			if err != nil || len(p.Uncovered) != want {
+				t.Fatalf("got %+v, %v; want %d uncovered", p.Uncovered, err, want)
+			}
+			return p.Uncovered
+		}
+		a.wantEntries(0)
+
+		file := w.protect()
+		for range 2 {
+			a.reopen()
+			b.reopen()
+			syncAll(a, b)
+		}
+		uncovered(1)
+		a.wantEntries(uint64(2 - w.format))
+		a.wantCoverage(admin.CoverageUnchosen, "choose")
+		a.wantSealed(file)
+
+		a.choose(file)
+		uncovered(0)
+
+		w.protect()
+		check(t, w.owner().DeclineRecovery(t.Context(), uncovered(1)))
+		uncovered(0)
+	})
+}
+
 func TestChangedRecipientGetsNoKey(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"a": "1"})

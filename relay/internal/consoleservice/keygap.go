@@ -27,7 +27,8 @@ func describeKeyGap(s backup.State, covered []coveredFolder) string {
 
 	var locked []admin.UncoveredFolder
 	for _, f := range covered {
-		if s.LacksEntry(f.Stream, f.keys, f.seq) {
+		backedUp := f.blobless || s.HasFolder(f.Stream) // a backup records only those with blobs
+		if backedUp && !s.HasEntry(f.keys, f.seq) {
 			locked = append(locked, f.name)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"hearth/internal/escape"
 	"hearth/internal/foldername"
 	"hearth/internal/recovery"
+	"hearth/relay/access"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
@@ -23,9 +24,15 @@ const recoveryPageBytes = 1 << 20
 // declineMu serializes the updates of the declined folders.
 var declineMu sync.Mutex
 
+// syncedFolder is a stream that has blobs, or that an entry names.
+type syncedFolder struct {
+	blobstore.Stream
+	blobless bool // it has format 1
+}
+
 // coveredFolder is a folder whose first entry for the recipient is at position seq of the stream keys.
 type coveredFolder struct {
-	blobstore.Stream
+	syncedFolder
 	name admin.UncoveredFolder
 	keys blobstore.Stream
 	seq  uint64
@@ -41,39 +48,92 @@ type storedEntry struct {
 // coverage lists the folders that have an entry for recipient, and those that have none, except
 // the declined ones, the streams that a move has replaced, and those in an app's space.
 func (sv StoreView) coverage(ctx context.Context, recipient string) (covered []coveredFolder, uncovered []admin.UncoveredFolder, err error) {
-	all, err := sv.store.BlobStreams(ctx)
+	spaces, err := sv.folderSpaces(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	spaces := make(map[string][]blobstore.Stream)
-	for _, u := range all {
-		spaces[u.Space] = append(spaces[u.Space], u.Stream)
-	}
-
 	declined := datadir.ReadDeclined(sv.dir)
-	for _, space := range slices.Sorted(maps.Keys(spaces)) {
-		folders := spaces[space]
-		entries, err := sv.recoveryEntries(ctx, space)
-		if err != nil {
-			return nil, nil, err
-		}
-
-		if len(entries) == 0 && sv.isAppSpace(ctx, space) {
+	for _, space := range spaces {
+		if len(space.entries) == 0 && sv.isAppSpace(ctx, space.name) {
 			continue
 		}
 
-		for _, f := range folders {
-			i := slices.IndexFunc(entries, func(e storedEntry) bool { return e.Recipient == recipient && describes(e, f) })
-			switch {
+		for _, f := range space.folders {
+			name := nameFolder(f.Stream, space.entries)
+			covers := func(e storedEntry) bool { return recipient != "" && e.Recipient == recipient && describes(e, f.Stream) }
+
+			switch i := slices.IndexFunc(space.entries, covers); {
 			case i >= 0:
-				covered = append(covered, coveredFolder{Stream: f, name: nameFolder(f, entries), keys: entries[i].keys, seq: entries[i].seq})
-			case !slices.Contains(declined, f.Dir()) && !sv.hasMoved(ctx, f, folders, entries):
-				uncovered = append(uncovered, nameFolder(f, entries))
+				covered = append(covered, coveredFolder{syncedFolder: f, name: name, keys: space.entries[i].keys, seq: space.entries[i].seq})
+			case !slices.Contains(declined, f.Dir()) && !sv.hasMoved(ctx, f.Stream, space):
+				uncovered = append(uncovered, name)
 			}
 		}
 	}
 	return covered, uncovered, nil
+}
+
+// folderSpace is a space with its folders and its recovery entries.
+type folderSpace struct {
+	name    string
+	folders []syncedFolder
+	entries []storedEntry
+}
+
+// folderSpaces returns the spaces that have folders, sorted by name. Without blobs, a space counts
+// only while a key or this computer can use it.
+func (sv StoreView) folderSpaces(ctx context.Context) (spaces []folderSpace, err error) {
+	withBlobs, err := sv.store.BlobStreams(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	keys, _ := sv.store.AccessKeys(ctx) // Verify reports corrupt keys
+	folders := map[string][]syncedFolder{access.DefaultSpace: nil}
+	for _, key := range keys {
+		folders[key.Space] = nil
+	}
+	for _, u := range withBlobs {
+		folders[u.Space] = append(folders[u.Space], syncedFolder{Stream: u.Stream})
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(folders)) {
+		space := folderSpace{name: name, folders: folders[name]}
+		if space.entries, err = sv.recoveryEntries(ctx, name); err != nil {
+			return nil, err
+		}
+		if err := sv.addBlobless(ctx, &space); err != nil {
+			return nil, err
+		}
+
+		if len(space.folders) > 0 {
+			spaces = append(spaces, space)
+		}
+	}
+	return spaces, nil
+}
+
+// addBlobless adds the existing folders that only the entries of a space reveal.
+func (sv StoreView) addBlobless(ctx context.Context, space *folderSpace) error {
+	for _, e := range space.entries {
+		if slices.ContainsFunc(space.folders, func(f syncedFolder) bool { return f.Name == e.Stream }) {
+			continue
+		}
+
+		stream, err := sv.store.Stream(ctx, store.Ref{Space: space.name, Name: e.Stream})
+		if isError[*store.NotFoundError](err) || isError[*store.CorruptError](err) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+
+		if f := blobstore.StreamOf(stream); describes(e, f) {
+			space.folders = append(space.folders, syncedFolder{Stream: f, blobless: true})
+		}
+	}
+	return nil
 }
 
 // nameFolder prefers the name in an entry for any key, because a move may have changed the stream's.
@@ -90,14 +150,14 @@ func describes(e storedEntry, f blobstore.Stream) bool {
 }
 
 // hasMoved reports whether another folder of the space continues f.
-func (sv StoreView) hasMoved(ctx context.Context, f blobstore.Stream, folders []blobstore.Stream, entries []storedEntry) bool {
-	for _, next := range folders {
+func (sv StoreView) hasMoved(ctx context.Context, f blobstore.Stream, space folderSpace) bool {
+	for _, next := range space.folders {
 		if foldername.Replaces(next.Name, f.Name) {
 			return true
 		}
 
-		continues := func(e storedEntry) bool { return describes(e, next) && slices.Contains(e.From, f.Name) }
-		if next == f || !slices.ContainsFunc(entries, continues) {
+		continues := func(e storedEntry) bool { return describes(e, next.Stream) && slices.Contains(e.From, f.Name) }
+		if next.Stream == f || !slices.ContainsFunc(space.entries, continues) {
 			continue
 		}
 
@@ -147,7 +207,7 @@ func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries 
 
 // DeclineRecovery implements [admin.Reader].
 func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.UncoveredFolder) error {
-	all, err := sv.store.BlobStreams(ctx)
+	spaces, err := sv.folderSpaces(ctx)
 	if err != nil {
 		return err
 	}
@@ -162,11 +222,13 @@ func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.Uncover
 
 	before := datadir.ReadDeclined(sv.dir)
 	var after []string // without the folders that no longer exist
-	for _, u := range all {
-		if wanted[u.Ref] || slices.Contains(before, u.Dir()) {
-			after = append(after, u.Dir())
+	for _, space := range spaces {
+		for _, f := range space.folders {
+			if wanted[f.Ref] || slices.Contains(before, f.Dir()) {
+				after = append(after, f.Dir())
+			}
+			delete(wanted, f.Ref)
 		}
-		delete(wanted, u.Ref)
 	}
 
 	for ref := range wanted {
