@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"hearth/internal/bucket"
+	"hearth/internal/input"
 	"hearth/relay/archive"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/reflex"
@@ -43,15 +44,14 @@ func (r *RestoreJob) planSettings(current *currentData) {
 	}
 
 	saved := r.Contents.Files[i].Data
-	if !r.hasSettings() {
-		r.settings = saved
-		return
+	existing, _ := datadir.ReadSettings(r.dir) // an unreadable file stays as it is
+	switch {
+	case !r.hasSettings():
+		r.settings = withoutMissingCertificate(saved)
+	case r.isNewRelay(current):
+		r.settings = mergeSettings(existing, withoutMissingCertificate(saved))
 	}
 
-	existing, _ := datadir.ReadSettings(r.dir) // an unreadable file stays as it is
-	if r.isNewRelay(current) {
-		r.settings = mergeSettings(existing, saved)
-	}
 	if r.settings != nil {
 		existing = r.settings
 	}
@@ -115,12 +115,34 @@ func mergeSettings(existing, saved []byte) []byte {
 	if reflect.DeepEqual(merged, own) {
 		return nil
 	}
+	return encodeSettings(merged)
+}
 
+// withoutMissingCertificate returns the file saved, without the owner's certificate if this computer
+// lacks one of its files. No backup holds them, and the relay would not start.
+func withoutMissingCertificate(saved []byte) []byte {
+	members := decodeSettings(saved)
+	isMissing := func(key string) bool {
+		text, _ := members[key].(string)
+		path, _ := input.Path(text) // it is empty if invalid
+		_, err := os.Stat(path)
+		return text != "" && errors.Is(err, fs.ErrNotExist)
+	}
+	if !slices.ContainsFunc(tlsFiles, isMissing) {
+		return saved
+	}
+
+	maps.DeleteFunc(members, func(key string, _ any) bool { return slices.Contains(tlsFiles, key) })
+	return encodeSettings(members)
+}
+
+// encodeSettings returns a settings file, or nil if it would be too large.
+func encodeSettings(members map[string]any) []byte {
 	var text bytes.Buffer
 	e := json.NewEncoder(&text)
 	e.SetEscapeHTML(false)
 	e.SetIndent("", "  ")
-	if e.Encode(merged) != nil || text.Len() > datadir.MaxFileSize {
+	if e.Encode(members) != nil || text.Len() > datadir.MaxFileSize {
 		return nil
 	}
 	return text.Bytes()

@@ -136,3 +136,36 @@ func TestRestoreMergesSettings(t *testing.T) {
 		})
 	}
 }
+
+// No backup holds the files of the owner's certificate, and the relay would not start without them.
+func TestRestoreOmitsMissingCertificate(t *testing.T) {
+	source := t.TempDir()
+	srv := relaytest.Start(t, source)
+	srv.Append(t, "notes", 1, []byte("one"))
+	pem := filepath.Join(t.TempDir(), "both.pem")
+	saved, _ := json.Marshal(map[string]any{"share": true, "tls_cert": pem, "tls_key": pem})
+	writeSettings(t, source, string(saved))
+	file := srv.BackUp(t)
+
+	check := func(want, omitted string) {
+		t.Helper()
+		for _, hasSettings := range []bool{false, true} {
+			dir := t.TempDir()
+			if hasSettings {
+				writeSettings(t, dir, "{}")
+			}
+
+			done := relaytest.Restore(t, relay.Restore{File: file}, dir)
+			got, _ := os.ReadFile(filepath.Join(dir, "settings.json"))
+			if compact(string(got)) != want || strings.Join(done.OmittedSettings, " ") != omitted {
+				t.Errorf("got %s without %q, want %s without %q", got, done.OmittedSettings, want, omitted)
+			}
+		}
+	}
+
+	check(`{"share":true}`, "tls_cert tls_key")
+	if err := os.WriteFile(pem, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	check(string(saved), "")
+}
