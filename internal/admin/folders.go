@@ -114,6 +114,7 @@ type FolderDetails struct {
 	LeftOff     []string // the directories that are left off this computer; as current as the summary
 	Held        string   // says which large files wait for the home network, or is ""
 	Warning     string   // about a name that Windows forbids, or ""; untrusted text
+	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
 
 	// While the folder syncs.
 	From     string        // the computer from which it receives, or ""

@@ -218,6 +218,7 @@ func (f *folder) report(s foldersync.Status) {
 		f.update(func(d *admin.FolderDetails) {
 			d.Held = held
 			d.Warning = s.Warning
+			d.Dropped = s.Dropped
 		})
 	}
 

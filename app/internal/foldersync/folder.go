@@ -42,6 +42,7 @@ type Folder struct {
 	disk      disk
 	progress  progress
 	windows   windowsNames
+	dropped   unrecovered
 	runID     uint16 // see record.Run
 
 	temps    temps

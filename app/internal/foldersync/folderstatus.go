@@ -44,6 +44,10 @@ func (f *Folder) reportResult() error {
 	if err != nil {
 		return err
 	}
+	f.status.Dropped, err = f.dropped.warning(f.db)
+	if err != nil {
+		return err
+	}
 
 	if f.isBusy() {
 		f.progress.report(Syncing)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -74,5 +75,26 @@ func TestLeaveOffCountsWhatItReadsAndFrees(t *testing.T) {
 			t.Errorf("freed %+v after %+v", freed, reports)
 		}
 		b.wantContent(files{})
+	})
+}
+
+func TestRestoreNamesDroppedFilesThatAreLeftOff(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, b := w.pair(files{"note": "0", "Videos/old": "1", "Videos/edited": "2"})
+		backup := w.backUp()
+		b.apply(files{"note": "3", "Videos/new": "4", "Videos/edited": "5"})
+		b.leaveOff(nil, "Videos")
+		syncAll(a)
+
+		w.restore(backup)
+		syncAll(b)
+		if got := b.status.Dropped; !strings.Contains(got, "2 files") || !strings.Contains(got, `"Videos/edited"`) {
+			t.Errorf("got %q, want the two files that the backup lacks", got)
+		}
+
+		syncAll(a, b)
+		if a.status.Dropped != "" || b.status.Dropped != "" {
+			t.Errorf("got %q and %q after another computer has uploaded them", a.status.Dropped, b.status.Dropped)
+		}
 	})
 }

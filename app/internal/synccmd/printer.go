@@ -150,8 +150,10 @@ func (p *printer) printResult(s foldersync.Status) {
 	if len(exceptions) > 0 {
 		result += ", except for " + strings.Join(slices.Compact(exceptions), " and ")
 	}
-	if s.Warning != "" {
-		warnOnce(s.Warning)
+	for _, text := range []string{s.Dropped, s.Warning} {
+		if text != "" {
+			warnOnce(text)
+		}
 	}
 	for _, name := range s.Conflicts {
 		warnOnce("conflict: the other version is kept as " + name)

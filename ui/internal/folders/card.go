@@ -72,7 +72,7 @@ func newCard(v *Screen) *card {
 	c.fixes = widgets.VBox(0, widgets.HBoxLeft(c.resume, c.unlock, c.accept, c.retry))
 
 	c.recovered = widgets.VBox(0, widgets.Notice("The relay was restored or replaced.", theme.ColorNameForeground,
-		"This computer uploads any files that it lacks, but earlier versions may be lost.",
+		"This computer uploads its files that the relay lacks, but earlier versions may be lost.",
 		widgets.NewButton("Dismiss", func() {
 			v.dismissed = v.env.Now()
 			v.Update()
@@ -132,8 +132,9 @@ func (c *card) set(f console.Folder, now time.Time) (resized bool) {
 	c.fixes.Hidden = c.resume.Hidden && c.retry.Hidden && c.accept.Hidden
 
 	sameDetails := slices.Equal(c.details.Conflicts, oldDetails.Conflicts) && slices.Equal(c.details.MassChanges, oldDetails.MassChanges) &&
-		slices.Equal(c.details.LeftOff, oldDetails.LeftOff) && c.details.Held == oldDetails.Held && c.details.Warning == oldDetails.Warning
-	sameRows := sameDetails && f.Dir == old.Dir && slices.Equal(f.Problems, old.Problems) && now.Day() == c.day
+		slices.Equal(c.details.LeftOff, oldDetails.LeftOff)
+	sameNotes := c.details.Held == oldDetails.Held && c.details.Warning == oldDetails.Warning && c.details.Dropped == oldDetails.Dropped
+	sameRows := sameDetails && sameNotes && f.Dir == old.Dir && slices.Equal(f.Problems, old.Problems) && now.Day() == c.day
 	if !sameRows {
 		c.day = now.Day()
 		c.listFiles()
@@ -176,6 +177,9 @@ func (c *card) listFiles() {
 	var rows []fyne.CanvasObject
 	for _, issue := range MassChanges(c.screen.env.Folders, c.folder) {
 		rows = append(rows, widget.NewSeparator(), widgets.Padded(issue.Row(c.screen.Follow), 0, 4))
+	}
+	if c.details.Dropped != "" {
+		rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(format.Sentence(printable(c.details.Dropped)), theme.ColorNameWarning))
 	}
 	rows = append(rows, c.spaceRows()...)
 	for _, note := range []string{c.details.Held, c.details.Warning} {
