@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/recovery"
 	"hearth/relay"
@@ -167,7 +168,10 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	}
 	if len(result.OmittedSettings) > 0 {
 		fmt.Fprintf(t, "settings\tnot restored: %s\n", terminal.Printable(strings.Join(result.OmittedSettings, ", ")))
-		fmt.Fprintln(t, "\tto replace this computer's settings by the backup's, move settings.json away and restore again")
+		fmt.Fprintf(t, "\t%s\n", admin.OmittedSettingsAdvice(result.OmittedSettings))
+	}
+	if result.ID != result.OldID || result.ID == "" {
+		fmt.Fprintf(t, "left out\t%s\n", admin.NotInBackups)
 	}
 	if err == nil && saved.Automations != nil {
 		resources := saved.Automations.Resources()

@@ -73,9 +73,11 @@ func (p preview) content() fyne.CanvasObject {
 		page.Add(newChangeTable(p))
 	}
 	page.Add(text("This computer has no relay data to replace. It becomes the relay, with the backup's data, history, rules and devices. " + p.joinNote()))
+	note := admin.NotInBackups
 	if p.hasRecoveryFile {
-		page.Add(widgets.SmallPrint("While backups use this recovery file, it also opens the folders that you add on this computer."))
+		note += " While backups use this recovery file, it also opens the folders that you add on this computer."
 	}
+	page.Add(widgets.SmallPrint(note))
 	page.Add(warning)
 	return page
 }
@@ -145,7 +147,7 @@ func (p preview) linkNote() string {
 func consequences(s console.RestoreSummary) string {
 	var parts []string
 	if s.Affected > 0 {
-		parts = append(parts, "The backup lacks later changes of "+format.Plural(s.Affected, "folder or app", "folders or apps")+". Folders recover by themselves; apps may have to sync again.")
+		parts = append(parts, "The backup lacks later changes of "+format.Plural(s.Affected, "folder or app", "folders or apps")+". Computers upload the files that they have, but not those that they have left off. Apps may have to sync again.")
 	}
 	switch {
 	case s.PairAgain:
@@ -172,8 +174,8 @@ func consequences(s console.RestoreSummary) string {
 		parts = append(parts, "The backup lacks files of these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again.")
 	}
 	if len(s.OmittedSettings) > 0 {
-		parts = append(parts, "This computer keeps its own settings, and omits these of the backup: "+oneLine(strings.Join(s.OmittedSettings, ", "))+
-			". To take them, move settings.json out of the data folder and restore again.")
+		parts = append(parts, "These settings of the backup are left out: "+oneLine(strings.Join(s.OmittedSettings, ", "))+". "+
+			admin.OmittedSettingsAdvice(s.OmittedSettings))
 	}
 	return strings.Join(parts, " ")
 }

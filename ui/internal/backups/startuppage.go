@@ -115,7 +115,7 @@ func (p *startupPage) remedies(problem console.StartupProblem) (fyne.CanvasObjec
 		return widgets.HBoxLeft(reset), reset
 	case console.CauseMissingDatabase:
 		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(console.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
-			"Hearth starts without data, rules or devices. New backups will gradually replace the old ones, so copy any that you may need."))), restore
+			"Hearth starts without data, rules or devices. The earlier backups stay until you restore or delete them."))), restore
 	case console.CauseCorruptDatabase:
 		return widgets.HBoxLeft(restore), restore
 	default:

@@ -1,0 +1,15 @@
+package admin
+
+import "slices"
+
+// NotInBackups names what a new computer lacks after a restore, beside the omitted settings.
+const NotInBackups = "Phones and speed limits are not in backups, so set them up again if you had any."
+
+// OmittedSettingsAdvice says in sentences how to get the settings that a restore has left out.
+func OmittedSettingsAdvice(omitted []string) string {
+	const again = "move settings.json out of the data folder and restore again."
+	if slices.Contains(omitted, "tls_cert") {
+		return "Backups omit your own certificate. To take these settings, put its files at their former paths, " + again
+	}
+	return "To take them, " + again
+}
