@@ -2,6 +2,7 @@ package admin
 
 import (
 	"errors"
+	"slices"
 	"time"
 )
 
@@ -15,6 +16,11 @@ type Coverage struct {
 	Chosen    string `json:"chosen"`    // the public key that the user chose on this computer, or ""
 
 	Folders []FolderCoverage `json:"folders"` // sorted by directory
+}
+
+// AllCovered reports whether choosing the recipient on this computer would open no further folder.
+func (c Coverage) AllCovered() bool {
+	return !slices.ContainsFunc(c.Folders, func(f FolderCoverage) bool { return f.State != Covered })
 }
 
 // FolderCoverage says whether a folder's key is sealed to the recipient of its relay. If the relay

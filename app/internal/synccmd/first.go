@@ -31,7 +31,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 		s.printer.warn("warning: " + warning)
 	}
 
-	if s.identities != nil {
+	if s.recoveryFile != nil {
 		return c.joinSealed(ctx, s, out)
 	}
 

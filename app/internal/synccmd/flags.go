@@ -8,8 +8,6 @@ import (
 	"io/fs"
 	"strings"
 
-	"filippo.io/age"
-
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folderkey"
@@ -17,6 +15,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/cause"
+	"hearth/internal/recovery"
 	"hearth/relay/client"
 )
 
@@ -37,7 +36,7 @@ type session struct {
 	state  string
 	chosen client.Relay // an empty URL means the local relay
 
-	identities     []age.Identity // from --identity
+	recoveryFile   *recovery.File // from --identity
 	filePassphrase string         // from --passphrase-file
 	unsealed       bool           // Key came from the recovery file, and is not stored yet
 	printer        *printer

@@ -9,8 +9,6 @@ import (
 	"os"
 	"slices"
 
-	"filippo.io/age"
-
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/runas"
@@ -19,15 +17,12 @@ import (
 	"hearth/relay/durable"
 )
 
-func readIdentities(path string) (identities []age.Identity, err error) {
-	err = runas.Caller(func() error {
-		file, err := recovery.Read(path)
-		if err == nil {
-			identities = file.Identities
-		}
+func readRecoveryFile(path string) (file *recovery.File, err error) {
+	err = runas.Caller(func() (err error) {
+		file, err = recovery.Read(path)
 		return err
 	})
-	return identities, err
+	return file, err
 }
 
 // findSealed returns the folder that the recovery file opens in a stream, or after its moves.
@@ -38,12 +33,12 @@ func (s *session) findSealed(ctx context.Context, stream string, byName bool) (f
 		return foldersync.SealedFolder{}, err
 	}
 
-	sealed, err := foldersync.FindSealed(ctx, relay, s.identities, stream)
+	sealed, err := foldersync.FindSealed(ctx, relay, s.recoveryFile.Identities, stream)
 	if !errors.Is(err, foldersync.ErrNotCovered) {
 		return sealed, err
 	}
 
-	list, _ := foldersync.SealedFolders(ctx, relay, s.identities) // it only improves the error
+	list, _ := foldersync.SealedFolders(ctx, relay, s.recoveryFile.Identities) // it only improves the error
 	var streams []string
 	for _, f := range list {
 		if byName && foldersync.StreamName(f.Name) == stream {
@@ -88,6 +83,19 @@ func (c *Sync) joinSealed(ctx context.Context, s *session, out io.Writer) (*fold
 	return foldersync.Open(ctx, options)
 }
 
+// coverLaterFolders chooses the recovery file on this computer, as a restore in the window does, if
+// the relay's backups use it. It never seals a folder that the file does not already open.
+func (s *session) coverLaterFolders(ctx context.Context, out io.Writer) {
+	c, err := folderrelay.Coverage(ctx, s.Data)
+	if err != nil || c.Chosen == c.Recipient || !c.AllCovered() || !s.recoveryFile.Has(c.Recipient) {
+		return // "hearth status" names each folder that is not covered
+	}
+
+	if _, err := folderrelay.ChooseRecoveryKey(ctx, s.Data, c.Recipient); err == nil {
+		fmt.Fprintln(out, "While backups use this recovery file, it also opens the folders that you add or move on this computer.")
+	}
+}
+
 // confirmCreator guards against a forged folder: any writer can create one and seal its key.
 func (c *Sync) confirmCreator(ctx context.Context, sealed foldersync.SealedFolder, out io.Writer) error {
 	fmt.Fprintf(out, "Created by %s, %s. If that is not your folder, its creator can read what you put into it.\n",
@@ -115,7 +123,7 @@ func (s *session) unsealKey(ctx context.Context) error {
 		return err
 	}
 
-	keys, err := foldersync.SealedKeys(ctx, relay, s.identities)
+	keys, err := foldersync.SealedKeys(ctx, relay, s.recoveryFile.Identities)
 	for _, k := range keys {
 		if k.Stream == s.Stream {
 			s.Key = k.Key
@@ -136,6 +144,9 @@ func (c *Sync) askIfFileWasLost(ctx context.Context, s *session, out io.Writer) 
 	lost := c.RecoveryFileLost
 	if key := cmp.Or(coverage.Recipient, coverage.Chosen); key != "" && !lost {
 		fmt.Fprintf(out, "The recovery file of key %s may also open the new stream. If that file was lost or stolen too, it must not.\n", recovery.KeyID(key))
+		if coverage.Chosen != key {
+			fmt.Fprintln(out, `If it is safe, run "hearth recovery add FILE" here afterwards, or the new stream needs its passphrase after a restore.`)
+		}
 		if !c.Yes {
 			lost, err = terminal.Confirm(ctx, "Was that file lost or stolen?")
 		}

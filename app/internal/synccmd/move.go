@@ -55,7 +55,7 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
 	fmt.Fprintf(out, "The folder has moved to the stream %q, with a new passphrase.\n", stream)
 	fmt.Fprintln(out, `If nobody in your household moved it, do not follow: "hearth history DIR" still restores your files on this computer.`)
-	if s.identities != nil {
+	if s.recoveryFile != nil {
 		return terminal.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --identity, or "+rejoin)
 	}
 

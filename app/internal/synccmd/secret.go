@@ -31,7 +31,7 @@ func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
 		}
 		terminal.PrintError(os.Stderr, err)
 	}
-	if s.identities != nil {
+	if s.recoveryFile != nil {
 		return s.unsealKey(ctx)
 	}
 	s.Passphrase, err = s.askPassphrase(ctx, "Passphrase: ")

@@ -169,6 +169,9 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 	if !known {
 		save() // or, after an interrupted first pass, the next run would use the default relay
 	}
+	if !known && s.recoveryFile != nil {
+		s.coverLaterFolders(ctx, out)
+	}
 
 	if c.MoveTo != nil {
 		if err := c.askIfFileWasLost(ctx, s, out); err != nil {
@@ -212,7 +215,7 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 		return nil, false, errors.New("--leave-off and --bring-back name the same directory")
 	}
 	if c.Identity != "" {
-		if s.identities, err = readIdentities(c.Identity); err != nil {
+		if s.recoveryFile, err = readRecoveryFile(c.Identity); err != nil {
 			return nil, false, err
 		}
 	}

@@ -87,8 +87,7 @@ func (v *Screen) UseRecoveryFile(path string) {
 		}
 
 		coverage, err := v.manager.Coverage(ctx)
-		uncovered := slices.ContainsFunc(coverage.Folders, func(f admin.FolderCoverage) bool { return f.State != admin.Covered })
-		if err == nil && !uncovered && file.Has(coverage.Recipient) {
+		if err == nil && coverage.AllCovered() && file.Has(coverage.Recipient) {
 			_, err = v.manager.UseRecoveryKey(ctx, file.PublicKey(coverage.Recipient))
 		}
 		return v.env.Reload, err
