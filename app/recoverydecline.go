@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -68,7 +69,7 @@ func (c recoveryDeclineCommand) choose(uncovered []admin.UncoveredFolder) (chose
 
 	for _, name := range c.Folders {
 		matches := slices.DeleteFunc(slices.Clone(uncovered), func(f admin.UncoveredFolder) bool {
-			return f.Name != name && !strings.EqualFold(f.Folder, name)
+			return f.Name != name && !strings.EqualFold(f.Folder, filepath.Base(name))
 		})
 		if len(matches) == 0 {
 			return nil, terminal.WithHint(fmt.Errorf("nothing was declined: no uncovered folder is named %q", name), `"hearth status" names them`)

@@ -47,7 +47,7 @@ func Parse(data []byte) (*File, error) {
 		decoded = data // keys are ASCII, so the encoding of comments does not matter
 	}
 	f := &File{crlf: strings.Contains(string(decoded), "\r\n")}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded))
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ").Replace(string(decoded)) // notes and mail add no-break spaces
 	if strings.HasPrefix(text, `{\rtf`) {
 		text = stripRTF(text)
 		f.prose = true

@@ -181,6 +181,7 @@ func TestKeyWithinOtherText(t *testing.T) {
 	for name, note := range map[string]string{
 		"title":    "Hearth, from Zoë\n\n" + text + "Do not lose it.",
 		"one line": "Hearth: " + strings.ReplaceAll(text, "\n", " ") + "Do not lose it.",
+		"mail":     "Dear Zoë,\n" + strings.ReplaceAll(text, " ", "\u00a0"),
 		"TextEdit": rtf("\\\n"),
 		"WordPad":  rtf("\\par\r\n"),
 	} {
