@@ -55,7 +55,7 @@ func (a *adviser) reportChange(ctx context.Context) (err error) {
 
 	t := terminal.NewTable(a.out)
 	printKeyChange(t, previous, recipient)
-	printEarlier(t, countEarlier(recipient, true, local, offsite.Backups))
+	printEarlier(t, countEarlier(recipient, local, offsite.Backups))
 	return t.Flush()
 }
 

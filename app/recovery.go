@@ -57,7 +57,7 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	err = r.askRelay(ctx, c.FolderFlag, false)
+	err = r.askRelay(ctx, c.FolderFlag)
 	if err != nil && r.Recipient == "" && r.Chosen == "" && len(r.Folders) == 0 && findLink(ctx, data) == nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (f recoveryFlags) setRecipient(ctx context.Context, publicKey string) error
 }
 
 // finish covers this computer's folders with a key, and prints the result.
-func (f recoveryFlags) finish(ctx context.Context, out io.Writer, r recoveryReport, publicKey string, keyChanged bool) error {
+func (f recoveryFlags) finish(ctx context.Context, out io.Writer, r recoveryReport, publicKey string) error {
 	data, err := f.Path()
 	if err != nil {
 		return err
@@ -118,7 +118,7 @@ func (f recoveryFlags) finish(ctx context.Context, out io.Writer, r recoveryRepo
 	}
 
 	r.Advice = append(r.Advice, `only later backups have a new key or a newly covered folder: back up now, with "hearth backup" on the relay`)
-	_ = r.askRelay(ctx, f.FolderFlag, keyChanged) // only an administrator learns more
+	_ = r.askRelay(ctx, f.FolderFlag) // only an administrator learns more
 	return r.print(out, f.JSON)
 }
 
@@ -135,7 +135,7 @@ func (c recoveryCreateCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	var before recoveryReport
-	if err := before.askOwner(ctx, c.FolderFlag, false); err != nil {
+	if err := before.askOwner(ctx, c.FolderFlag); err != nil {
 		return terminal.WithHint(err, "create the file on the relay or an administrator's computer, with its --data; "+useAdd)
 	}
 
@@ -186,7 +186,7 @@ func (c recoveryCreateCommand) Run(ctx context.Context, out io.Writer) error {
 	if before.places.Describe() == "" {
 		r.Advice = append(r.Advice, `set up backups with "hearth backup", then run "hearth recovery add FILE", so that the file says where they are`)
 	}
-	return c.finish(ctx, out, r, publicKey, before.Recipient != "")
+	return c.finish(ctx, out, r, publicKey)
 }
 
 type recoveryAddCommand struct {
@@ -205,7 +205,7 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if before.Coverage, err = folderrelay.Coverage(ctx, data); err != nil {
 		return err
 	}
-	relayErr := before.askRelay(ctx, c.FolderFlag, false)
+	relayErr := before.askRelay(ctx, c.FolderFlag)
 
 	path, publicKey, err := c.read(before.Recipient)
 	if err != nil {
@@ -233,7 +233,7 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if path != "" && relayErr == nil && !otherKey {
 		r.Advice = append(r.Advice, updateFile(path, before.places)...)
 	}
-	return c.finish(ctx, out, r, publicKey, false)
+	return c.finish(ctx, out, r, publicKey)
 }
 
 // read returns the argument's public key, and its path if it is a file. Of several keys in a

@@ -44,7 +44,7 @@ type earlierBackups struct {
 }
 
 // askRelay is like askOwner, but spares the relay a refusal if the link knows that it has no rights.
-func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag, keyChanged bool) error {
+func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag) error {
 	data, err := f.Path()
 	if err != nil {
 		return err
@@ -54,11 +54,11 @@ func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag, keyC
 	if linked != nil && !linked.State.Report.Time.IsZero() && !linked.State.Report.Admin {
 		return errors.New("it " + cause.NotAdmin)
 	}
-	return r.askOwner(ctx, f, keyChanged)
+	return r.askOwner(ctx, f)
 }
 
 // askOwner adds what the owner knows of a running or stopped relay.
-func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag, keyChanged bool) error {
+func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag) error {
 	data, err := f.Path()
 	if err != nil {
 		return err
@@ -80,7 +80,7 @@ func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag, keyC
 		r.asked = true
 		r.Recipient = recipientOf(values)
 		r.places = recovery.PlacesOf(values, offsite.Bucket)
-		r.Earlier = countEarlier(r.Recipient, keyChanged, local, offsite.Backups)
+		r.Earlier = countEarlier(r.Recipient, local, offsite.Backups)
 
 		protection, _ := o.Protection(ctx, admin.ProtectionQuery{}) // an earlier relay lists no folders
 		r.Elsewhere = slices.DeleteFunc(protection.Uncovered, func(u admin.UncoveredFolder) bool {
@@ -136,9 +136,9 @@ func listBackups(ctx context.Context, o admin.Owner) (local console.Backups, off
 }
 
 // countEarlier groups the backups that need another recovery file than that of recipient.
-func countEarlier(recipient string, keyChanged bool, places ...console.Backups) (groups []earlierBackups) {
+func countEarlier(recipient string, places ...console.Backups) (groups []earlierBackups) {
 	for _, place := range places {
-		for _, b := range recovery.NeedOtherKey(slices.Concat(place.Kept, place.Others), recipient, keyChanged) {
+		for _, b := range recovery.NeedOtherKey(slices.Concat(place.Kept, place.Others), recipient) {
 			i := slices.IndexFunc(groups, func(g earlierBackups) bool { return g.Place == place.Folder && g.Recipient == b.Recipient })
 			if i < 0 {
 				i = len(groups)
@@ -162,11 +162,13 @@ func printKeyChange(t io.Writer, previous, recipient string) {
 
 func printEarlier(t io.Writer, groups []earlierBackups) {
 	for _, g := range groups {
-		file := "an earlier recovery file"
+		label := "unknown key"
+		file := "the recovery file from before the upgrade, so keep that"
 		if g.Recipient != "" {
+			label = "earlier key"
 			file = "the recovery file of key " + recovery.KeyID(g.Recipient)
 		}
-		fmt.Fprintf(t, "earlier key\t%s\n", terminal.Printable(fmt.Sprintf("%s %s: in %s, up to %s",
+		fmt.Fprintf(t, "%s\t%s\n", label, terminal.Printable(fmt.Sprintf("%s %s: in %s, up to %s",
 			terminal.Plural(uint64(g.Count), "backup needs", "backups need"), file, g.Place, g.Newest)))
 	}
 }

@@ -118,7 +118,16 @@ func testReleasedBackups(t *testing.T, d destination) {
 	wantLastTwo()
 	wantRestore(1)
 
+	// The release's backup records no key, so it is listed for as long as it exists.
+	listsUnknownKey := func() bool { return strings.Contains(current.run(t, "recovery"), "unknown key") }
+	if !listsUnknownKey() {
+		t.Error("hearth recovery omits the release's backup")
+	}
+
 	backUp(current)
 	wantLastTwo()
+	if listsUnknownKey() {
+		t.Error("hearth recovery lists a deleted backup")
+	}
 	wantRestore(3)
 }

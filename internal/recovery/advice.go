@@ -45,13 +45,13 @@ func (p Places) Describe() string {
 	return strings.Join(names, " and ")
 }
 
-// NeedOtherKey returns the encrypted backups that the secret key of publicKey does not open. It
-// includes those whose key is not recorded only if the key has just changed.
-func NeedOtherKey(list []console.Backup, publicKey string, changed bool) (others []console.Backup) {
+// NeedOtherKey returns the encrypted backups that the secret key of publicKey may not open. That
+// includes those of earlier versions, which record no key.
+func NeedOtherKey(list []console.Backup, publicKey string) (others []console.Backup) {
 	for _, b := range list {
 		other := b.Recipient != publicKey
 		if b.Recipient == "" {
-			other = b.Encrypted && changed
+			other = b.Encrypted
 		}
 		if other {
 			others = append(others, b)

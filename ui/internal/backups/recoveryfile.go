@@ -73,7 +73,7 @@ func (s keyState) changeNote(publicKey string) string {
 
 	var parts []string
 	count := func(place string, list []console.Backup) {
-		if earlier := recovery.NeedOtherKey(list, publicKey, true); len(earlier) > 0 {
+		if earlier := recovery.NeedOtherKey(list, publicKey); len(earlier) > 0 {
 			parts = append(parts, format.Plural(len(earlier), "backup", "backups")+" in the "+place)
 		}
 	}
