@@ -64,8 +64,9 @@ func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, 
 		return err
 	}
 
-	// The rest does not use the data folder, and the files belong to the user.
-	return runas.Caller(func() (err error) {
+	// This step does not use the data folder, and the files belong to the user.
+	var result checkResult
+	err = runas.Caller(func() (err error) {
 		b, err := restore.OpenBackup(ctx, source, job)
 		bar.Clear()
 		if err != nil {
@@ -80,30 +81,41 @@ func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, 
 		if c.To != nil {
 			return c.extract(ctx, out, b, passphrase, bar)
 		}
-		return c.checkBackup(ctx, out, b, passphrase, bar)
+		result, err = checkBackup(ctx, b, passphrase, bar)
+		return err
 	})
+	if err != nil || c.To != nil {
+		return source.ReportFailure(ctx, folder, err)
+	}
+
+	source.ReportCheck(ctx, folder, &result.contents)
+	if err := c.printCheck(out, result.contents, result.lacksBlobFolder); err != nil {
+		return err
+	}
+	return result.passphraseErr
+}
+
+// checkResult is what --dry-run has found.
+type checkResult struct {
+	contents        admin.BackupContents
+	lacksBlobFolder bool
+	passphraseErr   error
 }
 
 // checkBackup verifies a backup, even if the passphrase is wrong.
-func (c restoreCommand) checkBackup(ctx context.Context, out io.Writer, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) error {
-	_, passphraseErr := b.List(ctx, passphrase)
+func checkBackup(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (r checkResult, err error) {
+	_, r.passphraseErr = b.List(ctx, passphrase)
 	switch {
-	case errors.Is(passphraseErr, admin.ErrFolderLocked): // the check may take hours
-		terminal.PrintWarning(os.Stderr, passphraseErr.Error()+"; checking the backup without it")
-	case passphraseErr != nil:
-		return passphraseErr
+	case errors.Is(r.passphraseErr, admin.ErrFolderLocked): // the check may take hours
+		terminal.PrintWarning(os.Stderr, r.passphraseErr.Error()+"; checking the backup without it")
+	case r.passphraseErr != nil:
+		return r, r.passphraseErr
 	}
 
-	contents, err := b.Check(ctx, bar.Show)
+	r.lacksBlobFolder = b.LacksBlobFolder()
+	r.contents, err = b.Check(ctx, bar.Show)
 	bar.Clear()
-	if err != nil {
-		return err
-	}
-
-	if err := c.printCheck(out, contents, b.LacksBlobFolder()); err != nil {
-		return err
-	}
-	return passphraseErr
+	return r, err
 }
 
 func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) error {
@@ -210,6 +222,9 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 	switch {
 	case b.LostBlobs > 0 && lacksBlobFolder:
 		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
+	case b.Replacing:
+		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
+		fmt.Fprintf(t, "advice\t%s\n", admin.ReplacingAdvice)
 	case !checked.Sound():
 		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
 		fmt.Fprintln(t, "advice\tif the relay still has the data, run \"hearth backup --reread\" there, with this folder or bucket. It replaces damaged copies. Then check again")

@@ -16,6 +16,7 @@ import (
 	"hearth/relay/guard"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/notify"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/streamhttp"
 )
@@ -179,6 +180,11 @@ func (v *BackupView) HasOnlySnapshots(ctx context.Context, stream console.Stream
 // server no longer lists them.
 func (v *BackupView) VerifyBlobs(ctx context.Context, progress func(done, total uint64)) error {
 	return v.view.VerifyBlobs(bucket.Patient(ctx), progress)
+}
+
+// LostBlobs returns the blobs that are known to be missing or corrupt, up to [backup.MaxDamagedBlobs].
+func (v *BackupView) LostBlobs(ctx context.Context) ([]protocol.BlobID, error) {
+	return v.view.LostBlobs(ctx, backup.MaxDamagedBlobs)
 }
 
 // TakeFailure returns and forgets the cause of the last request that has failed in the server,

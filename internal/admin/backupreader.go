@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 )
 
 // BackupReader reads backups without restoring them, on this computer. The window offers that if
@@ -20,7 +21,7 @@ type BackupReader interface {
 	ListBackup(ctx context.Context, r console.RestoreRequest, progress func(done, total uint64)) (BackupContents, error)
 
 	// CheckBackup is like ListBackup, but reads the file anew, and verifies every blob. Damage to
-	// those is part of the result, and no error.
+	// those is part of the result, and no error. It reports any damage to this computer's relay.
 	CheckBackup(ctx context.Context, r console.RestoreRequest, progress func(done, total uint64)) (BackupContents, error)
 
 	// ListBackupFiles returns the files that s selects in its stream, sorted by path.
@@ -43,6 +44,9 @@ var (
 	ErrNoBucketKey       = errors.New("the credentials are missing")
 )
 
+// ReplacingAdvice is what to do if [BackupContents.Replacing] is set.
+const ReplacingAdvice = "The relay's next backup there replaces what is damaged, and starts now if backups are scheduled. Keep the relay running, and check that backup."
+
 // BackupContents describes a backup.
 type BackupContents struct {
 	Source      string   // path or URL of the backup
@@ -57,6 +61,12 @@ type BackupContents struct {
 	Omitted     []string // streams that were corrupt when the backup was made
 	DamagedFile bool     // see [console.RestorePreview]
 	LostBlobs   int      // missing or damaged, in all streams
+
+	// LostIDs lists the first of those blobs, after a check.
+	LostIDs []protocol.BlobID
+
+	// Replacing reports that the relay has learned of the damage; see [Protector.ReportDamage].
+	Replacing bool
 
 	// NewerDamaged names the newer backups that were passed over, because their size has changed.
 	NewerDamaged []string

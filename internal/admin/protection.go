@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 )
 
 // Protector is the operations on the protection of a running or stopped relay's data.
@@ -21,6 +22,18 @@ type Protector interface {
 	// RereadCopies makes the next incremental backup read every copy of a blob, and replace the
 	// damaged ones. The relay forgets it when it stops.
 	RereadCopies(ctx context.Context, r Reread) error
+
+	// ReportDamage tells the relay what a check has found, and reports whether its next backup replaces
+	// that. The backup is due at once, and the data is not protected there until it is complete. The
+	// relay forgets the report when it stops.
+	ReportDamage(ctx context.Context, d BackupDamage) (bool, error)
+}
+
+// BackupDamage names a damaged backup.
+type BackupDamage struct {
+	Offsite bool              `json:"offsite,omitempty"`
+	Backup  string            `json:"backup"`          // its file's name
+	Blobs   []protocol.BlobID `json:"blobs,omitempty"` // whose copies are missing or damaged; the first 1,000 count
 }
 
 // Reread selects the backup that rereads its copies: the next to a folder, or the next to a bucket.
@@ -130,10 +143,10 @@ func (c Client) Protection(ctx context.Context, q ProtectionQuery) (Protection, 
 	return getProtection.call(ctx, c, q)
 }
 
-// maxDeclineRequest fits the names of some thousand folders, in bytes.
-const maxDeclineRequest = 1 << 20
+// maxListRequest fits the names of some thousand folders or blobs, in bytes.
+const maxListRequest = 1 << 20
 
-var declineRecovery = declareCommand(Route{Pattern: "POST /protection/decline", MaxBody: maxDeclineRequest}, Owner.DeclineRecovery)
+var declineRecovery = declareCommand(Route{Pattern: "POST /protection/decline", MaxBody: maxListRequest}, Owner.DeclineRecovery)
 
 // DeclineRecovery implements [Owner].
 func (c Client) DeclineRecovery(ctx context.Context, folders []UncoveredFolder) error {
@@ -144,3 +157,10 @@ var rereadCopies = declareCommand(Route{Pattern: "POST /protection/reread", MaxB
 
 // RereadCopies implements [Owner].
 func (c Client) RereadCopies(ctx context.Context, r Reread) error { return rereadCopies.do(ctx, c, r) }
+
+var reportDamage = declare(Route{Pattern: "POST /protection/damage", MaxBody: maxListRequest}, Owner.ReportDamage)
+
+// ReportDamage implements [Owner].
+func (c Client) ReportDamage(ctx context.Context, d BackupDamage) (bool, error) {
+	return reportDamage.call(ctx, c, d)
+}

@@ -33,6 +33,8 @@ type Loss string
 const (
 	lostBlobs Loss = "some of its files in " + BlobsFolder
 	lostList  Loss = "its list of blobs"
+
+	lostToDamage Loss = "data to the damage that a check has found"
 )
 
 // comparison is the result of comparing a backup's blob list with the copies that exist.

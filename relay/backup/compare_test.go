@@ -148,3 +148,33 @@ func TestRereadRepairsAllCopies(t *testing.T) {
 	l.backUp()
 	l.wantCopies(ids...)
 }
+
+func TestReportedDamageIsReplacedWithoutPruning(t *testing.T) {
+	l := newLibrary(t, backup.Plan{Keep: 1, Incremental: true})
+	ids := []protocol.BlobID{l.put(10), l.put(10), l.put(10), l.put(10)}
+	first := l.backUp()
+	for _, id := range ids {
+		l.must(os.WriteFile(l.copy(id), make([]byte, 10), 0o600))
+	}
+
+	if l.mgr.ReportDamage("another.backup", ids) || l.mgr.State().Loss != "" {
+		t.Error("the damage of an unknown backup counts")
+	}
+	if !l.mgr.ReportDamage(first.Name, ids[:2]) || !l.mgr.ReportDamage(first.Name, ids[2:]) || l.mgr.State().Loss == "" {
+		t.Errorf("got %+v, want a loss", l.mgr.State())
+	}
+
+	l.backUp()
+	l.wantCopies(ids...)
+	if s := l.mgr.State(); s.Loss != "" || len(s.Kept) != 2 {
+		t.Errorf("got %+v, want both backups and no loss", s)
+	}
+	if l.mgr.ReportDamage(first.Name, nil) {
+		t.Error("the damaged file of an earlier backup counts")
+	}
+
+	l.backUp()
+	if s := l.mgr.State(); len(s.Kept) != 1 {
+		t.Errorf("got %d backups, want 1", len(s.Kept))
+	}
+}

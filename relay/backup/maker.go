@@ -71,7 +71,8 @@ type Maker struct {
 	// Idle, if not nil, reports that no client needs the relay now. A backup then does not pause.
 	Idle func() bool
 
-	reread *atomic.Bool // see Manager.Reread
+	reread   *atomic.Bool      // see Manager.Reread
+	suspects []protocol.BlobID // see Manager.ReportDamage
 }
 
 // Progress receives the completed and total bytes. It may be nil.
@@ -149,7 +150,8 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	defer release()
 	context.AfterFunc(ctx, release) // the work may hang on a share
 
-	reread := m.reread.Swap(false)
+	reread := m.reread.Swap(false) || len(m.suspects) == MaxDamagedBlobs
+	recheck := slices.Concat(marker.last().DamagedCopies, m.suspects)
 	for {
 		j := &job{
 			Maker:      m,
@@ -163,7 +165,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			compressed: p.Incremental,
 			previous:   marker.last(),
 			heads:      make(map[string]uint64),
-			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: marker.last().DamagedCopies, reread: reread},
+			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: recheck, reread: reread},
 		}
 		k, err := j.attempt(ctx, copies)
 		switch {

@@ -42,6 +42,7 @@ type Manager struct {
 	rechecked  chan struct{}  // closed when the running Recheck ends; nil if there is none
 	comparing  chan struct{}  // likewise for a comparison
 	compared   comparison     // of the newest backup
+	damage     *damage        // nil if none is known
 	abandoned  map[string]int // accesses that hang, by folder
 }
 
@@ -57,7 +58,7 @@ type State struct {
 	Kept        []Kept    // newest first
 	Note        string    // why the destination does not give space back, in sentences
 
-	// Loss is what a recheck has found the newest backup to have lost. Comparing means that the
+	// Loss is what a recheck or a check has found the newest backup to have lost. Comparing means that the
 	// first comparison of its blobs has no result yet.
 	Loss      Loss
 	Comparing bool
@@ -85,7 +86,7 @@ func (mgr *Manager) State() State {
 		Plan: mgr.plan.inherit(mgr.listing.periods), Next: mgr.next, Failed: mgr.failed, Running: mgr.running != nil, Done: mgr.done, Total: mgr.total,
 		Kept: slices.Clone(mgr.kept), Others: slices.Clone(mgr.others), Note: mgr.note,
 		Listing: mgr.listing, ProgressAt: mgr.notifiedAt,
-		Loss: mgr.compared.loss, Comparing: mgr.comparing != nil && mgr.compared.backup == "" && mgr.listing.newest.Incremental,
+		Loss: mgr.loss(), Comparing: mgr.comparing != nil && mgr.compared.backup == "" && mgr.listing.newest.Incremental,
 	}
 	slices.Reverse(s.Kept)
 	slices.Reverse(s.Others)
@@ -118,6 +119,7 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 		mgr.others = nil
 		mgr.listing = Listing{}
 		mgr.compared = comparison{}
+		mgr.damage = nil
 		mgr.failed = nil
 		mgr.note = ""
 	}

@@ -23,6 +23,7 @@ type run struct {
 	plan   Plan
 	chosen bool // the destination is not that of the manager's plan
 	dest   destination
+	damage *damage // of dest when the run began; may be nil
 
 	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
 	cancel    context.CancelCauseFunc
@@ -123,6 +124,10 @@ func (mgr *Manager) begin(r *run, choose func(*Plan) error) error {
 	}
 
 	r.chosen = !r.plan.sameDestination(mgr.plan)
+	if !r.chosen {
+		r.damage = mgr.damage
+	}
+
 	mgr.running = r
 	mgr.done = 0
 	mgr.total = 0
@@ -195,7 +200,11 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	}
 
 	startedAt := time.Now()
-	created, err := mgr.maker.backUp(ctx, r.dest, p, mayVisit, progress)
+	maker := mgr.maker
+	if r.damage != nil {
+		maker.suspects = r.damage.blobs
+	}
+	created, err := maker.backUp(ctx, r.dest, p, mayVisit, progress)
 	if errors.Is(err, blobstore.ErrOffline) && errors.Is(err, bucket.ErrOtherCopy) {
 		return Kept{}, errors.New(err.Error()) // the content needs a takeover, not the destination
 	}
@@ -265,8 +274,9 @@ func (mgr *Manager) finish(ctx context.Context, r *run, created Kept) {
 		spare = mgr.maker.inventory()
 	}
 
+	// Older backups contain the streams that this one lacks. After a report of damage, the owner may be reading one.
 	var note string
-	if len(created.Lacking) == 0 { // or older backups contain streams that this one lacks
+	if len(created.Lacking) == 0 && r.damage == nil {
 		_, note = mgr.prune(ctx, r, created.Name, spare)
 	}
 	note = strings.TrimSpace(note + " " + r.dest.note(ctx))
@@ -298,6 +308,9 @@ func (mgr *Manager) record(ctx context.Context, r *run, created Kept, err error)
 			mgr.madeAt = time.Now()
 			mgr.failed = nil
 			mgr.notBefore = time.Time{}
+			if mgr.damage == r.damage {
+				mgr.damage = nil
+			}
 		case failed:
 			mgr.failed = err
 			if unavailable(err) {

@@ -102,7 +102,7 @@ func (mgr *Manager) untilDue(now time.Time) time.Duration {
 	}
 
 	last := mgr.kept[len(mgr.kept)-1]
-	if mgr.plan.hasNewKey(last) {
+	if mgr.plan.hasNewKey(last) || mgr.damage != nil {
 		return 0
 	}
 	if mgr.plan.At != "" {

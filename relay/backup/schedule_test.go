@@ -189,3 +189,16 @@ func TestNewKeyMakesBackupDue(t *testing.T) {
 		}
 	})
 }
+
+func TestReportedDamageMakesOneBackupDue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		mgr := newManager(t, newStore(t), backup.Plan{Folder: filepath.Join(t.TempDir(), "own"), Own: true, Every: 24 * time.Hour, Keep: 100})
+		defer start(t, mgr)()
+		advance(mgr, time.Hour+time.Second)
+
+		mgr.ReportDamage(mgr.State().Kept[0].Name, nil)
+		if soon, later := advance(mgr, time.Second), advance(mgr, time.Hour); soon != 2 || later != 2 {
+			t.Fatalf("got %d and then %d backups, want 2", soon, later)
+		}
+	})
+}

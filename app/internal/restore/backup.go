@@ -140,7 +140,13 @@ func (b *Backup) Check(ctx context.Context, progress func(done, total uint64)) (
 			return admin.BackupContents{}, b.explain(err)
 		}
 	}
-	return b.List(ctx, "")
+
+	c, err := b.List(ctx, "")
+	if err != nil {
+		return c, err
+	}
+	c.LostIDs, err = b.view.LostBlobs(ctx)
+	return c, err
 }
 
 // explain replaces an error about the temporary relay by its cause.

@@ -56,7 +56,9 @@ func (r *Reader) open(ctx context.Context, request console.RestoreRequest, progr
 	if err != nil {
 		return nil, err
 	}
-	return OpenBackup(ctx, source, job)
+
+	b, err := OpenBackup(ctx, source, job)
+	return b, source.ReportFailure(ctx, r.folder, err)
 }
 
 // ExplainKey rewords an error about the key of an encrypted backup for the window.
@@ -81,7 +83,11 @@ func (r *Reader) ListBackup(ctx context.Context, request console.RestoreRequest,
 // CheckBackup implements [admin.BackupReader].
 func (r *Reader) CheckBackup(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
 	r.Close(ctx) // the result must hold now
-	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) { return b.Check(ctx, orIgnore(progress)) })
+	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) {
+		c, err := b.Check(ctx, orIgnore(progress))
+		b.source.ReportCheck(ctx, r.folder, &c)
+		return c, err
+	})
 }
 
 // ListBackupFiles implements [admin.BackupReader].

@@ -256,3 +256,11 @@ func (sv StoreView) RereadCopies(_ context.Context, r admin.Reread) error {
 	}
 	return nil
 }
+
+// ReportDamage implements [admin.Reader].
+func (sv StoreView) ReportDamage(_ context.Context, d admin.BackupDamage) (bool, error) {
+	if d.Offsite {
+		return sv.offsite.ReportDamage(d.Backup, d.Blobs), nil
+	}
+	return sv.backups.ReportDamage(d.Backup, d.Blobs), nil
+}

@@ -141,6 +141,31 @@ func (v *View) VerifyBlobs(ctx context.Context, progress func(done, total uint64
 	return nil
 }
 
+// LostBlobs returns at most limit of the blobs that are known to be missing or corrupt.
+func (v *View) LostBlobs(ctx context.Context, limit int) (ids []protocol.BlobID, err error) {
+	streams, err := v.Store.BlobStreams(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, u := range streams {
+		if u.Lost == 0 {
+			continue
+		}
+
+		blobs, err := blobstore.All(ctx, v.Store, u.Stream)
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range blobs {
+			if b.State != blobstore.Intact && len(ids) < limit {
+				ids = append(ids, b.ID)
+			}
+		}
+	}
+	return ids, nil
+}
+
 // HasOnlySnapshots reports whether a stream has blobs, and each is a snapshot of the JavaScript
 // client. A snapshot repeats the stream's identity where a folder's blob has a random nonce. A blob
 // that cannot be read counts as no snapshot.

@@ -132,13 +132,12 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 		return nil
 	}
 
-	paragraphs = append(paragraphs, "Keep your other backups, and make a new one.")
+	paragraphs = append(paragraphs, "Keep your other backups. "+damageAdvice(c))
 	if c.DamagedFile {
 		paragraphs = append(paragraphs, "The backup's file is damaged.")
 	}
 	if c.LostBlobs > 0 {
-		paragraphs = append(paragraphs, format.Plural(c.LostBlobs, "stored file is", "stored files are")+" missing or damaged. "+
-			"A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket.")
+		paragraphs = append(paragraphs, format.Plural(c.LostBlobs, "stored file is", "stored files are")+" missing or damaged.")
 	}
 	if len(c.Omitted) > 0 {
 		paragraphs = append(paragraphs, omittedNote(c.Omitted))
@@ -153,6 +152,16 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 		}
 	}
 	return paragraphs
+}
+
+func damageAdvice(c admin.BackupContents) string {
+	switch {
+	case c.Replacing:
+		return admin.ReplacingAdvice
+	case c.LostBlobs > 0:
+		return "A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket."
+	}
+	return "Make a new one."
 }
 
 func omittedNote(streams []string) string {

@@ -120,6 +120,15 @@ func TestCheck(t *testing.T) {
 	s.reader.contents.Folders[0].LostFiles = []string{"tax/b.pdf"}
 	s.start("Check")
 	uitest.WantText(t, s.Dialog(), "is damaged or incomplete.", "1 file is damaged", "“tax/b.pdf”", "Keep your other backups")
+	s.press(fyne.KeySpace)
+
+	s.reader.contents.LostBlobs = 1
+	for advice, replacing := range map[string]bool{"hearth backup --reread": false, "next backup there replaces": true} {
+		s.reader.contents.Replacing = replacing
+		s.start("Check")
+		uitest.WantText(t, s.Dialog(), advice)
+		s.press(fyne.KeySpace)
+	}
 }
 
 func TestFolderName(t *testing.T) {

@@ -1,0 +1,50 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"hearth/app/internal/remote"
+	"hearth/internal/admin"
+	"hearth/relay/archive"
+	"hearth/relay/protocol"
+)
+
+// reportTimeout limits the wait for a linked relay, which may be away.
+const reportTimeout = 10 * time.Second
+
+// ReportCheck tells the relay of a data folder if a check of s has found damage, so that it replaces
+// the damaged data and no longer calls it protected. It sets c.Replacing.
+func (s Source) ReportCheck(ctx context.Context, folder string, c *admin.BackupContents) {
+	if c.LostBlobs > 0 || c.DamagedFile {
+		c.Replacing = s.report(ctx, folder, c.LostIDs)
+	}
+}
+
+// ReportFailure is like ReportCheck for an error of [OpenBackup], which it returns with any advice.
+func (s Source) ReportFailure(ctx context.Context, folder string, err error) error {
+	if _, corrupt := errors.AsType[*archive.CorruptError](err); corrupt && s.report(ctx, folder, nil) {
+		return fmt.Errorf("%w. %s", err, admin.ReplacingAdvice)
+	}
+	return err
+}
+
+// report is best effort: the relay may be stopped or too old, or this computer no administrator.
+func (s Source) report(ctx context.Context, folder string, blobs []protocol.BlobID) bool {
+	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
+	defer cancel()
+
+	client, _, _ := remote.AttachOwner(ctx, folder)
+	if client == nil {
+		return false
+	}
+	defer client.Close()
+
+	owner, _ := admin.Adapt(client)
+	damage := admin.BackupDamage{Offsite: s.Request.Bucket.URL != "", Backup: filepath.Base(s.Location()), Blobs: blobs}
+	replacing, err := owner.ReportDamage(ctx, damage)
+	return replacing && err == nil
+}
