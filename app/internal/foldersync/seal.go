@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/internal/escape"
+	"hearth/internal/foldername"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -229,7 +230,7 @@ func (s sealer) announce(ctx context.Context) error {
 		return errVeto
 	}
 
-	e := recovery.Entry{Name: s.name(), Stream: s.stream}
+	e := recovery.Entry{Name: foldername.Display(s.stream), Stream: s.stream} // the user has not agreed to reveal more
 	if e.Identity, err = streamIdentity(ctx, s.relay, s.stream); err != nil {
 		return err
 	}
