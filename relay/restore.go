@@ -57,6 +57,10 @@ type Restored struct {
 	// LackingBlobs lists the streams with blobs that neither the backup nor the relay has.
 	LackingBlobs []console.StreamRef
 
+	// UnreadBlobs reports that a preview does not read all blobs of an incremental backup. It
+	// only lists those in a bucket, and skips those that the relay has.
+	UnreadBlobs bool
+
 	// DamagedFile reports that blobs in the backup's file have changed since it was written. The
 	// entries are verified, but the file's checksum cannot confirm settings, keys and rules.
 	DamagedFile bool
@@ -278,6 +282,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 		r.Streams = append(r.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
 	r.LackingBlobs = lackingBlobs(job)
+	r.UnreadBlobs = job.UnreadBlobs
 	r.OmittedSettings = job.OmittedSettings
 	r.DamagedFile = job.DamagedFile()
 	if job.download != nil {

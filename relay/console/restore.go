@@ -86,6 +86,9 @@ type RestorePreview struct {
 	// DamagedFile reports damaged blobs in the backup's file, whose checksum then confirms nothing.
 	DamagedFile bool
 
+	// UnreadBlobs reports that the content of some blobs is unchecked. A restore verifies those that it copies.
+	UnreadBlobs bool
+
 	// Request names the previewed backup, so that a restore does not choose a newer one.
 	Request RestoreRequest
 

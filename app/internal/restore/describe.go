@@ -42,6 +42,7 @@ func Describe(r relay.Restored) console.RestorePreview {
 		Unreadable: r.Unreadable,
 
 		DamagedFile: r.DamagedFile,
+		UnreadBlobs: r.UnreadBlobs,
 	}
 }
 

@@ -48,6 +48,7 @@ type RestoreJob struct {
 	Unreadable error // set if the current data could not be read for comparison
 
 	LackingBlobs []store.Ref // streams with blobs that neither the backup nor the relay has
+	UnreadBlobs  bool        // preparing has not read the content of some blobs beside the file
 
 	OmittedSettings []string // paths of the backup's settings that do not apply
 

@@ -129,6 +129,9 @@ func (r *RestoreJob) planBlob(ctx context.Context, current *currentData, s store
 	r.blobs.names[key.Dir] = s.Ref
 	action, err := r.compareBlob(ctx, current, blobstore.StreamOf(s), b)
 	r.blobs.actions[key] = action
+	if b.Data == nil && (action == keepBlob || r.backup.Blobs != nil) {
+		r.UnreadBlobs = true
+	}
 	if err != nil || action == keepBlob {
 		return err
 	}

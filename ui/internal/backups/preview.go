@@ -82,7 +82,7 @@ func (p preview) content() fyne.CanvasObject {
 	return page
 }
 
-// verdict says whether the backup is intact.
+// verdict says what the preview has verified, and the result.
 func (p preview) verdict() string {
 	made := format.DateTime(p.Made)
 	verdict := "The backup from " + made + " is intact."
@@ -92,6 +92,9 @@ func (p preview) verdict() string {
 			"and everything else. Check the settings, devices and rules afterwards."
 	case len(p.LackingBlobs) > 0:
 		verdict = "The backup from " + made + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
+	case p.UnreadBlobs:
+		verdict = "The history in the backup from " + made + " is verified, and no file is missing. " +
+			"The content of the files is not checked yet: the restore verifies it while it copies them."
 	}
 
 	if p.OtherBackup != "" {
@@ -171,7 +174,8 @@ func consequences(s console.RestoreSummary) string {
 		parts = append(parts, omittedNote(s.Lacking))
 	}
 	if len(s.LackingBlobs) > 0 {
-		parts = append(parts, "The backup lacks files of these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again.")
+		parts = append(parts, "The backup has missing or damaged files in these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again. "+
+			"If none has, get them from a backup in another place or from an earlier one, with “Get files…” under Backups.")
 	}
 	if len(s.OmittedSettings) > 0 {
 		parts = append(parts, "These settings of the backup are left out: "+oneLine(strings.Join(s.OmittedSettings, ", "))+". "+
