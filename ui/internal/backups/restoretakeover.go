@@ -56,7 +56,7 @@ func findMove(saved console.Value[string], restored *Restored) folderMove {
 // takeover can also turn on start at login, which a restore for a test must not. It calls next
 // afterwards, whatever the answer. If the backup folder has moved, a takeover saves its new path.
 func OfferTakeover(env *shell.Env, w fyne.Window, restored *Restored, next func()) {
-	s := &takeoverStep{env: env, login: widgets.NewCheck("Start Hearth when I log in", func(bool) {})}
+	s := &takeoverStep{env: env}
 	s.dialog = widgets.NewPagedDialog(w, "Continue the backups", dialogWidth, func() {
 		s.job.Cancel()
 		next()
@@ -87,12 +87,11 @@ func OfferTakeover(env *shell.Env, w fyne.Window, restored *Restored, next func(
 		}
 		isBlobStore := func(place string) bool { return bucket.IsURL(place) && place != offsite.Bucket.URL }
 
-		offerLogin := !env.Missing.Settings && !settings.Login.Value
+		offerLogin := offersLogin(env, settings)
 		return func() {
 			s.move = move
 			s.blobsForeign = slices.ContainsFunc(places, isBlobStore)
-			s.login.Checked = offerLogin
-			s.login.Hidden = !offerLogin
+			s.login = newLoginCheck(offerLogin)
 			s.ask(places, nil)
 		}, nil
 	}, func(error) { s.dialog.Close() }) // Overview reports it
@@ -106,16 +105,9 @@ func (s *takeoverStep) start(status string, work func(context.Context) (func(), 
 }
 
 func (s *takeoverStep) ask(places []string, problem error) {
-	takeOver := func() {
+	confirm := func() {
 		login := s.login.Checked
 		s.start("Taking over…", func(ctx context.Context) (func(), error) {
-			if login {
-				change := console.Change{DesktopChange: console.DesktopChange{Login: &login}}
-				if _, err := s.env.Console.Change(ctx, change); err != nil {
-					return nil, err
-				}
-			}
-
 			if s.move.to != "" {
 				change := console.Change{BackupChange: console.BackupChange{BackupFolder: &s.move.to}}
 				if _, err := s.env.Console.Change(ctx, change); err != nil {
@@ -123,8 +115,7 @@ func (s *takeoverStep) ask(places []string, problem error) {
 				}
 			}
 
-			_, err := s.env.Console.TakeOver(ctx, admin.Takeover{})
-			return s.dialog.Close, err
+			return s.dialog.Close, takeOver(ctx, s.env.Console, login)
 		}, func(err error) { s.ask(places, err) })
 	}
 
@@ -149,7 +140,7 @@ func (s *takeoverStep) ask(places []string, problem error) {
 			"Turn it off, because devices cannot tell the two apart."),
 		text(forTest+" "+again),
 		s.login, errorText(problem),
-		widgets.ButtonRow(later, widgets.PrimaryButton("Take over", takeOver)),
+		widgets.ButtonRow(later, widgets.PrimaryButton("Take over", confirm)),
 	), later)
 }
 

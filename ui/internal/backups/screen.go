@@ -224,7 +224,9 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if offsite != nil {
 		state.offsite = *offsite
 	}
+	offerLogin := len(state.offsite.Foreign) > 0 && offersLogin(v.env, values)
 	return func() {
+		v.takeover.offersLogin = offerLogin
 		v.form.show(values, home)
 		v.show(state)
 	}, nil

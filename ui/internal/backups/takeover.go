@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -16,6 +16,8 @@ import (
 type takeoverCard struct {
 	env    *shell.Env
 	window fyne.Window
+
+	offersLogin bool
 
 	about   *widgets.Paragraph
 	button  *widgets.Button
@@ -45,22 +47,27 @@ func (c *takeoverCard) show(foreign []string) {
 	c.about.Set("After a restore or a move, this relay needs a takeover of " + strings.Join(foreign, " and ") + ".")
 }
 
-// confirm disables the button during a takeover, which may have to upload content.
 func (c *takeoverCard) confirm() {
-	const text = "The other copy of this relay stops its backups there and can delete nothing there. If that copy is still in use and this one is only a test, cancel."
-	shell.Confirm(c.window, "Take over the storage?", text, "Take over", func() {
-		c.button.Disable()
-		c.button.SetText("Taking over…")
-		c.content.Refresh()
+	const effect = "The other copy of this relay stops its backups there and can delete nothing there. If that copy is still in use and this one is only a test, cancel."
+	login := newLoginCheck(c.offersLogin)
+	action := widgets.NewButton("Take over", func() { c.start(login.Checked) })
+	action.Importance = widget.DangerImportance
+	widgets.ShowDialog(c.window, "Take over the storage?", fyne.NewSize(dialogWidth, 0), widgets.Page(text(effect), login),
+		widgets.NewButton("Cancel", func() {}), action)
+}
 
-		new(shell.Job).Start(c.env, func(ctx context.Context) (func(), error) {
-			_, err := c.env.Console.TakeOver(ctx, admin.Takeover{})
-			return c.env.Reload, err
-		}, func(err error) {
-			widgets.ShowError(c.window, "Cannot take over", err)
-		}, func() {
-			c.button.Enable()
-			c.button.SetText(takeoverLabel)
-		})
+// start disables the button during a takeover, which may have to upload content.
+func (c *takeoverCard) start(login bool) {
+	c.button.Disable()
+	c.button.SetText("Taking over…")
+	c.content.Refresh()
+
+	new(shell.Job).Start(c.env, func(ctx context.Context) (func(), error) {
+		return c.env.Reload, takeOver(ctx, c.env.Console, login)
+	}, func(err error) {
+		widgets.ShowError(c.window, "Cannot take over", err)
+	}, func() {
+		c.button.Enable()
+		c.button.SetText(takeoverLabel)
 	})
 }
