@@ -32,6 +32,7 @@ type restoreCommand struct {
 	readFlags
 	Identity string `help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are." placeholder:"FILE" type:"path"`
 	Force    bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
+	List     bool   `help:"Only list the backups in the source's place, newest first."`
 }
 
 // Help returns the detailed help text.
@@ -40,7 +41,7 @@ func (restoreCommand) Help() string {
 
 A backup folder or a bucket means its newest backup. If the backups there are of several databases, the command lists them and needs a name. Without a source, it takes the newest backup that it can reach in the places that the recovery file names. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
 
---dry-run and --to restore nothing, so they work beside a running relay and on a linked computer. --dry-run reads the whole backup, lists the folders that would open, and exits with 1 if anything is damaged or missing. --to writes each folder's current files into a directory of its name. It replaces no file, can be repeated, and exits with 1 if it leaves out a file or a folder.
+--list, --dry-run and --to restore nothing, so they work beside a running relay and on a linked computer. --dry-run reads the whole backup, lists the folders that would open, and exits with 1 if anything is damaged or missing. --to writes each folder's current files into a directory of its name. It replaces no file, can be repeated, and exits with 1 if it leaves out a file or a folder.
 
 An incremental backup needs the folder backup-blobs beside it. A backup with missing or damaged blobs requires --force, which restores everything else and keeps what is left of them.
 
@@ -57,6 +58,7 @@ Existing data is never removed: it is moved to before-restore-TIME in the data f
 Examples:
 
   hearth restore --identity key.txt
+  hearth restore --identity key.txt --list
   hearth restore /mnt/nas/hearth/hearth-20261130T081500Z.backup
   hearth restore --identity key.txt --endpoint https://s3.example.com s3://my-bucket/hearth
   hearth restore --identity key.txt /mnt/nas/hearth --dry-run
@@ -70,6 +72,8 @@ func (c restoreCommand) Validate() error {
 		return errors.New("name a backup, a backup folder or a bucket, or pass the recovery file with --identity")
 	case c.File != nil && *c.File == "": // an unset shell variable must not choose another backup
 		return errors.New("the backup's path is empty")
+	case c.List && (c.Force || c.readOnly()):
+		return errors.New("--list does not go with --force, --dry-run or --to")
 	case c.Force && c.readOnly():
 		return errors.New("--force does not apply to --dry-run and --to, which replace nothing")
 	}
@@ -96,7 +100,7 @@ func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	if !c.readOnly() {
+	if !c.readOnly() && !c.List {
 		err := refuseIfLinked(ctx, folder, func(s restore.Service) string { return s.Command(request) })
 		if err != nil {
 			return err
@@ -108,6 +112,10 @@ func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
 	source, err := locateBackup(ctx, folder, request)
 	if err != nil {
 		return err
+	}
+
+	if c.List {
+		return printBackups(out, source.WithList(ctx, folder))
 	}
 
 	if c.readOnly() {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,6 +70,24 @@ func (c restoreCommand) explainSource(ctx context.Context, folder string, source
 			terminal.FormatTime(other.Made()), terminal.Printable(c.commandFor(folder, other.Request)))
 	}
 	return err
+}
+
+// printBackups lists the backups in the places of a source.
+func printBackups(out io.Writer, source restore.Source) error {
+	choices := source.Choices()
+	if source.Other != nil {
+		choices = append(choices, source.Other.Choices()...)
+	}
+	if len(choices) == 0 {
+		return fmt.Errorf("cannot list the backups beside %s: name a backup folder or a bucket", source.Location())
+	}
+
+	t := terminal.NewTable(out)
+	fmt.Fprintln(t, "CREATED\tENTRIES\tBACKUP")
+	for _, c := range choices {
+		fmt.Fprintf(t, "%s\t%d\t%s\n", terminal.FormatTime(c.Made), c.Entries, terminal.Printable(cmp.Or(c.Request.Bucket.URL, c.Request.File)))
+	}
+	return t.Flush()
 }
 
 // printNewer adds the rows about later backups to the result of a restore.

@@ -99,6 +99,9 @@ type RestorePreview struct {
 	OtherBackup string
 
 	Newer NewerBackups // in the same place
+
+	// Choices lists the backups in the same place, newest first. It may also be set with an error.
+	Choices []BackupChoice
 }
 
 // Unused reports whether the relay has no data that the restore would replace.

@@ -4,6 +4,7 @@ package desktop
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -46,7 +47,12 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 	defer job.Source.Close()
 
 	result, err := r.preview(ctx, job)
+	if !errors.Is(err, bucket.ErrUnreachable) {
+		source = source.WithList(ctx, r.folder)
+	}
+
 	preview := restore.Describe(result)
+	preview.Choices = source.Choices()
 	preview.Request = source.Request
 	preview.Request.Bucket.URL = result.URL
 	preview.SourceNotes = source.Notes()

@@ -38,6 +38,22 @@ func (s Source) Newer(ctx context.Context, folder string, omitted []string) cons
 	}
 }
 
+// WithList returns s with the list of backups in its place, so that other methods do not read it again.
+func (s Source) WithList(ctx context.Context, folder string) Source {
+	listed := s.place(ctx, folder).choice
+	s.choice.Place = listed.Place
+	s.choice.Listed = append([]backup.Kept{}, listed.Listed...) // not nil, even if it is unreadable
+	return s
+}
+
+// Choices returns the backups that [Locate] or [Source.WithList] has listed, newest first.
+func (s Source) Choices() (choices []console.BackupChoice) {
+	for _, k := range slices.Backward(s.choice.Listed) {
+		choices = append(choices, s.choose(k))
+	}
+	return choices
+}
+
 // NewestOpenable returns the newest backup in the places of s that the recovery file opens, if err
 // means that it does not open the backup of s.
 func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (newest console.BackupChoice, found bool) {

@@ -72,10 +72,17 @@ func folderSize(f admin.BackupFolder) string {
 }
 
 func newPreviewTable(columns *widgets.Columns, rows []widgets.RowState) fyne.CanvasObject {
-	const rowHeight, maxRows = 31, 4.5 // half a row shows that the list scrolls
-	list := widgets.NewRowList(columns, rowHeight, &previewRows{rows: rows, selected: -1})
-	height := (rowHeight + 1) * (1 + min(float32(len(rows)), maxRows))
-	return widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(columns))))
+	const maxRows = 4.5 // half a row shows that the list scrolls
+	_, table := newRowTable(columns, &previewRows{rows: rows, selected: -1}, maxRows)
+	return table
+}
+
+// newRowTable returns a list, and a card that shows up to maxRows of it below a header.
+func newRowTable(columns *widgets.Columns, rows *previewRows, maxRows float32) (*widgets.RowList, fyne.CanvasObject) {
+	const rowHeight = 31
+	list := widgets.NewRowList(columns, rowHeight, rows)
+	height := (rowHeight + 1) * (1 + min(float32(rows.Count()), maxRows))
+	return list, widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(columns))))
 }
 
 // previewRows implements widgets.RowModel.

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
 	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -28,11 +31,36 @@ func (d *RestoreDialog) offerBackups(offer *console.ChoiceError) {
 		name := widgets.Mono(format.ShortenMiddle(oneLine(cmp.Or(c.Request.Bucket.URL, c.Request.File)), format.MaxLineLen))
 		name.Truncate, name.TruncateMiddle = true, true
 		title := widgets.Bold(format.DateTime(c.Made) + ", " + format.Plural(c.Entries, "entry", "entries"))
-		use := widgets.NewButton("Use this backup", func() {
-			d.request = d.pin(console.RestorePreview{Request: c.Request})
-			d.check()
-		})
+		use := widgets.NewButton("Use this backup", func() { d.useChoice(c) })
 		page.Add(widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, title, name), use))
 	}
 	d.showPage(d.request, page, action)
+}
+
+var dateColumns = &widgets.Columns{List: []widgets.Column{
+	{Title: "Created", Color: theme.ColorNameForeground},
+	{Title: "Entries", Width: 110, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+}}
+
+// askDate offers the backups in the place of the last preview.
+func (d *RestoreDialog) askDate() {
+	const maxRows = 9.5 // fit a window of 800×600
+	choices := d.choices
+	rows := new(previewRows)
+	for _, c := range choices {
+		rows.rows = append(rows.rows, widgets.RowState{Cells: []string{format.DateTime(c.Made), format.Number(c.Entries)}})
+	}
+
+	list, table := newRowTable(dateColumns, rows, maxRows)
+	list.OnActivate = func(i int) { d.useChoice(choices[i]) }
+	use := widgets.PrimaryButton("Use this backup", func() { list.OnActivate(rows.selected) })
+	d.dialog.Show(widgets.Page(
+		text("Choose a backup to see what it holds. An earlier one lacks the later changes."),
+		table, widgets.ButtonRow(widgets.NewButton("Cancel", d.dialog.Close), use),
+	), list)
+}
+
+func (d *RestoreDialog) useChoice(c console.BackupChoice) {
+	d.request = d.pin(console.RestorePreview{Request: c.Request})
+	d.check()
 }

@@ -34,6 +34,8 @@ type RestoreDialog struct {
 	places    recovery.Places        // of its recovery file
 	encrypted bool
 	replaces  string // the quoted name of the linked relay, if any
+
+	choices []console.BackupChoice // in the place of the last preview
 }
 
 // Restored is what the steps after a restore need.
@@ -61,6 +63,7 @@ func (d *RestoreDialog) open() bool {
 	d.places = recovery.Places{}
 	d.encrypted = false
 	d.replaces = ""
+	d.choices = nil
 	return true
 }
 
@@ -119,6 +122,7 @@ func (d *RestoreDialog) preview() {
 	d.run("Verifying the backup…", func(ctx context.Context, progress func(done, total uint64)) error {
 		return p.load(ctx, d.env.Restorer, request, progress)
 	}, func(err error) {
+		d.choices = p.Choices
 		switch {
 		case errors.Is(err, context.Canceled):
 			d.dialog.Close()
@@ -251,5 +255,7 @@ func (d *RestoreDialog) buttons(action *widgets.Button) fyne.CanvasObject {
 
 func (d *RestoreDialog) buttonRow(cancel, action *widgets.Button) fyne.CanvasObject {
 	other := widgets.NewButton("Other backup…", func() { d.askSource(nil) })
-	return widgets.HBoxGrow(style.SmallGap, 1, other, widgets.ButtonRow(cancel, action))
+	byDate := widgets.NewButton("Choose by date…", d.askDate)
+	byDate.Hidden = len(d.choices) < 2
+	return widgets.HBoxGrow(style.SmallGap, 1, widgets.HBox(style.SmallGap, other, byDate), widgets.ButtonRow(cancel, action))
 }

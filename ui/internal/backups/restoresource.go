@@ -54,6 +54,7 @@ func (d *RestoreDialog) askSource(problem error) {
 	d.request.File = ""
 	d.request.Bucket = console.Bucket{KeyID: previous.Bucket.KeyID, Secret: previous.Bucket.Secret}
 	d.encrypted = false
+	d.choices = nil
 
 	intro := "Choose the recovery file that you saved when you set up backups. It says where they are."
 	choose := widgets.PrimaryButton("Choose recovery file…", d.chooseRecoveryFile)
