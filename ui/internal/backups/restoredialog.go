@@ -8,9 +8,11 @@ import (
 	"sync/atomic"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
+	"hearth/internal/bucket"
 	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -174,23 +176,62 @@ func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
 	})
 }
 
-// run shows the progress of work. Unlike a shell.ProgressTask, it waits for the outcome
-// after Cancel, because a restore may already be committed.
+// run shows the progress of work, and any outage of its bucket. Unlike a shell.ProgressTask, it waits
+// for the outcome after Cancel, because a restore may already be committed.
 func (d *RestoreDialog) run(status string, work func(context.Context, func(done, total uint64)) error, onDone func(error)) {
 	bar := widget.NewProgressBar()
 	bar.TextFormatter = func() string { return "" }
-	var shown atomic.Uint64
-	progress := func(done, total uint64) {
-		if percent := 100 * done / max(total, 1); shown.Swap(percent) != percent {
-			d.env.RunAsync(func(context.Context) (func(), error) {
-				return func() { bar.SetValue(float64(shown.Load()) / 100) }, nil
-			}, func(error) {}) // a lost update is harmless
+	waiting := widgets.NewMessage(theme.ColorNameWarning)
+	page := widgets.Page(text(status), widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar), waiting)
+
+	var (
+		percent atomic.Uint64
+		outage  atomic.Pointer[error] // nil unless the work waits for a bucket
+		cancel  func()
+		shown   *error // the outage on the page
+		ended   bool
+	)
+	show := func() {
+		bar.SetValue(float64(percent.Load()) / 100)
+		if cause := outage.Load(); cause != shown && !ended {
+			shown = cause
+			waiting.SetOrHide(outageNote(cause))
+			d.dialog.ShowCancellable(page, cancel) // fits the height
 		}
 	}
-	cancel := d.env.RunCancellable(func(ctx context.Context) (func(), error) {
-		return func() { onDone(nil) }, work(ctx, progress)
-	}, onDone)
-	d.dialog.ShowCancellable(widgets.Page(text(status), widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar)), cancel)
+	update := func() {
+		d.env.RunAsync(func(context.Context) (func(), error) { return show, nil }, func(error) {}) // a lost update is harmless
+	}
+	progress := func(done, total uint64) {
+		now := 100 * done / max(total, 1)
+		advanced := percent.Swap(now) != now
+		resumed := outage.Swap(nil) != nil
+		if advanced || resumed {
+			update()
+		}
+	}
+	onOutage := func(cause error) {
+		if outage.CompareAndSwap(nil, &cause) {
+			update()
+		}
+	}
+	end := func(err error) {
+		ended = true
+		onDone(err)
+	}
+
+	cancel = d.env.RunCancellable(func(ctx context.Context) (func(), error) {
+		return func() { end(nil) }, work(bucket.OnOutage(ctx, onOutage), progress)
+	}, end)
+	d.dialog.ShowCancellable(page, cancel)
+}
+
+// outageNote says why the work waits for a bucket. It returns "" for a nil cause.
+func outageNote(cause *error) string {
+	if cause == nil {
+		return ""
+	}
+	return "Waiting for the bucket, and retrying for some minutes. " + oneLine(format.Error(*cause))
 }
 
 // showProblem explains why the chosen files cannot be used.
