@@ -212,6 +212,24 @@ func TestWelcome(t *testing.T) {
 	}
 }
 
+// fullDisk is a relay whose disk is nearly full.
+type fullDisk struct{ admin.Owner }
+
+func (d fullDisk) Overview(ctx context.Context) (console.Overview, error) {
+	o, err := d.Owner.Overview(ctx)
+	o.DiskFree = 11_000_000
+	o.Problem = "The disk is nearly full."
+	return o, err
+}
+
+func TestWelcomeWithFullDisk(t *testing.T) {
+	h := screentest.New(t)
+	_, reload := newModes(h, &screentest.FakeLink{Local: fullDisk{h.Env.Console}})
+	reload()
+	uitest.TapText(t, h.Frame.Content(), "Keep my data on this computer")
+	uitest.WantText(t, h.Frame.Content(), "The disk is nearly full.")
+}
+
 func TestRevocationNotifiesOnce(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	for _, step := range []struct {

@@ -273,7 +273,9 @@ func (v *mainWindow) loadRelay(ctx context.Context, withRefusals bool) func() {
 		if err != nil {
 			v.showUnreachable(err)
 		}
-		if !v.unused || v.statusBar.issues > 0 {
+		// A full disk must not hide the choices, because they never return.
+		onlyDiskLow := v.statusBar.issues == 1 && admin.LowDisk(o)
+		if !v.unused || v.statusBar.issues > 0 && !onlyDiskLow {
 			v.endWelcome()
 		}
 	}

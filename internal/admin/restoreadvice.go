@@ -3,7 +3,7 @@ package admin
 import "slices"
 
 // NotInBackups names what a new computer lacks after a restore, beside the omitted settings.
-const NotInBackups = "Phones and speed limits are not in backups, so set them up again if you had any."
+const NotInBackups = "Phones, speed limits and the choice of left-off directories are not in backups, so set them up again if you had any."
 
 // OmittedSettingsAdvice says in sentences how to get the settings that a restore has left out.
 func OmittedSettingsAdvice(omitted []string) string {

@@ -237,6 +237,7 @@ func outageNote(cause *error) string {
 // showProblem explains why the chosen files cannot be used.
 func (d *RestoreDialog) showProblem(err error) {
 	offer, hasChoices := errors.AsType[*console.ChoiceError](err)
+	wrongFile := errors.Is(err, admin.ErrWrongRecoveryFile)
 	switch {
 	case hasChoices:
 		d.offerBackups(offer)
@@ -244,7 +245,7 @@ func (d *RestoreDialog) showProblem(err error) {
 	case d.request.Bucket.URL != "":
 		d.askBucket(err)
 		return
-	case d.usesPlaces() && d.places.Bucket != "":
+	case d.usesPlaces() && d.places.Bucket != "" && !wrongFile:
 		d.askKey(err)
 		return
 	}
@@ -256,7 +257,7 @@ func (d *RestoreDialog) showProblem(err error) {
 	}
 
 	action := widgets.PrimaryButton("Try again", d.check)
-	if d.encrypted {
+	if d.encrypted || wrongFile {
 		action = widgets.PrimaryButton("Choose recovery file…", d.chooseRecoveryFile)
 	}
 	d.showPage(d.request, message, action)

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 
+	"hearth/internal/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -45,6 +46,8 @@ func (n *RestoreNote) Load() (show func()) {
 	}
 	if s.Aside != "" {
 		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."
+	} else { // a new relay
+		note += " " + admin.NotInBackups
 	}
 	return func() {
 		if n.Content.Hidden = s.Restored.IsZero(); !n.Content.Hidden {
