@@ -184,7 +184,11 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	check(t, os.WriteFile(file, data, 0o600))
 
 	request := console.RestoreRequest{RecoveryFile: path, Bucket: console.Bucket{KeyID: b.KeyID, Secret: b.Secret}}
-	if _, err := r.PreviewRestore(t.Context(), request, nil); err == nil || !strings.Contains(err.Error(), "the bucket has a backup from") {
+	p, err := r.PreviewRestore(t.Context(), request, nil)
+	if err == nil || !strings.Contains(err.Error(), "the bucket has a backup from") {
 		t.Errorf("got %v, want the bucket's backup", err)
+	}
+	if len(p.Choices) != 1 || p.Choices[0].Request.File != file {
+		t.Errorf("choices = %+v, want the folder's backup", p.Choices)
 	}
 }

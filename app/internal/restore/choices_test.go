@@ -49,6 +49,10 @@ func TestOldRecoveryFile(t *testing.T) {
 		if got := named.Newer(t.Context(), h.reader.folder, nil); got.Count != 1 || !got.OldKey {
 			t.Errorf("%s: got %+v, want one newer backup with another key", named.Location(), got)
 		}
+		choices := named.WithList(t.Context(), h.reader.folder).Choices()
+		if len(choices) != 3 || choices[0].Request != newest.Request || choices[1].Request != named.Request {
+			t.Errorf("choices = %+v, want all three, newest first", choices)
+		}
 		if named.Newer(t.Context(), h.reader.folder, []string{"backup_recipient"}).OldKey {
 			t.Error("a computer that keeps its key is warned of the old one")
 		}
@@ -63,4 +67,43 @@ func TestSummaryOmitsAsideOfUnusedRelay(t *testing.T) {
 			t.Errorf("with the stream %s: got %q, want %q", name, got, want)
 		}
 	}
+}
+
+// A preview cannot see that a blob in a bucket is corrupt. The restore does.
+func TestPreviewAdmitsUnreadBlobs(t *testing.T) {
+	h := newHome(t)
+	h.covered("notes", "Notes", files{"a": random(1, 20_000)})
+	server := buckettest.Start(t)
+	inBucket := h.backUpOffsite(server)
+	inFolder := h.backUp(backup.Plan{Incremental: true})
+	const prefix = "hearth/" + backup.BlobsFolder
+	for key, data := range server.Objects(prefix) {
+		server.Put(prefix+key, make([]byte, len(data)))
+	}
+
+	open := func(r console.RestoreRequest) relay.Restore {
+		source, err := h.locate(r)
+		h.must(err)
+		job, err := Open(h.reader.folder, source, nil)
+		h.must(err)
+		t.Cleanup(func() { job.Source.Close() })
+		return job
+	}
+	wantUnread := func(r console.RestoreRequest, dir string, want bool) {
+		t.Helper()
+		result, err := open(r).Preview(t.Context(), dir)
+		if p := Describe(result); err != nil || p.UnreadBlobs != want || len(p.LackingBlobs) > 0 {
+			t.Errorf("got %+v, %v; want UnreadBlobs = %t", p, err, want)
+		}
+	}
+
+	dir := t.TempDir()
+	wantUnread(inFolder, dir, false)
+	wantUnread(inBucket, dir, true)
+	_, err := Run(t.Context(), open(inBucket), dir)
+	h.wantError(err, `lacks files of the folders ["notes"], or they are damaged`)
+
+	_, err = Run(t.Context(), open(inFolder), dir)
+	h.must(err)
+	wantUnread(inFolder, dir, true) // the relay has the blobs now
 }

@@ -123,7 +123,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	home.waitForText("Choose a backup file")
 	backups, _ := filepath.Glob(filepath.Join(home.Folder, "backups", "*.backup"))
 	home.submitText(backups[0])
-	home.waitForText("is intact")
+	home.waitForText("Entries now")
 	home.press("Tab", "space") // from Cancel to Restore
 	home.waitForText("Backup restored")
 	guest.waitForText("The relay was restored")

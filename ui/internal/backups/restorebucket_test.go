@@ -3,8 +3,11 @@ package backups
 import (
 	"context"
 	"errors"
+	"net/http"
 	"testing"
 
+	"hearth/internal/bucket"
+	"hearth/internal/bucket/buckettest"
 	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
@@ -80,4 +83,45 @@ func TestBucketCommandNamesTheVariables(t *testing.T) {
 	d.OpenRemoteBucket(console.Bucket{})
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), "RECOVERY-FILE", "AWS_SECRET_ACCESS_KEY")
+}
+
+// workingRestorer calls work instead of restoring.
+type workingRestorer struct {
+	fakeRestorer
+	work func(ctx context.Context, progress func(done, total uint64))
+}
+
+func (r workingRestorer) Restore(ctx context.Context, _ console.RestoreRequest, progress func(done, total uint64)) error {
+	r.work(ctx, progress)
+	return nil
+}
+
+func TestRestoreShowsOutage(t *testing.T) {
+	server := buckettest.Start(t)
+	client, err := bucket.Open(server.Config("hearth"), bucket.Owner{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+
+	h := screentest.New(t)
+	h.Env.Restorer = workingRestorer{work: func(ctx context.Context, progress func(done, total uint64)) {
+		ctx = bucket.OnOutage(bucket.Patient(ctx), func(error) { server.Intercept(func(http.ResponseWriter, *http.Request) bool { return false }) })
+		for range 2 { // a client waits only for a server that has answered before
+			if _, err := client.List(ctx, "", false); err != nil {
+				t.Fatal(err)
+			}
+			server.Intercept(buckettest.Down)
+		}
+		h.Drain()
+		uitest.WantText(t, h.Dialog(), "Restoring…", "Waiting for the bucket", "Cancel")
+
+		progress(0, 100)
+		h.Drain()
+		uitest.WantText(t, h.Dialog(), "Restoring…")
+		uitest.WantNoText(t, h.Dialog(), "Waiting")
+	}}
+	NewRestoreDialog(h.Env, h.Frame, func() {}, func(*Restored) {}).Open("a.backup")
+	h.Drain()
+	h.TapDialog("Restore")
 }

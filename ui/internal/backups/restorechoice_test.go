@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"fyne.io/fyne/v2"
+
 	"hearth/internal/admin"
 	"hearth/internal/recovery"
 	"hearth/relay/console"
@@ -46,5 +48,65 @@ func TestUseOfferedBackup(t *testing.T) {
 		if f.request.File != older.Request.File || f.request.Bucket.KeyID != "id" {
 			t.Errorf("request = %#v, want the offered backup with the typed key", f.request)
 		}
+	}
+}
+
+// datedRestorer previews the newest of its backups, unless a request names another.
+type datedRestorer struct {
+	fakeRestorer
+	choices   []console.BackupChoice
+	newestErr error
+}
+
+func (r datedRestorer) PreviewRestore(_ context.Context, request console.RestoreRequest, _ func(done, total uint64)) (console.RestorePreview, error) {
+	if request.Bucket.URL == "" {
+		return console.RestorePreview{Choices: r.choices}, r.newestErr
+	}
+	return console.RestorePreview{Request: request, Choices: r.choices}, nil
+}
+
+func TestChooseBackupByDate(t *testing.T) {
+	path := newRecoveryFile(t, recovery.Places{Bucket: sampleBucket.URL})
+	var choices []console.BackupChoice
+	for i := range 1000 {
+		made := time.Date(2026, 12, 27-i, 3, 0, 0, 0, time.Local)
+		request := console.RestoreRequest{RecoveryFile: path, Bucket: console.Bucket{URL: sampleBucket.URL + "/" + made.Format(time.DateOnly)}}
+		choices = append(choices, console.BackupChoice{Request: request, Made: made, Entries: 7})
+	}
+
+	for _, newestErr := range []error{nil, errors.New("corrupt")} {
+		f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return datedRestorer{r, choices, newestErr} })
+		f.dialog.OpenRecoveryFile()
+		f.Submit(path)
+		uitest.WantNoText(t, f.Dialog(), "Choose by date…")
+		f.enterKey("id", "secret")
+		f.TapDialog("Choose by date…")
+		uitest.WantText(t, f.Dialog(), "2026-12-27 03:00 7", "2026-12-26 03:00 7")
+
+		f.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyEnd})
+		f.TapDialog("Use this backup")
+		f.TapDialog("Restore")
+		if got := f.request.Bucket; got.URL != choices[999].Request.Bucket.URL || got.KeyID != "id" {
+			t.Errorf("request = %#v, want the oldest backup with the typed key", f.request)
+		}
+	}
+}
+
+func TestWrongRecoveryFileOffersAnother(t *testing.T) {
+	path := newRecoveryFile(t, recovery.Places{Bucket: sampleBucket.URL})
+	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return datedRestorer{r, nil, admin.ErrWrongRecoveryFile} })
+	f.dialog.OpenRecoveryFile()
+	f.Submit(path)
+	f.enterKey("id", "secret")
+	uitest.WantText(t, f.Dialog(), "does not have the backup's key")
+
+	f.Env.Restorer = fakeRestorer{request: &f.request, restore: func(context.Context) error { return nil }}
+	right := newRecoveryFile(t, recovery.Places{Bucket: sampleBucket.URL})
+	f.TapDialog("Choose recovery file…")
+	f.Submit(right)
+	f.TapDialog("Continue")
+	f.TapDialog("Restore")
+	if f.request.RecoveryFile != right || f.request.Bucket.Secret != "secret" {
+		t.Errorf("request = %#v, want the second file with the typed key", f.request)
 	}
 }

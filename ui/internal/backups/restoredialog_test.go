@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,7 +71,7 @@ func TestIncompleteBackupNeedsConsent(t *testing.T) {
 	NewRestoreDialog(h.Env, h.Frame, func() {}, func(*Restored) {}).Open("a.backup")
 	h.Drain()
 
-	uitest.WantText(t, h.Dialog(), "is incomplete", "these folders: “photos”", "The bucket has a backup")
+	uitest.WantText(t, h.Dialog(), "is incomplete", "damaged files in these folders: “photos”", "in another place or from an earlier one", "The bucket has a backup")
 	h.TapDialog("Restore anyway")
 	if restorer.request.File != "a.backup" {
 		t.Error("the backup was not restored")
@@ -95,6 +96,11 @@ func TestNoteNamesSharingAndAdministrators(t *testing.T) {
 	w.Resize(fyne.NewSize(dialogWidth, 200))
 	uitest.WantText(t, w.Content(), "Share on this network", "chosen again under Devices; the backup had “laptop”")
 	uitest.WantNoText(t, w.Content(), "kept")
+	uitest.WantText(t, w.Content(), "left-off directories are not in backups")
+
+	h.Env.Restorer = summaryRestorer{summary: console.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1"}}
+	note.Load()()
+	uitest.WantNoText(t, w.Content(), "not in backups")
 }
 
 // The outcome decides what the dialog says, because Cancel can come too late.
@@ -147,5 +153,14 @@ func TestLinkedRelayShowsCommand(t *testing.T) {
 			t.Errorf("clipboard = %q, want %q", got, want)
 		}
 		h.TapDialog("Close")
+	}
+}
+
+func TestVerdictSaysWhatWasRead(t *testing.T) {
+	for _, unread := range []bool{false, true} {
+		got := preview{RestorePreview: console.RestorePreview{UnreadBlobs: unread}}.verdict()
+		if strings.Contains(got, "intact") == unread || strings.Contains(got, "the restore verifies it") != unread {
+			t.Errorf("with unread blobs = %t: %q", unread, got)
+		}
 	}
 }

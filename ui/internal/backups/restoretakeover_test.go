@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2/widget"
@@ -176,5 +177,40 @@ func TestTakeoverSavesMovedFolder(t *testing.T) {
 		if owner.takeovers != want || len(h.Applied) != want || want > 0 && *h.Applied[0].BackupFolder != source {
 			t.Errorf("%s: %d takeovers after the changes %+v", button, owner.takeovers, h.Applied)
 		}
+	}
+}
+
+func TestLaterTakeoverStartsAtLogin(t *testing.T) {
+	for name, c := range map[string]struct {
+		prepare         func(*screentest.Harness)
+		offered, untick bool
+	}{
+		"window":     {prepare: func(h *screentest.Harness) { h.Env.Restorer = fakeRestorer{} }, offered: true},
+		"unticked":   {prepare: func(*screentest.Harness) {}, offered: true, untick: true},
+		"already on": {prepare: func(h *screentest.Harness) { h.Values.Login.Value = true }},
+		"service":    {prepare: func(h *screentest.Harness) { h.Env.Restorer = fakeRestorer{service: true} }},
+		"linked":     {prepare: func(h *screentest.Harness) { h.Env.Link = struct{ admin.Link }{} }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, v := openBackups(t)
+			owner := &restoredOwner{Owner: s.Env.Console, foreign: true, calls: 3}
+			s.Env.Console = owner
+			c.prepare(s.Harness)
+			s.Reload()
+
+			uitest.TapText(t, v.content, "Take over…")
+			if offered := strings.Contains(uitest.VisibleText(s.Dialog()), "Start Hearth when I log in"); offered != c.offered {
+				t.Fatalf("offered = %t", offered)
+			}
+			if c.untick {
+				uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(false)
+			}
+
+			s.TapDialog("Take over")
+			turnedOn := len(s.Applied) == 1 && *s.Applied[0].Login
+			if owner.takeovers != 1 || turnedOn != (c.offered && !c.untick) {
+				t.Errorf("%d takeovers after the changes %+v", owner.takeovers, s.Applied)
+			}
+		})
 	}
 }
