@@ -44,7 +44,7 @@ func (f *Folder) reportResult() error {
 	if err != nil {
 		return err
 	}
-	f.status.Dropped, err = f.dropped.warning(f.db)
+	f.status.Dropped, err = f.dropped.warning(f.state, f.db)
 	if err != nil {
 		return err
 	}

@@ -88,11 +88,15 @@ func TestRestoreNamesDroppedFilesThatAreLeftOff(t *testing.T) {
 
 		w.restore(backup)
 		syncAll(b)
-		if got := b.status.Dropped; !strings.Contains(got, "2 files") || !strings.Contains(got, `"Videos/edited"`) {
+		b.reopen()
+		syncAll(b)
+		if got := b.status.Dropped; !strings.Contains(got, `"Videos/edited" and 1 more file,`) {
 			t.Errorf("got %q, want the two files that the backup lacks", got)
 		}
 
 		syncAll(a, b)
+		b.reopen()
+		syncAll(b)
 		if a.status.Dropped != "" || b.status.Dropped != "" {
 			t.Errorf("got %q and %q after another computer has uploaded them", a.status.Dropped, b.status.Dropped)
 		}

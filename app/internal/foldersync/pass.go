@@ -307,7 +307,7 @@ func (p *pass) resetStream(ctx context.Context) error {
 	f.repaired = time.Time{}
 	f.queue.dirty = everything()
 	clear(f.queue.postponed)
-	if err := f.dropped.note(f.db); err != nil {
+	if err := f.dropped.note(f.state, f.db); err != nil {
 		return err
 	}
 	return f.db.forgetStream()

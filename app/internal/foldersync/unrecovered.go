@@ -1,59 +1,112 @@
 package foldersync
 
 import (
+	"encoding/hex"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/dustin/go-humanize/english"
+
+	"hearth/app/internal/appstate"
 )
 
-// unrecoveredTime is how long a running sync reports the files that a restore has dropped.
-const unrecoveredTime = 24 * time.Hour
+const (
+	unrecoveredFile = "unrecovered.json" // in the state directory
+
+	// unrecoveredTime is how long a sync reports the files that a restore has dropped.
+	unrecoveredTime = 30 * 24 * time.Hour
+)
 
 // unrecovered tracks the files that the relay had before it was restored or wiped, and that this
 // computer cannot upload again, such as those in a directory that is left off.
 type unrecovered struct {
-	since    time.Time
-	contents map[string]hash // content IDs, by path
+	Since    time.Time         `json:"since"`
+	Contents map[string]string `json:"files"` // content IDs, by path
+
+	loaded  bool
+	checked uint64 // the position up to which the log lacks them; 0 if unknown
+}
+
+func hexContentID(r record) string {
+	id := r.contentID()
+	return hex.EncodeToString(id[:])
+}
+
+func (u *unrecovered) load(state string) {
+	if !u.loaded {
+		_ = appstate.ReadJSON(state, unrecoveredFile, u) // it exists only after a restore
+		u.loaded = true
+	}
+	if u.Contents == nil || time.Since(u.Since) > unrecoveredTime {
+		u.Contents = make(map[string]string)
+	}
+}
+
+// save ignores errors, because a full disk must not keep a sync from uploading what the relay lacks.
+func (u *unrecovered) save(state string) {
+	if len(u.Contents) == 0 {
+		_ = appstate.Remove(filepath.Join(state, unrecoveredFile))
+		return
+	}
+	_ = appstate.WriteJSON(state, unrecoveredFile, u)
 }
 
 // note adds the files whose current content this computer lacks. Call it before the log is forgotten.
-func (u *unrecovered) note(x *index) error {
-	if u.contents == nil {
-		u.contents = make(map[string]hash)
-	}
+func (u *unrecovered) note(state string, x *index) error {
+	u.load(state)
+	u.Since = time.Now()
+	u.checked = 0
+	defer u.save(state)
 
-	u.since = time.Now()
 	return x.pending(func(name string, f fileState) {
 		if f.head.Kind == kindFile && !f.hasApplied() && !f.head.sameContent(f.base) {
-			u.contents[name] = f.head.contentID()
+			u.Contents[name] = hexContentID(f.head)
 		}
 	})
 }
 
-// warning forgets the files that the log has again, and describes the others. It returns "" for none.
-func (u *unrecovered) warning(x *index) (string, error) {
-	if time.Since(u.since) > unrecoveredTime {
-		u.contents = nil
+// update forgets the files that the log has again.
+func (u *unrecovered) update(state string, x *index) error {
+	cursor, err := x.cursor()
+	if err != nil || cursor.Seq == u.checked {
+		return err
 	}
 
-	for name, content := range u.contents {
-		found, err := x.hasVersion(name, func(r record) bool { return r.Kind == kindFile && r.contentID() == content })
+	before := len(u.Contents)
+	for name, content := range u.Contents {
+		found, err := x.hasVersion(name, func(r record) bool { return r.Kind == kindFile && hexContentID(r) == content })
 		if err != nil {
-			return "", err
+			return err
 		}
 		if found {
-			delete(u.contents, name)
+			delete(u.Contents, name)
 		}
 	}
-	if len(u.contents) == 0 {
+
+	u.checked = cursor.Seq
+	if len(u.Contents) < before {
+		u.save(state)
+	}
+	return nil
+}
+
+// warning describes the files that the log still lacks, or returns "" if there are none.
+func (u *unrecovered) warning(state string, x *index) (string, error) {
+	u.load(state)
+	if len(u.Contents) == 0 {
 		return "", nil
 	}
+	if err := u.update(state, x); err != nil || len(u.Contents) == 0 {
+		return "", err
+	}
 
-	first := slices.Min(slices.Collect(maps.Keys(u.contents)))
-	return fmt.Sprintf("the relay has lost the latest version of %s that this computer does not have either, such as %q. "+
-		"Unless another computer uploads them, only a later backup or the relay's before-restore folder has them, so keep those",
-		english.Plural(len(u.contents), "file", ""), first), nil
+	files := fmt.Sprintf("%q", slices.Min(slices.Collect(maps.Keys(u.Contents))))
+	if more := len(u.Contents) - 1; more > 0 {
+		files += fmt.Sprintf(" and %s, listed in %s", english.Plural(more, "more file", ""), filepath.Join(state, unrecoveredFile))
+	}
+	return "neither the restored relay nor this computer has the latest version of " + files +
+		". Unless another computer has that, keep the relay's before-restore folder and any later backup, which may have the only copy", nil
 }
