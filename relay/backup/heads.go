@@ -38,3 +38,6 @@ func (l Listing) HasFolder(folder blobstore.Stream) bool {
 func (l Listing) HasEntry(keys blobstore.Stream, seq uint64) bool {
 	return l.newest.Heads[headKey(keys)] >= seq
 }
+
+// HasHeads reports whether the newest backup records positions. After a restore it may be an old one, which no longer does.
+func (l Listing) HasHeads() bool { return l.newest.Heads != nil }

@@ -38,6 +38,8 @@ func describeKeyGap(s backup.State, covered []coveredFolder) string {
 		return subject + " needs the earlier recovery file, key " + recovery.KeyID(last.Recipient)
 	case last.Encrypted && recipient == "":
 		return subject + " needs the earlier recovery file"
+	case len(locked) > 0 && last.Recipient != "" && !s.HasHeads():
+		return subject + " no longer records which folders the recovery file opens"
 	case len(locked) > 0:
 		return "the recovery file does not open " + admin.ListFolders(locked) + " in " + subject + " yet"
 	case !last.Encrypted && recipient != "":

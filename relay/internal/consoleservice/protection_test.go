@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/recovery"
 	"hearth/relay/backup"
 )
 
@@ -111,5 +112,19 @@ func TestLossIsReportedBesideFailure(t *testing.T) {
 	folder.Unlisted = errors.New("not mounted")
 	if p := bestProtection([]backup.State{folder, lost}, day); !strings.Contains(p.Gap, "has lost a blob") {
 		t.Errorf("beside a missing folder: got %+v", p)
+	}
+}
+
+// After a restore, the newest backup may be an old one, whose positions the marker has dropped.
+func TestKeyGapWithoutPositions(t *testing.T) {
+	file, err := recovery.Generate()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	key := file.PublicKey("")
+	s := backup.State{Plan: backup.Plan{Folder: "/nas", Recipient: key}, Kept: []backup.Kept{{Encrypted: true, Recipient: key}}}
+	if got := describeKeyGap(s, []coveredFolder{{seq: 1}}); !strings.Contains(got, "no longer records") {
+		t.Errorf("got %q, which must not claim that a folder stays locked", got)
 	}
 }
