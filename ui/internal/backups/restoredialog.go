@@ -186,16 +186,16 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 
 	var (
 		percent atomic.Uint64
-		outage  atomic.Pointer[error] // nil unless the work waits for a bucket
+		outage  atomic.Pointer[string] // its note; nil unless the work waits for a bucket
 		cancel  func()
-		shown   *error // the outage on the page
+		shown   *string // the note on the page
 		ended   bool
 	)
 	show := func() {
 		bar.SetValue(float64(percent.Load()) / 100)
-		if cause := outage.Load(); cause != shown && !ended {
-			shown = cause
-			waiting.SetOrHide(outageNote(cause))
+		if note := outage.Load(); note != shown && !ended {
+			shown = note
+			waiting.SetOrHide(*cmp.Or(note, new("")))
 			d.dialog.ShowCancellable(page, cancel) // fits the height
 		}
 	}
@@ -211,7 +211,8 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 		}
 	}
 	onOutage := func(cause error) {
-		if outage.CompareAndSwap(nil, &cause) {
+		note := "Waiting for the bucket, and retrying for some minutes. " + oneLine(format.Error(cause))
+		if outage.CompareAndSwap(nil, &note) {
 			update()
 		}
 	}
@@ -224,14 +225,6 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 		return func() { end(nil) }, work(bucket.OnOutage(ctx, onOutage), progress)
 	}, end)
 	d.dialog.ShowCancellable(page, cancel)
-}
-
-// outageNote says why the work waits for a bucket. It returns "" for a nil cause.
-func outageNote(cause *error) string {
-	if cause == nil {
-		return ""
-	}
-	return "Waiting for the bucket, and retrying for some minutes. " + oneLine(format.Error(*cause))
 }
 
 // showProblem explains why the chosen files cannot be used.
