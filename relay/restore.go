@@ -190,6 +190,12 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	if err != nil {
 		return Restored{}, err
 	}
+
+	// Otherwise the relay would call this backup sound, and reuse its damaged copies.
+	if lost := job.SkippedBlobs(); len(lost) > 0 {
+		_ = backup.SaveDamage(dir, job.download != nil, lost) // the restore is committed, and the relay reports its lost blobs
+	}
+
 	done.ID, err = datadir.RelayID(dir)
 	return done, err
 }

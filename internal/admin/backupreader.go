@@ -45,7 +45,8 @@ var (
 )
 
 // ReplacingAdvice is what to do if [BackupContents.Replacing] is set.
-const ReplacingAdvice = "The relay's next backup there replaces what is damaged, and starts now if backups are scheduled. Keep the relay running, and check that backup."
+const ReplacingAdvice = "The relay's next backup there replaces the damaged copies of all data that the relay still has. " +
+	"With a schedule, it starts within minutes. Then check that backup."
 
 // BackupContents describes a backup.
 type BackupContents struct {

@@ -24,14 +24,14 @@ type Protector interface {
 	RereadCopies(ctx context.Context, r Reread) error
 
 	// ReportDamage tells the relay what a check has found, and reports whether its next backup replaces
-	// that. The backup is due at once, and the data is not protected there until it is complete. The
-	// relay forgets the report when it stops.
+	// that. The backup is due at once, and the data is not protected there until it is complete.
 	ReportDamage(ctx context.Context, d BackupDamage) (bool, error)
 }
 
 // BackupDamage names a damaged backup.
 type BackupDamage struct {
 	Offsite bool              `json:"offsite,omitempty"`
+	Place   string            `json:"place,omitempty"` // its folder on the relay's computer or its bucket, if known
 	Backup  string            `json:"backup"`          // its file's name
 	Blobs   []protocol.BlobID `json:"blobs,omitempty"` // whose copies are missing or damaged; the first 1,000 count
 }

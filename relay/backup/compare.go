@@ -34,7 +34,7 @@ const (
 	lostBlobs Loss = "some of its files in " + BlobsFolder
 	lostList  Loss = "its list of blobs"
 
-	lostToDamage Loss = "data to the damage that a check has found"
+	lostToDamage Loss = "data, as a check or a restore has found"
 )
 
 // comparison is the result of comparing a backup's blob list with the copies that exist.

@@ -157,10 +157,10 @@ func TestReportedDamageIsReplacedWithoutPruning(t *testing.T) {
 		l.must(os.WriteFile(l.copy(id), make([]byte, 10), 0o600))
 	}
 
-	if l.mgr.ReportDamage("another.backup", ids) || l.mgr.State().Loss != "" {
-		t.Error("the damage of an unknown backup counts")
+	if l.mgr.ReportDamage(l.folder, "another.backup", ids) || l.mgr.ReportDamage(t.TempDir(), first.Name, ids) || l.mgr.State().Loss != "" {
+		t.Error("the damage of an unknown backup or a copy counts")
 	}
-	if !l.mgr.ReportDamage(first.Name, ids[:2]) || !l.mgr.ReportDamage(first.Name, ids[2:]) || l.mgr.State().Loss == "" {
+	if !l.mgr.ReportDamage(l.folder, first.Name, ids[:2]) || !l.mgr.ReportDamage(l.folder, first.Name, ids[2:]) || l.mgr.State().Loss == "" {
 		t.Errorf("got %+v, want a loss", l.mgr.State())
 	}
 
@@ -169,7 +169,7 @@ func TestReportedDamageIsReplacedWithoutPruning(t *testing.T) {
 	if s := l.mgr.State(); s.Loss != "" || len(s.Kept) != 2 {
 		t.Errorf("got %+v, want both backups and no loss", s)
 	}
-	if l.mgr.ReportDamage(first.Name, nil) {
+	if l.mgr.ReportDamage(l.folder, first.Name, nil) {
 		t.Error("the damaged file of an earlier backup counts")
 	}
 

@@ -58,6 +58,7 @@ func (mgr *Manager) setSnapshot(found snapshot) {
 	mgr.kept = found.kept
 	mgr.others = found.others
 	mgr.listing = found.Listing
+	mgr.loadDamage()
 }
 
 func readSnapshot(ctx context.Context, d destination) (found snapshot, err error) {

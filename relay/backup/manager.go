@@ -42,8 +42,10 @@ type Manager struct {
 	rechecked  chan struct{}  // closed when the running Recheck ends; nil if there is none
 	comparing  chan struct{}  // likewise for a comparison
 	compared   comparison     // of the newest backup
-	damage     *damage        // nil if none is known
 	abandoned  map[string]int // accesses that hang, by folder
+
+	damage       *damage // nil if none is known
+	damageLoaded bool
 }
 
 // State is a snapshot of the backup status.
@@ -119,7 +121,6 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 		mgr.others = nil
 		mgr.listing = Listing{}
 		mgr.compared = comparison{}
-		mgr.damage = nil
 		mgr.failed = nil
 		mgr.note = ""
 	}

@@ -125,6 +125,7 @@ func (mgr *Manager) begin(r *run, choose func(*Plan) error) error {
 
 	r.chosen = !r.plan.sameDestination(mgr.plan)
 	if !r.chosen {
+		mgr.loadDamage()
 		r.damage = mgr.damage
 	}
 
@@ -202,7 +203,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	startedAt := time.Now()
 	maker := mgr.maker
 	if r.damage != nil {
-		maker.suspects = r.damage.blobs
+		maker.suspects = r.damage.Blobs
 	}
 	created, err := maker.backUp(ctx, r.dest, p, mayVisit, progress)
 	if errors.Is(err, blobstore.ErrOffline) && errors.Is(err, bucket.ErrOtherCopy) {
@@ -308,9 +309,7 @@ func (mgr *Manager) record(ctx context.Context, r *run, created Kept, err error)
 			mgr.madeAt = time.Now()
 			mgr.failed = nil
 			mgr.notBefore = time.Time{}
-			if mgr.damage == r.damage {
-				mgr.damage = nil
-			}
+			mgr.settleDamage(r)
 		case failed:
 			mgr.failed = err
 			if unavailable(err) {

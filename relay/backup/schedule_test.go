@@ -196,7 +196,7 @@ func TestReportedDamageMakesOneBackupDue(t *testing.T) {
 		defer start(t, mgr)()
 		advance(mgr, time.Hour+time.Second)
 
-		mgr.ReportDamage(mgr.State().Kept[0].Name, nil)
+		mgr.ReportDamage("", mgr.State().Kept[0].Name, nil)
 		if soon, later := advance(mgr, time.Second), advance(mgr, time.Hour); soon != 2 || later != 2 {
 			t.Fatalf("got %d and then %d backups, want 2", soon, later)
 		}

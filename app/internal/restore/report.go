@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"hearth/app/internal/remote"
@@ -37,14 +38,21 @@ func (s Source) report(ctx context.Context, folder string, blobs []protocol.Blob
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
-	client, _, _ := remote.AttachOwner(ctx, folder)
+	client, run, _ := remote.AttachOwner(ctx, folder)
 	if client == nil {
 		return false
 	}
 	defer client.Close()
 
-	owner, _ := admin.Adapt(client)
 	damage := admin.BackupDamage{Offsite: s.Request.Bucket.URL != "", Backup: filepath.Base(s.Location()), Blobs: blobs}
+	switch {
+	case damage.Offsite:
+		damage.Place = strings.TrimSuffix(s.Location(), "/"+damage.Backup)
+	case !run.Link:
+		damage.Place, _ = filepath.Abs(filepath.Dir(s.Location())) // it fails only without a working folder
+	}
+
+	owner, _ := admin.Adapt(client)
 	replacing, err := owner.ReportDamage(ctx, damage)
 	return replacing && err == nil
 }

@@ -260,7 +260,7 @@ func (sv StoreView) RereadCopies(_ context.Context, r admin.Reread) error {
 // ReportDamage implements [admin.Reader].
 func (sv StoreView) ReportDamage(_ context.Context, d admin.BackupDamage) (bool, error) {
 	if d.Offsite {
-		return sv.offsite.ReportDamage(d.Backup, d.Blobs), nil
+		return sv.offsite.ReportDamage(d.Place, d.Backup, d.Blobs), nil
 	}
-	return sv.backups.ReportDamage(d.Backup, d.Blobs), nil
+	return sv.backups.ReportDamage(d.Place, d.Backup, d.Blobs), nil
 }

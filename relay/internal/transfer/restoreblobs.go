@@ -17,6 +17,7 @@ import (
 	"hearth/relay/durable"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -199,6 +200,16 @@ func (r *RestoreJob) skipBlob(key blobstore.Key) {
 	if ref := r.blobs.names[key.Dir]; !slices.Contains(r.LackingBlobs, ref) {
 		r.LackingBlobs = append(r.LackingBlobs, ref)
 	}
+}
+
+// SkippedBlobs returns the blobs of which neither the relay nor the backup has a sound copy.
+func (r *RestoreJob) SkippedBlobs() (ids []protocol.BlobID) {
+	for key, action := range r.blobs.actions {
+		if action == skipBlob {
+			ids = append(ids, key.ID)
+		}
+	}
+	return ids
 }
 
 // prepareBlobs checks that the relay's store can take the backup's blobs.
