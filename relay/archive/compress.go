@@ -2,6 +2,7 @@ package archive
 
 import (
 	"encoding/binary"
+	"sync"
 
 	"github.com/klauspost/compress/zstd"
 )
@@ -29,11 +30,14 @@ const (
 	decoderSlack = 64
 )
 
-// compressor collects records for the next block.
+// compressor collects records for the next block, while a goroutine compresses the previous one.
 type compressor struct {
-	encoder *zstd.Encoder
 	records []byte
-	body    []byte
+
+	running  sync.WaitGroup // guards the rest
+	encoder  *zstd.Encoder
+	previous []byte // records; empty once they are written
+	body     []byte
 }
 
 func newCompressor() (*compressor, error) {
@@ -41,27 +45,26 @@ func newCompressor() (*compressor, error) {
 	return &compressor{encoder: encoder}, err
 }
 
-// compress returns the body of a block with the collected records. It pads a body that would
+// compress sets the body of a block with the previous records. It pads a body that would
 // exceed maxExpansion.
-func (c *compressor) compress() []byte {
-	c.body = binary.BigEndian.AppendUint32(c.body[:0], uint32(len(c.records)))
-	c.body = c.encoder.EncodeAll(c.records, c.body)
+func (c *compressor) compress() {
+	c.body = binary.BigEndian.AppendUint32(c.body[:0], uint32(len(c.previous)))
+	c.body = c.encoder.EncodeAll(c.previous, c.body)
 
-	missing := (len(c.records)+maxExpansion-1)/maxExpansion - len(c.body)
+	missing := (len(c.previous)+maxExpansion-1)/maxExpansion - len(c.body)
 	if missing > 0 {
 		padding := max(0, missing-skippableHeaderLen)
 		c.body = binary.LittleEndian.AppendUint32(c.body, skippableMagic)
 		c.body = binary.LittleEndian.AppendUint32(c.body, uint32(padding))
 		c.body = append(c.body, make([]byte, padding)...)
 	}
-	return c.body
 }
 
 // addToBlock adds a record to the current block, or starts the next one with it.
 func (w *Writer) addToBlock(kind byte, body []byte) error {
 	c := w.compressor
 	if len(c.records)+recordHeaderLen+len(body) > blockSize {
-		if err := w.flushBlock(); err != nil {
+		if err := w.startBlock(); err != nil {
 			return err
 		}
 	}
@@ -71,19 +74,42 @@ func (w *Writer) addToBlock(kind byte, body []byte) error {
 	return nil
 }
 
-// flushBlock writes the collected records, if there are any. Those that do not shrink are
-// written as they are, so a block never exceeds maxRecord.
+// flushBlock writes all collected records, if there are any.
 func (w *Writer) flushBlock() error {
+	if w.compressor == nil {
+		return nil
+	}
+	if err := w.startBlock(); err != nil {
+		return err
+	}
+	return w.finishBlock()
+}
+
+// startBlock writes the previous block, and starts to compress the collected records.
+func (w *Writer) startBlock() error {
 	c := w.compressor
-	if c == nil || len(c.records) == 0 {
+	if err := w.finishBlock(); err != nil || len(c.records) == 0 {
+		return err
+	}
+
+	c.records, c.previous = c.previous, c.records
+	c.running.Go(c.compress)
+	return nil
+}
+
+// finishBlock writes the previous block, if any. Records that do not shrink are written as they
+// are, so a block never exceeds maxRecord.
+func (w *Writer) finishBlock() error {
+	c := w.compressor
+	c.running.Wait()
+	records := c.previous
+	if len(records) == 0 {
 		return nil
 	}
 
-	records := c.records
-	body := c.compress()
-	c.records = c.records[:0]
-	if recordHeaderLen+len(body) < len(records) {
-		return w.writeToFile(kindBlock, body)
+	c.previous = c.previous[:0]
+	if recordHeaderLen+len(c.body) < len(records) {
+		return w.writeToFile(kindBlock, c.body)
 	}
 
 	_, err := w.out.Write(records)
