@@ -169,7 +169,7 @@ func TestHouseholdGuide(t *testing.T) {
 	home.choose("Save recovery file…")
 	home.waitForText("Save the recovery file")
 	home.submitText("recovery.txt")
-	home.choose("Done", "Back up daily")
+	home.choose("Done", "Back up daily", "Back up now")
 	home.picture("backups.png", "Running normally")
 
 	f.check(os.RemoveAll(f.guest + "/Taxes"))
