@@ -222,12 +222,13 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 	switch {
 	case b.LostBlobs > 0 && lacksBlobFolder:
 		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
-	case b.Replacing:
-		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
-		fmt.Fprintf(t, "advice\t%s\n", admin.ReplacingAdvice)
 	case !checked.Sound():
+		advice := `if the relay still has the data, run "hearth backup --reread" there, with this folder or bucket. It replaces damaged copies. Then check again`
+		if b.Replacing {
+			advice = admin.ReplacingAdvice
+		}
 		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
-		fmt.Fprintln(t, "advice\tif the relay still has the data, run \"hearth backup --reread\" there, with this folder or bucket. It replaces damaged copies. Then check again")
+		fmt.Fprintf(t, "advice\t%s\n", advice)
 	case !b.Sound():
 		fmt.Fprintln(t, "result\tthis backup is intact, but a newer one is damaged")
 	case locked:

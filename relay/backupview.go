@@ -171,7 +171,7 @@ func (v *BackupView) List(ctx context.Context) (list []ViewedStream, err error) 
 }
 
 // HasOnlySnapshots reports whether a stream's blobs are known to be an app's snapshots, so that it
-// is no synced folder. It reads the start of each blob, up to the first that is none.
+// is not a synced folder. It reads the start of each blob, and stops at the first that is not a snapshot.
 func (v *BackupView) HasOnlySnapshots(ctx context.Context, stream console.StreamRef) bool {
 	return v.view.HasOnlySnapshots(ctx, store.Ref(stream))
 }

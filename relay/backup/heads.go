@@ -31,7 +31,7 @@ func (j *job) recordHead(s store.Stream, hasBlobs bool) {
 // no positions counts as having it.
 func (l Listing) HasFolder(folder blobstore.Stream) bool {
 	_, found := l.newest.Heads[headKey(folder)]
-	return found || l.newest.Heads == nil
+	return found || !l.HasHeads()
 }
 
 // HasEntry reports whether the newest backup records the entry at position seq of a recovery stream.

@@ -17,8 +17,8 @@ import (
 // reportTimeout limits the wait for a linked relay, which may be away.
 const reportTimeout = 10 * time.Second
 
-// ReportCheck tells the relay of a data folder if a check of s has found damage, so that it replaces
-// the damaged data and no longer calls it protected. It sets c.Replacing.
+// ReportCheck reports any damage in c, the result of a check of s, to the relay of a data folder.
+// It sets c.Replacing; see [admin.Protector.ReportDamage].
 func (s Source) ReportCheck(ctx context.Context, folder string, c *admin.BackupContents) {
 	if c.LostBlobs > 0 || c.DamagedFile {
 		c.Replacing = s.report(ctx, folder, c.LostIDs)
