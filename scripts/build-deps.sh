@@ -15,6 +15,7 @@ if [[ $OSTYPE == darwin* ]]; then
 fi
 
 # Columns: a command or pkg-config module, and its package on Debian, Fedora and Arch.
+# The last two are for Go's own commands: without make's x11 tag, Fyne also builds for Wayland.
 requirements='gcc gcc gcc gcc
 pkg-config pkg-config pkgconf-pkg-config pkgconf
 gl libgl1-mesa-dev mesa-libGL-devel libglvnd
@@ -23,7 +24,9 @@ xcursor libxcursor-dev libXcursor-devel libxcursor
 xi libxi-dev libXi-devel libxi
 xinerama libxinerama-dev libXinerama-devel libxinerama
 xrandr libxrandr-dev libXrandr-devel libxrandr
-xxf86vm libxxf86vm-dev libXxf86vm-devel libxxf86vm'
+xxf86vm libxxf86vm-dev libXxf86vm-devel libxxf86vm
+wayland-client libwayland-dev wayland-devel wayland
+xkbcommon libxkbcommon-dev libxkbcommon-devel libxkbcommon'
 
 installed() {
 	case $1 in
