@@ -3,7 +3,6 @@ package main
 import (
 	"bufio"
 	"fmt"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/remote"
+	"hearth/internal/needtest"
 )
 
 // The reported URLs follow address changes. They omit container and tunnel interfaces
@@ -93,10 +93,7 @@ func TestNameConflict(t *testing.T) {
 // missing key record is shown as unknown.
 func TestFindOtherImplementation(t *testing.T) {
 	t.Parallel()
-	python := os.Getenv("HEARTH_PYTHON")
-	if python == "" {
-		t.Skip("needs HEARTH_PYTHON with the zeroconf package; make test sets it")
-	}
+	python := needtest.Python(t)
 	home, guest := apptest.NewNamespaces(t)
 	const name = `Oma's "Küche" \ 2`
 	other := apptest.CommandIn(home, python, "../discovery/testdata/zeroconf_peer.py", "announce", apptest.HomeAddr, mdns.ServiceType+".local.", name, "120")

@@ -1,13 +1,13 @@
 package main
 
 import (
-	"os"
 	"os/exec"
 	"testing"
 
 	"filippo.io/age"
 
 	"hearth/internal/bucket/buckettest"
+	"hearth/internal/needtest"
 )
 
 // ownerSetup creates a stopped relay of user 4321 in data. Only root can enter private.
@@ -27,9 +27,7 @@ stop
 `
 
 func TestRootRunsAsOwner(t *testing.T) {
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("needs root and no -short")
-	}
+	needtest.Root(t)
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

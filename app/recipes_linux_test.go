@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/needtest"
 )
 
 var (
@@ -37,9 +38,7 @@ type recipes struct {
 
 // startRecipes starts a relay and the mock on loopback.
 func startRecipes(t *testing.T) *recipes {
-	if testing.Short() {
-		t.Skip("needs curl and Alertmanager")
-	}
+	needtest.Program(t, "curl")
 	r := &recipes{t: t, dir: t.TempDir()}
 	mock := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		dump, _ := httputil.DumpRequest(req, true)
@@ -224,6 +223,7 @@ func TestRecipeJobIsLate(t *testing.T) {
 }
 
 func TestRecipeAlertmanager(t *testing.T) {
+	needtest.Program(t, "prometheus-alertmanager")
 	r := startRecipes(t)
 	r.paste("Alertmanager", "30s", "0s, group_interval: 1s", "group_by: [alertname]", "group_by: [site]")
 	log, err := os.Create(filepath.Join(r.dir, "alertmanager.log"))

@@ -19,6 +19,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/bucket/buckettest"
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
@@ -40,9 +41,8 @@ var seaweedFSCount atomic.Int64
 // startSeaweedFS runs the program in HEARTH_WEED until the test ends, or skips the test.
 func startSeaweedFS(t *testing.T) *seaweedFS {
 	t.Helper()
-	if os.Getenv("HEARTH_WEED") == "" || os.Getenv("HEARTH_RCLONE") == "" {
-		t.Skip("needs SeaweedFS in HEARTH_WEED and rclone in HEARTH_RCLONE; run make interop")
-	}
+	needtest.Target(t, "interop", os.Getenv("HEARTH_WEED"))
+	needtest.Target(t, "interop", os.Getenv("HEARTH_RCLONE"))
 
 	lan := apptest.NewSwitch(t)
 	port := 10_000 + 4*((16*os.Getpid()+int(seaweedFSCount.Add(1)))%2000)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/remote"
+	"hearth/internal/needtest"
 )
 
 // A shared relay is announced, requires a key and TLS from another computer, and
@@ -17,9 +17,7 @@ import (
 func TestShareAcrossNetwork(t *testing.T) {
 	t.Parallel()
 	home, guest := apptest.NewNamespaces(t)
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("curl is not installed; make test installs it: ", err)
-	}
+	needtest.Program(t, "curl")
 	folder, ca := t.TempDir(), filepath.Join(t.TempDir(), "ca.crt")
 	serve := serveIn(t, home, folder, "--interface", apptest.LANInterface)
 	run, err := remote.ReadRunFile(folder)

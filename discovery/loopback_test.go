@@ -15,6 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/miekg/dns"
 	"golang.org/x/net/ipv4"
+
+	"hearth/internal/needtest"
 )
 
 // ownType returns a service type for one test, because parallel tests and concurrent test
@@ -44,11 +46,11 @@ func loopback(t *testing.T) Options {
 	}
 	ifaces, _, err := o.listInterfaces()
 	if err != nil {
-		t.Skip("loopback interface is down: ", err)
+		needtest.Missing(t, "loopback interface is down: %v", err)
 	}
 	c, err := open(ifaces[0], make(chan packet))
 	if err != nil {
-		t.Skip("loopback interface does not support multicast: ", err)
+		needtest.Missing(t, "loopback interface does not support multicast: %v", err)
 	}
 	c.close()
 	return o

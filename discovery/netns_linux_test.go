@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/needtest"
 	"hearth/internal/wake"
 )
 
@@ -33,12 +34,8 @@ var lans atomic.Int64
 
 func newLAN(t *testing.T) lan {
 	t.Helper()
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("network namespaces need root and no -short")
-	}
-	if _, err := exec.LookPath("ip"); err != nil {
-		t.Skip("network namespaces need iproute2: ", err)
-	}
+	needtest.Root(t)
+	needtest.Program(t, "ip")
 	n := lans.Add(1)
 	name := func(what string) string { return fmt.Sprintf("hearth-%s-%d-%d", what, os.Getpid(), n) }
 	l := lan{hub: name("hub"), home: name("home"), attic: name("attic"), guest: name("guest")}
@@ -61,7 +58,7 @@ func newLAN(t *testing.T) lan {
 func newNamespace(t *testing.T, name string) {
 	t.Helper()
 	if out, err := exec.Command("ip", "netns", "add", name).CombinedOutput(); strings.Contains(string(out), "not permitted") {
-		t.Skip("not permitted to create network namespaces (typical in containers)")
+		needtest.Missing(t, "not permitted to create network namespaces (typical in containers)")
 	} else if err != nil {
 		t.Fatalf("ip netns add: %v: %s", err, out)
 	}

@@ -1,17 +1,13 @@
 package discovery
 
 import (
-	"os"
-	"os/exec"
 	"slices"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
-const (
-	// pythonEnv names a Python that has the zeroconf package.
-	pythonEnv    = "HEARTH_PYTHON"
-	testTypeFQDN = testType + "." + domain
-)
+const testTypeFQDN = testType + "." + domain
 
 var hearth = Service{Type: testType, Name: "Käthe's Haus 1.0", ID: "0123456789abcdef", Port: 2451, TXT: []string{"v=1", "name=Käthe's Haus 1.0"}}
 
@@ -31,10 +27,7 @@ func announced(label string, addresses ...string) serviceView {
 // zeroconf starts python-zeroconf in ns on the given comma-separated addresses.
 func zeroconf(t *testing.T, ns, addresses, what string, args ...string) *process {
 	t.Helper()
-	python := os.Getenv(pythonEnv)
-	if python == "" {
-		t.Skip(pythonEnv + " must name a Python with the zeroconf package (make test sets it)")
-	}
+	python := needtest.Python(t)
 	return start(t, ns, []string{"PYTHONUNBUFFERED=1"}, slices.Concat([]string{python, "testdata/zeroconf_peer.py", what, addresses}, args)...)
 }
 
@@ -42,9 +35,7 @@ func zeroconf(t *testing.T, ns, addresses, what string, args ...string) *process
 func avahi(t *testing.T, ns string) *process {
 	t.Helper()
 	for _, program := range []string{"avahi-daemon", "avahi-browse", "dbus-daemon", "python3"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skip("needs Avahi (make test installs it): ", err)
-		}
+		needtest.Program(t, program)
 	}
 	return start(t, ns, nil, "python3", "testdata/avahi.py", nic, testType)
 }

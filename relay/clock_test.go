@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/clock"
+	"hearth/internal/needtest"
 	"hearth/internal/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -42,8 +43,8 @@ func TestClockJumps(t *testing.T) {
 		for _, by := range []time.Duration{2 * time.Hour, -2 * time.Hour, year, -year} {
 			for _, c := range []clockTest{{}, {restart: true}, {corrected: true}, {corrected: true, restart: true}} {
 				t.Run(fmt.Sprintf("%s/%+.0fh,corrected=%t,restart=%t", use.name, by.Hours(), c.corrected, c.restart), func(t *testing.T) {
-					if testing.Short() && (by != year || !c.corrected) {
-						t.Skip("each case opens a relay")
+					if by != year || !c.corrected {
+						needtest.Long(t, "each case opens a relay")
 					}
 					withClock(t, func(opened *clockTest) {
 						opened.by = by

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/clock"
+	"hearth/internal/needtest"
 	"hearth/internal/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -65,9 +66,7 @@ func (c *clockTest) nightlyBackups() {
 // TestYearsOfBackups takes a relay through 20 months of nightly backups, with a burst of manual
 // ones, a clock that is wrong for days, and a long pause.
 func TestYearsOfBackups(t *testing.T) {
-	if testing.Short() {
-		t.Skip("makes 440 backups")
-	}
+	needtest.Long(t, "makes 440 backups")
 
 	withClock(t, func(c *clockTest) {
 		t := c.t

@@ -16,6 +16,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 )
@@ -34,10 +35,7 @@ http {
 // sends every request there.
 func startNginx(t *testing.T, upstream string) *http.Client {
 	t.Helper()
-	program, err := exec.LookPath("/usr/sbin/nginx")
-	if err != nil || testing.Short() {
-		t.Skip("needs nginx")
-	}
+	program := needtest.Program(t, "nginx")
 	page, err := os.ReadFile("../docs/proxy.md")
 	if err != nil {
 		t.Fatal(err)

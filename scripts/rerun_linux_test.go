@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 func TestRerun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("links a test program for each run")
-	}
+	needtest.Long(t, "links a test program for each run")
 	for _, c := range []struct {
 		failure string // see testdata/rerun
 		flag    string

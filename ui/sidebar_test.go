@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -94,9 +95,7 @@ func TestStreamsBeginEmpty(t *testing.T) {
 
 // A long list of streams is read page by page.
 func TestManyStreams(t *testing.T) {
-	if testing.Short() {
-		t.Skip("commits a thousand streams")
-	}
+	needtest.Long(t, "commits a thousand streams")
 	s := newFixture(t)
 	const total = shell.StreamPageSize + 5
 	for i := range total {

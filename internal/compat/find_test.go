@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // Both programs find a released relay, in a network namespace without other relays.
@@ -18,7 +20,7 @@ func TestFindOutput(t *testing.T) {
 		ip address add 10.78.0.1/24 dev eth0
 		exec "$@"`, "sh"}
 	if out, err := exec.Command(isolate[0], slices.Concat(isolate[1:], []string{"true"})...).CombinedOutput(); err != nil {
-		t.Skipf("needs user namespaces and iproute2: %v: %s", err, out)
+		needtest.Missing(t, "needs user namespaces and iproute2: %v: %s", err, out)
 	}
 
 	relay := released.on(t.TempDir())

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 const (
@@ -40,9 +42,7 @@ func programs(t *testing.T) (released, current *program) {
 	t.Helper()
 	released = &program{build: os.Getenv("HEARTH_RELEASED"), data: t.TempDir()}
 	current = &program{build: os.Getenv("HEARTH_CURRENT"), data: t.TempDir()}
-	if released.build == "" || current.build == "" {
-		t.Skip("needs the released program; run make compat")
-	}
+	needtest.Target(t, "compat", released.build)
 	return released, current
 }
 

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 func TestMacBundle(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs Python")
-	}
+	needtest.Program(t, "python3")
 	bundle := filepath.Join(t.TempDir(), "Hearth.app")
 	run(t, 0, nil, "scripts/bundle-macos.sh", program, bundle)
 	contents := bundle + "/Contents/"

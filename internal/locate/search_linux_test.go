@@ -18,6 +18,7 @@ import (
 
 	"hearth/discovery"
 	"hearth/internal/certs"
+	"hearth/internal/needtest"
 	"hearth/internal/waittest"
 )
 
@@ -55,18 +56,14 @@ func TestSearchOnTwoInterfaces(t *testing.T) {
 }
 
 func rerunInNamespace(t *testing.T) {
-	if testing.Short() || os.Geteuid() != 0 {
-		t.Skip("network namespaces need root and no -short")
-	}
-	if _, err := exec.LookPath("ip"); err != nil {
-		t.Skip("network namespaces need iproute2: ", err)
-	}
+	needtest.Root(t)
+	needtest.Program(t, "ip")
 	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 	cmd.Env = append(os.Environ(), namespaceEnv+"=1")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, syscall.EPERM) {
-		t.Skip("creating network namespaces is not permitted, as in most containers")
+		needtest.Missing(t, "creating network namespaces is not permitted, as in most containers")
 	}
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)

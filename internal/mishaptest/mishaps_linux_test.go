@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // step is something that a household does, or that happens to it.
@@ -49,9 +51,7 @@ var steps = []step{
 // TestMishaps checks that content can be fetched with Hearth's commands, unless a confirmed
 // plan has named it, or the test has destroyed every copy.
 func TestMishaps(t *testing.T) {
-	if os.Getenv("HEARTH_BIN") == "" || testing.Short() {
-		t.Skip("needs the program; run make test")
-	}
+	needtest.Env(t, "HEARTH_BIN")
 
 	seeds := number(t, "HEARTH_MISHAP_SEEDS", 2)
 	count := number(t, "HEARTH_MISHAP_STEPS", 53)

@@ -4,19 +4,19 @@ import (
 	"errors"
 	"syscall"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // Tmpfs mounts a tmpfs on dir until unmount is called or the test ends. size is as in "4m".
-// It skips the test with -short, and without the right to mount.
+// Like [needtest.Root], it skips the test outside the full suite.
 func Tmpfs(t *testing.T, dir, size string) (unmount func()) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("skipping a mount in short mode")
-	}
+	needtest.Root(t)
 
 	err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size="+size)
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) {
-		t.Skip("mounting needs root")
+		needtest.Missing(t, "mounting needs root")
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	"hearth/internal/needtest"
 )
 
 // interopArchives is the number of archives generated for the Python reader.
@@ -25,10 +27,7 @@ type readResult struct {
 // A Python reader that implements docs/archive-format.md accepts and rejects the same
 // archives and finds the same streams.
 func TestFormatAsDocumented(t *testing.T) {
-	python := os.Getenv("HEARTH_PYTHON")
-	if testing.Short() || python == "" {
-		t.Skip("needs HEARTH_PYTHON (set by make test) and no -short")
-	}
+	python := needtest.Python(t)
 	folder := t.TempDir()
 	var files []string
 	var want []readResult

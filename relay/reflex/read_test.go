@@ -14,6 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	"hearth/internal/needtest"
 )
 
 // An envelope has the right metadata and preserves the event's values byte for byte.
@@ -232,9 +234,7 @@ func TestScanEntryLimit(t *testing.T) {
 }
 
 func TestScanByteLimit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("writes 72 MiB")
-	}
+	needtest.Long(t, "writes 72 MiB")
 	p := newService(t)
 	for range 6 {
 		p.repeat(t, "notes", 12, `{"type":"x","s":"`+strings.Repeat("s", 1<<20)+`"}`)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 )
 
@@ -125,9 +126,7 @@ func TestDefaultLimit(t *testing.T) {
 
 // A page holds at most 8 MiB of entries, but always at least one entry.
 func TestPageBytes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("stores 75 MiB")
-	}
+	needtest.Long(t, "stores 75 MiB")
 	for name, tt := range map[string]struct {
 		sizes []int
 		want  int // entries in the first page

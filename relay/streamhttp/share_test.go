@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -30,9 +31,7 @@ func TestTricklingBodies(t *testing.T) {
 
 // One client's slow downloads occupy only its share of the budget.
 func TestSlowReaders(t *testing.T) {
-	if testing.Short() {
-		t.Skip("reads a 15 MiB page nine times")
-	}
+	needtest.Long(t, "reads a 15 MiB page nine times")
 	// The fake clock keeps the time spent reading from counting as a wait for memory.
 	inBubble(t, func(b *bubble) {
 		b.open.Store(true)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/needtest"
 	"hearth/internal/waittest"
 	"hearth/relay/access"
 	"hearth/relay/guard"
@@ -192,9 +193,7 @@ func (remoteConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 
 
 // Pending polls count against their client's connection limit until they disconnect.
 func TestWaitsCountAsConnections(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens thousands of connections")
-	}
+	needtest.Long(t, "opens thousands of connections")
 	const limit = 4096 // per remote client; see guard.Listener
 
 	r := newRelay(t, nil)

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 const (
@@ -74,20 +76,13 @@ func (s Switch) Connect(namespace, name, addr string) {
 // newNamespace creates a network namespace, or skips the test if that is not possible.
 func newNamespace(t *testing.T, role string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("skipping network namespaces in short mode")
-	}
-	if os.Getuid() != 0 {
-		t.Skip("network namespaces need root")
-	}
-	if _, err := exec.LookPath("ip"); err != nil {
-		t.Skip("network namespaces need iproute2: ", err)
-	}
+	needtest.Root(t)
+	needtest.Program(t, "ip")
 
 	namespace := fmt.Sprintf("app-%s-%d-%d", role, os.Getpid(), namespaceCount.Add(1))
 	if out, err := exec.Command("ip", "netns", "add", namespace).CombinedOutput(); err != nil {
 		if strings.Contains(string(out), "not permitted") {
-			t.Skip("creating network namespaces is not permitted, as in most containers")
+			needtest.Missing(t, "creating network namespaces is not permitted, as in most containers")
 		}
 		t.Fatalf("%v: %s", err, out)
 	}

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // Ntfy is a real ntfy server on loopback.
@@ -35,9 +37,7 @@ func StartNtfy(t *testing.T) Ntfy {
 // NewNtfy is like StartNtfy, but only chooses the address.
 func NewNtfy(t *testing.T) Ntfy {
 	t.Helper()
-	if os.Getenv("HEARTH_NTFY") == "" || testing.Short() {
-		t.Skip("needs an ntfy server in HEARTH_NTFY; run make interop")
-	}
+	needtest.Target(t, "interop", os.Getenv("HEARTH_NTFY"))
 	return Ntfy{URL: fmt.Sprintf("http://127.0.0.1:%d", FreePort(t))}
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/needtest"
 )
 
 func TestParseFileValues(t *testing.T) {
@@ -86,7 +87,7 @@ func TestLoadErrorsGiveLine(t *testing.T) {
 func TestDanglingSettingsAdvice(t *testing.T) {
 	folder := t.TempDir()
 	if err := os.Symlink("unmounted", filepath.Join(folder, FileName)); err != nil {
-		t.Skip(err)
+		needtest.Missing(t, "needs symbolic links: %v", err)
 	}
 	if _, err := ReadFile(folder); err == nil || !strings.Contains(err.Error(), "mount its disk") || terminal.Hint(err) != "" {
 		t.Errorf("got %v, hint %q; want only the advice to mount the disk", err, terminal.Hint(err))

@@ -5,15 +5,18 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/needtest"
 )
 
 // A bind mount stands for another spelling of a path on macOS.
 func TestOtherSpellingOfFolder(t *testing.T) {
+	needtest.Root(t)
 	f := newFixture(t)
 	for want, dir := range map[string]string{"already synced": f.dir, "data folder": f.data} {
 		alias := t.TempDir()
-		if testing.Short() || unix.Mount(dir, alias, "", unix.MS_BIND, "") != nil {
-			t.Skip("needs root")
+		if err := unix.Mount(dir, alias, "", unix.MS_BIND, ""); err != nil {
+			needtest.Missing(t, "needs a bind mount: %v", err)
 		}
 
 		_, err := f.checkLocation(alias)

@@ -7,18 +7,21 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 // mountExFAT mounts a new image, or skips the test. remount drops what only the cache holds.
 func mountExFAT(t *testing.T) (dir string, remount func()) {
+	needtest.Root(t)
 	image := filepath.Join(t.TempDir(), "image")
 	dir = t.TempDir()
 	check(t, os.WriteFile(image, nil, 0o600))
 	check(t, os.Truncate(image, 16<<20))
 	run := func(name string, args ...string) string {
 		out, err := exec.Command(name, args...).Output()
-		if err != nil || testing.Short() {
-			t.Skipf("needs root, exfatprogs and exfat-fuse: %s: %v", name, err)
+		if err != nil {
+			needtest.Missing(t, "needs exfatprogs and exfat-fuse: %s: %v", name, err)
 		}
 		return strings.TrimSpace(string(out))
 	}

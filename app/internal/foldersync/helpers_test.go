@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,6 +21,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/client"
 	"hearth/relay/console"
@@ -36,9 +36,7 @@ func check(t *testing.T, err error) {
 
 func needLinux(t *testing.T) {
 	t.Helper()
-	if runtime.GOOS != "linux" {
-		t.Skip("needs the names, links and permissions of Linux")
-	}
+	needtest.Platform(t, "linux")
 }
 
 func randomText(size int) string { return seededText(0, size) }

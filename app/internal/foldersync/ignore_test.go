@@ -13,6 +13,8 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
+
+	"hearth/internal/needtest"
 )
 
 func TestIgnore(t *testing.T) {
@@ -252,9 +254,7 @@ func TestCloudStub(t *testing.T) {
 // git runs git in a directory of the folder, and returns its output.
 func (c *computer) git(dir string, args ...string) string {
 	c.t.Helper()
-	if _, err := exec.LookPath("git"); err != nil {
-		c.t.Skip("needs git")
-	}
+	needtest.Program(c.t, "git")
 	cmd := exec.Command("git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "protocol.file.allow=always"}, args...)...)
 	cmd.Dir = c.path(dir)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "GIT_TEMPLATE_DIR="}

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // layers lists the prefixes of the engine's files, from the bottom up. The other files, such as
@@ -37,7 +39,7 @@ func layerOf(file string) int {
 func TestLayout(t *testing.T) {
 	dir, err := build.ImportDir(".", 0)
 	if err != nil || len(dir.GoFiles) == 0 {
-		t.Skip("needs the source")
+		needtest.Missing(t, "needs the source")
 	}
 
 	fset := token.NewFileSet()

@@ -5,14 +5,17 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/needtest"
 )
 
 // A bind mount stands for another spelling of a path on macOS.
 func TestOtherSpellingOfFolder(t *testing.T) {
+	needtest.Root(t)
 	_, a, b := pair(t, files{"a.md": "1", "deleted": "2"})
 	alias := t.TempDir()
-	if testing.Short() || unix.Mount(a.o.Dir, alias, "", unix.MS_BIND, "") != nil {
-		t.Skip("needs root")
+	if err := unix.Mount(a.o.Dir, alias, "", unix.MS_BIND, ""); err != nil {
+		needtest.Missing(t, "needs a bind mount: %v", err)
 	}
 	defer unix.Unmount(alias, unix.MNT_DETACH)
 

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"hearth/internal/mounttest"
+	"hearth/internal/needtest"
 )
 
 // dropCapabilities makes permissions apply to the test's goroutine, even under root.
@@ -85,6 +86,7 @@ func TestMountWithinFolderDeletesNothing(t *testing.T) {
 }
 
 func TestFileThatCannotBeReplacedIsDownloadedOnce(t *testing.T) {
+	needtest.Root(t)
 	inBothFormats(t, func(t *testing.T, w *world) {
 		a, b := w.pair(files{"f": "0"})
 		file, err := os.Open(b.path("f"))
@@ -93,7 +95,7 @@ func TestFileThatCannotBeReplacedIsDownloadedOnce(t *testing.T) {
 		const immutable = 0x10
 		flags, err := unix.IoctlGetUint32(int(file.Fd()), unix.FS_IOC_GETFLAGS)
 		if err != nil || unix.IoctlSetPointerInt(int(file.Fd()), unix.FS_IOC_SETFLAGS, int(flags|immutable)) != nil {
-			t.Skip("needs root and immutable files")
+			needtest.Missing(t, "needs immutable files")
 		}
 		release := sync.OnceFunc(func() { check(t, unix.IoctlSetPointerInt(int(file.Fd()), unix.FS_IOC_SETFLAGS, int(flags))) })
 		defer release()

@@ -12,6 +12,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 )
 
 func TestServedKeepsWhatTheHistoryLacks(t *testing.T) {
@@ -148,9 +149,7 @@ func wantSurvivors(a, b *computer, contents ...string) {
 
 func TestServedAtEachStepOfAMerge(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("sets up a relay for each step")
-	}
+	needtest.Long(t, "sets up a relay for each step")
 
 	for n := 1; ; n++ {
 		_, a, b := pair(t, files{"edited": "0", "deleted": "0", "both": "0", "d/x": "0"})

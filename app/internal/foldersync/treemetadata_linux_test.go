@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/needtest"
 )
 
 const (
@@ -45,15 +47,8 @@ func metadata(t *testing.T, name string) string {
 	return text
 }
 
-func needRoot(t *testing.T) {
-	t.Helper()
-	if os.Geteuid() != 0 {
-		t.Skip("needs root")
-	}
-}
-
 func TestReplacedFileKeepsMetadata(t *testing.T) {
-	needRoot(t)
+	needtest.Root(t)
 	inBothFormats(t, func(t *testing.T, w *world) {
 		long := randomText(3 << 20)
 		a, b := w.pair(files{"edited": "1", "conflict": "2", "restored": "3", "renamed": "4", "both": long, "plain": "5"})
@@ -61,7 +56,7 @@ func TestReplacedFileKeepsMetadata(t *testing.T) {
 		for from, to := range map[string]string{"edited": "edited", "conflict": "conflict", "restored": "restored", "renamed": "moved", "both": "changed"} {
 			check(t, os.Chown(b.path(from), 1234, 5678))
 			if unix.Setxattr(b.path(from), "user.tag", []byte(from), 0) != nil || unix.Setxattr(b.path(from), accessACL, aclFor(42), 0) != nil {
-				t.Skip("needs extended attributes and ACLs")
+				needtest.Missing(t, "needs extended attributes and ACLs")
 			}
 			check(t, unix.Setxattr(b.path(from), "user.empty", nil, 0))
 			want[to] = metadata(t, b.path(from))
@@ -88,12 +83,12 @@ func TestReplacedFileKeepsMetadata(t *testing.T) {
 }
 
 func TestMetadataWithoutPrivileges(t *testing.T) {
-	needRoot(t)
+	needtest.Root(t)
 	_, a, b := pair(t, files{"foreign": "0", "read-only": "0"})
 	check(t, os.Chown(b.path("foreign"), 1234, 5678))
 	check(t, os.Chmod(b.path("foreign"), 0o664))
 	if unix.Setxattr(b.path("read-only"), "user.tag", []byte("x"), 0) != nil || unix.Setxattr(b.path("read-only"), accessACL, aclFor(42), 0) != nil {
-		t.Skip("needs extended attributes and ACLs")
+		needtest.Missing(t, "needs extended attributes and ACLs")
 	}
 	readOnly := metadata(t, b.path("read-only"))
 	want := files{"foreign": "1", "read-only": "1"}
@@ -110,7 +105,7 @@ func TestMetadataWithoutPrivileges(t *testing.T) {
 }
 
 func TestRootCreatesForTheOwnerOfTheDirectory(t *testing.T) {
-	needRoot(t)
+	needtest.Root(t)
 	t.Parallel()
 	_, a, b := pair(t, nil)
 	check(t, os.Chown(b.o.Dir, 1234, 5678))
@@ -155,7 +150,7 @@ func TestTemporaryFileIsNoMoreReadableThanItsResult(t *testing.T) {
 }
 
 func TestRenamedDirectoryKeepsMetadata(t *testing.T) {
-	needRoot(t)
+	needtest.Root(t)
 	t.Parallel()
 	_, a, b := pair(t, files{"old/within/f": "0"})
 	check(t, os.Chown(b.path("old"), 1234, 5678))

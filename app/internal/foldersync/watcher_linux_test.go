@@ -12,6 +12,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/mounttest"
+	"hearth/internal/needtest"
 )
 
 // watchLocal returns a watcher of dir, and a function that runs its check after some minutes.
@@ -20,7 +21,7 @@ func watchLocal(t *testing.T, dir string) (*watcher, func(minutes int)) {
 	w := startWatcher(dir, "linux", checks)
 	t.Cleanup(w.close)
 	if !isLocalDisk(dir) {
-		t.Skip("needs a local disk")
+		needtest.Missing(t, "needs a local disk")
 	}
 
 	now := time.Now()

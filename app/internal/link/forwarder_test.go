@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
+	"hearth/internal/needtest"
 )
 
 // The link listens on loopback, so a request for a network address came through a forwarder.
@@ -18,7 +19,7 @@ func TestProxyKeepsKeyFromForwardedClients(t *testing.T) {
 	}
 	i := slices.IndexFunc(addrs, func(a net.Addr) bool { return a.(*net.IPNet).IP.IsGlobalUnicast() })
 	if i < 0 {
-		t.Skip("this computer has no network address")
+		needtest.Missing(t, "this computer has no network address")
 	}
 	host := net.JoinHostPort(addrs[i].(*net.IPNet).IP.String(), "2451")
 

@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
@@ -111,9 +112,7 @@ func TestRelayRestart(t *testing.T) {
 
 // Sleep breaks connections without closing them.
 func TestSilentRelay(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a probe to time out")
-	}
+	needtest.Long(t, "waits for a probe to time out")
 	t.Parallel()
 	var asleep atomic.Bool
 	l := startLink(t, startServer(t, func(_ http.ResponseWriter, r *http.Request) {

@@ -9,32 +9,25 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 // These tests run real WebDAV clients.
 
 // findClient returns the program in an environment variable, or else name in PATH.
 func findClient(t *testing.T, variable, name string) string {
-	if testing.Short() {
-		t.Skip("skipping other programs in short mode")
-	}
+	needtest.Long(t, "needs "+name)
 	if path := os.Getenv(variable); path != "" {
 		return path
 	}
-
-	path, err := exec.LookPath(name)
-	if err != nil {
-		t.Skipf("needs %s; run make test", name)
-	}
-	return path
+	return needtest.Program(t, name)
 }
 
 // npmModules returns the node_modules directory in an environment variable.
 func npmModules(t *testing.T, variable string) string {
 	dir := os.Getenv(variable)
-	if dir == "" {
-		t.Skipf("needs %s; run make interop", variable)
-	}
+	needtest.Target(t, "interop", dir)
 	return dir
 }
 

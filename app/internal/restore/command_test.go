@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 )
 
@@ -42,9 +43,7 @@ func TestCommandForPowerShell(t *testing.T) {
 }
 
 func TestShellReadsQuotedPaths(t *testing.T) {
-	if _, err := exec.LookPath("sh"); err != nil {
-		t.Skip("needs sh")
-	}
+	needtest.Program(t, "sh")
 	for _, path := range []string{"/a b", `/it's "new"`, "/$HOME/`pwd`", "/*", `/a\b`, "/ü;#&", "/a\n"} {
 		out, err := exec.CommandContext(t.Context(), "sh", "-c", "printf %s "+Service{}.quote(path)).Output()
 		if err != nil || string(out) != path {

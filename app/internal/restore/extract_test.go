@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 )
@@ -113,7 +114,7 @@ func TestFolderNamesStayInsideAndApart(t *testing.T) {
 	dir := filepath.Join(top, "to")
 	h.must(os.Mkdir(dir, 0o700))
 	if err := os.Symlink(top, filepath.Join(dir, "link")); err != nil {
-		t.Skip(err)
+		needtest.Missing(t, "needs symbolic links: %v", err)
 	}
 
 	h.get(r, admin.BackupSelection{}, dir)

@@ -7,13 +7,14 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
+	"hearth/internal/needtest"
 )
 
 // Listening on a network address also listens on loopback, for the command line.
 func TestListenAddsLoopback(t *testing.T) {
 	addrs := discovery.Addresses(discovery.Options{})
 	if len(addrs) == 0 {
-		t.Skip("needs a network interface")
+		needtest.Missing(t, "needs a network interface")
 	}
 	listeners, err := listen(t.Context(), config.ListenAddr{Addr: addrs[0]})
 	if err != nil {

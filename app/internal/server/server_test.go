@@ -20,6 +20,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/discovery"
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 )
 
@@ -123,7 +124,7 @@ func TestChangeOpenPortInUse(t *testing.T) {
 	before := srv.State()
 	external := networkURLs(t, before.URL)
 	if len(external) == 0 {
-		t.Skip("needs a network interface")
+		needtest.Missing(t, "needs a network interface")
 	}
 	other, err := net.Listen("tcp", strings.TrimPrefix(external[0], "http://"))
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/needtest"
 )
 
 var pictures = flag.String("pictures", "", "save the pictures of the guides in this `folder`")
@@ -119,9 +120,7 @@ func TestAppGuide(t *testing.T) {
 
 // Two computers follow docs/guide.md, and a third replaces the lost relay.
 func TestHouseholdGuide(t *testing.T) {
-	if *pictures == "" {
-		t.Skip("other tests cover these steps; `make screenshots` runs this one")
-	}
+	needtest.Target(t, "screenshots", *pictures) // other tests cover these steps
 	t.Parallel()
 
 	const passphrase = "correct horse battery staple"

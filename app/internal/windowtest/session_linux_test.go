@@ -10,23 +10,17 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
+	"hearth/internal/needtest"
 )
 
-// guiBinaryEnv holds the path of the GUI binary. `make test` builds it in advance,
+// guiBinaryEnv holds the path of the GUI binary. `make test-all` builds it in advance,
 // because compiling it here would take minutes.
 const guiBinaryEnv = "HEARTH_BIN"
 
 // guiBinary returns the path of the GUI binary or skips the test.
 func guiBinary(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("skipping the GUI binary in short mode")
-	}
-	program := os.Getenv(guiBinaryEnv)
-	if program == "" {
-		t.Skip("needs the GUI binary; `make test` builds it and sets " + guiBinaryEnv)
-	}
-	return program
+	return needtest.Env(t, guiBinaryEnv)
 }
 
 // guiSession runs the GUI binary with a private display and session bus.

@@ -13,6 +13,7 @@ import (
 	"github.com/godbus/dbus/v5/prop"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/needtest"
 )
 
 const (
@@ -24,9 +25,7 @@ const (
 // newBus starts a session bus for the duration of the test and returns its address.
 func newBus(t *testing.T) string {
 	t.Helper()
-	if _, err := exec.LookPath("dbus-daemon"); err != nil {
-		t.Skip("needs dbus-daemon; `make test` installs it")
-	}
+	needtest.Program(t, "dbus-daemon")
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)

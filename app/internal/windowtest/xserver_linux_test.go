@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/needtest"
 )
 
 const screenWidth, screenHeight = 1280, 800
@@ -29,9 +30,7 @@ type xServer struct {
 func needTools(t *testing.T, tools ...string) {
 	t.Helper()
 	for _, tool := range tools {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("needs %s; `make test` installs it", tool)
-		}
+		needtest.Program(t, tool)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -195,7 +196,7 @@ func TestDeleteContinues(t *testing.T) {
 	loop := filepath.Join(f.root, f.stream.Dir(), stuck.String()[:2])
 	check(t, os.RemoveAll(loop))
 	if err := os.Symlink(loop, loop); err != nil {
-		t.Skip(err)
+		needtest.Missing(t, "needs symbolic links: %v", err)
 	}
 
 	if _, err := f.Delete(t.Context(), f.stream, []protocol.BlobID{stuck, purged}); err == nil {

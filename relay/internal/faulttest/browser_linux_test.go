@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -51,11 +52,7 @@ func (h *handshakes) of(p *tab) int {
 // page follows while the relay is repeatedly killed. The page must show every event once
 // and in order. A page from another origin must be refused.
 func TestBrowserFollows(t *testing.T) {
-	relaytest.SkipIfShort(t)
-	python := os.Getenv("HEARTH_PYTHON")
-	if python == "" {
-		t.Skip("HEARTH_PYTHON is not set; make test sets it")
-	}
+	python := needtest.Python(t)
 	const examples = "../../../docs/examples"
 	pages := httptest.NewServer(http.FileServer(http.Dir(examples)))
 	defer pages.Close()

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 // chromium controls a headless browser over two pipes that carry NUL-terminated DevTools
@@ -39,10 +41,7 @@ type devtoolsMessage struct {
 // sequentially.
 func startChromium(t *testing.T, onEvent func(devtoolsMessage), flags ...string) *chromium {
 	t.Helper()
-	program, err := exec.LookPath("chromium")
-	if err != nil {
-		t.Skip("chromium is not installed; make test installs it: ", err)
-	}
+	program := needtest.Program(t, "chromium")
 	folder := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), program,
 		"--headless", "--remote-debugging-pipe",

@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
@@ -116,10 +117,7 @@ func checkAllOrNothing(t *testing.T, root, dir string) (erased bool) {
 // The process is killed before each call that renames or deletes a file, with the
 // database and the blobs in the data folder, and behind links.
 func TestKilledAtEachStepOfErase(t *testing.T) {
-	relaytest.SkipIfShort(t)
-	if _, err := exec.LookPath("strace"); err != nil {
-		t.Skip("needs strace")
-	}
+	needtest.Program(t, "strace")
 	self, err := os.Executable()
 	noError(t, err)
 	template := newDiaryAndNotes(t)

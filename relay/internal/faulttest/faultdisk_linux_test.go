@@ -13,6 +13,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -56,9 +57,9 @@ type faultDisk struct {
 // mountFaultDisk mounts a faultDisk for the duration of the test.
 func mountFaultDisk(t *testing.T) *faultDisk {
 	t.Helper()
-	relaytest.SkipIfShort(t)
+	needtest.Root(t)
 	if _, err := os.Stat("/dev/fuse"); err != nil {
-		t.Skipf("FUSE is unavailable: %v", err)
+		needtest.Missing(t, "FUSE is unavailable: %v", err)
 	}
 	d := &faultDisk{dir: t.TempDir()}
 	folder := t.TempDir()

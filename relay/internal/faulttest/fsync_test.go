@@ -5,7 +5,6 @@ package faulttest_test
 import (
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -20,11 +20,7 @@ import (
 // the WAL is synced, with no WAL write in between. New parent folders must be synced
 // before the first response.
 func TestResponseFollowsSync(t *testing.T) {
-	relaytest.SkipIfShort(t)
-	strace, err := exec.LookPath("strace")
-	if err != nil {
-		t.Skip("strace is not installed; make test installs it")
-	}
+	strace := needtest.Program(t, "strace")
 	trace := filepath.Join(t.TempDir(), "trace")
 	parent := t.TempDir()
 	p := startProcess(t, filepath.Join(parent, "new", "data"), strace, "-f", "-y", "-s", "16", "-o", trace, "-e", "trace=write,pwrite64,fsync,fdatasync")

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -185,9 +186,7 @@ func TestDiskTurnsReadOnly(t *testing.T) {
 // loopDisk creates an ext4 loop device and a mount point.
 func loopDisk(t *testing.T) (device, mountPoint string) {
 	t.Helper()
-	if os.Geteuid() != 0 {
-		t.Skip("loop devices require root")
-	}
+	needtest.Root(t)
 	image := filepath.Join(t.TempDir(), "disk")
 	if err := os.WriteFile(image, nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -200,7 +199,7 @@ func loopDisk(t *testing.T) (device, mountPoint string) {
 	}
 	out, err := exec.CommandContext(t.Context(), "losetup", "--find", "--show", image).Output()
 	if err != nil {
-		t.Skipf("loop devices are unavailable: %v", err)
+		needtest.Missing(t, "loop devices are unavailable: %v", err)
 	}
 	device = string(out[:len(out)-1])
 	t.Cleanup(func() {

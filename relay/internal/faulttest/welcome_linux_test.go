@@ -7,16 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/relaytest"
 )
 
 // A browser shows the welcome page over HTTP, and over HTTPS with the local CA, without
 // causing a refusal.
 func TestBrowserOpensWelcomePage(t *testing.T) {
-	relaytest.SkipIfShort(t)
-	if _, err := exec.LookPath("certutil"); err != nil {
-		t.Skip("certutil is not installed; make test installs it: ", err)
-	}
+	needtest.Program(t, "certutil")
 	srv := relaytest.Start(t, t.TempDir())
 	info, err := srv.Sharing().ShareInfo(t.Context())
 	if err != nil {

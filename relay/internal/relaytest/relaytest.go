@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/internal/waittest"
 	"hearth/relay/console"
 )
@@ -38,7 +39,5 @@ func IsError[E error](err error) bool {
 // SkipIfShort skips a slow test, or one that needs system tools, in short mode.
 func SkipIfShort(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("skipped in short mode")
-	}
+	needtest.Long(t, "skipped in short mode")
 }

@@ -5,13 +5,12 @@ import (
 	"slices"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/reflex"
 )
 
 func TestCatchUpReachesNewestAlert(t *testing.T) {
-	if testing.Short() {
-		t.Skip("publishes 100,000 events")
-	}
+	needtest.Long(t, "publishes 100,000 events")
 	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
 	addAlerts(t, b, "default", "a")
 	filler := slices.Repeat([]reflex.SystemEvent{reflex.DiskOK{}}, 1000)

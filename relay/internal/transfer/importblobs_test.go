@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
@@ -52,7 +53,7 @@ func TestFailedImportRemovesItsBlobs(t *testing.T) {
 		obstacle := filepath.Dir(blobPath(filepath.Join(to.dir, "blobs"), photos, "one"))
 		to.must(os.MkdirAll(filepath.Dir(obstacle), 0o700))
 		if err := os.Symlink("missing", obstacle); err != nil {
-			t.Skip(err)
+			needtest.Missing(t, "needs symbolic links: %v", err)
 		}
 
 		if to.load(file) == nil {

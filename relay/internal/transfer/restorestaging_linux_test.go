@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // The new database moves in only after the removal of the old one and its WAL is durable.
@@ -15,9 +17,7 @@ func TestSwapStopsAtFailedSync(t *testing.T) {
 	const variable = "HEARTH_TEST_FAILING_FOLDER"
 	dir := os.Getenv(variable)
 	if dir == "" {
-		if _, err := exec.LookPath("strace"); err != nil {
-			t.Skip("needs strace, which make test installs")
-		}
+		needtest.Program(t, "strace")
 		dir = t.TempDir()
 		cmd := exec.Command("strace", "-f", "-o", os.DevNull, "-P", dir, "-e", "inject=fsync:error=EIO", os.Args[0], "-test.run", "^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), variable+"="+dir)

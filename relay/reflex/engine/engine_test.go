@@ -16,6 +16,8 @@ import (
 	"hearth/relay/store"
 
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/needtest"
 )
 
 const (
@@ -362,9 +364,7 @@ func TestCorruptRuleState(t *testing.T) {
 
 // Results too large for one commit are split, and each rule fires once per event.
 func TestOversizedBatchIsSplit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("writes many megabytes")
-	}
+	needtest.Long(t, "writes many megabytes")
 	synctest.Test(t, func(t *testing.T) {
 		p := newTestEngine(t, 0)
 		const numRules = 450

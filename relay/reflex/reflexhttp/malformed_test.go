@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/needtest"
 )
 
 // malformed lists invalid publish bodies with the location and type of their first error.
@@ -198,9 +200,7 @@ func TestContentType(t *testing.T) {
 
 // An oversized body is refused by its Content-Length, or while reading if it is chunked.
 func TestBodyTooLarge(t *testing.T) {
-	if testing.Short() {
-		t.Skip("uploads 64 MiB")
-	}
+	needtest.Long(t, "uploads 64 MiB")
 	h := start(t)
 	for _, path := range []string{eventsOf("a"), commandsOf("a")} {
 		c := h.dial(t)

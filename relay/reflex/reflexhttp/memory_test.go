@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 // memoryInUse returns the live heap and stack size in bytes.
@@ -21,9 +23,7 @@ func memoryInUse() int64 {
 // Each of 1,000 followers receives all events and costs kilobytes, including the client
 // side.
 func TestManyFollowers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens 1,000 sockets")
-	}
+	needtest.Long(t, "opens 1,000 sockets")
 	h := start(t)
 	const followers, events = 1000, 10
 	const limit = 64 << 10 // bytes per follower, with headroom for the race detector
@@ -57,9 +57,7 @@ func TestManyFollowers(t *testing.T) {
 // Clients that never send a hello cost kilobytes, do not block others, and get 1001 at
 // shutdown.
 func TestManySilentClients(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens 2,000 sockets")
-	}
+	needtest.Long(t, "opens 2,000 sockets")
 	h := start(t)
 	const silent = 2000
 	const limit = 64 << 10
@@ -89,9 +87,7 @@ func TestManySilentClients(t *testing.T) {
 
 // Four slow replays of 13 MB each use bounded memory.
 func TestReplayMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("replays 52 MB")
-	}
+	needtest.Long(t, "replays 52 MB")
 	h := start(t)
 	const events, followers, limit = 40_000, 4, 6 << 20
 	event := `{"event":{"type":"a","text":"` + strings.Repeat("x", 100) + `"}}`

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -17,6 +16,8 @@ import (
 	"github.com/coder/websocket"
 	"github.com/fxamacker/cbor/v2"
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"hearth/internal/needtest"
 )
 
 // parseJSON decodes JSON for the schema validator.
@@ -71,13 +72,7 @@ func TestOpenAPISchemasCompile(t *testing.T) {
 // An independent validator accepts the document, and rejects it without its info section.
 func TestOpenAPIValidator(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("needs Python")
-	}
-	python := os.Getenv("HEARTH_PYTHON")
-	if python == "" {
-		t.Skip("set HEARTH_PYTHON to a Python with the openapi-spec-validator package, or run make test")
-	}
+	python := needtest.Python(t)
 	validate := func(document []byte) (string, error) {
 		c := exec.CommandContext(t.Context(), python, "-m", "openapi_spec_validator", "--schema", "3.1", "--validation-errors", "all", "-")
 		c.Stdin = bytes.NewReader(document)

@@ -3,11 +3,12 @@ package reflexhttp_test
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"os/exec"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/needtest"
 )
 
 // pythonReport is the output of testdata/follow.py.
@@ -26,13 +27,7 @@ type pythonReport struct {
 // offers compression and pings. Its errors end in a clean close.
 func TestPythonWebSocketClient(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("needs Python")
-	}
-	python := os.Getenv("HEARTH_PYTHON")
-	if python == "" {
-		t.Skip("set HEARTH_PYTHON to a Python with the websockets package, or run make test")
-	}
+	python := needtest.Python(t)
 	h := start(t)
 	h.publishMany(t, "python", 5)
 	out, err := exec.CommandContext(t.Context(), python, "testdata/follow.py", h.address).CombinedOutput()

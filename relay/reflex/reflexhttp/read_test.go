@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/needtest"
 )
 
 // seqs returns the positions of envelopes.
@@ -264,9 +266,7 @@ func TestResumeCursor(t *testing.T) {
 
 // A page ends at about 8 MiB and links to the next. A larger event gets its own page.
 func TestPageSizeLimit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("stores 24 MiB")
-	}
+	needtest.Long(t, "stores 24 MiB")
 	h := start(t)
 	large := `{"event":{"type":"large","text":"` + strings.Repeat("x", 3<<20) + `"}}`
 	for range 4 {
@@ -286,9 +286,7 @@ func TestPageSizeLimit(t *testing.T) {
 // A page ends at the scan limit and links to the next, so a selective filter still covers
 // the whole stream.
 func TestSparsePages(t *testing.T) {
-	if testing.Short() {
-		t.Skip("publishes 120,000 events")
-	}
+	needtest.Long(t, "publishes 120,000 events")
 	h := start(t)
 	h.publish(t, "sparse", `{"type":"rare"}`)
 	for range 3 {

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/reflex"
 )
@@ -212,9 +212,7 @@ func TestClaimDisconnect(t *testing.T) {
 
 // Waiting claims hold no memory reservation. At shutdown, all get 204.
 func TestClaimsWait(t *testing.T) {
-	if testing.Short() {
-		t.Skip("uploads 48 MiB")
-	}
+	needtest.Long(t, "uploads 48 MiB")
 	// The fake clock keeps the time spent decoding from counting as a wait for memory.
 	synctest.Test(t, func(t *testing.T) {
 		h := openOnPipes(t)
@@ -251,13 +249,7 @@ func TestClaimsWait(t *testing.T) {
 
 // The example worker takes over a run whose lease expired and resumes from its checkpoint.
 func TestWorkerInPython(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs Python")
-	}
-	python := os.Getenv("HEARTH_PYTHON")
-	if python == "" {
-		t.Skip("set HEARTH_PYTHON to a Python interpreter, or run make test")
-	}
+	python := needtest.Python(t)
 	h := startWithWorkerRule(t)
 	h.publish(t, "chores", `{"event":{"type":"chore"},"id":"one"}`)
 	// Save the checkpoint under a long lease, so that no request races the short one.

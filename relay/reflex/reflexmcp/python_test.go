@@ -8,19 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 )
 
 // The Python SDK's client calls tools, validates results against their schemas, and
 // subscribes to a run.
 func TestPythonClient(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs Python")
-	}
-	python := os.Getenv("HEARTH_PYTHON")
-	if python == "" {
-		t.Skip("set HEARTH_PYTHON to a Python with the mcp package, or run make test")
-	}
+	python := needtest.Python(t)
 	r := start(t)
 	r.call(r.connect(credentials{}, nil), "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
 	r.fire("fir_1", "run_started", store.Pending)

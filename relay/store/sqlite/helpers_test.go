@@ -16,6 +16,8 @@ import (
 
 	driver "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/internal/needtest"
 )
 
 // tempPath returns a path for a new database.
@@ -193,7 +195,5 @@ func fileHashes(t testing.TB, path string) map[string]string {
 
 func skipIfShort(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("slow test")
-	}
+	needtest.Long(t, "slow test")
 }

@@ -9,6 +9,8 @@ import (
 
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/internal/needtest"
 )
 
 const testFrameSize = frameHeaderSize + 4096
@@ -56,9 +58,7 @@ func walChecker(t *testing.T) func(wal []byte) error {
 // A power cut leaves old data in some sectors of the last commit. Here, every overwritten
 // frame has a commit mark.
 func TestPowerCutAtEverySector(t *testing.T) {
-	if testing.Short() {
-		t.Skip("checks thousands of WAL files")
-	}
+	needtest.Long(t, "checks thousands of WAL files")
 	const largeCommit = "INSERT INTO t VALUES (zeroblob(66 * 4096))"
 	check := walChecker(t)
 	synced := walImage{}.after(t, "CREATE TABLE t (v)").after(t, smallCommits...).

@@ -14,6 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"hearth/internal/needtest"
 )
 
 // cmpOptions treats nil and empty slices as equal, and compares byte slices quickly.
@@ -190,9 +192,7 @@ func diffValues(want, got any) string {
 
 func skipIfShort(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("slow test")
-	}
+	needtest.Long(t, "slow test")
 }
 
 // equal reports a test error if got differs from want.

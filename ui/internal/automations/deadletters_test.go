@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -44,9 +45,7 @@ func TestRetryAndSkipAll(t *testing.T) {
 
 // "Retry all" also reaches runs beyond the end of the list.
 func TestOldDeadLettersAreRetried(t *testing.T) {
-	if testing.Short() {
-		t.Skip("creates over a thousand dead letters")
-	}
+	needtest.Long(t, "creates over a thousand dead letters")
 	s, v := openAutomations(t)
 	s.SaveRule(failingRule)
 	s.Publish(`{"type":"bell"}`)

@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"os/exec"
 	"regexp"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +19,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/jobs"
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -122,9 +122,8 @@ func (f *jobFixture) want(counts [3]int) {
 // cron runs a command as cron does, and returns its output.
 func cron(t *testing.T, command string) (string, error) {
 	t.Helper()
-	if _, err := exec.LookPath("curl"); err != nil || runtime.GOOS != "linux" {
-		t.Skip("needs curl on Linux")
-	}
+	needtest.Platform(t, "linux")
+	needtest.Program(t, "curl")
 	if strings.Contains(command, "%") {
 		t.Errorf("cron ends %q at its percent sign", command)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -145,9 +146,7 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 }
 
 func TestEventPane(t *testing.T) {
-	if testing.Short() {
-		t.Skip("lays out 16 kB of JSON")
-	}
+	needtest.Long(t, "lays out 16 kB of JSON")
 	s := screentest.New(t)
 	long := strings.Repeat(`"x",`, 5000) + `"end"`
 	s.Publish(`{"type":"a","n":1.500,"big":123456789012345678901234567890}`, `{"type":"long","list":[`+long+`]}`)

@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -123,9 +124,7 @@ func TestNotAnnounced(t *testing.T) {
 
 // Many relays with long names must not widen the window.
 func TestLargeNetwork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("lays out hundreds of long labels")
-	}
+	needtest.Long(t, "lays out hundreds of long labels")
 	s := newFixture(t)
 	for i := range 1000 {
 		name := fmt.Sprintf("%04d ", i) + strings.Repeat("W", 200)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 // BenchmarkClients pushes 100,000 JSON items, 1,000 per call, and pulls them on a second
@@ -18,7 +20,7 @@ func BenchmarkClients(b *testing.B) {
 	for _, name := range relayNames {
 		for _, size := range []int{100, 256} {
 			b.Run(fmt.Sprintf("%s/%dB", name, size), func(b *testing.B) {
-				needs(b, *deviceProgram)
+				needtest.Target(b, "interop", *deviceProgram)
 				compareClients(b, startRelay(b, name, b.TempDir()), notes(100_000, size))
 			})
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -39,7 +40,7 @@ func jsDevice(ctx context.Context, o client.Options, c command) ([]entry, time.D
 // Each client creates a stream, to which all write and which all read. Go and Rust compress, and
 // raise the epoch to 1, which JavaScript must follow.
 func TestJavaScriptSharesStreams(t *testing.T) {
-	needs(t, *jsPackage)
+	needtest.Target(t, "interop", *jsPackage)
 	names := []string{"javascript", "go"}
 	if *deviceProgram != "" {
 		names = append(names, "rust")

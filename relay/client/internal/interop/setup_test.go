@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -38,13 +39,6 @@ func check(t testing.TB, err error) {
 	}
 }
 
-// needs skips the test if the path of a program was not passed.
-func needs(t testing.TB, path string) {
-	if path == "" {
-		t.Skip(`needs the programs that "make interop" builds`)
-	}
-}
-
 // relay is a relay process on a loopback port.
 type relay struct {
 	client.Relay
@@ -59,7 +53,7 @@ func startRelay(t testing.TB, name, data string, flags ...string) relay {
 		program, addKey = *peerProgram, []string{"keys", "add", "default", "write"}
 		flags = append(flags, "--rate", "1000000")
 	}
-	needs(t, program)
+	needtest.Target(t, "interop", program)
 
 	key, err := exec.Command(program, append(addKey, "--data", data)...).Output()
 	check(t, err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 )
 
@@ -45,7 +46,7 @@ func (r relay) store(t *testing.T, stream string, v vector) {
 
 // The crate opens entries only when it pulls them, so each vector gets a stream.
 func TestRustPassesVectors(t *testing.T) {
-	needs(t, *deviceProgram)
+	needtest.Target(t, "interop", *deviceProgram)
 	r := startRelay(t, "hearth", t.TempDir())
 	text, err := os.ReadFile("../../../../docs/entry-vectors.json")
 	check(t, err)

@@ -12,13 +12,13 @@ import (
 
 	driver "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/internal/needtest"
 )
 
 // A result that cannot be committed is retried, and Trouble reports the error until then.
 func TestResultSurvivesWriteErrors(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the SQLite busy timeout")
-	}
+	needtest.Long(t, "waits for the SQLite busy timeout")
 	locked := make(chan struct{})
 	p := newTestPool(t, testActions{"act": func(context.Context, *actions.Task) ([]byte, error) {
 		<-locked
