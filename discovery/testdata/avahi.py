@@ -5,7 +5,7 @@ Usage: avahi.py INTERFACE TYPE
 Prints the known services as a JSON line on every change, until stdin is closed.
 Each service has Avahi's preferred address and the protocols it was seen on.
 
-Run it under "ip netns exec", whose private mount namespace contains the /run mount.
+Run it under "ip netns exec", whose private mount namespace contains its mounts.
 """
 
 import ctypes
@@ -114,11 +114,20 @@ def listens(path: str) -> bool:
         return s.connect_ex(path) == 0
 
 
+def add_account(folder: str) -> None:
+    """Show the daemon the user and group that its package would create."""
+    for name, line in (("passwd", "avahi:x:0:0::/run:/bin/false"), ("group", "avahi:x:0:")):
+        with open(f"/etc/{name}") as original, open(f"{folder}/{name}", "w") as copy:
+            print(original.read().rstrip(), line, sep="\n", file=copy)
+        subprocess.run(["mount", "--bind", f"{folder}/{name}", f"/etc/{name}"], check=True)
+
+
 def main() -> None:
     interface, typ = sys.argv[1:]
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
     os.mkdir("/run/avahi-daemon")
     with tempfile.TemporaryDirectory() as folder:
+        add_account(folder)
         for name, text in (("bus.conf", BUS), ("avahi.conf", DAEMON)):
             with open(os.path.join(folder, name), "w") as f:
                 f.write(text.format(folder=folder, interface=interface))

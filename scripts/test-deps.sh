@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# Usage: test-deps.sh LINK
+# Provides the programs that make test-all needs, and starts or enables no service.
+#
+# Debian enables a server when its package is installed. So the servers are only unpacked,
+# into the user's cache, and LINK points to a folder of scripts that run them from there.
+set -euo pipefail
+
+link=$1
+
+# Python, disks, namespaces, a display, a browser and WebDAV clients.
+tools=(python3 python3-venv git curl exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip
+	imagemagick tesseract-ocr libgl1-mesa-dri fonts-dejavu-core dbus-daemon chromium libnss3-tools litmus rclone)
+servers=(avahi-daemon avahi-utils nginx prometheus-alertmanager)
+programs=(avahi-daemon avahi-browse nginx prometheus-alertmanager)
+
+# Chromium depends on a session bus. Debian's default one brings systemd and the system bus.
+if [[ ! -e /usr/lib/systemd/user/dbus.socket ]]; then
+	tools+=(dbus-x11)
+fi
+
+if ! command -v apt-get >/dev/null; then
+	exec "${0%/*}/apt-install.sh" "${tools[@]}" "${servers[@]}" # only names them
+fi
+"${0%/*}/apt-install.sh" "${tools[@]}"
+
+# unpack DIR unpacks the servers and their dependencies, except those that are installed.
+unpack() {
+	local apt=(apt-get -qq -o Dir::State::Lists="$1/lists" -o Dir::Cache="$1" -o APT::Sandbox::User="$(id -un)"
+		-o Debug::NoLocking=true)
+
+	# With its own lists, apt needs no root.
+	mkdir -p "$1/lists/partial" "$1/archives/partial"
+	"${apt[@]}" update
+	"${apt[@]}" install --yes --download-only --no-install-recommends "${servers[@]}"
+
+	shopt -s nullglob
+	for archive in "$1"/archives/*.deb; do
+		dpkg-deb --extract "$archive" "$1/root"
+	done
+	rm -rf "$1/lists" "$1/archives" "$1"/*.bin
+}
+
+# wrap DIR writes a script for each program, which finds it and its libraries.
+wrap() {
+	local libraries
+	libraries=lib/$(uname -m)-linux-gnu
+
+	mkdir -p "$1/bin"
+	for program in "${programs[@]}"; do
+		path=$(PATH=$1/root/usr/sbin:$1/root/usr/bin:/usr/sbin:/usr/bin command -v "$program")
+		printf '#!/usr/bin/env bash\nLD_LIBRARY_PATH=%q exec %q "$@"\n' "$1/root/usr/$libraries:$1/root/$libraries" "$path" >"$1/bin/$program"
+		chmod +x "$1/bin/$program"
+	done
+}
+
+# Installing or removing any package can change what must be unpacked.
+installed=$(dpkg-query --show --showformat='${db:Status-Status} ${Package}\n' | cksum)
+contents="${servers[*]} $installed"
+directory=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/servers
+stamp=$directory/contents
+
+if [[ ! -f $stamp || $(<"$stamp") != "$contents" ]]; then
+	echo "Unpacking, without installing: ${servers[*]}"
+	rm -rf "$directory"
+	unpack "$directory"
+	wrap "$directory"
+	echo "$contents" >"$stamp"
+fi
+
+mkdir -p "${link%/*}"
+ln -sfn "$directory/bin" "$link"
