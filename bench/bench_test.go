@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -28,7 +29,8 @@ var tiny = config{
 	entries: 1000, catchUp: 500, waiters: 10,
 }
 
-// Every scenario that supports the ceiling server produces a result.
+// Every scenario that supports the ceiling server produces a sample. The values are
+// measurements, so the test does not judge them.
 func TestMeasure(t *testing.T) {
 	t.Setenv("GORACE", "atexit_sleep_ms=0") // the default adds a second to each server exit
 	all := []*target{{kind: ceiling, name: "ceiling", command: func(_, address string) []string {
@@ -44,9 +46,18 @@ func TestMeasure(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	sampled := make(map[string]int)
 	for _, r := range results {
-		if len(r.samples) != 1 || r.value() < 0 {
-			t.Errorf("%s: %+v", r.scenario.name, r.samples)
+		sampled[r.scenario.name] += len(r.samples)
+	}
+	for _, s := range scenarios(tiny) {
+		want := tiny.rounds
+		if slices.Contains(s.skips, ceiling) {
+			want = 0
+		}
+		if got := sampled[s.name]; got != want {
+			t.Errorf("%s: got %d samples, want %d", s.name, got, want)
 		}
 	}
 }

@@ -81,7 +81,9 @@ func (g goal) evaluate(r report, res *result) (target, measured string, met bool
 			sign, met = "≤ ", value <= g.bound
 		}
 		target = sign + formatFloat(g.bound, 0) + " " + unit.name
-		measured = formatFloat(value, unit.decimals) + " " + unit.name
+		if res.measured() {
+			measured = formatFloat(value, unit.decimals) + " " + unit.name
+		}
 	}
 	return target, measured, met
 }

@@ -61,7 +61,7 @@ func (r report) writeResults(out *strings.Builder) {
 		cells := []string{s.title, s.unit.name}
 		for _, t := range r.targets {
 			value := none
-			if res := r.find(s.name, t.kind); res != nil {
+			if res := r.find(s.name, t.kind); res.measured() {
 				value = formatFloat(res.value(), s.unit.decimals)
 			}
 			cells = append(cells, value)
@@ -131,7 +131,7 @@ func (r report) find(scenario string, k kind) *result {
 // the printed values, so that a reader can check it.
 func (r report) ratio(scenario string, other kind) float64 {
 	ours, theirs := r.find(scenario, hearth), r.find(scenario, other)
-	if ours == nil || theirs == nil || ours.value() == 0 || theirs.value() == 0 {
+	if !ours.measured() || !theirs.measured() || theirs.value() == 0 {
 		return 0
 	}
 
@@ -139,6 +139,16 @@ func (r report) ratio(scenario string, other kind) float64 {
 		return theirs.value() / ours.value()
 	}
 	return ours.value() / theirs.value()
+}
+
+// measured reports whether res, which may be nil, has a meaningful value. A time or size must be
+// positive: memory per long poll is a difference of two RSS readings, which is negative if the
+// server frees more than the long polls take, and zero without /proc.
+func (res *result) measured() bool {
+	if res == nil {
+		return false
+	}
+	return res.value() > 0 || !res.scenario.unit.lowerIsBetter
 }
 
 // value is the median of the rounds, rounded to the decimals of its unit.

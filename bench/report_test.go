@@ -94,6 +94,28 @@ func TestResultRow(t *testing.T) {
 	}
 }
 
+// Memory that did not grow is no measurement: it has no figure or ratio, and meets no goal.
+func TestReportOfMemoryThatDidNotGrow(t *testing.T) {
+	s := scenario{name: "idle", title: "memory", unit: kibibytes}
+	ours := &target{kind: hearth}
+	theirs := &target{kind: reference}
+	for _, value := range []float64{-105.6, 0} {
+		r := report{targets: []*target{ours, theirs}, results: []*result{
+			{scenario: s, target: ours, samples: samples(value)},
+			{scenario: s, target: theirs, samples: samples(-200)},
+		}}
+
+		var text strings.Builder
+		r.writeResults(&text)
+		r.writeGoals(&text)
+		for _, row := range []string{"| memory | KiB | – | – | – |\n", "| memory | ≤ 20 KiB | – | not measured |\n"} {
+			if !strings.Contains(text.String(), row) {
+				t.Errorf("%v KiB: got\n%swant the row %q", value, text.String(), row)
+			}
+		}
+	}
+}
+
 // Scenario names are unique, and every goal refers to one.
 func TestGoals(t *testing.T) {
 	names := make(map[string]bool)

@@ -18,8 +18,8 @@ const (
 	// startTimeout allows for WAL recovery on a loaded machine.
 	startTimeout = time.Minute
 
-	// stopTimeout limits graceful shutdown.
-	stopTimeout = 10 * time.Second
+	// stopTimeout ends a server that hangs in its shutdown.
+	stopTimeout = time.Minute
 
 	// startPoll is the health check interval during startup. Faster polling would slow
 	// the server down.
