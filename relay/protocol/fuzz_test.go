@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/alloctest"
 	"hearth/relay/protocol"
 )
 
@@ -26,7 +27,7 @@ func FuzzDecodeBatch(f *testing.F) {
 		var err error
 		// One input byte can push a 24-byte stack element, and slice growth multiplies
 		// that. The constant covers the fuzzer's own allocations.
-		if used := allocated(func() { b, err = protocol.DecodeBatch(body) }); used > uint64(256*len(body)+1<<20) {
+		if used := alloctest.Bytes(func() { b, err = protocol.DecodeBatch(body) }); used > uint64(256*len(body)+1<<20) {
 			t.Fatalf("DecodeBatch allocated %d bytes for %d", used, len(body))
 		}
 		if err != nil {

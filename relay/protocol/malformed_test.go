@@ -4,25 +4,16 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"runtime"
 	"slices"
 	"testing"
 
+	"hearth/internal/alloctest"
 	"hearth/relay/protocol"
 )
 
 // smallAlloc is the allocation limit in bytes for an error or a batch header, with slack
 // for the runtime.
 const smallAlloc = 16 << 10
-
-// allocated returns how many bytes f allocates.
-func allocated(f func()) uint64 {
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	f()
-	runtime.ReadMemStats(&after)
-	return after.TotalAlloc - before.TotalAlloc
-}
 
 // fill repeats pattern after start, up to MaxBody.
 func fill(start []byte, pattern ...byte) []byte {
@@ -80,7 +71,7 @@ func TestDecodeBatchAllocationLimit(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			var err error
-			used := allocated(func() { _, err = protocol.DecodeBatch(test.body) })
+			used := alloctest.Bytes(func() { _, err = protocol.DecodeBatch(test.body) })
 			if _, typed := errors.AsType[*protocol.DecodeError](err); test.ok && err != nil || !test.ok && !typed {
 				t.Errorf("DecodeBatch: error %v, want success = %t", err, test.ok)
 			}
@@ -98,7 +89,7 @@ func TestDecodeBatchOfEmptyEntries(t *testing.T) {
 	body = append(body, bytes.Repeat([]byte{0x40}, count)...)
 	var b protocol.Batch
 	var err error
-	used := allocated(func() { b, err = protocol.DecodeBatch(body) })
+	used := alloctest.Bytes(func() { b, err = protocol.DecodeBatch(body) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,10 +2,11 @@ package rules
 
 import (
 	"errors"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
+
+	"hearth/internal/alloctest"
 )
 
 var actionLanguage = NewLanguage(map[string]any{"event": Object{}, "ts": time.Time{}})
@@ -117,15 +118,13 @@ func TestFunctionCost(t *testing.T) {
 		`event.list.exists(x, double(event.text) > 0) || true`,
 		`event.list.map(x, localTime(ts, 'Europe/Berlin'))`,
 	} {
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		_, err := evalAction(t, text, event)
-		runtime.ReadMemStats(&after)
+		var err error
+		allocated := alloctest.Bytes(func() { _, err = evalAction(t, text, event) })
 
 		if !errors.Is(err, errCost) {
 			t.Errorf("%s: got %v, want %v", text, err, errCost)
 		}
-		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 50<<20 {
+		if allocated > 50<<20 {
 			t.Errorf("%s allocated %d bytes", text, allocated)
 		}
 	}

@@ -3,9 +3,9 @@ package sqlite_test
 import (
 	"bytes"
 	"context"
-	"runtime"
 	"testing"
 
+	"hearth/internal/alloctest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -13,41 +13,37 @@ import (
 	"pgregory.net/rapid"
 )
 
-// A page does not retain the memory of the segments it was read from.
+// A page does not copy, and so cannot retain, the whole segment that it was read from.
 func TestPageMemory(t *testing.T) {
 	s := open(t, tempPath(t), sqlite.Options{})
 	w, err := s.Append(t.Context(), store.Append{Ref: named("notes"), Batch: sealedBatch(700, 300)}) // most of a segment
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, err := s.Record(t.Context(), named("notes"), w.Last-1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	heap := func() int64 {
-		runtime.GC()
-		var m runtime.MemStats
-		runtime.ReadMemStats(&m)
-		return int64(m.HeapAlloc)
-	}
+
 	const pages, maxPerPage = 200, 64 << 10
-	held := make([]store.Page, pages)
-	start := heap()
-	shown := 0
-	for i := range held {
-		held[i], err = s.Page(t.Context(), store.Read{
-			Ref: named("notes"), After: &protocol.Cursor{Stream: w.Stream, Seq: w.Last - 1, Link: before.Link},
-			Entries: 10, Bytes: protocol.MaxPageData,
-		})
-		if err != nil || held[i].Count != 1 {
-			t.Fatalf("got %d entries, %v, want 1", held[i].Count, err)
+	for _, after := range []uint64{w.Last - 1, w.Last / 2} { // the tail cache serves only the first
+		before, err := s.Record(t.Context(), named("notes"), after)
+		if err != nil {
+			t.Fatal(err)
 		}
-		shown += cap(held[i].Wire[0])
+		read := store.Read{
+			Ref: named("notes"), After: &protocol.Cursor{Stream: w.Stream, Seq: after, Link: before.Link},
+			Entries: 1, Bytes: protocol.MaxPageData,
+		}
+
+		allocated := alloctest.Bytes(func() {
+			for range pages {
+				page, err := s.Page(t.Context(), read) // not released, so that no page reuses a chunk
+				if err != nil || page.Count != 1 {
+					t.Fatalf("got %d entries, %v, want 1", page.Count, err)
+				}
+			}
+		})
+		if allocated > pages*maxPerPage {
+			t.Errorf("%d pages after position %d allocated %d bytes", pages, after, allocated)
+		}
 	}
-	if took := heap() - start; took > pages*maxPerPage {
-		t.Errorf("%d pages with a capacity of %d bytes retain %d bytes", pages, shown, took)
-	}
-	runtime.KeepAlive(held)
 }
 
 // Pages are correct for any mix of entry sizes, waste little memory, and are unaffected

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
+	"hearth/internal/alloctest"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 )
@@ -134,12 +135,14 @@ func TestListSharesFonts(t *testing.T) {
 		canvas.Capture()
 	}
 	show() // load the shared fonts
-	before := heapInUse()
-	for range 10 {
-		show()
-	}
-	if grown := heapInUse() - before; grown > 16<<20 {
-		t.Errorf("a list that was shown 10 times took %d MB", grown>>20)
+
+	allocated := alloctest.Bytes(func() {
+		for range 10 {
+			show()
+		}
+	})
+	if allocated > 16<<20 {
+		t.Errorf("a list that was shown 10 times allocated %d MiB", allocated>>20)
 	}
 }
 

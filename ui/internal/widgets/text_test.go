@@ -1,13 +1,13 @@
 package widgets
 
 import (
-	"runtime"
 	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
+	"hearth/internal/alloctest"
 	"hearth/ui/internal/uitest"
 )
 
@@ -15,27 +15,21 @@ import (
 func TestParagraphSharesFonts(t *testing.T) {
 	uitest.UseApp()
 	w := test.NewTempWindow(t, nil)
-	w.Resize(fyne.NewSize(400, 300))
+	w.Resize(fyne.NewSize(200, 60)) // each capture allocates an image
 	show := func() {
 		w.SetContent(SmallPrint("A text that takes more than a single line of the window."))
 		w.Canvas().Capture()
 	}
 	show() // load the shared fonts
-	before := heapInUse()
-	for range 20 {
-		show()
-	}
-	if grown := heapInUse() - before; grown > 16<<20 {
-		t.Errorf("20 short texts took %d MB", grown>>20)
-	}
-}
 
-// heapInUse returns the size of the live heap in bytes.
-func heapInUse() int64 {
-	runtime.GC()
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
+	allocated := alloctest.Bytes(func() {
+		for range 20 {
+			show()
+		}
+	})
+	if allocated > 16<<20 {
+		t.Errorf("20 short texts allocated %d MiB", allocated>>20)
+	}
 }
 
 func TestParagraphHasNoPadding(t *testing.T) {
