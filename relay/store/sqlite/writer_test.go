@@ -9,7 +9,6 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	driver "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
@@ -257,38 +256,46 @@ func largeBatch() protocol.Batch {
 func TestLockedDatabase(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
-	path := tempPath(t)
-	s := open(t, path, sqlite.Options{})
-	write(t, s, "notes", "a")
-	other, err := driver.OpenConn(path, driver.OpenReadWrite)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer other.Close()
-	do := func(statement string) {
-		t.Helper()
-		if err := sqlitex.ExecuteTransient(other, statement, nil); err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		path := tempPath(t)
+		s, resume := openPaused(t, path, nil)
+		other, err := driver.OpenConn(path, driver.OpenReadWrite)
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	do("BEGIN IMMEDIATE")
-	begin := time.Now()
-	var writing sync.WaitGroup
-	for i := range 64 {
-		writing.Go(func() {
-			if _, err := tryWrite(t, s, fmt.Sprint(i), "b"); err == nil || !strings.Contains(err.Error(), "locked by another program") {
-				t.Errorf("got %v, want a lock error", err)
+		defer other.Close()
+		do := func(statement string) {
+			t.Helper()
+			if err := sqlitex.ExecuteTransient(other, statement, nil); err != nil {
+				t.Fatal(err)
 			}
-		})
-	}
-	writing.Wait()
-	// Separate timeouts would take 2 s each. The number of groups depends on scheduling.
-	if took := time.Since(begin); took > time.Minute {
-		t.Errorf("the last write failed after %v, want less than a minute", took)
-	}
-	do("ROLLBACK")
-	write(t, s, "notes", "c")
-	if list := read(t, s, "notes"); len(list) != 2 {
-		t.Errorf("got entries %q, want 2", list)
-	}
+		}
+
+		do("BEGIN IMMEDIATE")
+		errs := make([]error, 64)
+		var writing sync.WaitGroup
+		for i := range errs {
+			writing.Go(func() { _, errs[i] = tryWrite(t, s, fmt.Sprint(i), "b") })
+		}
+		synctest.Wait() // until all writes are queued
+		resume()
+		writing.Wait()
+
+		// Each attempt to lock the database creates its own error value.
+		cause := errors.Unwrap(errs[0])
+		if cause == nil || !strings.Contains(cause.Error(), "locked by another program") {
+			t.Fatalf("got %v, want a lock error", errs[0])
+		}
+		for i, err := range errs {
+			if !errors.Is(err, cause) {
+				t.Fatalf("write %d: got %v, want the error of the same attempt as write 0", i, err)
+			}
+		}
+
+		do("ROLLBACK")
+		write(t, s, "first", "c")
+		if list := read(t, s, "first"); len(list) != 2 {
+			t.Errorf("got entries %q, want 2", list)
+		}
+	})
 }
