@@ -119,32 +119,47 @@ func TestOpenReadOnly(t *testing.T) {
 	})
 }
 
-// Clients that stall in the header, the body or the response do not block Shutdown.
-// Draining takes 3 of the 5 seconds, so the Makefile runs this test alone.
+// Clients that stall in the header, the body or the response delay Shutdown by three seconds.
 func TestStopWithStalledClients(t *testing.T) {
 	relaytest.SkipIfShort(t)
-	srv := relaytest.Start(t, t.TempDir())
-	srv.Append(t, "large", 1, make([]byte, 15<<20))
-	address := srv.URL[len("http://"):]
-	for _, request := range []string{
-		"GET /v1/wait HTTP/1.1\r\nHos",
-		"POST /v1/streams/a/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/cbor\r\nContent-Length: 100\r\n\r\nhalf",
-		"GET /v1/streams/large/entries HTTP/1.1\r\nHost: localhost\r\n\r\n",
-	} {
-		conn, err := net.Dial("tcp", address)
+	dir := t.TempDir()
+	srv := relaytest.Start(t, dir)
+	srv.Append(t, "large", 1, make([]byte, 1<<20))
+	srv.Stop(t)
+
+	synctest.Test(t, func(t *testing.T) {
+		r, err := relay.Open(t.Context(), dir, relay.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer conn.Close()
-		if _, err := conn.Write([]byte(request)); err != nil {
-			t.Fatal(err)
+		l := relaytest.NewPipeListener()
+		served := make(chan error, 1)
+		go func() { served <- r.Serve(l) }()
+
+		for _, request := range []string{
+			"GET /v1/wait HTTP/1.1\r\nHos",
+			"POST /v1/streams/a/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/cbor\r\nContent-Length: 100\r\n\r\nhalf",
+			"GET /v1/streams/large/entries HTTP/1.1\r\nHost: localhost\r\n\r\n",
+		} {
+			conn := l.Dial()
+			defer conn.Close()
+			if _, err := conn.Write([]byte(request)); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-	defer cancel()
-	if err := srv.Shutdown(ctx); err != nil || ctx.Err() != nil {
-		t.Errorf("Shutdown: %v, context: %v", err, ctx.Err())
-	}
+		synctest.Wait() // until all three stall
+
+		start := time.Now()
+		if err := r.Shutdown(t.Context()); err != nil {
+			t.Error(err)
+		}
+		if took := time.Since(start); took != 3*time.Second {
+			t.Errorf("Shutdown took %v, want 3s", took)
+		}
+		if err := <-served; err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // A long poll survives the closing of its listener, as when the port changes.

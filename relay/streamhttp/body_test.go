@@ -3,7 +3,6 @@ package streamhttp_test
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +13,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"hearth/relay/internal/relaytest"
 )
 
 const postHead = "POST /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/cbor\r\n"
@@ -111,51 +112,17 @@ func TestTruncatedBody(t *testing.T) {
 	}
 }
 
-// pipeListener accepts in-memory connections, which work with synctest's fake clock.
-type pipeListener struct {
-	conns  chan net.Conn
-	ctx    context.Context
-	cancel context.CancelFunc
-}
-
-func (l *pipeListener) Accept() (net.Conn, error) {
-	select {
-	case c := <-l.conns:
-		return c, nil
-	case <-l.ctx.Done():
-		return nil, net.ErrClosed
-	}
-}
-
-func (l *pipeListener) Close() error {
-	l.cancel()
-	return nil
-}
-
-func (l *pipeListener) Addr() net.Addr { return loopback{} }
-
-type loopback struct{}
-
-func (loopback) Network() string { return "tcp" }
-func (loopback) String() string  { return "127.0.0.1:2451" }
-
-// loopbackConn gives a pipe a loopback remote address.
-type loopbackConn struct{ net.Conn }
-
-func (loopbackConn) RemoteAddr() net.Addr { return loopback{} }
-
 // bubble is a relay inside a synctest bubble.
 type bubble struct {
 	*relay
 	t        *testing.T
-	listener *pipeListener
+	listener *relaytest.PipeListener
 }
 
 func inBubble(t *testing.T, test func(b *bubble)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		ctx, end := context.WithCancel(t.Context())
-		b := &bubble{newRelay(t, nil), t, &pipeListener{make(chan net.Conn), ctx, end}}
+		b := &bubble{newRelay(t, nil), t, relaytest.NewPipeListener()}
 		server := &http.Server{Handler: b.handler, ReadHeaderTimeout: time.Minute}
 		served := make(chan error)
 		go func() { served <- server.Serve(b.listener) }()
@@ -175,9 +142,8 @@ func inBubble(t *testing.T, test func(b *bubble)) {
 }
 
 func (b *bubble) dial() *conn {
-	client, server := net.Pipe()
+	client := b.listener.Dial()
 	b.t.Cleanup(func() { client.Close() })
-	b.listener.conns <- loopbackConn{server}
 	return &conn{client, bufio.NewReader(client)}
 }
 

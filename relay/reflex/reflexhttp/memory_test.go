@@ -6,36 +6,26 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"hearth/internal/alloctest"
 	"hearth/internal/needtest"
 )
 
-// memoryInUse returns the live heap and stack size in bytes.
-func memoryInUse() int64 {
-	runtime.GC()
-	runtime.GC() // sync.Pool contents survive one cycle
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc + m.StackInuse)
-}
+// maxPerClient limits the bytes that a new socket allocates, including the client side.
+const maxPerClient = 64 << 10
 
-// Each of 1,000 followers receives all events and costs kilobytes, including the client
-// side.
+// Each of 1,000 followers receives all events.
 func TestManyFollowers(t *testing.T) {
 	needtest.Long(t, "opens 1,000 sockets")
 	h := start(t)
 	const followers, events = 1000, 10
-	const limit = 64 << 10 // bytes per follower, with headroom for the race detector
-	before := memoryInUse()
 	list := make([]*rawSocket, followers)
 	for i := range list {
 		list[i] = h.dialRaw(t, liveOf("build"), masked(fin|textMessage, hello)...)
 		list[i].expect(t, "welcome")
 		list[i].expect(t, "replay_complete")
-	}
-	if used := (memoryInUse() - before) / followers; used > limit {
-		t.Errorf("got %d bytes per client, want at most 64 KiB", used)
 	}
 	var reading sync.WaitGroup
 	for _, c := range list {
@@ -54,76 +44,115 @@ func TestManyFollowers(t *testing.T) {
 	reading.Wait()
 }
 
+// A follower costs kilobytes, and holds no buffer while it is idle.
+func TestIdleFollowerMemory(t *testing.T) {
+	inBubble(t, func(b *bubble) {
+		const followers = 300
+		allocated := alloctest.Bytes(func() {
+			for range followers {
+				b.follow("").readReplay(b.t, 0)
+			}
+			synctest.Wait()
+		})
+		if each := allocated / followers; each > maxPerClient {
+			b.t.Errorf("got %d bytes per client, want at most %d", each, maxPerClient)
+		}
+		b.checkBudgetReleased()
+	})
+}
+
 // Clients that never send a hello cost kilobytes, do not block others, and get 1001 at
 // shutdown.
 func TestManySilentClients(t *testing.T) {
 	needtest.Long(t, "opens 2,000 sockets")
-	h := start(t)
-	const silent = 2000
-	const limit = 64 << 10
-	before := memoryInUse()
-	list, dialed := make([]*rawSocket, silent), make([]time.Time, silent)
-	for i := range list {
-		dialed[i] = time.Now()
-		list[i] = h.dialRaw(t, liveOf("build"))
-	}
-	if used := (memoryInUse() - before) / silent; used > limit {
-		t.Errorf("got %d bytes per client, want at most 64 KiB", used)
-	}
-	h.publish(t, "build", count(1))
-	h.follow(t, liveOf("build"), "").events(t, 0, 1)
-	var stopping sync.WaitGroup
-	stopping.Go(h.stop)
-	for i, c := range list {
-		code, _ := c.awaitClose(t)
-		expired := code == 4408 && time.Since(dialed[i]) >= 10*time.Second // the hello timeout, on a slow machine
-		if code != 1001 && !expired {
-			t.Errorf("got close code %d, want 1001", code)
+	synctest.Test(t, func(t *testing.T) {
+		h := openOnPipes(t)
+		const silent = 2000
+		list := make([]*rawSocket, silent)
+		allocated := alloctest.Bytes(func() {
+			for i := range list {
+				list[i] = h.dialRaw(t, liveOf("build"))
+			}
+			synctest.Wait()
+		})
+		if each := allocated / silent; each > maxPerClient {
+			t.Errorf("got %d bytes per client, want at most %d", each, maxPerClient)
 		}
-		_ = c.Close()
-	}
-	stopping.Wait()
+
+		h.publish(t, "build", count(1))
+		h.follow(t, liveOf("build"), "").events(t, 0, 1)
+
+		var stopping sync.WaitGroup
+		stopping.Go(h.stop)
+		for _, c := range list {
+			if code, _ := c.awaitClose(t); code != 1001 {
+				t.Errorf("got close code %d, want 1001", code)
+			}
+			_ = c.Close()
+		}
+		stopping.Wait()
+	})
 }
 
-// Four slow replays of 13 MB each use bounded memory.
+// A slow replay of 13 MB reads little ahead of its client, and holds no memory while the client
+// stalls.
 func TestReplayMemory(t *testing.T) {
-	needtest.Long(t, "replays 52 MB")
-	h := start(t)
-	const events, followers, limit = 40_000, 4, 6 << 20
-	event := `{"event":{"type":"a","text":"` + strings.Repeat("x", 100) + `"}}`
-	body := `{"events":[` + strings.Repeat(event+",", 4999) + event + `]}`
-	for range events / 5000 {
-		h.publish(t, "build", body)
-	}
-	before := memoryInUse()
-	list := make([]*rawSocket, followers)
-	for i := range list {
-		list[i] = h.dialRaw(t, liveOf("build"), masked(fin|textMessage, hello)...)
-		list[i].expect(t, "welcome")
-	}
-	step := func(c *rawSocket, n int) {
-		for range n {
-			c.message(t)
+	needtest.Long(t, "replays 13 MB")
+	inBubble(t, func(b *bubble) {
+		const events, step = 40_000, 4000
+		const maxAhead = 1000 // events of about 330 bytes
+		for range events / step {
+			b.publish(step, 100)
 		}
-	}
-	for part := range 10 {
-		for i, c := range list {
-			if i > 0 || part == 0 { // the first client stalls
-				step(c, events/10)
+
+		c := b.follow("")
+		for received := uint64(0); received < events; received += step {
+			time.Sleep(time.Minute + time.Millisecond) // offset from the socket's timers
+			synctest.Wait()
+			b.checkBudgetReleased()
+			if readTo := b.readTo.Load(); readTo <= received || readTo > received+maxAhead {
+				b.t.Errorf("the replay has read %d events for a client that has %d", readTo, received)
+			}
+
+			for range step {
+				c.message(b.t)
 			}
 		}
-		// Wait for transient read buffers to be released.
-		used := memoryInUse() - before
-		for deadline := time.Now().Add(10 * time.Second); used > limit && time.Now().Before(deadline); {
-			time.Sleep(10 * time.Millisecond)
-			used = memoryInUse() - before
-		}
-		if used > limit {
-			t.Errorf("step %d: got %d bytes in use, want at most 6 MiB", part+1, used)
-		}
+		c.expect(b.t, "replay_complete")
+	})
+}
+
+// BenchmarkFollowerMemory reports the live heap and stack per idle follower, including the client
+// side.
+func BenchmarkFollowerMemory(b *testing.B) {
+	var used int64
+	for b.Loop() {
+		used = followerMemory(b)
 	}
-	step(list[0], events-events/10)
-	for _, c := range list {
-		c.expect(t, "replay_complete")
+	b.ReportMetric(float64(used), "B/follower")
+}
+
+// followerMemory starts a relay and returns the bytes in use for each of 1,000 followers.
+func followerMemory(b *testing.B) int64 {
+	h := start(b)
+	defer h.stop()
+
+	const followers = 1000
+	before := memoryInUse()
+	for range followers {
+		c := h.dialRaw(b, liveOf("build"), masked(fin|textMessage, hello)...)
+		defer c.Close()
+		c.expect(b, "welcome")
+		c.expect(b, "replay_complete")
 	}
+	return (memoryInUse() - before) / followers
+}
+
+// memoryInUse returns the live heap and stack size in bytes.
+func memoryInUse() int64 {
+	runtime.GC()
+	runtime.GC() // sync.Pool contents survive one cycle
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc + m.StackInuse)
 }

@@ -123,13 +123,8 @@ func open(t testing.TB, dir string, o relay.Options) *testRelay {
 // openOnPipes is like start, with in-memory connections for synctest's fake clock.
 func openOnPipes(t testing.TB) *testRelay {
 	t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	l := &pipeListener{make(chan net.Conn), ctx, cancel}
-	dial := func(context.Context, string, string) (net.Conn, error) {
-		client, server := net.Pipe()
-		l.conns <- loopbackConn{server}
-		return client, nil
-	}
+	l := relaytest.NewPipeListener()
+	dial := func(context.Context, string, string) (net.Conn, error) { return l.Dial(), nil }
 	return openOn(t, t.TempDir(), relay.Options{}, l, &http.Transport{DialContext: dial})
 }
 
@@ -288,7 +283,12 @@ type conn struct {
 
 func (h *testRelay) dial(t testing.TB) *conn {
 	t.Helper()
-	c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", h.address)
+	dial := h.client.Transport.(*http.Transport).DialContext // see openOnPipes
+	if dial == nil {
+		dial = new(net.Dialer).DialContext
+	}
+
+	c, err := dial(t.Context(), "tcp", h.address)
 	if err != nil {
 		t.Fatal(err)
 	}

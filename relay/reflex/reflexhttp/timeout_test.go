@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -22,6 +21,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/relaytest"
 	"hearth/relay/notify"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"
@@ -37,10 +37,11 @@ type bubble struct {
 	t        *testing.T
 	store    *sqlite.Store
 	budget   *guard.Budget
-	broken   atomic.Bool // Store.Page panics
+	broken   atomic.Bool   // Store.Page panics
+	readTo   atomic.Uint64 // the last position of the latest Store.Page
 	refusals refusals
 	handler  *reflexhttp.Handler
-	conns    chan net.Conn
+	listener *relaytest.PipeListener
 }
 
 // refusals is an Observer that stores refusals.
@@ -65,23 +66,26 @@ func (*refusals) Commanded(context.Context, access.Client, store.Ref, reflex.Com
 func (*refusals) Paged(context.Context, access.Client, store.Ref, reflex.Page, int, time.Duration, error) {
 }
 
-// panickingStore panics in Page while broken is set.
-type panickingStore struct {
+// bubbleStore implements the fields broken and readTo of a bubble.
+type bubbleStore struct {
 	*sqlite.Store
-	broken *atomic.Bool
+	bubble *bubble
 }
 
-func (f panickingStore) Page(ctx context.Context, r store.Read) (store.Page, error) {
-	if f.broken.Load() {
+func (s bubbleStore) Page(ctx context.Context, r store.Read) (store.Page, error) {
+	if s.bubble.broken.Load() {
 		panic("boom")
 	}
-	return f.Store.Page(ctx, r)
+
+	page, err := s.Store.Page(ctx, r)
+	s.bubble.readTo.Store(page.Last)
+	return page, err
 }
 
 // newBubble returns a relay that is not served yet.
 func newBubble(t *testing.T) *bubble {
 	t.Helper()
-	b := &bubble{t: t, budget: guard.NewBudget(budgetSize), conns: make(chan net.Conn)}
+	b := &bubble{t: t, budget: guard.NewBudget(budgetSize), listener: relaytest.NewPipeListener()}
 	hub := new(notify.Hub)
 	var err error
 	b.store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: hub.Publish})
@@ -90,7 +94,7 @@ func newBubble(t *testing.T) *bubble {
 	}
 	auth := access.Authenticator{Open: func() bool { return false }}
 	b.handler = reflexhttp.New(reflexhttp.Options{
-		Service:  reflex.New(reflex.Options{Store: panickingStore{b.store, &b.broken}, Hub: hub, Pages: b.budget}),
+		Service:  reflex.New(reflex.Options{Store: bubbleStore{b.store, b}, Hub: hub, Pages: b.budget}),
 		Observer: &b.refusals, Show: auth.Show, Bodies: b.budget, Pages: b.budget, Sending: b.budget,
 	})
 	return b
@@ -114,8 +118,7 @@ func inBubble(t *testing.T, test func(b *bubble)) {
 		auth := access.Authenticator{Open: func() bool { return false }}
 		server := &http.Server{Handler: g.Handler(auth.Handler(b.handler, b.handler.Refuse), b.handler.Refuse), ReadHeaderTimeout: time.Minute}
 		served := make(chan error)
-		ctx, end := context.WithCancel(t.Context())
-		go func() { served <- server.Serve(pipeListener{b.conns, ctx, end}) }()
+		go func() { served <- server.Serve(b.listener) }()
 		defer func() {
 			if err := server.Close(); err != nil {
 				t.Error(err)
@@ -129,43 +132,9 @@ func inBubble(t *testing.T, test func(b *bubble)) {
 	})
 }
 
-// pipeListener accepts in-memory connections.
-type pipeListener struct {
-	conns  chan net.Conn
-	ctx    context.Context
-	cancel context.CancelFunc
-}
-
-func (l pipeListener) Accept() (net.Conn, error) {
-	select {
-	case c := <-l.conns:
-		return c, nil
-	case <-l.ctx.Done():
-		return nil, net.ErrClosed
-	}
-}
-
-func (l pipeListener) Close() error {
-	l.cancel()
-	return nil
-}
-
-func (l pipeListener) Addr() net.Addr { return loopback{} }
-
-type loopback struct{}
-
-func (loopback) Network() string { return "tcp" }
-func (loopback) String() string  { return "127.0.0.1:2451" }
-
-// loopbackConn gives a pipe a loopback remote address.
-type loopbackConn struct{ net.Conn }
-
-func (loopbackConn) RemoteAddr() net.Addr { return loopback{} }
-
 func (b *bubble) dial() *conn {
-	client, server := net.Pipe()
+	client := b.listener.Dial()
 	b.t.Cleanup(func() { client.Close() })
-	b.conns <- loopbackConn{server}
 	return &conn{client, bufio.NewReader(client)}
 }
 
