@@ -106,6 +106,7 @@ func TestShareThatHangs(t *testing.T) {
 			if n := r.share.hanging.Load(); n > 2 {
 				t.Errorf("%d requests hang, want at most one backup and its probe", n)
 			}
+			testhook.HangTimeout.Store(0) // the work below must succeed on a slow disk too
 
 			relaytest.Eventually(t, "an alert", reported)
 			relaytest.Eventually(t, "an event", func() bool {
@@ -135,7 +136,6 @@ func TestShareThatHangs(t *testing.T) {
 				t.Errorf("cannot repair: %v", err)
 			}
 
-			testhook.HangTimeout.Store(0)
 			r.share.fail()
 			relaytest.Eventually(t, "the abandoned backup to end", func() bool { return r.protection(t).Protected })
 			if _, err := os.Stat(filepath.Join(r.share.dir, r.first.Name)); err != nil {

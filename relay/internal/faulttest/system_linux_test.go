@@ -1,8 +1,10 @@
 package faulttest_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -19,10 +21,10 @@ import (
 	"hearth/relay/internal/relaytest"
 )
 
-// suspendTime is how long the relay is suspended. It exceeds the client timeout.
+// suspendTime is how long the relay is suspended. Its clients give up halfway.
 const suspendTime = 2 * time.Second
 
-// TestStoppedProcess suspends a relay under load until its clients time out, as system
+// TestStoppedProcess suspends a relay under load until its clients give up, as system
 // sleep or swapping would. Afterwards all acknowledged batches exist, none is partial,
 // and an earlier long poll is answered.
 func TestStoppedProcess(t *testing.T) {
@@ -42,20 +44,29 @@ func TestStoppedProcess(t *testing.T) {
 		woken <- err
 	}()
 	o := newOracle()
-	timeoutClient := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: killWriters}, Timeout: suspendTime / 2}
-	defer timeoutClient.CloseIdleConnections()
+	patience, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	dial := func(_ context.Context, network, address string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(patience, network, address)
+		if err != nil {
+			return nil, err
+		}
+		context.AfterFunc(patience, func() { _ = conn.Close() })
+		return conn, nil
+	}
+	impatient := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: killWriters, DialContext: dial}}
 	var writing sync.WaitGroup
 	gaveUp := make(chan error, killWriters)
 	for range killWriters {
 		writing.Go(func() {
 			for {
-				if err := o.write(timeoutClient, base); err != nil {
+				if err := o.write(impatient, base); err != nil {
 					gaveUp <- err
 					break
 				}
 			}
 			// Retry; the relay may still be suspended.
-			for o.write(timeoutClient, base) != nil {
+			for o.write(pollClient, base) != nil {
 				time.Sleep(10 * time.Millisecond) // bounded by the test timeout
 			}
 		})
@@ -69,6 +80,8 @@ func TestStoppedProcess(t *testing.T) {
 		time.Sleep(time.Millisecond) // bounded by the test timeout
 	}
 	signal(syscall.SIGSTOP)
+	time.Sleep(suspendTime / 2)
+	giveUp()
 	for range killWriters {
 		<-gaveUp
 	}
