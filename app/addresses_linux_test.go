@@ -108,10 +108,11 @@ func TestFindOtherImplementation(t *testing.T) {
 	if len(found) != 1 || found[0].Name != name || found[0].NeedsKey != nil || !slices.Equal(found[0].URLs, []string{"http://" + apptest.HomeAddr + ":2451"}) {
 		t.Errorf("found %+v", found)
 	}
-	out, err := apptest.CommandIn(guest, headlessBinary(t), "find", "--timeout", "6s").Output()
-	if err != nil || !strings.Contains(string(out), name) || !strings.Contains(string(out), "unknown") {
-		t.Errorf("unexpected find output: %s, %v", out, err)
-	}
+	apptest.Eventually(t, "the table lists the relay", func() bool {
+		out, err := apptest.CommandIn(guest, headlessBinary(t), "find", "--timeout", "2s").Output()
+		t.Logf("find: %s, %v", out, err)
+		return err == nil && strings.Contains(string(out), name) && strings.Contains(string(out), "unknown")
+	})
 	if err := end.Close(); err != nil {
 		t.Error(err)
 	}
