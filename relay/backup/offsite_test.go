@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"hearth/internal/bucket"
+	"hearth/internal/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
@@ -106,6 +107,7 @@ func TestOffsiteUnreadable(t *testing.T) {
 // A hundred backups reread each copy once, and replace the damaged ones. A listing finds the
 // missing and truncated ones at once.
 func TestOffsiteRecheck(t *testing.T) {
+	needtest.Long(t, "makes 100 backups")
 	t.Parallel()
 	s := newSite(t, newProvider(t), 1)
 	sound, flipped, truncated, deleted := s.put(50), s.put(50), s.put(50), s.put(50)
@@ -223,6 +225,7 @@ func TestOffsiteRetentionLock(t *testing.T) {
 
 // A damaged copy that a lock protects is reported until it can be replaced.
 func TestOffsiteLockedDamage(t *testing.T) {
+	needtest.Long(t, "makes up to 100 backups")
 	t.Parallel()
 	s := newSite(t, newProvider(t), 1)
 	s.locked(func() { s.lockDays = 1 })

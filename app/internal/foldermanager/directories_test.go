@@ -36,6 +36,7 @@ func exists(name string) bool {
 }
 
 func TestLeaveOffAndBringBack(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	name := f.addFilm()
 	if text, protected, err := f.DescribeBackup(t.Context(), f.dir); protected || err != nil || !strings.Contains(text, "only copy") || strings.Contains(text, "cannot tell") {
@@ -76,6 +77,7 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 }
 
 func TestJoinLeavesOff(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	f.addFilm()
 	other := f.another()

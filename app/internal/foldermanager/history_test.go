@@ -22,6 +22,7 @@ func (f *fixture) editFiles(change func(name string) error) {
 }
 
 func TestUndoAndDismissWhilePaused(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
 	deleteAll := func() admin.FolderDetails {
@@ -48,6 +49,7 @@ func TestUndoAndDismissWhilePaused(t *testing.T) {
 }
 
 func TestCopyIsReadOnlyAndTemporary(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	name, err := f.CopyVersion(t.Context(), f.dir, console.FileVersion{Path: "todo.md", Number: 1}, noProgress)
 	check(t, err)
@@ -66,6 +68,7 @@ func TestCopyIsReadOnlyAndTemporary(t *testing.T) {
 }
 
 func TestConflictIsListedAndResolved(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	const name = "todo (conflict from laptop 2026-03-14 09.26).md"
 	check(t, os.WriteFile(filepath.Join(f.dir, name), []byte("other"), 0o600))
@@ -79,6 +82,7 @@ func TestConflictIsListedAndResolved(t *testing.T) {
 }
 
 func TestHistoryAfterMove(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
 	f.editFiles(os.Remove)

@@ -25,6 +25,7 @@ func (f *fixture) wantJoin(dir, text string) {
 
 // The backup is from before the folder was added, or from before its last change.
 func TestJoinAfterRestore(t *testing.T) {
+	t.Parallel()
 	for _, backedUp := range []bool{false, true} {
 		f := newFixture(t)
 		source, data := f.server, f.data
@@ -56,6 +57,7 @@ func TestJoinAfterRestore(t *testing.T) {
 
 // The window lists a folder that only "hearth sync" syncs as one to join.
 func TestJoinFolderOfSyncCommand(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	other := f.another()
 	o := other.newFolder(savedFolder{Dir: other.dir}).options
@@ -80,6 +82,7 @@ func TestJoinFolderOfSyncCommand(t *testing.T) {
 }
 
 func TestMeasuringCreatesNoIndex(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
 	folder := f.folders[0]

@@ -56,7 +56,6 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) *fixture {
-	t.Setenv("HEARTH_KEYRING", "off")
 	srv, data := startRelay(t)
 	f := &fixture{t: t, server: srv, dir: foldersync.Resolve(t.TempDir())}
 	f.file = filepath.Join(f.dir, "todo.md")
@@ -105,6 +104,7 @@ func (f *fixture) waitFor(state console.FolderState) {
 }
 
 func TestPauseRestoreAndRemove(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
 	check(t, os.Remove(f.file))
@@ -129,6 +129,7 @@ func TestPauseRestoreAndRemove(t *testing.T) {
 }
 
 func TestRefusedAddLeavesNothing(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	dir := filepath.Join(t.TempDir(), "new")
 	for want, r := range map[string]console.FolderRequest{
@@ -152,6 +153,7 @@ func TestRefusedAddLeavesNothing(t *testing.T) {
 }
 
 func TestLostKeyNeedsPassphraseOnce(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	state := foldersync.StateDir(f.data, f.dir)
 	for _, lose := range []func() error{
@@ -171,6 +173,7 @@ func TestLostKeyNeedsPassphraseOnce(t *testing.T) {
 }
 
 func TestMissingFolderResumes(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	f.Close()
 	check(t, os.Rename(f.dir, f.dir+"-away"))
@@ -181,6 +184,7 @@ func TestMissingFolderResumes(t *testing.T) {
 }
 
 func TestMovedFolderKeepsItsPlace(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	second := foldersync.Resolve(t.TempDir())
 	check(t, f.Add(t.Context(), console.FolderRequest{Dir: second, Passphrase: passphrase}))
@@ -208,6 +212,7 @@ func TestMovedFolderKeepsItsPlace(t *testing.T) {
 }
 
 func TestDefaultNameJoinsNoSecondFolder(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	r := console.FolderRequest{Dir: filepath.Join(t.TempDir(), "Notes"), Passphrase: passphrase, Join: true}
 	if p, err := f.Preview(t.Context(), r.Dir); p.Stream != "notes-2" || p.Existing != "" || err != nil {
@@ -221,6 +226,7 @@ func TestDefaultNameJoinsNoSecondFolder(t *testing.T) {
 }
 
 func TestOtherRelayNeedsConsent(t *testing.T) {
+	t.Parallel()
 	other, otherData := startRelay(t)
 	f := newFixture(t)
 	wantUploaded := func(want bool) {
@@ -245,6 +251,7 @@ func TestOtherRelayNeedsConsent(t *testing.T) {
 
 // A folder from "hearth sync" has a state but is not listed.
 func TestAddKeepsPinnedRelay(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	check(t, os.Remove(filepath.Join(f.data, listFile)))
 	f.restart()
@@ -272,6 +279,7 @@ func (f *fixture) sync() {
 }
 
 func TestCleanUpAndUploadPurged(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	check(t, os.Remove(f.file))
 	f.sync()
@@ -304,6 +312,7 @@ func TestCleanUpAndUploadPurged(t *testing.T) {
 }
 
 func TestWeeklyFailureDoesNotStopSyncing(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	for _, step := range []struct {
 		saved string
@@ -319,6 +328,7 @@ func TestWeeklyFailureDoesNotStopSyncing(t *testing.T) {
 }
 
 func TestMoveIsFollowed(t *testing.T) {
+	t.Parallel()
 	const newPassphrase = "battery staple"
 	f := newFixture(t)
 	other := f.another()

@@ -32,6 +32,7 @@ func (f *fixture) protect() string {
 }
 
 func TestJoinWithRecoveryFile(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
 	path := f.protect()
@@ -70,6 +71,7 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 }
 
 func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	path := f.protect()
 	check(t, f.ReportRecoveryFileLost(t.Context()))
@@ -91,6 +93,7 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 }
 
 func TestRecoveryStreamIsNotJoinable(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	stream, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: recovery.Stream, Key: *f.all()[0].key.Load(), Create: true})
 	check(t, err)

@@ -47,6 +47,7 @@ func (f *fixture) wantJoinable(want ...string) {
 }
 
 func TestJoinFromTheList(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	other := f.another()
 	other.waitUntil(func() bool { return len(other.Joinable()) == 1 })
@@ -72,6 +73,7 @@ func TestJoinFromTheList(t *testing.T) {
 }
 
 func TestUnlistedNameIsNotReused(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	app, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: "recipes", Passphrase: passphrase, Create: true, Epoch: 3, KDF: f.kdf})
 	check(t, err)
@@ -88,6 +90,7 @@ func TestUnlistedNameIsNotReused(t *testing.T) {
 }
 
 func TestMovedFolderIsListedOnce(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	other := f.another()
 	check(t, f.Move(t.Context(), f.dir, "", "second passphrase", noProgress))
@@ -101,6 +104,7 @@ func TestMovedFolderIsListedOnce(t *testing.T) {
 }
 
 func TestVersionsFollowTheRelaysName(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	_, err := f.server.Change(t.Context(), console.Change{Name: new("Küche")})
 	check(t, err)
@@ -112,6 +116,7 @@ func TestVersionsFollowTheRelaysName(t *testing.T) {
 }
 
 func TestMassChangeShowsWhileUploadsAreRefused(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
 	s := foldersync.Status{Phase: foldersync.Retrying, Err: client.ErrQuota, MassChanges: []admin.MassChange{{Deleted: 60}}}
@@ -187,6 +192,7 @@ func TestTransferIsSteady(t *testing.T) {
 }
 
 func TestPassEndsDuringTransfer(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
 	folder := f.folders[0]
@@ -224,6 +230,7 @@ func TestLinkedComputerUsesItsDeviceName(t *testing.T) {
 }
 
 func TestMoveSkipsAnErasedName(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	stopped, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: "notes--2", Passphrase: passphrase, Create: true, KDF: f.kdf})
 	check(t, err)
@@ -236,6 +243,7 @@ func TestMoveSkipsAnErasedName(t *testing.T) {
 }
 
 func TestReadOnlyDeviceIsToldWhyAddFails(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	other := f.another()
 	key, err := f.server.AddKey(t.Context(), console.KeyRequest{Name: "Reader", Access: console.AccessRead})
@@ -252,6 +260,7 @@ func TestReadOnlyDeviceIsToldWhyAddFails(t *testing.T) {
 }
 
 func TestJoinRefusesAnAppStream(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	app, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: "list", Passphrase: passphrase, Create: true})
 	check(t, err)

@@ -22,6 +22,7 @@ func writeRandom(t *testing.T, path string, size int) {
 
 // A slow computer cannot fail this test, because it checks only that transfers are not too fast.
 func TestLimitSlowsBothDirections(t *testing.T) {
+	t.Parallel()
 	const limit = 100e3
 	f := newFixture(t)
 	check(t, f.SetTraffic(admin.Traffic{Limit: limit}))

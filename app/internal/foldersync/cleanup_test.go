@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/internal/testhook"
 	"hearth/relay/client"
 )
@@ -67,6 +68,7 @@ func photos(n int) files {
 }
 
 func TestCleanupReturnsSpaceAfterAKillAtAnyStep(t *testing.T) {
+	needtest.Long(t, "repeats for each crash point")
 	t.Parallel()
 	for step, killed := 0, true; killed; step++ {
 		want := photos(9)

@@ -8,6 +8,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 )
 
 // corruptPiece flips a bit in the stored piece of a small file's content, and lets the relay
@@ -55,6 +56,7 @@ func lossOf(t *testing.T) (w *world, c, off *computer, repair func()) {
 }
 
 func TestGiveUpAfterAKillAtAnyStep(t *testing.T) {
+	needtest.Long(t, "repeats for each crash point")
 	t.Parallel()
 	for step, killed := 0, true; killed; step++ {
 		w, c, off, _ := lossOf(t)

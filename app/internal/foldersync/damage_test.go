@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // piece returns the file of the blob that holds a small content, and the place within it.
@@ -51,6 +53,7 @@ func truncateBlob(name string, at place) error { return os.Truncate(name, at.off
 func removeBlob(name string, _ place) error { return os.Remove(name) }
 
 func TestDamageCostsOnlyItsPieces(t *testing.T) {
+	needtest.Long(t, "syncs 500 files many times")
 	t.Parallel()
 	all := make(files)
 	for i := range 500 {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -70,6 +71,7 @@ func TestChunkingIsStable(t *testing.T) {
 }
 
 func TestLongestChunkListSpansEntries(t *testing.T) {
+	needtest.Long(t, "lists the chunks of the largest file")
 	t.Parallel()
 	_, a, _ := pair(t, files{"f": "0"})
 	f, err := a.db.file("f")

@@ -104,6 +104,10 @@ func inBothFormats(t *testing.T, test func(*testing.T, *world)) {
 	for _, format := range []int{1, 2} {
 		t.Run(fmt.Sprint("format=", format), func(t *testing.T) {
 			t.Parallel()
+			if format == 1 {
+				needtest.Long(t, "repeats the test in the earlier format")
+			}
+
 			w := newWorld(t)
 			w.format = format
 			test(t, w)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 )
 
 var logPaths = []string{"a", "b", "c", "d/a", "d/b", "e/a", "f", "g", "h", "ü \"i\""}
@@ -63,6 +64,7 @@ func describeHistory(t *timeline, name string) (lines []string) {
 }
 
 func TestFileTimelineMatchesWholeLog(t *testing.T) {
+	needtest.Long(t, "replays a long log for each file")
 	t.Parallel()
 	x, err := openIndex(filepath.Join(t.TempDir(), indexFile))
 	check(t, err)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	gocmp "github.com/google/go-cmp/cmp"
+
+	"hearth/internal/needtest"
 )
 
 // leaveOff checks the paths that stay, given with parts of their reasons.
@@ -119,6 +121,7 @@ func TestLeaveOffWithReadOnlyKey(t *testing.T) {
 
 // At each step, LeaveOff is killed or a file is edited. Even the loss of the rule then deletes nothing.
 func TestLeaveOffIsInterrupted(t *testing.T) {
+	needtest.Long(t, "repeats for each crash point")
 	for _, mishap := range []string{"kill", "kill, and lose the rule", "edit"} {
 		t.Run(mishap, func(t *testing.T) {
 			t.Parallel()

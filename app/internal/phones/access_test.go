@@ -81,6 +81,7 @@ func (h *home) sendAs(p *testPhone, byCookie bool, method, path string, header .
 func (h *home) secureURL() string { return strings.Replace(h.url, "http:", "https:", 1) }
 
 func TestPhoneAccess(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.write("private.txt", "private words")
 	var picture strings.Builder
@@ -137,6 +138,7 @@ func TestPhoneAccess(t *testing.T) {
 }
 
 func TestOtherFolderIsOutOfReach(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.write("private.txt", "private words")
 	other := h.addPhone(admin.PhoneRequest{Name: "other", Dirs: []string{h.addFolder("notes")}})
@@ -155,6 +157,7 @@ func TestOtherFolderIsOutOfReach(t *testing.T) {
 }
 
 func TestForeignRequestsAreRefused(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	for _, header := range [][]string{
 		{"Origin", "http://example.com"},
@@ -203,6 +206,7 @@ func (h *home) localName() string {
 }
 
 func TestPlainHTTPNeedsConsent(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	code, err := h.store.AddPhone(admin.PhoneRequest{Name: "strict", Dirs: []string{h.dir}})
 	check(t, err)
@@ -235,6 +239,7 @@ func TestPlainHTTPNeedsConsent(t *testing.T) {
 }
 
 func TestCodeWorksOnceAndExpires(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	address := h.pairingURL()
 	if p, _ := h.store.Phone("anna"); !p.CodeUnused {
@@ -273,6 +278,7 @@ func TestCodeWorksOnceAndExpires(t *testing.T) {
 }
 
 func TestSecretsAreStoredAsDigests(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	secure := h.addPhone(admin.PhoneRequest{Name: "secure", Dirs: []string{h.dir}})
 	_, code, _ := strings.Cut(h.pairingURL(), "#")

@@ -122,6 +122,7 @@ func awaitReplica(h *home, dir string) {
 }
 
 func TestDAVRefusalsChangeNothing(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	p := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir, h.addFolder("notes")}})
 	h.write("a.txt", "a")
@@ -195,6 +196,7 @@ func TestDAVRefusalsChangeNothing(t *testing.T) {
 }
 
 func TestDAVChanges(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	notes := h.addFolder("notes")
 	second := joinSecond(h)
@@ -249,6 +251,7 @@ func readResponse(t testing.TB, conn net.Conn, status int) *http.Response {
 }
 
 func TestDAVInterruptedPut(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.write("a.txt", "old")
 
@@ -265,6 +268,7 @@ func TestDAVInterruptedPut(t *testing.T) {
 }
 
 func TestDAVUnavailableFolder(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.stops[h.dir]()
 	check(t, os.Remove(filepath.Join(h.dir, ".hearth-sync")))
@@ -277,6 +281,7 @@ func TestDAVUnavailableFolder(t *testing.T) {
 }
 
 func TestDAVProperties(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	const name, href = "a&b +c@5%#;é.JPG", "/photos/a%26b%20%2Bc%405%25%23%3B%C3%A9.JPG"
 	put := h.phone.dav(201, "PUT", href, "photo", "X-OC-Mtime", "1707733564")

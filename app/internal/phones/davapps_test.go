@@ -17,6 +17,7 @@ func propfindBody(properties string) string {
 }
 
 func TestJoplinRequests(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	second := joinSecond(h)
 	send := func(status int, method, path, body string, header ...string) response {
@@ -41,6 +42,7 @@ func TestJoplinRequests(t *testing.T) {
 }
 
 func TestRemotelySaveRequests(t *testing.T) {
+	t.Parallel()
 	p := newHome(t).phone
 	const accept = "text/plain,application/xml" // it also sends this as Content-Type
 
@@ -56,6 +58,7 @@ func TestRemotelySaveRequests(t *testing.T) {
 }
 
 func TestKeePassiumRequests(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	p := h.addPhone(admin.PhoneRequest{Name: "iPhone", Dirs: []string{h.dir}})
 	h.write("!first.kdbx", "old")
@@ -75,6 +78,7 @@ func TestKeePassiumRequests(t *testing.T) {
 }
 
 func TestKeepass2AndroidRequests(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.write("My keys.kdbx", "old")
 	awaitReplica(h, joinSecond(h))
@@ -106,6 +110,7 @@ func TestKeepass2AndroidRequests(t *testing.T) {
 }
 
 func TestFolderSyncRequests(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	second := joinSecond(h)
 	p := h.addPhone(admin.PhoneRequest{Name: "Android", Dirs: []string{h.dir}})
@@ -126,6 +131,7 @@ func TestFolderSyncRequests(t *testing.T) {
 }
 
 func TestPhotoSyncRequests(t *testing.T) {
+	t.Parallel()
 	p := newHome(t).phone
 	wantHrefs(t, p.propfind("/", "0"), "/")
 	wantHrefs(t, p.propfind("/", "1"), "/", "/photos/")
@@ -138,6 +144,7 @@ func TestPhotoSyncRequests(t *testing.T) {
 }
 
 func TestRoundSyncRequests(t *testing.T) {
+	t.Parallel()
 	p := newHome(t).phone
 	p.dav(405, "MKCOL", "/photos/", "")
 

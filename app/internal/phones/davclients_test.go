@@ -46,6 +46,7 @@ func runClient(t *testing.T, args ...string) string {
 }
 
 func TestLitmus(t *testing.T) {
+	t.Parallel()
 	litmus := findClient(t, "HEARTH_LITMUS", "litmus")
 	h := newHome(t)
 
@@ -71,6 +72,7 @@ func writePhotos(t *testing.T, dir string, n int) {
 }
 
 func TestRclone(t *testing.T) {
+	t.Parallel()
 	program := findClient(t, "HEARTH_RCLONE", "rclone")
 	h := newHome(t)
 	second := joinSecond(h)
@@ -120,6 +122,7 @@ func TestRclone(t *testing.T) {
 }
 
 func TestNpmWebDAV(t *testing.T) {
+	t.Parallel()
 	modules := npmModules(t, "HEARTH_WEBDAV")
 	h := newHome(t)
 	second := joinSecond(h)
@@ -135,6 +138,7 @@ func TestNpmWebDAV(t *testing.T) {
 }
 
 func TestJoplin(t *testing.T) {
+	t.Parallel()
 	program := filepath.Join(npmModules(t, "HEARTH_JOPLIN"), ".bin", "joplin")
 	h := newHome(t)
 	second := joinSecond(h)

@@ -20,6 +20,7 @@ import (
 )
 
 func TestServeFile(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	for name, inlineType := range map[string]string{
 		"a.JPG": "image/jpeg", "a.mov": "video/quicktime", "a.mp3": "audio/mpeg", "a.pdf": "application/pdf", "a.txt": plainText,

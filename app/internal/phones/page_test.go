@@ -27,6 +27,7 @@ func wantPage(t *testing.T, p *testPhone, path string, status int, parts ...stri
 }
 
 func TestDirectoryPage(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	for i, name := range []string{"old.jpg", "new.heic", "newest, 1.txt"} {
 		h.write("a/"+name, "x")
@@ -57,6 +58,7 @@ func TestDirectoryPage(t *testing.T) {
 }
 
 func TestIncompleteDirectoryHasNote(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.stops[h.dir]()
 	h.write("a/here.txt", "x")
@@ -71,6 +73,7 @@ func TestIncompleteDirectoryHasNote(t *testing.T) {
 }
 
 func TestErrorPages(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	wantPage(t, h.phone, "/.hearth/other", http.StatusNotFound, "Not found", "Show folders")
 	wantPage(t, h.phone, "/.hearth/thumbnail/", http.StatusNotFound)

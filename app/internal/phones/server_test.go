@@ -96,6 +96,7 @@ func (h *home) startTransfers(p *testPhone) (ended func()) {
 }
 
 func TestRevocationEndsOpenRequests(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.stops[h.dir]()
 	notes := h.addFolder("notes")
@@ -163,6 +164,7 @@ func TestListensOnlyWhileAPhoneExists(t *testing.T) {
 }
 
 func TestSecondProcessTakesOver(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	first := h.certificate(&tls.Config{InsecureSkipVerify: true})
 	h.phone.do("GET", "/", "")
@@ -209,6 +211,7 @@ func TestBusyPortIsReportedAndRetried(t *testing.T) {
 }
 
 func TestOwnersCertificate(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	text, err := generateCertificate("nas.example.net")
 	check(t, err)

@@ -22,6 +22,7 @@ func (p *testPhone) wantGet(path string, status int) {
 }
 
 func TestBadPhoneChangesNothing(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.write("2024/a.txt", "a")
 	before, err := os.ReadFile(filepath.Join(h.data, phonesFile))
@@ -52,6 +53,7 @@ func TestBadPhoneChangesNothing(t *testing.T) {
 }
 
 func TestConcurrentPasswordsUpToTheLimit(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	_, err := h.store.edit(func(reg *registry) error {
 		reg.Phones[0].Passwords = slices.Repeat(reg.Phones[0].Passwords, maxSecrets-4)
@@ -77,6 +79,7 @@ func TestConcurrentPasswordsUpToTheLimit(t *testing.T) {
 }
 
 func TestFolderNames(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	var dirs []string
 	for _, name := range []string{"Müller’s Fotos", ".hearth", "写真", "メモ", "PHOTOS!"} {
@@ -104,6 +107,7 @@ func TestFolderNames(t *testing.T) {
 }
 
 func TestFolderMovesAndIsRemoved(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.write("a.txt", "a")
 	h.stops[h.dir]()
@@ -134,6 +138,7 @@ func TestFolderMovesAndIsRemoved(t *testing.T) {
 }
 
 func TestCopiedDataFolderServesNoPhone(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	h.stops[h.dir]()
 	copied := &home{t: t, data: t.TempDir()}

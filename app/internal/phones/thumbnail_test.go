@@ -96,6 +96,7 @@ func TestThumbnailFormats(t *testing.T) {
 }
 
 func TestThumbnailsAreCached(t *testing.T) {
+	t.Parallel()
 	h := newHome(t)
 	get := func() string { return h.phone.do(http.MethodGet, "/.hearth/thumbnail/photos/a.jpg", "").body }
 

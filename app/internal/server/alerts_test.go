@@ -54,6 +54,7 @@ func restart(t *testing.T, srv *Server) *Server {
 }
 
 func TestWaitingAndUndeliveredAlertsAreReported(t *testing.T) {
+	t.Parallel()
 	var status atomic.Int32
 	status.Store(http.StatusBadGateway)
 	phone := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) }))

@@ -18,6 +18,7 @@ import (
 
 // Muting and unmuting apply immediately. An unknown kind is rejected.
 func TestChangeMutedEvents(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0), MutedEvents: new(console.Happenings())})
 	published := func() []string {
 		entries, err := srv.Entries(t.Context(), console.StreamRef{Space: "default", Name: reflex.RelayStream}, 0, 100)
@@ -101,6 +102,7 @@ func TestChangeInterfaces(t *testing.T) {
 // Run retention can be changed on a running relay. The remaining settings are
 // preserved as written.
 func TestChangeRunRetention(t *testing.T) {
+	t.Parallel()
 	var automations config.Automations
 	if err := automations.UnmarshalJSON([]byte(
 		`{"later": {"a": [2.50, 1e3]}, "runs_keep": 5, "secrets": {"token": "a<b>&\u00fc"}}`,
@@ -137,6 +139,7 @@ func TestChangeRunRetention(t *testing.T) {
 
 // Backup settings are saved, applied and reported. Invalid changes have no effect.
 func TestBackupSettings(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0)})
 	nas := t.TempDir()
 	change := func(c console.BackupChange) (string, error) {
@@ -187,6 +190,7 @@ func TestBackupSettings(t *testing.T) {
 
 // A change that fails in its last part leaves the other settings as they were.
 func TestFailedDesktopChange(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0)}) // cannot start at login
 	change := console.Change{DesktopChange: console.DesktopChange{Login: new(true), Tray: new(true)}}
 	if _, err := srv.Change(t.Context(), change); err == nil {

@@ -9,6 +9,7 @@ import (
 
 // Hosts, origins and proxies are accepted only if the settings file lists them.
 func TestGuardFollowsSettings(t *testing.T) {
+	t.Parallel()
 	saved, err := config.ParseFile([]byte(`{"port": 0, "hosts": ["nas.example"],
 		"allowed_origins": ["https://notes.example"], "trusted_proxies": ["127.0.0.0/8"]}`))
 	if err != nil {

@@ -46,6 +46,7 @@ func readOffsite(t *testing.T, srv *Server) admin.Offsite {
 
 // A change that cannot be saved leaves the previous plan, even while its bucket is away.
 func TestChangeOffsiteUnsaved(t *testing.T) {
+	t.Parallel()
 	srv, s3 := startOffsite(t)
 	s3.Intercept(buckettest.Down)
 	if err := os.WriteFile(filepath.Join(srv.settings.Folder.Value, config.FileName), []byte("{"), 0o600); err != nil {
@@ -63,6 +64,7 @@ func TestChangeOffsiteUnsaved(t *testing.T) {
 
 // No answer has the key. Removing the bucket deletes the key, and nothing in the bucket.
 func TestOffsiteKey(t *testing.T) {
+	t.Parallel()
 	srv, s3 := startOffsite(t)
 	var answers []any
 	add := func(answer any, err error) {
@@ -96,6 +98,7 @@ func TestOffsiteKey(t *testing.T) {
 
 // A key can be stored before its bucket and encryption are set up.
 func TestUnencryptedBackupOmitsKey(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{})
 	secret := console.Secret{Name: "offsite_secret", Value: buckettest.Secret}
 	if err := srv.ChangeResources(t.Context(), console.ResourceChange{PutSecret: &secret}); err != nil {

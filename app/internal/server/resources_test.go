@@ -52,6 +52,7 @@ func startReceiver(t *testing.T) (url string, wantBody func(part string)) {
 }
 
 func TestResourcesApplyImmediately(t *testing.T) {
+	t.Parallel()
 	c := attachedClient(t, startServer(t, config.File{Port: new(0)}))
 	url, wantBody := startReceiver(t)
 	for _, host := range []string{"127.0.0.1", "localhost"} {
@@ -83,6 +84,7 @@ func TestResourcesApplyImmediately(t *testing.T) {
 }
 
 func TestResourceChangesPreserveTheFile(t *testing.T) {
+	t.Parallel()
 	folder := t.TempDir()
 	srv := startServerWith(t, config.ForFolder(folder), config.File{Port: new(0)})
 	edited := `{"automations": {"programs": {"light": {"path": "~/light"}}, "secrets": {"typed": "by hand"}}}`
@@ -102,6 +104,7 @@ func TestResourceChangesPreserveTheFile(t *testing.T) {
 }
 
 func TestChannelSecretsAndBackups(t *testing.T) {
+	t.Parallel()
 	c := attachedClient(t, startServer(t, config.File{Port: new(0)}))
 	url, wantBody := startReceiver(t)
 	changeResources(t, c, console.ResourceChange{

@@ -64,6 +64,7 @@ func TestChangePortInUse(t *testing.T) {
 // Opening and closing the relay keeps its port. A closed relay refuses connections from
 // the network.
 func TestChangeOpen(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0)})
 	url := srv.State().URL
 	external := networkURLs(t, url)
@@ -98,6 +99,7 @@ func TestChangeOpen(t *testing.T) {
 
 // If the port is in use on a network address, the relay returns to its old address.
 func TestChangeRequireKeys(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{})
 	for _, want := range []int{http.StatusUnauthorized, http.StatusOK} {
 		require := want == http.StatusUnauthorized
@@ -144,6 +146,7 @@ func TestChangeOpenPortInUse(t *testing.T) {
 
 // A new name applies immediately.
 func TestChangeName(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{})
 	changed, stop := srv.Changes()
 	defer stop()
@@ -188,6 +191,7 @@ func TestChangeOverridden(t *testing.T) {
 
 // Subscribers are signaled until they unsubscribe.
 func TestChanges(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0)})
 	first, stopFirst := srv.Changes()
 	second, stopSecond := srv.Changes()
@@ -298,6 +302,7 @@ func TestRestart(t *testing.T) {
 
 // The window and its watchdog may call Close concurrently; both get the result.
 func TestCloseTwice(t *testing.T) {
+	t.Parallel()
 	srv := startServer(t, config.File{})
 	ends := make(chan error, 2)
 	for range cap(ends) {
