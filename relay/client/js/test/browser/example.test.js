@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { startRelay } from '../relay.js'
@@ -7,19 +6,6 @@ import { defer } from './defer.js'
 import { passphrase, startProfile, startProgram } from './harness.js'
 
 const example = join(import.meta.dirname, '../../example')
-
-test("the README's lines are those of the example", async () => {
-  const readme = await readFile(join(example, '../../../../README.md'), 'utf8')
-  const lines = /```js\n(.*?)\n```/s.exec(readme)[1].split('\n').filter(Boolean)
-  assert.equal(lines.length, 10)
-
-  const source = await readFile(join(example, 'app.js'), 'utf8')
-  const shown = source
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => lines.includes(line))
-  assert.deepEqual(shown, lines)
-})
 
 test('the shopping list', async (t) => {
   const relay = await startRelay()

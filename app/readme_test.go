@@ -1,0 +1,79 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/remote"
+	"hearth/internal/needtest"
+)
+
+var (
+	consoleBlock = regexp.MustCompile("(?s)```console\n(.*?)```")
+
+	// consoleStep matches a command, which a backslash continues, and its output.
+	consoleStep = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n((?:[^$\n].*\n)*)`)
+)
+
+// The commands in the README print what it shows.
+func TestReadmeTranscript(t *testing.T) {
+	t.Parallel()
+	needtest.Program(t, "sh")
+	needtest.Program(t, "curl")
+
+	readme, err := os.ReadFile("../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var steps [][]string
+	for _, block := range consoleBlock.FindAllStringSubmatch(string(readme), -1) {
+		steps = append(steps, consoleStep.FindAllStringSubmatch(block[1], -1)...)
+	}
+	if prompts := strings.Count(string(readme), "\n$ "); len(steps) != prompts || prompts == 0 {
+		t.Fatalf("found %d commands for %d prompts", len(steps), prompts)
+	}
+
+	data := t.TempDir()
+	t.Cleanup(startRelay(t, data))
+	run, err := remote.ReadRunFile(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	local := strings.NewReplacer("http://127.0.0.1:2451", run.URL, "bin/hearth", "hearth")
+
+	for _, step := range steps {
+		command := local.Replace(step[1])
+		want := regexp.MustCompile(`\A` + strings.ReplaceAll(regexp.QuoteMeta(step[2]), "…", ".*") + `\z`)
+		got := typeCommand(t, data, command)
+
+		// A rule runs in the background, so its alert can take a moment.
+		deadline := time.Now().Add(apptest.Timeout)
+		for command == "hearth alerts" && !want.MatchString(got) && time.Now().Before(deadline) {
+			got = typeCommand(t, data, command)
+		}
+
+		if !want.MatchString(got) {
+			t.Fatalf("$ %s\n%s\nThe README shows:\n%s", step[1], got, step[2])
+		}
+	}
+}
+
+// typeCommand runs a shell command at the top of the clone, and returns what a terminal would show.
+func typeCommand(t *testing.T, data, command string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
+	cmd.Dir = ".."
+	cmd.Env = []string{"PATH=" + binDir + string(filepath.ListSeparator) + os.Getenv("PATH"), "HOME=" + data, "HEARTH_DATA=" + data}
+
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("$ %s\n%s\n%v", command, out, err)
+	}
+	return string(out)
+}
