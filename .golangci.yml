@@ -152,6 +152,8 @@ linters:
           msg: Use the panic-safe constructor in package widgets.
         - pattern: ^container\.New$
           msg: Use the panic-safe constructor in package widgets.
+        - pattern: ^testing\.\w+\.Skip
+          msg: Skip through package needtest, so that CI cannot lose the test.
         - pattern: ^http\.([A-RT-Za-z]|S[^t]|St[^a])
           msg: Package protocol may use only HTTP status codes.
 
@@ -259,6 +261,10 @@ linters:
       - linters: [forbidigo]
         path: ^(app|bench|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate)/|_test\.go$
         text: Only the program
+      # A test of compatibility skips the releases that lack its feature.
+      - linters: [forbidigo]
+        path: ^internal/(needtest|compat)/
+        text: Skip through
       # Deferred closes are for read-only use.
       - linters: [errcheck]
         source: ^\s*defer .*\.Close\(\)

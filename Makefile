@@ -38,13 +38,13 @@ RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d
 # These tests do heavy work in one goroutine, so they run without the race detector.
 NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser|TestYearsOfBackups)$$
 
-# So do these, but they drive a relay. With -short they also run with the race detector.
-RACE_SHORT := ^(TestModel|TestMerge)$$
+# The race detector triples the time of these large packages. It checks their -short form,
+# and their full form runs without it. make release-check empties this list.
+RACE_SHORT := ./app/internal/foldersync ./relay ./relay/backup
 
-# These tests run while no other package does. TestStopWithStalledClients checks
-# a time limit. The others mount a file system, which a namespace that another
-# test creates would keep in use, or which only the host's root may mount.
-ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
+# These tests run while no other package does. They mount a file system, which a namespace
+# that another test creates would keep in use, or which only the host's root may mount.
+ALONE := ^(TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
 ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestUnpluggedAfterUpgrade|TestKeepFewerOnFullDisk|TestImportOfCompressedBackupNeedsRoom
 ALONE := $(ALONE)|TestShareThatHangs|TestSlowShare|TestScanDelayOnFUSE|TestScanAfterRemount|TestOtherSpellingOfFolder
 ALONE := $(ALONE)|TestFullDiskAndUnmount|TestSmallDisk|TestDiskFillsDuringDownload|TestFullDataFolder|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT|TestServedOnExFAT|TestRevokePhoneOnFullDisk)$$
@@ -70,7 +70,7 @@ INTEROP_PACKAGE := ./relay/client/internal/interop
 # With -short, every test in these packages skips.
 NEVER_SHORT := $(WINDOW) $(MISHAPS) ./internal/compat $(INTEROP_PACKAGE)
 
-# The packages that make check tests, such as PKG=./ui/...
+# The packages that make test covers, such as PKG=./ui/...
 PKG = $(call packages-except,$(NEVER_SHORT))
 
 packages-except = $(filter-out $1,$(patsubst hearth/%,./%,$(shell go list -e -buildvcs=false -tags $(TEST_TAGS) ./...)))
@@ -78,8 +78,8 @@ packages-except = $(filter-out $1,$(patsubst hearth/%,./%,$(shell go list -e -bu
 # The packages that contain the tests that match a pattern of the form ^(A|B)$.
 packages-with = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=.cache --exclude-dir=node_modules '^func $(patsubst ^%$$,%,$1)\b' .)))
 
-# Packages at a time. The extra one uses a CPU while another waits for the disk or a timer.
-TEST_JOBS = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
+# Packages at a time. The extra ones use a CPU while others wait for the disk or a timer.
+TEST_JOBS = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 
 # Per package. It is generous because packages compete for the CPUs.
 TEST_TIMEOUT := 30m
@@ -92,12 +92,6 @@ export RAPID_SEED ?= 1
 
 # The released commits that every later version stays compatible with.
 RELEASES := c61a278 b89316e 213324a
-
-# Tests need Python, namespaces, strace, mDNS, a display, a browser and WebDAV clients.
-TEST_PACKAGES := python3 python3-venv exfat-fuse exfatprogs iproute2 strace xvfb openbox \
-	xdotool wmctrl xclip imagemagick tesseract-ocr \
-	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx prometheus-alertmanager \
-	litmus rclone
 
 # objdump comes with the compiler.
 PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip
@@ -115,6 +109,9 @@ HEADLESS := linux/amd64 linux/arm64 windows/amd64 darwin/arm64
 
 # The packages whose files depend on the headless tag.
 HEADLESS_PACKAGES = $(sort $(dir $(shell grep -rl --include='*.go' '^//go:build.*headless' ./app)))
+
+# Runs nginx, Alertmanager and Avahi, which tests use without installing them.
+SERVERS := $(CURDIR)/.cache/servers
 
 PYTHON := $(CURDIR)/.cache/python
 PYTHON_REQUIREMENTS := zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1 zstandard==0.26.0
@@ -253,23 +250,46 @@ folders-windows: ## Run the folder tests under Wine, or those that RUN matches; 
 	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./app/internal/foldersync
 	$(WINE_TEST) scripts/wine/folders.sh .cache/$@ -test.short -test.run '$(RUN)'
 
-# Without GORACE, every command that a test runs waits a second before it exits.
-.PHONY: test
-test: export GORACE ?= atexit_sleep_ms=0
-test: export HEARTH_BIN := $(CURDIR)/bin/hearth
-test: export HEARTH_PYTHON := $(PYTHON)/bin/python
-test: build ## Install test dependencies and run all tests
-	@scripts/apt-install.sh $(TEST_PACKAGES)
+# A file system in memory, if it has 4 GB free and may run programs. The quick tests create
+# and sync many small files, and make test-all repeats them on the disk.
+MEMORY_TMP = $(shell grep -s ' /dev/shm ' /proc/mounts | grep -qv noexec && df -Pk /dev/shm | awk 'NR == 2 && $$4 > 4e6 { print $$6 }')
+
+# Fewer garbage collections save a tenth of the time to compile, link and test.
+.PHONY: test check
+check: test # released name
+test: export GOGC ?= 400
+test: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
+test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
+	@go test -short $(TEST_FLAGS) -p $(TEST_JOBS) $(PKG)
+	@echo
+	@echo "The quick tests passed. make test-all adds the long tests, the race detector, JavaScript,"
+	@echo "browsers, real windows, mDNS between namespaces and failing disks. It needs root and Debian packages."
+
+.PHONY: test-deps
+test-deps:
+	@scripts/test-deps.sh $(SERVERS)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
-	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(RACE_SHORT)|$(ALONE)' $(call packages-except,$(WHOLE_PROGRAM))
+
+# These targets ask for the tests that need root; see internal/needtest.
+test-all test-js compat interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
+
+# Without GORACE, every command that a test runs waits a second before it exits.
+.PHONY: test-all
+test-all: export GORACE ?= atexit_sleep_ms=0
+test-all: export HEARTH_BIN := $(CURDIR)/bin/hearth
+test-all: export HEARTH_PYTHON := $(PYTHON)/bin/python
+test-all: export PATH := $(SERVERS):$(PATH)
+test-all: build test-deps ## Run all tests; installs Debian packages, and needs root
+	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(ALONE)' $(call packages-except,$(WHOLE_PROGRAM) $(RACE_SHORT))
 	go test $(RACE) $(TEST_FLAGS) -p 1 -run '$(ALONE)' $(call packages-with,$(ALONE))
-	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race test/race-short
+	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) \
+		$(WHOLE_PROGRAM:./%=test/%) test/js test/no-race $(if $(RACE_SHORT),test/race-short)
 
 # Is not empty for root, except in most containers.
 can-confine = $(shell ((EUID == 0)) && scripts/confine.sh echo yes 2>/dev/null)
 EXEC = $(if $(CONFINE),-exec "'$(CURDIR)/scripts/confine.sh'")
 
-# The last steps of make test, which sets their environment.
+# The last steps of make test-all, which sets their environment.
 .PHONY: $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race test/race-short
 $(CONFINED:./%=test/%): test/%:
 	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(ALONE)' ./$*
@@ -282,9 +302,10 @@ $(MISHAPS:./%=test/%): test/%:
 test/js:
 	+@$(call if-node,test-js)
 test/no-race:
-	go test $(TEST_FLAGS) -run '$(NO_RACE)|$(RACE_SHORT)' $(call packages-with,$(NO_RACE)) $(call packages-with,$(RACE_SHORT))
+	go test $(TEST_FLAGS) -run '$(NO_RACE)' $(filter-out $(RACE_SHORT:%=%/),$(call packages-with,$(NO_RACE)))
 test/race-short:
-	go test $(RACE) $(TEST_FLAGS) -short -run '$(RACE_SHORT)' $(call packages-with,$(RACE_SHORT))
+	go test $(TEST_FLAGS) -p 1 -skip '$(ALONE)' $(RACE_SHORT)
+	go test $(RACE) $(TEST_FLAGS) -p 1 -short $(RACE_SHORT)
 
 .PHONY: test-js
 test-js: export HEARTH_BIN ?= $(CURDIR)/bin/hearth
@@ -296,13 +317,10 @@ test-js: $(JS_MODULES) $(if $(HEARTH_BIN),,build) ## Test the JavaScript client 
 	go test $(TEST_FLAGS) $(EXEC) -count 1 -run JavaScript $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
 	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) run test:browser
 
-.PHONY: check
-check: ## Run the quick tests, or those of PKG=./ui/...; needs no display and no root
-	go test -short $(TEST_FLAGS) $(PKG)
-
 # Each step has its own make, because packaging links the programs with other flags.
 .PHONY: release-check
-release-check: ## Test with real peers, the Debian package and Wine; needs root
+release-check: ## Test with the race detector throughout, real peers, the Debian package and Wine; needs root
+	$(MAKE) test-all RACE_SHORT=
 	$(MAKE) interop
 	$(MAKE) package-test
 	$(MAKE) smoke-windows
@@ -388,11 +406,10 @@ fuzz: ## Fuzz each target for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery ./app/internal/foldersync ./app/internal/phones
 
 .PHONY: interop
-interop: build ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone, Joplin and the clients in INTEROP
+interop: build test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone, Joplin and the clients in INTEROP
 	+@$(call if-node,build-js)
 	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
 	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
-	@scripts/apt-install.sh $(TEST_PACKAGES)
 	ntfy=$$(scripts/conda-tool.sh ntfy 2.21.0 ntfy HEARTH_NTFY) && HEARTH_NTFY=$$ntfy HEARTH_BIN=$(CURDIR)/bin/hearth \
 		go test $(TEST_FLAGS) -count 1 -run Ntfy ./app/internal/server ./app/internal/windowtest
 	weed=$$($(FIND_WEED)) && rclone=$$($(FIND_RCLONE)) && \
@@ -411,8 +428,7 @@ interop-phones: ## Test WebDAV with litmus, a recent rclone, npm's webdav and Jo
 .PHONY: screenshots
 screenshots: export HEARTH_BIN := $(CURDIR)/bin/hearth
 screenshots: CONFINE := 1
-screenshots: build ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
-	@scripts/apt-install.sh $(TEST_PACKAGES)
+screenshots: build test-deps ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
 	scripts/confine.sh scripts/screenshots.sh bin/hearth bin/screenshots
 	cp bin/screenshots/overview.png docs/window.png
 	cp bin/screenshots/events.png docs/events.png

@@ -7,7 +7,7 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { until } from '../relay.js'
 import { defer } from './defer.js'
-import { converge, newTab, openTab, passphrase, relayWithKey, servePage, startProfile, startProgram } from './harness.js'
+import { converge, needsRoot, newTab, openTab, passphrase, relayWithKey, servePage, startProfile, startProgram } from './harness.js'
 
 const hearth = process.env.HEARTH_BIN
 
@@ -67,7 +67,7 @@ test('a page of a foreign origin', async (t) => {
   })
 })
 
-test('a page in another network namespace syncs over TLS', { skip: process.getuid?.() !== 0 && 'needs root' }, async (t) => {
+test('a page in another network namespace syncs over TLS', needsRoot, async (t) => {
   const [home, phone] = ['home', 'phone'].map((name) => `hearth-js-${name}-${process.pid}`)
   for (const namespace of [home, phone]) {
     await run('ip', 'netns', 'add', namespace)

@@ -16,6 +16,9 @@ import { defer } from './defer.js'
 
 export const passphrase = 'four or more random words'
 
+/** The options of a test that needs root. In CI, the test fails without root instead of skipping. */
+export const needsRoot = { skip: process.getuid?.() !== 0 && process.env.CI !== 'true' && 'needs root' }
+
 /** Starts a relay, and returns it with the options of an app that has its own space. */
 export async function relayWithKey(t, settings) {
   const relay = await startRelay(settings)

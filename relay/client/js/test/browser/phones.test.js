@@ -7,6 +7,7 @@ import { appendFile, mkdir, readdir, readFile, stat, utimes, writeFile } from 'n
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { until } from '../relay.js'
+import { needsRoot } from './harness.js'
 import { pair, startHousehold } from './household.js'
 
 const videoMB = Number(process.env.HEARTH_VIDEO_MB ?? 20)
@@ -68,7 +69,7 @@ async function closeSheet(page) {
   await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Done' }).tap()])
 }
 
-test('a phone uses the page', { skip: process.getuid?.() !== 0 && 'needs root' }, async (t) => {
+test('a phone uses the page', needsRoot, async (t) => {
   const home = await startHousehold(t, writePhotos)
   const address = await home.addPhone('Anna', '--http')
   const { origin } = new URL(address)
