@@ -148,6 +148,41 @@ func followerMemory(b *testing.B) int64 {
 	return (memoryInUse() - before) / followers
 }
 
+// BenchmarkReplayMemory reports the largest growth of the live heap and stack during four
+// replays of 13 MB, of which one stalls.
+func BenchmarkReplayMemory(b *testing.B) {
+	h := start(b)
+	const events, step = 40_000, 4000
+	event := `{"event":{"type":"a","text":"` + strings.Repeat("x", 100) + `"}}`
+	for range events / step {
+		h.publish(b, "build", `{"events":[`+strings.Repeat(event+",", step-1)+event+`]}`)
+	}
+
+	var peak int64
+	for b.Loop() {
+		before := memoryInUse()
+		list := make([]*rawSocket, 4)
+		for i := range list {
+			list[i] = h.dialRaw(b, liveOf("build"), masked(fin|textMessage, hello)...)
+			list[i].expect(b, "welcome")
+		}
+
+		for range events / step {
+			for _, c := range list[1:] {
+				for range step {
+					c.message(b)
+				}
+			}
+			peak = max(peak, memoryInUse()-before)
+		}
+
+		for _, c := range list {
+			_ = c.Close()
+		}
+	}
+	b.ReportMetric(float64(peak), "B-peak")
+}
+
 // memoryInUse returns the live heap and stack size in bytes.
 func memoryInUse() int64 {
 	runtime.GC()
