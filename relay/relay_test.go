@@ -121,7 +121,6 @@ func TestOpenReadOnly(t *testing.T) {
 
 // Clients that stall in the header, the body or the response delay Shutdown by three seconds.
 func TestStopWithStalledClients(t *testing.T) {
-	relaytest.SkipIfShort(t)
 	dir := t.TempDir()
 	srv := relaytest.Start(t, dir)
 	srv.Append(t, "large", 1, make([]byte, 1<<20))

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"
@@ -20,7 +21,7 @@ import (
 // A backup to a failing share leaves no partial file and keeps older backups. The relay
 // reports the failure, keeps serving and recovers with the share.
 func TestFailingShare(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	srv := relaytest.Start(t, t.TempDir())
 	fill(t, srv, "end")
 	share := mountFaultDisk(t)
@@ -77,7 +78,7 @@ func TestFailingShare(t *testing.T) {
 
 // A hanging share blocks only the backup, not requests, backup status or shutdown.
 func TestHangingShare(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	srv := relaytest.Start(t, t.TempDir())
 	fill(t, srv, "end")
 	share := mountFaultDisk(t)
@@ -116,7 +117,7 @@ func TestHangingShare(t *testing.T) {
 
 // A backup made during writes holds a valid prefix of each stream.
 func TestBackupDuringWrites(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	srv := relaytest.Start(t, t.TempDir())
 	fill(t, srv, "end")
 	var stop atomic.Bool

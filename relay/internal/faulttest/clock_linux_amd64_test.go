@@ -18,6 +18,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -144,7 +145,7 @@ func (c *clock) set(offset time.Duration) {
 // TestClockSteps steps a running relay's clock forward and back. Batches stay ordered,
 // long polls keep their timeout and active requests complete.
 func TestClockSteps(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	p := startProcess(t, t.TempDir())
 	c := patchClock(t, p)

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
@@ -20,7 +21,7 @@ import (
 // TestTenThousandConnections holds connections from another process. Other clients must
 // be unaffected, unfinished headers must time out, and idle connections must stay open.
 func TestTenThousandConnections(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	p := startProcess(t, t.TempDir())
 	self, err := os.Executable()
@@ -77,7 +78,7 @@ func TestTenThousandConnections(t *testing.T) {
 // The WAL stays bounded despite slow readers and continuous verification. After shutdown,
 // the database file alone holds all data.
 func TestWALIsBoundedWithSlowReaders(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	dir := t.TempDir()
 	srv := relaytest.Start(t, dir)

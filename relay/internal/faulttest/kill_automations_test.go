@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/internal/relaytest"
+	"hearth/internal/needtest"
 )
 
 // killRetry allows more attempts than there are kills: on a slow machine, every kill can
@@ -149,7 +149,7 @@ func (o owner) waitIdle() {
 // schedule. Every effect must occur exactly once and in order, although the client
 // resends only unanswered requests.
 func TestKillWithAutomations(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	rounds := max(killCount(t)/10, 2)
 	dir, sent := t.TempDir(), 0

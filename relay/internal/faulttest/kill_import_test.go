@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
@@ -23,7 +24,7 @@ const importKills = 8
 // A killed import leaves each stream complete or unchanged, and repeating it finishes the
 // job.
 func TestKillImport(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	from := relaytest.Start(t, t.TempDir())
 	from.Append(t, "known", 0, []byte("one"))
 	early := from.Export(t, "known")

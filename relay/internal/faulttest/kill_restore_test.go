@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -62,7 +63,7 @@ func fill(t *testing.T, srv *relaytest.Server, last string) {
 
 // A killed backup leaves earlier backups intact and does not affect the next one.
 func TestKilledDuringBackup(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	dir, folder := t.TempDir(), t.TempDir()
 	srv := relaytest.Start(t, dir)
 	fill(t, srv, "end")
@@ -120,7 +121,7 @@ func verifyBackup(t *testing.T, file string, streams int) {
 
 // A killed restore leaves either the old or the new data, and never loses the old data.
 func TestKilledDuringRestore(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	source, dir := t.TempDir(), t.TempDir()
 	srv := relaytest.Start(t, source)
 	fill(t, srv, "new")

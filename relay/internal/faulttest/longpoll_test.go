@@ -15,6 +15,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/needtest"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -30,7 +31,7 @@ const (
 // TestTenThousandWaits holds long polls on separate streams. A write wakes only its own
 // poll, disconnected polls are released, and shutdown answers the rest with no heads.
 func TestTenThousandWaits(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	p := startProcess(t, t.TempDir())
 	conns := make([]net.Conn, totalPolls)
 	defer func() {

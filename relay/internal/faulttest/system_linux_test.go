@@ -28,7 +28,7 @@ const suspendTime = 2 * time.Second
 // sleep or swapping would. Afterwards all acknowledged batches exist, none is partial,
 // and an earlier long poll is answered.
 func TestStoppedProcess(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	p := startProcess(t, t.TempDir())
 	base := "http://" + p.address
@@ -139,7 +139,7 @@ func TestFileSizeLimit(t *testing.T) {
 // When ext4 remounts read-only after an error, writes are refused atomically, reads and
 // health checks continue, and no acknowledged entry is lost.
 func TestDiskTurnsReadOnly(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	device, mountPoint := loopDisk(t)
 	mount := func() {

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
 	"hearth/internal/waittest"
 	"hearth/relay/console"
 )
@@ -34,10 +33,4 @@ func Eventually(t *testing.T, what string, done func() bool) {
 func IsError[E error](err error) bool {
 	_, ok := errors.AsType[E](err)
 	return ok
-}
-
-// SkipIfShort skips a slow test, or one that needs system tools, in short mode.
-func SkipIfShort(t *testing.T) {
-	t.Helper()
-	needtest.Long(t, "skipped in short mode")
 }

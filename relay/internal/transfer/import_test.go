@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"hearth/internal/needtest"
 	"hearth/relay"
 	"hearth/relay/archive"
 	"hearth/relay/console"
@@ -60,7 +61,7 @@ func drawBatches(t *rapid.T, srv *relaytest.Server, name string, epoch *uint32) 
 // A round trip preserves identity, head, link, times and cursors, and a second export is
 // byte-identical. An import adds only the missing entries.
 func TestExportImportRoundTrip(t *testing.T) {
-	relaytest.SkipIfShort(t)
+	needtest.Long(t, "slow")
 	from, to, parts := relaytest.Start(t, t.TempDir()), relaytest.Start(t, t.TempDir()), relaytest.Start(t, t.TempDir())
 	names := 0
 	rapid.Check(t, func(t *rapid.T) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 
@@ -141,7 +142,7 @@ var automationRows = []string{
 
 // An evaluation without matches writes one row, regardless of the number of synced rules.
 func TestSyncedRulesWriteOneRow(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	const rules = 1000
 	path := tempPath(t)
@@ -192,7 +193,7 @@ func TestSyncedRulesWriteOneRow(t *testing.T) {
 
 // Scheduling queries use partial indexes, so finished runs do not slow them down.
 func TestQueriesSkipFinishedRuns(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})

@@ -10,6 +10,8 @@ import (
 
 	driver "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/internal/needtest"
 )
 
 const (
@@ -89,7 +91,7 @@ func pagesByKind(t *testing.T, path string) map[string][]span {
 // A flipped bit makes Open fail without modifying the file, is reported as corruption, or
 // has no effect. Clients never receive wrong data with a valid hash chain.
 func TestFlippedBits(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	o := variedDB(t)
 	all := pagesByKind(t, o.path)
@@ -132,7 +134,7 @@ func TestFlippedBits(t *testing.T) {
 
 // A truncated database is refused or reported as corrupt.
 func TestTruncated(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	o := variedDB(t)
 	size := int64(len(readFile(t, o.path)))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -104,7 +105,7 @@ func TestCorruptLastSegment(t *testing.T) {
 
 // The first read of an older corrupt segment marks the stream as corrupt.
 func TestCorruptMiddleSegment(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	intact := markedDB(t)
 	for name, corrupt := range map[string]func(t *testing.T, path string){

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -56,7 +57,7 @@ func TestKilled(t *testing.T) {
 
 // A WAL that ends in a partial or garbled commit recovers to the previous commit.
 func TestTornWAL(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
@@ -100,7 +101,7 @@ func TestTornWAL(t *testing.T) {
 // A kill discards a partly written batch, and the stream if it was new. Small batches on
 // other streams are not blocked by the large one.
 func TestKilledInLargeBatch(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	path := tempPath(t)
 	large := protocol.Batch{Epoch: 2, Entries: protocol.NewEntries(make([][]byte, largeBatchEntries)...)}
@@ -260,7 +261,7 @@ func TestClosedInLargeBatch(t *testing.T) {
 // After a kill between commit and response, the events, cursors, state and runs all
 // reflect the same last update.
 func TestKilledInAutomationUpdate(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	const reactions = 60
 	path := tempPath(t)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -73,7 +74,7 @@ func TestDedupBuffer(t *testing.T) {
 // The buffer is flushed incrementally between writes. Entries stay visible throughout,
 // also after a kill.
 func TestDedupFlush(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	// Only the last request crosses the threshold. Small segments keep ID lookups fast.
 	const total, each, threshold = 8_250, 165, 8_192 // enough for several flush steps

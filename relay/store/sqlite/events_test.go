@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -49,7 +50,7 @@ func numberedIDs(prefix string, count int) []string {
 // A kill discards a partly written publish request, and the stream accepts new events
 // afterwards.
 func TestKilledInLargePublication(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	path := tempPath(t)
 	var killed string // snapshot with a partly written request

@@ -16,8 +16,6 @@ import (
 
 	driver "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
-
-	"hearth/internal/needtest"
 )
 
 // tempPath returns a path for a new database.
@@ -191,9 +189,4 @@ func fileHashes(t testing.TB, path string) map[string]string {
 		sums[f.Name()] = hex.EncodeToString(sum[:])
 	}
 	return sums
-}
-
-func skipIfShort(t *testing.T) {
-	t.Helper()
-	needtest.Long(t, "slow test")
 }

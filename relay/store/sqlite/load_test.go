@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 
@@ -53,7 +54,7 @@ func loadCopy(t *testing.T, s *sqlite.Store, interrupted bool) string {
 
 // A loaded copy is identical, verifies, detects duplicates and accepts writes.
 func TestLoad(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	s := open(t, sealedDB(t), sqlite.Options{})
 	for _, name := range []string{"bad", "good", "large"} {

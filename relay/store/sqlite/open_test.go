@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 
@@ -195,7 +196,7 @@ func TestOpenFails(t *testing.T) {
 // File names are not interpreted as URIs, and a leftover temporary file does not prevent
 // creation.
 func TestOpenNames(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	for _, name := range []string{"hearth.db", "a b.db", "50%.db", "what?mode=memory", "a#b", "ü.db", "file:x", ":memory:"} {
 		t.Run(name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"hearth/internal/alloctest"
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -49,7 +50,7 @@ func TestPageMemory(t *testing.T) {
 // Pages are correct for any mix of entry sizes, waste little memory, and are unaffected
 // by chunk reuse.
 func TestPageChunks(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := open(t, tempPath(t), sqlite.Options{})
 	const batches = 40
 	var data [][]byte

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -173,7 +174,7 @@ func TestTailCacheSkipsCorrupt(t *testing.T) {
 
 // Reads stay correct when the cache evicts streams.
 func TestTailCacheEviction(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := open(t, tempPath(t), sqlite.Options{})
 	const streams = 200
 	entry := string(make([]byte, 60_000)) // the total exceeds the cache size

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -211,7 +212,7 @@ func TestVerifySchema(t *testing.T) {
 
 // Verify detects a garbled page anywhere in the file.
 func TestVerifyFlippedPages(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	intact := markedDB(t)
 	size := int64(len(readFile(t, intact)))

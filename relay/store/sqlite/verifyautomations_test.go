@@ -3,12 +3,13 @@ package sqlite_test
 import (
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
 
 func TestVerifyAutomations(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	intact := tempPath(t)
 	s := open(t, intact, sqlite.Options{})

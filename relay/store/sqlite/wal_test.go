@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store/sqlite"
 
 	driver "zombiezen.com/go/sqlite"
@@ -14,7 +15,7 @@ import (
 
 // The WAL stays bounded under constant reads.
 func TestWALIsBounded(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})

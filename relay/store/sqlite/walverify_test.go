@@ -7,6 +7,7 @@ import (
 	"os"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -31,7 +32,7 @@ func crashedDB(t *testing.T) baseline {
 // A flipped bit in the WAL makes Open fail without modifying the files. In the last
 // commit, it looks like a torn write, and only that commit is lost.
 func TestCorruptWAL(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	o := crashedDB(t)
 	wal := readFile(t, o.path+"-wal")
@@ -65,7 +66,7 @@ func TestCorruptWAL(t *testing.T) {
 
 // A truncated WAL recovers to an earlier consistent state.
 func TestTruncatedWAL(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	o := crashedDB(t)
 	size := len(readFile(t, o.path+"-wal"))

@@ -13,6 +13,7 @@ import (
 	driver "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -72,7 +73,7 @@ func TestCancelledInQueue(t *testing.T) {
 
 // A large batch can be cancelled while it waits for another large batch.
 func TestCancelledBehindLarge(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		// Cancel when the small batch commits: by then the writer has seen both large
@@ -113,7 +114,7 @@ func TestCancelledBehindLarge(t *testing.T) {
 // The duplicate check of a large batch spans transactions. It does not block small
 // batches and can be cancelled.
 func TestLargeDuplicateCheck(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		path := tempPath(t)
@@ -254,7 +255,7 @@ func largeBatch() protocol.Batch {
 // While another program locks the database, queued writes fail as a group instead of
 // timing out one by one. Writes succeed again afterwards.
 func TestLockedDatabase(t *testing.T) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		path := tempPath(t)

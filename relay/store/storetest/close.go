@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 )
 
@@ -76,7 +77,7 @@ func testClosed(t *testing.T, open Open) {
 
 // Closing during writes keeps exactly the acknowledged batches.
 func testCloseDuringWrites(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	for range 5 {
 		s := start(t, open)
 		var written atomic.Int64

@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -118,7 +119,7 @@ func testCursorEverywhere(t *testing.T, open Open) {
 // Reading after a position equals reading after its cursor. Every page, even an empty
 // one, returns its end cursor.
 func testReadAfterPosition(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
 	id, entries := writeMixedBatches(t, s, ref)

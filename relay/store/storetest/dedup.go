@@ -4,6 +4,7 @@ import (
 	"sync"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -97,7 +98,7 @@ func testRepeat(t *testing.T, open Open) {
 
 // Small and large batches are deduplicated after a restart.
 func testRepeatAfterRestart(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
 	small := batch(1, sealed("a"), lock("b"))

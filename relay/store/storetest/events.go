@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -276,7 +277,7 @@ func testKind(t *testing.T, open Open) {
 
 // A large request becomes visible atomically and is deduplicated like a small one.
 func testLargePublication(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("orders")
 	s.publish(t, publishTo(ref, newEvent("before", "7"), newEvent("before", "9000")))

@@ -14,8 +14,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-
-	"hearth/internal/needtest"
 )
 
 // cmpOptions treats nil and empty slices as equal, and compares byte slices quickly.
@@ -188,11 +186,6 @@ func diffValues(want, got any) string {
 		return ""
 	}
 	return cmp.Diff(want, got, cmpOptions)
-}
-
-func skipIfShort(t *testing.T) {
-	t.Helper()
-	needtest.Long(t, "slow test")
 }
 
 // equal reports a test error if got differs from want.

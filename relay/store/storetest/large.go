@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -22,7 +23,7 @@ func emptyEntries(entries int) protocol.Batch {
 
 // A batch of many entries is stored as one batch.
 func testManyEntries(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
 	s.write(t, ref, batch(1, "before"))
@@ -44,7 +45,7 @@ func testManyEntries(t *testing.T, open Open) {
 
 // An entry of the maximum size can be written, read and deduplicated.
 func testLargeEntry(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
 	data := bytes.Repeat([]byte("S\x01 a large entry "), protocol.MaxEntry/16+1)[:protocol.MaxEntry]
@@ -71,7 +72,7 @@ func testLargeEntry(t *testing.T, open Open) {
 // Concurrent large and small batches stay contiguous, and readers never see part of a
 // batch.
 func testLargeAndSmall(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	old, fresh := named("old"), named("fresh")
 	s.write(t, old, batch(1, "before"))

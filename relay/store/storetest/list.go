@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -183,7 +184,7 @@ func testBack(t *testing.T, open Open) {
 
 // Back stops at the byte limit of a page and can resume there.
 func testBackBytes(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
 	large := string(make([]byte, protocol.MaxPageData/2+1))

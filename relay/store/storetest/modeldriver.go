@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 
@@ -31,7 +32,7 @@ type driver struct {
 
 // The store matches the model for random histories that include restarts and crashes.
 func testModel(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	// Creating a store takes longer than most histories, so several share one, each in
 	// its own spaces.
 	const historiesPerStore = 5

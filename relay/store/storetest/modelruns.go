@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 
 	"pgregory.net/rapid"
@@ -46,7 +47,7 @@ func (m modelRuns) mayStart(i int) bool {
 
 // Stored runs, due runs and dead letters match the model for random histories.
 func testRunModel(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	histories := 0
 	rapid.Check(t, func(rt *rapid.T) {

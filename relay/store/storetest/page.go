@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -34,7 +35,7 @@ func testPageEntries(t *testing.T, open Open) {
 
 // A page respects the byte limit, except that an oversized first entry is returned alone.
 func testPageBytes(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	const limit = protocol.MaxPageData
 	s := start(t, open)
 	for i, c := range []struct {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -112,7 +113,7 @@ func testRestore(t *testing.T, open Open) {
 
 // Restore extends an existing prefix of the stream.
 func testRestoreExtends(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	from, early := startSource(t, open)
 	to := start(t, open)
 	if err := to.Restore(t.Context(), store.Restore{Stream: early, Runs: from.verifiedSegments(t, early, 0, nil)}); err != nil {
@@ -132,7 +133,7 @@ func testRestoreExtends(t *testing.T, open Open) {
 
 // A restore that does not match the existing stream changes nothing.
 func testRestoreRefused(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	from, want := startSource(t, open)
 	to := start(t, open)
 	restore := store.Restore{Stream: want, Runs: from.verifiedSegments(t, want, 0, nil)}
@@ -159,7 +160,7 @@ func testRestoreRefused(t *testing.T, open Open) {
 
 // An interrupted restore leaves nothing, even after partial commits, and frees the name.
 func testRestoreInterrupted(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	from, want := startSource(t, open)
 	to := start(t, open)
 	cause := errors.New("archive read failed")
@@ -183,7 +184,7 @@ func testRestoreInterrupted(t *testing.T, open Open) {
 
 // A restored event stream keeps its generated and client IDs, chains and timestamp order.
 func testRestoreEvents(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	from, to := start(t, open), start(t, open)
 	ref := named("orders")
 	first := from.publish(t, publishTo(ref, newEvent("a"), newEvent("b", "order-7"), newEvent("c", "evt_000000000000_9")))

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/store"
 )
 
@@ -308,7 +309,7 @@ func testRuleRuns(t *testing.T, open Open) {
 // Paging by the byte limit skips no run, even when scopes with small and large runs are
 // merged.
 func testRuleRunsBytes(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s, ref := startWithRules(t, open, "a")
 	const each, count = store.MaxOutput, 140
 	for i := range count {

@@ -8,13 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
 // Verify covers all data and reports progress, with any number of workers.
 func testVerify(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	s := start(t, open)
 	v, err := s.Verify(t.Context(), store.Verify{})
 	if err != nil || !v.Sound() || v.Streams != 0 {
@@ -71,7 +72,7 @@ func testVerifyOne(t *testing.T, open Open) {
 
 // Concurrent writes are not reported as corruption.
 func testVerifyDuringWrites(t *testing.T, open Open) {
-	skipIfShort(t)
+	needtest.Long(t, "slow")
 	const rounds = 12
 	s := start(t, open)
 	finished := make(chan struct{})
