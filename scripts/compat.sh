@@ -2,12 +2,14 @@
 # Usage: compat.sh APIDIFF TAGS COMMIT...
 # Checks the working tree against each released COMMIT: the Go API of every
 # importable package under the build tags TAGS, then the tests in internal/compat.
+# Without Node it skips the JavaScript client, or fails if CI is true.
 set -euo pipefail
 
 tool=$(realpath "$1")
 tags=$2
 commits=("${@:3}")
 current=$PWD/.cache/compat/current
+js=relay/client/js
 export GOFLAGS="-trimpath -buildvcs=false"
 
 # All clones share the builds of the releases. The tool's path names its version and that of Go.
@@ -50,10 +52,50 @@ build_release() {
 	touch "$cache/$1/complete"
 }
 
+# bundle SOURCE DIR writes the JavaScript client in SOURCE to DIR as one file. It installs packages in SOURCE.
+bundle() {
+	(cd "$1" && npm ci --omit=dev --ignore-scripts --no-audit --no-fund --prefer-offline --loglevel error >/dev/null)
+	"$esbuild" "$1/src/node.ts" --bundle --platform=node --format=esm --log-level=warning >"$2/client.$$"
+	mv "$2/client.$$" "$2/client.mjs"
+}
+
+# bundle_current works on a copy, because make lint may install packages in the tree at the same time.
+bundle_current() {
+	mkdir "$source/js"
+	cp -R "$js"/{src,.npmrc,package.json,package-lock.json,tsconfig.json} "$source/js"
+	bundle "$source/js" "$current"
+}
+
+# bundle_release COMMIT adds a release's client to the cache, unless it is already there or the release has none.
+bundle_release() {
+	if [[ -e $cache/$1/client.mjs ]] || ! git cat-file -e "$1:$js" 2>/dev/null; then
+		return
+	fi
+
+	mkdir "$source/$1-js"
+	git archive "$1:$js" | tar -x -C "$source/$1-js"
+	bundle "$source/$1-js" "$cache/$1"
+}
+
+mkdir -p "$current"
+rm -f "$current/client.mjs"
+if scripts/check-node.sh; then
+	esbuild=$(scripts/npm-tool.sh esbuild 0.28.2)/.bin/esbuild
+	bundle_current
+elif [[ ${CI:-} == true ]]; then
+	exit 1
+else
+	echo "Skipping the test of the JavaScript client's store."
+fi
+
 build "$current" 0
+CGO_ENABLED=0 go test -c -vet=off -o "$current/compat.test" ./internal/compat
 
 for commit in "${commits[@]}"; do
 	build_release "$commit"
+	if [[ -e $current/client.mjs ]]; then
+		bundle_release "$commit"
+	fi
 
 	# apidiff exits with 0 even when it finds changes.
 	changes=$(apidiff -m -incompatible "$cache/$commit/api" "$current/api")
@@ -63,5 +105,5 @@ for commit in "${commits[@]}"; do
 	fi
 	echo "The Go API is compatible with $commit."
 
-	HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$current CGO_ENABLED=0 go test -vet=off -count 1 ./internal/compat
+	(cd internal/compat && HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$current "$current/compat.test" -test.timeout 10m)
 done

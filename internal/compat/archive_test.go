@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// A release restores the current program's plain backups, and asks for an update for a compressed one.
-func TestReleaseReadsOnlyPlainBackups(t *testing.T) {
+// A release restores the current program's plain backups. For a compressed backup, the first three
+// releases ask for an update, and later releases restore it.
+func TestReleaseReadsCurrentBackups(t *testing.T) {
 	t.Parallel()
 	released, current := programs(t)
 	stop := current.serve(t)
@@ -22,11 +23,19 @@ func TestReleaseReadsOnlyPlainBackups(t *testing.T) {
 		return files[0]
 	}
 
-	restore := released.command(t, "restore", backUp("--incremental"))
-	restore.Stderr = nil
-	output, err := restore.CombinedOutput()
-	if err == nil || !strings.Contains(string(output), "newer") {
-		t.Errorf("got %v and %q, want advice to update", err, output)
+	compressed := backUp("--incremental")
+	if released.isAfterThirdRelease() {
+		restored := released.on(t.TempDir())
+		restored.run(t, "restore", compressed)
+		restored.await(t, `"name": "house"`, 1, "streams", "--json")
+	} else {
+		restore := released.command(t, "restore", compressed)
+		restore.Stderr = nil
+		output, err := restore.CombinedOutput()
+		if err == nil || !strings.Contains(string(output), "newer") {
+			t.Errorf("got %v and %q, want advice to update", err, output)
+		}
 	}
+
 	released.run(t, "restore", backUp("--no-incremental"))
 }

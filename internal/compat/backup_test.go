@@ -118,10 +118,10 @@ func testReleasedBackups(t *testing.T, d destination) {
 	wantLastTwo()
 	wantRestore(1)
 
-	// The release's backup records no key, so it is listed for as long as it exists.
+	// The third release's backup records no key, so it is listed for as long as it exists.
 	listsUnknownKey := func() bool { return strings.Contains(current.run(t, "recovery"), "unknown key") }
-	if !listsUnknownKey() {
-		t.Error("hearth recovery omits the release's backup")
+	if got, want := listsUnknownKey(), !released.isAfterThirdRelease(); got != want {
+		t.Errorf("hearth recovery lists a backup with an unknown key: got %t, want %t", got, want)
 	}
 
 	backUp(current)

@@ -1,7 +1,9 @@
 package compat
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
@@ -102,4 +104,27 @@ func TestReleasedBlobStore(t *testing.T) {
 			wantTree(t, laptopDir, want)
 		})
 	}
+}
+
+// A check of a stored and of an unknown blob gets the same answer as from the release.
+func TestBlobCheckOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterThirdRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	released.request(t, http.MethodPost, "/v1/streams/notes/entries", "\xa2\x00\x01\x01\x81\x45hello")
+	stream := "notes/" + field(t, released.get(t, "/admin/stream?space=default&name=notes"), "identity")
+
+	const content = "a blob"
+	stored := sha256.Sum256([]byte(content))
+	unknown := sha256.Sum256(nil)
+	released.request(t, http.MethodPut, fmt.Sprintf("/blobs/v1/streams/%s/%x", stream, stored), content)
+
+	route := fmt.Sprintf("/blobs/v1/checks/%s?ids=%x,%x", stream, stored, unknown)
+	want := released.get(t, route)
+	stop()
+
+	current.serve(t)
+	compareCBOR(t, route, want, current.get(t, route))
 }

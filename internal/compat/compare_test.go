@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/fxamacker/cbor/v2"
 )
 
 // variable matches the paths of values that are compared by type only: sentences for
@@ -70,6 +72,20 @@ func compareValue(t *testing.T, path string, want, got any, varying []string) {
 	default:
 		if got != want && !variable.MatchString(path) {
 			t.Errorf("%s = %#v, want %#v", path, got, want)
+		}
+	}
+}
+
+// compareCBOR checks that a CBOR map has every field of the release's map, with the same value.
+func compareCBOR(t *testing.T, name, released, current string) {
+	t.Helper()
+	var want, got map[int]any
+	check(t, cbor.Unmarshal([]byte(released), &want))
+	check(t, cbor.Unmarshal([]byte(current), &got))
+
+	for key := range want {
+		if !reflect.DeepEqual(got[key], want[key]) {
+			t.Errorf("%s: field %d = %v, want %v", name, key, got[key], want[key])
 		}
 	}
 }

@@ -3,5 +3,5 @@
 // programs work together.
 //
 // The package contains only tests. "make compat" runs them for each release, and passes
-// the folders with the executables in HEARTH_RELEASED and HEARTH_CURRENT.
+// the folders with the executables and the JavaScript client in HEARTH_RELEASED and HEARTH_CURRENT.
 package compat

@@ -28,6 +28,10 @@ func TestCommandsAndFlags(t *testing.T) {
 			"channels list,channels add,channels test,channels delete," +
 			"secrets list,secrets add,secrets delete,allowlist list,allowlist add,allowlist delete"
 	}
+	if released.isAfterThirdRelease() {
+		commands += ",recovery show,recovery create,recovery add,recovery decline," +
+			"phones list,phones add,phones password,phones revoke,jobs list,jobs add,jobs delete,keys alert"
+	}
 
 	options := regexp.MustCompile(`(?m)^ {6}--[a-z\[\]-]+|\$HEARTH_\w+`)
 	for command := range strings.SplitSeq(commands, ",") {
@@ -152,6 +156,84 @@ func TestAccessOutput(t *testing.T) {
 	compareJSON(t, "/admin/pairing", pairing(released), pairing(current), "id", "code", "expires")
 }
 
+// TestJobOutput covers a job of the release, which keeps its status and its URL.
+func TestJobOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterThirdRelease(t)
+	current.data = released.data
+	list := []string{"jobs", "list", "--json"}
+
+	stop := released.serve(t)
+	cronLine := released.run(t, "jobs", "add", "backup", "--every", "1d")
+	hook := regexp.MustCompile(`/hooks/hook_\w+`).FindString(cronLine)
+	released.request(t, http.MethodPost, hook+"/0", "")
+	released.await(t, `"status": "ok"`, 1, list...)
+	want := released.await(t, `"due"`, 1, list...)
+	stop()
+
+	current.serve(t)
+	compareJSON(t, "jobs list", want, current.run(t, list...))
+	current.request(t, http.MethodPost, hook+"/1", "")
+	current.await(t, `"status": "failed"`, 1, list...)
+}
+
+// TestProtectionOutput covers the output about a folder's protection, repair and undo. Each
+// program creates its own data, because a backup folder belongs to one data folder.
+func TestProtectionOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterThirdRelease(t)
+	want := protectionOutput(t, released)
+	got := protectionOutput(t, current)
+	for name := range want {
+		wantMembers(t, name, want[name], got[name])
+	}
+}
+
+// protectionOutput returns the JSON output of commands and routes by their names.
+func protectionOutput(t *testing.T, p *program) map[string]string {
+	t.Helper()
+	output := map[string]string{}
+	command := func(name string, args ...string) {
+		t.Helper()
+		output[name] = p.run(t, slices.Concat(strings.Fields(name), args, []string{"--json"})...)
+	}
+	post := func(route, body string) {
+		t.Helper()
+		output[route] = p.request(t, http.MethodPost, route, body)
+	}
+	dir, backups := t.TempDir(), t.TempDir()
+	file := filepath.Join(t.TempDir(), "recovery.txt")
+	const notes = `{"space": "default", "name": "notes"}`
+
+	p.serve(t)
+	writeFile(t, dir, "photo.jpg", photo())
+	p.join(t, dir)
+	command("recovery show")
+	command("recovery create", file, "--backups-only")
+	command("backup", backups, "--every", "24h", "--keep-weekly", "4", "--keep-monthly", "12", "--incremental")
+	command("status")
+	output["/admin/protection"] = p.get(t, "/admin/protection?recheck=true")
+	output["/admin/backups"] = p.get(t, "/admin/backups")
+	post("/admin/backups/others", "{}")
+	post("/admin/blobs/protected", notes)
+	command("recovery add", file)
+
+	// The relay loses the photo's blobs, and keeps the small files that mark its store.
+	blobs := filepath.Join(p.data, "blobs")
+	for name, size := range folderSizes(t, blobs) {
+		if size > photoSize/10 {
+			check(t, os.Remove(filepath.Join(blobs, name)))
+		}
+	}
+
+	writeFile(t, dir, "photo.jpg", photo())
+	p.run(t, "sync", dir, "--once")
+	command("verify --repair")
+	post("/admin/blobs/repair", "{}")
+	command("history --undo 2", dir)
+	return output
+}
+
 // TestProcessOutput covers the lists that each process fills by itself.
 func TestProcessOutput(t *testing.T) {
 	t.Parallel()
@@ -189,5 +271,26 @@ func TestCommandsAcrossVersions(t *testing.T) {
 
 		other.run(t, "verify")
 		backUp(t, other)
+	})
+}
+
+// The commands that protect a folder work with a relay of the other version.
+func TestProtectionAcrossVersions(t *testing.T) {
+	t.Parallel()
+	bothWays(t, func(t *testing.T, relay, other *program) {
+		skipUpToThirdRelease(t, relay, other)
+		dir := t.TempDir()
+		file := filepath.Join(t.TempDir(), "recovery.txt")
+		files := map[string]string{"photo.jpg": photo()}
+
+		relay.serve(t)
+		other.data = relay.data
+		writeTree(t, dir, files)
+		other.join(t, dir)
+
+		other.run(t, "recovery", "create", file)
+		other.run(t, "backup", t.TempDir(), "--incremental", "--reread")
+		other.run(t, "verify", "--repair")
+		relay.wantRecovery(t, file, "notes", files)
 	})
 }

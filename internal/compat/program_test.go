@@ -25,6 +25,10 @@ const (
 	// secondRelease has no blobs, and so no format 2, clean-ups, moves, incremental backups or
 	// buckets. It has no administrators either.
 	secondRelease = "b89316e"
+
+	// thirdRelease has no recovery file, left-off directories, phones, jobs, repairs, compressed
+	// backups or JavaScript client.
+	thirdRelease = "213324a"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -73,6 +77,23 @@ func skipWithoutBlobs(t *testing.T, list ...*program) {
 	}
 }
 
+// programsAfterThirdRelease is like programs, but skips the test for the first three releases.
+func programsAfterThirdRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	skipUpToThirdRelease(t, released)
+	return released, current
+}
+
+func skipUpToThirdRelease(t *testing.T, list ...*program) {
+	t.Helper()
+	for _, p := range list {
+		if !p.isAfterThirdRelease() {
+			t.Skip("the first three releases lack this feature")
+		}
+	}
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -102,6 +123,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterThirdRelease() bool {
+	return p.hasBlobs() && filepath.Base(p.build) != thirdRelease
+}
 
 // on returns the same build with another data folder.
 func (p *program) on(data string) *program { return &program{build: p.build, data: data} }
@@ -171,22 +196,30 @@ func (p *program) await(t *testing.T, want string, n int, args ...string) string
 	}
 }
 
+// background runs a command until stop is called or the test ends.
+func background(t *testing.T, cmd *exec.Cmd) (stop func()) {
+	t.Helper()
+	check(t, cmd.Start())
+
+	stop = sync.OnceFunc(func() {
+		_ = cmd.Process.Signal(os.Interrupt) // Wait reports an earlier exit
+		if err := cmd.Wait(); err != nil {
+			t.Errorf("%q: %v", cmd.Args, err) // Fatal would panic in a OnceFunc
+		}
+	})
+	t.Cleanup(stop)
+	return stop
+}
+
 // start runs a command that listens, until stop is called or the test ends.
 func (p *program) start(t *testing.T, args ...string) (stop func()) {
 	t.Helper()
 	cmd := p.command(t, args...)
 	stdout, err := cmd.StdoutPipe()
 	check(t, err)
-	check(t, cmd.Start())
-	p.pid = cmd.Process.Pid
 
-	stop = sync.OnceFunc(func() {
-		_ = cmd.Process.Signal(os.Interrupt) // Wait reports an earlier exit
-		if err := cmd.Wait(); err != nil {
-			t.Errorf("%q: %v", args, err) // Fatal would panic in a OnceFunc
-		}
-	})
-	t.Cleanup(stop)
+	stop = background(t, cmd)
+	p.pid = cmd.Process.Pid
 
 	line, err := bufio.NewReader(stdout).ReadString('\n')
 	check(t, err)

@@ -50,6 +50,13 @@ func readTree(t *testing.T, dir string) map[string]string {
 	return files
 }
 
+func writeTree(t *testing.T, dir string, files map[string]string) {
+	t.Helper()
+	for name, content := range files {
+		writeFile(t, dir, name, content)
+	}
+}
+
 func wantTree(t *testing.T, dir string, want map[string]string) {
 	t.Helper()
 	if diff := cmp.Diff(want, readTree(t, dir)); diff != "" {
@@ -282,4 +289,40 @@ func TestReleasedFolderList(t *testing.T) {
 		p.await(t, name, 0, "history", paused, "--json")
 		stop()
 	}
+}
+
+// A directory that the release left off stays off and on the relay, until it is brought back.
+func TestReleasedLeftOffDirectory(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterThirdRelease(t)
+	current.data = released.data
+	dir, otherDir := t.TempDir(), t.TempDir()
+	all := map[string]string{"todo.md": "kept", "Videos/Küche.mp4": photo(), "Videos/2023/list.md": "nested"}
+	const rules = ".hearthignore.local" // records the directory, and does not sync
+
+	stop := released.serve(t)
+	writeTree(t, dir, all)
+	released.join(t, dir)
+	released.run(t, "sync", dir, "--once", "--leave-off", "Videos", "--yes")
+	here := map[string]string{"todo.md": "kept", rules: readFile(t, dir, rules)}
+	wantTree(t, dir, here)
+	stop()
+
+	current.serve(t)
+	current.run(t, "sync", dir, "--once")
+	wantTree(t, dir, here)
+
+	other := current.on(t.TempDir())
+	other.join(t, otherDir, "--relay", current.url)
+	wantTree(t, otherDir, all)
+
+	all["Videos/new.mp4"] = "from another computer"
+	writeFile(t, otherDir, "Videos/new.mp4", all["Videos/new.mp4"])
+	other.run(t, "sync", otherDir, "--once")
+	current.run(t, "sync", dir, "--once")
+	wantTree(t, dir, here)
+
+	current.run(t, "sync", dir, "--once", "--bring-back", "Videos")
+	all[rules] = readFile(t, dir, rules)
+	wantTree(t, dir, all)
 }

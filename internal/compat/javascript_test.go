@@ -1,0 +1,112 @@
+package compat
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/needtest"
+)
+
+// jsClient is the name of the bundled JavaScript client in a build's folder.
+const jsClient = "client.mjs"
+
+// jsDevice runs testdata/device.mjs.
+type jsDevice struct {
+	build string // folder with the client
+	store string
+	key   string // in hex; empty for the passphrase
+}
+
+// jsState is the output of testdata/device.mjs.
+type jsState struct {
+	Key          string
+	Items        []string
+	FromSnapshot int // number of items
+	Queued       int
+}
+
+// run pushes items in the mode "online" or "offline".
+func (d jsDevice) run(t *testing.T, mode, url string, items ...string) jsState {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute) // the client retries forever
+	defer cancel()
+
+	args := []string{"testdata/device.mjs", filepath.Join(d.build, jsClient), url, d.store, mode}
+	cmd := exec.CommandContext(ctx, "node", append(args, items...)...)
+	cmd.Env = append(os.Environ(), "KEY="+d.key, "PASSPHRASE="+passphrase)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	check(t, err)
+
+	var state jsState
+	check(t, json.Unmarshal(out, &state))
+	return state
+}
+
+// The current JavaScript client continues with the release's stored key, snapshot, later entries
+// and queue. A new device starts at the snapshot that the release uploaded.
+func TestReleasedJavaScriptStore(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterThirdRelease(t)
+	current.data = released.data
+	if _, err := os.Stat(filepath.Join(current.build, jsClient)); err != nil {
+		needtest.Missing(t, "needs Node: %v", err)
+	}
+
+	away := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	defer away.Close()
+
+	saved := make([]string, 1000) // makes a snapshot due
+	for i := range saved {
+		saved[i] = fmt.Sprint("item ", i)
+	}
+
+	stop := released.serve(t)
+	device := jsDevice{build: released.build, store: t.TempDir()}
+	device.key = device.run(t, "online", released.url, saved...).Key
+	device.run(t, "online", released.url, "after the snapshot")
+	stop()
+
+	// The first item becomes the next batch, and the others wait behind it.
+	device.run(t, "offline", away.URL, "queued 1")
+	device.run(t, "offline", away.URL, "queued 2", "queued 3")
+
+	want := jsState{
+		Key:          device.key,
+		Items:        slices.Concat(saved, []string{"after the snapshot", "queued 1", "queued 2", "queued 3"}),
+		FromSnapshot: len(saved),
+		Queued:       3,
+	}
+	wantState := func(name string, got jsState) {
+		t.Helper()
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Fatalf("%s (-want +got):\n%.2000s", name, diff)
+		}
+	}
+
+	device.build = current.build
+	wantState("offline", device.run(t, "offline", away.URL))
+
+	current.serve(t)
+	want.Queued = 0
+	wantState("online", device.run(t, "online", current.url))
+
+	newDevice := jsDevice{build: current.build, store: t.TempDir()}
+	wantState("new device", newDevice.run(t, "online", current.url))
+
+	// The key entry comes first, and no item was sent twice.
+	current.await(t, fmt.Sprintf(`"head": %d,`, 1+len(want.Items)), 1, "streams", "--json")
+}
