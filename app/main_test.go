@@ -58,7 +58,9 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	binDir = folder
-	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
+
+	// Without the ci tag, Fyne's driver starts a goroutine before TestMain.
+	goleak.VerifyTestMain(m, goleak.IgnoreCurrent(), goleak.Cleanup(func(code int) {
 		if err := os.RemoveAll(folder); err != nil {
 			panic(err)
 		}

@@ -10,4 +10,5 @@ import (
 
 func init() { testhook.NoVerify = "true" }
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+// Without the ci tag, Fyne's driver starts a goroutine before TestMain.
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreCurrent()) }
