@@ -35,8 +35,9 @@ TEST_TAGS := ci,migrated_fynedo
 # wrapper keeps race detection but not pointer checks, which run for each byte of a blob.
 RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d=checkptr=0
 
-# These tests do heavy work in one goroutine, so they run without the race detector.
-NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser|TestYearsOfBackups)$$
+# These tests run without the race detector. Most do heavy work in one goroutine.
+# TestIdleFollowerMemory relies on sync.Pool, which drops items at random under the detector.
+NO_RACE := ^(TestIdleFollowerMemory|TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser|TestYearsOfBackups)$$
 
 # The race detector triples the time of these large packages. It checks their -short form,
 # and their full form runs without it. make release-check empties this list.
