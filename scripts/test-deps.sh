@@ -48,24 +48,33 @@ wrap() {
 
 	mkdir -p "$1/bin"
 	for program in "${programs[@]}"; do
-		path=$(PATH=$1/root/usr/sbin:$1/root/usr/bin:/usr/sbin:/usr/bin command -v "$program")
-		printf '#!/usr/bin/env bash\nLD_LIBRARY_PATH=%q exec %q "$@"\n' "$1/root/usr/$libraries:$1/root/$libraries" "$path" >"$1/bin/$program"
+		if ! path=$(PATH=$1/root/usr/sbin:$1/root/usr/bin:/usr/sbin:/usr/bin command -v "$program"); then
+			echo "The packages ${servers[*]} do not contain $program." >&2
+			exit 1
+		fi
+
+		# Alertmanager has the path of its templates built in, so it gets its own /usr/share.
+		run=("$path")
+		if [[ $path == "$1"/*alertmanager ]]; then
+			# shellcheck disable=SC2016 # the inner shell expands it
+			run=(unshare --map-root-user --mount sh -c 'mount --bind "$0" /usr/share && exec "$@"' "$1/root/usr/share" "$path")
+		fi
+
+		printf '#!/usr/bin/env bash\nLD_LIBRARY_PATH=%q exec %s "$@"\n' "$1/root/usr/$libraries:$1/root/$libraries" "${run[*]@Q}" >"$1/bin/$program"
 		chmod +x "$1/bin/$program"
 	done
 }
 
 # Installing or removing any package can change what must be unpacked.
-installed=$(dpkg-query --show --showformat='${db:Status-Status} ${Package}\n' | cksum)
-contents="${servers[*]} $installed"
-directory=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/servers
-stamp=$directory/contents
+installed=$(dpkg-query --show --showformat='${db:Status-Status} ${Package}\n')
+directory=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/servers-$(cksum <<<"${servers[*]} $installed" | cut -d ' ' -f 1)
 
-if [[ ! -f $stamp || $(<"$stamp") != "$contents" ]]; then
+if [[ ! -e $directory/complete ]]; then
 	echo "Unpacking, without installing: ${servers[*]}"
 	rm -rf "$directory"
 	unpack "$directory"
 	wrap "$directory"
-	echo "$contents" >"$stamp"
+	touch "$directory/complete"
 fi
 
 mkdir -p "${link%/*}"
