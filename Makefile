@@ -271,27 +271,30 @@ test-deps:
 	@scripts/test-deps.sh $(SERVERS)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
 
+# The last steps of make test-all. Each can be repeated by itself afterwards.
+TEST_STEPS := $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race $(if $(RACE_SHORT),test/race-short)
+
 # These targets ask for the tests that need root; see internal/needtest.
-test-all test-js compat interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
+test-all $(TEST_STEPS) test-js compat interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
 
 # Without GORACE, every command that a test runs waits a second before it exits.
+test-all $(TEST_STEPS): export GORACE ?= atexit_sleep_ms=0
+test-all $(TEST_STEPS): export HEARTH_BIN := $(CURDIR)/bin/hearth
+test-all $(TEST_STEPS): export HEARTH_PYTHON := $(PYTHON)/bin/python
+test-all $(TEST_STEPS): export PATH := $(SERVERS):$(PATH)
+
 .PHONY: test-all
-test-all: export GORACE ?= atexit_sleep_ms=0
-test-all: export HEARTH_BIN := $(CURDIR)/bin/hearth
-test-all: export HEARTH_PYTHON := $(PYTHON)/bin/python
-test-all: export PATH := $(SERVERS):$(PATH)
 test-all: build test-deps ## Run all tests; installs Debian packages, and needs root
 	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(ALONE)' $(call packages-except,$(WHOLE_PROGRAM) $(RACE_SHORT))
 	go test $(RACE) $(TEST_FLAGS) -p 1 -run '$(ALONE)' $(call packages-with,$(ALONE))
-	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) \
-		$(WHOLE_PROGRAM:./%=test/%) test/js test/no-race $(if $(RACE_SHORT),test/race-short)
+	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) $(TEST_STEPS)
+	@((EUID == 0)) || echo "This user is not root, so the tests of namespaces, disks and other users were skipped."
 
 # Is not empty for root, except in most containers.
 can-confine = $(shell ((EUID == 0)) && scripts/confine.sh echo yes 2>/dev/null)
 EXEC = $(if $(CONFINE),-exec "'$(CURDIR)/scripts/confine.sh'")
 
-# The last steps of make test-all, which sets their environment.
-.PHONY: $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race test/race-short
+.PHONY: $(TEST_STEPS)
 $(CONFINED:./%=test/%): test/%:
 	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(ALONE)' ./$*
 $(MULTICAST:./%=test/%): test/%:

@@ -26,6 +26,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/bucket/buckettest"
+	"hearth/internal/needtest"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
@@ -33,6 +34,7 @@ import (
 // TestScripts runs the scripts in testdata/script against the built binary. $EXAMPLES is
 // docs/examples. These commands extend testscript:
 //
+//	need PROGRAM...          skip the script without these programs, as needtest does
 //	serve NAME ARG...        start "hearth serve"; set $NAME to its URL and $NAME_port
 //	mute FOLDER              create a data folder without system events, so that
 //	                         _relay is not counted as a stream
@@ -78,18 +80,31 @@ func TestScripts(t *testing.T) {
 				return err
 			}
 			env.Setenv("EXAMPLES", examples)
+			env.Values[testKey{}] = env.T()
 			env.Values[relaysKey{}] = make(map[string]*process)
 			env.Values[jobsKey{}] = make(map[string]*job)
 			env.Values[bucketsKey{}] = make(map[string]*buckettest.Server)
 			return backupKeys(env)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
+			"need": cmdNeed, "serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
 			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"findblob": cmdFindBlob, "newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
 		},
 	})
+}
+
+// testKey is the key of a script's subtest.
+type testKey struct{}
+
+func cmdNeed(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) == 0 {
+		ts.Fatalf("usage: need PROGRAM...")
+	}
+	for _, name := range args {
+		needtest.Program(ts.Value(testKey{}).(testing.TB), name)
+	}
 }
 
 // relaysKey is the key of a script's relays.

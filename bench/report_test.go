@@ -94,7 +94,7 @@ func TestResultRow(t *testing.T) {
 	}
 }
 
-// Memory that did not grow is no measurement: it has no figure or ratio, and meets no goal.
+// If memory did not grow, the report shows no figure or ratio, and the goal counts as not measured.
 func TestReportOfMemoryThatDidNotGrow(t *testing.T) {
 	s := scenario{name: "idle", title: "memory", unit: kibibytes}
 	ours := &target{kind: hearth}

@@ -1,7 +1,8 @@
 // Package needtest skips a test that lacks a program, a right or the time to run.
 //
-// Tests skip only through this package, so that CI cannot lose a test silently: there, the
-// full suite fails instead of skipping. [Target] and [Platform] are the exceptions.
+// Tests skip through this package, so that CI cannot lose a test silently: there, the full
+// suite fails instead of skipping. The exceptions are [Target], [Platform], and the tests in
+// internal/compat that skip a release without their feature.
 package needtest
 
 import (

@@ -27,7 +27,7 @@ func findClient(t *testing.T, variable, name string) string {
 // npmModules returns the node_modules directory in an environment variable.
 func npmModules(t *testing.T, variable string) string {
 	dir := os.Getenv(variable)
-	needtest.Target(t, "interop", dir)
+	needtest.Target(t, "interop-phones", dir)
 	return dir
 }
 

@@ -5,5 +5,5 @@
 //
 // To save a screenshot of each step in an existing folder:
 //
-//	HEARTH_BIN=$PWD/bin/hearth go test ./app/internal/windowtest -run Pair -shots /tmp/steps -theme dark -small
+//	HEARTH_TEST_ALL=1 HEARTH_BIN=$PWD/bin/hearth go test ./app/internal/windowtest -run Pair -shots /tmp/steps -theme dark -small
 package windowtest

@@ -40,7 +40,7 @@ func jsDevice(ctx context.Context, o client.Options, c command) ([]entry, time.D
 // Each client creates a stream, to which all write and which all read. Go and Rust compress, and
 // raise the epoch to 1, which JavaScript must follow.
 func TestJavaScriptSharesStreams(t *testing.T) {
-	needtest.Target(t, "interop", *jsPackage)
+	needtest.Target(t, "test-js", *jsPackage)
 	names := []string{"javascript", "go"}
 	if *deviceProgram != "" {
 		names = append(names, "rust")
