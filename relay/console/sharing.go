@@ -55,7 +55,23 @@ type Pairing struct {
 	// Browser is the address of the last network client that opened the welcome page
 	// while the code was waiting.
 	Browser string `json:"browser,omitempty"`
+
+	// ShortCode is eight digits, such as "1234-5678", that a device can enter instead of Code.
+	// It is empty once the digits have ended, and for a relay of an earlier release.
+	ShortCode string `json:"short_code,omitempty"`
+
+	// ShortCodeEnd says why ShortCode has ended while Code is still waiting.
+	ShortCodeEnd ShortCodeEnd `json:"short_code_end,omitempty"`
 }
+
+// ShortCodeEnd is the reason why the digits of a waiting [Pairing] no longer work.
+type ShortCodeEnd string
+
+// Reasons for the end of a short code.
+const (
+	ShortCodeExhausted  ShortCodeEnd = "exhausted"  // the relay has answered all attempts that it allows
+	ShortCodeSuperseded ShortCodeEnd = "superseded" // a newer pairing has started
+)
 
 // PairingState is the state of a [Pairing].
 type PairingState string
