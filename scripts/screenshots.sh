@@ -169,17 +169,17 @@ for theme in light dark; do
 	shot "refusals$suffix"
 	"$hearth" keys add Laptop --data "$data" &>/dev/null
 	"$hearth" keys add "Kitchen display" --access read --data "$data" &>/dev/null
-	xdotool key ctrl+4
-	shot "devices$suffix"
 	xdotool key ctrl+5
+	shot "devices$suffix"
+	xdotool key ctrl+6
 	sleep 1
 	xdotool mousemove --window "$window" 300 298 click 1
 	sleep 1
 	xdotool mousemove --window "$window" 900 340 click 1 mousemove --window "$window" 400 700
 	shot "automations$suffix"
-	xdotool key ctrl+9
+	xdotool key ctrl+8
 	shot "settings$suffix"
-	xdotool key ctrl+6
+	xdotool mousemove --window "$window" 310 105 click 1 mousemove --window "$window" 90 600
 	shot "network$suffix"
 	close_window
 
@@ -199,9 +199,9 @@ for theme in light dark; do
 	publish_samples
 	sleep 4 # the list of active streams lags
 	shot "overview$suffix"
-	xdotool key ctrl+8
-	shot "backups$suffix"
 	xdotool key ctrl+7
+	shot "backups$suffix"
+	xdotool key ctrl+4
 	shot "folders$suffix"
 	close_window
 done

@@ -18,12 +18,12 @@ import (
 // Titles of the screens.
 const (
 	overviewTitle    = "Overview"
+	streamsTitle     = "Streams"
+	refusalsTitle    = "Refusals"
 	foldersTitle     = "Folders"
 	devicesTitle     = "Devices"
 	automationsTitle = "Automations"
 	backupsTitle     = "Backups"
-	streamsTitle     = "Streams"
-	refusalsTitle    = "Refusals"
 	settingsTitle    = "Settings"
 )
 
@@ -38,6 +38,9 @@ func (v *mainWindow) worksOffline(s shell.Screen) bool {
 // addScreens creates the screens in the order of the sidebar.
 func (v *mainWindow) addScreens(o Options) {
 	env := v.env
+	if env.Console != nil {
+		v.addStreamScreens()
+	}
 	if env.Folders != nil {
 		v.folders = folders.New(env, v.window)
 		v.screens = append(v.screens, v.folders)
@@ -55,7 +58,17 @@ func (v *mainWindow) addScreens(o Options) {
 	v.screens = append(v.screens, v.settings)
 }
 
-// addOwnerScreens creates the screens that need the relay's console.
+// addStreamScreens creates Streams and Refusals, which need the relay's console.
+func (v *mainWindow) addStreamScreens() {
+	v.streams = streams.New(v.env)
+	v.refusals = refusals.New(v.env, v.navigate, func(n int) {
+		v.sidebar.setBadge(refusalsTitle, n)
+		v.updateIssues()
+	})
+	v.screens = append(v.screens, v.streams, v.refusals)
+}
+
+// addOwnerScreens creates the other screens that need the relay's console.
 func (v *mainWindow) addOwnerScreens(o Options) {
 	env := v.env
 	v.network = network.New(env)
@@ -72,11 +85,5 @@ func (v *mainWindow) addOwnerScreens(o Options) {
 		v.poller = automationPoller{console: env.Console, attached: o.Service != "" || env.Link != nil}
 		v.screens = append(v.screens, v.automations)
 	}
-
-	v.streams = streams.New(env)
-	v.refusals = refusals.New(env, v.navigate, func(n int) {
-		v.sidebar.setBadge(refusalsTitle, n)
-		v.updateIssues()
-	})
-	v.screens = append(v.screens, backups.New(env, v.window), v.streams, v.refusals)
+	v.screens = append(v.screens, backups.New(env, v.window))
 }

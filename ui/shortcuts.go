@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/ui/internal/settings"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -24,25 +23,14 @@ func (s shortcut) binding() fyne.Shortcut {
 	return &desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}
 }
 
-// numberedScreens is the order of the number keys. It is older than the sidebar's. A missing screen
-// leaves a gap.
-var numberedScreens = []string{
-	overviewTitle, streamsTitle, refusalsTitle, devicesTitle, automationsTitle, settings.NetworkTab, foldersTitle, backupsTitle, settingsTitle,
-}
-
-// shortcuts returns all key bindings of the window.
+// shortcuts returns all key bindings of the window. The number keys count the sidebar's items
+// from the top.
 func (v *mainWindow) shortcuts() []shortcut {
 	var list []shortcut
-	for i, title := range numberedScreens {
-		show := func() { v.showTitle(title) }
-		switch {
-		case title == settings.NetworkTab:
-			show = v.showNetwork
-		case v.findScreen(title) == nil:
-			continue
-		}
+	for i, screen := range v.screens {
 		n := strconv.Itoa(i + 1)
-		list = append(list, shortcut{withModifier(n), "Show " + title, fyne.KeyName(n), show})
+		show := func() { v.showScreen(screen) }
+		list = append(list, shortcut{withModifier(n), "Show " + screen.Title(), fyne.KeyName(n), show})
 	}
 	if v.env.Console != nil {
 		list = append(list,

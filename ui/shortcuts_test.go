@@ -84,11 +84,11 @@ func TestShortcutsFitSmallWindow(t *testing.T) {
 	}
 }
 
-// The numbers are those of the released window, in every role.
+// The numbers follow the sidebar from the top, in every role.
 func TestNumberKeys(t *testing.T) {
 	for linked, want := range map[bool]string{
-		false: "1Overview 2Streams 3Refusals 4Devices 5Automations 6Settings 7Folders 8Backups 9Settings",
-		true:  "1Overview 6Settings 7Folders 9Settings",
+		false: "1Overview 2Streams 3Refusals 4Folders 5Devices 6Automations 7Backups 8Settings",
+		true:  "1Overview 2Folders 3Settings",
 	} {
 		h := screentest.New(t)
 		h.Env.Folders = &screentest.FakeFolders{}

@@ -20,8 +20,7 @@ type sidebar struct {
 	content fyne.CanvasObject
 }
 
-// newSidebar lists the screens in their order, Streams and Refusals as a group of their own,
-// and Settings at the foot.
+// newSidebar lists the screens in their order, with Settings at the foot.
 func newSidebar(screens []shell.Screen, onSelect func(shell.Screen)) *sidebar {
 	s := &sidebar{items: make(map[string]*sidebarItem)}
 	name := widgets.Bold("Hearth")
@@ -33,13 +32,9 @@ func newSidebar(screens []shell.Screen, onSelect func(shell.Screen)) *sidebar {
 		title := screen.Title()
 		item := newSidebarItem(title, func() { onSelect(screen) })
 		s.items[title] = item
-		switch title {
-		case settingsTitle:
+		if title == settingsTitle {
 			foot.Add(item.Clickable)
-		case streamsTitle:
-			top.Add(widgets.NewContainer(widgets.TopMargin(style.Gap), widgets.Padded(widgets.Caption("Relay"), 10, 2)))
-			top.Add(item.Clickable)
-		default:
+		} else {
 			top.Add(item.Clickable)
 		}
 	}

@@ -75,7 +75,7 @@ func TestAdministerNAS(t *testing.T) {
 	f.check(os.Remove(filepath.Join(f.home, "video.mp4")))
 	delete(f.want, "video.mp4")
 	f.waitUntilEqual("deleting the video")
-	laptop.press("ctrl+7")
+	laptop.press("ctrl+4")
 	laptop.click("More")
 	laptop.click("Free up space")
 	laptop.waitForText("Remove deleted files for good")
@@ -87,7 +87,7 @@ func TestAdministerNAS(t *testing.T) {
 		t.Errorf("the NAS still stores %d bytes of files", n)
 	}
 
-	laptop.press("ctrl+4")
+	laptop.press("ctrl+5")
 	laptop.waitForText("this computer")
 	laptop.clickLast("Revoke")
 	laptop.waitForText("Revoke this device?")

@@ -55,7 +55,7 @@ func TestSilentJobAlertWaitsAndClears(t *testing.T) {
 	d.Run(0, "", "channels", "add", "smartphone", "http://127.0.0.1:1/house")
 	d.Run(0, "", "hooks", "add", "nightly job", "--stream", "jobs")
 
-	d.press("ctrl+5")
+	d.press("ctrl+6")
 	d.waitForText("Schedules")
 	d.click("Hooks")
 	d.click("Create a rule")

@@ -117,7 +117,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	guest.click("Folders")
 	f.wantNoPlaintext(home.Folder)
 
-	home.press("ctrl+8")
+	home.press("ctrl+7")
 	home.click("Restore another backup")
 	home.click("Backup file")
 	home.waitForText("Choose a backup file")

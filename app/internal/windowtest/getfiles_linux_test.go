@@ -48,10 +48,10 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 
 	home.open("--name", "Shelf", "--share")
 	home.skipWelcome()
-	home.press("ctrl+7")
+	home.press("ctrl+4")
 	addFolder(home, "Letters")
 
-	home.press("ctrl+8")
+	home.press("ctrl+7")
 	home.click("Change folder")
 	home.waitForText("Backup folder")
 	home.submitText(t.TempDir())

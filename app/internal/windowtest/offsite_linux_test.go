@@ -38,7 +38,7 @@ func TestOffsiteBackup(t *testing.T) {
 	b := apptest.StartIn(t, network, buckettest.Start).Config("my relay")
 
 	d.Run(0, "", "publish", "diary", `{"type":"precious"}`)
-	d.press("ctrl+8")
+	d.press("ctrl+7")
 	d.click("Set up")
 	d.waitForText("Endpoint")
 	d.fill(b.URL, b.Endpoint, "", b.KeyID, b.Secret)

@@ -21,7 +21,7 @@ func TestPairTwoWindows(t *testing.T) {
 
 	guest.Run(0, "", "publish", "diary", `{"type":"kept"}`)
 	guest.waitForText("has no backup")
-	guest.press("ctrl+9")
+	guest.press("ctrl+8")
 	guest.click("Connect to my Hearth")
 	guest.waitForText("Enter the code")
 	guest.typeText(strings.ToLower(code))
@@ -29,9 +29,9 @@ func TestPairTwoWindows(t *testing.T) {
 	guest.click("Stop and connect")
 	guest.waitForText("Connected to Shelf")
 	guest.waitForTray("Shelf: connected")
-	guest.press("ctrl+9")
+	guest.press("ctrl+3") // Settings, below Overview and Folders
 	home.waitForText("is connected")
-	home.press("Escape", "ctrl+4")
+	home.press("Escape", "ctrl+5")
 
 	_, homeReceives := home.Start("follow", "door")
 	_, guestReceives := guest.Start("follow", "door")

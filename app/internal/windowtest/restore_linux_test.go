@@ -47,7 +47,7 @@ func TestBackUpAndRestore(t *testing.T) {
 	}
 
 	d.Run(0, "", "publish", "diary", `{"type":"precious"}`)
-	d.press("ctrl+8")
+	d.press("ctrl+7")
 	d.click("Backup settings")
 	d.click("Recovery file")
 	d.waitForText("Hearth keeps no copy")
