@@ -15,11 +15,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// maxAddressLen is the number of characters that fit in the status bar. Settings shows
-// longer IPv6 addresses in full.
-const maxAddressLen = 36
-
-// statusBar shows the relay's health, how it is reached, and the screen's main button.
+// statusBar shows the relay's name and health, how it is reached, and the screen's main button.
 type statusBar struct {
 	navigate    func(shell.Link)
 	serviceHint string
@@ -27,12 +23,13 @@ type statusBar struct {
 
 	keysRequired bool // even of apps on this computer
 
+	name, lanAddress       *widgets.Label
+	copyLAN                *widgets.CopyButton
 	dot                    *widgets.Panel
 	state, access, address *widgets.Label
 	issuesLink             *widgets.Clickable // opens the overview
 	overviewVisible        bool               // the issues are already on screen
 	copy                   *widgets.CopyButton
-	url                    string
 	action                 *fyne.Container // holds the screen's main button, or else addDevice
 	addDevice              *widgets.Button
 	problem                *widgets.Paragraph
@@ -48,6 +45,8 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	b := &statusBar{
 		navigate:    navigate,
 		serviceHint: serviceHint,
+		name:        widgets.Bold(""),
+		lanAddress:  widgets.Mono(""),
 		dot:         widgets.NewDot(),
 		state:       widgets.Bold("Starting"),
 		access:      widgets.NewLabel("", style.ColorMuted),
@@ -55,8 +54,9 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 		addDevice:   widgets.PrimaryButton("Add device…", addDevice),
 		problem:     widgets.NewParagraph("", theme.ColorNameError),
 	}
-	b.state.SizeName = theme.SizeNameSubHeadingText
-	b.access.Truncate = true
+	b.name.SizeName = theme.SizeNameSubHeadingText
+	b.name.TruncateMiddle = true
+	b.lanAddress.SizeName = theme.SizeNameText
 	b.address.Color = style.ColorMuted
 	b.addDevice.Hidden = addDevice == nil
 	b.action = container.NewStack(b.addDevice)
@@ -66,13 +66,17 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	b.issuesLink = widgets.NewClickable(widgets.Padded(details, 7, 3), showIssues)
 	b.issuesLink.SetSelected(true) // makes it look like a button
 	b.issuesLink.Hide()
-	b.copy = widgets.NewCopyButton("", func() string { return b.url })
+	b.copy = widgets.NewCopyButton("", func() string { return b.address.Text })
 	b.copy.Hide()
+	b.copyLAN = widgets.NewCopyButton("", func() string { return b.lanAddress.Text })
+	b.showRelay("", "")
 
+	health := widgets.HBox(6, b.dot, b.state, b.issuesLink)
+	relay := newShrinkingRow(12, []*widgets.Label{b.lanAddress, b.name}, b.name, b.lanAddress, b.copyLAN.Button, health)
+	access := newShrinkingRow(6, []*widgets.Label{b.address, b.access}, b.access, b.address, b.copy.Button)
 	lines := widgets.VBox(0,
-		widgets.NewContainer(widgets.FixedHeight(24), widgets.HBox(10, b.dot, b.state, b.issuesLink)),
-		widgets.NewContainer(widgets.FixedHeight(28),
-			widgets.NewContainer(addressLayout{widgets.HBoxLayout{Space: 6, Stretch: b.access}, b.access}, b.access, b.address, b.copy.Button)),
+		widgets.NewContainer(widgets.FixedHeight(26), relay),
+		widgets.NewContainer(widgets.FixedHeight(26), access),
 	)
 	b.bar = widgets.Padded(widgets.HBoxGrow(12, 0, lines, b.action), style.Gap, 8)
 	b.fixButton = widgets.NewButton("", func() { b.navigate(b.fixLink) })
@@ -84,18 +88,6 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	b.banner.Hide()
 	b.content = widgets.VBox(0, widgets.NewPanel(style.ColorSurface, style.ColorNone, 0, b.bar), widget.NewSeparator(), b.banner)
 	return b
-}
-
-// addressLayout is a row whose label shrinks, but does not grow beyond its text.
-type addressLayout struct {
-	widgets.HBoxLayout
-	label *widgets.Label
-}
-
-func (l addressLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	text := fyne.MeasureText(l.label.Text, theme.Size(l.label.SizeName), l.label.Style)
-	size.Width = min(size.Width, l.MinSize(objects).Width-l.label.MinSize().Width+text.Width+1)
-	l.HBoxLayout.Layout(objects, size)
 }
 
 // show displays a relay on this computer.
@@ -115,6 +107,8 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 	if b.keysRequired {
 		access += " · Key required"
 	}
+
+	b.showRelay(o.Name, format.LANAddress(o.URLs))
 	b.showAddress(access, color, format.LocalURL(o.URLs))
 }
 
@@ -140,17 +134,31 @@ func (b *statusBar) showLink(s console.LinkState, list []shell.Issue) {
 	case console.LinkConnecting, console.LinkOff:
 		b.setState("Connecting", style.ColorMuted, "")
 	}
+	b.showRelay(s.Relay, "")
 	b.showAddress(access, style.ColorMuted, s.URL)
 }
 
+// showRelay displays the relay's name and its address for other devices. Either may be empty.
+func (b *statusBar) showRelay(name, lan string) {
+	b.name.Set(name)
+	b.name.Hidden = name == ""
+	b.lanAddress.Set(lan)
+	b.lanAddress.Hidden = lan == ""
+	b.copyLAN.Hidden = lan == ""
+}
+
+// showAddress displays who can reach the relay, and the URL for apps on this computer.
 func (b *statusBar) showAddress(access string, color fyne.ThemeColorName, url string) {
-	if url != "" {
+	switch {
+	case url == "":
+	case b.lanAddress.Visible():
+		access += " · Apps on this computer use"
+	default:
 		access += " · Address for apps"
 	}
-	b.url = url
 	b.copy.Hidden = url == ""
 	b.access.SetColored(access, color)
-	b.address.Set(format.Shorten(url, maxAddressLen))
+	b.address.Set(url)
 	b.refresh()
 }
 

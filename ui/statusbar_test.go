@@ -2,6 +2,7 @@ package ui
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -10,6 +11,7 @@ import (
 	"hearth/relay/console"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
 )
 
 // The status is shown as text, not only as color, and a problem links to its fix.
@@ -42,9 +44,35 @@ func TestStatusBar(t *testing.T) {
 	many := []string{"http://192.168.1.5:2451", "http://[2001:db8::5]:2451", "http://127.0.0.1:2451"}
 	show(console.Overview{Open: true, URLs: many})
 	s.window.showOverview(console.Overview{Open: true, URLs: many})
-	uitest.WantText(t, h.content, "Address for apps http://127.0.0.1:2451")
+	uitest.WantText(t, h.content, "192.168.1.5:2451", "Apps on this computer use http://127.0.0.1:2451")
 	s.window.showNetwork()
 	uitest.WantText(t, s.window.content, many...)
+}
+
+func TestStatusBarOfSharedRelay(t *testing.T) {
+	s := newFixture(t)
+	b := s.window.statusBar
+	o := console.Overview{
+		Name: "Shelf", Shared: true,
+		URLs: []string{"https://hearth-0123abcd.local:2451", "https://192.168.1.5:2451", "http://127.0.0.1:2451"},
+	}
+	b.show(o, nil)
+	uitest.WantText(t, b.content, "Shelf 192.168.1.5:2451 Running normally", "Shared on this network · Apps on this computer use http://127.0.0.1:2451")
+	for button, want := range map[*widgets.CopyButton]string{b.copyLAN: "192.168.1.5:2451", b.copy: "http://127.0.0.1:2451"} {
+		test.Tap(button.Button)
+		if got := fyne.CurrentApp().Clipboard().Content(); got != want {
+			t.Errorf("copied %q, want %q", got, want)
+		}
+	}
+
+	// A long name gives way to the addresses.
+	o.Name = strings.Repeat("Shelf", 12)
+	b.show(o, nil)
+	s.Frame.Resize(fyne.NewSize(800, 600))
+	uitest.WantText(t, b.content, "…", "192.168.1.5:2451 Running normally", "http://127.0.0.1:2451")
+
+	b.show(console.Overview{Name: "Shelf", URLs: o.URLs[2:]}, nil)
+	uitest.WantText(t, b.content, "Shelf Running normally This computer only · Address for apps http://127.0.0.1:2451")
 }
 
 func TestStatusBarCountsIssues(t *testing.T) {

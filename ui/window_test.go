@@ -3,6 +3,7 @@ package ui
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"hearth/internal/admin"
@@ -45,7 +46,11 @@ func TestSmallWindow(t *testing.T) {
 	uitest.FindAll[*widgets.RowList](s.window.content)[0].Select(0)
 	s.Drain()
 	urls := slices.Repeat([]string{"https://hearth-0123abcd.local:24510"}, 12)
-	s.window.statusBar.show(console.Overview{Open: true, URLs: urls}, make([]shell.Issue, 12))
+	urls = append(urls, "https://[2001:db8:1111:2222:3333:4444:5555:6666]:24510")
+	s.window.statusBar.show(console.Overview{Name: strings.Repeat("W", 63), Open: true, URLs: urls}, make([]shell.Issue, 12))
+	if got := s.window.content.MinSize(); got.Width > 800 {
+		t.Errorf("the status bar needs %v", got)
+	}
 	for _, screen := range s.window.screens {
 		s.window.showScreen(screen)
 		s.Reload()

@@ -32,7 +32,8 @@ type TrayActions struct {
 type trayState struct {
 	status    trayStatus
 	name      string
-	url       string
+	url       string // for apps on this computer
+	lan       string // HOST:PORT for other devices; may be empty
 	linked    bool
 	onNetwork bool
 	fixed     bool // a flag or environment variable sets network access
@@ -78,6 +79,7 @@ func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 func (t *Tray) Update(o console.Overview, fixed bool) {
 	s := trayState{status: statusOf(o), name: o.Name, onNetwork: o.Open || o.Shared, fixed: fixed, folders: t.state.folders}
 	s.url = format.LocalURL(o.URLs)
+	s.lan = format.LANAddress(o.URLs)
 	t.set(s)
 }
 
@@ -129,11 +131,6 @@ func (t *Tray) items() []*fyne.MenuItem {
 	state := widgets.NewMenuItem(s.name+": "+s.status.String(), func() {})
 	state.Disabled = true
 	window := widgets.NewMenuItem("Open Hearth", t.actions.Show)
-	address := widgets.NewMenuItem("Copy address", func() { fyne.CurrentApp().Clipboard().SetContent(s.url) })
-	address.Disabled = s.url == ""
-	if s.url != "" {
-		address.Label = "Copy " + strings.TrimPrefix(s.url, "http://")
-	}
 	network := widgets.NewMenuItem("Share on this network", func() { t.actions.Share(true) })
 	if s.onNetwork {
 		network = widgets.NewMenuItem("Turn off network access", func() { t.actions.Share(false) })
@@ -153,5 +150,26 @@ func (t *Tray) items() []*fyne.MenuItem {
 		folders.Disabled = true
 		items = append(items, folders)
 	}
-	return append(items, fyne.NewMenuItemSeparator(), window, address, network, fyne.NewMenuItemSeparator(), quit)
+	items = append(items, fyne.NewMenuItemSeparator(), window)
+	items = append(items, s.copyItems()...)
+	return append(items, network, fyne.NewMenuItemSeparator(), quit)
+}
+
+// copyItems returns the menu items that copy the relay's addresses.
+func (s trayState) copyItems() []*fyne.MenuItem {
+	item := func(label, text string) *fyne.MenuItem {
+		return widgets.NewMenuItem("Copy "+label, func() { fyne.CurrentApp().Clipboard().SetContent(text) })
+	}
+
+	local := strings.TrimPrefix(s.url, "http://")
+	switch {
+	case s.url == "":
+		placeholder := item("address", "")
+		placeholder.Disabled = true
+		return []*fyne.MenuItem{placeholder}
+	case s.lan == "":
+		return []*fyne.MenuItem{item(local, s.url)}
+	default:
+		return []*fyne.MenuItem{item(s.lan+" (for other devices)", s.lan), item(local+" (for apps on this computer)", s.url)}
+	}
 }

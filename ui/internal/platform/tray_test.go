@@ -30,17 +30,22 @@ func TestTrayMenu(t *testing.T) {
 		Share: func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
 		Quit:  func() { calls = append(calls, "quit") },
 	}, false)
-	o := console.Overview{Name: "Shelf", URLs: []string{"http://192.168.1.20:2451"}}
+	o := console.Overview{Name: "Shelf", URLs: []string{"http://127.0.0.1:2451"}}
+	const copyLAN, copyLocal = "Copy 192.168.1.20:2451 (for other devices)", "Copy 127.0.0.1:2451 (for apps on this computer)"
+	open := func() {
+		o.Open = true
+		o.URLs = []string{"http://192.168.1.20:2451", "http://127.0.0.1:2451"}
+	}
 	icons := map[string]bool{}
 	for _, step := range []struct {
 		change func()
 		fixed  bool
 		labels []string
 	}{
-		{func() {}, false, []string{"Shelf: this computer only", "Open Hearth", "Copy 192.168.1.20:2451", "Share on this network", "Quit Hearth"}},
-		{func() { o.Open = true }, false, []string{"Shelf: open to this network", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
-		{func() { o.Problem = "The disk is nearly full." }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
-		{func() { o.Problem, o.Damaged = "", make([]console.Damage, 1) }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
+		{func() {}, false, []string{"Shelf: this computer only", "Open Hearth", "Copy 127.0.0.1:2451", "Share on this network", "Quit Hearth"}},
+		{open, false, []string{"Shelf: open to this network", "Open Hearth", copyLAN, copyLocal, "Turn off network access", "Quit Hearth"}},
+		{func() { o.Problem = "The disk is nearly full." }, true, []string{"Shelf: needs attention", "Open Hearth", copyLAN, copyLocal, "Turn off network access", "Quit Hearth"}},
+		{func() { o.Problem, o.Damaged = "", make([]console.Damage, 1) }, true, []string{"Shelf: needs attention", "Open Hearth", copyLAN, copyLocal, "Turn off network access", "Quit Hearth"}},
 		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: this computer only", "Open Hearth", "Copy address", "Share on this network", "Quit Hearth"}},
 	} {
 		step.change()
@@ -63,6 +68,9 @@ func TestTrayMenu(t *testing.T) {
 			if item.Action != nil && !item.Disabled {
 				item.Action()
 			}
+			if got := fyne.CurrentApp().Clipboard().Content(); item.Label == copyLAN && got != "192.168.1.20:2451" {
+				t.Errorf("%q copied %q", item.Label, got)
+			}
 		}
 		if !slices.Equal(labels, step.labels) {
 			t.Errorf("menu = %q", labels)
@@ -71,7 +79,7 @@ func TestTrayMenu(t *testing.T) {
 	if len(icons) != 3 {
 		t.Errorf("icons = %v, want 3", icons)
 	}
-	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://192.168.1.20:2451" {
+	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
 	}
 	if want := []string{"show", "open", "quit", "show", "close", "quit", "show", "quit", "show", "quit", "show", "open", "quit"}; !slices.Equal(calls, want) {
