@@ -99,6 +99,9 @@ func (e *View) Close() {
 	e.pane.close()
 }
 
+// List returns the list of events, which Body contains.
+func (e *View) List() *widgets.RowList { return e.list }
+
 // PaneContent returns the pane for the open event. It is hidden while none is open.
 func (e *View) PaneContent() fyne.CanvasObject { return e.pane.Content }
 
