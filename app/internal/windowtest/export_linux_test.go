@@ -26,7 +26,7 @@ func TestExportAndImport(t *testing.T) {
 	source.click("Hide")
 	source.waitForText("Hiding deletes nothing")
 	source.press("Tab", "Tab", "Return")
-	source.waitForText("No stream selected")
+	source.waitForText("Show hidden")
 	want := source.Run(0, "garden", "follow", "test", "--once")
 	source.stop()
 
@@ -42,6 +42,6 @@ func TestExportAndImport(t *testing.T) {
 	target.press("Return")
 	target.waitForText("was created with")
 	target.press("Return")
-	target.waitForText("No stream selected")
+	target.waitForText("door.opened")
 	target.Run(0, string(want), "follow", "test", "--once")
 }

@@ -43,6 +43,7 @@ type detail struct {
 	hide                               *widgets.Button
 	content, detailView                *fyne.Container
 	layout                             widgets.DetailLayout
+	scroll                             *detailScroll       // holds detailView
 	entryParts, eventParts             []fyne.CanvasObject // header, list and pane for each kind of stream
 	placeholder                        fyne.CanvasObject
 }
@@ -78,7 +79,7 @@ func newDetail(v *Screen) *detail {
 	)
 	copyIdentity := widgets.NewCopyButton("", func() string { return d.stream.Identity })
 	copyLink := widgets.NewCopyButton("", func() string { return d.stream.Link })
-	d.verify = shell.NewVerifyTask(env, "Verify", func() { d.detailView.Refresh() })
+	d.verify = shell.NewVerifyTask(env, "Verify", func() { d.scroll.content.Refresh() })
 	d.blobsRow = widgets.InfoRow("Blobs", 0, d.blobs)
 	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(0,
 		widgets.InfoRow("Identity", 0, d.identity, copyIdentity.Button),
@@ -93,8 +94,8 @@ func newDetail(v *Screen) *detail {
 	d.columns = entryColumns
 	d.header = widgets.NewHeader(&d.columns)
 	d.entries = widgets.NewRowList(&d.columns, style.DenseRowHeight, (*entryRows)(d))
-	d.pane = newEntryPane(env, func() { d.detailView.Refresh(); d.entries.Refresh() })
-	d.events = events.New(env, func() { d.detailView.Refresh() })
+	d.pane = newEntryPane(env, func() { d.scroll.content.Refresh(); d.entries.Refresh() })
+	d.events = events.New(env, func() { d.scroll.content.Refresh() })
 	separated := func(o fyne.CanvasObject) fyne.CanvasObject {
 		return widgets.VBox(0, widget.NewSeparator(), o, widget.NewSeparator())
 	}
@@ -104,11 +105,20 @@ func newDetail(v *Screen) *detail {
 		[]fyne.CanvasObject{widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info},
 		d.entryParts...,
 	)...)
+	d.scroll = newDetailScroll(d.detailView, d.list)
 	d.placeholder = widgets.EmptyState("No stream selected",
 		widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted),
 	)
 	d.content = container.NewStack(d.placeholder)
 	return d
+}
+
+// list returns the list of entries or events.
+func (d *detail) list() *widgets.RowList {
+	if d.pager == nil {
+		return d.events.List()
+	}
+	return d.entries
 }
 
 // newButtons returns the actions on the displayed stream.
@@ -148,7 +158,7 @@ func (d *detail) show(s console.Stream) {
 		d.setMessage(d.errorText, "")
 		d.openList(s)
 		d.set(s)
-		widgets.Swap(d.content, d.detailView)
+		widgets.Swap(d.content, d.scroll.content)
 	case s.Head == d.stream.Head:
 		d.set(s)
 	case s.Kind == console.KindEvents:
@@ -183,7 +193,7 @@ func (d *detail) openList(s console.Stream) {
 		d.entries.ScrollToTop()
 	}
 	copy(d.detailView.Objects[len(d.detailView.Objects)-len(lower):], lower)
-	d.detailView.Refresh()
+	d.scroll.content.Refresh()
 }
 
 func (d *detail) set(s console.Stream) {
@@ -200,7 +210,7 @@ func (d *detail) set(s console.Stream) {
 	d.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + " of file content, " + format.ByteSize(s.BlobBytes))
 	if d.blobsRow.Hidden != (s.Blobs == 0) {
 		d.blobsRow.Hidden = s.Blobs == 0
-		d.detailView.Refresh()
+		d.scroll.content.Refresh()
 	}
 	hide := "Hide…"
 	if d.env.State.HiddenStreams[s.Identity] {
@@ -237,7 +247,7 @@ func (d *detail) escape() {
 
 func (d *detail) setMessage(p *widgets.Paragraph, text string) {
 	if p.SetOrHide(text) {
-		d.detailView.Refresh()
+		d.scroll.content.Refresh()
 	}
 }
 

@@ -36,10 +36,10 @@ func TestEventsAreListed(t *testing.T) {
 	s.Now = s.Now.Add(3 * time.Minute)
 	d.refreshTimes()
 	uitest.WantText(t, d.content, "house", "events", "service.error", "token check failed · service auth", "user local", "min ago", "door front")
-	uitest.WantNoText(t, d.content, "Epochs")
+	uitest.WantNoText(t, d.content, "Epoch")
 	s.View.list.Select(1)
 	s.Drain()
-	uitest.WantText(t, d.content, "notes", "entries", "Epochs", "3 B")
+	uitest.WantText(t, d.content, "notes", "entries", "Epoch 1 for all entries", "3 B")
 	uitest.WantNoText(t, d.content, "door.opened")
 	s.View.list.Select(0)
 	s.Drain()
@@ -114,7 +114,7 @@ func TestEpochs(t *testing.T) {
 		s.Post("notes", protocol.Batch{Epoch: epoch + 1, Entries: protocol.NewEntries([]byte("a"), []byte("b"))}.Append(nil))
 	}
 	d := openDetail(s)
-	uitest.WantText(t, d.content, "4 from 7 · 3 from 5")
+	uitest.WantText(t, d.content, "Epoch 4 since position 7")
 	if !d.epochs.all.Visible() {
 		t.Error("Show all is hidden")
 	}
@@ -131,7 +131,7 @@ func TestEpochs(t *testing.T) {
 	}
 	s.Post("notes", protocol.Batch{Epoch: 9, Entries: protocol.NewEntries([]byte("a"))}.Append(nil))
 	s.Reload()
-	uitest.WantText(t, d.content, "9 from 9 · 4 from 7")
+	uitest.WantText(t, d.content, "Epoch 9 since position 9")
 }
 
 func TestCheckCursor(t *testing.T) {

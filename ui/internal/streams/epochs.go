@@ -3,7 +3,6 @@ package streams
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -18,9 +17,6 @@ import (
 )
 
 const (
-	// inlineEpochs is the number of epochs shown in the detail pane.
-	inlineEpochs = 2
-
 	// maxEpochs limits the dialog. An epoch marks a format change, so real streams have far
 	// fewer.
 	maxEpochs = 1000
@@ -29,7 +25,7 @@ const (
 	epochDialogPadding = 160
 )
 
-// epochs shows the position at which each epoch of a stream starts.
+// epochs shows a stream's current epoch, and lists all epochs in a dialog.
 type epochs struct {
 	env     *shell.Env
 	stream  console.Stream // zero for none
@@ -44,7 +40,7 @@ func newEpochs(env *shell.Env) *epochs {
 	e.all = widgets.NewButton("Show all", e.showAll)
 	e.all.Importance = widget.LowImportance
 	e.all.Hide()
-	e.content = widgets.InfoRow("Epochs", 0, e.line, e.all)
+	e.content = widgets.InfoRow("Epoch", 0, e.line, e.all)
 	return e
 }
 
@@ -56,9 +52,9 @@ func (e *epochs) show(s console.Stream) {
 	e.stream = s
 	e.line.Set("…")
 	e.all.Hide()
-	e.read(inlineEpochs+1, func(starts []console.EpochStart) {
-		e.line.Set(epochsLine(starts))
-		if len(starts) > inlineEpochs {
+	e.read(2, func(starts []console.EpochStart) {
+		e.line.Set(epochLine(starts))
+		if len(starts) > 1 {
 			e.all.Show()
 		}
 		e.content.Refresh()
@@ -86,13 +82,16 @@ func (e *epochs) read(limit int, show func([]console.EpochStart), onError func(e
 	})
 }
 
-// epochsLine formats the newest epochs.
-func epochsLine(starts []console.EpochStart) string {
-	var parts []string
-	for _, s := range starts[:min(len(starts), inlineEpochs)] {
-		parts = append(parts, fmt.Sprintf("%s from %s", format.Number(s.Epoch), format.Number(s.Position)))
+// epochLine describes the first of starts, which is the current epoch.
+func epochLine(starts []console.EpochStart) string {
+	switch len(starts) {
+	case 0:
+		return ""
+	case 1:
+		return format.Number(starts[0].Epoch) + " for all entries"
+	default:
+		return format.Number(starts[0].Epoch) + " since position " + format.Number(starts[0].Position)
 	}
-	return strings.Join(parts, " · ")
 }
 
 var epochColumns = widgets.Columns{MinFlexWidth: 100, List: []widgets.Column{

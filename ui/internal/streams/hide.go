@@ -24,6 +24,7 @@ func (v *Screen) toggleHidden(s console.Stream) {
 	w, state := widgets.WindowOf(v.body), v.env.State
 	apply := func() {
 		v.applyFilter()
+		v.selectFirst()
 		v.env.SaveState(func(err error) { widgets.ShowError(w, "Cannot save the hidden streams", err) })
 	}
 	if v.isHidden(&s) {

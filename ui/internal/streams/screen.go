@@ -23,7 +23,7 @@ import (
 
 const (
 	// detailShare is the width of the detail pane while a stream is selected.
-	detailShare = 0.6
+	detailShare = 0.55
 
 	// maxStreams keeps reloads fast. The screen indicates when the list is truncated.
 	maxStreams = 100_000
@@ -63,10 +63,10 @@ type Screen struct {
 	systemButton   *widgets.Button // opens the system stream while it is the only one
 }
 
-// streamColumns hides other columns before it narrows the name.
-var streamColumns = widgets.Columns{MinFlexWidth: 160, List: []widgets.Column{
+// streamColumns always shows the name and the head.
+var streamColumns = widgets.Columns{MinFlexWidth: 130, List: []widgets.Column{
 	{Title: "Name", TruncateMiddle: true, Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground},
-	{Title: "Entries", Width: 64, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 2},
+	{Title: "Head", Width: 64, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
 	{Title: "Epoch", Width: 48, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 5},
 	{Title: "Size", Width: 56, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 3},
 	{Title: "Last write", Width: 78, Color: style.ColorMuted, HidePriority: 1},
@@ -92,11 +92,11 @@ func New(env *shell.Env) *Screen {
 	v.systemButton.Importance = widget.LowImportance
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No streams yet",
 		widgets.NewParagraph(
-			"An app creates a stream by writing to it. Enter this address in the app that you want to sync:",
+			"An app creates a stream by writing to it. Enter this address in an app on this computer:",
 			style.ColorMuted,
 		),
 		widgets.HBox(style.SmallGap, v.urlLabel, widgets.NewCopyButton("Copy address", func() string { return v.url }).Button),
-		widgets.NewParagraph("The stream appears here after the first write.", style.ColorMuted),
+		widgets.NewParagraph("An app on another device needs a key, which “Add device…” creates. The stream appears here after the first write.", style.ColorMuted),
 		widgets.HBox(style.SmallGap, v.newButtons(), v.systemButton),
 	)))
 	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading streams…", style.ColorMuted)))
@@ -156,10 +156,18 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if v.onActivity.Load() {
 		return v.activity.load(ctx)
 	}
-	return v.LoadList(ctx)
+
+	show, err := v.LoadList(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return func() {
+		show()
+		v.selectFirst()
+	}, nil
 }
 
-// LoadList is like Load, but reads the list whichever tab is selected.
+// LoadList is like Load, but reads the list whichever tab is selected, and selects no stream.
 func (v *Screen) LoadList(ctx context.Context) (func(), error) {
 	var all []console.Stream
 	for s, err := range admin.AllStreams(ctx, v.env.Console) {
@@ -185,11 +193,23 @@ func (v *Screen) show(all []console.Stream, more bool) {
 	v.applyFilter()
 }
 
+// selectFirst selects the first row unless a stream is selected or the instructions are shown.
+func (v *Screen) selectFirst() {
+	if v.selected != (console.StreamRef{}) || len(v.shown) == 0 || !v.hasUserStreams() {
+		return
+	}
+	(*streamRows)(v).SelectRow(0)
+	v.list.Refresh()
+}
+
+func (v *Screen) hasUserStreams() bool {
+	return slices.ContainsFunc(v.All, func(s console.Stream) bool { return s.Name != console.RelayStream })
+}
+
 // updateLayout shows the list, or instructions if no client has written yet.
 func (v *Screen) updateLayout() {
-	written := slices.ContainsFunc(v.All, func(s console.Stream) bool { return s.Name != console.RelayStream })
 	content := v.emptyView
-	if written || v.selected != (console.StreamRef{}) {
+	if v.hasUserStreams() || v.selected != (console.StreamRef{}) {
 		content = v.listView
 	}
 	if hasSystem := len(v.All) > 0; v.systemButton.Visible() != hasSystem {
@@ -270,8 +290,9 @@ func (v *Screen) updateSummary() {
 	}
 }
 
-// RefreshTimes implements shell.Screen.
+// RefreshTimes implements shell.Screen. The window also calls it when it opens the screen.
 func (v *Screen) RefreshTimes() {
+	v.selectFirst()
 	v.list.Refresh()
 	v.detail.refreshTimes()
 }

@@ -55,6 +55,32 @@ func TestStreamInDetail(t *testing.T) {
 	uitest.WantText(t, v.detail.content, "0000 66 69 72 73 74 first")
 }
 
+func TestOpensWithAStreamSelected(t *testing.T) {
+	s := newFixture(t)
+	s.Write("calendar", "x")
+	s.Write("notes", "one", "two")
+	v := s.View
+
+	// Overview shares the list, and must not load entries.
+	show, err := v.LoadList(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	show()
+	if v.detail.shown {
+		t.Error("listing the streams selected one")
+	}
+
+	s.Reload()
+	uitest.WantText(t, v.detail.content, "calendar", "Head 1 link")
+	s.Frame.Resize(fyne.NewSize(800, 600))
+	uitest.WantText(t, v.body, "Name ↑ Head", "notes 2")
+
+	uitest.TapText(t, v.detail.content, "Hide…")
+	s.TapDialog("Hide stream")
+	uitest.WantText(t, v.detail.content, "notes", "Head 2 link")
+}
+
 func TestCopy(t *testing.T) {
 	s := newFixture(t)
 	s.Write("notes", "first")

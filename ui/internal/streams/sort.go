@@ -13,7 +13,7 @@ import (
 // Indexes of streamColumns.
 const (
 	byName = iota
-	byEntries
+	byHead
 	byEpoch
 	bySize
 	byWrite
@@ -23,11 +23,11 @@ const (
 // sortKeys holds the key of each column except the name, by which the input is already
 // sorted.
 var sortKeys = map[int]func(*console.Stream) uint64{
-	byEntries: func(s *console.Stream) uint64 { return s.Head },
-	byEpoch:   func(s *console.Stream) uint64 { return uint64(s.Epoch) },
-	bySize:    func(s *console.Stream) uint64 { return s.Bytes + s.BlobBytes },
-	byWrite:   func(s *console.Stream) uint64 { return uint64(s.WrittenAt.UnixMilli()) },
-	byHour:    func(s *console.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
+	byHead:  func(s *console.Stream) uint64 { return s.Head },
+	byEpoch: func(s *console.Stream) uint64 { return uint64(s.Epoch) },
+	bySize:  func(s *console.Stream) uint64 { return s.Bytes + s.BlobBytes },
+	byWrite: func(s *console.Stream) uint64 { return uint64(s.WrittenAt.UnixMilli()) },
+	byHour:  func(s *console.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
 }
 
 func batchCount(h *console.Hour) int {

@@ -42,8 +42,8 @@ func TestFilterAndSort(t *testing.T) {
 	}{
 		{widgets.SortOrder{Column: byName, Descending: false}, "", []string{"a", "b", "c"}},
 		{widgets.SortOrder{Column: byName, Descending: true}, "", []string{"c", "b", "a"}},
-		{widgets.SortOrder{Column: byEntries, Descending: false}, "", []string{"a", "c", "b"}},
-		{widgets.SortOrder{Column: byEntries, Descending: true}, "", []string{"b", "a", "c"}},
+		{widgets.SortOrder{Column: byHead, Descending: false}, "", []string{"a", "c", "b"}},
+		{widgets.SortOrder{Column: byHead, Descending: true}, "", []string{"b", "a", "c"}},
 		{widgets.SortOrder{Column: byEpoch, Descending: true}, "", []string{"b", "a", "c"}},
 		{widgets.SortOrder{Column: bySize, Descending: true}, "", []string{"a", "c", "b"}},
 		{widgets.SortOrder{Column: byWrite, Descending: true}, "", []string{"c", "b", "a"}},
@@ -70,11 +70,11 @@ func TestSortByTitle(t *testing.T) {
 	v.list.Select(0)
 	s.Drain()
 	for _, title := range uitest.FindAll[*canvas.Text](v.header) {
-		if title.Text == "Entries" {
+		if title.Text == "Head" {
 			v.header.Tapped(&fyne.PointEvent{Position: title.Position().AddXY(5, 0)})
 		}
 	}
-	uitest.WantText(t, v.body, "Entries ↓")
+	uitest.WantText(t, v.body, "Head ↓")
 	if diff := cmp.Diff([]string{"notes", "calendar"}, streamNames(v.shown)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -101,7 +101,7 @@ func BenchmarkFilterAndSort(b *testing.B) {
 		all[i] = console.Stream{StreamRef: console.StreamRef{Name: fmt.Sprintf("stream-%05d", i)}, Head: uint64(i * 7919 % 10_007)}
 		all[i].Hour[i%60] = uint16(i % 13)
 	}
-	for _, column := range []int{byName, byEntries, byHour} {
+	for _, column := range []int{byName, byHead, byHour} {
 		b.Run(streamColumns.List[column].Title, func(b *testing.B) {
 			for b.Loop() {
 				filterAndSort(all, "stream", widgets.SortOrder{Column: column, Descending: true})
