@@ -41,6 +41,9 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showOwnerScreen(backupsTitle)
 	case shell.ToSyncedFolders:
 		v.showTitle(foldersTitle)
+	case shell.AddFolder:
+		v.showScreen(v.folders)
+		v.folders.Follow(l)
 	case shell.UndoMassChange, shell.DismissMassChanges:
 		v.folders.Follow(l)
 	case shell.RepairBlobs:

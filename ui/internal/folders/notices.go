@@ -51,8 +51,12 @@ func MassChanges(source console.Folders, folders ...console.Folder) (list []shel
 	return list
 }
 
-// Follow undoes or dismisses a mass change.
+// Follow opens the dialog that adds a folder, or undoes or dismisses a mass change.
 func (v *Screen) Follow(l shell.Link) {
+	if l.To == shell.AddFolder {
+		v.openAddDialog()
+		return
+	}
 	if l.To == shell.UndoMassChange {
 		v.confirmRewind(console.Folder{Dir: l.Folder}, admin.Rewind{Path: ".", Undo: l.Change})
 		return

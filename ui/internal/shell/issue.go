@@ -86,4 +86,5 @@ const (
 	DismissMassChanges
 	RepairBlobs     // opens a dialog
 	DeclineRecovery // opens a dialog
+	AddFolder       // opens a dialog
 )
