@@ -59,7 +59,7 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 		{console.Refusal{Code: "cursor_ahead", Stream: "notes", Position: 18_502, Head: 18_430}, []string{"notes", "18,502", "18,430"}},
 		{console.Refusal{Code: "cursor_ahead", Position: 1<<64 - 1}, []string{"its data", "18,446,744,073,709,551,615", "at 0"}},
 		{console.Refusal{Code: "cursor_diverged", Stream: "notes", Position: 1_204}, []string{"notes", "1,204"}},
-		{console.Refusal{Code: "epoch_behind", Stream: "recipes", Epoch: 3}, []string{"recipes", "format 3"}},
+		{console.Refusal{Code: "epoch_behind", Stream: "recipes", Epoch: 3}, []string{"recipes", "epoch 3"}},
 		{console.Refusal{Code: "too_large", Limit: 16 << 20}, []string{"16 MiB"}},
 		{console.Refusal{Code: "quota_exceeded", Limit: 5_000_000_000}, []string{"5.0 GB"}},
 		{console.Refusal{Code: "out_of_place", Head: 12}, []string{"position 12"}},

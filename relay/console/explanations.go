@@ -172,7 +172,7 @@ var explanations = []struct {
 	{
 		code:  "epoch_behind",
 		title: "An app is out of date.",
-		cause: "Newer apps have upgraded {stream} to format {epoch}. This app writes an older format, which they could misread.",
+		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. This app writes an older version, which they could misread.",
 		hint:  "Update the app on that device. Its unsent changes stay on the device until then.",
 	},
 	{
