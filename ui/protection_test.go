@@ -31,7 +31,7 @@ func TestOverviewKeepsIssueUntilProtected(t *testing.T) {
 
 	s.window.showScreen(s.window.overview)
 	s.Reload()
-	uitest.WantText(t, content, "Running normally", "There is no data to back up yet.")
+	uitest.WantText(t, content, "Running normally", "Last backup No backup yet")
 
 	s.Write("tasks", "one")
 	backUp(backup.Plan{})

@@ -38,9 +38,6 @@ func TestHistoryAfterRestart(t *testing.T) {
 	}
 
 	for _, period := range []string{"since " + s.Env.Started.Local().Format(format.ClockLayout), "in the last hour"} {
-		s.window.showScreen(s.window.overview)
-		s.Reload()
-		uitest.WantText(t, s.window.content, "Writes "+period)
 		s.window.showScreen(s.window.streams)
 		uitest.TapText(t, s.window.content, "Activity")
 		s.Reload()

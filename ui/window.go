@@ -363,7 +363,7 @@ func (v *mainWindow) updateIssues() {
 		health.HasData = v.hasData
 		health.UnseenRefusals = v.refusals.Unseen()
 		health.NewestRefusal = v.refusals.NewestUnseen()
-		health.RecentRefusals = v.refusals.Recent()
+		health.Refusals = v.refusals.All
 		health.DeadLetters = v.automationStatus.deadLetters
 		health.HeldRuns = v.automationStatus.held
 		health.Inbox = v.inbox

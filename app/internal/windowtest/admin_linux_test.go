@@ -105,7 +105,7 @@ func TestAdministerNAS(t *testing.T) {
 func createJobAlert(d *desktop) {
 	d.t.Helper()
 	d.press("ctrl+1")
-	d.waitForText("Most active streams")
+	d.waitForText("Latest refusals")
 	d.clicks = 0
 	d.click("Automations")
 	d.click("A job did not report")

@@ -19,7 +19,7 @@ func TestOffsiteRow(t *testing.T) {
 	server := buckettest.Start(t)
 	s := openOverview(t, screentest.New(t))
 	card := s.View.backup.content
-	uitest.WantText(t, card, "At home Never Off-site Never")
+	uitest.WantText(t, card, "No backup yet")
 
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
@@ -49,13 +49,19 @@ func TestOffsiteRow(t *testing.T) {
 		t.Errorf("issues = %+v, want none about backups", list)
 	}
 
+	s.View.offsite.Backups.Next = time.Time{}
+	s.View.render()
+	uitest.WantText(t, card, "Automatic backups are off. Choose a schedule in Backups.")
+
 	s.View.offsite.Backups.Next = s.Now
 	s.View.render()
 	uitest.WantText(t, card, "Next: now")
 	uitest.WantNoText(t, card, "Automatic backups are off")
 
 	s.View.offsite = nil // an older relay
+	s.View.plan.Last = s.Now
 	s.View.render()
+	uitest.WantText(t, card, "At home Just now")
 	uitest.WantNoText(t, card, "Off-site")
 }
 

@@ -13,7 +13,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// maxRows keeps all cards within a window of the default size.
+// maxRows keeps the streams, the refusals and a few issues on a screen of 1366×768.
 const maxRows = 5
 
 // statusColumns shows a name, a detail and a status.
@@ -25,29 +25,31 @@ var statusColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{
 
 // line is the data of a card's row.
 type line struct {
-	cells []string
-	color fyne.ThemeColorName // of the last cell; empty for the column's
-	link  shell.Link
+	cells  []string
+	colors []fyne.ThemeColorName // by cell; missing or empty for the column's
+	link   shell.Link
 }
 
 func statusLine(name, detail, status string, color fyne.ThemeColorName, link shell.Link) line {
-	return line{cells: []string{name, detail, status}, color: color, link: link}
+	return line{cells: []string{name, detail, status}, colors: []fyne.ThemeColorName{2: color}, link: link}
 }
 
-// card is a heading above a few rows. The heading and the rows are links.
+// card is a heading above a few rows. The heading and the rows are links. The card of an unused
+// feature is collapsed to its heading.
 type card struct {
 	navigate func(shell.Link)
 	columns  *widgets.Columns
 	lines    []line
-	noteLink shell.Link
 
-	note    *widgets.Label // right of the title
-	message *widgets.Paragraph
-	rows    []*widgets.Row
-	list    *fyne.Container // a container for each row
-	empty   *fyne.Container
-	inner   *fyne.Container
-	content *widgets.Panel
+	note     *widgets.Label // right of the title
+	titleRow *fyne.Container
+	message  *widgets.Paragraph
+	rows     []*widgets.Row
+	list     *fyne.Container // a container for each row
+	empty    *fyne.Container
+	body     *fyne.Container // all but the heading; hidden while collapsed
+	inner    *fyne.Container
+	content  *widgets.Panel
 
 	laidOut [2]fyne.Size // minimum sizes of inner and note at the last layout
 }
@@ -55,16 +57,15 @@ type card struct {
 // newCard returns a card whose heading opens link. The objects stand above the rows.
 func newCard(navigate func(shell.Link), title string, link shell.Link, columns *widgets.Columns, objects ...fyne.CanvasObject) *card {
 	c := &card{
-		navigate: navigate, columns: columns, noteLink: link, list: widgets.VBox(0),
+		navigate: navigate, columns: columns, list: widgets.VBox(0),
 		note: widgets.NewLabel("", style.ColorMuted), message: widgets.NewParagraph("", style.ColorMuted),
 	}
-	heading := widgets.HBoxGrow(0, 0,
-		widgets.NewClickable(widgets.Padded(widgets.Bold(title), style.SmallGap, 6), func() { navigate(link) }),
-		widgets.NewClickable(widgets.Padded(c.note, style.SmallGap, 6), func() { navigate(c.noteLink) }),
-	)
+	c.titleRow = widgets.HBoxGrow(style.Gap, 0, widgets.Bold(title), c.note)
+	heading := widgets.NewClickable(widgets.Padded(c.titleRow, style.SmallGap, 6), func() { navigate(link) })
 	c.empty = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(c.message, style.Gap, 10))
 	c.empty.Hide()
-	c.inner = widgets.VBox(0, widgets.Padded(heading, style.SmallGap, 4), widgets.VBox(0, objects...), c.list, c.empty)
+	c.body = widgets.VBox(0, widgets.VBox(0, objects...), c.list, c.empty)
+	c.inner = widgets.VBox(0, widgets.Padded(heading, style.SmallGap, 4), c.body)
 	c.content = widgets.Card(c.inner)
 	return c
 }
@@ -72,6 +73,7 @@ func newCard(navigate func(shell.Link), title string, link shell.Link, columns *
 // show displays the first lines, and a message below them unless it is empty. It redraws
 // only what has changed.
 func (c *card) show(lines []line, message string) {
+	c.body.Hidden = false
 	c.lines = lines[:min(len(lines), maxRows)]
 	for i := len(c.rows); i < len(c.lines); i++ {
 		c.rows = append(c.rows, widgets.NewRow(c.columns, style.DenseRowHeight))
@@ -82,8 +84,7 @@ func (c *card) show(lines []line, message string) {
 		if i >= len(c.lines) {
 			continue
 		}
-		state := widgets.RowState{Cells: c.lines[i].cells, Colors: make([]fyne.ThemeColorName, len(c.columns.List))}
-		state.Colors[len(state.Colors)-1] = c.lines[i].color
+		state := widgets.RowState{Cells: c.lines[i].cells, Colors: c.lines[i].colors}
 		if !slices.Equal(row.State.Cells, state.Cells) || !slices.Equal(row.State.Colors, state.Colors) {
 			row.Set(state)
 		}
@@ -92,18 +93,25 @@ func (c *card) show(lines []line, message string) {
 	c.empty.Hidden = message == ""
 }
 
+// collapse reduces the card to its title and a note.
+func (c *card) collapse(note string) {
+	c.body.Hidden = true
+	c.note.Set(note)
+}
+
 // layOut arranges the card again if its parts changed their size.
 func (c *card) layOut() {
 	if sizes := [...]fyne.Size{c.inner.MinSize(), c.note.MinSize()}; sizes != c.laidOut {
 		c.laidOut = sizes
 		c.inner.Refresh()
+		c.titleRow.Refresh() // a Clickable does not refresh its content
 	}
 }
 
-// overflow counts the lines that a card omits.
-func overflow(lines []line) string {
-	if len(lines) <= maxRows {
+// moreNote counts the lines that a card omits of a total.
+func moreNote(total int) string {
+	if total <= maxRows {
 		return ""
 	}
-	return format.Number(len(lines)-maxRows) + " more"
+	return format.Number(total-maxRows) + " more"
 }

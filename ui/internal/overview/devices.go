@@ -43,12 +43,12 @@ func (v *Screen) showDevices() {
 		lines = append(lines, statusLine(k.Name, "", status, color, toDevices))
 	}
 
-	message := ""
 	if len(lines) == 1 {
-		message = "No other devices yet. Use “Add device…” to connect your other computers."
+		v.devices.collapse("No other devices yet")
+		return
 	}
-	v.devices.show(lines, message)
-	v.devices.note.Set(overflow(lines))
+	v.devices.show(lines, "")
+	v.devices.note.Set(moreNote(len(lines)))
 }
 
 // linkLines describes a linked computer and its relay.

@@ -28,7 +28,7 @@ type Health struct {
 	Overview       console.Overview
 	Protection     *admin.Protection // nil for an older relay
 	HasData        bool              // the relay holds more than system events
-	RecentRefusals int               // in the last 24 hours
+	Refusals       []console.Refusal // newest first
 	UnseenRefusals int
 	NewestRefusal  console.Refusal
 	DeadLetters    int // at most format.MaxCount+1

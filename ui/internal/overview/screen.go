@@ -1,5 +1,5 @@
-// Package overview implements the Overview screen: issues, folders, devices, storage, the
-// last backup and the most active streams.
+// Package overview implements the Overview screen: issues, the heads of streams, the latest
+// refusals, folders, devices, storage and the last backup.
 package overview
 
 import (
@@ -25,37 +25,33 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const (
-	// pausePerPage is the time between two listings of the streams, for each full page of them.
-	pausePerPage = 3 * time.Second
+// maxReportAge is the age from which a relay's report no longer describes the present.
+const maxReportAge = 15 * time.Minute
 
-	// maxReportAge is the age from which a relay's report no longer describes the present.
-	maxReportAge = 15 * time.Minute
-)
-
-// Screen shows what needs attention and the state of the household.
+// Screen shows what needs attention and the state of the relay and the household.
 type Screen struct {
 	env     *shell.Env
 	streams *streams.Screen // supplies the stream list; nil without a console
 
-	health      Health
-	plan        console.Backups
-	offsite     *admin.Offsite // nil for an older relay
-	mostActive  []activeStream
-	loaded      bool
-	lastReload  time.Time
-	nextListing atomic.Int64 // Unix milliseconds
+	health     Health
+	plan       console.Backups
+	offsite    *admin.Offsite // nil for an older relay
+	listing    atomic.Pointer[listing]
+	loaded     bool
+	lastReload time.Time
 
-	issues                                    *issueList
-	restored                                  *backups.RestoreNote
-	folders, devices, storage, backup, active *card
-	bar                                       *storageBar
-	protection                                *widgets.Paragraph
-	protectionRow                             *fyne.Container
-	activeHeader                              *widgets.Row
-	cards                                     *fyne.Container
-	lastSize                                  fyne.Size // minimum size of the cards at the last layout
-	body                                      fyne.CanvasObject
+	issues                            *issueList
+	restored                          *backups.RestoreNote
+	nextSteps                         *fyne.Container
+	heads, refusals                   *card
+	relayRow                          *fyne.Container // holds heads and refusals
+	folders, devices, storage, backup *card
+	bar                               *storageBar
+	protection                        *widgets.Paragraph
+	protectionRow                     *fyne.Container
+	cards                             *fyne.Container
+	lastSize                          fyne.Size // minimum size of the cards at the last layout
+	body                              fyne.CanvasObject
 }
 
 // New returns the Overview screen. st is nil if env.Console is.
@@ -63,8 +59,14 @@ func New(env *shell.Env, st *streams.Screen) *Screen {
 	v := &Screen{
 		env: env, streams: st, lastReload: env.Now(),
 		issues: newIssueList(env.Navigate), restored: backups.NewRestoreNote(env),
-		bar: newStorageBar(), activeHeader: widgets.NewHeader(&activeColumns),
+		bar: newStorageBar(), nextSteps: newNextSteps(env),
 	}
+	v.listing.Store(&listing{})
+
+	v.heads = newCard(env.Navigate, "Streams", shell.Link{To: shell.ToStreams}, &streamColumns, widgets.NewHeader(&streamColumns))
+	v.refusals = newCard(env.Navigate, "Latest refusals", shell.Link{To: shell.ToRefusals}, &refusalColumns, widgets.NewHeader(&refusalColumns))
+	v.relayRow = newPair(v.heads, v.refusals)
+
 	toFolders := shell.Link{To: shell.ToSyncedFolders}
 	if env.Folders == nil {
 		toFolders.To = shell.ToStreams
@@ -75,19 +77,16 @@ func New(env *shell.Env, st *streams.Screen) *Screen {
 	v.protection = widgets.NewParagraph("", style.ColorMuted)
 	v.protectionRow = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(v.protection, style.Gap, 10))
 	v.backup = newCard(env.Navigate, "Last backup", shell.Link{To: shell.ToBackups}, &statusColumns, v.protectionRow)
-	v.active = newCard(env.Navigate, "Most active streams", shell.Link{To: shell.ToStreams}, &activeColumns, v.activeHeader)
-	v.active.noteLink = shell.Link{To: shell.ToRefusals}
 
-	var first, left fyne.CanvasObject = widgets.NewContainer(widgets.TwoColumns{}, v.folders.content, v.devices.content), v.storage.content
+	var household fyne.CanvasObject = newPair(v.folders, v.devices)
 	if env.Folders == nil {
-		first = v.devices.content
+		household = v.devices.content
 	}
 	if env.Console == nil {
-		left = widgets.Section("Storage and other devices", widgets.NewParagraph(
-			"These need an administrator. An administrator can make this computer one in Devices.", style.ColorMuted))
+		v.storage = newCard(env.Navigate, "Storage and other devices", toConnection, nil)
+		v.storage.show(nil, "These need an administrator. An administrator can make this computer one in Devices.")
 	}
-	v.cards = widgets.VBox(style.Gap,
-		v.restored.Content, v.issues.content, first, widgets.NewContainer(widgets.TwoColumns{}, left, v.backup.content), v.active.content)
+	v.cards = widgets.VBox(style.Gap, v.restored.Content, v.issues.content, v.nextSteps, v.relayRow, household, newPair(v.storage, v.backup))
 	v.body = widgets.Scrolled(v.cards)
 	return v
 }
@@ -99,9 +98,9 @@ func (v *Screen) Title() string { return "Overview" }
 func (v *Screen) Content() fyne.CanvasObject { return v.body }
 
 // NeedsPolling implements shell.Screen. The relay signals an event, but not that a rule has
-// evaluated it, which may clear an alert.
+// evaluated it, which may clear an alert. A postponed listing of the streams needs a reload too.
 func (v *Screen) NeedsPolling() bool {
-	return slices.ContainsFunc(v.issues.last, func(m shell.Issue) bool { return m.Link.To == shell.DismissAlerts })
+	return v.listing.Load().behind || slices.ContainsFunc(v.issues.last, func(m shell.Issue) bool { return m.Link.To == shell.DismissAlerts })
 }
 
 // Load implements shell.Screen. It also loads the Streams screen, whose list it uses.
@@ -130,26 +129,11 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	return func() {
 		showRestored()
 		showStreams()
-		v.mostActive = mostActive(v.streams.Listed())
 		v.plan = plan
 		v.offsite = offsite
 		v.loaded, v.lastReload = true, v.env.Now()
 		v.render()
 	}, nil
-}
-
-// loadStreams lists the streams, but less often the more there are.
-func (v *Screen) loadStreams(ctx context.Context) (func(), error) {
-	if v.env.Now().UnixMilli() < v.nextListing.Load() {
-		return func() {}, nil
-	}
-
-	show, err := v.streams.LoadList(ctx)
-	return func() {
-		show()
-		pause := time.Duration(len(v.streams.All)/shell.StreamPageSize) * pausePerPage
-		v.nextListing.Store(v.env.Now().Add(pause).UnixMilli())
-	}, err
 }
 
 func (v *Screen) stale(report admin.DeviceStatus) bool {
@@ -159,15 +143,16 @@ func (v *Screen) stale(report admin.DeviceStatus) bool {
 // SetStatus displays the relay's health and issues, and the current state of the folders.
 func (v *Screen) SetStatus(h Health, list []shell.Issue) {
 	if h.Device != nil { // an administrator keeps the last figures while the relay is out of reach
-		h.Overview, h.RecentRefusals = v.health.Overview, v.health.RecentRefusals
+		h.Overview = v.health.Overview
+		h.Refusals = v.health.Refusals
 	}
 	v.health = h
 	v.issues.show(list)
 	v.render()
 }
 
-// RefreshTimes implements shell.Screen. It reloads once a minute, because the relay signals
-// neither reads nor the ageing of its hourly counts.
+// RefreshTimes implements shell.Screen. It reloads once a minute, because the relay does not
+// signal reads, which keep a device online.
 func (v *Screen) RefreshTimes() {
 	v.render()
 	if v.env.Now().Sub(v.lastReload) >= time.Minute {
@@ -184,10 +169,12 @@ func (v *Screen) render() {
 	if v.loaded {
 		v.showStorage()
 		v.showStreams()
+		v.showRefusals()
 	}
-	v.active.content.Hidden = !v.loaded
+	v.relayRow.Hidden = !v.loaded
+	v.nextSteps.Hidden = !v.loaded || !v.env.Connected() || v.listing.Load().count > 0
 
-	for _, c := range []*card{v.folders, v.devices, v.storage, v.backup, v.active} {
+	for _, c := range []*card{v.heads, v.refusals, v.folders, v.devices, v.storage, v.backup} {
 		c.layOut()
 	}
 	if size := v.cards.MinSize(); v.lastSize != size {
@@ -205,26 +192,33 @@ func (v *Screen) showFolders() {
 		}
 		lines = append(lines, statusLine(f.Name, size, f.Status, f.Color, shell.Link{To: shell.ToSyncedFolders}))
 	}
-	message := ""
 	if len(lines) == 0 {
-		message = "No folders yet. Add one in Folders to keep it in sync on all your computers."
+		v.folders.collapse("No folders yet")
+		return
 	}
-	v.folders.show(lines, message)
-	v.folders.note.Set(overflow(lines))
+	v.folders.show(lines, "")
+	v.folders.note.Set(moreNote(len(lines)))
 }
 
 func (v *Screen) showStorage() {
 	o := v.health.Overview
 	current, earlier := folders.Usage(v.env.Folders)
-	v.bar.show(o.DiskUsed+o.BlobBytes, uint64(current), uint64(earlier), uint64(folders.Unjoined(v.env.Folders)))
+	unjoined := folders.Unjoined(v.env.Folders)
+	v.bar.show(o.DiskUsed+o.BlobBytes, uint64(current), uint64(earlier), uint64(unjoined))
+	forecast := timeUntilFull(v.env.State.Disk, sampleOf(o, v.env.Now()))
+	v.bar.forecast.SetOrHide(forecast)
 
 	note := format.ByteSize(o.DiskUsed+o.BlobBytes) + " used"
 	if o.DiskFree > 0 {
 		note += " · " + format.ByteSize(o.DiskFree) + " free"
 	}
-	v.storage.note.Set(note)
 
-	v.bar.forecast.SetOrHide(timeUntilFull(v.env.State.Disk, sampleOf(o, v.env.Now())))
+	if current+earlier+unjoined == 0 && forecast == "" { // the bar would have one segment
+		v.storage.collapse(note)
+		return
+	}
+	v.storage.show(nil, "")
+	v.storage.note.Set(note)
 }
 
 func (v *Screen) showProtection() {
@@ -266,6 +260,9 @@ func (v *Screen) showBackup() {
 		}
 	case !v.loaded:
 		return
+	case neverUsed(home) && neverUsed(offsite) && !v.explainsProtection():
+		v.backup.collapse("No backup yet")
+		return
 	case home.Running || offsite.Running:
 		note = "Running now"
 	case next.IsZero() && (backups.Paused(home) || backups.Paused(offsite)):
@@ -282,6 +279,18 @@ func (v *Screen) showBackup() {
 	}
 	v.backup.show(lines, message)
 	v.backup.note.Set(note)
+}
+
+// neverUsed reports whether a destination has no backup, no schedule and no attempt.
+func neverUsed(b console.Backups) bool {
+	attempted := b.Running || b.Failed != ""
+	return b.Last.IsZero() && b.Next.IsZero() && !attempted
+}
+
+// explainsProtection reports whether the relay says more than that it has no data or no backup.
+func (v *Screen) explainsProtection() bool {
+	p := v.health.Protection
+	return p != nil && p.State != admin.ProtectionEmpty && p.State != admin.ProtectionNoBackup
 }
 
 // backupLine describes one destination. An unused one is no problem if the other has a backup.

@@ -1,7 +1,6 @@
 package overview
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streams"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -33,11 +33,12 @@ func openOverview(t *testing.T, h *screentest.Harness) *screentest.Fixture[*Scre
 	s := screentest.Open(h, v)
 	h.Show(h.Frame.Content(), func() {
 		show, err := v.Load(t.Context())
-		health := Health{Folders: h.Env.Folders, RecentRefusals: 2}
+		health := Health{Folders: h.Env.Folders}
 		if h.Env.Console != nil && v.env.Connected() {
-			var overviewErr error
+			var overviewErr, refusalsErr error
 			health.Overview, overviewErr = h.Env.Console.Overview(t.Context())
-			err = errors.Join(err, overviewErr)
+			health.Refusals, refusalsErr = h.Env.Console.Refusals(t.Context())
+			err = errors.Join(err, overviewErr, refusalsErr)
 		} else {
 			health = Health{Folders: h.Env.Folders, Device: new(h.Env.Link.DeviceStatus())}
 		}
@@ -51,39 +52,62 @@ func openOverview(t *testing.T, h *screentest.Harness) *screentest.Fixture[*Scre
 	return s
 }
 
-func TestEmptyCardsGiveTheNextStep(t *testing.T) {
+func TestEmptyRelay(t *testing.T) {
 	s := openOverview(t, screentest.New(t))
-	uitest.WantText(t, s.View.Content(), "Add one in Folders", "shelf this computer Online", "Use “Add device…”",
-		"At home Never", "Choose a schedule in Backups.", "No streams yet.")
-}
+	v := s.View
+	uitest.WantText(t, v.Content(), "Streams No streams yet", "Latest refusals None", "Folders No folders yet",
+		"Devices No other devices yet", "Last backup No backup yet")
+	wantOneLine(t, v.heads, v.refusals, v.folders, v.devices, v.storage, v.backup)
 
-func TestActiveStreams(t *testing.T) {
-	s := openOverview(t, screentest.New(t))
-	s.Write("calendar", "one")
-	for range 3 {
-		s.Write("notes", "one", "two")
-	}
-	s.Reload()
-	uitest.WantText(t, s.View.active.content, "notes 6 3 just now calendar 1 1 just now", "2 refusals in the last 24 hours")
-	uitest.WantNoText(t, s.View.storage.content, "Time until full")
-
-	for _, label := range []string{"notes", "2 refusals in the last 24 hours", "Folders", "Devices", "Last backup"} {
-		uitest.TapText(t, s.View.Content(), label)
+	dialogs := 0
+	s.Env.AddDevice = func() { dialogs++ }
+	for _, label := range []string{"Add a device", "Sync a folder", "Connect an app", "Streams", "Latest refusals", "Folders", "Devices", "Last backup"} {
+		uitest.TapText(t, v.Content(), label)
 	}
 	want := []shell.Link{
-		{To: shell.ToStream, Stream: console.StreamRef{Space: "default", Name: "notes"}},
+		{To: shell.AddFolder},
+		{To: shell.ToStreams},
+		{To: shell.ToStreams},
 		{To: shell.ToRefusals},
 		{To: shell.ToSyncedFolders},
 		{To: shell.ToDevices},
 		{To: shell.ToBackups},
 	}
-	if diff := cmp.Diff(want, s.Links); diff != "" {
-		t.Errorf("links (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, s.Links); diff != "" || dialogs != 1 {
+		t.Errorf("Add device opened %d times; links (-want +got):\n%s", dialogs, diff)
 	}
+
+	// A card stays on one line when its neighbour grows.
+	s.Write("notes", "one")
+	s.Env.Keys = []console.Key{{ID: "1", Name: "Tablet"}}
+	s.Reload()
+	wantOneLine(t, v.refusals, v.folders, v.storage, v.backup)
+	uitest.WantText(t, v.Content(), "shelf this computer Online Tablet")
+	uitest.WantNoText(t, v.Content(), "Next steps")
+}
+
+func wantOneLine(t *testing.T, cards ...*card) {
+	t.Helper()
+	for _, c := range cards {
+		if height := c.content.Size().Height; height == 0 || height >= 2*style.DenseRowHeight {
+			t.Errorf("%q has a height of %v", uitest.VisibleText(c.content), height)
+		}
+	}
+}
+
+func TestStorageShowsItsBarWithFolders(t *testing.T) {
+	h := screentest.New(t)
+	source := screentest.NewFakeHistory(console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	source.Detail.Current = 5000
+	h.Env.Folders = source
+	s := openOverview(t, h)
+	uitest.WantText(t, s.View.storage.content, "Current files 5.0 kB")
+	uitest.WantNoText(t, s.View.storage.content, "Time until full")
 }
 
 func TestDevices(t *testing.T) {
 	h := screentest.New(t)
+	h.Post("notes", []byte("no CBOR"))
 	l := h.Link(true)
 	l.Report = admin.DeviceStatus{Time: h.Now, KeyID: "self", Device: "Desktop", BackedUp: h.Now.Add(-time.Hour)}
 	h.Env.Keys = []console.Key{
@@ -103,7 +127,8 @@ func TestDevices(t *testing.T) {
 	l.Current.Status = console.LinkUnreachable
 	s.Reload()
 	uitest.WantNoText(t, card, "Online")
-	uitest.WantText(t, s.View.Content(), "Not reachable", "Phone Last seen 1 h ago", used, "Newest 1 h ago", "has not reported since")
+	uitest.WantText(t, s.View.Content(), "Not reachable", "Phone Last seen 1 h ago", used, "Newest 1 h ago", "has not reported since", "bad_request")
+	uitest.WantNoText(t, s.View.Content(), "Next steps")
 }
 
 func TestWithoutAdministrator(t *testing.T) {
@@ -113,7 +138,9 @@ func TestWithoutAdministrator(t *testing.T) {
 	content := s.View.Content()
 	uitest.WantText(t, content, "Laptop this computer Online shelf relay Online", "has not reported", "need an administrator")
 	uitest.WantNoText(t, content, "healthy")
-	uitest.WantNoText(t, content, "stream")
+	for _, unwanted := range []string{"stream", "Streams", "refusals", "Next steps"} {
+		uitest.WantNoText(t, content, unwanted)
+	}
 
 	l.Report = admin.DeviceStatus{Time: s.Now, BackedUp: s.Now.Add(-3 * time.Hour)}
 	s.Reload()
@@ -129,24 +156,38 @@ func TestWithoutAdministrator(t *testing.T) {
 	uitest.WantText(t, content, "The relay has not reported since "+l.Report.Time.Local().Format("2006-01-02 15:04"))
 }
 
-func TestAllCardsFit(t *testing.T) {
+// A desktop's panel and the title bar leave a window about 690 of 768 pixels.
+func TestStreamsAndRefusalsAreAboveTheFold(t *testing.T) {
 	h := screentest.New(t)
 	source := &screentest.FakeFolders{}
 	for i := range 9 {
 		source.Folders = append(source.Folders, console.Folder{Dir: fmt.Sprint("/folder ", i), State: console.FolderUpToDate})
 		h.Write(fmt.Sprint("notes-", i), "one")
+		h.Post(fmt.Sprint("notes-", i), []byte("no CBOR"))
 	}
 	h.Env.Folders = source
 	s := openOverview(t, h)
+	s.Frame.Resize(fyne.NewSize(1366, 690))
+
 	v := s.View
 	var alert console.Alert
 	alert.Space = "default"
 	alert.Rule = "job"
 	alert.Text = "No report since Thursday."
-	v.SetStatus(v.health, Inbox{Alerts: []console.Alert{alert}}.issues())
-	uitest.WantText(t, v.Content(), "folder 4 Up to date", "4 more", "View rule")
-	if need, have := v.cards.MinSize().Height, v.Content().Size().Height; need > have {
-		t.Errorf("the cards need a height of %v, but have %v", need, have)
+	health := v.health
+	health.HasData = true
+	health.UnseenRefusals = 9
+	health.DeadLetters = 1
+	health.Inbox.Alerts = []console.Alert{alert}
+	list := health.Issues()
+	if len(list) < 4 {
+		t.Fatalf("issues = %+v, want four", list)
+	}
+	v.SetStatus(health, list[:4])
+
+	uitest.WantText(t, v.Content(), "folder 4 Up to date", "Streams 4 more", "Latest refusals 4 more", "Folders 4 more", "View rule")
+	if need, have := v.relayRow.Position().Y+v.relayRow.Size().Height, v.Content().Size().Height; need > have {
+		t.Errorf("the streams and refusals end at %v, below %v", need, have)
 	}
 	if width := s.Frame.Content().MinSize().Width; width > 800 {
 		t.Errorf("minimum width = %v, want at most 800", width)
@@ -156,9 +197,11 @@ func TestAllCardsFit(t *testing.T) {
 func TestUnchangedRowsAreNotRedrawn(t *testing.T) {
 	h := screentest.New(t)
 	h.Write("notes", "one")
+	h.Post("notes", []byte("no CBOR"))
+	h.Env.Keys = []console.Key{{ID: "1", Name: "Tablet"}}
 	s := openOverview(t, h)
 	cells := func() (first []*string) {
-		for _, c := range []*card{s.View.devices, s.View.backup, s.View.active} {
+		for _, c := range []*card{s.View.heads, s.View.refusals, s.View.devices} {
 			first = append(first, &c.rows[0].State.Cells[0]) // Row.Set replaces the slice
 		}
 		return first
@@ -185,38 +228,6 @@ func TestStorageBar(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%d bytes used: widths = %v, want %v", used, got, want)
 		}
-	}
-}
-
-// manyStreams is a relay with ten pages of streams.
-type manyStreams struct {
-	admin.Owner
-	listings int
-}
-
-func (m *manyStreams) Streams(_ context.Context, after console.StreamRef, limit int) (page []console.Stream, _ error) {
-	if after.Name == "" {
-		m.listings++
-	}
-	for i := 0; i < 10_000 && len(page) < limit; i++ {
-		if name := fmt.Sprintf("%05d", i); name > after.Name {
-			page = append(page, console.Stream{StreamRef: console.StreamRef{Name: name}})
-		}
-	}
-	return page, nil
-}
-
-func TestManyStreamsAreListedRarely(t *testing.T) {
-	h := screentest.New(t)
-	relay := &manyStreams{Owner: h.Env.Console}
-	h.Env.Console = relay
-	s := openOverview(t, h)
-	for range 30 {
-		s.Now = s.Now.Add(time.Second)
-		s.Reload()
-	}
-	if relay.listings != 2 {
-		t.Errorf("got %d listings in 30 seconds, want 2", relay.listings)
 	}
 }
 

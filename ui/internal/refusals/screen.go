@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -107,12 +106,11 @@ func (v *Screen) show(all []console.Refusal) {
 	widgets.Swap(v.body, content)
 }
 
-// Unseen counts the refusals that need a person, and that occurred or recurred since all
-// were marked as seen.
+// Unseen counts the unseen refusals; see [shell.State.IsUnseen].
 func (v *Screen) Unseen() int {
 	n := 0
 	for _, r := range v.All {
-		if v.isUnseen(r) {
+		if v.env.State.IsUnseen(r) {
 			n++
 		}
 	}
@@ -121,25 +119,10 @@ func (v *Screen) Unseen() int {
 
 // NewestUnseen returns the latest refusal that Unseen counts, or the zero value.
 func (v *Screen) NewestUnseen() console.Refusal {
-	if i := slices.IndexFunc(v.All, v.isUnseen); i >= 0 {
+	if i := slices.IndexFunc(v.All, v.env.State.IsUnseen); i >= 0 {
 		return v.All[i]
 	}
 	return console.Refusal{}
-}
-
-// Recent counts the listed refusals, routine or not, that occurred in the last 24 hours.
-func (v *Screen) Recent() int {
-	n := 0
-	for _, r := range v.All {
-		if v.env.Now().Sub(r.Last) < 24*time.Hour {
-			n++
-		}
-	}
-	return n
-}
-
-func (v *Screen) isUnseen(r console.Refusal) bool {
-	return r.Last.After(v.env.State.RefusalsSeen) && !console.Explain(r).Routine
 }
 
 func (v *Screen) markSeen() {
@@ -183,7 +166,7 @@ func (v *Screen) render() {
 		if i > 0 {
 			objects = append(objects, widget.NewSeparator())
 		}
-		row.set(v.shown[i], v.isUnseen(v.shown[i]), v.env)
+		row.set(v.shown[i], v.env.State.IsUnseen(v.shown[i]), v.env)
 		objects = append(objects, row.content)
 	}
 	if n == 0 {

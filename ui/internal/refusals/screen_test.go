@@ -185,8 +185,8 @@ func TestNewestUnseenAndRecent(t *testing.T) {
 	}
 	v := s.View
 	v.show(list)
-	if v.Unseen() != 2 || v.NewestUnseen() != list[1] || v.Recent() != 2 {
-		t.Errorf("%d unseen, the newest %+v, and %d recent", v.Unseen(), v.NewestUnseen(), v.Recent())
+	if v.Unseen() != 2 || v.NewestUnseen() != list[1] {
+		t.Errorf("%d unseen, the newest %+v", v.Unseen(), v.NewestUnseen())
 	}
 	uitest.WantText(t, v.rows[0].content, "routine", "No action needed.")
 	uitest.WantNoText(t, v.rows[0].content, "Open stream")

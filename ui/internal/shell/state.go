@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/relay/console"
 	"hearth/relay/durable"
 )
 
@@ -32,6 +33,12 @@ type State struct {
 	path    string
 	latest  atomic.Pointer[[]byte] // the newest snapshot
 	writing sync.Mutex
+}
+
+// IsUnseen reports whether a refusal needs a person, and occurred or recurred since all were
+// marked as seen.
+func (s *State) IsUnseen(r console.Refusal) bool {
+	return r.Last.After(s.RefusalsSeen) && !console.Explain(r).Routine
 }
 
 // DiskSample is the state of a relay's disk at one time. Sizes are in bytes.

@@ -1,0 +1,39 @@
+package overview
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/layout"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// newNextSteps returns the card that a relay without streams shows.
+func newNextSteps(env *shell.Env) *fyne.Container {
+	steps := widgets.NewContainer(layout.NewGridLayoutWithRows(1))
+	steps.Add(newStep(theme.ComputerIcon(), "Add a device", "Pair another computer or a phone with this relay.", func() { env.AddDevice() }))
+	if env.Folders != nil {
+		steps.Add(newStep(theme.FolderIcon(), "Sync a folder", "Keep its files equal on your computers, encrypted.",
+			func() { env.Navigate(shell.Link{To: shell.AddFolder}) }))
+	}
+	steps.Add(newStep(theme.ListIcon(), "Connect an app", "Give an app the address of this relay.",
+		func() { env.Navigate(shell.Link{To: shell.ToStreams}) }))
+
+	heading := widgets.Padded(widgets.Bold("Next steps"), style.Gap, 10)
+	body := widgets.Padded(steps, style.SmallGap, style.SmallGap)
+	return widgets.VBox(0, widgets.Card(widgets.VBox(0, heading, widget.NewSeparator(), body)))
+}
+
+func newStep(icon fyne.Resource, title, text string, onTap func()) fyne.CanvasObject {
+	tile := widgets.NewPanel(style.ColorTint, style.ColorNone, 8, widgets.Padded(widget.NewIcon(theme.NewPrimaryThemedResource(icon)), 10, 10))
+	name := widgets.Bold(title)
+	name.Color = theme.ColorNamePrimary
+
+	lines := widgets.VBox(3, name, widgets.NewParagraph(text, style.ColorMuted))
+	row := container.NewBorder(nil, nil, widgets.VBox(0, tile), nil, widgets.NewContainer(widgets.LeftMargin(style.SmallGap), lines))
+	return widgets.NewClickable(widgets.Padded(row, style.SmallGap, 12), onTap)
+}

@@ -1,0 +1,53 @@
+package overview
+
+import (
+	"slices"
+	"testing"
+
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func TestLatestRefusals(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	card := s.View.refusals
+	s.Post("notes", []byte("no CBOR"))
+	key := s.AddKey("Laptop")
+	s.Env.Keys = []console.Key{key.Key}
+	s.Key = key.Secret
+	s.Post("tasks", []byte("no CBOR"))
+	s.Reload()
+	uitest.WantText(t, card.content, "bad_request tasks Laptop just now bad_request notes 127.0.0.1 just now")
+
+	uitest.TapText(t, card.content, "tasks")
+	if want := []shell.Link{{To: shell.ToRefusals}}; !slices.Equal(s.Links, want) {
+		t.Errorf("links = %+v, want %+v", s.Links, want)
+	}
+
+	if got := card.rows[0].State.Colors[0]; got != theme.ColorNamePrimary {
+		t.Errorf("a new refusal has the color %s", got)
+	}
+	s.Env.State.RefusalsSeen = s.View.health.Refusals[0].Last
+	s.Reload()
+	if got := card.rows[0].State.Colors[0]; got != style.ColorMuted {
+		t.Errorf("a seen refusal has the color %s", got)
+	}
+}
+
+// A refused client chooses the stream's name, and may have no space.
+func TestRefusalOfUnknownClient(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	s.View.SetStatus(Health{Refusals: []console.Refusal{
+		{Code: "unauthorized", Stream: "a\nb", Client: "192.168.1.9", Last: s.Now},
+		{Code: "https_required", Client: "192.168.1.9", Last: s.Now},
+	}}, nil)
+	uitest.WantText(t, s.View.refusals.content, "unauthorized a b 192.168.1.9 just now https_required – 192.168.1.9 just now")
+	if got := s.View.refusals.rows[0].State.Cells[1]; got != "a b" {
+		t.Errorf("stream = %q, want one line", got)
+	}
+}
