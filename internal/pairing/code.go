@@ -1,5 +1,5 @@
-// Package pairing implements the exchange that gives a new device its access key: the
-// pairing code, the messages and the client. docs/pairing.md specifies the protocol.
+// Package pairing implements the exchange that gives a new device its access key: the long and
+// the short code, the messages and the client. docs/pairing.md specifies the protocol.
 package pairing
 
 import (
@@ -28,7 +28,7 @@ const alphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
 var crockford = base32.NewEncoding(alphabet).WithPadding(base32.NoPadding)
 
-// Code is a pairing code: a prefix of the relay ID and a one-time secret. The zero Code
+// Code is a long pairing code: a prefix of the relay ID and a one-time secret. The zero Code
 // matches no relay.
 type Code struct {
 	pin, secret string // canonical base32
@@ -45,11 +45,41 @@ func NewCode(relayID string) (Code, error) {
 	return Code{crockford.EncodeToString(id)[:pinLen], crockford.EncodeToString(secret[:])}, nil
 }
 
-// ParseCode parses a code. It ignores case, spaces and dashes, and reads O as 0, and I and
+// CheckCode returns an error unless text has the form of a [ShortCode] or a [Code]. Errors do
+// not repeat the code.
+func CheckCode(text string) error {
+	symbols, err := normalize(text)
+	switch {
+	case err != nil:
+		return err
+	case len(symbols) > codeLen/2:
+		_, err = ParseCode(text)
+		return err
+	case !isDigits(symbols):
+		return fmt.Errorf("invalid pairing code: expected %d digits, or a long code of %d letters and digits", shortLen, codeLen)
+	case len(symbols) != shortLen:
+		return fmt.Errorf("invalid pairing code: expected %d digits, found %d", shortLen, len(symbols))
+	}
+	return nil
+}
+
+// ParseCode parses a long code. It ignores case, spaces and dashes, and reads O as 0, and I and
 // L as 1. Errors do not repeat the code.
 func ParseCode(text string) (Code, error) {
+	symbols, err := normalize(text)
+	if err != nil {
+		return Code{}, err
+	}
+	if len(symbols) != codeLen {
+		return Code{}, fmt.Errorf("invalid pairing code: expected %d letters and digits, found %d", codeLen, len(symbols))
+	}
+	return Code{symbols[:pinLen], symbols[pinLen:]}, nil
+}
+
+// normalize returns the canonical symbols of a code of either form.
+func normalize(text string) (string, error) {
 	if len(text) > maxCodeBytes {
-		return Code{}, fmt.Errorf("invalid pairing code: longer than %d bytes", maxCodeBytes)
+		return "", fmt.Errorf("invalid pairing code: longer than %d bytes", maxCodeBytes)
 	}
 	var symbols []rune
 	for _, r := range strings.ToUpper(text) {
@@ -63,13 +93,10 @@ func ParseCode(text string) (Code, error) {
 		case strings.ContainsRune(alphabet, r):
 			symbols = append(symbols, r)
 		default:
-			return Code{}, fmt.Errorf("invalid pairing code: unexpected character %q", r)
+			return "", fmt.Errorf("invalid pairing code: unexpected character %q", r)
 		}
 	}
-	if len(symbols) != codeLen {
-		return Code{}, fmt.Errorf("invalid pairing code: expected %d letters and digits, found %d", codeLen, len(symbols))
-	}
-	return Code{string(symbols[:pinLen]), string(symbols[pinLen:])}, nil
+	return string(symbols), nil
 }
 
 // String returns the code in groups of four. It includes the secret.

@@ -3,6 +3,9 @@ package pairing
 // Path is the route that accepts a [Request] by POST.
 const Path = "/pair"
 
+// ShortPath is the route that accepts a [ShortRequest] by POST.
+const ShortPath = "/pair/short"
+
 // MaxMessageBytes limits request and response bodies.
 const MaxMessageBytes = 4 << 10
 
@@ -29,7 +32,19 @@ type Grant struct {
 	AdminKey string `json:"admin_key,omitempty"`
 }
 
-// RefusedError is the response to a refused [Request].
+// ShortRequest asks for the long code. It is the first message of CPace.
+type ShortRequest struct {
+	SessionID []byte `json:"session_id"`
+	Share     []byte `json:"share"`
+}
+
+// ShortResponse answers a [ShortRequest]. Only a device with the right digits can open the code.
+type ShortResponse struct {
+	Share      []byte `json:"share"`
+	SealedCode []byte `json:"sealed_code"`
+}
+
+// RefusedError is the response to a refused [Request] or [ShortRequest].
 type RefusedError struct {
 	Code    string `json:"code"` // such as "unauthorized" or "rate_limited"
 	Message string `json:"message"`
