@@ -62,7 +62,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	hookHandler := r.newHookHandler(requestGuard)
 	refuse := func(w http.ResponseWriter, req *http.Request, err error) {
 		switch {
-		case isAdmin(req), req.URL.Path == pairing.Path, req.URL.Path == admin.DevicePath:
+		case isAdmin(req), isPairing(req), req.URL.Path == admin.DevicePath:
 			consolehttp.Refuse(w, adminRefusal(r.streams.Record(req, err)))
 		case hooks.Matches(req):
 			hookHandler.Refuse(w, req, err)
@@ -110,6 +110,10 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 }
 
 func isAdmin(req *http.Request) bool { return strings.HasPrefix(req.URL.Path, consolehttp.Prefix) }
+
+func isPairing(req *http.Request) bool {
+	return req.URL.Path == pairing.Path || req.URL.Path == pairing.ShortPath
+}
 
 // isReflex reports whether the path is under /reflex, where even unknown routes answer in
 // JSON.

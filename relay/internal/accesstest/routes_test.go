@@ -39,7 +39,7 @@ const (
 
 var routes = map[policy][]string{
 	anyone:      {"GET /", "POST /hooks/{token}"},
-	pairingCode: {"POST /pair"},
+	pairingCode: {"POST /pair", "POST /pair/short"},
 	keyOptional: {"GET /health"},
 	deviceKeys:  {"GET /device", "DELETE /device"},
 	readers: {
@@ -87,7 +87,7 @@ func prefixed(prefix, words string) (list []string) {
 // declaredRoutes returns the keys of all route tables in the source, and the endpoints
 // that have no router.
 func declaredRoutes(f fixture) []string {
-	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "GET /device", "DELETE /device", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
+	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "POST /pair/short", "GET /device", "DELETE /device", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
 	list = append(list, operationRoutes()...)
 	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "consolehttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)

@@ -31,37 +31,42 @@ func refusal(code protocol.Code, message string) error {
 	return &guard.RefusedError{Code: string(code), Message: message}
 }
 
-// Handler serves the pairing endpoint and the welcome page, which need no key. It passes
+// Handler serves the pairing endpoints and the welcome page, which need no key. It passes
 // all other requests to next.
 func (s *Service) Handler(next http.Handler, refuse guard.Refuser) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var err error
 		switch {
 		case r.URL.Path == pairing.Path:
-			if err := s.servePair(w, r); err != nil {
-				refuse(w, r, err)
-			}
+			err = s.servePair(w, r)
+		case r.URL.Path == pairing.ShortPath:
+			err = s.serveShortCode(w, r)
 		case wantsWelcome(r) && (s.options.Enabled() || access.Anonymous(r).Loopback):
 			s.serveWelcome(w, r)
 		default:
 			next.ServeHTTP(w, r)
 		}
+		if err != nil {
+			refuse(w, r, err)
+		}
 	})
 }
 
 func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
-	switch {
-	case !s.options.Enabled():
-		return refusal(protocol.Forbidden, errNotShared.Error())
-	case r.TLS == nil || r.TLS.ServerName != certs.IdentityName:
-		return refusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName)
-	case r.Method != http.MethodPost:
-		w.Header().Set("Allow", http.MethodPost)
-		return refusal(protocol.MethodNotAllowed, "pairing requires POST")
-	}
-	request, err := readRequest(r.Body)
+	body, err := s.readBody(w, r)
 	if err != nil {
 		return err
 	}
+
+	// Refusals are logged, so they never quote the secret.
+	var request pairing.Request
+	if json.Unmarshal(body, &request) != nil {
+		return refusal(protocol.BadRequest, `a pairing request must be a JSON object with the strings "secret" and "name"`)
+	}
+	if err := keyring.Check(console.KeyRequest{Name: request.Name}); err != nil {
+		return refusal(protocol.BadRequest, err.Error())
+	}
+
 	key, err := s.redeem(r.Context(), access.Anonymous(r).Remote, request)
 	if errors.Is(err, errTooMany) {
 		w.Header().Set("Retry-After", strconv.Itoa(int(failureWindow.Seconds())))
@@ -69,31 +74,39 @@ func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(w).Encode(pairing.Grant{ // fails only if the client is gone
+	respond(w, pairing.Grant{
 		Key: key.Secret, Name: key.Name, Space: key.Space, Access: string(key.Access),
 		RelayID: s.options.RelayID, RelayName: *s.relayName.Load(), AdminKey: key.AdminSecret,
 	})
 	return nil
 }
 
-// readRequest decodes and validates a request. Its errors are logged, so they never quote
-// the secret.
-func readRequest(body io.Reader) (request pairing.Request, err error) {
-	text, err := io.ReadAll(io.LimitReader(body, pairing.MaxMessageBytes+1))
+// readBody applies the rules that both pairing endpoints share, and returns the request's body.
+func (s *Service) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+	switch {
+	case !s.options.Enabled():
+		return nil, refusal(protocol.Forbidden, errNotShared.Error())
+	case r.TLS == nil || r.TLS.ServerName != certs.IdentityName:
+		return nil, refusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName)
+	case r.Method != http.MethodPost:
+		w.Header().Set("Allow", http.MethodPost)
+		return nil, refusal(protocol.MethodNotAllowed, "pairing requires POST")
+	}
+
+	body, err := io.ReadAll(io.LimitReader(r.Body, pairing.MaxMessageBytes+1))
 	switch {
 	case err != nil:
-		return request, &guard.BodyError{Err: err}
-	case len(text) > pairing.MaxMessageBytes:
-		return request, &guard.TooLargeError{Limit: pairing.MaxMessageBytes}
-	case json.Unmarshal(text, &request) != nil:
-		return request, refusal(protocol.BadRequest, `a pairing request must be a JSON object with the strings "secret" and "name"`)
+		return nil, &guard.BodyError{Err: err}
+	case len(body) > pairing.MaxMessageBytes:
+		return nil, &guard.TooLargeError{Limit: pairing.MaxMessageBytes}
 	}
-	if err := keyring.Check(console.KeyRequest{Name: request.Name}); err != nil {
-		return request, refusal(protocol.BadRequest, err.Error())
-	}
-	return request, nil
+	return body, nil
+}
+
+func respond(w http.ResponseWriter, message any) {
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	_ = json.NewEncoder(w).Encode(message) // fails only if the client is gone
 }
 
 // redeem exchanges a secret for a key. It holds the lock while the key is stored, so that a
@@ -105,7 +118,7 @@ func (s *Service) redeem(ctx context.Context, from netip.Addr, request pairing.R
 		return keyring.Paired{}, errTooMany
 	}
 	for _, o := range s.waiting() {
-		if subtle.ConstantTimeCompare([]byte(o.secret), []byte(request.Secret)) != 1 {
+		if subtle.ConstantTimeCompare([]byte(o.code.Secret()), []byte(request.Secret)) != 1 {
 			continue
 		}
 		if o.Admin && !request.Link {
@@ -118,7 +131,8 @@ func (s *Service) redeem(ctx context.Context, from netip.Addr, request pairing.R
 		if err != nil {
 			return keyring.Paired{}, err
 		}
-		o.State, o.Device = console.PairingDone, key.Name
+		o.end(console.PairingDone)
+		o.Device = key.Name
 		s.options.Changed()
 		return key, nil
 	}

@@ -50,9 +50,12 @@ type Service struct {
 // offer is a pairing code that the owner has created.
 type offer struct {
 	console.Pairing
-	secret  string
+	code    pairing.Code
 	created time.Time     // on the monotonic clock
 	creator *access.Grant // of the administrator who created the code; nil for the owner
+
+	short    pairing.ShortCode // valid while Pairing.ShortCode is set
+	attempts int               // requests that the short code has answered
 }
 
 // New returns a service without pairing codes.
@@ -99,12 +102,17 @@ func (s *Service) StartPairing(ctx context.Context, request console.PairingReque
 		return console.Pairing{}, fmt.Errorf("%d pairing codes are already waiting: use one, or wait until one expires", maxWaiting)
 	}
 	maps.DeleteFunc(s.offers, func(_ string, o *offer) bool { return time.Since(o.created) > 2*codeLifetime })
+	if previous := s.shortCodeOffer(); previous != nil {
+		s.endShortCode(previous, console.ShortCodeSuperseded)
+	}
+
+	short := pairing.NewShortCode()
 	p := console.Pairing{
-		ID: rand.Text(), Code: code.String(), Space: space, Access: level, Admin: request.Admin,
+		ID: rand.Text(), Code: code.String(), ShortCode: short.String(), Space: space, Access: level, Admin: request.Admin,
 		Expires: clock.Now().Add(codeLifetime), State: console.PairingWaiting,
 	}
 	creator, _ := access.FromContext(ctx)
-	s.offers[p.ID] = &offer{Pairing: p, secret: code.Secret(), created: time.Now(), creator: creator.Grant}
+	s.offers[p.ID] = &offer{Pairing: p, code: code, short: short, created: time.Now(), creator: creator.Grant}
 	return p, nil
 }
 
@@ -153,6 +161,13 @@ func (s *Service) waiting() (offers []*offer) {
 func (o *offer) expire() {
 	valid := time.Since(o.created) < codeLifetime && clock.Now().Before(o.Expires) && o.creator.Err() == nil
 	if !valid && o.State == console.PairingWaiting {
-		o.State = console.PairingExpired
+		o.end(console.PairingExpired)
 	}
+}
+
+// end sets the final state of an offer. The short code ends with the offer.
+func (o *offer) end(state console.PairingState) {
+	o.State = state
+	o.ShortCode = ""
+	o.ShortCodeEnd = ""
 }

@@ -42,7 +42,7 @@ func newFixture(t *testing.T) *fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.id, f.secret = p.ID, f.offers[p.ID].secret
+	f.id, f.secret = p.ID, f.offers[p.ID].code.Secret()
 	return f
 }
 
