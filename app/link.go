@@ -21,7 +21,7 @@ import (
 
 type linkCommand struct {
 	config.FolderFlag
-	Code       []string          `arg:"" optional:"" help:"Pairing code from the relay. Omit it to resume."`
+	Code       []string          `arg:"" optional:"" help:"Pairing code from the relay: eight digits, or the long code. Omit it to resume."`
 	Relay      string            `help:"The relay's address (default: search the network)." placeholder:"HOST:PORT"`
 	Listen     config.ListenAddr `help:"Loopback address for apps (default: ${default})." default:"127.0.0.1:${port}" placeholder:"ADDR"`
 	PrintKey   bool              `help:"Print this computer's key, for apps that need one. Without a code, exit afterwards."`
@@ -36,9 +36,9 @@ Get a code on the relay's computer with "hearth pair", or with Add device in the
 
 Examples:
 
-  hearth link CODE                              pair and serve
-  hearth link CODE --relay 192.168.1.20:2451    on a network without mDNS
-  hearth link                                   resume
+  hearth link 1234-5678                              pair and serve
+  hearth link 1234-5678 --relay 192.168.1.20:2451    on a network without mDNS
+  hearth link                                        resume
   hearth link --print-key`
 }
 
@@ -64,11 +64,13 @@ func (c linkCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if len(c.Code) > 0 {
-		code, err := pairing.ParseCode(strings.Join(c.Code, " "))
-		if err != nil {
+		code := strings.Join(c.Code, " ")
+		if err := pairing.CheckCode(code); err != nil {
 			return err
 		}
-		return c.serve(ctx, out, folder, func() (link.Credentials, error) { return link.Pair(ctx, folder, code, addr) })
+		return c.serve(ctx, out, folder, func() (link.Credentials, error) {
+			return link.Pair(ctx, folder, code, addr, locate.OwnRelay{})
+		})
 	}
 	saved, err := link.Load(folder)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"time"
 
 	"hearth/app/internal/config"
@@ -25,7 +26,7 @@ type pairCommand struct {
 
 // Help returns the detailed help text.
 func (pairCommand) Help() string {
-	return `Shows a code and waits until a device has used it. The code works once and for ten minutes; interrupting the command cancels it. The relay must be running and shared.
+	return `Shows eight digits and a long code, and waits until a device has used either. Earlier releases need the long code. The code works once and for ten minutes; interrupting the command cancels it. The relay must be running and shared.
 
 Examples:
 
@@ -70,10 +71,29 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 			URL string `json:"url"`
 		}{p, info.URL})
 	}
+
+	// Scripts read the long code from the first line of standard output.
+	if p.ShortCode != "" {
+		fmt.Fprintf(os.Stderr, shortCodeInstructions, p.ShortCode)
+	}
 	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, info.PageURL); err != nil {
 		return err
 	}
-	return awaitPairing(ctx, out, client, p.ID)
+	return awaitPairing(ctx, out, os.Stderr, client, p.ID)
+}
+
+const shortCodeInstructions = `On the other computer, enter these digits in Hearth, or run "hearth link %[1]s":
+
+  %[1]s
+
+An earlier release of Hearth needs the long code instead.
+
+`
+
+// shortCodeEnds explains why the digits no longer work.
+var shortCodeEnds = map[console.ShortCodeEnd]string{
+	console.ShortCodeExhausted:  "The digits were tried too often and no longer work.",
+	console.ShortCodeSuperseded: "A newer pairing code has replaced the digits.",
 }
 
 const pairingInstructions = `Pairing code: %[1]s
@@ -86,8 +106,9 @@ To test the connection, open %[2]s in a browser there.
 The code works once and for ten minutes. Waiting for the device...
 `
 
-// awaitPairing waits until a code is used or has expired.
-func awaitPairing(ctx context.Context, out io.Writer, sharing console.Sharing, id string) error {
+// awaitPairing waits until a code is used or has expired. It reports the end of the digits to notes.
+func awaitPairing(ctx context.Context, out, notes io.Writer, sharing console.Sharing, id string) error {
+	var reported console.ShortCodeEnd
 	for {
 		p, err := sharing.Pairing(ctx, id)
 		switch {
@@ -103,6 +124,9 @@ func awaitPairing(ctx context.Context, out io.Writer, sharing console.Sharing, i
 		case p.State == console.PairingDone:
 			_, err := fmt.Fprintf(out, "Paired %q with %s access to space %s.\n", p.Device, p.Access, p.Space)
 			return err
+		case p.ShortCodeEnd != reported:
+			reported = p.ShortCodeEnd
+			fmt.Fprintf(notes, "%s The long code still works: %s\n", shortCodeEnds[reported], p.Code)
 		}
 		select {
 		case <-time.After(pairingPollInterval):

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/grandcat/zeroconf"
+	"github.com/miekg/dns"
 
 	"hearth/discovery"
 )
@@ -17,6 +18,7 @@ import (
 // An announcement is what a relay claims about itself over mDNS.
 type announcement struct {
 	id      string
+	name    string
 	addrs   []netip.Addr
 	port    int
 	hasCopy bool // see CopyKey
@@ -42,7 +44,7 @@ func browseDiscovery(ctx context.Context, visit func(announcement)) {
 		}
 		for _, f := range b.Found() {
 			_, hasCopy := f.TXT[CopyKey]
-			visit(announcement{id: f.TXT["id"], addrs: f.Addresses, port: f.Port, hasCopy: hasCopy})
+			visit(announcement{id: f.TXT["id"], name: f.Instance, addrs: f.Addresses, port: f.Port, hasCopy: hasCopy})
 		}
 	}
 }
@@ -73,7 +75,7 @@ func browseFamily(ctx context.Context, family zeroconf.IPType, visit func(announ
 }
 
 func announcementOf(entry *zeroconf.ServiceEntry) announcement {
-	a := announcement{port: entry.Port}
+	a := announcement{name: unescapeLabel(entry.Instance), port: entry.Port}
 	for _, txt := range entry.Text {
 		switch key, value, _ := strings.Cut(txt, "="); key {
 		case "id":
@@ -87,6 +89,16 @@ func announcementOf(entry *zeroconf.ServiceEntry) announcement {
 		a.addrs = append(a.addrs, addr.Unmap())
 	}
 	return a
+}
+
+// unescapeLabel decodes a DNS label as zeroconf reports it, such as `K\195\188che\ 2`. It
+// returns "" for an invalid label.
+func unescapeLabel(label string) string {
+	var wire [256]byte // the longest name
+	if _, err := dns.PackDomainName(label+".", wire[:], 0, nil, false); err != nil {
+		return ""
+	}
+	return string(wire[1 : 1+wire[0]])
 }
 
 // candidates returns the addresses to try, as HOST:PORT, if a claims an ID that starts with pin.

@@ -1,9 +1,12 @@
 package locate
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -51,18 +54,43 @@ func Search(ctx context.Context, pin string) (string, error) {
 
 // search merges the results of several browsers.
 func search(ctx context.Context, pin string, browsers ...browser) (string, error) {
+	relays := scan(ctx, pin, browsers)
+	switch {
+	case len(relays) == 0:
+		return "", errNotAnnounced
+	case !relays[0].proven():
+		return "", relays[0].err
+	case relays[0].hasCopy:
+		return "", &CopyError{relays[0].addrs}
+	default:
+		return relays[0].addrs[0], nil
+	}
+}
+
+// A relay is an announced identity, and the result of connecting to it.
+type relay struct {
+	id      string
+	name    string // untrusted
+	hasCopy bool
+	addrs   []string // that proved the identity: fastest first, or sorted if it has a copy
+	err     error    // of the last address that failed
+}
+
+func (r relay) proven() bool { return len(r.addrs) > 0 }
+
+// scan returns the relays that announce an ID with the given prefix, the proven ones first.
+// Unless the prefix is empty, it stops at the first proven relay that has no copy.
+func scan(ctx context.Context, prefix string, browsers []browser) []relay {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var (
-		group   sync.WaitGroup
-		mu      sync.Mutex
-		tried   []string
-		proven  []string
-		hasCopy bool
-		cause   = errNotAnnounced
+		group sync.WaitGroup
+		mu    sync.Mutex
+		tried = make(map[[2]string]bool) // by ID and address
+		found = make(map[string]*relay)  // by ID
 	)
-	verify := func(addr string) {
-		conn, err := Dial(ctx, addr, pin)
+	verify := func(r *relay, addr string) {
+		conn, err := Dial(ctx, addr, r.id)
 		if err == nil {
 			_ = conn.Close() // only the handshake matters
 		}
@@ -70,28 +98,32 @@ func search(ctx context.Context, pin string, browsers ...browser) (string, error
 		mu.Lock()
 		defer mu.Unlock()
 		if err != nil {
-			cause = fmt.Errorf("it is announced at %s, but connecting failed: %w", addr, err)
+			r.err = fmt.Errorf("it is announced at %s, but connecting failed: %w", addr, err)
 			return
 		}
-		proven = append(proven, addr)
-		if !hasCopy {
+		r.addrs = append(r.addrs, addr)
+		if prefix != "" && !r.hasCopy {
 			cancel()
 		}
 	}
 	try := func(a announcement) {
-		addrs := a.candidates(pin)
-		if len(addrs) == 0 {
-			return
+		if len(a.id) != 2*sha256.Size {
+			return // another implementation, which has no identity
 		}
 
 		mu.Lock()
 		defer mu.Unlock()
-		hasCopy = hasCopy || a.hasCopy
-		for _, addr := range addrs {
-			if len(tried) < maxCandidates && !slices.Contains(tried, addr) {
-				tried = append(tried, addr)
-				group.Go(func() { verify(addr) })
+		for _, addr := range a.candidates(prefix) {
+			candidate := [2]string{a.id, addr}
+			if len(tried) < maxCandidates && !tried[candidate] {
+				tried[candidate] = true
+				r := cmp.Or(found[a.id], &relay{id: a.id, name: a.name})
+				found[a.id] = r
+				group.Go(func() { verify(r, addr) })
 			}
+		}
+		if r := found[a.id]; r != nil && a.hasCopy {
+			r.hasCopy = true
 		}
 	}
 
@@ -101,14 +133,22 @@ func search(ctx context.Context, pin string, browsers ...browser) (string, error
 		group.Go(func() { browse(browseCtx, try) })
 	}
 	group.Wait()
+	return sortRelays(found)
+}
 
-	switch {
-	case len(proven) == 0:
-		return "", cause
-	case hasCopy:
-		slices.Sort(proven)
-		return "", &CopyError{proven}
-	default:
-		return proven[0], nil
+// sortRelays lists the proven relays and then the others, each by name.
+func sortRelays(found map[string]*relay) []relay {
+	var proven, others []relay
+	byName := func(a, b *relay) int { return strings.Compare(a.name, b.name) }
+	for _, r := range slices.SortedFunc(maps.Values(found), byName) {
+		if r.hasCopy {
+			slices.Sort(r.addrs)
+		}
+		if r.proven() {
+			proven = append(proven, *r)
+		} else {
+			others = append(others, *r)
+		}
 	}
+	return append(proven, others...)
 }

@@ -63,14 +63,17 @@ func announcedRelays(found []discovery.Found) []Relay {
 }
 
 // Pair exchanges a one-time code from "hearth pair" for an access key named after this
-// computer. The address is a host, HOST:PORT or URL; if it is empty, Pair searches the local
-// network. The code authenticates the relay. The caller must store the result as a secret.
+// computer. The code is the eight digits or the long code, and authenticates the relay. The
+// address is a host, HOST:PORT or URL; if it is empty, Pair searches the local network. The
+// caller must store the result as a secret.
+//
+// Each call with digits lets a false relay test one guess, so do not retry them automatically.
 func Pair(ctx context.Context, code, address string) (Relay, error) {
-	parsed, err := pairing.ParseCode(code)
+	target, err := locate.Resolve(ctx, code, address, locate.OwnRelay{})
 	if err != nil {
 		return Relay{}, err
 	}
-	g, addr, err := locate.Pair(ctx, parsed, address, pairing.Request{})
+	g, addr, err := target.Pair(ctx, pairing.Request{})
 	if err != nil {
 		return Relay{}, err
 	}

@@ -11,7 +11,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/pairing"
+	"hearth/internal/locate"
 	"hearth/relay/console"
 )
 
@@ -26,11 +26,8 @@ func (sw *switcher) State() console.LinkState {
 }
 
 // Connect pairs with a relay and replaces the backend with a link to it.
-func (sw *switcher) Connect(ctx context.Context, text, addr string) error {
-	code, err := pairing.ParseCode(text)
-	if err != nil {
-		return err
-	}
+func (sw *switcher) Connect(ctx context.Context, code, addr string) error {
+	var own locate.OwnRelay
 	switch c := sw.Console().(type) {
 	case *remoteConsole:
 		return terminal.WithHint(
@@ -38,11 +35,9 @@ func (sw *switcher) Connect(ctx context.Context, text, addr string) error {
 			"stop and disable the service, then start Hearth again",
 		)
 	case *server.Server:
-		if o, err := c.Overview(ctx); err == nil && code.Matches(o.ID) {
-			return terminal.WithHint(errors.New("this code is for this computer's own relay"), "enter it on the other computer")
-		}
+		own = c.OwnRelay()
 	}
-	credentials, err := link.Pair(ctx, sw.overrides.Folder.Value, code, addr)
+	credentials, err := link.Pair(ctx, sw.overrides.Folder.Value, code, addr, own)
 	if err != nil {
 		return err
 	}

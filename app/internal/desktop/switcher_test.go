@@ -108,10 +108,10 @@ func TestFailedConnectKeepsRelay(t *testing.T) {
 	attached := new(switcher)
 	attached.current.Store(&backend{console: new(remoteConsole)})
 	for want, err := range map[string]error{
-		"invalid pairing code":   sw.Connect(t.Context(), "1234", srv.State().URL),
-		"not the expected relay": sw.Connect(t.Context(), strings.Repeat("A", 28), srv.State().URL),
-		"own relay":              connectTo(t, sw, sw),
-		"runs as a service":      connectTo(t, attached, sw),
+		"invalid pairing code": sw.Connect(t.Context(), "1234", srv.State().URL),
+		"code is wrong":        sw.Connect(t.Context(), strings.Repeat("A", 28), srv.State().URL),
+		"own relay":            connectTo(t, sw, sw),
+		"runs as a service":    connectTo(t, attached, sw),
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

@@ -17,7 +17,6 @@ import (
 	"hearth/app/internal/config"
 	"hearth/internal/admin"
 	"hearth/internal/locate"
-	"hearth/internal/pairing"
 	"hearth/relay/console"
 )
 
@@ -143,9 +142,7 @@ func TestPairingAgainStartsAfresh(t *testing.T) {
 
 	p, err := srv.StartPairing(ctx, console.PairingRequest{})
 	check(t, err)
-	code, err := pairing.ParseCode(p.Code)
-	check(t, err)
-	c, err := Pair(ctx, folder, code, old.Address)
+	c, err := Pair(ctx, folder, p.Code, old.Address, locate.OwnRelay{})
 	check(t, err)
 	if c.Name != old.Name || c.Admin || c.MoreManual != nil || c.Reported != nil {
 		t.Errorf("got the name %q, admin %t and the addresses %q and %q", c.Name, c.Admin, c.MoreManual, c.Reported)

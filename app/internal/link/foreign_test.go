@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/internal/pairing"
+	"hearth/internal/locate"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
@@ -69,9 +69,7 @@ func TestForeignOriginThroughLink(t *testing.T) {
 	srv := startRelay(t, t.TempDir(), 0)
 	p, err := srv.StartPairing(t.Context(), console.PairingRequest{Admin: true})
 	check(t, err)
-	code, err := pairing.ParseCode(p.Code)
-	check(t, err)
-	c, err := Pair(t.Context(), t.TempDir(), code, srv.State().URL)
+	c, err := Pair(t.Context(), t.TempDir(), p.Code, srv.State().URL, locate.OwnRelay{})
 	check(t, err)
 	l := startLink(t, c, config.File{})
 

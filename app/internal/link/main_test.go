@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/internal/certs"
+	"hearth/internal/locate"
 	"hearth/internal/pairing"
 	"hearth/relay/console"
 )
@@ -45,9 +46,7 @@ func pairWith(t *testing.T, srv *server.Server) Credentials {
 	t.Helper()
 	p, err := srv.StartPairing(t.Context(), console.PairingRequest{Space: "family"})
 	check(t, err)
-	code, err := pairing.ParseCode(p.Code)
-	check(t, err)
-	c, err := Pair(t.Context(), t.TempDir(), code, srv.State().URL)
+	c, err := Pair(t.Context(), t.TempDir(), p.Code, srv.State().URL, locate.OwnRelay{})
 	check(t, err)
 	return c
 }

@@ -15,19 +15,25 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Pair redeems code and returns the credentials. It stores nothing. If the data folder is
-// already linked to the same relay, the new key replaces the old one and keeps its name.
-func Pair(ctx context.Context, folder string, code pairing.Code, address string) (Credentials, error) {
+// Pair redeems a code of either form and returns the credentials. It stores nothing. If the data
+// folder is already linked to the same relay, the new key replaces the old one and keeps its name.
+// The last three arguments are those of [locate.Resolve].
+func Pair(ctx context.Context, folder, code, address string, own locate.OwnRelay) (Credentials, error) {
+	target, err := locate.Resolve(ctx, code, address, own)
+	if err != nil {
+		return Credentials{}, withPairingHint(runtime.GOOS, err)
+	}
+
 	request := pairing.Request{Link: true}
 	old, err := Load(folder)
-	if err == nil && code.Matches(old.RelayID) {
+	if err == nil && target.Code.Matches(old.RelayID) {
 		request.Previous = cmp.Or(old.AdminKey, old.Key)
 	}
 
 	var c Credentials
-	c.Grant, c.Address, err = locate.Pair(ctx, code, address, request)
+	c.Grant, c.Address, err = target.Pair(ctx, request)
 	if refused, ok := errors.AsType[*pairing.RefusedError](err); ok && refused.Code == string(protocol.Unauthorized) {
-		err = explainRefusal(ctx, code, address, err)
+		err = explainRefusal(ctx, target.Code, address, err)
 	}
 	if err != nil {
 		return Credentials{}, withPairingHint(runtime.GOOS, err)
@@ -61,7 +67,7 @@ func explainRefusal(ctx context.Context, code pairing.Code, address string, refu
 func withPairingHint(goos string, err error) error {
 	switch {
 	case errors.Is(err, locate.ErrNotFound):
-		hint := "check the code, the relay's firewall and that both computers are on the same network, or give the relay's address"
+		hint := "check that the relay is shared, that its firewall admits Hearth and that both computers are on the same network, or give the relay's address"
 		if goos == "darwin" { // without the permission, a search finds nothing
 			hint = localNetworkAdvice + "; otherwise " + hint
 		}
@@ -69,7 +75,7 @@ func withPairingHint(goos string, err error) error {
 	case localNetworkDenied(goos, err):
 		return terminal.WithHint(err, localNetworkAdvice+"; otherwise check the address")
 	case errors.Is(err, certs.ErrWrongRelay):
-		return terminal.WithHint(err, "check the code and the address")
+		return terminal.WithHint(err, "check the address")
 	default:
 		return err
 	}

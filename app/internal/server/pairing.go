@@ -1,0 +1,12 @@
+package server
+
+import (
+	"hearth/internal/locate"
+	"hearth/internal/pairing"
+)
+
+// OwnRelay describes the relay to a pairing of this computer, which must not link to itself.
+func (s *Server) OwnRelay() locate.OwnRelay {
+	sharing := s.relay.Sharing().(interface{ HasShortCode(pairing.ShortCode) bool })
+	return locate.OwnRelay{ID: s.relay.ID(), HasShortCode: sharing.HasShortCode}
+}
