@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/phones"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/netkit"
 )
 
 type phonesCommand struct {
@@ -23,7 +24,7 @@ type phonesCommand struct {
 
 // Help returns the detailed help text.
 func (phonesCommand) Help() string {
-	return `This computer serves its synced folders to phones on TCP port 2452, as a page and as WebDAV, while the window or "hearth sync --all" runs. It admits only VPNs and the private networks on which a phone was added.
+	return `This computer serves its synced folders to phones on TCP port ` + fmt.Sprint(netkit.PhonePort) + `, as a page and as WebDAV, while the window or "hearth sync --all" runs. It admits only VPNs and the private networks on which a phone was added.
 
 Examples:
 

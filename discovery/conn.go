@@ -11,12 +11,13 @@ import (
 	"github.com/miekg/dns"
 	"golang.org/x/net/ipv4"
 	"golang.org/x/net/ipv6"
+
+	"hearth/internal/netkit"
 )
 
 const (
-	// port is the mDNS port (RFC 6762, section 3). Queries from other ports are legacy
-	// unicast queries.
-	port = 5353
+	// port is the mDNS port. Queries from other ports are legacy unicast queries.
+	port = netkit.MDNSPort
 	// hopLimit lets receivers check that a packet was not routed (RFC 6762, section 11).
 	hopLimit = 255
 	// maxPacketSize is the message size limit (RFC 6762, section 17).

@@ -8,6 +8,7 @@ package discovery
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/netip"
 	"time"
@@ -17,7 +18,7 @@ import (
 var ErrNoNetwork = errors.New("no network")
 
 // ErrPortTaken means that another program has bound the mDNS port exclusively.
-var ErrPortTaken = errors.New("another program has exclusive use of UDP port 5353")
+var ErrPortTaken = fmt.Errorf("another program has exclusive use of UDP port %d", port)
 
 // Service describes a service to announce.
 type Service struct {

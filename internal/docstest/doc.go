@@ -1,2 +1,2 @@
-// Package docstest tests the links and the table of contents of the manual.
+// Package docstest tests the links, the table of contents and the table of ports of the manual.
 package docstest

@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"hearth/internal/netkit"
 )
 
 // DefaultPort is the TCP port of a relay unless its owner chooses another.
-const DefaultPort = 2451
+const DefaultPort = netkit.RelayPort
 
 // maxAddressBytes fits a URL with the longest DNS name.
 const maxAddressBytes = 300

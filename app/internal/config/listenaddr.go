@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/locate"
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
 
 // DefaultPort is the relay's default TCP port.
-const DefaultPort = locate.DefaultPort
+const DefaultPort = netkit.RelayPort
 
 // ListenAddr is an address to listen on, as given to --listen.
 type ListenAddr struct {

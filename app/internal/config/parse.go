@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/input"
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
 
@@ -30,7 +31,7 @@ func ParseFile(data []byte) (File, error) {
 		return File{}, err
 	}
 	if json.Unmarshal(text, &f.members) != nil {
-		return File{}, errors.New(`it must be a JSON object, such as {"port": 2451}`)
+		return File{}, fmt.Errorf(`it must be a JSON object, such as {"port": %d}`, DefaultPort)
 	}
 	keys, lines := keyLines(text)
 	f.lines = lines
@@ -113,7 +114,7 @@ func (f *File) decode(key string) (warnings []string, err error) {
 	case "phone_listen":
 		f.PhoneListen = new(ListenAddr)
 		if f.PhoneListen.UnmarshalText([]byte(text)) != nil { // its example is the relay's address
-			return nil, fmt.Errorf(`must be an IP address of this computer and a port, such as "0.0.0.0:%d"`, DefaultPhonePort)
+			return nil, fmt.Errorf(`must be an IP address of this computer and a port, such as "0.0.0.0:%d"`, netkit.PhonePort)
 		}
 		return nil, nil
 	case "quotas":

@@ -5,10 +5,8 @@ import (
 	"net/netip"
 
 	"hearth/discovery"
+	"hearth/internal/netkit"
 )
-
-// DefaultPhonePort is the default TCP port for phones.
-const DefaultPhonePort = 2452
 
 // Phones holds the settings of the server for phones.
 type Phones struct {
@@ -26,18 +24,24 @@ func ReadPhones(folder string) (Phones, error) {
 	}
 
 	p := Phones{
-		// A home's IPv6 addresses are public and change, so they identify no network.
-		Listen:    ListenAddr{Addr: netip.IPv4Unspecified(), Port: DefaultPhonePort},
+		Listen:    f.PhoneAddr(),
 		TLSCert:   resolve(Override[string]{}, f.PhoneTLSCert, "").Value,
 		TLSKey:    resolve(Override[string]{}, f.PhoneTLSKey, "").Value,
 		Hosts:     f.Hosts,
 		Discovery: DiscoveryOptions(resolve(Override[[]string]{}, f.Interfaces, nil).Value),
 	}
-	if f.PhoneListen != nil {
-		p.Listen = *f.PhoneListen
-	}
 	if (p.TLSCert == "") != (p.TLSKey == "") {
 		return Phones{}, errors.New("phone_tls_cert and phone_tls_key must be given together in " + FileName)
 	}
 	return p, nil
+}
+
+// PhoneAddr returns the address at which phones are served.
+func (f File) PhoneAddr() ListenAddr {
+	if f.PhoneListen != nil {
+		return *f.PhoneListen
+	}
+
+	// A home's IPv6 addresses are public and change, so they identify no network.
+	return ListenAddr{Addr: netip.IPv4Unspecified(), Port: netkit.PhonePort}
 }

@@ -8,8 +8,8 @@ import (
 	"os"
 	"strings"
 
-	"hearth/app/internal/config"
 	"hearth/discovery"
+	"hearth/internal/netkit"
 )
 
 // allowHint accompanies a command that opens the firewall.
@@ -17,9 +17,6 @@ const allowHint = "If devices cannot reach the relay, allow your networks throug
 
 // windowsHint is enough as long as Windows still prompts.
 const windowsHint = "Set the network to “private” in Windows Settings and allow Hearth when prompted."
-
-// mdnsPort is the mDNS port (RFC 6762, section 3).
-const mdnsPort = 5353
 
 // firewall describes how to detect and configure a host firewall.
 type firewall struct {
@@ -80,7 +77,7 @@ func ufwRule(port uint16, subnets []netip.Prefix) (todo, command string) {
 	var commands []string
 	for _, subnet := range subnets {
 		const allow = "sudo ufw allow from %s to any port %d proto %s"
-		commands = append(commands, fmt.Sprintf(allow, subnet, port, "tcp"), fmt.Sprintf(allow, subnet, mdnsPort, "udp"))
+		commands = append(commands, fmt.Sprintf(allow, subnet, port, "tcp"), fmt.Sprintf(allow, subnet, netkit.MDNSPort, "udp"))
 	}
 	return allowHint, strings.Join(commands, " && ")
 }
@@ -93,7 +90,7 @@ func firewalldRule(port uint16, subnets []netip.Prefix) (todo, command string) {
 			family = "ipv4"
 		}
 		const allow = "--add-rich-rule='rule family=%s source address=%s port port=%d protocol=%s accept'"
-		rules = append(rules, fmt.Sprintf(allow, family, subnet, port, "tcp"), fmt.Sprintf(allow, family, subnet, mdnsPort, "udp"))
+		rules = append(rules, fmt.Sprintf(allow, family, subnet, port, "tcp"), fmt.Sprintf(allow, family, subnet, netkit.MDNSPort, "udp"))
 	}
 	return allowHint, "sudo firewall-cmd --permanent " + strings.Join(rules, " ") + " && sudo firewall-cmd --reload"
 }
@@ -106,7 +103,7 @@ func nftablesRule(port uint16, subnets []netip.Prefix) (todo, command string) {
 			family = "ip"
 		}
 		const allow = "%s saddr %s %s dport %d accept"
-		rules = append(rules, fmt.Sprintf(allow, family, subnet, "tcp", port), fmt.Sprintf(allow, family, subnet, "udp", mdnsPort))
+		rules = append(rules, fmt.Sprintf(allow, family, subnet, "tcp", port), fmt.Sprintf(allow, family, subnet, "udp", netkit.MDNSPort))
 	}
 	return "Add “" + strings.Join(rules, "; ") + "” to the input chain in /etc/nftables.conf, then reload it.", "sudo nft -f /etc/nftables.conf"
 }
@@ -126,9 +123,9 @@ func windowsRule(program string, port uint16, vpns []netip.Prefix) (todo, comman
 	)
 	commands := []string{
 		fmt.Sprintf(remove, program),
-		fmt.Sprintf(allow, program, "UDP", mdnsPort, "localsubnet"),
+		fmt.Sprintf(allow, program, "UDP", netkit.MDNSPort, "localsubnet"),
 	}
-	for _, port := range []uint16{port, config.DefaultPhonePort} { // the removed rules also admitted phones
+	for _, port := range []uint16{port, netkit.PhonePort} { // the removed rules also admitted phones
 		commands = append(commands, fmt.Sprintf(allow, program, "TCP", port, "localsubnet"))
 		for _, subnet := range vpns {
 			commands = append(commands, fmt.Sprintf(allow, program, "TCP", port, subnet))

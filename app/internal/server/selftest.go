@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
 
@@ -88,7 +89,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 		check := console.Check{Title: "Multicast on " + t.Interface, Outcome: outcome(t.Err == nil)}
 		switch {
 		case errors.Is(t.Err, discovery.ErrPortTaken):
-			check.Detail = "Another program has exclusive use of the discovery port (UDP 5353)."
+			check.Detail = fmt.Sprintf("Another program has exclusive use of the discovery port (UDP %d).", netkit.MDNSPort)
 			check.Todo = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
 		case t.Err != nil:
 			check.Detail = sentence(t.Err)

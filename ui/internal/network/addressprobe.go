@@ -2,10 +2,12 @@ package network
 
 import (
 	"context"
+	"fmt"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -25,7 +27,7 @@ type addressProbe struct {
 
 func newAddressProbe(env *shell.Env, onResize func()) *addressProbe {
 	p := &addressProbe{env: env, onResize: onResize, field: widgets.NewEntry(), results: widgets.VBox(0)}
-	p.field.SetPlaceHolder("192.168.1.5:2451")
+	p.field.SetPlaceHolder(fmt.Sprint("192.168.1.5:", netkit.RelayPort))
 	p.field.OnSubmitted = widgets.GuardArg(func(string) { p.run() })
 	p.button = widgets.NewButton("Check address", p.run)
 	p.content = widgets.VBox(0,
