@@ -121,7 +121,8 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 	}
 	p.Theme = settings.Values().Theme.Value
 	if op, ok := errors.AsType[*net.OpError](s.err); ok && op.Op == "listen" && op.Net != "unix" {
-		if p.FreePort = nextFreePort(ctx, settings.ListenAddr()); p.FreePort != 0 {
+		p.FreePort = nextFreePort(ctx, settings.ListenAddr(), settings.Saved.PhoneAddr().Port)
+		if p.FreePort != 0 {
 			p.Cause, p.Hint = console.CausePort, "Free the port and try again, or choose a different one. Apps that have the old address will need the new one."
 			if port := settings.Values().Port; port.Fixed() {
 				p.Hint += fmt.Sprintf(" The %s sets the port, so the change lasts until you quit.", port.Origin)
@@ -144,14 +145,15 @@ func isA[E error](err error) bool {
 	return ok
 }
 
-// nextFreePort returns a free port above that of addr, or 0.
-func nextFreePort(ctx context.Context, addr config.ListenAddr) int {
+// nextFreePort returns a free port above that of addr, or 0. It skips phonePort, which is free
+// only until a phone is added.
+func nextFreePort(ctx context.Context, addr config.ListenAddr, phonePort uint16) int {
 	for range portSearchRange {
 		if addr.Port < 1024 || addr.Port == math.MaxUint16 { // privileged, or the last one
 			addr.Port = config.DefaultPort - 1
 		}
 		addr.Port++
-		if tryListen(ctx, addr) == nil {
+		if addr.Port != phonePort && tryListen(ctx, addr) == nil {
 			return int(addr.Port)
 		}
 	}

@@ -3,6 +3,7 @@
 package desktop
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -56,6 +57,22 @@ func TestTakenPortIsRefused(t *testing.T) {
 	}
 	if _, err := s.Retry(t.Context(), console.Remedy{Port: port}); err == nil {
 		t.Error("the taken port is accepted")
+	}
+}
+
+func TestSuggestedPortSkipsPhones(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	check(t, err)
+	defer l.Close()
+	taken := config.ListenerAddr(l).Port
+	folder := t.TempDir()
+
+	phonePort := failStart(t, folder, taken, console.CausePort).Problem().FreePort
+	saved := fmt.Sprintf(`{"phone_listen": "0.0.0.0:%d"}`, phonePort)
+	check(t, os.WriteFile(filepath.Join(folder, config.FileName), []byte(saved), 0o600))
+
+	if got := failStart(t, folder, taken, console.CausePort).Problem().FreePort; got == phonePort {
+		t.Errorf("the phones' port %d is suggested", got)
 	}
 }
 
