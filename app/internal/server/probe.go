@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,8 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
+	"hearth/internal/certs"
+	"hearth/internal/locate"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
@@ -126,5 +129,22 @@ func checkHealth(ctx context.Context, baseURL string) error {
 	if err != nil || strings.TrimSpace(string(body)) != healthy {
 		return errors.New("the server at this address is not a relay")
 	}
+	return nil
+}
+
+// checkIdentity returns nil if the relay with the given ID responds at addr, and
+// [certs.ErrWrongRelay] if another server does. The TLS handshake proves the identity, so there
+// is no request that the relay could refuse.
+func checkIdentity(ctx context.Context, addr config.ListenAddr, id string) error {
+	conn, err := locate.Dial(ctx, addr.String(), id)
+	_, speaksNoTLS := errors.AsType[tls.RecordHeaderError](err)
+	switch {
+	case speaksNoTLS, errors.Is(err, certs.ErrWrongRelay):
+		return certs.ErrWrongRelay
+	case err != nil:
+		return fmt.Errorf("no response: %w", err)
+	}
+
+	_ = conn.Close() // the result is known
 	return nil
 }

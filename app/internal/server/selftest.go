@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/certs"
 	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
@@ -48,7 +49,7 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	state = srv.node.Snapshot() // pending announcements have finished by now
 	checks := multicastChecks(results, probeErr)
 	checks = append(checks, announcedCheck(state.Status))
-	checks = append(checks, probeAnnounced(ctx, state.Status.Announced, port)...)
+	checks = append(checks, srv.probeAnnounced(ctx, state.Status.Announced, port)...)
 	if len(state.OldAddrs) > 0 {
 		checks = append(checks, addressChangeCheck(state.OldAddrs))
 	}
@@ -133,8 +134,8 @@ func announcedCheck(status console.Neighbourhood) console.Check {
 	return check
 }
 
-// probeAnnounced runs a health check against each announced address.
-func probeAnnounced(ctx context.Context, announced []console.Announcement, port uint16) []console.Check {
+// probeAnnounced checks that each announced address leads to this relay.
+func (srv *Server) probeAnnounced(ctx context.Context, announced []console.Announcement, port uint16) []console.Check {
 	var addrs []config.ListenAddr
 	for _, a := range announced {
 		for _, text := range a.Addresses {
@@ -160,7 +161,7 @@ func probeAnnounced(ctx context.Context, announced []console.Announcement, port 
 	checks := make([]console.Check, len(addrs))
 	var wg sync.WaitGroup
 	for i, p := range addrs {
-		wg.Go(func() { checks[i] = reachabilityCheck(p, isLocal(p.Addr), checkHealth(ctx, p.URL())) })
+		wg.Go(func() { checks[i] = reachabilityCheck(p, isLocal(p.Addr), checkIdentity(ctx, p, srv.relay.ID())) })
 	}
 	wg.Wait()
 	return checks
@@ -171,8 +172,11 @@ func probeAnnounced(ctx context.Context, announced []console.Announcement, port 
 func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.Check {
 	check := console.Check{Title: "Reachable at " + p.String()}
 	switch {
-	case probeErr == nil, errors.Is(probeErr, errShared):
+	case probeErr == nil:
 		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this computer."
+	case errors.Is(probeErr, certs.ErrWrongRelay):
+		check.Outcome, check.Detail = console.OutcomeBad, "Another server responds at this address."
+		check.Todo = "Correct the announced addresses, or forward the port to this computer."
 	case local:
 		check.Outcome, check.Detail = console.OutcomeBad, sentence(probeErr)
 		check.Todo = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."

@@ -2,11 +2,14 @@ package server
 
 import (
 	"errors"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/discovery"
 	"hearth/relay/console"
@@ -58,6 +61,37 @@ func TestReachabilityCheck(t *testing.T) {
 		c := reachabilityCheck(config.ListenAddr{Addr: config.Loopback, Port: 2451}, test.local, test.failed)
 		if c.Outcome != test.want || c.Detail == "" || (test.failed == nil) != (c.Todo == "") {
 			t.Errorf("%s: unexpected check %+v", name, c)
+		}
+	}
+}
+
+// The probe tells this relay from any other server, and neither relay counts a refusal.
+func TestProbeAnnounced(t *testing.T) {
+	srv := startServer(t, config.File{RequireKeys: new(true)})
+	other := startServer(t, config.File{RequireKeys: new(true)})
+	web := httptest.NewServer(http.NotFoundHandler())
+	defer web.Close()
+
+	announced := []console.Announcement{{Addresses: []string{"127.0.0.1"}}}
+	for _, test := range []struct {
+		port    uint16
+		outcome console.Outcome
+		detail  string
+	}{
+		{config.ListenerAddr(srv.listeners[0]).Port, console.OutcomeGood, "The relay responds"},
+		{config.ListenerAddr(other.listeners[0]).Port, console.OutcomeBad, "Another server responds"},
+		{config.ListenerAddr(web.Listener).Port, console.OutcomeBad, "Another server responds"},
+		{uint16(apptest.FreePort(t)), console.OutcomeBad, "No response"},
+	} {
+		checks := srv.probeAnnounced(t.Context(), announced, test.port)
+		if len(checks) != 1 || checks[0].Outcome != test.outcome || !strings.HasPrefix(checks[0].Detail, test.detail) {
+			t.Errorf("got %+v, want %q", checks, test.detail)
+		}
+	}
+
+	for _, s := range []*Server{srv, other} {
+		if refusals, err := s.Refusals(t.Context()); err != nil || len(refusals) > 0 {
+			t.Errorf("refusals = %+v, %v", refusals, err)
 		}
 	}
 }
