@@ -2,21 +2,59 @@ package server
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io/fs"
 	"net/netip"
 	"os"
+	"runtime"
+	"slices"
 	"strings"
 
+	"hearth/app/internal/config"
 	"hearth/discovery"
 	"hearth/internal/netkit"
 )
 
 // allowHint accompanies a command that opens the firewall.
-const allowHint = "If devices cannot reach the relay, allow your networks through the firewall."
+const allowHint = "If a device cannot connect, open Hearth's ports in the firewall."
 
 // windowsHint is enough as long as Windows still prompts.
 const windowsHint = "Set the network to “private” in Windows Settings and allow Hearth when prompted."
+
+// Inbound describes the connections that this computer's firewall must admit.
+type Inbound struct {
+	Program   string // the path of the program that listens; "" for this program
+	RelayPort uint16
+	Phones    config.ListenAddr
+	Subnets   []netip.Prefix // of the LAN; those of VPNs are added
+}
+
+// FirewallRule returns instructions and an optional shell command that admit the connections.
+// Both are empty if no firewall is found.
+func (in Inbound) FirewallRule() (todo, command string) {
+	f, ok := detectFirewall(runtime.GOOS, os.DirFS("/"))
+	if !ok {
+		return "", ""
+	}
+	return f.admit(in)
+}
+
+// inboundPort is a port that a firewall rule opens.
+type inboundPort struct {
+	protocol string // "tcp" or "udp"
+	number   uint16
+}
+
+// ports returns the ports that every firewall opens. It omits port 0, which changes at each start.
+func (in Inbound) ports() []inboundPort {
+	ports := []inboundPort{{"tcp", in.RelayPort}}
+	if !in.Phones.IsLoopback() {
+		ports = append(ports, inboundPort{"tcp", in.Phones.Port})
+	}
+	ports = append(ports, inboundPort{"udp", netkit.MDNSPort})
+	return slices.DeleteFunc(ports, func(p inboundPort) bool { return p.number == 0 })
+}
 
 // firewall describes how to detect and configure a host firewall.
 type firewall struct {
@@ -24,9 +62,17 @@ type firewall struct {
 	// active reports whether the firewall is enabled, based on system files. It is nil
 	// for built-in firewalls whose state cannot be read.
 	active func(root fs.FS) bool
-	// rule returns instructions and an optional shell command that allow the relay's port
-	// and mDNS from the given subnets.
-	rule func(port uint16, subnets []netip.Prefix) (todo, command string)
+	// rule returns instructions and an optional shell command that admit the connections.
+	rule func(Inbound) (todo, command string)
+}
+
+// admit returns the firewall's rule for the LAN and the VPNs. Without a network, it has no command.
+func (f firewall) admit(in Inbound) (todo, command string) {
+	in.Subnets = slices.Concat(in.Subnets, vpnSubnets())
+	if len(in.Subnets) == 0 {
+		return allowHint, ""
+	}
+	return f.rule(in)
 }
 
 // firewalls lists the known firewalls by GOOS, front ends first.
@@ -57,60 +103,67 @@ var firewalls = map[string][]firewall{
 	},
 	"windows": {{
 		name: "the Windows firewall",
-		rule: func(port uint16, _ []netip.Prefix) (todo, command string) {
-			program, err := os.Executable()
-			if err != nil {
+		rule: func(in Inbound) (todo, command string) {
+			self, _ := os.Executable() // empty after an error
+			program := cmp.Or(in.Program, self)
+			if program == "" {
 				return windowsHint, ""
 			}
-			return windowsRule(program, port, vpnSubnets())
+			return windowsRule(program, in.ports(), vpnSubnets())
 		},
 	}},
 	"darwin": {{
 		name: "the macOS firewall",
-		rule: func(uint16, []netip.Prefix) (todo, command string) {
+		rule: func(Inbound) (todo, command string) {
 			return "Open System Settings. Under Network > Firewall > Options, allow incoming connections for Hearth. Under Privacy & Security > Local Network, turn on Hearth.", ""
 		},
 	}},
 }
 
-func ufwRule(port uint16, subnets []netip.Prefix) (todo, command string) {
+func ufwRule(in Inbound) (todo, command string) {
 	var commands []string
-	for _, subnet := range subnets {
+	for _, subnet := range in.Subnets {
 		const allow = "sudo ufw allow from %s to any port %d proto %s"
-		commands = append(commands, fmt.Sprintf(allow, subnet, port, "tcp"), fmt.Sprintf(allow, subnet, netkit.MDNSPort, "udp"))
+		for _, port := range in.ports() {
+			commands = append(commands, fmt.Sprintf(allow, subnet, port.number, port.protocol))
+		}
 	}
 	return allowHint, strings.Join(commands, " && ")
 }
 
-func firewalldRule(port uint16, subnets []netip.Prefix) (todo, command string) {
+func firewalldRule(in Inbound) (todo, command string) {
 	var rules []string
-	for _, subnet := range subnets {
+	for _, subnet := range in.Subnets {
 		family := "ipv6"
 		if subnet.Addr().Is4() {
 			family = "ipv4"
 		}
 		const allow = "--add-rich-rule='rule family=%s source address=%s port port=%d protocol=%s accept'"
-		rules = append(rules, fmt.Sprintf(allow, family, subnet, port, "tcp"), fmt.Sprintf(allow, family, subnet, netkit.MDNSPort, "udp"))
+		for _, port := range in.ports() {
+			rules = append(rules, fmt.Sprintf(allow, family, subnet, port.number, port.protocol))
+		}
 	}
 	return allowHint, "sudo firewall-cmd --permanent " + strings.Join(rules, " ") + " && sudo firewall-cmd --reload"
 }
 
-func nftablesRule(port uint16, subnets []netip.Prefix) (todo, command string) {
+func nftablesRule(in Inbound) (todo, command string) {
 	var rules []string
-	for _, subnet := range subnets {
+	for _, subnet := range in.Subnets {
 		family := "ip6"
 		if subnet.Addr().Is4() {
 			family = "ip"
 		}
 		const allow = "%s saddr %s %s dport %d accept"
-		rules = append(rules, fmt.Sprintf(allow, family, subnet, "tcp", port), fmt.Sprintf(allow, family, subnet, "udp", netkit.MDNSPort))
+		for _, port := range in.ports() {
+			rules = append(rules, fmt.Sprintf(allow, family, subnet, port.protocol, port.number))
+		}
 	}
 	return "Add “" + strings.Join(rules, "; ") + "” to the input chain in /etc/nftables.conf, then reload it.", "sudo nft -f /etc/nftables.conf"
 }
 
 // windowsRule replaces the program's inbound rules. A dismissed prompt leaves block rules,
 // which override allow rules and suppress further prompts.
-func windowsRule(program string, port uint16, vpns []netip.Prefix) (todo, command string) {
+func windowsRule(program string, ports []inboundPort, vpns []netip.Prefix) (todo, command string) {
 	shell := "Command Prompt or PowerShell"
 	if strings.ContainsAny(program, "$`“”„") { // special within PowerShell's double quotes
 		shell = "Command Prompt"
@@ -121,14 +174,15 @@ func windowsRule(program string, port uint16, vpns []netip.Prefix) (todo, comman
 		remove = `netsh advfirewall firewall delete rule name=all dir=in program="%s"`
 		allow  = `netsh advfirewall firewall add rule name=Hearth dir=in action=allow program="%s" protocol=%s localport=%d remoteip=%s profile=private`
 	)
-	commands := []string{
-		fmt.Sprintf(remove, program),
-		fmt.Sprintf(allow, program, "UDP", netkit.MDNSPort, "localsubnet"),
-	}
-	for _, port := range []uint16{port, netkit.PhonePort} { // the removed rules also admitted phones
-		commands = append(commands, fmt.Sprintf(allow, program, "TCP", port, "localsubnet"))
+	commands := []string{fmt.Sprintf(remove, program)}
+	for _, port := range ports {
+		protocol := strings.ToUpper(port.protocol)
+		commands = append(commands, fmt.Sprintf(allow, program, protocol, port.number, "localsubnet"))
+		if port.protocol == "udp" { // mDNS stays on the LAN
+			continue
+		}
 		for _, subnet := range vpns {
-			commands = append(commands, fmt.Sprintf(allow, program, "TCP", port, subnet))
+			commands = append(commands, fmt.Sprintf(allow, program, protocol, port.number, subnet))
 		}
 	}
 

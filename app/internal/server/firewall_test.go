@@ -3,12 +3,21 @@ package server
 import (
 	"io/fs"
 	"net/netip"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"hearth/app/internal/config"
 )
 
-var homeSubnets = []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24"), netip.MustParsePrefix("fd00::/64")}
+// homeInbound has the default ports.
+var homeInbound = Inbound{
+	RelayPort: config.DefaultPort,
+	Phones:    config.File{}.PhoneAddr(),
+	Subnets:   []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24"), netip.MustParsePrefix("fd00::/64")},
+}
 
 // The active firewall is detected from system files, and its rule names port and subnet.
 func TestDetectFirewall(t *testing.T) {
@@ -39,27 +48,64 @@ func TestDetectFirewall(t *testing.T) {
 		if !ok {
 			continue
 		}
-		todo, command := f.rule(2451, homeSubnets)
+		todo, command := f.admit(homeInbound)
 		if !strings.Contains(todo+"\n"+command, test.rule) {
 			t.Errorf("%s: unexpected rule %q, %q", name, todo, command)
 		}
 	}
 }
 
+// Every firewall with a command opens the configured ports, and no others.
+func TestRulesFollowSettings(t *testing.T) {
+	opened := regexp.MustCompile(`port[ =](\d+)`)
+	for _, test := range []struct {
+		phones config.ListenAddr
+		want   []string
+	}{
+		{config.File{}.PhoneAddr(), []string{"2452", "5353", "7000"}},
+		{config.ListenAddr{Port: 8000}, []string{"5353", "7000", "8000"}},
+		{config.ListenAddr{Port: 0}, []string{"5353", "7000"}},
+		{config.ListenAddr{Addr: config.Loopback, Port: 8000}, []string{"5353", "7000"}},
+	} {
+		in := Inbound{RelayPort: 7000, Phones: test.phones, Subnets: homeInbound.Subnets}
+		for _, f := range slices.Concat(firewalls["linux"], firewalls["windows"]) {
+			todo, command := f.admit(in)
+			var got []string
+			for _, match := range opened.FindAllStringSubmatch(todo+command, -1) {
+				got = append(got, match[1])
+			}
+
+			slices.Sort(got)
+			if !slices.Equal(slices.Compact(got), test.want) {
+				t.Errorf("%s with phones at %v: got %q and %q, want the ports %v", f.name, test.phones, todo, command, test.want)
+			}
+		}
+	}
+}
+
+// "hearth phones add" runs in hearth.exe, while hearth-desktop.exe serves the phones.
+func TestWindowsRuleNamesListeningProgram(t *testing.T) {
+	in := homeInbound
+	in.Program = `C:\Hearth\hearth-desktop.exe`
+	if _, command := firewalls["windows"][0].admit(in); !strings.Contains(command, `program="`+in.Program+`"`) {
+		t.Errorf("got %s", command)
+	}
+}
+
 func TestWindowsRule(t *testing.T) {
-	todo, command := windowsRule(`C:\Program Files (x86)\Hearth\hearth.exe`, 2451, []netip.Prefix{netip.MustParsePrefix("100.64.0.0/10")})
+	todo, command := windowsRule(`C:\Program Files (x86)\Hearth\hearth.exe`, homeInbound.ports(), []netip.Prefix{netip.MustParsePrefix("100.64.0.0/10")})
 	const program = `program="C:\Program Files (x86)\Hearth\hearth.exe"`
 	want := "netsh advfirewall firewall delete rule name=all dir=in " + program + "\r\n" +
-		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=UDP localport=5353 remoteip=localsubnet profile=private\r\n" +
 		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2451 remoteip=localsubnet profile=private\r\n" +
 		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2451 remoteip=100.64.0.0/10 profile=private\r\n" +
 		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2452 remoteip=localsubnet profile=private\r\n" +
-		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2452 remoteip=100.64.0.0/10 profile=private"
+		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=TCP localport=2452 remoteip=100.64.0.0/10 profile=private\r\n" +
+		"netsh advfirewall firewall add rule name=Hearth dir=in action=allow " + program + " protocol=UDP localport=5353 remoteip=localsubnet profile=private"
 	if command != want || !strings.Contains(todo, "Command Prompt or PowerShell") {
 		t.Errorf("got %q and\n%s\nwant\n%s", todo, command, want)
 	}
 
-	if todo, _ := windowsRule(`C:\Users\a$b\hearth.exe`, 2451, nil); strings.Contains(todo, "PowerShell") {
+	if todo, _ := windowsRule(`C:\Users\a$b\hearth.exe`, homeInbound.ports(), nil); strings.Contains(todo, "PowerShell") {
 		t.Errorf("PowerShell would expand the path: %q", todo)
 	}
 }

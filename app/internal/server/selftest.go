@@ -33,6 +33,7 @@ const (
 func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	srv.mu.Lock()
 	addrs := listenerAddrs(srv.listeners)
+	folder := srv.settings.Folder.Value
 	srv.mu.Unlock()
 	state := srv.node.Snapshot()
 	if !reachable(addrs) {
@@ -57,7 +58,11 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	return append(checks, firewallCheck(runtime.GOOS, port, append(discovery.Subnets(state.Options), vpnSubnets()...), client)), nil
+
+	// phone_listen applies without a restart, so srv.settings may be out of date.
+	saved, _ := config.ReadFile(folder) // an invalid file leaves the default
+	in := Inbound{RelayPort: port, Phones: saved.PhoneAddr(), Subnets: discovery.Subnets(state.Options)}
+	return append(checks, firewallCheck(runtime.GOOS, in, client)), nil
 }
 
 // remoteClient returns the address of another computer on the LAN that has connected since
@@ -197,19 +202,23 @@ func addressChangeCheck(before []string) console.Check {
 }
 
 // firewallCheck reports whether a firewall may block clients. Reading its rules takes
-// privileges, so only a connection from a remote client proves that it does not.
-func firewallCheck(system string, port uint16, subnets []netip.Prefix, client string) console.Check {
+// privileges, so only a connection from a remote client proves that it does not. That proof
+// covers only the relay's port, so the rule is shown in either case.
+func firewallCheck(system string, in Inbound, client string) console.Check {
 	check := console.Check{Title: "Firewall", Outcome: console.OutcomeUnknown}
 	f, ok := detectFirewall(system, os.DirFS("/"))
+	if ok {
+		check.Todo, check.Command = f.admit(in)
+	}
+
 	switch {
 	case client != "":
 		check.Outcome, check.Detail = console.OutcomeGood, "Another device has connected from "+client+" since the relay started."
+		if ok {
+			check.Detail += " Hearth cannot tell whether " + f.name + " also allows phones and discovery."
+		}
 	case ok:
 		check.Detail = "This computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
-		check.Todo = allowHint
-		if len(subnets) > 0 {
-			check.Todo, check.Command = f.rule(port, subnets)
-		}
 	default:
 		check.Detail = "No firewall was found on this computer, but no other device has connected yet."
 		check.Todo = "To check, choose Add device and scan the QR code with a phone."

@@ -96,7 +96,8 @@ func TestProbeAnnounced(t *testing.T) {
 	}
 }
 
-// The firewall check is inconclusive until another device connects.
+// The firewall check is inconclusive until another device connects. A firewall's command stays
+// after that, because phones use another port.
 func TestFirewallCheck(t *testing.T) {
 	for name, test := range map[string]struct {
 		system, client string
@@ -108,9 +109,15 @@ func TestFirewallCheck(t *testing.T) {
 		"firewall and client": {"windows", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
 		"client only":         {"plan9", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
 	} {
-		c := firewallCheck(test.system, 2451, homeSubnets, test.client)
-		if c.Outcome != test.want || !strings.Contains(c.Detail, test.detail) || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
+		c := firewallCheck(test.system, homeInbound, test.client)
+		if c.Outcome != test.want || !strings.Contains(c.Detail, test.detail) {
 			t.Errorf("%s: unexpected check %+v", name, c)
+		}
+
+		hasFirewall := test.system == "windows"
+		needsAdvice := hasFirewall || c.Outcome != console.OutcomeGood
+		if (c.Todo != "") != needsAdvice || strings.Contains(c.Command, "localport=2452") != hasFirewall {
+			t.Errorf("%s: unexpected advice %q, %q", name, c.Todo, c.Command)
 		}
 	}
 }
