@@ -72,8 +72,23 @@ func (c phonesAddCommand) Run(store *phones.Store, out io.Writer) error {
 	if err := terminal.PrintQRCode(out, code.URL); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, phoneInstructions, code.URL)
+	_, err = io.WriteString(out, describePhoneCode(code))
 	return err
+}
+
+// describePhoneCode returns the text below the QR code.
+func describePhoneCode(code admin.PhoneCode) string {
+	text := fmt.Sprintf(phoneInstructions, code.URL)
+	if code.FirewallTodo != "" {
+		text += "\n" + code.FirewallTodo + "\n"
+	}
+	if code.FirewallCommand != "" {
+		text += "\n"
+		for _, line := range strings.Split(code.FirewallCommand, "\r\n") {
+			text += "  " + terminal.Printable(line) + "\n"
+		}
+	}
+	return text
 }
 
 // warnAboutPhone prints what the owner must know before using a new secret.

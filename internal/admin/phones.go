@@ -44,6 +44,10 @@ type Phone struct {
 type PhoneCode struct {
 	URL     string // with the code in its fragment
 	Expires time.Time
+
+	// FirewallTodo says how to let the phone through this computer's firewall, and FirewallCommand
+	// is the shell command for it, if there is one. Both are empty if no firewall is found.
+	FirewallTodo, FirewallCommand string
 }
 
 // PhoneLogin is what a WebDAV app asks for.

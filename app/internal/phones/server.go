@@ -6,6 +6,7 @@ package phones
 import (
 	"context"
 	"maps"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -129,7 +130,8 @@ func (s *Server) step(ctx context.Context) {
 		return
 	}
 
-	s.current = status{Version: reg.version}
+	program, _ := os.Executable() // without it, the reader names its own
+	s.current = status{Version: reg.version, Program: program}
 	if s.listener != nil {
 		s.current.Port = s.listener.port
 	}

@@ -26,6 +26,7 @@ const (
 type status struct {
 	Version      string               `json:"version"` // of the registry that it has applied
 	Port         uint16               `json:"port"`    // 0 unless it listens
+	Program      string               `json:"program"` // the path of its executable, for the Windows firewall
 	Problem      string               `json:"problem"`
 	LastRequests map[string]time.Time `json:"last_requests"` // by phone ID
 
@@ -42,6 +43,7 @@ func (s *Store) status() (st status) {
 	st.running = err == nil && !free
 	if !st.running {
 		st.Port = 0
+		st.Program = ""
 		st.Problem = stoppedProblem
 	}
 	return st

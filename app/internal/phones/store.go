@@ -77,7 +77,13 @@ func (s *Store) AddPhone(r admin.PhoneRequest) (admin.PhoneCode, error) {
 	if err != nil {
 		return admin.PhoneCode{}, err
 	}
-	return admin.PhoneCode{URL: e.url(p, s.status()) + pairPath[1:] + "#" + code, Expires: p.CodeExpires}, nil
+
+	st := s.status()
+	result := admin.PhoneCode{URL: e.url(p, st) + pairPath[1:] + "#" + code, Expires: p.CodeExpires}
+	if !e.Listen.IsLoopback() {
+		result.FirewallTodo, result.FirewallCommand = s.inbound(e, st).FirewallRule()
+	}
+	return result, nil
 }
 
 func cleanName(name string) string { return norm.NFC.String(strings.TrimSpace(name)) }

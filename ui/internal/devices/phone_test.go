@@ -88,6 +88,7 @@ func TestAddPhone(t *testing.T) {
 	s.wantRequests(admin.PhoneRequest{Name: "Anna", Dirs: []string{"/Notes"}, ReadOnly: true})
 	uitest.WantText(t, s.Dialog(), "scan the code", "certificate", "Valid once")
 	uitest.WantNoText(t, s.Dialog(), admin.PlainHTTPWarning)
+	uitest.WantNoText(t, s.Dialog(), "Copy command")
 
 	s.fake.Added[0].Problem = "port 2452 is in use"
 	s.step()
@@ -100,6 +101,19 @@ func TestAddPhone(t *testing.T) {
 	s.TapDialog("Close")
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Anna Notes · read-only", "https://192.0.2.20:2452 · Last request: never", "Port 2452 is in use.")
+}
+
+func TestPhoneCodeShowsFirewallCommand(t *testing.T) {
+	s := openPhones(t)
+	s.fake.Code.FirewallTodo = "Open the ports."
+	s.fake.Code.FirewallCommand = "sudo ufw allow 2452/tcp"
+	s.addAnna("/Photos", encryptedLabel)
+	uitest.WantText(t, s.Dialog(), "scan the code", "Open the ports.", "sudo ufw allow 2452/tcp")
+
+	s.choose("Copy command")
+	if got := fyne.CurrentApp().Clipboard().Content(); got != s.fake.Code.FirewallCommand {
+		t.Errorf("copied %q", got)
+	}
 }
 
 func TestPhoneFormNamesWhatIsMissing(t *testing.T) {

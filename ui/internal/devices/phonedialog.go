@@ -19,6 +19,9 @@ import (
 // pairingPollInterval is how often the dialog checks whether its code has been used.
 const pairingPollInterval = time.Second
 
+// firewallHelpHeight keeps the dialog within a small screen. A longer command scrolls.
+const firewallHelpHeight = 150
+
 // phoneDialog adds or changes a phone, and shows its QR code or a password.
 type phoneDialog struct {
 	env    *shell.Env
@@ -98,9 +101,28 @@ func (d *phoneDialog) showCode(r admin.PhoneRequest, code admin.PhoneCode, probl
 	failure := widgets.NewMessage(theme.ColorNameError)
 	failure.SetOrHide(format.Sentence(problem))
 	copyLink := widgets.NewCopyButton("Copy link", func() string { return code.URL })
-	d.showResult(widgets.Page(widgets.HBoxGrow(style.Gap, 1, image, steps), failure), copyLink.Button)
+	page := widgets.Page(widgets.HBoxGrow(style.Gap, 1, image, steps), failure)
+	buttons := []fyne.CanvasObject{copyLink.Button}
+
+	if code.FirewallTodo != "" {
+		page.Add(firewallHelp(code))
+	}
+	if code.FirewallCommand != "" {
+		copyCommand := widgets.NewCopyButton("Copy command", func() string { return code.FirewallCommand })
+		buttons = append(buttons, copyCommand.Button)
+	}
+	d.showResult(page, buttons...)
 
 	d.watch(r, code, problem)
+}
+
+// firewallHelp shows how to let a phone through this computer's firewall.
+func firewallHelp(code admin.PhoneCode) fyne.CanvasObject {
+	help := widgets.VBox(style.SmallGap, paragraph(code.FirewallTodo))
+	if code.FirewallCommand != "" {
+		help.Add(widgets.CommandCard(code.FirewallCommand))
+	}
+	return widgets.ScrolledUpTo(firewallHelpHeight, help)
 }
 
 // watch updates the dialog when the code is used or expires, or the problem changes.
