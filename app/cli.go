@@ -28,17 +28,6 @@ const (
 // commandLine is the command-line grammar, with one field per command. A heading tag starts
 // a group on the first help page.
 type commandLine struct {
-	Sync    synccmd.Sync    `cmd:"" heading:"Folders" help:"Keep a folder equal on several computers."`
-	History synccmd.History `cmd:"" help:"List or restore the versions of a synced file."`
-	Cleanup synccmd.Cleanup `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
-	Phones  phonesCommand   `cmd:"" help:"Let phones browse and upload to synced folders."`
-
-	Backup   backupCommand   `cmd:"" heading:"Backups" help:"Create or schedule backups."`
-	Restore  restoreCommand  `cmd:"" help:"Restore a backup."`
-	Recovery recoveryCommand `cmd:"" help:"Create the recovery file, or show what it covers."`
-	Verify   verifyCommand   `cmd:"" help:"Verify the integrity of stored data."`
-	Takeover takeoverCommand `cmd:"" help:"Take over the buckets of a restored or copied relay."`
-
 	Window  windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" help:"Run the relay and open its window (default)."`
 	Serve   serveCommand   `cmd:"" help:"Run the relay without a window."`
 	Status  statusCommand  `cmd:"" help:"Show the relay's status."`
@@ -48,6 +37,15 @@ type commandLine struct {
 	Keys    keysCommand    `cmd:"" help:"Manage access keys."`
 	CA      caCommand      `cmd:"" name:"ca" help:"Print the certificate of the relay's local CA."`
 	Version versionCommand `cmd:"" help:"Print the version."`
+
+	Streams streamsCommand    `cmd:"" heading:"Streams for apps" help:"List the streams, or the entries of one."`
+	Publish eventscmd.Publish `cmd:"" help:"Publish events to a stream."`
+	Follow  eventscmd.Follow  `cmd:"" help:"Print the events of a stream as they arrive."`
+	Types   eventscmd.Types   `cmd:"" help:"Manage event type schemas."`
+	Export  exportCommand     `cmd:"" help:"Export streams to a self-verifying file."`
+	Import  importCommand     `cmd:"" help:"Import streams from an exported file."`
+	Erase   eraseCommand      `cmd:"" help:"Erase a stream and free its space."`
+	MCP     mcpCommand        `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 
 	Alerts    alertsCommand      `cmd:"" heading:"Alerts and automations" help:"List or dismiss alerts."`
 	Channels  channelsCommand    `cmd:"" help:"Manage the channels that send alerts to phones."`
@@ -59,14 +57,16 @@ type commandLine struct {
 	Secrets   secretsCommand     `cmd:"" help:"Manage the secrets that rules may send."`
 	Allowlist allowlistCommand   `cmd:"" help:"Manage the private addresses that rules may call."`
 
-	Streams streamsCommand    `cmd:"" heading:"Streams for apps" help:"List the streams, or the entries of one."`
-	Publish eventscmd.Publish `cmd:"" help:"Publish events to a stream."`
-	Follow  eventscmd.Follow  `cmd:"" help:"Print the events of a stream as they arrive."`
-	Types   eventscmd.Types   `cmd:"" help:"Manage event type schemas."`
-	Export  exportCommand     `cmd:"" help:"Export streams to a self-verifying file."`
-	Import  importCommand     `cmd:"" help:"Import streams from an exported file."`
-	Erase   eraseCommand      `cmd:"" help:"Erase a stream and free its space."`
-	MCP     mcpCommand        `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
+	Sync    synccmd.Sync    `cmd:"" heading:"Folders" help:"Keep a folder equal on several computers."`
+	History synccmd.History `cmd:"" help:"List or restore the versions of a synced file."`
+	Cleanup synccmd.Cleanup `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
+	Phones  phonesCommand   `cmd:"" help:"Let phones browse and upload to synced folders."`
+
+	Backup   backupCommand   `cmd:"" heading:"Backups" help:"Create or schedule backups."`
+	Restore  restoreCommand  `cmd:"" help:"Restore a backup."`
+	Recovery recoveryCommand `cmd:"" help:"Create the recovery file, or show what it covers."`
+	Verify   verifyCommand   `cmd:"" help:"Verify the integrity of stored data."`
+	Takeover takeoverCommand `cmd:"" help:"Take over the buckets of a restored or copied relay."`
 }
 
 // run executes the command line and returns the exit code.

@@ -10,15 +10,21 @@ import (
 
 const helpIntro = `Usage: hearth <command> [flags]
 
-Hearth syncs your folders through a relay at home, with history and backups.
+Hearth is a home relay. Devices find it on the LAN, and apps sync through its
+ordered, hash-chained streams. It also runs automations and syncs folders.
 Without a command, it runs the relay and opens its window.
-Flags override the environment, which overrides settings.json.
+`
 
+const helpEnd = `
 Examples:
-  hearth sync ~/Notes                      sync a folder while the relay runs
-  hearth backup /mnt/usb --every 1d        back up the relay every day
-  hearth history ~/Notes --changes         list the changes to a folder
-  hearth history ~/Notes --undo 12 --yes   undo one of them
+  hearth serve --share                 run the relay for the devices on the LAN
+  hearth pair                          show a code that connects another device
+  hearth streams notes                 show a stream's head and newest entries
+  hearth sync ~/Notes                  sync a folder while the relay runs
+  hearth backup /mnt/usb --every 1d    back up the relay every day
+
+Flags override the environment, which overrides settings.json.
+Run "hearth help <command>" for its subcommands, flags and examples.
 `
 
 // printHelp prints the help of the selected command, or else the first page.
@@ -35,7 +41,7 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 		}
 		fmt.Fprintf(&page, "  %-11s %s\n", command.Name, command.Help)
 	}
-	page.WriteString("\nRun \"hearth help <command>\" for its subcommands, flags and examples.\n")
+	page.WriteString(helpEnd)
 
 	_, err := io.WriteString(ctx.Stdout, page.String())
 	return err
