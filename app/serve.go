@@ -58,12 +58,16 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 }
 
 // printListening prints the relay's URLs, loopback first for scripts that read one line.
-// The warning about an open relay is printed at every log level.
+// The notices about an open or unshared relay are printed at every log level.
 func printListening(out io.Writer, srv *server.Server) error {
 	run := srv.State()
-	if run.Open {
+	switch {
+	case run.Open:
 		fmt.Fprintln(os.Stderr, "hearth: OPEN TO THE NETWORK: anyone on it can read and write every stream without a key")
+	case !run.Shared:
+		fmt.Fprintln(os.Stderr, `hearth: the relay is not shared, so other devices cannot find it: start it with --share, then run "hearth pair"`)
 	}
+
 	if _, err := fmt.Fprintf(out, "listening on %s\n", run.URL); err != nil {
 		return err
 	}
