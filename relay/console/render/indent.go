@@ -7,6 +7,8 @@ import (
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"hearth/internal/escape"
 )
 
 // maxIndent limits the indentation depth, so that deep nesting cannot inflate a view.
@@ -95,7 +97,7 @@ func (w *indenter) newline() {
 // inString consumes one character of a string.
 func (w *indenter) inString() {
 	if w.in[0] == '\\' && len(w.in) > 1 {
-		if r, length := decodeEscape(w.in); length > 0 && unicode.IsGraphic(r) && r > unicode.MaxASCII {
+		if r, length := decodeEscape(w.in); length > 0 && isVisible(w.out, r) && r > unicode.MaxASCII {
 			w.out = utf8.AppendRune(w.out, r)
 			w.in = w.in[length:]
 			return
@@ -141,11 +143,20 @@ func codeUnit(s string) (rune, bool) {
 
 // appendVisible appends r, escaped if it is invisible or a control character.
 func appendVisible(out []byte, r rune) []byte {
-	if unicode.IsGraphic(r) {
+	if isVisible(out, r) {
 		return utf8.AppendRune(out, r)
 	}
 	for _, unit := range utf16.AppendRune(nil, r) {
 		out = fmt.Appendf(out, `\u%04x`, unit)
 	}
 	return out
+}
+
+// isVisible reports whether r needs no escape after out.
+func isVisible(out []byte, r rune) bool {
+	var before rune
+	if len(out) > 0 {
+		before, _ = utf8.DecodeLastRune(out)
+	}
+	return escape.IsVisible(before, r)
 }

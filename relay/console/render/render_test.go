@@ -25,6 +25,7 @@ func TestViews(t *testing.T) {
 		{"irregular white space", " { \"a\" :\n[ ] }\n", []View{{KindJSON, "{\n  \"a\": []\n}", false}}},
 		{"quotes in strings", `["\"}","\\",""]`, []View{{KindJSON, "[\n  \"\\\"}\",\n  \"\\\\\",\n  \"\"\n]", false}}},
 		{"escaped characters", `["\u00e4\ud83d\udd25\u0022\ud800\u202e"]`, []View{{KindJSON, "[\n  \"ä🔥\\u0022\\ud800\\u202e\"\n]", false}}},
+		{"joiners", `["\u0647\u200c\u0647a\u200c"]`, []View{{KindJSON, "[\n  \"\u0647\u200c\u0647a\\u200c\"\n]", false}}},
 		{"format characters", "[\"a\u202eb\u2028\"]", []View{{KindJSON, "[\n  \"a\\u202eb\\u2028\"\n]", false}}},
 		{"truncated object", `{"a":`, []View{{KindText, `{"a":`, false}}},
 		{"text", "milk\r\n\tbread äé\n", []View{{KindText, "milk\n\tbread äé\n", false}}},

@@ -74,6 +74,10 @@ func TestLine(t *testing.T) {
 		{"  a \r\n b  ", 9, "a b"},
 		{"a b", 2, "a…"},
 		{"äöü", 2, "äö…"},
+		{"نامه\u200cها.txt", 20, "نامه\u200cها.txt"},
+		{"👨\u200d👩\u200d👧", 9, "👨\u200d👩\u200d👧"},
+		{"\u200da\u200db", 9, `\u200da\u200db`},
+		{"я\u202eя\u2067я\u200f", 9, `я\u202eя\u2067я\u200f`},
 		{"", 3, ""},
 	} {
 		if got := Line(test.text, test.limit); got != test.want {
