@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/miekg/dns"
+
+	"hearth/internal/escape"
 )
 
 // maxLabelLen is the DNS label limit (RFC 1035, section 2.3.4). An instance name is one
@@ -74,10 +76,16 @@ func isDigit(b byte) bool { return '0' <= b && b <= '9' }
 
 // sanitize returns s as trimmed, printable UTF-8 of at most limit bytes.
 func sanitize(s string, limit int) string {
+	var before rune
 	s = strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
+		if unicode.Is(unicode.Zs, r) { // such as the ideographic space
+			r = ' '
+		}
+		if !escape.IsVisible(before, r) {
 			return -1
 		}
+
+		before = r
 		return r
 	}, strings.ToValidUTF8(s, ""))
 	s = strings.TrimSpace(s)

@@ -66,6 +66,18 @@ func TestSanitize(t *testing.T) {
 	})
 }
 
+func TestSanitizeKeepsScripts(t *testing.T) {
+	for name, want := range map[string]string{
+		"خانه\u200cها":          "خانه\u200cها",
+		"山田\u3000家":             "山田 家",
+		"a\u200db\u202eя\u200f": "abя",
+	} {
+		if got := sanitize(name, maxLabelLen); got != want {
+			t.Errorf("%q became %q, want %q", name, got, want)
+		}
+	}
+}
+
 // An instance name is exactly one label followed by the type.
 func TestInstanceLabel(t *testing.T) {
 	const typ = "_efema._tcp.local."
