@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -104,7 +105,7 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
 func folderOnRelay(ctx context.Context, data, folder string) (string, error) {
 	linked := findLink(ctx, data)
 	if linked != nil {
-		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %q, not on this computer.\n", linked.State.Relay)
+		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %s, not on this computer.\n", escape.Quote(linked.State.Relay))
 	} else if folder != "" {
 		return filepath.Abs(folder)
 	}

@@ -8,6 +8,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
+	"hearth/internal/escape"
 )
 
 // findLink describes the link that runs on a data folder, or returns nil. It leaves other
@@ -39,7 +40,7 @@ func refuseIfLinked(ctx context.Context, folder string, command func(restore.Ser
 	}
 
 	return terminal.WithHint(
-		fmt.Errorf("this command needs the relay %q to be stopped, so it cannot run on a linked computer", linked.State.Relay),
+		fmt.Errorf("this command needs the relay %s to be stopped, so it cannot run on a linked computer", escape.Quote(linked.State.Relay)),
 		"on the relay's computer, stop the relay and run: "+command(restore.Remote(settings.Folder.Value)),
 	)
 }

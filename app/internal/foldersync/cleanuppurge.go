@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 
+	"hearth/internal/escape"
 	"hearth/relay/client"
 )
 
@@ -33,7 +34,7 @@ func (c *Cleanup) purgedContents(names []string, d *decision) (map[hash]bool, er
 		case head == nil:
 			return nil, fmt.Errorf("cannot purge %q: the history has no such path; a file that never arrived counts as an unfinished upload", name)
 		case head.Kind != kindNone:
-			return nil, fmt.Errorf("cannot purge %q: it is still a current file on the relay; delete it, and sync the deletion before any ignore rule for it", name)
+			return nil, fmt.Errorf("cannot purge %s: it is still a current file on the relay; delete it, and sync the deletion before any ignore rule for it", escape.Quote(name))
 		}
 		named[name] = true
 	}

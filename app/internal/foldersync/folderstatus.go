@@ -9,6 +9,8 @@ import (
 
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
+
+	"hearth/internal/escape"
 )
 
 func (f *Folder) notify(s Status) {
@@ -75,7 +77,7 @@ func (f *Folder) foreignNotice() []Problem {
 func (f *Folder) explainRefusal(refusal error) error {
 	for _, name := range slices.Sorted(maps.Keys(f.queue.problems)) {
 		if errors.Is(f.queue.problems[name], errLastCopy) {
-			return fmt.Errorf("%q: %w: %w", name, errLastCopy, refusal)
+			return fmt.Errorf("%s: %w: %w", escape.Quote(name), errLastCopy, refusal)
 		}
 	}
 	return refusal

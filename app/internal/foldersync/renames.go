@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/escape"
 	"hearth/relay/client"
 )
 
@@ -318,5 +319,5 @@ func (n *renames) checkRenamed(name string, s stuck) error {
 	if target == "" || target == name {
 		return nil
 	}
-	return failFile(name, fmt.Errorf("%w %q is synced", errRenaming, target))
+	return failFile(name, fmt.Errorf("%w %s is synced", errRenaming, escape.Quote(target)))
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"hearth/internal/escape"
 )
 
 // A Condition reports whether a change may go ahead. etag is that of the current file, or "" if
@@ -81,7 +83,7 @@ func (s *Served) Rename(ctx context.Context, from, to string, source, target Con
 		for _, l := range files {
 			name := to + strings.TrimPrefix(l.Path, from)
 			if err := v.checkName(name, l.Kind == kindDir); err != nil {
-				return fmt.Errorf("%w: %q would not sync: %s", ErrForbidden, name, err.Error())
+				return fmt.Errorf("%w: %s would not sync: %s", ErrForbidden, escape.Quote(name), err.Error())
 			}
 		}
 

@@ -11,6 +11,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/app/internal/appstate"
+	"hearth/internal/escape"
 )
 
 const (
@@ -103,7 +104,7 @@ func (u *unrecovered) warning(state string, x *index) (string, error) {
 		return "", err
 	}
 
-	files := fmt.Sprintf("%q", slices.Min(slices.Collect(maps.Keys(u.Contents))))
+	files := escape.Quote(slices.Min(slices.Collect(maps.Keys(u.Contents))))
 	if more := len(u.Contents) - 1; more > 0 {
 		files += fmt.Sprintf(" and %s, listed in %s", english.Plural(more, "more file", ""), filepath.Join(state, unrecoveredFile))
 	}

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"hearth/internal/escape"
 )
 
 // maxEntries limits the memory and the size of a listing.
@@ -210,7 +212,7 @@ func (v *view) checkComplete(dir string, children []local, hidden []string) erro
 		}
 	})
 	if err == nil && lacking != "" {
-		return fmt.Errorf("%w, such as %q", ErrIncomplete, lacking)
+		return fmt.Errorf("%w, such as %s", ErrIncomplete, escape.Quote(lacking))
 	}
 	return err
 }

@@ -10,6 +10,8 @@ import (
 	"os"
 	"path"
 	"time"
+
+	"hearth/internal/escape"
 )
 
 const (
@@ -46,7 +48,7 @@ func (v *view) contents(l local) ([]local, error) {
 		return nil, err
 	}
 	if len(hidden) > 0 {
-		return nil, fmt.Errorf("%w: %q holds files that are not synced, or are being written", ErrForbidden, l.Path)
+		return nil, fmt.Errorf("%w: %s holds files that are not synced, or are being written", ErrForbidden, escape.Quote(l.Path))
 	}
 	if err := v.checkComplete(l.Path, children, nil); err != nil {
 		return nil, err
@@ -128,7 +130,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 
 	for name := range unsaved {
 		if len(files) == 1 && conflictOriginal(name) != name {
-			return nil, fmt.Errorf("%w: %q is a conflict copy that the history lacks; wait until it has synced, or delete it on the computer", ErrUnavailable, name)
+			return nil, fmt.Errorf("%w: %s is a conflict copy that the history lacks; wait until it has synced, or delete it on the computer", ErrUnavailable, escape.Quote(name))
 		}
 	}
 	return unsaved, ctx.Err()

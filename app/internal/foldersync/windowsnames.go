@@ -5,6 +5,8 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"hearth/internal/escape"
 )
 
 // windowsNamesTime limits the warning, because many households have no Windows.
@@ -43,8 +45,8 @@ func (w *windowsNames) warning(x *index) (string, error) {
 			return "", err
 		}
 		if f.base.Kind != kindNone {
-			return fmt.Sprintf("names %s are synced, but never reach Windows. If you use Windows, rename %q and any like it",
-				windowsReason(path.Base(name)), name), nil
+			return fmt.Sprintf("names %s are synced, but never reach Windows. If you use Windows, rename %s and any like it",
+				windowsReason(path.Base(name)), escape.Quote(name)), nil
 		}
 	}
 	return "", nil

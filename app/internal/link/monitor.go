@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/certs"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 )
 
@@ -90,7 +91,7 @@ func (l *Link) check(ctx context.Context) error {
 	case errors.Is(err, errKeyRefused):
 		// The upstream stays open, so that apps receive the relay's own refusals.
 		next.Status = console.LinkRevoked
-		next.Message = fmt.Sprintf("this computer's access to %q was revoked: pair again with a new code", next.Relay)
+		next.Message = fmt.Sprintf("this computer's access to %s was revoked: pair again with a new code", escape.Quote(next.Relay))
 	default:
 		defer u.close()
 		next.Status, next.Message, next.upstream = console.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 )
 
 // revokeTimeout is how long a user who disconnects waits for a relay that may be away.
@@ -19,7 +20,7 @@ func (l *Link) Revoke(ctx context.Context) error {
 	c := l.saved.Load()
 	if err := c.revoke(ctx); err != nil {
 		l.log.Warn("cannot revoke this computer's key", "error", err)
-		return fmt.Errorf("the relay %q may still accept this computer's key: revoke %q there, under Devices", c.RelayName, c.Name)
+		return fmt.Errorf("the relay %s may still accept this computer's key: revoke %s there, under Devices", escape.Quote(c.RelayName), escape.Quote(c.Name))
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"hearth/internal/certs"
+	"hearth/internal/escape"
 	"hearth/internal/locate"
 	"hearth/relay/console"
 )
@@ -51,5 +52,5 @@ func unreachable(goos string, state console.LinkState, err error) string {
 	case localNetworkDenied(goos, err):
 		advice = localNetworkAdvice + "; otherwise " + advice
 	}
-	return fmt.Sprintf("the relay %q is unreachable at %s (%s); %s", state.Relay, state.Address, cause, advice)
+	return fmt.Sprintf("the relay %s is unreachable at %s (%s); %s", escape.Quote(state.Relay), state.Address, cause, advice)
 }

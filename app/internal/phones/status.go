@@ -13,6 +13,7 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/relay"
 )
 
@@ -71,7 +72,7 @@ func (s *Store) Phones() (list []admin.Phone, err error) {
 			if dir := f.dir(s.data); dir != "" {
 				row.Dirs = append(row.Dirs, dir)
 			} else {
-				folderProblem = fmt.Sprintf("The folder %q is no longer synced here. Add the phone again with the folders that it needs.", f.Title)
+				folderProblem = fmt.Sprintf("The folder %s is no longer synced here. Add the phone again with the folders that it needs.", escape.Quote(f.Title))
 			}
 		}
 

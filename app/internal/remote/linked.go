@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -32,7 +33,7 @@ type LinkedError struct {
 }
 
 func (e *LinkedError) Error() string {
-	return fmt.Sprintf("this computer is linked to the relay %q", e.State.Relay)
+	return fmt.Sprintf("this computer is linked to the relay %s", escape.Quote(e.State.Relay))
 }
 
 // Hint suggests a fix.

@@ -17,6 +17,7 @@ import (
 
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 )
 
@@ -59,9 +60,9 @@ func (b *Backup) openOne(ctx context.Context, s admin.BackupSelection) (f *folde
 	case f.Problem != "":
 		return nil, fmt.Errorf("cannot read the stream %q: %s", f.Stream.Name, f.Problem)
 	case s.Passphrase != "":
-		return nil, fmt.Errorf("the passphrase is wrong for %q: %w", f.Name, admin.ErrFolderLocked)
+		return nil, fmt.Errorf("the passphrase is wrong for %s: %w", escape.Quote(f.Name), admin.ErrFolderLocked)
 	}
-	return nil, fmt.Errorf("no recovery file opens %q: %w", f.Name, admin.ErrFolderLocked)
+	return nil, fmt.Errorf("no recovery file opens %s: %w", escape.Quote(f.Name), admin.ErrFolderLocked)
 }
 
 // findByName returns the only current folder that has the name in s.Stream.
@@ -88,7 +89,7 @@ func (b *Backup) findByName(ctx context.Context, s admin.BackupSelection) (*fold
 	case 1:
 		return named[0], nil
 	}
-	return nil, fmt.Errorf("several folders have the name %q; choose a stream: %s", name, listStreams(named, s.Stream.Space))
+	return nil, fmt.Errorf("several folders have the name %s; choose a stream: %s", escape.Quote(name), listStreams(named, s.Stream.Space))
 }
 
 // listStreams names the streams of folders for a user who has selected a space.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 )
 
@@ -113,7 +114,7 @@ func (srv *Server) networkSummary(prev, next console.Values) string {
 	case next.Port != prev.Port:
 		return "The relay now listens on " + url + "."
 	case next.Name != prev.Name:
-		return fmt.Sprintf("Relay renamed to %q.", next.Name.Value)
+		return fmt.Sprintf("Relay renamed to %s.", escape.Quote(next.Name.Value))
 	case !slices.Equal(next.Interfaces.Value, prev.Interfaces.Value) || !slices.Equal(next.Advertise.Value, prev.Advertise.Value):
 		return "Announcement settings updated."
 	case next.ExtraAddresses != prev.ExtraAddresses:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"hearth/internal/cause"
+	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
 )
@@ -77,11 +78,11 @@ func (k *Keyring) promote(ctx context.Context, e *entry) error {
 	const advice = `pair it again with a code from "hearth pair --admin"`
 	switch {
 	case e.grant.Err() != nil:
-		return invalid("the key of %q is revoked or expired: %s", e.key.Name, advice)
+		return invalid("the key of %s is revoked or expired: %s", escape.Quote(e.key.Name), advice)
 	case e.adminGrant == nil:
-		return invalid("%q is an app, or was paired by an older version: update Hearth on that computer, and %s", e.key.Name, advice)
+		return invalid("%s is an app, or was paired by an older version: update Hearth on that computer, and %s", escape.Quote(e.key.Name), advice)
 	case !e.key.Write:
-		return invalid("%q is read-only, but an administrator can change everything: %s", e.key.Name, advice)
+		return invalid("%s is read-only, but an administrator can change everything: %s", escape.Quote(e.key.Name), advice)
 	case e.key.Admin:
 		return nil
 	}

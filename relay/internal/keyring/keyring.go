@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/store"
@@ -222,7 +223,7 @@ func storedTime(t time.Time) time.Time { return t.UTC().Truncate(time.Microsecon
 func (k *Keyring) checkUnused(name string, self *entry) error {
 	for _, e := range k.entries {
 		if e != self && strings.EqualFold(e.key.Name, name) && e.grant.Err() == nil {
-			return invalid("the name %q is used by key %s: choose another name, or revoke that key", e.key.Name, e.id)
+			return invalid("the name %s is used by key %s: choose another name, or revoke that key", escape.Quote(e.key.Name), e.id)
 		}
 	}
 	return nil
