@@ -1,6 +1,6 @@
 // Package foldername derives a synced folder's name from that of its stream.
 //
-// The window shows no streams, so a stream's name carries the folder's: in Punycode if it is not
+// The relay cannot read a folder, so a stream's name carries the folder's: in Punycode if it is not
 // ASCII, and with a generation after each move, as in "photos--2". No derived name ends that way.
 package foldername
 
@@ -55,4 +55,27 @@ func Display(stream string) string {
 	}
 	first, size := utf8.DecodeRuneInString(name)
 	return string(unicode.ToTitle(first)) + name[size:]
+}
+
+// Readable returns a stream's name for people: the folder's name and the generation if the name is
+// in Punycode, and otherwise the name itself. It decodes only the form that a folder gets, so that
+// another stream cannot pass for the folder's.
+func Readable(stream string) string {
+	generation := generationSuffix.FindString(stream)
+	base := strings.TrimSuffix(stream, generation)
+	if !strings.Contains(base, "xn--") || len(base) > MaxBase {
+		return stream
+	}
+
+	name, err := idna.Punycode.ToUnicode(base)
+	if err != nil {
+		return stream
+	}
+
+	words := Separators.ReplaceAllString(strings.ToLower(name), "-")
+	canonical, err := idna.Punycode.ToASCII(strings.Trim(words, "-_."))
+	if err != nil || canonical != base {
+		return stream
+	}
+	return Display(stream) + generation
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/dustin/go-humanize"
+
+	"hearth/internal/foldername"
 )
 
 // Explanation describes a refusal or cursor check for the user, in complete sentences.
@@ -23,15 +25,15 @@ type Explanation struct {
 // quotes the refusal's message.
 func Explain(r Refusal) Explanation {
 	if cause, ok := folderCauses[r.Code]; ok && r.Folder {
-		return Explanation{Title: "Routine sync of the folder “" + r.Stream + "”.", What: cause, Todo: hintNone, Routine: true}
+		return Explanation{Title: "Routine sync of the folder “" + foldername.Readable(r.Stream) + "”.", What: cause, Todo: hintNone, Routine: true}
 	}
 
 	e := explainCode(r)
 	switch {
 	case r.Folder && e.Routine:
-		e.Title = "The folder “" + r.Stream + "” will try again."
+		e.Title = "The folder “" + foldername.Readable(r.Stream) + "” will try again."
 	case r.Folder:
-		e.Title = "The folder “" + r.Stream + "” could not sync."
+		e.Title = "The folder “" + foldername.Readable(r.Stream) + "” could not sync."
 	case r.Hook != "":
 		e.Title = "The hook “" + r.Hook + "” refused a request."
 		e.Routine = false // a sender may not retry
@@ -61,7 +63,7 @@ func explainCode(r Refusal) Explanation {
 func expand(template string, r Refusal) string {
 	stream := "its data"
 	if r.Stream != "" {
-		stream = "“" + r.Stream + "”"
+		stream = "“" + foldername.Readable(r.Stream) + "”"
 	}
 	var reason, limit, quota string
 	if r.Message != "" {
@@ -85,7 +87,7 @@ func expand(template string, r Refusal) string {
 
 // Doing describes the refused request as a verb phrase, such as "write to notes".
 func Doing(r Refusal) string {
-	name := cmp.Or(r.Stream, "a stream")
+	name := cmp.Or(foldername.Readable(r.Stream), "a stream")
 	switch r.Action {
 	case ActionWrite:
 		return "write to " + name

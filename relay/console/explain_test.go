@@ -123,3 +123,13 @@ func TestDoing(t *testing.T) {
 		}
 	}
 }
+
+func TestExplainNamesFolder(t *testing.T) {
+	r := console.Refusal{Code: "busy", Action: console.ActionWrite, Stream: "xn--d1acoigc6ae0f", Folder: true}
+	if e := console.Explain(r); !strings.Contains(e.Title, "“Документы”") {
+		t.Errorf("got the title %q", e.Title)
+	}
+	if got := console.Doing(r); got != "write to Документы" {
+		t.Errorf("Doing = %q", got)
+	}
+}

@@ -96,7 +96,7 @@ func folderName(f admin.BackupFolder) string {
 	case f.Covered, f.Unlisted:
 		return f.Name
 	case foldername.Generation(f.Name) > 1:
-		return foldername.Display(f.Name) + " (" + f.Name + ")"
+		return foldername.Display(f.Name) + " (" + foldername.Readable(f.Name) + ")"
 	}
 	return foldername.Display(f.Name)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -99,7 +100,7 @@ func folderNames(c admin.Coverage, match func(admin.FolderCoverage) bool) (names
 		switch {
 		case !match(f):
 		case f.Dir == "":
-			names = append(names, f.Stream)
+			names = append(names, foldername.Readable(f.Stream))
 		default:
 			names = append(names, filepath.Base(f.Dir))
 		}

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/internal/input"
 	"hearth/internal/recovery"
 	"hearth/relay/console"
@@ -33,7 +34,7 @@ func (v *Screen) openMoveDialog(f console.Folder) {
 		fileLost := lost.Checked
 		d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
 			result := "Moved. The other computers stop and ask for the new passphrase. Earlier versions and deleted files stay on the relay, " +
-				"where History restores them and the old passphrase can read them, until you erase “" + f.Stream + "” under Streams. " +
+				"where History restores them and the old passphrase can read them, until you erase “" + foldername.Readable(f.Stream) + "” under Streams. " +
 				"Erasing destroys them for good, so restore what you need first."
 
 			if fileLost {

@@ -3,6 +3,8 @@ package format
 import (
 	"testing"
 	"time"
+
+	"hearth/relay/console"
 )
 
 func TestAgo(t *testing.T) {
@@ -72,5 +74,15 @@ func TestSentenceShortensChains(t *testing.T) {
 		if got := Sentence(message); got != want {
 			t.Errorf("Sentence(%q) = %q, want %q", message, got, want)
 		}
+	}
+}
+
+func TestStreamNames(t *testing.T) {
+	folder := console.StreamRef{Space: "family", Name: "xn--d1acoigc6ae0f"}
+	if got := FullName(folder); got != "family / Документы" {
+		t.Errorf("FullName = %q", got)
+	}
+	if got := StreamList(DefaultSpace, []string{folder.Name, console.RelayStream}); got != folder.Name+", System events" {
+		t.Errorf("StreamList = %q", got)
 	}
 }

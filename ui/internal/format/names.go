@@ -1,8 +1,10 @@
 package format
 
 import (
+	"slices"
 	"strings"
 
+	"hearth/internal/foldername"
 	"hearth/internal/locate"
 	"hearth/relay/console"
 )
@@ -29,20 +31,23 @@ func FullName(ref console.StreamRef) string {
 	return ref.Space + " / " + StreamName(ref)
 }
 
-// StreamName returns the displayed name of a stream without its space.
+// StreamName returns the displayed name of a stream without its space. A folder's stream in
+// Punycode gets the folder's name.
 func StreamName(ref console.StreamRef) string {
 	if ref.Name == console.RelayStream {
 		return SystemStreamTitle
 	}
-	return ref.Name
+	return foldername.Readable(ref.Name)
 }
 
-// StreamList formats streams as a comma-separated list, with their space unless it is
-// the default.
+// StreamList formats event streams as a comma-separated list, with their space unless it is
+// the default. Forms parse the list again, so it decodes no name.
 func StreamList(space string, streams []string) string {
-	names := make([]string, len(streams))
-	for i, name := range streams {
-		names[i] = StreamName(console.StreamRef{Name: name})
+	names := slices.Clone(streams)
+	for i, name := range names {
+		if name == console.RelayStream {
+			names[i] = SystemStreamTitle
+		}
 	}
 	return WithSpace(space, strings.Join(names, ", "))
 }

@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/foldername"
 	"hearth/relay/console"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -32,7 +33,7 @@ func newRefusalFilter(onChange func()) *refusalFilter {
 	f.text.OnChanged = widgets.GuardArg(func(string) { update() })
 	f.selects = []*fieldSelect{
 		newFieldSelect("All codes", func(r console.Refusal) string { return r.Code }, update),
-		newFieldSelect("All streams", func(r console.Refusal) string { return r.Stream }, update),
+		newFieldSelect("All streams", streamName, update),
 		newFieldSelect("All addresses", func(r console.Refusal) string { return r.Client }, update),
 	}
 	return f
@@ -79,10 +80,12 @@ func (f *refusalFilter) reset() {
 	}
 }
 
+func streamName(r console.Refusal) string { return foldername.Readable(r.Stream) }
+
 // searchText returns the text that the query is matched against.
 func searchText(r console.Refusal, device string) string {
 	e := console.Explain(r)
-	return strings.Join([]string{r.Code, r.Client, r.Stream, r.Key, device, e.Title, e.What, e.Todo}, "\n")
+	return strings.Join([]string{r.Code, r.Client, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Todo}, "\n")
 }
 
 // fieldSelect is a drop-down list that filters by one field.

@@ -63,7 +63,7 @@ func (v *Rule) Create(t *Template) {
 	v.openNew(r)
 	loadSources(v.env, func(all []source) {
 		if v.def == r && r.streams == "" && len(all) > 0 && v.text == v.original {
-			v.ruleForm.streams.SetText(format.FullName(all[0].stream))
+			v.ruleForm.streams.SetText(streamText(all[0].stream))
 			v.original = v.text // a default is not an unsaved change
 		}
 	})
@@ -72,7 +72,7 @@ func (v *Rule) Create(t *Template) {
 // CreateFor starts a new rule for one type of event in a stream.
 func (v *Rule) CreateFor(stream console.StreamRef, eventType string) {
 	r := newRule(stream.Space)
-	r.name, r.streams, r.types = v.unusedName(stream.Space, eventType), format.FullName(stream), eventType
+	r.name, r.streams, r.types = v.unusedName(stream.Space, eventType), streamText(stream), eventType
 	v.openNew(r)
 }
 

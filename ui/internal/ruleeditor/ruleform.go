@@ -9,7 +9,6 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -142,7 +141,7 @@ func (conditionLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 func (f *ruleForm) update() {
 	for _, s := range f.sources {
 		if s.eventType != "" && s.label == f.rule.streams { // the user chose a hook
-			f.streams.SetText(format.FullName(s.stream))
+			f.streams.SetText(streamText(s.stream))
 			f.types.SetText(s.eventType)
 		}
 	}

@@ -43,7 +43,7 @@ func loadSources(env *shell.Env, onLoaded func([]source)) {
 		slices.SortStableFunc(streams, func(a, b console.Stream) int { return format.SortGroup(&a) - format.SortGroup(&b) })
 		for _, s := range streams {
 			if s.Kind == console.KindEvents {
-				list = append(list, source{label: format.FullName(s.StreamRef), stream: s.StreamRef})
+				list = append(list, source{label: streamText(s.StreamRef), stream: s.StreamRef})
 			}
 		}
 		return func() { onLoaded(list) }, err

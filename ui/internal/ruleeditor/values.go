@@ -80,6 +80,11 @@ func joinNames(names []string) (text string, ok bool) {
 	return text, slices.Equal(splitNames(text), names)
 }
 
+// streamText returns one stream in the form that splitStreams reads.
+func streamText(ref console.StreamRef) string {
+	return format.StreamList(ref.Space, []string{ref.Name})
+}
+
 // splitStreams is the inverse of format.StreamList.
 func splitStreams(text string) (space string, streams []string) {
 	space, rest, ok := strings.Cut(text, " / ")
