@@ -62,7 +62,8 @@ func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, comma
 	name.SetPlaceHolder("Type the stream's name to confirm")
 	name.OnChanged = widgets.GuardArg(func(typed string) {
 		erase.Disable()
-		if strings.TrimSpace(typed) == ref.Name {
+		typed = strings.TrimSpace(typed)
+		if typed == ref.Name || typed == format.StreamName(ref) {
 			erase.Enable()
 		}
 	})
