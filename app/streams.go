@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -178,6 +179,9 @@ func printStreams(out io.Writer, streams []console.Stream) error {
 			blobs = fmt.Sprintf("%d\t%s\t", s.Blobs, terminal.FormatSize(s.BlobBytes))
 		}
 		name := s.Name
+		if folder := foldername.Readable(s.Name); folder != s.Name {
+			name += " (" + folder + ")"
+		}
 		if s.Space != defaultSpace {
 			name += " in " + s.Space
 		}
