@@ -13,6 +13,12 @@ import (
 	"hearth/app/internal/foldersync"
 )
 
+// resource is a file, directory or folder in a response.
+type resource struct {
+	foldersync.Info // its Name is the path element
+	displayName     string
+}
+
 // propfind sends the same properties whatever the body asks for. It has the whole listing
 // before it sends the status, because apps delete the files that they no longer see.
 func propfind(w http.ResponseWriter, r *request) error {
@@ -22,7 +28,7 @@ func propfind(w http.ResponseWriter, r *request) error {
 	}
 
 	w.Header().Set("Content-Type", "application/xml; charset=utf-8")
-	var members []foldersync.Info
+	var members []resource
 	switch depth := r.Header.Get("Depth"); {
 	case depth == "0" || !self.IsDir:
 	case depth == "1":
@@ -36,38 +42,43 @@ func propfind(w http.ResponseWriter, r *request) error {
 	}
 
 	w.WriteHeader(http.StatusMultiStatus)
-	writeMultistatus(bufio.NewWriter(renewingWriter{w}), path.Join("/", r.folder.Name, r.path), self, members)
+	writeMultistatus(bufio.NewWriter(renewingWriter{w}), path.Join("/", r.root, r.path), self, members)
 	return nil
 }
 
-func statTarget(r *request) (foldersync.Info, error) {
+func statTarget(r *request) (resource, error) {
 	if r.files == nil {
-		return foldersync.Info{IsDir: true, Modified: time.Now()}, nil
+		return resource{Info: foldersync.Info{IsDir: true, Modified: time.Now()}}, nil
 	}
 
 	info, err := r.files.Stat(r.path)
 	if r.path == "." {
-		info.Name = r.folder.Name
+		return resource{info, r.registry.displayName(r.folder)}, err
 	}
-	return info, err
+	return resource{info, info.Name}, err
 }
 
 // listTarget lists a directory. At "/" it lists the folders, also those that are unavailable.
-func listTarget(r *request) ([]foldersync.Info, error) {
-	if r.files != nil {
-		return r.files.List(r.path)
+func listTarget(r *request) (members []resource, err error) {
+	if r.files == nil {
+		for _, f := range r.folders {
+			info := foldersync.Info{Name: f.Name, IsDir: true, Modified: time.Now()}
+			members = append(members, resource{info, r.registry.displayName(f)})
+		}
+		return members, nil
 	}
 
-	var members []foldersync.Info
-	for _, f := range r.folders {
-		members = append(members, foldersync.Info{Name: f.Name, IsDir: true, Modified: time.Now()})
+	infos, err := r.files.List(r.path)
+	members = make([]resource, len(infos))
+	for i, info := range infos {
+		members[i] = resource{info, info.Name}
 	}
-	return members, nil
+	return members, err
 }
 
 // writeMultistatus describes self, which is at urlPath, and then its members. KeePassium
 // depends on that order.
-func writeMultistatus(w *bufio.Writer, urlPath string, self foldersync.Info, members []foldersync.Info) {
+func writeMultistatus(w *bufio.Writer, urlPath string, self resource, members []resource) {
 	href := encodePath(strings.TrimSuffix(urlPath, "/"))
 
 	fmt.Fprint(w, xml.Header, `<D:multistatus xmlns:D="DAV:">`)
@@ -81,12 +92,12 @@ func writeMultistatus(w *bufio.Writer, urlPath string, self foldersync.Info, mem
 
 // writeProperties writes one response. A directory gets no ETag, because its own does not
 // change with its files.
-func writeProperties(w *bufio.Writer, href string, info foldersync.Info) {
+func writeProperties(w *bufio.Writer, href string, info resource) {
 	if info.IsDir {
 		href += "/"
 	}
 	fmt.Fprintf(w, "<D:response><D:href>%s</D:href><D:propstat><D:prop><D:displayname>", href)
-	_ = xml.EscapeText(w, []byte(info.Name)) // as for Flush
+	_ = xml.EscapeText(w, []byte(info.displayName)) // as for Flush
 	fmt.Fprintf(w, "</D:displayname><D:getlastmodified>%s</D:getlastmodified>", httpDate(info.Modified))
 
 	if info.IsDir {

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -72,16 +73,70 @@ func (reg *registry) register(data, dir string) (string, error) {
 		return f.Name, nil
 	}
 
-	base := slug(f.Title, "folder")
+	base := pathName(f.Title)
 	f.Name = base
-	for n := 2; slices.ContainsFunc(reg.Folders, func(known folder) bool { return known.Name == f.Name }); n++ {
+	for n := 2; reg.lookup(f.Name) != (folder{}); n++ {
 		f.Name = fmt.Sprintf("%s-%d", base, n)
 	}
 	reg.Folders = append(reg.Folders, f)
 	return f.Name, nil
 }
 
+// lookup returns the folder that the first element of a path selects, or the zero folder. That is
+// its name or else its title, in any case. It searches the folders of all phones, oldest first,
+// so that neither a new folder nor a change of rights gives a path to another folder.
+func (reg *registry) lookup(element string) folder {
+	element = lowerCase(element)
+	i := slices.IndexFunc(reg.Folders, func(f folder) bool { return f.Name == element })
+	if i < 0 {
+		i = slices.IndexFunc(reg.Folders, func(f folder) bool { return lowerCase(f.Title) == element })
+	}
+	if i < 0 {
+		return folder{}
+	}
+	return reg.Folders[i]
+}
+
+// displayName returns the title of f, unless that is unsafe or no path to f. Some apps build
+// paths from display names.
+func (reg *registry) displayName(f folder) string {
+	isPath := reg.lookup(f.Title) == f && !strings.HasPrefix(f.Title, ".")
+	if isPath && escape.TerminalLine(f.Title) == f.Title {
+		return f.Title
+	}
+	return f.Name
+}
+
+// appNames returns the path elements to enter in an app. Release 0.4 gave every folder an ASCII
+// name, such as "folder", so the title takes the place of such a name.
+func (reg *registry) appNames(folders []folder) (names []string) {
+	for _, f := range folders {
+		if strings.HasPrefix(f.Name, pathName(f.Title)) {
+			names = append(names, f.Name)
+		} else {
+			names = append(names, lowerCase(reg.displayName(f)))
+		}
+	}
+	return names
+}
+
+func lowerCase(text string) string { return norm.NFC.String(strings.ToLower(norm.NFC.String(text))) }
+
+// pathName returns the words of a title in lower case. They are ASCII if that costs only accents.
+func pathName(title string) string {
+	needsUnicode := func(r rune) bool { return r > unicode.MaxASCII && unicode.In(r, unicode.L, unicode.N, unicode.So) }
+	if !strings.ContainsFunc(norm.NFKD.String(title), needsUnicode) {
+		return slug(title, "folder")
+	}
+
+	name := unicodeSeparators.ReplaceAllString(lowerCase(title), "-")
+	return cmp.Or(strings.Trim(name, "-"), "folder")
+}
+
 var (
+	// unicodeSeparators matches all but letters, digits, emoji and joiners.
+	unicodeSeparators = regexp.MustCompile(`[^\pL\pM\pN\p{So}\x{200c}\x{200d}]+`)
+
 	accents    = regexp.MustCompile(`[\pM'’]`)
 	separators = regexp.MustCompile(`[^a-z0-9]+`)
 )

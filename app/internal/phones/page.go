@@ -80,7 +80,7 @@ func (p *page) servePage(w http.ResponseWriter, r *request) {
 	var err error
 	switch {
 	case route == "connect" && isRead(r.Request):
-		render(w, http.StatusOK, "connect", map[string]any{"For": r.URL.Query().Get("for"), "Folders": r.folders, "Plain": !r.secure})
+		render(w, http.StatusOK, "connect", map[string]any{"For": r.URL.Query().Get("for"), "Folders": r.registry.appNames(r.folders), "Plain": !r.secure})
 	case route == "thumbnail" && isRead(r.Request):
 		err = p.thumbnails.serve(w, r, "/"+rest)
 	case route == "upload" && r.Method == http.MethodPatch:

@@ -78,7 +78,7 @@ func (p *page) serveDirectory(w http.ResponseWriter, r *request) {
 func (p *page) serveFolders(w http.ResponseWriter, r *request) {
 	var entries []pageEntry
 	for _, f := range r.folders {
-		entries = append(entries, pageEntry{Name: f.Title, URL: "/" + f.Name + "/", Detail: countItems(r, f)})
+		entries = append(entries, pageEntry{Name: f.Title, URL: "/" + escape.URLComponent(f.Name) + "/", Detail: countItems(r, f)})
 	}
 
 	render(w, http.StatusOK, "folders", map[string]any{

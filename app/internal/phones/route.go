@@ -52,6 +52,7 @@ type request struct {
 	target // of the URL; zero for "/" and the paths under /.hearth/
 
 	server   *Server
+	registry *registry
 	phone    *phone
 	folders  []folder // the phone's, in display order
 	secure   bool     // over TLS
@@ -61,6 +62,7 @@ type request struct {
 // target is a path in one of a phone's folders.
 type target struct {
 	folder folder
+	root   string             // the path element that selected the folder, as sent
 	files  *foldersync.Served // nil for "/"
 	path   string             // as sent, without a slash at either end; "." is the folder's root
 }
@@ -76,24 +78,24 @@ func (r *request) locate(urlPath string) (target, error) {
 		return target{}, nil
 	}
 
-	i := slices.IndexFunc(r.folders, func(f folder) bool { return f.Name == elements[0] })
-	if i < 0 {
+	f := r.registry.lookup(elements[0])
+	if !slices.Contains(r.folders, f) {
 		return target{}, r.unknownFolder()
 	}
-	dir := r.folders[i].dir(r.server.data)
+	dir := f.dir(r.server.data)
 	if dir == "" {
 		return target{}, errNotSynced
 	}
 
 	path := cmp.Or(strings.Join(elements[1:], "/"), ".")
-	return target{folder: r.folders[i], files: foldersync.Serve(r.server.data, dir), path: path}, nil
+	return target{folder: f, root: elements[0], files: foldersync.Serve(r.server.data, dir), path: path}, nil
 }
 
 // unknownFolder returns a refusal that is not 404, after which apps delete their copies.
 func (r *request) unknownFolder() error {
 	var paths []string
-	for _, f := range r.folders {
-		paths = append(paths, "/"+f.Name+"/")
+	for _, name := range r.registry.appNames(r.folders) {
+		paths = append(paths, "/"+name+"/")
 	}
 	return &refusal{http.StatusForbidden, "This phone has no such folder, only " + strings.Join(paths, ", ")}
 }
@@ -167,7 +169,7 @@ func (l *listener) admit(w http.ResponseWriter, r *http.Request) error {
 		setCookie(w, r, cookie)
 	}
 	return l.route(w, &request{
-		Request: r.WithContext(ctx), server: l.server, phone: p, folders: reg.foldersOf(p),
+		Request: r.WithContext(ctx), server: l.server, registry: reg, phone: p, folders: reg.foldersOf(p),
 		secure: r.TLS != nil, byCookie: cookie != "",
 	})
 }

@@ -82,11 +82,8 @@ func TestFolderNames(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
 	var dirs []string
-	for _, name := range []string{"Müller’s Fotos", ".hearth", "写真", "メモ", "PHOTOS!"} {
-		dir := filepath.Join(foldersync.Resolve(t.TempDir()), name)
-		check(t, os.Mkdir(dir, 0o700))
-		h.sync(dir, fmt.Sprint("stream", len(dirs)))
-		dirs = append(dirs, dir)
+	for _, name := range []string{"Müller’s Fotos", ".hearth", "写真", "Мои Фото", "PHOTOS!", "Łódź", "📷", "!", "я\u202eя"} {
+		dirs = append(dirs, h.addTitled(name))
 	}
 
 	// The names outlast all phones.
@@ -101,7 +98,7 @@ func TestFolderNames(t *testing.T) {
 	for _, f := range reg.foldersOf(reg.Phones[0]) {
 		got = append(got, f.Name+"="+f.Title)
 	}
-	if want := "folder=写真 folder-2=メモ hearth=.hearth mullers-fotos=Müller’s Fotos photos-2=PHOTOS!"; strings.Join(got, " ") != want {
+	if want := "folder=! hearth=.hearth mullers-fotos=Müller’s Fotos photos-2=PHOTOS! łódź=Łódź мои-фото=Мои Фото я-я=я\u202eя 写真=写真 📷=📷"; strings.Join(got, " ") != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
