@@ -35,9 +35,8 @@ func TestAddDeviceStartsSelfTest(t *testing.T) {
 	c.Update(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451"}})
 	c.Open()
 	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Test the network"))
-	if s.Canvas.Overlays().Top() != nil || s.window.currentScreen() != s.window.settings {
-		t.Error("the Network screen is not shown")
-	}
-	uitest.WantText(t, s.window.content, "Testing discovery")
+	uitest.WantText(t, s.Dialog(), "Testing discovery")
 	s.Drain()
+	s.TapDialog("Back")
+	uitest.WantText(t, s.Dialog(), "Valid once")
 }

@@ -74,10 +74,7 @@ func (v *mainWindow) addOwnerScreens(o Options) {
 	v.network = network.New(env)
 	if !env.Missing.Devices && !env.Missing.Sharing {
 		v.devices = devices.New(env, v.window)
-		v.addDialog = devices.NewAddDialog(env, v.window, func() {
-			v.showNetwork()
-			v.network.StartTest()
-		})
+		v.addDialog = devices.NewAddDialog(env, v.window, func() { network.ShowTest(env, v.window) })
 		v.screens = append(v.screens, v.devices)
 	}
 	if !env.Missing.Automations {

@@ -38,7 +38,8 @@ const (
 	stepKey
 )
 
-// NewAddDialog returns a closed dialog. It calls testNetwork to start the network test.
+// NewAddDialog returns a closed dialog. testNetwork shows the network test above it, so that
+// the code stays valid.
 func NewAddDialog(env *shell.Env, w fyne.Window, testNetwork func()) *AddDialog {
 	d := &AddDialog{env: env, testNetwork: testNetwork, phone: newPhoneDialog(env, w)}
 	d.dialog = widgets.NewPagedDialog(w, "Add device", 560, func() { d.setStep(stepClosed) })
@@ -86,10 +87,10 @@ func (d *AddDialog) start() {
 	}
 	d.step = stepCode
 	d.codePage = newCodePage(d.phoneHint(), d.permissions.content, widgets.ButtonRow(
-		widgets.NewButton("Test the network", func() { d.Close(); d.testNetwork() }),
+		widgets.NewButton("Test the network", d.testNetwork),
 		widgets.NewButton("Other apps…", d.showKeyForm),
 		widgets.NewButton("Close", d.Close),
-	), d.renewCode)
+	), d.renewCode, d.showPairing)
 	d.renewCode()
 }
 
@@ -112,7 +113,8 @@ func (d *AddDialog) askToShare() {
 	failure := widgets.NewMessage(theme.ColorNameError)
 	page := widgets.Page(
 		d.phoneHint(),
-		paragraph("Other devices can connect once you share this relay on your network. Each device needs its own key, and its traffic is encrypted."),
+		paragraph("Other devices can connect once you share this relay on your network. Each device needs its own key, and its traffic is encrypted. "+
+			shell.NameVisibleNote),
 		failure,
 	)
 	share := widgets.PrimaryButton("Start sharing", func() {
@@ -143,7 +145,7 @@ func (d *AddDialog) showPairing() {
 	}
 	p := d.source.current()
 	if p.State != console.PairingDone {
-		d.codePage.show(d.source, d.status.Open, d.env.Now())
+		d.codePage.show(d.source, d.status, d.env.Now())
 		d.dialog.Show(d.codePage.content, nil)
 		return
 	}
@@ -160,14 +162,10 @@ func (d *AddDialog) showPaired(p console.Pairing) {
 		rights += " to the space “" + p.Space + "”"
 	}
 
-	next := widgets.PrimaryButton("Go to Folders", func() {
-		d.Close()
-		d.env.Navigate(shell.Link{To: shell.ToSyncedFolders})
-	})
-	next.Hidden = d.env.Folders == nil
+	done := widgets.PrimaryButton("Close", d.Close)
 	d.dialog.Show(widgets.Page(
 		widgets.NewParagraph("“"+p.Device+"” is connected.", theme.ColorNameSuccess),
 		widgets.NewParagraph(rights+". The code is used up. You can rename or revoke the device on the Devices screen.", style.ColorMuted),
-		widgets.ButtonRow(widgets.NewButton("Add another", d.start), widgets.NewButton("Close", d.Close), next),
+		widgets.ButtonRow(widgets.NewButton("Add another", d.start), done),
 	), nil)
 }

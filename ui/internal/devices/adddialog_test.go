@@ -3,7 +3,6 @@ package devices
 import (
 	"errors"
 	"net"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +12,6 @@ import (
 
 	"hearth/internal/pairing"
 	"hearth/relay/console"
-	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -29,7 +27,6 @@ func openDialog(t *testing.T, status console.Overview, keys ...console.Key) (*sc
 	h.Relay.SetShared(true)
 	h.Env.Keys = keys
 	h.Env.Navigate = h.Navigate
-	h.Env.Folders = &screentest.FakeFolders{}
 	d := NewAddDialog(h.Env, h.Frame, func() {})
 	d.Update(status)
 	d.Open()
@@ -66,6 +63,7 @@ func TestShareAndPair(t *testing.T) {
 	d.permissions.space.SetText("guests")
 	d.permissions.access.SetSelected("read only")
 	h.Drain()
+	h.TapDialog("Show long code")
 	h.TapDialog("Copy code")
 	grant, err := pair(t, h, fyne.CurrentApp().Clipboard().Content())
 	if err != nil || grant.Space != "guests" || grant.Access != "read" {
@@ -86,7 +84,7 @@ func TestPairAdministrator(t *testing.T) {
 
 	for _, want := range []string{"It is an administrator.", "It has read and write access."} {
 		h.Drain()
-		if _, err := pair(t, h, d.codePage.code.Text); err != nil {
+		if _, err := pair(t, h, d.source.pairing.Code); err != nil {
 			t.Fatal(err)
 		}
 		d.Update(shared)
@@ -100,8 +98,8 @@ func TestPairAdministrator(t *testing.T) {
 		t.Errorf("keys %+v, %v; want only the first to be an administrator", keys, err)
 	}
 
-	h.TapDialog("Go to Folders")
-	if h.Dialog() != nil || !slices.Equal(h.Links, []shell.Link{{To: shell.ToSyncedFolders}}) {
+	h.TapDialog("Close")
+	if h.Dialog() != nil || len(h.Links) > 0 {
 		t.Errorf("dialog %v, links %+v", h.Dialog(), h.Links)
 	}
 }
@@ -122,6 +120,7 @@ func TestCodeIsCancelled(t *testing.T) {
 			h.Queue = h.Queue[1:]
 			code := d.source.pairing.Code
 			uitest.WantNoText(t, d.codePage.content, code)
+			uitest.WantNoText(t, d.codePage.content, d.source.pairing.ShortCode)
 			h.Drain()
 			_, err := pair(t, h, code)
 			if _, refused := errors.AsType[*pairing.RefusedError](err); !refused {
@@ -142,19 +141,62 @@ func TestExpiredCode(t *testing.T) {
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), "The code has expired.")
 	uitest.WantNoText(t, h.Dialog(), old.Code)
+	uitest.WantNoText(t, h.Dialog(), old.ShortCode)
 	h.TapDialog("New code")
-	if _, err := pair(t, h, d.codePage.code.Text); err != nil {
+	if _, err := pair(t, h, d.source.pairing.Code); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestCodePage(t *testing.T) {
-	h, d := openDialog(t, console.Overview{Open: true})
+	h, d := openDialog(t, console.Overview{Open: true, Name: "Shelf", URLs: []string{"http://192.0.2.20:2451", localOnly.URLs[0]}})
 	h.Drain()
 	h.Now = d.source.pairing.Expires.Add(-4 * time.Minute)
 	d.showPairing()
-	uitest.WantText(t, h.Dialog(), "4 min left", "“Connect to my Hearth”", "Access without a key is on")
+	uitest.WantText(t, h.Dialog(), "4 min left", "Shelf · 192.0.2.20:2451", "Access without a key is on")
 	uitest.WantNoText(t, h.Dialog(), "Space")
+}
+
+// The page shows the digits, and the long code on request or once the digits have ended.
+func TestBothCodes(t *testing.T) {
+	h, d := openDialog(t, shared)
+	h.Drain()
+	p := d.source.pairing
+	wantCode := func(want string, texts ...string) {
+		t.Helper()
+		h.TapDialog("Copy code")
+		if got := fyne.CurrentApp().Clipboard().Content(); got != want || want == "" {
+			t.Errorf("copied %q, want %q", got, want)
+		}
+		uitest.WantText(t, h.Dialog(), append(texts, want)...)
+	}
+
+	wantCode(p.ShortCode)
+	h.TapDialog("Show long code")
+	wantCode(p.Code, "0.4 and earlier")
+	h.TapDialog("Show digits")
+	h.TapDialog("Test the network")
+	wantCode(p.ShortCode)
+
+	if _, err := h.Env.Console.StartPairing(t.Context(), console.PairingRequest{}); err != nil {
+		t.Fatal(err)
+	}
+	d.Update(shared)
+	h.Drain()
+	wantCode(p.Code, "a newer code was created", "New code")
+	uitest.WantNoText(t, h.Dialog(), "Show digits")
+
+	d.source.pairing.ShortCodeEnd = console.ShortCodeExhausted
+	d.showPairing()
+	wantCode(p.Code, "too many attempts")
+
+	d.source.pairing.ShortCodeEnd = "" // as from an earlier release
+	d.showPairing()
+	wantCode(p.Code)
+	uitest.WantNoText(t, h.Dialog(), "digits")
+	if _, err := pair(t, h, p.Code); err != nil {
+		t.Error(err)
+	}
 }
 
 func TestKeyForApp(t *testing.T) {

@@ -18,33 +18,48 @@ import (
 // adminNote says what an administrator may do.
 const adminNote = "An administrator can manage devices, backups, automations and settings, and delete the earlier versions of files."
 
-// codePage shows a pairing code.
+// maxRelayNameLen leaves room for an IPv6 address beside the name.
+const maxRelayNameLen = 24
+
+// codePage shows a pairing code: the eight digits, or else the long code.
 type codePage struct {
-	code, validity   *widgets.Label
-	copy, renew      *widgets.Button
-	admin            *widget.Check
-	keyless, failure *widgets.Paragraph
-	center           *fyne.Container // holds code
-	content          fyne.CanvasObject
+	code, validity, relay *widgets.Label
+	copy, renew           *widgets.Button
+	toggle                *widgets.Button // switches between the two forms
+	wantLong              bool
+	admin                 *widget.Check
+	note                  *widgets.Paragraph // why the long code is shown
+	keyless, failure      *widgets.Paragraph
+	panel                 *fyne.Container // holds code and relay
+	content               fyne.CanvasObject
 }
 
-func newCodePage(phoneHint, permissions, buttons fyne.CanvasObject, renew func()) *codePage {
+// newCodePage returns a page that calls renew for a new code, and redraw for the same code in its other form.
+func newCodePage(phoneHint, permissions, buttons fyne.CanvasObject, renew, redraw func()) *codePage {
 	p := &codePage{
 		code:     widgets.Mono(""),
 		validity: widgets.NewLabel("", style.ColorMuted),
+		relay:    widgets.NewLabel("", style.ColorMuted),
 		renew:    widgets.PrimaryButton("New code", renew),
 		admin:    widgets.NewCheck("Administrator", func(bool) { renew() }),
+		note:     widgets.NewMessage(style.ColorMuted),
 		keyless:  widgets.NewParagraph("Access without a key is on, so anyone on this network can also connect without a code.", theme.ColorNameError),
 		failure:  widgets.NewMessage(theme.ColorNameError),
 	}
 	p.code.SizeName = theme.SizeNameHeadingText
-	p.center = container.NewCenter(p.code)
+	p.panel = widgets.VBox(4, container.NewCenter(p.code), container.NewCenter(p.relay))
 	p.copy = widgets.NewCopyButton("Copy code", func() string { return p.code.Text }).Button
+	p.toggle = widgets.NewButton("", func() {
+		p.wantLong = !p.wantLong
+		redraw()
+	})
+
 	p.content = widgets.Page(
 		phoneHint,
-		paragraph("On the other computer, open Hearth, choose “Connect to my Hearth” and enter this code. Keep this dialog open."),
-		widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(p.center, 0, style.Gap)),
-		widgets.HBoxGrow(style.SmallGap, 0, p.validity, p.copy, p.renew),
+		paragraph("On the other computer, open Hearth, choose this relay and enter the code. Keep this dialog open."),
+		widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(p.panel, 0, 12)),
+		p.note,
+		widgets.HBoxGrow(style.SmallGap, 0, p.validity, p.toggle, p.copy, p.renew),
 		permissions,
 		widgets.VBox(0, widgets.HBoxLeft(p.admin), widgets.NewParagraph(adminNote, style.ColorMuted)),
 		p.keyless, p.failure, buttons,
@@ -52,24 +67,57 @@ func newCodePage(phoneHint, permissions, buttons fyne.CanvasObject, renew func()
 	return p
 }
 
-func (p *codePage) show(source *codeSource, open bool, now time.Time) {
-	pairing, err := source.current(), source.err
-	code, validity := "", ""
+func (p *codePage) show(source *codeSource, status console.Overview, now time.Time) {
+	pairing := source.current()
+	p.showCode(pairing)
+
+	relay := AnnouncedRelay{Name: format.ShortenMiddle(status.Name, maxRelayNameLen), LAN: format.LANAddress(status.URLs)}
+	p.relay.Set(relay.label())
+	p.panel.Refresh()
+
+	validity := ""
 	switch pairing.State {
 	case console.PairingWaiting:
 		minutes := max(1, pairing.Expires.Sub(now).Round(time.Minute).Minutes())
-		code, validity = pairing.Code, fmt.Sprintf("Valid once, %.0f min left", minutes)
+		validity = fmt.Sprintf("Valid once, %.0f min left", minutes)
 	case console.PairingExpired:
 		validity = "The code has expired."
 	case console.PairingDone:
 	}
-	p.code.Set(code)
-	p.center.Refresh()
 	p.validity.Set(validity)
+
 	expired := pairing.State == console.PairingExpired
-	p.copy.Hidden, p.renew.Hidden = expired, !expired
-	p.keyless.Hidden = !open
-	p.failure.SetOrHide(format.Error(err))
+	p.copy.Hidden = expired
+	p.renew.Hidden = !expired && pairing.ShortCodeEnd == ""
+	p.keyless.Hidden = !status.Open
+	p.failure.SetOrHide(format.Error(source.err))
+}
+
+// showCode shows the digits if they work and the user has not asked for the long code.
+func (p *codePage) showCode(pairing console.Pairing) {
+	if pairing.State != console.PairingWaiting {
+		pairing = console.Pairing{}
+	}
+
+	code, toggle := pairing.Code, "Show digits"
+	note, color := "", theme.ColorNameWarning
+	switch {
+	case pairing.ShortCodeEnd == console.ShortCodeExhausted:
+		note = "The eight digits have ended after too many attempts. If those were not yours, someone on this network is guessing. This long code still works."
+	case pairing.ShortCodeEnd != "":
+		note = "The eight digits have ended, because a newer code was created. This long code still works."
+	case pairing.ShortCode == "":
+	case p.wantLong:
+		note, color = "Hearth 0.4 and earlier need this long code.", style.ColorMuted
+	default:
+		code, toggle = pairing.ShortCode, "Show long code"
+	}
+
+	p.code.Set(code)
+	p.note.SetOrHide(note)
+	p.note.SetColored(note, color)
+	p.toggle.SetText(toggle)
+	p.toggle.Hidden = pairing.ShortCode == ""
 }
 
 func paragraph(text string) *widgets.Paragraph {

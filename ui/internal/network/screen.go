@@ -76,9 +76,6 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	return func() { v.show(n) }, nil
 }
 
-// StartTest runs the network test.
-func (v *Screen) StartTest() { v.test.start() }
-
 // SetURLs displays the relay's addresses.
 func (v *Screen) SetURLs(urls []string) {
 	if v.urlsKnown && slices.Equal(v.urls, urls) {

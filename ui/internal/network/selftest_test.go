@@ -14,6 +14,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
 )
 
@@ -155,4 +156,18 @@ func TestSelfTestScrollsIntoView(t *testing.T) {
 	if bottom := top + cancel.Size().Height; top < 0 || bottom > 600 {
 		t.Errorf("Cancel spans %v to %v, want within 0 to 600", top, bottom)
 	}
+}
+
+// The dialog below, which shows a pairing code, stays open.
+func TestShowTest(t *testing.T) {
+	h := screentest.New(t)
+	h.Show(widgets.VBox(0), func() {})
+	h.Checks = []console.Check{{Title: "Firewall", Outcome: console.OutcomeBad}}
+	widgets.ShowMessage(h.Frame, "Add device", "1234-5678")
+
+	ShowTest(h.Env, h.Frame)
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "1 check failed.", "Firewall")
+	h.TapDialog("Back")
+	uitest.WantText(t, h.Dialog(), "1234-5678")
 }

@@ -14,6 +14,9 @@ import (
 // OpenWarning explains the risk of network access without keys.
 const OpenWarning = "Anyone on this network can read and write all data without a key. Use this only if you trust every device on the network."
 
+// NameVisibleNote says what sharing reveals.
+const NameVisibleNote = "The relay's name is visible on every network that this computer joins."
+
 const requireKeysLabel = "Require a key from every client"
 
 const keysRequiredNote = "Every client needs a key while “" + requireKeysLabel + "” is on, so this only shares the relay."
@@ -46,7 +49,7 @@ func NewShareSwitch(env *Env) *AccessSwitch {
 		case v.Open.Value && !v.RequireKeys:
 			return switchState{v.Share, "Keys are not required, because access without a key is on (Settings, Advanced).", theme.ColorNameError}
 		case v.Share.Value:
-			return switchState{v.Share, "Only devices that you add can connect. Their traffic is encrypted.", style.ColorMuted}
+			return switchState{v.Share, "Only devices that you add can connect. Their traffic is encrypted. " + NameVisibleNote, style.ColorMuted}
 		default:
 			return switchState{v.Share, "Only apps on this computer can connect.", style.ColorMuted}
 		}
