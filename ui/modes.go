@@ -123,7 +123,7 @@ func (m *modeSwitcher) enter(local console.Console) {
 		v.showTitle(foldersTitle)
 	case !m.state.Welcomed && m.connect != nil && m.options.Service == "":
 		v.unused = true // until the first reload
-		v.showWelcome(m.restore)
+		v.showWelcome(m.restore, m.openConnect)
 	}
 	m.mode, m.main = next, v
 	m.leave = func() {
@@ -145,7 +145,7 @@ func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 	env.State, env.Folders = m.state, m.options.Folders
 	env.Erase = m.erase
 	if m.connect != nil {
-		env.ConnectToRelay = func() { m.connect.Open(!mode.linked && !m.main.unused) }
+		env.ConnectToRelay = func() { m.openConnect(nil) }
 	}
 	if m.restore != nil {
 		env.Restore, env.Restorer = m.restore.Open, m.options.Restorer
@@ -160,4 +160,14 @@ func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 		env.Link, env.Disconnect = m.link, m.confirmDisconnect
 	}
 	return env
+}
+
+// openConnect asks for a pairing code. chosen may be nil.
+func (m *modeSwitcher) openConnect(chosen *devices.AnnouncedRelay) {
+	var announced []devices.AnnouncedRelay
+	if !m.mode.linked {
+		announced = devices.AnnouncedRelays(m.main.network.Status.Found)
+	}
+	relayInUse := !m.mode.linked && !m.main.unused
+	m.connect.Open(relayInUse, announced, chosen)
 }

@@ -193,7 +193,7 @@ func TestLinkedStatus(t *testing.T) {
 // The welcome ends with a choice, or as soon as the relay is in use.
 func TestWelcome(t *testing.T) {
 	for name, end := range map[string]func(*screentest.Harness){
-		"choice": func(h *screentest.Harness) { uitest.TapText(h.T, h.Frame.Content(), "Keep my data on this computer") },
+		"choice": func(h *screentest.Harness) { uitest.TapText(h.T, h.Frame.Content(), "Run the relay on this computer") },
 		"data":   func(h *screentest.Harness) { h.Write("notes", "one") },
 		"device": func(h *screentest.Harness) { h.AddKey("Phone") },
 	} {
@@ -226,7 +226,7 @@ func TestWelcomeWithFullDisk(t *testing.T) {
 	h := screentest.New(t)
 	_, reload := newModes(h, &screentest.FakeLink{Local: fullDisk{h.Env.Console}})
 	reload()
-	uitest.TapText(t, h.Frame.Content(), "Keep my data on this computer")
+	uitest.TapText(t, h.Frame.Content(), "Run the relay on this computer")
 	uitest.WantText(t, h.Frame.Content(), "The disk is nearly full.")
 }
 

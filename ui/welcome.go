@@ -3,58 +3,56 @@ package ui
 import (
 	"context"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/console"
 	"hearth/ui/internal/backups"
+	"hearth/ui/internal/devices"
 	"hearth/ui/internal/shell"
-	"hearth/ui/internal/style"
+	"hearth/ui/internal/welcome"
 	"hearth/ui/internal/widgets"
 )
 
-// showWelcome replaces the screens with the choices of a first start. The relay runs meanwhile.
-// restore may be nil.
-func (v *mainWindow) showWelcome(restore *backups.RestoreDialog) {
-	title := widgets.Bold("Welcome to Hearth")
-	title.SizeName = theme.SizeNameHeadingText
-	purpose := widgets.NewLabel("Hearth keeps your folders and apps in sync through a computer in your own home.", style.ColorMuted)
-	page := widgets.VBox(12,
-		container.NewCenter(newLogo(64)), container.NewCenter(title), container.NewCenter(widgets.Padded(purpose, 0, 6)),
-		newChoice(theme.ComputerIcon(), "Keep my data on this computer", "It becomes the relay for your devices. Best if it is usually on.",
-			func() { v.showTitle(foldersTitle) }),
-		newChoice(theme.LoginIcon(), "Connect to my Hearth", "Hearth already runs on another computer or a NAS.", v.env.ConnectToRelay),
-	)
+// showWelcome replaces the screens with the choices of a first start. The relay runs meanwhile,
+// with its saved settings. restore may be nil.
+func (v *mainWindow) showWelcome(restore *backups.RestoreDialog, connect func(chosen *devices.AnnouncedRelay)) {
+	actions := welcome.Actions{Run: v.runRelay, Connect: connect}
 	if restore != nil {
-		page.Add(newChoice(theme.HistoryIcon(), backups.RecoverLabel, "The relay is lost or replaced. Start from the recovery file.", restore.OpenRecoveryFile))
-		page.Add(container.NewCenter(newTextLink("Restore without a recovery file", func() { restore.Open("") })))
+		actions.Recover = restore.OpenRecoveryFile
+		actions.Restore = func() { restore.Open("") }
 	}
 
-	v.welcoming = true
-	widgets.Swap(v.content, container.NewCenter(page))
+	v.welcome = welcome.New(newLogo(56), v.desktop.values, actions)
+	widgets.Swap(v.content, v.welcome.Content)
 }
 
-func newTextLink(text string, onTap func()) fyne.CanvasObject {
-	return widgets.NewClickable(widgets.Padded(widgets.NewLabel(text, theme.ColorNamePrimary), style.SmallGap, 6), onTap)
+// updateWelcome lists the announced relays, if the welcome is shown.
+func (v *mainWindow) updateWelcome() {
+	if v.welcome != nil {
+		v.welcome.ShowRelays(devices.AnnouncedRelays(v.network.Status.Found))
+	}
 }
 
-func newChoice(icon fyne.Resource, title, text string, onTap func()) fyne.CanvasObject {
-	tile := widgets.NewPanel(style.ColorTint, style.ColorNone, 8, widgets.Padded(widget.NewIcon(theme.NewPrimaryThemedResource(icon)), 12, 12))
-	name := widgets.Bold(title)
-	name.SizeName = theme.SizeNameSubHeadingText
-	lines := widgets.VBox(4, name, widgets.NewLabel(text, style.ColorMuted))
-	row := widgets.HBoxGrow(style.Gap, 1, tile, lines, widget.NewIcon(theme.NavigateNextIcon()))
-	return widgets.Card(widgets.NewClickable(widgets.Padded(row, 20, 16), onTap))
+// runRelay shows Overview, and applies the welcome's ticks. A nil argument changes nothing. The
+// changes are separate, so that one that fails does not undo the other.
+func (v *mainWindow) runRelay(share, login *bool) {
+	v.showScreen(v.overview)
+
+	apply := func(change console.Change, failure string) {
+		v.env.ChangeSettings(change, func(console.Values, string) {}, func(err error) { widgets.ShowError(v.window, failure, err) })
+	}
+	if share != nil {
+		apply(console.Change{Share: share}, "The relay runs, but sharing is unchanged")
+	}
+	if login != nil {
+		apply(console.Change{DesktopChange: console.DesktopChange{Login: login}}, "The relay runs, but start at login is unchanged")
+	}
 }
 
 // endWelcome shows the screens, now and at later starts.
 func (v *mainWindow) endWelcome() {
-	if !v.welcoming {
+	if v.welcome == nil {
 		return
 	}
-	v.welcoming = false
+	v.welcome = nil
 	v.env.State.Welcomed = true
 	v.env.SaveState(shell.LogSaveError)
 	widgets.Swap(v.content, v.frame)

@@ -26,6 +26,7 @@ import (
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streams"
 	"hearth/ui/internal/style"
+	"hearth/ui/internal/welcome"
 	"hearth/ui/internal/widgets"
 )
 
@@ -42,7 +43,7 @@ type mainWindow struct {
 	reachable bool // status is up to date
 	hasData   bool // see hasUserStreams
 	unused    bool // the relay is on this computer and holds nothing
-	welcoming bool // see showWelcome
+	welcome   *welcome.Page // nil unless it replaces the screens
 	statusBar *statusBar
 	sidebar   *sidebar
 	screens   []shell.Screen
@@ -278,6 +279,7 @@ func (v *mainWindow) loadRelay(ctx context.Context, withRefusals bool) func() {
 		if !v.unused || v.statusBar.issues > 0 && !onlyDiskLow {
 			v.endWelcome()
 		}
+		v.updateWelcome()
 	}
 }
 

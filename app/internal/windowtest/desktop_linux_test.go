@@ -50,7 +50,7 @@ func startDesktop(t *testing.T, namespace, name string) *desktop {
 	return d
 }
 
-// skipWelcome goes from the first start's choices to Overview.
+// skipWelcome goes from the first start's choices to Overview, and shares nothing.
 func (d *desktop) skipWelcome() {
 	d.t.Helper()
 	d.waitForText("Welcome to Hearth")
@@ -58,10 +58,17 @@ func (d *desktop) skipWelcome() {
 	d.waitForText("Last backup")
 }
 
-// connect enters a pairing code at the first start.
-func (d *desktop) connect(code string) {
+// runRelay makes the first choice, with both ticks.
+func (d *desktop) runRelay() {
 	d.t.Helper()
-	d.click("Connect to my Hearth")
+	d.click("Run the relay on this computer")
+	d.waitForText("Add device")
+}
+
+// connect chooses an announced relay at the first start, and enters its pairing code.
+func (d *desktop) connect(relay, code string) {
+	d.t.Helper()
+	d.click(relay)
 	d.waitForText("Enter the code")
 	d.fill(code)
 	d.clickLast("Connect")

@@ -19,7 +19,8 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	f.write(dir, "Holidays/film.mp4", "a short film")
 	d.open()
 
-	d.click("Keep my data on this computer")
+	d.runRelay()
+	d.click("Folders")
 	d.click("Add folder")
 	d.clickLast("Documents")
 	d.waitForText("The first sync uploads")

@@ -38,18 +38,16 @@ func TestTwoNewComputers(t *testing.T) {
 	home.open("--name", "Shelf")
 	guest.open()
 
-	home.click("Keep my data on this computer")
-	home.waitForText("No synced folders yet")
-	home.click("Add folder")
+	home.runRelay()
+	home.click("Sync a folder")
 	home.clickLast("Documents")
 	home.waitForText("The first sync uploads")
 	home.fill(passphrase, passphrase)
 	home.clickLast("Add")
 	home.waitForText("Up to date")
 	home.click("Add device")
-	home.click("Start sharing")
 
-	guest.connect(home.readCode())
+	guest.connect("Shelf", home.readCode())
 	guest.waitForText("Not on this computer")
 	guest.click("Join")
 	guest.waitForText("The files are downloaded")
@@ -72,7 +70,8 @@ func TestTwoNewComputers(t *testing.T) {
 	f.write(f.guest, "reply.txt", "written on the laptop")
 	f.waitUntilEqual("an edit")
 	guest.waitForText("Up to date")
-	home.click("Go to Folders")
+	home.waitForText("is connected")
+	home.clickLast("Close")
 	home.waitForText("Last change")
 
 	// The guest is no administrator, but knows the state of the relay.

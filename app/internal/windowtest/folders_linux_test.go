@@ -33,7 +33,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	guest.open()
 	var pairing struct{ Code string }
 	f.check(json.Unmarshal(home.Run(0, "code", "pair", "--json"), &pairing))
-	guest.connect(pairing.Code)
+	guest.connect("Shelf", pairing.Code)
 	guest.waitForTray("Shelf: connected")
 
 	home.click("Folders")

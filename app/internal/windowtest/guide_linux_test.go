@@ -92,7 +92,7 @@ func TestAppGuide(t *testing.T) {
 	network, _ := apptest.NewNamespaces(t)
 	r := newReader(t, network, "app-guide.md")
 	r.open("--name", "Shelf")
-	r.waitForText("Welcome to Hearth")
+	r.choose("Run the relay on this computer")
 
 	repository, err := filepath.Abs("../../..")
 	r.check(err)
@@ -142,17 +142,19 @@ func TestHouseholdGuide(t *testing.T) {
 	}
 
 	home.openAs("Desktop", disk)
-	home.choose("Keep my data on this computer", "Add folder…", "Documents")
+	home.picture("welcome.png", "Start Hearth when I log in")
+	home.choose("Run the relay on this computer", "Sync a folder", "Documents")
 	home.waitForText("The first sync uploads")
 	home.fill(passphrase, passphrase)
 	home.picture("add-folder.png", "The first sync uploads")
 	home.choose("Add")
 	home.waitForText("Up to date")
 
-	home.choose("Add device…", "Start sharing")
+	home.choose("Add device…")
 	home.picture("add-device.png", "Valid once")
 	laptop.openAs("Laptop", disk)
-	laptop.connect(home.readCode())
+	laptop.picture("connect.png", "Desktop")
+	laptop.connect("Desktop", home.readCode())
 	laptop.waitForText("Not on this computer")
 	laptop.click("Join…")
 	laptop.waitForText("The files are downloaded")

@@ -1,13 +1,20 @@
 package windowtest
 
 import (
-	"strings"
 	"testing"
 
 	"hearth/app/internal/apptest"
 )
 
-// Two windows pair by mouse and keyboard and keep syncing when the relay's address changes.
+// mistype changes the first digit of a code.
+func mistype(code string) string {
+	if code[0] == '0' {
+		return "1" + code[1:]
+	}
+	return "0" + code[1:]
+}
+
+// Two windows pair by mouse and keyboard, after a typo, and keep syncing when the relay's address changes.
 // Both report a revocation, and disconnecting restores the device's own relay.
 func TestPairTwoWindows(t *testing.T) {
 	t.Parallel()
@@ -24,9 +31,13 @@ func TestPairTwoWindows(t *testing.T) {
 	guest.press("ctrl+8")
 	guest.click("Connect to my Hearth")
 	guest.waitForText("Enter the code")
-	guest.typeText(strings.ToLower(code))
+	guest.typeText(mistype(code))
 	guest.press("Return")
 	guest.click("Stop and connect")
+	guest.waitForText("code is wrong")
+	guest.press("ctrl+a")
+	guest.typeText(code)
+	guest.press("Return")
 	guest.waitForText("Connected to Shelf")
 	guest.waitForTray("Shelf: connected")
 	guest.press("ctrl+3") // Settings, below Overview and Folders

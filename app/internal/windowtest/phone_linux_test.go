@@ -29,7 +29,9 @@ func TestPhoneGuide(t *testing.T) {
 	home.check(os.WriteFile(home.home+"/Documents/list.txt", []byte("milk"), 0o600))
 
 	home.openAs("Desktop", t.TempDir())
-	home.click("Keep my data on this computer")
+	home.click("Let devices find it") // a phone needs no sharing
+	home.runRelay()
+	home.click("Folders")
 	home.clickLast("Add folder")
 	home.clickLast("Documents")
 	home.waitForText("The first sync uploads")

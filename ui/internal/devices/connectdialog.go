@@ -1,6 +1,7 @@
 package devices
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -15,16 +16,27 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+const (
+	// maxRelayOptions bounds the list of relays, because announcements are untrusted.
+	maxRelayOptions = 12
+
+	otherRelayLabel = "Search, or enter an address"
+)
+
 // ConnectDialog asks for a pairing code and connects to the relay that issued it.
 type ConnectDialog struct {
 	env      *shell.Env
 	link     console.Link
+	window   fyne.Window
 	onSwitch func()
 	cancel   context.CancelFunc // nil unless connecting
 	confirm  bool               // the user has yet to agree to stop the local relay
+	chosen   string             // the address of an announced relay, or empty
 
 	dialog        *widgets.PagedDialog
+	relay         *widgets.DropDown
 	code, address *widgets.Entry
+	addressField  fyne.CanvasObject
 	failure       *widgets.Paragraph
 	form          fyne.CanvasObject
 }
@@ -32,7 +44,7 @@ type ConnectDialog struct {
 // NewConnectDialog returns a closed dialog. It calls onSwitch after every attempt, because
 // even a failed one can replace the console. env must outlive that switch.
 func NewConnectDialog(env *shell.Env, link console.Link, w fyne.Window, onSwitch func()) *ConnectDialog {
-	d := &ConnectDialog{env: env, link: link, onSwitch: onSwitch}
+	d := &ConnectDialog{env: env, link: link, window: w, onSwitch: onSwitch}
 	d.dialog = widgets.NewPagedDialog(w, "Connect to my Hearth", 520, func() {
 		if d.cancel != nil {
 			d.cancel()
@@ -42,22 +54,63 @@ func NewConnectDialog(env *shell.Env, link console.Link, w fyne.Window, onSwitch
 }
 
 // Open shows the dialog unless a dialog is open or a cancelled attempt has not ended yet.
-// relayInUse reports whether connecting would stop a relay that holds anything.
-func (d *ConnectDialog) Open(relayInUse bool) {
+// relayInUse reports whether connecting would stop a relay that holds anything. The user can
+// choose among the announced relays; chosen is one of them, or nil.
+func (d *ConnectDialog) Open(relayInUse bool, announced []AnnouncedRelay, chosen *AnnouncedRelay) {
 	if d.cancel != nil || !d.dialog.Open() {
 		return
 	}
 	d.confirm = relayInUse
-	d.code, d.address = d.newEntry("XXXX-XXXX-XXXX-XXXX-XXXX-XXXX-XXXX"), d.newEntry("Optional: HOST:PORT, if the relay is not found")
+
+	d.code = d.newEntry("Eight digits, or the long code")
 	d.code.TextStyle.Monospace = true
+	d.address = d.newEntry("Optional: HOST:PORT, if the relay is not found")
+	d.addressField = widgets.Field("Address", d.address)
 	d.failure = widgets.NewMessage(theme.ColorNameError)
 	d.form = widgets.Page(
-		widgets.NewParagraph("In Hearth on the other computer, choose “Add device”. On a NAS, run “hearth pair --admin”. Enter the code that it shows.", theme.ColorNameForeground),
-		widgets.VBox(style.SmallGap, widgets.Field("Code", d.code), widgets.Field("Address", d.address)),
+		paragraph("In Hearth on the relay's computer, choose “Add device”. On a NAS, run “hearth pair --admin”. Enter the code that it shows."),
+		widgets.VBox(style.SmallGap, d.newRelayField(announced, chosen), widgets.Field("Code", d.code), d.addressField),
 		d.failure,
 		widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), widgets.PrimaryButton("Connect", d.submit)),
 	)
 	d.showForm(nil)
+}
+
+// newRelayField returns the list of announced relays, which is hidden if it is empty.
+func (d *ConnectDialog) newRelayField(announced []AnnouncedRelay, chosen *AnnouncedRelay) fyne.CanvasObject {
+	var options []widgets.Option[string]
+	for _, r := range announced[:min(len(announced), maxRelayOptions)] {
+		options = append(options, widgets.Option[string]{Value: r.address, Name: r.label()})
+	}
+	options = append(options, widgets.Option[string]{Name: otherRelayLabel})
+
+	d.relay = widgets.NewDropDown(widgets.OptionNames(options), func(string) {
+		d.choose(widgets.SelectedValue(options, d.relay))
+		d.showForm(nil)
+		d.window.Canvas().Focus(d.code)
+	})
+	d.relay.Selected = otherRelayLabel
+	d.choose("")
+	if chosen != nil {
+		d.relay.Selected = chosen.label()
+		d.choose(chosen.address)
+	}
+
+	field := widgets.Field("Relay", d.relay)
+	if len(announced) == 0 {
+		field.Hide()
+	}
+	return field
+}
+
+// choose sets the address of the chosen relay. Without one, the user can enter an address.
+func (d *ConnectDialog) choose(address string) {
+	d.chosen = address
+	if address == "" {
+		d.addressField.Show()
+	} else {
+		d.addressField.Hide()
+	}
 }
 
 // Close hides the dialog and cancels an attempt in progress.
@@ -77,7 +130,7 @@ func (d *ConnectDialog) showForm(err error) {
 
 // submit checks the code and asks for confirmation if a relay in use would stop.
 func (d *ConnectDialog) submit() {
-	if _, err := pairing.ParseCode(d.code.Text); err != nil {
+	if err := pairing.CheckCode(d.code.Text); err != nil {
 		d.showForm(err)
 		return
 	}
@@ -101,7 +154,8 @@ func (d *ConnectDialog) connect() {
 		widgets.NewParagraph("Looking for the relay and pairing…", theme.ColorNameForeground),
 		widgets.ButtonRow(widgets.NewButton("Cancel", d.Close)),
 	), nil)
-	code, address := d.code.Text, strings.TrimSpace(d.address.Text)
+	code := d.code.Text
+	address := cmp.Or(d.chosen, strings.TrimSpace(d.address.Text))
 	d.cancel = d.env.RunCancellable(func(ctx context.Context) (func(), error) {
 		return func() { d.finish(nil) }, d.link.Connect(ctx, code, address)
 	}, d.finish)

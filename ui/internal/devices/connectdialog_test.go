@@ -7,6 +7,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
+	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -16,9 +17,9 @@ const linkCode = "0123-4567-89ab-cdef-ghjk-mnpq-rstv"
 func TestConnect(t *testing.T) {
 	h, l, switches := screentest.New(t), &screentest.FakeLink{Err: errors.New("no relay found")}, 0
 	d := NewConnectDialog(h.Env, l, h.Frame, func() { switches++ })
-	d.Open(true)
+	d.Open(true, nil, nil)
 	h.Submit("0123")
-	uitest.WantText(t, h.Dialog(), "Invalid pairing code: expected 28")
+	uitest.WantText(t, h.Dialog(), "Invalid pairing code")
 	h.Submit(linkCode)
 	uitest.WantText(t, h.Dialog(), "Stop the relay on this computer?", "Its data is kept")
 	if len(l.Calls) > 0 {
@@ -41,11 +42,42 @@ func TestConnect(t *testing.T) {
 func TestCancelledConnectSwitches(t *testing.T) {
 	h, switched := screentest.New(t), false
 	d := NewConnectDialog(h.Env, &screentest.FakeLink{}, h.Frame, func() { switched = true })
-	d.Open(false)
+	d.Open(false, nil, nil)
 	d.code.SetText(linkCode)
 	test.Tap(uitest.FindButton(t, h.Dialog(), "Connect"))
 	h.TapDialog("Cancel")
 	if !switched || h.Dialog() != nil {
 		t.Errorf("switched: %t, dialog open: %t", switched, h.Dialog() != nil)
+	}
+}
+
+// Only other Hearth relays that respond are offered, and a chosen one is contacted by its host name.
+func TestConnectToAnnouncedRelay(t *testing.T) {
+	const host = "hearth-0123abcd.local"
+	urls := []string{"https://" + host + ":2460", "https://192.0.2.20:2460"}
+	announced := AnnouncedRelays([]console.FoundRelay{
+		{Name: "this one", ID: "0123abcd01", Host: host, URLs: urls, Self: true},
+		{Name: "crashed", ID: "0123abcd02", Host: host, URLs: urls, Stale: true},
+		{Name: "no address", ID: "0123abcd03", Host: host},
+		{Name: "another program", ID: "0123abcd04", Host: "nas.local", URLs: urls},
+		{Name: "Shelf", ID: "0123abcd05", Host: host, URLs: urls},
+	})
+	if len(announced) != 1 {
+		t.Fatalf("relays %+v, want only Shelf", announced)
+	}
+
+	h, l := screentest.New(t), &screentest.FakeLink{Err: errors.New("wrong code")}
+	d := NewConnectDialog(h.Env, l, h.Frame, func() {})
+	d.Open(false, announced, &announced[0])
+	uitest.WantText(t, h.Dialog(), "Shelf · 192.0.2.20:2460")
+	uitest.WantNoText(t, h.Dialog(), "Address")
+	h.Submit("1234 5678")
+
+	d.relay.SetSelected(otherRelayLabel)
+	uitest.WantText(t, h.Dialog(), "Address")
+	uitest.WantNoText(t, h.Dialog(), "Wrong code")
+	h.Submit("1234 5678")
+	if want := []string{"connect 1234 5678 " + host + ":2460", "connect 1234 5678 "}; !slices.Equal(l.Calls, want) {
+		t.Errorf("calls %q, want %q", l.Calls, want)
 	}
 }

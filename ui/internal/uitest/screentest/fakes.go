@@ -59,6 +59,7 @@ var DefaultSettings = console.Values{
 	Name:   console.Value[string]{Value: "shelf", Origin: console.OriginFile},
 	Port:   console.Value[int]{Value: 2451, Origin: console.OriginDefault},
 	Open:   console.Value[bool]{Origin: console.OriginDefault},
+	Share:  console.Value[bool]{Origin: console.OriginDefault},
 	Folder: console.Value[string]{Value: "/data", Origin: console.OriginFlag},
 
 	Interfaces: console.Value[[]string]{Origin: console.OriginDefault},

@@ -1,0 +1,85 @@
+package welcome
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/layout"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
+)
+
+// Widths that align a checkbox with the title of its choice, and a note with the checkbox's label.
+const (
+	checkIndent = textIndent - 6
+	noteIndent  = 32
+)
+
+// newRunChoice returns the choice that makes this computer a home relay.
+func newRunChoice(values console.Values, run func(share, login *bool)) fyne.CanvasObject {
+	share := newShareTick(values)
+	login := newLoginTick(values.Login)
+	heading := newHeading(theme.ComputerIcon(), "Run the relay on this computer", "Best on a computer that is usually on.", func() {
+		run(share.change(), login.change())
+	})
+
+	margins := layout.NewCustomPaddedLayout(0, 10, checkIndent, 0)
+	ticks := widgets.NewContainer(margins, widgets.VBox(0, share.content, login.content))
+	return widgets.Card(widgets.VBox(0, heading, ticks))
+}
+
+// tick is a checkbox for a setting, which only the choice applies.
+type tick struct {
+	check   *widget.Check
+	current bool
+	content fyne.CanvasObject
+}
+
+// newTick returns a tick that is on, unless the setting has been turned off. note may be empty.
+func newTick(label string, setting console.Value[bool], note string) *tick {
+	t := &tick{check: widgets.NewCheck(label, func(bool) {}), current: setting.Value}
+	t.check.Checked = setting.Value || setting.Origin == console.OriginDefault
+	if setting.Fixed() {
+		t.check.Disable()
+	}
+
+	lines := widgets.VBox(0, widgets.HBoxLeft(t.check))
+	if note != "" {
+		lines.Add(widgets.NewContainer(widgets.LeftMargin(noteIndent), widgets.Caption(note)))
+	}
+	t.content = lines
+	return t
+}
+
+// change returns the setting's new value, or nil if it stays.
+func (t *tick) change() *bool {
+	if t.check.Checked == t.current {
+		return nil
+	}
+	return new(t.check.Checked)
+}
+
+func newShareTick(values console.Values) *tick {
+	if values.Open.Value && !values.RequireKeys {
+		t := newTick("Let devices find it, and connect without a key", values.Open, "Open access is on. "+shell.NameVisibleNote)
+		t.check.Disable() // Settings has the switch, with its warning
+		return t
+	}
+
+	note := shell.NameVisibleNote
+	if values.Share.Fixed() && !values.Share.Value {
+		note = format.OriginNote(values.Share.Origin)
+	}
+	return newTick("Let devices find it, and connect with keys and TLS", values.Share, note)
+}
+
+func newLoginTick(login console.Value[bool]) *tick {
+	note := ""
+	if !login.Value && login.Origin == console.OriginFile {
+		note = "Another data folder starts at login now. This one would replace it."
+	}
+	return newTick("Start Hearth when I log in", login, note)
+}
