@@ -88,7 +88,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 			t.Errorf("got the shortcuts %s, want %s", got, want)
 		}
 	}
-	wantKeys("123RF1")
+	wantKeys("123RQF1")
 	if n := len(m.main.sidebar.items); n != 3 {
 		t.Errorf("got %d screens, want Overview, Folders and Settings", n)
 	}
@@ -98,7 +98,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 
 	l.remote = h.Env.Console
 	m.followLink()
-	wantKeys("12345678FDRF1")
+	wantKeys("12345678FDRQF1")
 	if got := m.main.currentScreen().Title(); got != settingsTitle {
 		t.Errorf("the screen changed to %s", got)
 	}
@@ -125,7 +125,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	l.remote = nil
 	m.followLink()
 	reload()
-	wantKeys("123RF1")
+	wantKeys("123RQF1")
 	if got := m.main.currentScreen().Title(); got != overviewTitle {
 		t.Errorf("got %s in place of Devices, want Overview", got)
 	}

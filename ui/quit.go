@@ -33,6 +33,12 @@ func (di *desktopIntegration) isViewer() bool {
 	return di.isService && !di.syncsFolders() && !di.env.Uploading
 }
 
+// requestQuit serves the sidebar's Quit and its shortcut, which never hide the window.
+func (v *mainWindow) requestQuit() {
+	v.window.Canvas().Unfocus() // saves a setting that is being typed
+	v.desktop.requestQuit()
+}
+
 // requestQuit quits, after a confirmation if that stops syncing.
 func (di *desktopIntegration) requestQuit() {
 	if di.isViewer() || di.failure != nil {

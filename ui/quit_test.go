@@ -4,6 +4,8 @@ import (
 	"errors"
 	"testing"
 
+	"fyne.io/fyne/v2"
+
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -17,6 +19,34 @@ func TestFailureOutlivesDialogBelow(t *testing.T) {
 	di.showFailure(errors.New("the port is in use"))
 	restore.Close()
 	uitest.WantText(t, s.Dialog(), "The relay has stopped", "The port is in use.")
+}
+
+// The window can quit although closing only hides it.
+func TestQuitFromWindow(t *testing.T) {
+	for name, request := range map[string]func(*testing.T, *fixture){
+		"sidebar": func(t *testing.T, s *fixture) { uitest.TapText(t, s.window.sidebar.content, "Quit") },
+		"Ctrl+Q": func(_ *testing.T, s *fixture) {
+			for _, key := range s.window.shortcuts() {
+				if key.key == fyne.KeyQ {
+					key.run()
+				}
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, di := newDesktopFixture(t, screentest.DefaultSettings)
+			di.hasTray, di.values.Tray.Value = true, true
+			quit := false
+			di.quit = func() { quit = true }
+
+			request(t, s)
+			uitest.WantText(t, s.Dialog(), "Quit Hearth?")
+			s.TapDialog("Quit")
+			if !quit || len(s.Applied) > 0 {
+				t.Errorf("quit = %t with the changes %+v, want a quit without changes", quit, s.Applied)
+			}
+		})
+	}
 }
 
 func TestQuitAsksOnceIfSyncingStops(t *testing.T) {

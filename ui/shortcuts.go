@@ -38,8 +38,11 @@ func (v *mainWindow) shortcuts() []shortcut {
 			shortcut{withModifier("D"), "Add a device", fyne.KeyD, v.addDevice},
 		)
 	}
+	list = append(list, shortcut{withModifier("R"), "Refresh", fyne.KeyR, v.reload})
+	if runtime.GOOS != "darwin" { // the application menu takes Cmd+Q
+		list = append(list, shortcut{withModifier("Q"), "Quit Hearth", fyne.KeyQ, v.requestQuit})
+	}
 	return append(list,
-		shortcut{withModifier("R"), "Refresh", fyne.KeyR, v.reload},
 		shortcut{"Tab, Shift+Tab", "Go to the next or previous control", "", nil},
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},

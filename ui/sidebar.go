@@ -12,7 +12,10 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const sidebarWidth = 176
+const (
+	sidebarWidth = 176
+	quitTitle    = "Quit"
+)
 
 // sidebar lists the screens.
 type sidebar struct {
@@ -20,8 +23,8 @@ type sidebar struct {
 	content fyne.CanvasObject
 }
 
-// newSidebar lists the screens in their order, with Settings at the foot.
-func newSidebar(screens []shell.Screen, onSelect func(shell.Screen)) *sidebar {
+// newSidebar lists the screens in their order, with Settings and Quit at the foot.
+func newSidebar(screens []shell.Screen, onSelect func(shell.Screen), onQuit func()) *sidebar {
 	s := &sidebar{items: make(map[string]*sidebarItem)}
 	name := widgets.Bold("Hearth")
 	name.SizeName = theme.SizeNameSubHeadingText
@@ -38,6 +41,10 @@ func newSidebar(screens []shell.Screen, onSelect func(shell.Screen)) *sidebar {
 			top.Add(item.Clickable)
 		}
 	}
+
+	quit := newSidebarItem(quitTitle, onQuit)
+	quit.setSelected(false) // sets the icon
+	foot.Add(quit.Clickable)
 
 	list := widgets.Padded(container.NewBorder(top, foot, nil, nil), style.SmallGap, style.SmallGap)
 	s.content = widgets.NewPanel(style.ColorSurface, style.ColorNone, 0, widgets.FixedWidth(sidebarWidth, list))
@@ -78,7 +85,7 @@ type sidebarItem struct {
 var sidebarIcons = map[string]fyne.ThemeIconName{
 	overviewTitle: theme.IconNameGrid, foldersTitle: theme.IconNameFolder, devicesTitle: theme.IconNameComputer,
 	automationsTitle: theme.IconNameMediaPlay, backupsTitle: theme.IconNameHistory, streamsTitle: theme.IconNameList,
-	refusalsTitle: theme.IconNameWarning, settingsTitle: theme.IconNameSettings,
+	refusalsTitle: theme.IconNameWarning, settingsTitle: theme.IconNameSettings, quitTitle: theme.IconNameLogout,
 }
 
 func newSidebarItem(title string, tapped func()) *sidebarItem {

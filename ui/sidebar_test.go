@@ -111,7 +111,7 @@ func TestSidebarOrder(t *testing.T) {
 	h := screentest.New(t)
 	h.Env.Folders = &screentest.FakeFolders{}
 	got := strings.Fields(uitest.VisibleText(openWindow(t, h, Options{}).window.sidebar.content))
-	if want := "Hearth Overview Streams Refusals Folders Devices Automations Backups Settings"; strings.Join(got, " ") != want {
+	if want := "Hearth Overview Streams Refusals Folders Devices Automations Backups Settings Quit"; strings.Join(got, " ") != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -89,7 +89,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 
 	v.statusBar = newStatusBar(func() { v.showScreen(v.overview) }, env.AddDevice, v.navigate, o.Service)
 	v.addScreens(o)
-	v.sidebar = newSidebar(v.screens, v.showScreen)
+	v.sidebar = newSidebar(v.screens, v.showScreen, v.requestQuit)
 	v.errorText = widgets.NewParagraph("", theme.ColorNameError)
 	retry := widgets.NewIconButton("Try again", theme.ViewRefreshIcon(), v.reload)
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
