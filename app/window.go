@@ -5,7 +5,7 @@ import "hearth/app/internal/config"
 // windowCommand runs the relay and opens its window.
 type windowCommand struct {
 	config.RelayFlags
-	Minimized bool `help:"Start hidden in the system tray, if there is one."`
+	Minimized bool `help:"Start in the background. A second start shows the window."`
 }
 
 // Help returns the detailed help text.

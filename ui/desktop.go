@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	// trayStartTimeout is how long a hidden start waits for a tray. At login the panel
-	// may start after Hearth.
+	// trayStartTimeout is how long a hidden start waits for a tray, if nothing else can
+	// show the window. At login the panel may start after Hearth.
 	trayStartTimeout = 20 * time.Second
 
 	// trayReapplyDelay gives Fyne time to register the tray icon. Updates sent during
 	// those few milliseconds can be lost.
 	trayReapplyDelay = 2 * time.Second
 
-	// trayLossTimeout is how long the tray may be missing before a hidden window
+	// trayLossTimeout is how long the tray may be missing before such a window
 	// reappears. Panels restart occasionally.
 	trayLossTimeout = 3 * time.Second
 )
@@ -46,6 +46,7 @@ type desktopIntegration struct {
 	isService bool  // the relay outlives the window
 	failure   error // why the relay has stopped, or nil
 	hasTray   bool
+	canRaise  bool // a second start shows the window
 	hidden    atomic.Bool
 	values    console.Values
 
@@ -82,7 +83,7 @@ func (di *desktopIntegration) watchTray(ctx context.Context, do func(func())) {
 		if timer != nil {
 			timer.Stop()
 		}
-		timer = time.AfterFunc(timeout, func() { do(di.showWithoutTray) })
+		timer = time.AfterFunc(timeout, func() { do(di.showIfStranded) })
 	}
 	wait(trayStartTimeout)
 	reapply := time.AfterFunc(trayReapplyDelay, func() { do(di.reapplyTray) })
@@ -109,9 +110,9 @@ func (di *desktopIntegration) setHasTray(hasTray bool) {
 	di.env.Reload() // updates the hint in Settings
 }
 
-// showWithoutTray shows a hidden window if there is no tray to restore it from.
-func (di *desktopIntegration) showWithoutTray() {
-	if di.hidden.Load() && !di.hasTray {
+// showIfStranded shows a hidden window that the user could not reopen.
+func (di *desktopIntegration) showIfStranded() {
+	if di.hidden.Load() && !di.canReopen() {
 		di.show()
 	}
 }
@@ -125,7 +126,7 @@ func (di *desktopIntegration) show() {
 	di.env.Reload()
 }
 
-// hide hides the window in the tray.
+// hide hides the window. Hearth keeps running.
 func (di *desktopIntegration) hide() {
 	di.hidden.Store(true)
 	di.window.Hide()
@@ -153,10 +154,12 @@ func (di *desktopIntegration) disconnect() {
 
 // change saves settings in the background.
 func (di *desktopIntegration) change(c console.Change, done func()) {
-	di.env.ChangeSettings(c, func(console.Values, string) { done() }, func(err error) {
-		di.show()
-		widgets.ShowError(di.window, "Cannot change the setting", err)
-	})
+	di.env.ChangeSettings(c, func(console.Values, string) { done() }, di.showChangeError)
+}
+
+func (di *desktopIntegration) showChangeError(err error) {
+	di.show()
+	widgets.ShowError(di.window, "Cannot change the setting", err)
 }
 
 // applySettings records new settings and applies the theme. A linked computer keeps its own
@@ -255,11 +258,11 @@ func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	v.desktop = l
 	l.env = v.env
 	v.env.OnSettingsChanged = l.applySettings
-	v.settings.HasTray = func() bool { return l.hasTray }
+	v.settings.ReopenHint = l.reopenHint
 	l.onThemeChange = func() { v.staleThemes.mark(v.screens, int(v.current.Load())) }
 }
 
-// hidden reports whether the window is hidden in the tray.
+// hidden reports whether the window is hidden.
 func (v *mainWindow) hidden() bool { return v.desktop != nil && v.desktop.hidden.Load() }
 
 // updateDesktop passes the relay's status to the tray and notifications.

@@ -31,8 +31,10 @@ func newDesktopFixture(t *testing.T, values console.Values) (*fixture, *desktopI
 // The first close asks whether to keep running, and the answer is saved.
 func TestCloseConfirmation(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
-	l.hasTray = true
+	l.hasTray, l.canRaise = true, true
 	l.onCloseRequest()
+	uitest.WantText(t, s.Dialog(), "icon in the tray")
+	uitest.WantNoText(t, s.Dialog(), "start Hearth again") // does not work on macOS
 	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Keep running"))
 	s.Values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
 	s.Drain()
@@ -49,8 +51,57 @@ func TestCloseConfirmation(t *testing.T) {
 	}
 }
 
-// The window never stays hidden without a tray.
+// Without a tray, closing asks once and says how to reopen the window, which then stays hidden.
 func TestNoTray(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	l.canRaise = true
+	l.onCloseRequest()
+	uitest.WantText(t, s.Dialog(), "Keep Hearth running?", "start Hearth again")
+	s.Values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.TapDialog("Keep running")
+	s.Drain()
+	l.showIfStranded()
+	if !l.hidden.Load() {
+		t.Error("the window is not hidden")
+	}
+
+	l.show()
+	s.window.showScreen(s.window.settings)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "To reopen the window, start Hearth again.")
+}
+
+// desktopLink records the changes of a linked computer's own settings.
+type desktopLink struct {
+	*fakeLink
+	changes []console.DesktopChange
+}
+
+func (l *desktopLink) ChangeDesktop(c console.DesktopChange) error {
+	l.changes = append(l.changes, c)
+	return nil
+}
+
+// A linked computer without a tray asks once too, and keeps the answer off the relay.
+func TestLinkWithoutTray(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	link := &desktopLink{fakeLink: newFakeLink()}
+	l.env.Link, l.canRaise = link, true
+	l.onCloseRequest()
+	uitest.WantText(t, s.Dialog(), "start Hearth again")
+	s.TapDialog("Keep running")
+	s.Drain()
+
+	if want := []console.DesktopChange{{Tray: new(true)}}; !reflect.DeepEqual(link.changes, want) || len(s.Applied) > 0 {
+		t.Errorf("got %+v here and %+v on the relay, want only the choice here", link.changes, s.Applied)
+	}
+	if s.Dialog() != nil || !l.hidden.Load() {
+		t.Error("want a hidden window without a dialog")
+	}
+}
+
+// If a second start cannot reach the window, it never stays hidden without a tray.
+func TestNoWayToReopen(t *testing.T) {
 	values := screentest.DefaultSettings
 	values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
 	s, l := newDesktopFixture(t, values)
@@ -63,12 +114,12 @@ func TestNoTray(t *testing.T) {
 	if !l.hidden.Load() {
 		t.Error("the window is not hidden")
 	}
-	l.showWithoutTray()
+	l.showIfStranded()
 	if !l.hidden.Load() {
 		t.Error("the window reappeared despite the tray")
 	}
 	l.setHasTray(false)
-	l.showWithoutTray()
+	l.showIfStranded()
 	if l.hidden.Load() {
 		t.Error("the window stays hidden without a tray")
 	}

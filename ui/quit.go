@@ -1,28 +1,45 @@
 package ui
 
 import (
+	"context"
+
 	"hearth/relay/console"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/widgets"
 )
 
-// onCloseRequest hides the window, quits, or asks which to do. Without a tray it quits,
-// because a hidden window could not be restored. A linked computer hides the window by default,
-// because apps depend on the link.
+// onCloseRequest hides the window, quits, or asks which to do. It never hides a window that the
+// user could not reopen. A linked computer with a tray hides the window by default, because apps
+// depend on the link.
 func (di *desktopIntegration) onCloseRequest() {
 	di.window.Canvas().Unfocus() // saves a setting that is being typed
 	keep := di.values.Tray
 	switch {
-	case !di.hasTray || di.failure != nil:
+	case !di.canReopen() || di.failure != nil:
 		di.requestQuit()
 	case keep.Value:
 		di.hide()
 	case di.isViewer() || keep.Origin != console.OriginDefault:
 		di.requestQuit()
-	case di.env.Link != nil:
+	case di.env.Link != nil && di.hasTray:
 		di.hide()
 	default:
 		di.askKeepRunning()
+	}
+}
+
+// canReopen reports whether the user can show a hidden window again.
+func (di *desktopIntegration) canReopen() bool { return di.hasTray || di.canRaise }
+
+// reopenHint says how to show a hidden window again. It is empty if there is no way.
+func (di *desktopIntegration) reopenHint() string {
+	switch {
+	case di.hasTray:
+		return "To reopen the window, use Hearth's icon in the tray."
+	case di.canRaise:
+		return "To reopen the window, start Hearth again."
+	default:
+		return ""
 	}
 }
 
@@ -66,15 +83,35 @@ func (di *desktopIntegration) requestQuit() {
 // askKeepRunning asks whether closing should hide the window, and saves the answer.
 func (di *desktopIntegration) askKeepRunning() {
 	save := func(keep bool, then func()) func() {
-		return func() { di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, then) }
+		return func() { di.saveKeepRunning(keep, then) }
 	}
 	subject := "Your devices"
 	if di.syncsFolders() {
 		subject = "Your folders"
+	} else if di.env.Link != nil {
+		subject = "This computer's apps"
 	}
-	di.ask("Keep Hearth running in the tray?",
-		subject+" can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.",
-		answer{"Quit", save(false, di.quit)}, answer{"Keep running", save(true, di.onCloseRequest)})
+	text := subject + " can sync only while Hearth is running. It can keep running when you close this window. " +
+		di.reopenHint() + " You can change this choice in Settings."
+	di.ask("Keep Hearth running?", text, answer{"Quit", save(false, di.quit)}, answer{"Keep running", save(true, di.onCloseRequest)})
+}
+
+// saveKeepRunning saves the choice in this computer's settings, never in those of a linked relay.
+func (di *desktopIntegration) saveKeepRunning(keep bool, done func()) {
+	change := console.DesktopChange{Tray: &keep}
+	link := di.env.Link
+	if link == nil {
+		di.change(console.Change{DesktopChange: change}, done)
+		return
+	}
+
+	di.env.RunAsync(func(context.Context) (func(), error) {
+		err := link.ChangeDesktop(change)
+		return func() {
+			di.values.Tray = console.Value[bool]{Value: keep, Origin: console.OriginFile}
+			done()
+		}, err
+	}, di.showChangeError)
 }
 
 // answer is a button of a question.

@@ -55,7 +55,8 @@ func TestQuitAsksOnceIfSyncingStops(t *testing.T) {
 		prepare func(*desktopIntegration)
 		asks    bool
 	}{
-		{"no tray", func(*desktopIntegration) {}, true},
+		{"no way to reopen", func(*desktopIntegration) {}, true},
+		{"first close without a tray", func(di *desktopIntegration) { di.canRaise = true }, true},
 		{"first close with a tray", func(di *desktopIntegration) { di.hasTray = true }, true},
 		{"tray declined", func(di *desktopIntegration) { di.hasTray, di.values.Tray.Origin = true, console.OriginFile }, true},
 		{"link", func(di *desktopIntegration) { di.env.Link = newFakeLink() }, true},

@@ -37,7 +37,8 @@ type Options struct {
 	// returns.
 	Lost func()
 
-	// Hidden starts with only the tray icon. The window opens if no tray appears.
+	// Hidden starts without showing the window. If Raise is nil and no tray appears, the
+	// window opens anyway.
 	Hidden bool
 
 	// Link lets the user connect to another computer's relay. It may be nil.
@@ -68,7 +69,7 @@ type program struct {
 	window  fyne.Window
 	runner  *shell.TaskRunner
 	state   *shell.State
-	hidden  bool  // start with only the tray icon
+	hidden  bool  // start without showing the window
 	failure error // the relay's fatal error
 }
 
@@ -112,7 +113,8 @@ func (p *program) attach(c console.Console, values console.Values, o Options) *m
 	modes := newModeSwitcher(p.app, p.window, p.runner, values, o)
 	p.state = modes.state
 	modes.enter(c)
-	p.hidden = o.Hidden && platform.MayHaveTray()
+	modes.desktop.canRaise = o.Raise != nil
+	p.hidden = o.Hidden && (modes.desktop.canRaise || platform.MayHaveTray())
 	modes.desktop.hidden.Store(p.hidden)
 	platform.OnDisplayLost(o.Lost)
 	if o.Folders != nil {

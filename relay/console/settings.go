@@ -20,7 +20,7 @@ type Desktop struct {
 	// Login starts the program at login.
 	Login Value[bool]
 
-	// Tray keeps the program running in the tray when the window is closed.
+	// Tray keeps the program running in the background when the window is closed.
 	Tray Value[bool]
 
 	Theme    Value[Theme]

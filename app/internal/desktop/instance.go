@@ -47,8 +47,14 @@ func acquireInstance(folder string) (*instance, error) {
 	return inst, nil
 }
 
-// Activated returns a channel that is signaled after one or more activation requests.
-func (inst *instance) Activated() <-chan struct{} { return inst.activated }
+// Activated returns a channel that is signaled after one or more activation requests. It
+// returns nil if no request can arrive.
+func (inst *instance) Activated() <-chan struct{} {
+	if inst.listener == nil {
+		return nil
+	}
+	return inst.activated
+}
 
 // Close stops listening and releases the lock.
 func (inst *instance) Close() (err error) {

@@ -164,6 +164,9 @@ func TestWindowStartsWithoutSocket(t *testing.T) {
 	if _, err := acquireInstance(folder); !errors.Is(err, errWindowOpen) {
 		t.Errorf("second instance: got %v, want errWindowOpen", err)
 	}
+	if inst.Activated() != nil {
+		t.Error("got an activation channel without a socket, want nil")
+	}
 	if err := inst.Close(); err != nil {
 		t.Error(err)
 	}

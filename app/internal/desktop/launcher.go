@@ -34,7 +34,7 @@ const (
 // Launcher opens the window.
 type Launcher struct {
 	Flags     config.RelayFlags
-	Minimized bool // start hidden in the tray
+	Minimized bool // start without showing the window
 	Version   string
 
 	startEmpty bool // see [console.Remedy]

@@ -43,11 +43,11 @@ func (srv *Server) changeDesktop(change console.DesktopChange) (string, error) {
 func DesktopSummary(change console.DesktopChange) string {
 	switch {
 	case change.Login != nil && *change.Login:
-		return "Hearth now starts in the tray when you log in."
+		return "Hearth now starts in the background when you log in."
 	case change.Login != nil:
 		return "Hearth no longer starts when you log in."
 	case change.Tray != nil && *change.Tray:
-		return "Hearth now keeps running in the tray when you close the window."
+		return "Hearth now keeps running in the background when you close the window."
 	case change.Tray != nil:
 		return "Hearth now quits when you close the window."
 	case change.LogLevel != nil:

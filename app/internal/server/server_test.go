@@ -237,7 +237,7 @@ func TestChangeDesktop(t *testing.T) {
 		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Theme: &theme}}),
 		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{LogLevel: &level}}),
 	}
-	want := []string{"starts in the tray", "keeps running in the tray", "Theme changed", "level set to WARN"}
+	want := []string{"starts in the background", "keeps running in the background", "Theme changed", "level set to WARN"}
 	for i := range want {
 		if !strings.Contains(summary[i], want[i]) {
 			t.Errorf("unexpected summary %q", summary[i])

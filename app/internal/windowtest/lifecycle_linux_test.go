@@ -22,7 +22,7 @@ import (
 )
 
 // On a real display the window opens and shows a client's write. A second start activates
-// it. Closing it exits and checkpoints the database.
+// it. Quitting exits and checkpoints the database.
 func TestDesktop(t *testing.T) {
 	program := guiBinary(t)
 	d, data := startXServer(t), filepath.Join(t.TempDir(), "data")
@@ -63,8 +63,7 @@ func TestDesktop(t *testing.T) {
 	}
 	d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$")
 
-	d.closeWindow(t, id)
-	d.confirmQuit(t)
+	d.quit(t)
 	if err := window.Wait(); err != nil {
 		t.Fatalf("hearth failed: %v\n%s", err, stderr)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
 	"hearth/internal/needtest"
 )
 
@@ -60,6 +61,23 @@ func (p guiSession) start(t *testing.T, args ...string) (wait func()) {
 			t.Fatalf("hearth failed: %v\n%s", err, stderr)
 		}
 	}
+}
+
+// startAgain starts hearth a second time and waits until the first process shows its window.
+func (p guiSession) startAgain(t *testing.T) {
+	t.Helper()
+	if out, err := p.command(t).CombinedOutput(); err != nil {
+		t.Fatalf("a second start: %v\n%s", err, out)
+	}
+	p.wantVisible(t, true, "a second start shows the window")
+}
+
+func (p guiSession) waitForRelay(t *testing.T) {
+	t.Helper()
+	apptest.Eventually(t, "the relay runs", func() bool {
+		run, err := remote.ReadRunFile(p.data)
+		return err == nil && run != nil
+	})
 }
 
 // visible reports whether the window is visible.

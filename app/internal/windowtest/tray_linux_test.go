@@ -19,7 +19,7 @@ import (
 )
 
 // With a tray, the window starts hidden, opens from the menu and hides on close. The icon
-// and menu show the relay's status. The window reappears if the tray exits.
+// and menu show the relay's status. If the tray exits, a second start shows the window.
 func TestTray(t *testing.T) {
 	p := newGUISession(t, `{"name": "Shelf", "port": 0, "open": true, "interfaces": ["lo"], "tray": true}`)
 	panel := newTrayHost(t, p.bus)
@@ -52,10 +52,7 @@ func TestTray(t *testing.T) {
 	if p.visible(t) {
 		t.Error("a second hidden start shows the window")
 	}
-	if out, err := p.command(t).CombinedOutput(); err != nil {
-		t.Errorf("a second start: %v\n%s", err, out)
-	}
-	p.wantVisible(t, true, "a second start shows the window")
+	p.startAgain(t)
 	p.closeWindow(t)
 	p.wantVisible(t, false, "closing hides the window")
 	item.click("Open Hearth")
@@ -64,7 +61,43 @@ func TestTray(t *testing.T) {
 	p.wantVisible(t, false, "closing hides the window again")
 
 	panel.close()
-	p.wantVisible(t, true, "the window shows when the tray has gone")
+	p.startAgain(t)
+	p.desktop.quit(t)
+	wait()
+}
+
+// Without a tray, closing offers to keep running, and a start at login stays hidden. A second
+// start shows the window, which can quit.
+func TestNoTray(t *testing.T) {
+	needTools(t, "tesseract", "convert")
+	p := newGUISession(t, `{"port": 0}`)
+	wait := p.start(t)
+	p.closeWindow(t)
+	p.desktop.findText(t, "Keep Hearth running")
+	p.desktop.press(t, "Return")
+	p.wantVisible(t, false, "Keep running hides the window")
+	p.startAgain(t)
+	p.desktop.quit(t)
+	wait()
+
+	wait = p.start(t, "--minimized")
+	p.waitForRelay(t)
+	p.startAgain(t)
+	p.closeWindow(t)
+	p.wantVisible(t, false, "closing hides the window without asking")
+	p.startAgain(t)
+	p.desktop.quit(t)
+	wait()
+}
+
+// Without a tray, a window that a second start cannot reach opens at once and never hides.
+func TestNoTrayAndNoSocket(t *testing.T) {
+	p := newGUISession(t, `{"port": 0, "tray": true}`)
+	p.bus = ""
+	if err := os.MkdirAll(filepath.Join(p.data, "window.sock", "blocked"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	wait := p.start(t, "--minimized")
 	p.closeWindow(t)
 	p.desktop.confirmQuit(t)
 	wait()
@@ -74,10 +107,7 @@ func TestTray(t *testing.T) {
 func TestTrayStartsLate(t *testing.T) {
 	p := newGUISession(t, `{"port": 0, "tray": true}`)
 	wait := p.start(t, "--minimized")
-	apptest.Eventually(t, "the relay runs", func() bool {
-		run, err := remote.ReadRunFile(p.data)
-		return err == nil && run != nil
-	})
+	p.waitForRelay(t)
 	panel := newTrayHost(t, p.bus)
 	// The tray library misses a tray that appears between its first attempt to register and
 	// its subscription to name changes.
@@ -129,9 +159,12 @@ func TestNoBus(t *testing.T) {
 	p.bus = ""
 	t.Setenv("PATH", fake+":"+os.Getenv("PATH"))
 	wait := p.start(t, "--minimized")
-	p.wantVisible(t, true, "the window shows at once")
-	p.closeWindow(t)
-	p.desktop.confirmQuit(t)
+	p.waitForRelay(t)
+	if p.visible(t) {
+		t.Error("the window is visible despite --minimized")
+	}
+	p.startAgain(t)
+	p.desktop.quit(t)
 	wait()
 	if _, err := os.Stat(buses); err == nil {
 		t.Error("a session bus was started")
@@ -151,10 +184,7 @@ func TestSessionEnds(t *testing.T) {
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
-		apptest.Eventually(t, "the relay runs", func() bool {
-			run, err := remote.ReadRunFile(p.data)
-			return err == nil && run != nil
-		})
+		p.waitForRelay(t)
 		if err := errors.Join(c.Process.Signal(sent), c.Wait()); err != nil {
 			t.Errorf("%v: %v", sent, err)
 		}

@@ -115,13 +115,26 @@ func (d xServer) closeWindow(t *testing.T, id string) {
 	d.run(t, "wmctrl", "-i", "-c", id)
 }
 
+// quit presses Ctrl+Q and confirms.
+func (d xServer) quit(t *testing.T) {
+	t.Helper()
+	d.press(t, "ctrl+q")
+	d.confirmQuit(t)
+}
+
 // confirmQuit answers the question that precedes stopping the relay.
 func (d xServer) confirmQuit(t *testing.T) {
 	t.Helper()
 	needTools(t, "tesseract", "convert")
 	d.findText(t, "backups will stop")
+	d.press(t, "Return")
+}
+
+// press gives the window the focus and presses a key.
+func (d xServer) press(t *testing.T, key string) {
+	t.Helper()
 	d.run(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$", "windowactivate", "--sync")
-	d.run(t, "xdotool", "key", "Return")
+	d.run(t, "xdotool", "key", key)
 }
 
 // screenshot captures the whole display.

@@ -51,11 +51,11 @@ func newDesktopSettings(isService bool, onChange func(console.DesktopChange)) *d
 		levelOrigin: widgets.SmallPrint(""),
 	}
 	v.login = widgets.NewCheck("Start Hearth when I log in", func(on bool) { v.change(console.DesktopChange{Login: &on}) })
-	trayLabel, trayNote := "Keep running in the tray", "Apps sync only while Hearth runs"
+	trayNote := "Apps sync only while Hearth runs"
 	if isService {
-		trayLabel, trayNote = "Keep the tray icon", "The relay keeps running"
+		trayNote = "The relay keeps running"
 	}
-	v.tray = widgets.NewCheck(trayLabel, func(on bool) { v.change(console.DesktopChange{Tray: &on}) })
+	v.tray = widgets.NewCheck("Keep running in the background", func(on bool) { v.change(console.DesktopChange{Tray: &on}) })
 	v.theme = widgets.NewDropDown(widgets.OptionNames(themeOptions), func(string) {
 		if i := v.theme.SelectedIndex(); i >= 0 {
 			v.change(console.DesktopChange{Theme: &themeOptions[i].Value})
@@ -67,12 +67,12 @@ func newDesktopSettings(isService bool, onChange func(console.DesktopChange)) *d
 		}
 	})
 	const listWidth = 204
-	v.loginRow = shell.FormRow("Startup", "Starts in the tray if available", widgets.HBoxLeft(v.login))
+	v.loginRow = shell.FormRow("Startup", "Starts in the background", widgets.HBoxLeft(v.login))
 	v.trayRow = shell.FormRow("When the window closes", trayNote, widgets.HBoxLeft(v.tray), v.trayHint)
 	v.themeRow = shell.FormRow("Theme", "Light or dark colors", widgets.HBoxLeft(widgets.FixedWidth(listWidth, v.theme)))
 	v.levelRow = shell.FormRow("Log level", "How much detail to record",
 		widgets.HBoxLeft(widgets.FixedWidth(listWidth, container.NewStack(v.level, v.levelFixed))), v.levelOrigin)
-	v.updateTrayHint(false)
+	v.updateTrayHint("")
 	return v
 }
 
@@ -95,17 +95,17 @@ func (v *desktopSettings) show(d console.Desktop) {
 	v.levelOrigin.SetOrHide(format.OriginNote(d.LogLevel.Origin))
 }
 
-func (v *desktopSettings) updateTrayHint(hasTray bool) {
+func (v *desktopSettings) updateTrayHint(reopenHint string) {
 	if v.isService {
 		v.trayHint.SetColored("The relay runs as a service and keeps running when this window closes.", style.ColorMuted)
 		return
 	}
-	if hasTray {
-		v.trayHint.SetColored("Use the tray icon to reopen the window or quit Hearth.", style.ColorMuted)
+	if reopenHint != "" {
+		v.trayHint.SetColored(reopenHint, style.ColorMuted)
 		return
 	}
 	v.trayHint.SetColored(
-		"This desktop has no tray. Hearth always opens its window and quits when you close it.",
+		"This desktop has no tray, and a second start cannot reach this window. Closing it quits Hearth.",
 		theme.ColorNameWarning,
 	)
 }

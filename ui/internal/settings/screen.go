@@ -53,7 +53,7 @@ type Screen struct {
 	savedAt       time.Time // zero unless the status says "Saved."
 	body          *fyne.Container
 
-	HasTray func() bool // reports whether the desktop has a tray
+	ReopenHint func() string // says how to show a hidden window again; empty if there is no way
 }
 
 const addressesPlaceholder = "Such as a VPN address or a public name"
@@ -62,7 +62,7 @@ const addressesPlaceholder = "Such as a VPN address or a public name"
 // loads and shows n, which is nil if env.Console is.
 func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *network.Screen) *Screen {
 	v := &Screen{
-		env: env, network: n, HasTray: func() bool { return false },
+		env: env, network: n, ReopenHint: func() string { return "" },
 		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window), requireKeys: shell.NewRequireKeysSwitch(env, window),
 		folder: widget.NewLabel(folder), log: newLogPane(),
 		tabBar: widgets.HBox(4), notice: widgets.NewMessage(style.ColorMuted),
@@ -276,7 +276,7 @@ func (v *Screen) keepDesktop(values console.Values) console.Values {
 }
 
 func (v *Screen) show(values console.Values) {
-	v.desktop.updateTrayHint(v.HasTray())
+	v.desktop.updateTrayHint(v.ReopenHint())
 	if len(v.pending) > 0 || v.loaded && reflect.DeepEqual(values, v.values) {
 		return
 	}
