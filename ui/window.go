@@ -40,9 +40,9 @@ type mainWindow struct {
 	version        string
 
 	status    console.Overview
-	reachable bool // status is up to date
-	hasData   bool // see hasUserStreams
-	unused    bool // the relay is on this computer and holds nothing
+	reachable bool          // status is up to date
+	hasData   bool          // see hasUserStreams
+	unused    bool          // the relay is on this computer and holds nothing
 	welcome   *welcome.Page // nil unless it replaces the screens
 	statusBar *statusBar
 	sidebar   *sidebar

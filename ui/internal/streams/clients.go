@@ -129,7 +129,7 @@ func (l *clientList) clientName(d console.Device) string {
 }
 
 func lastAction(d console.Device) string {
-	stream := d.Stream
+	stream := format.StreamName(console.StreamRef{Name: d.Stream})
 	if stream == "" {
 		stream = "a stream"
 	}
@@ -146,7 +146,7 @@ func lastAction(d console.Device) string {
 		if d.Stream == "" {
 			return "request refused"
 		}
-		return "request refused for " + d.Stream
+		return "request refused for " + stream
 	default:
 		return "used the relay"
 	}

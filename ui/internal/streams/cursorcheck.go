@@ -58,7 +58,7 @@ func newCursorChecker(env *shell.Env, stream console.Stream, nameByIdentity func
 
 func (c *cursorChecker) open(above fyne.CanvasObject) {
 	w := widgets.WindowOf(above)
-	title := "Check a cursor for " + format.ShortenMiddle(c.stream.Name, format.MaxTitleLen)
+	title := "Check a cursor for " + format.ShortenMiddle(format.StreamName(c.stream.StreamRef), format.MaxTitleLen)
 	size := widgets.DialogSize(above).Min(fyne.NewSize(600, 380))
 	widgets.ShowDialog(w, title, size, c.content, widgets.CloseButton())
 	w.Canvas().Focus(c.cursor)

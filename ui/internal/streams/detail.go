@@ -27,6 +27,8 @@ type detail struct {
 	name, kind, head, created, written *widgets.Label
 	blobs                              *widgets.Label
 	blobsRow                           *fyne.Container
+	rawName                            *widgets.Label  // as commands need it
+	rawNameRow                         *fyne.Container // hidden unless the title differs
 	identity, link, hour               *widgets.Label
 	hourBars                           *widgets.BarChart
 	corruption                         *widgets.Paragraph
@@ -60,6 +62,7 @@ func newDetail(v *Screen) *detail {
 		written:    plain(),
 		hour:       plain(),
 		blobs:      plain(),
+		rawName:    widgets.Mono(""),
 		identity:   widgets.Mono(""),
 		link:       widgets.Mono(""),
 		hourBars:   widgets.NewBarChart(fyne.NewSize(60, widgets.ChartHeight)),
@@ -81,7 +84,9 @@ func newDetail(v *Screen) *detail {
 	copyLink := widgets.NewCopyButton("", func() string { return d.stream.Link })
 	d.verify = shell.NewVerifyTask(env, "Verify", func() { d.scroll.content.Refresh() })
 	d.blobsRow = widgets.InfoRow("Blobs", 0, d.blobs)
+	d.rawNameRow = widgets.InfoRow("Name", 0, widgets.Copyable(d.rawName))
 	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(0,
+		d.rawNameRow,
 		widgets.InfoRow("Identity", 0, d.identity, copyIdentity.Button),
 		widgets.InfoRow("Head", 1, d.head, d.link, copyLink.Button),
 		d.epochs.content, d.blobsRow,
@@ -203,6 +208,11 @@ func (d *detail) set(s console.Stream) {
 		d.header.Refresh()
 	}
 	d.name.Set(format.StreamName(s.StreamRef))
+	d.rawName.Set(s.Name)
+	if plain := s.Name == d.name.Text || s.Name == console.RelayStream; d.rawNameRow.Hidden != plain {
+		d.rawNameRow.Hidden = plain
+		d.scroll.content.Refresh()
+	}
 	d.kind.Set(spaceAndKind(s))
 	d.identity.Set(s.Identity)
 	d.head.Set(format.Number(s.Head))

@@ -27,6 +27,23 @@ func openDetail(s *screentest.Fixture[*Screen]) *detail {
 	return s.View.detail
 }
 
+// A folder's stream has the folder's name. The details add the name that commands need.
+func TestNameInPunycode(t *testing.T) {
+	const raw = "xn--d1acoigc6ae0f"
+	s := newFixture(t)
+	s.Write(raw, "one")
+	d := openDetail(s)
+	uitest.WantText(t, d.content, "Документы", raw)
+	for _, query := range []string{"докум", raw} {
+		if got := filterAndSort(s.View.All, query, widgets.SortOrder{}); len(got) != 1 {
+			t.Errorf("%q finds %q", query, streamNames(got))
+		}
+	}
+	if got := lastAction(console.Device{Action: console.ActionWrite, Stream: raw}); got != "wrote to Документы" {
+		t.Errorf("last action: %q", got)
+	}
+}
+
 // The detail pane switches between events and entries with the stream's kind.
 func TestEventsAreListed(t *testing.T) {
 	s := newFixture(t)

@@ -33,7 +33,7 @@ func (v *Screen) toggleHidden(s console.Stream) {
 		return
 	}
 	const text = "Hiding deletes nothing. It removes the stream from the list; its data stays and apps can still use it. “Show hidden” brings it back."
-	shell.Confirm(w, "Hide “"+format.ShortenMiddle(s.Name, format.MaxTitleLen)+"”?", text, "Hide stream", func() {
+	shell.Confirm(w, "Hide “"+format.ShortenMiddle(format.StreamName(s.StreamRef), format.MaxTitleLen)+"”?", text, "Hide stream", func() {
 		if state.HiddenStreams == nil {
 			state.HiddenStreams = map[string]bool{}
 		}

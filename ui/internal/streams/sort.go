@@ -44,7 +44,7 @@ func filterAndSort(all []console.Stream, query string, o widgets.SortOrder) []*c
 	query = strings.ToLower(strings.TrimSpace(query))
 	shown := make([]*console.Stream, 0, len(all))
 	for i := range all {
-		if query == "" || strings.Contains(strings.ToLower(format.FullName(all[i].StreamRef)), query) {
+		if query == "" || nameContains(all[i].StreamRef, query) {
 			shown = append(shown, &all[i])
 		}
 	}
@@ -58,6 +58,11 @@ func filterAndSort(all []console.Stream, query string, o widgets.SortOrder) []*c
 	// The system stream comes last in both directions.
 	slices.SortStableFunc(shown, func(a, b *console.Stream) int { return cmp.Compare(format.SortGroup(a), format.SortGroup(b)) })
 	return shown
+}
+
+// nameContains reports whether the displayed name, or the name that apps use, contains query.
+func nameContains(ref console.StreamRef, query string) bool {
+	return strings.Contains(strings.ToLower(format.FullName(ref)), query) || strings.Contains(ref.Name, query)
 }
 
 // sortBy sorts list stably, computing each key once.
