@@ -65,8 +65,8 @@ func (d *AddDialog) showKey(key console.NewKey, info console.ShareInfo) {
 	page := widgets.Page(
 		paragraph("Enter the address and key of “"+key.Name+"” in the app. Copy the key now: it is not shown again."),
 		widgets.VBox(0,
-			widgets.Field("Address", widgets.Copyable(widgets.Mono(info.URL))),
-			widgets.Field("Key", widgets.Copyable(widgets.Mono(key.Secret))),
+			widgets.Field("Address", widgets.CopyableWrapped(info.URL)),
+			widgets.Field("Key", widgets.CopyableWrapped(key.Secret)),
 		),
 	)
 	if info.CA != "" {

@@ -53,3 +53,15 @@ func Copyable(text *Label) fyne.CanvasObject {
 	text.Truncate = true
 	return HBoxGrow(style.SmallGap, 0, text, NewCopyButton("", func() string { return text.Text }).Button)
 }
+
+// CopyableWrapped is like [Copyable], but wraps the text instead of cutting it. Use it for text
+// that the user may have to type on another device.
+func CopyableWrapped(text string) fyne.CanvasObject {
+	lines := NewParagraph("", theme.ColorNameForeground)
+	lines.text.Wrapping = fyne.TextWrapBreak
+	lines.Style.TextStyle.Monospace = true
+	lines.Style.SizeName = theme.SizeNameCaptionText
+	lines.Set(text)
+
+	return HBoxGrow(style.SmallGap, 0, lines, NewCopyButton("", func() string { return text }).Button)
+}
