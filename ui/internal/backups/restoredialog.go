@@ -243,14 +243,19 @@ func (d *RestoreDialog) showProblem(err error) {
 		return
 	}
 
-	message := errorText(err)
+	var message fyne.CanvasObject = errorText(err)
 	if errors.Is(err, console.ErrRecoveryFileNeeded) {
 		d.encrypted = true
 		message = text("This backup is encrypted. It needs the recovery file that you saved when you created the key.")
 	}
 
 	action := widgets.PrimaryButton("Try again", d.check)
-	if d.encrypted || wrongFile {
+	switch {
+	case d.usesPlaces() && d.places.Folder != "" && !wrongFile:
+		// The backup disk may have another path on this computer.
+		message = widgets.Page(message, widgets.HBoxLeft(widgets.NewButton("Try again", d.check)))
+		action = widgets.PrimaryButton("Backup folder…", d.chooseFolder)
+	case d.encrypted || wrongFile:
 		action = widgets.PrimaryButton("Choose recovery file…", d.chooseRecoveryFile)
 	}
 	d.showPage(d.request, message, action)

@@ -124,6 +124,44 @@ func TestRecoveryFileWithoutBucket(t *testing.T) {
 	}
 }
 
+// movedRestorer fails with err unless the request names the backup.
+type movedRestorer struct {
+	fakeRestorer
+	err error
+}
+
+func (r movedRestorer) PreviewRestore(_ context.Context, request console.RestoreRequest, _ func(done, total uint64)) (console.RestorePreview, error) {
+	if request.File == "" {
+		return console.RestorePreview{}, r.err
+	}
+	return r.preview, nil
+}
+
+func TestBackupFolderHasMoved(t *testing.T) {
+	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return movedRestorer{r, os.ErrNotExist} })
+	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"})
+	f.dialog.OpenRecoveryFile()
+	f.Submit(path)
+	f.TapDialog("Try again")
+	uitest.WantText(t, f.Dialog(), "does not exist")
+
+	moved := t.TempDir()
+	f.TapDialog("Backup folder…")
+	f.Submit(moved)
+	f.TapDialog("Restore")
+	if want := (console.RestoreRequest{File: moved, RecoveryFile: path}); f.request != want {
+		t.Errorf("request = %#v, want %#v", f.request, want)
+	}
+}
+
+func TestWrongRecoveryFileOffersNoFolder(t *testing.T) {
+	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return movedRestorer{r, admin.ErrWrongRecoveryFile} })
+	f.dialog.OpenRecoveryFile()
+	f.Submit(newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"}))
+	uitest.WantText(t, f.Dialog(), "Choose recovery file…")
+	uitest.WantNoText(t, f.Dialog(), "Backup folder…")
+}
+
 func TestOtherFileThanRecoveryFile(t *testing.T) {
 	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return r })
 	dir := t.TempDir()
