@@ -14,7 +14,8 @@ import (
 )
 
 // HandleDialogKeys makes Enter press a focused button, and sends Esc from a focused button
-// or checkbox to the window. Fyne drops these keys and has no window-wide hook.
+// or checkbox to the window. It also scrolls for the page keys, and to a control that a key
+// has focused. Fyne drops these keys and has no window-wide hook for keys or the focus.
 func HandleDialogKeys(w fyne.Window) {
 	native, ok := w.(interface{ RunWithContext(f func()) })
 	if !ok {
@@ -25,8 +26,19 @@ func HandleDialogKeys(w fyne.Window) {
 		native.RunWithContext(func() {
 			var next glfw.KeyCallback
 			next = glfw.GetCurrentContext().SetKeyCallback(func(view *glfw.Window, key glfw.Key, scancode int, action glfw.Action, mods glfw.ModifierKey) {
-				if action != glfw.Press || !handleKey(w.Canvas(), key) {
+				c := w.Canvas()
+				focused := c.Focused()
+
+				handled := action == glfw.Press && handleKey(c, key)
+				if !handled && action != glfw.Release && mods == 0 {
+					handled = handlePageKey(c, key)
+				}
+				if !handled {
 					next(view, key, scancode, action, mods)
+				}
+
+				if c.Focused() != focused {
+					widgets.GuardArg(widgets.RevealFocus)(c)
 				}
 			})
 		})
@@ -45,6 +57,20 @@ func handleKey(c fyne.Canvas, key glfw.Key) bool {
 		return false
 	}
 	return true
+}
+
+var pageKeys = map[glfw.Key]fyne.KeyName{
+	glfw.KeyPageUp:   fyne.KeyPageUp,
+	glfw.KeyPageDown: fyne.KeyPageDown,
+	glfw.KeyHome:     fyne.KeyHome,
+	glfw.KeyEnd:      fyne.KeyEnd,
+}
+
+func handlePageKey(c fyne.Canvas, key glfw.Key) (handled bool) {
+	if name, ok := pageKeys[key]; ok {
+		widgets.Guard(func() { handled = widgets.ScrollByKey(c, name) })()
+	}
+	return handled
 }
 
 // OnTrayClick calls f on the UI thread when the tray icon is clicked.

@@ -1,0 +1,102 @@
+package widgets
+
+import (
+	"reflect"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+)
+
+// viewport is a scroller or a list: it shows a part of its content.
+type viewport interface {
+	Size() fyne.Size
+	contentHeight() float32
+	offset() float32
+	scrollTo(offset float32) // stops at either end
+}
+
+// viewports returns the visible viewports of the top overlay, or else of the window. Each
+// viewport precedes the viewports inside it.
+func viewports(c fyne.Canvas) []viewport {
+	overlay := c.Overlays().Top()
+	if overlay == nil {
+		return findViewports(c.Content())
+	}
+
+	// Fyne wraps each pop-up in a type that it does not export.
+	popUp := reflect.ValueOf(overlay).Elem().FieldByName("Content")
+	return findViewports(popUp.Interface().(fyne.CanvasObject))
+}
+
+// findViewports searches objects and their children. Fyne does not export a widget's children,
+// so each widget that can hold a viewport needs a case here.
+func findViewports(objects ...fyne.CanvasObject) []viewport {
+	var found []viewport
+	for _, o := range objects {
+		if !o.Visible() {
+			continue
+		}
+
+		var children []fyne.CanvasObject
+		switch o := o.(type) {
+		case *container.Scroll:
+			found = append(found, scrollViewport{o})
+			children = append(children, o.Content)
+		case *widget.List:
+			found = append(found, listViewport{o})
+		case embeddedList:
+			found = append(found, listViewport{o.list()})
+		case *fyne.Container:
+			children = o.Objects
+		case *container.Split:
+			children = append(children, o.Leading, o.Trailing)
+		case *container.ThemeOverride:
+			children = append(children, o.Content)
+		case *widget.PopUp:
+			children = append(children, o.Content)
+		case *Panel:
+			children = append(children, o.content)
+		}
+		found = append(found, findViewports(children...)...)
+	}
+	return found
+}
+
+type scrollViewport struct{ *container.Scroll }
+
+func (v scrollViewport) contentHeight() float32  { return v.Content.MinSize().Height }
+func (v scrollViewport) offset() float32         { return v.Offset.Y }
+func (v scrollViewport) scrollTo(offset float32) { v.ScrollToOffset(fyne.NewPos(v.Offset.X, offset)) }
+
+// contains reports whether o moves with the content. Unlike a search, this also finds the
+// private parts of Fyne's widgets, such as the items of a radio group.
+func (v scrollViewport) contains(o fyne.CanvasObject) bool {
+	before := absoluteY(o)
+	position := v.Content.Position()
+	v.Content.Move(position.AddXY(0, 1))
+	defer v.Content.Move(position)
+
+	return absoluteY(o) != before
+}
+
+func absoluteY(o fyne.CanvasObject) float32 {
+	return fyne.CurrentApp().Driver().AbsolutePositionForObject(o).Y
+}
+
+// embeddedList is a RowList, or a widget that embeds a RowList.
+type embeddedList interface{ list() *widget.List }
+
+func (l *RowList) list() *widget.List { return &l.List }
+
+type listViewport struct{ *widget.List }
+
+func (v listViewport) offset() float32         { return v.GetScrollOffset() }
+func (v listViewport) scrollTo(offset float32) { v.ScrollToOffset(offset) }
+
+func (v listViewport) contentHeight() float32 {
+	gap := v.Theme().Size(theme.SizeNamePadding)
+	row := v.CreateItem().MinSize().Height
+	return float32(v.Length())*(row+gap) - gap
+}
