@@ -86,7 +86,7 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 		t.Fatal(err)
 	}
 	laptop.open()
-	laptop.connect(pairing.Code)
+	laptop.connect("Shelf", pairing.Code)
 	laptop.waitForText("Not on this computer")
 	laptop.click("Join")
 	chooseRecoveryFile(laptop, "Use the recovery file")
