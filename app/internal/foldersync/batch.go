@@ -37,7 +37,7 @@ func (b *batch) received(f fileState) {
 	b.status.Received++
 	b.dates.receive(f.base)
 	if isIgnoreLike(f.base.Path) {
-		b.queue.dirty[f.base.Path] = true // to apply the new rules
+		b.queue.rescan(f.base.Path) // to apply the new rules
 	}
 }
 

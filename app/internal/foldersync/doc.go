@@ -11,7 +11,8 @@
 //   - Transfers: the uploader and the downloader move the content of small files within a round.
 //     A large file becomes a job, and transfers run the jobs in the background. They change no
 //     file of the user and no row of the index: when a job has ended, its path is merged again.
-//   - Queue: the paths that are dirty, wait or have a problem, and the progress.
+//   - Queue: the paths that are dirty, wait or have a problem, and the progress. Only the queue's
+//     methods write its fields.
 //   - Log: a replica is the stream together with its index. It pulls entries and fetches chunks;
 //     a packer stores them. The windows of a line size the requests.
 //   - Disk: a tree looks up, reads and writes files, and the ignore rules exclude some.

@@ -108,7 +108,7 @@ func (d *downloader) addMove(head record, l local, source *local) {
 // fill writes the staged files, and makes them durable.
 func (d *downloader) fill(ctx context.Context) error {
 	d.bytes = 0
-	if err := d.log.fill(ctx, d.tree, d.staged, d.progress.advance); err != nil {
+	if err := newFiller(d.log, d.tree, d.progress.advance).fill(ctx, d.staged); err != nil {
 		return err
 	}
 	d.tree.syncStaged(d.staged...)
@@ -142,7 +142,7 @@ func (d *downloader) installFile(s *stagedFile) (fileState, error) {
 	}
 
 	if d.tree.isJournal(name) || d.tree.hasJournalMagic(s.temp) {
-		d.queue.dirty[name] = true // the next round decides whether to report it
+		d.queue.rescan(name) // the next round decides whether to report it
 		return fileState{}, failFile(name, errJournal)
 	}
 	return d.tree.install(s)
@@ -157,7 +157,7 @@ func (d *downloader) fail(s *stagedFile, err error) error {
 	// Something else has filled the disk. The next round blocks the file.
 	d.room = nil
 	if s.err != nil && !errors.Is(err, errLost) && !d.fits(s.version, s.target) {
-		d.queue.dirty[name] = true
+		d.queue.rescan(name)
 		return nil
 	}
 
@@ -165,7 +165,7 @@ func (d *downloader) fail(s *stagedFile, err error) error {
 	isLost := errors.Is(err, errLost)
 	lostSincePull := isLost && d.foundLosses()
 	if lostSincePull || isLost && slices.Contains(d.filled, s) {
-		d.queue.dirty[name] = true
+		d.queue.rescan(name)
 	}
 
 	if e, ok := errors.AsType[*fileError](err); ok && !lostSincePull && !errors.Is(err, errChanged) {
@@ -202,7 +202,7 @@ func (d *downloader) copyNow(ctx context.Context, version record, target local) 
 	s := stage(version, target)
 	defer d.tree.discard(s)
 
-	if err := d.log.fill(ctx, d.tree, []*stagedFile{s}, d.progress.advance); err != nil {
+	if err := newFiller(d.log, d.tree, d.progress.advance).fill(ctx, []*stagedFile{s}); err != nil {
 		return err
 	}
 	d.tree.syncStaged(s)

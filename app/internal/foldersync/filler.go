@@ -6,6 +6,8 @@ import (
 	"errors"
 	"os"
 	"slices"
+
+	"hearth/relay/client"
 )
 
 const (
@@ -46,6 +48,37 @@ type origin struct {
 }
 
 var errWriteFailed = errors.New("a file has failed, so its other chunks are not needed")
+
+func newFiller(log *replica, t *tree, advance func(bytes int64)) *filler {
+	return &filler{log: log, tree: t, advance: advance, needs: make(map[hash][]extent), parent: treeParent{root: t.root}}
+}
+
+// fill writes the temporary files of staged. It records a failure of one file in its err.
+func (f *filler) fill(ctx context.Context, staged []*stagedFile) error {
+	defer f.parent.close()
+	defer f.close()
+
+	for _, s := range staged {
+		if s.source != nil {
+			continue
+		}
+		if err := f.copyLocal(ctx, s); err != nil {
+			return err
+		}
+	}
+
+	err := f.download(ctx)
+	for retries := f.log.retries; errors.Is(err, errWriteFailed) || errors.Is(err, client.ErrUnavailable) && retries > 0; retries-- {
+		err = f.download(ctx)
+	}
+
+	for _, extents := range f.needs {
+		for _, e := range extents {
+			e.file.err = cmp.Or(e.file.err, errLost)
+		}
+	}
+	return err
+}
 
 // download fetches the chunks that a file still needs.
 func (f *filler) download(ctx context.Context) error {

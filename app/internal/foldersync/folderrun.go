@@ -22,7 +22,7 @@ const (
 // Sync scans the folder and exchanges all changes with the relay. Files that cannot be
 // synced are listed in [Status.Problems] and cause no error.
 func (f *Folder) Sync(ctx context.Context) (Status, error) {
-	clear(f.queue.postponed)
+	f.queue.clearPostponed()
 	err := f.sync(ctx, everything(), func(string) {})
 	if err != nil {
 		f.stopTransfers()
@@ -37,7 +37,9 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		f.status.Received = 0
 	}
 	f.status.Err = nil
-	maps.Copy(f.queue.dirty, dirty)
+	for name := range dirty {
+		f.queue.rescan(name)
+	}
 
 	if err := f.checkMarker(); err != nil {
 		return err
@@ -67,11 +69,11 @@ func (f *Folder) Run(ctx context.Context) error {
 	w := newWatcher(f.options.Dir)
 	defer w.close()
 
-	f.queue.running = true
+	f.queue.setRunning(true)
 	f.transfers.patience = outagePatience
 	defer func() {
 		f.stopTransfers()
-		f.queue.running = false
+		f.queue.setRunning(false)
 		f.transfers.patience = 0
 	}()
 

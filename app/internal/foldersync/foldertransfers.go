@@ -47,14 +47,14 @@ func (f *Folder) stopTransfers() {
 	}
 
 	if len(f.queue.waiting) > 0 {
-		f.queue.clear()
+		f.queue.clearWaiting()
 		f.forgetWork()
 	}
 }
 
 // forgetWork makes the next pass find again what this one has not merged.
 func (f *Folder) forgetWork() {
-	f.queue.dirty = everything()
+	f.queue.rescanAll()
 	if len(f.damagedBlobs) > 0 {
 		f.repaired = time.Time{}
 	}

@@ -61,7 +61,7 @@ func (r formerRules) drop(scanned bool) error {
 		return nil
 	}
 
-	r.queue.dirty = everything()
+	r.queue.rescanAll()
 	if err := r.tree.root.Remove(formerIgnoreName); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

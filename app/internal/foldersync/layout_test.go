@@ -18,11 +18,11 @@ import (
 var layers = [][]string{
 	{ // log and disk
 		"entry", "record", "vector", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "line", "window",
-		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "scratch", "privacy", "space", "temps",
+		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "scratch", "privacy", "space", "temps", "disk",
 	},
 	{"queue", "task", "progress"},
 	{"transfer", "job", "uploader", "downloader"},
-	{"round", "scanner", "scheduler", "merger", "batch", "renames", "lineage", "dirdates", "formerrules", "unsent", "disk"},
+	{"round", "scanner", "scheduler", "merger", "batch", "renames", "lineage", "dirdates", "formerrules", "unsent"},
 	{"pass", "folder"},
 }
 
@@ -81,6 +81,44 @@ func TestLayout(t *testing.T) {
 			t.Errorf("%s embeds %s", fset.Position(def.Pos()), def.Name)
 		}
 	}
+
+	queueFields := slices.Collect(pkg.Scope().Lookup("queue").Type().Underlying().(*types.Struct).Fields())
+	for _, file := range files {
+		for node := range ast.Preorder(file) {
+			for _, target := range writtenBy(node) {
+				field, _ := info.Uses[fieldName(target)].(*types.Var)
+				if slices.Contains(queueFields, field) && fileOf(node.Pos()) != "queue.go" {
+					t.Errorf("%s writes queue.%s", fset.Position(node.Pos()), field.Name())
+				}
+			}
+		}
+	}
+}
+
+// writtenBy returns the expressions that a statement or a call changes.
+func writtenBy(node ast.Node) []ast.Expr {
+	switch n := node.(type) {
+	case *ast.AssignStmt:
+		return n.Lhs
+	case *ast.IncDecStmt:
+		return []ast.Expr{n.X}
+	case *ast.CallExpr:
+		if slices.Contains([]string{"clear", "delete", "maps.Copy", "maps.DeleteFunc"}, types.ExprString(n.Fun)) {
+			return n.Args[:1]
+		}
+	}
+	return nil
+}
+
+// fieldName returns the f of x.f or x.f[i], or nil.
+func fieldName(expr ast.Expr) *ast.Ident {
+	switch e := expr.(type) {
+	case *ast.IndexExpr:
+		return fieldName(e.X)
+	case *ast.SelectorExpr:
+		return e.Sel
+	}
+	return nil
 }
 
 // embeddable lists the plain values that a type may extend.

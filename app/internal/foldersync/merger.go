@@ -165,7 +165,7 @@ func (m *merger) mergeConcurrent(ctx context.Context, l local, f fileState) erro
 	case c == stored:
 		return m.resolveConflict(ctx, l, f)
 	case m.downloads.foundLosses():
-		m.queue.dirty[l.Path] = true
+		m.queue.rescan(l.Path)
 		return nil
 	}
 

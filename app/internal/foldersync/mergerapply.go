@@ -100,7 +100,7 @@ func (m *merger) keepDirectory(ctx context.Context, l local, f fileState) error 
 		if err := m.downloads.copyNow(ctx, f.head, target); err != nil {
 			return err
 		}
-		m.queue.dirty[target.Path] = true
+		m.queue.rescan(target.Path)
 	}
 
 	return m.uploadChange(ctx, l, f)
@@ -141,7 +141,7 @@ func (m *merger) makeParents(ctx context.Context, l local) (local, error) {
 		return l, err
 	}
 
-	m.queue.dirty[name] = true
+	m.queue.rescan(name)
 	l.disk = path.Join(parent.disk, path.Base(l.Path))
 	return l, nil
 }
@@ -172,7 +172,7 @@ func (m *merger) remove(l local, head record) error {
 	if err != nil {
 		return err
 	}
-	m.queue.dirty[name] = true
+	m.queue.rescan(name)
 	m.renames.sources[l.contentID()] = append(m.renames.sources[l.contentID()], name)
 	return nil
 }
@@ -183,7 +183,7 @@ func (m *merger) moveAside(l local) error {
 	if err != nil {
 		return err
 	}
-	m.queue.dirty[name] = true
+	m.queue.rescan(name)
 	m.batch.crashPoint()
 	return nil
 }

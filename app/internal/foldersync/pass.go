@@ -3,7 +3,6 @@ package foldersync
 import (
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"hearth/relay/client"
@@ -97,7 +96,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	received := f.status.Received
 	r := p.newRound(t, before)
 	defer p.uploads.packer.wait()
-	if err := p.prepare(ctx, t); err != nil {
+	if err := p.prepare(ctx, r.scanner); err != nil {
 		return false, err
 	}
 
@@ -174,8 +173,7 @@ func (p *pass) pull(ctx context.Context) (before uint64, err error) {
 // newRound connects the parts of a round.
 func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	f, q := p.folder, p.folder.queue
-	q.work = make(map[string]task)
-	q.failed = nil
+	q.beginRound()
 	p.uploads.begin(p.log)
 
 	renames := newRenames(f.db, t, q)
@@ -209,7 +207,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 }
 
 // prepare checks the folder, and adds the work that no scan would find.
-func (p *pass) prepare(ctx context.Context, t *tree) error {
+func (p *pass) prepare(ctx context.Context, s *scanner) error {
 	f := p.folder
 	if err := f.checkMarker(); err != nil {
 		return err
@@ -218,8 +216,8 @@ func (p *pass) prepare(ctx context.Context, t *tree) error {
 		return err
 	}
 
-	f.disk.probe(t)
-	return f.disk.rehash(f.queue, f.db, f.state)
+	f.disk.probe(s.tree)
+	return s.rehash(f.state)
 }
 
 // repair finds what the relay has lost. It sends lost purges again, and adds the files with
@@ -274,7 +272,7 @@ func (p *pass) repair(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.folder.queue.work[name] = task{size: f.base.size()}
+		p.folder.queue.addWork(name, task{size: f.base.size()})
 	}
 	return nil
 }
@@ -305,8 +303,8 @@ func (p *pass) resetStream(ctx context.Context) error {
 	f.crashPoint()
 	p.checked = false
 	f.repaired = time.Time{}
-	f.queue.dirty = everything()
-	clear(f.queue.postponed)
+	f.queue.rescanAll()
+	f.queue.clearPostponed()
 	if err := f.dropped.note(f.state, f.db); err != nil {
 		return err
 	}
@@ -336,6 +334,8 @@ func (p *pass) finish() error {
 		return f.explainRefusal(refusal)
 	}
 
-	maps.Copy(f.queue.problems, p.log.invalid)
+	for name, err := range p.log.invalid {
+		f.queue.report(name, err)
+	}
 	return f.reportResult()
 }

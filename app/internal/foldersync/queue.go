@@ -27,7 +27,8 @@ const (
 	skipRetry = 24 * time.Hour
 )
 
-// queue knows the paths that need attention: those to scan, to merge and to retry later.
+// queue knows the paths that need attention: those to scan, to merge and to retry later. Other
+// files read its fields, but change them only through its methods.
 type queue struct {
 	dirty  map[string]bool // paths that the next round scans
 	work   map[string]task // paths that this round merges
@@ -62,6 +63,24 @@ func newQueue() *queue {
 		growing:   make(map[string]time.Time),
 	}
 }
+
+// setRunning records whether [Folder.Run] is active.
+func (q *queue) setRunning(running bool) { q.running = running }
+
+// rescan makes the next round scan a path and everything below it.
+func (q *queue) rescan(name string) { q.dirty[name] = true }
+
+// rescanAll makes the next round scan the whole folder.
+func (q *queue) rescanAll() { q.rescan(".") }
+
+// noteFullScan records that a full scan has just ended.
+func (q *queue) noteFullScan(start time.Time) {
+	q.scanned = time.Now()
+	q.scanTime = q.scanned.Sub(start)
+}
+
+// noteLeftOff records a directory that is left off, so that each retry scans it.
+func (q *queue) noteLeftOff(dir string) { q.unsent[dir] = true }
 
 // takeDirty returns the paths to scan, and forgets their problems.
 func (q *queue) takeDirty() map[string]bool {
@@ -103,13 +122,50 @@ func (q *queue) retries() map[string]bool {
 	return dirty
 }
 
+// exclude records that the head of a path is ignored, so that later rounds do not read it.
+func (q *queue) exclude(name string) { q.excluded[name] = true }
+
+// include undoes exclude.
+func (q *queue) include(name string) { delete(q.excluded, name) }
+
 // noteVersion records that the log has a new version of a path.
 func (q *queue) noteVersion(name string) {
-	delete(q.excluded, name)
+	q.include(name)
 	if _, waits := q.waiting[name]; waits || name == "." {
 		q.outdated[name] = true
 	}
 }
+
+// beginRound forgets the work and the failures of the last round.
+func (q *queue) beginRound() {
+	q.work = make(map[string]task)
+	q.failed = nil
+}
+
+// addWork makes the round merge a path.
+func (q *queue) addWork(name string, t task) { q.work[name] = t }
+
+// dropWork undoes addWork.
+func (q *queue) dropWork(name string) { delete(q.work, name) }
+
+// clearWork forgets the work once the round has committed it.
+func (q *queue) clearWork() { clear(q.work) }
+
+// dateWork marks the paths of the work as found now, and returns them sorted.
+func (q *queue) dateWork() []string {
+	now := time.Now().Unix()
+	for name, t := range q.work {
+		t.found = now
+		q.work[name] = t
+	}
+	return slices.Sorted(maps.Keys(q.work))
+}
+
+// countMerged counts a path that the round merges.
+func (q *queue) countMerged() { q.merged++ }
+
+// resetMerged restarts the count, after the scheduler has used the count of the last round.
+func (q *queue) resetMerged() { q.merged = 0 }
 
 // wait takes a path out of the round's work.
 func (q *queue) wait(name string, t task) {
@@ -135,11 +191,50 @@ func (q *queue) requeue(name string) {
 	}
 }
 
+// requeueOutdated requeues the waiting paths that have a new version.
+func (q *queue) requeueOutdated() {
+	for name := range q.outdated {
+		if _, waits := q.waiting[name]; waits {
+			q.requeue(name)
+		}
+	}
+	clear(q.outdated)
+}
+
+// unblock lets a blocked path wait for its turn again.
+func (q *queue) unblock(name string) { q.waiting[name] = q.waiting[name].unblocked() }
+
+// dropWaiting forgets a waiting path.
+func (q *queue) dropWaiting(name string) { delete(q.waiting, name) }
+
 // pushBacklog puts waiting paths at the front of the backlog.
 func (q *queue) pushBacklog(names ...string) {
 	for _, name := range slices.Backward(names) {
 		q.backlog = append(q.backlog, name)
 	}
+}
+
+// takeBacklog returns up to limit paths of the backlog to the work, and lists them. A path for
+// whose size there is no room keeps its place. A path that is blocked or has a job only leaves the backlog.
+func (q *queue) takeBacklog(limit int, hasRoom func(size int64) bool, hasJob func(name string) bool) (names []string) {
+	for i, name := range slices.Backward(q.backlog) {
+		if len(names) == limit {
+			break
+		}
+		t, waits := q.waiting[name]
+		if !hasRoom(t.size) {
+			continue
+		}
+
+		q.backlog[i] = ""
+		if waits && t.blocked == nil && !hasJob(name) {
+			q.resume(name)
+			names = append(names, name)
+		}
+	}
+
+	q.backlog = slices.DeleteFunc(q.backlog, func(name string) bool { return name == "" })
+	return names
 }
 
 // remaining counts the files that are in the work, or wait and are not blocked.
@@ -161,8 +256,8 @@ func (q *queue) remaining() (w workload) {
 	return w
 }
 
-// clear forgets the waiting paths, which the next full scan finds again.
-func (q *queue) clear() {
+// clearWaiting forgets the waiting paths, which the next full scan finds again.
+func (q *queue) clearWaiting() {
 	clear(q.waiting)
 	q.backlog = nil
 }
@@ -201,6 +296,9 @@ func (q *queue) postpone(x *index, l local, cause error) error {
 	}
 	return err
 }
+
+// clearPostponed makes all postponed paths due.
+func (q *queue) clearPostponed() { clear(q.postponed) }
 
 // checkDue fails if it is too early to read l.
 func (q *queue) checkDue(log *replica, l local, f fileState) error {
@@ -244,15 +342,40 @@ func (q *queue) takeGrowing() map[string]bool {
 	return dirty
 }
 
+// report records the problem of a path until the path is scanned again.
+func (q *queue) report(name string, err error) { q.problems[name] = err }
+
+// retryProblems forgets the problems that each round examines again.
+func (q *queue) retryProblems() {
+	for name, err := range q.problems {
+		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted, errLastCopy) { // cheap to retry, and their parents depend on them
+			delete(q.problems, name)
+			q.addWork(name, task{deletion: true, late: true})
+		}
+		if isAny(err, errJournal, errRemoteLibrary) { // they last only while their heads do
+			delete(q.problems, name)
+		}
+		if errors.Is(err, errLost) { // it is postponed until the log has another head or copy
+			delete(q.problems, name)
+		}
+	}
+}
+
+// fail records that the merge of a path has failed, and tolerates err.
+func (q *queue) fail(name string, err error) error {
+	q.failed = append(q.failed, name)
+	return q.tolerate(err)
+}
+
 // tolerate records a [*fileError] as a problem and returns any other error.
 func (q *queue) tolerate(err error) error {
 	e, ok := errors.AsType[*fileError](err)
 	if !ok {
 		return err
 	}
-	q.problems[e.path] = e.err
+	q.report(e.path, e.err)
 	if errors.Is(err, errChanged) {
-		q.dirty[e.path] = true
+		q.rescan(e.path)
 	}
 	return nil
 }

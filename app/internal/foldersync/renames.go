@@ -105,7 +105,7 @@ func (n *renames) delay() error {
 			continue
 		}
 		t.late = true
-		work[base.Path] = t
+		n.queue.addWork(base.Path, t)
 		n.oldNames[lower] = base.Path
 		n.sources[base.contentID()] = append(n.sources[base.contentID()], base.Path)
 		for _, end := range ends(base) {
@@ -127,7 +127,7 @@ func (n *renames) delay() error {
 		for dir := path.Dir(name); t.late && dir != "."; dir = path.Dir(dir) {
 			if parent, ok := work[dir]; ok {
 				parent.late = true
-				work[dir] = parent
+				n.queue.addWork(dir, parent)
 			}
 		}
 	}
@@ -241,8 +241,8 @@ func (n *renames) changeCase(l local, computer string) (bool, error) {
 	}
 
 	clear(n.tree.dirs)
-	n.queue.dirty[l.Path] = true
-	n.queue.dirty[via.Path] = true
+	n.queue.rescan(l.Path)
+	n.queue.rescan(via.Path)
 
 	// FUSE and network shares remember for a moment that the name exists.
 	for start := time.Now(); time.Since(start) < nameCacheTime; time.Sleep(nameCacheTime / 50) {

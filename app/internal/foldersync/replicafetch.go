@@ -301,31 +301,3 @@ func (r *replica) readFromEntry(ctx context.Context, seq uint64, h hash) (data [
 	}
 	return data, nil
 }
-
-// fill writes the temporary files of staged. It records a failure of one file in its err.
-func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advance func(bytes int64)) error {
-	f := &filler{log: r, tree: t, advance: advance, needs: make(map[hash][]extent), parent: treeParent{root: t.root}}
-	defer f.parent.close()
-	defer f.close()
-
-	for _, s := range staged {
-		if s.source != nil {
-			continue
-		}
-		if err := f.copyLocal(ctx, s); err != nil {
-			return err
-		}
-	}
-
-	err := f.download(ctx)
-	for retries := r.retries; errors.Is(err, errWriteFailed) || errors.Is(err, client.ErrUnavailable) && retries > 0; retries-- {
-		err = f.download(ctx)
-	}
-
-	for _, extents := range f.needs {
-		for _, e := range extents {
-			e.file.err = cmp.Or(e.file.err, errLost)
-		}
-	}
-	return err
-}

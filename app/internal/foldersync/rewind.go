@@ -166,7 +166,7 @@ func (r *rewind) fill(ctx context.Context, t *tree, staged []*stagedFile, advanc
 	}
 
 	for source, files := range bySource {
-		if err := source.fill(ctx, t, files, advance); err != nil {
+		if err := newFiller(source, t, advance).fill(ctx, files); err != nil {
 			return err
 		}
 	}

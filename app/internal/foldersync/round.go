@@ -61,7 +61,7 @@ func (r *round) run(ctx context.Context) error {
 			r.progress.complete(r.queue.work[name].size)
 		}
 	}
-	clear(r.queue.work)
+	r.queue.clearWork()
 	r.progress.expect(r.queue.remaining())
 	return nil
 }
@@ -83,7 +83,7 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 	}
 
 	early, late, err = r.scheduler.plan(dirty, wanted)
-	r.queue.merged = 0
+	r.queue.resetMerged()
 	r.batch.early = len(late) == 0 // both parts of a rename belong in one batch
 	r.progress.expect(r.queue.remaining())
 	return early, late, err
@@ -120,7 +120,7 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 			return err
 		}
 
-		r.queue.merged++
+		r.queue.countMerged()
 		if err := r.settle(name, r.mergeTask(ctx, name, s)); err != nil {
 			return err
 		}
@@ -157,8 +157,7 @@ func (r *round) settle(name string, err error) error {
 		t.need = int64(need)
 		r.queue.wait(name, t)
 	case err != nil:
-		r.queue.failed = append(r.queue.failed, name)
-		return r.queue.tolerate(err)
+		return r.queue.fail(name, err)
 	case t.size > 0:
 		r.committing = append(r.committing, name)
 	case !t.dir:
@@ -185,7 +184,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 	// A directory that holds only such files must not return on the other computers.
 	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy) {
 		for dir := path.Dir(name); r.queue.work[dir].deletion; dir = path.Dir(dir) {
-			r.queue.problems[dir] = errOccupied
+			r.queue.report(dir, errOccupied)
 		}
 	}
 	return err
@@ -212,7 +211,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 
 	changed, err := r.loadRules()
 	if changed {
-		r.queue.dirty = everything()
+		r.queue.rescanAll()
 	}
 	return err
 }

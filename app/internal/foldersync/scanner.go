@@ -37,7 +37,7 @@ func (s *scanner) scan(ctx context.Context, dir string) error {
 				if at.isFile() {
 					t.size = at.info.Size()
 				}
-				s.queue.work[name] = t
+				s.queue.addWork(name, t)
 			}
 			delete(known, name)
 		},
@@ -81,11 +81,11 @@ func (s *scanner) scan(ctx context.Context, dir string) error {
 			return err
 		}
 		if unsent.leftOff {
-			s.queue.unsent[name] = true
+			s.queue.noteLeftOff(name)
 			s.watch(disk)
 		}
 		if len(unsent.files) > 0 {
-			s.queue.problems[name] = &unsent
+			s.queue.report(name, &unsent)
 		}
 	}
 	return nil
@@ -111,7 +111,7 @@ func (s *scanner) addMissing(ctx context.Context, known map[string]stamp) error 
 
 		switch at, err := s.tree.lookup(name); {
 		case excluded == nil && stamp != stampHidden && !errors.Is(err, errPlaceholder):
-			s.queue.work[name] = task{deletion: true, late: true, dir: stamp.isDir()}
+			s.queue.addWork(name, task{deletion: true, late: true, dir: stamp.isDir()})
 			if stamp.isDir() && !s.disk.modes {
 				f, _ := s.log.index.file(name) // its merge reports a failure
 				s.renames.losesPrivateDir = s.renames.losesPrivateDir || f.base.Privacy == private
@@ -150,7 +150,7 @@ func (s *scanner) hide(ctx context.Context, name string, at location) (fileState
 // reportInUse reports a database that is in use. Its file may be unchanged, so no merge would.
 func (s *scanner) reportInUse(name string) {
 	if _, err := s.tree.stat(name); errors.Is(err, errDatabaseUse) && !s.ignore.match(name, false) {
-		s.queue.problems[name] = errDatabaseUse
+		s.queue.report(name, errDatabaseUse)
 	}
 }
 
@@ -169,6 +169,6 @@ func (s *scanner) forgetJournal(name string) error {
 		return s.log.index.dropBases([]string{name})
 	}
 
-	s.queue.work[name] = task{deletion: true, late: true}
+	s.queue.addWork(name, task{deletion: true, late: true})
 	return nil
 }

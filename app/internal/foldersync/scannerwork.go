@@ -19,32 +19,15 @@ func (s *scanner) findWork(ctx context.Context, dirty map[string]bool) (wanted m
 	}
 
 	s.ignore.syntaxErrors(func(name string, err error) { s.log.invalid[name] = err })
-	s.retryProblems()
+	s.queue.retryProblems()
 	if wanted, err = s.addPending(dirty); err != nil {
 		return nil, err
 	}
 
 	if dirty["."] {
-		s.queue.scanned = time.Now()
-		s.queue.scanTime = time.Since(start)
+		s.queue.noteFullScan(start)
 	}
 	return wanted, nil
-}
-
-// retryProblems forgets the problems that each round examines again.
-func (s *scanner) retryProblems() {
-	for name, err := range s.queue.problems {
-		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted, errLastCopy) { // cheap to retry, and their parents depend on them
-			delete(s.queue.problems, name)
-			s.queue.work[name] = task{deletion: true, late: true}
-		}
-		if isAny(err, errJournal, errRemoteLibrary) { // they last only while their heads do
-			delete(s.queue.problems, name)
-		}
-		if errors.Is(err, errLost) { // it is postponed until the log has another head or copy
-			delete(s.queue.problems, name)
-		}
-	}
 }
 
 func (s *scanner) addPending(dirty map[string]bool) (wanted map[hash]bool, err error) {
@@ -56,11 +39,11 @@ func (s *scanner) addPending(dirty map[string]bool) (wanted map[hash]bool, err e
 
 	wanted = make(map[hash]bool)
 	err = s.log.index.pendingExcept(isKnown, func(name string, f fileState) {
-		delete(q.excluded, name)
+		q.include(name)
 		if s.ignore.excludes(f.head, f.base) {
 			s.reportNotReceived(f.head)
 			if _, isJournal := databaseOf(name); !isJournal && q.problems[name] == nil {
-				q.excluded[name] = true
+				q.exclude(name)
 			}
 			return
 		}
@@ -75,7 +58,7 @@ func (s *scanner) addPending(dirty map[string]bool) (wanted map[hash]bool, err e
 
 		// A path with a problem is retried when it is scanned.
 		if q.problems[name] == nil {
-			q.work[name] = t
+			q.addWork(name, t)
 		}
 	})
 	return wanted, err
@@ -90,8 +73,8 @@ func (s *scanner) reportNotReceived(head record) {
 
 	switch {
 	case head.Kind == kindDir && errors.Is(s.ignore.check(name, true), errLibrary):
-		s.queue.problems[name] = errRemoteLibrary
+		s.queue.report(name, errRemoteLibrary)
 	case strings.HasSuffix(name, "-wal") && head.size() > 0 && errors.Is(s.ignore.check(name, false), errJournal):
-		s.queue.problems[name] = errJournal
+		s.queue.report(name, errJournal)
 	}
 }

@@ -2,10 +2,8 @@ package foldersync
 
 import (
 	"errors"
-	"maps"
 	"path"
 	"slices"
-	"time"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -52,12 +50,7 @@ func (s *scheduler) cancelStale(dirty map[string]bool) error {
 		s.temps.reassign(s.tree, j.staged.temp, f.head)
 	}
 
-	for name := range q.outdated {
-		if _, waits := q.waiting[name]; waits {
-			q.requeue(name)
-		}
-	}
-	clear(q.outdated)
+	q.requeueOutdated()
 	return nil
 }
 
@@ -88,14 +81,7 @@ func (s *scheduler) plan(dirty map[string]bool, wanted map[hash]bool) (early, la
 	s.reviseWaiting(dirty, wanted)
 	s.sweepParts(wanted)
 
-	now := time.Now().Unix()
-	names := slices.Sorted(maps.Keys(q.work))
-	for _, name := range names {
-		t := q.work[name]
-		t.found = now
-		q.work[name] = t
-	}
-
+	names := q.dateWork()
 	names = append(names, s.takeEnded()...)
 	names = append(names, s.takeBacklog()...)
 	if err := s.renames.delay(); err != nil {
@@ -130,7 +116,7 @@ func (s *scheduler) reviseWaiting(dirty map[string]bool, wanted map[hash]bool) {
 	for name, t := range q.waiting {
 		found, isFound := q.work[name]
 		if isFound && t.differs(found) && s.transfers.jobs[name] == nil {
-			delete(q.waiting, name)
+			q.dropWaiting(name)
 			continue
 		}
 		if !isFound && t.blocked != nil && covers(dirty, name) { // it is gone or ignored, or a repair
@@ -138,7 +124,7 @@ func (s *scheduler) reviseWaiting(dirty map[string]bool, wanted map[hash]bool) {
 			continue
 		}
 
-		delete(q.work, name)
+		q.dropWork(name)
 		s.renames.expect(t.ends)
 		if t.incoming && len(s.temps.parts) > 0 {
 			wanted[t.content] = true
@@ -168,7 +154,7 @@ func (s *scheduler) unblock(blocked []string) {
 		}
 
 		room -= t.need
-		s.queue.waiting[name] = t.unblocked()
+		s.queue.unblock(name)
 		free = append(free, name)
 	}
 
@@ -222,7 +208,7 @@ func (s *scheduler) takeRenamed() (names []string) {
 	q := s.queue
 	for name, t := range q.waiting {
 		if t.incoming && s.renames.involves(t) && s.transfers.jobs[name] == nil {
-			q.waiting[name] = t.unblocked()
+			q.unblock(name)
 			q.resume(name)
 			names = append(names, name)
 		}
@@ -233,25 +219,12 @@ func (s *scheduler) takeRenamed() (names []string) {
 
 // takeBacklog takes a few times as many paths as the last round could merge.
 func (s *scheduler) takeBacklog() (names []string) {
-	q := s.queue
-	limit := min(4*q.merged+16, roundFiles)
-	for i, name := range slices.Backward(q.backlog) {
-		if len(names) == limit {
-			break
-		}
-		if !s.transfers.hasRoom(q.waiting[name].size) {
-			continue
-		}
-
-		q.backlog[i] = ""
-		if t, waits := q.waiting[name]; waits && t.blocked == nil && s.transfers.jobs[name] == nil {
-			q.resume(name)
-			names = append(names, name)
-			s.next = names[0]
-		}
+	limit := min(4*s.queue.merged+16, roundFiles)
+	hasJob := func(name string) bool { return s.transfers.jobs[name] != nil }
+	names = s.queue.takeBacklog(limit, s.transfers.hasRoom, hasJob)
+	if len(names) > 0 {
+		s.next = names[0]
 	}
-
-	q.backlog = slices.DeleteFunc(q.backlog, func(name string) bool { return name == "" })
 	return names
 }
 

@@ -78,7 +78,7 @@ func (t *transfer) download(ctx context.Context) error {
 		t.tree.former[j.file.Path] = j.former
 	}
 
-	if err := t.log.fill(ctx, t.tree, staged, t.advance); err != nil {
+	if err := newFiller(t.log, t.tree, t.advance).fill(ctx, staged); err != nil {
 		return err
 	}
 	t.tree.syncStaged(staged...)

@@ -175,7 +175,7 @@ func (u *uploader) flush(ctx context.Context) error {
 		case err != nil:
 			return err
 		case lacks:
-			u.queue.problems[f.base.Path] = failure
+			u.queue.report(f.base.Path, failure)
 		default:
 			u.complete = append(u.complete, f)
 		}
@@ -193,7 +193,7 @@ func (u *uploader) restrict(refusal error) {
 	u.limit = 0
 	if first {
 		u.limit = smallUpload
-		u.queue.dirty["."] = true // to retry the small files that were in the refused blob
+		u.queue.rescanAll() // to retry the small files that were in the refused blob
 	}
 	u.refusal = refusal
 }
