@@ -283,7 +283,7 @@ linters:
         text: net\.Dial must not be called
       # Test helpers start programs.
       - linters: [gosec, noctx]
-        path: ^app/internal/apptest/
+        path: ^(app/internal/apptest|internal/mounttest)/
         text: G204|exec\.Command
       # mDNS jitter needs no cryptographic randomness.
       - linters: [gosec]

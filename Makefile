@@ -248,7 +248,7 @@ smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless 
 .PHONY: folders-windows
 folders-windows: ## Run the folder tests under Wine, or those that RUN matches; needs root
 	@scripts/apt-install.sh $(WINE_PACKAGES)
-	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./app/internal/foldersync
+	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./app/internal/foldersync ./app/internal/folderwatch
 	$(WINE_TEST) scripts/wine/folders.sh .cache/$@ -test.short -test.run '$(RUN)'
 
 # A file system in memory, if it has 4 GB free and may run programs. The quick tests create

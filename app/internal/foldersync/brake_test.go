@@ -14,9 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/flow"
 	"hearth/internal/wake"
 )
 
@@ -126,8 +125,7 @@ func (c *computer) pass(dirty ...string) Status {
 
 // narrow gives c a line whose windows hold one or two chunks, as on a slow network.
 func (c *computer) narrow() {
-	memory := semaphore.NewWeighted(lineMemory)
-	lines.Store(c.relay.URL, &line{up: newWindow(memory, 1<<20, 1<<20), down: newWindow(memory, 1<<20, 1<<20)})
+	lines.Store(c.relay.URL, flow.NewLine(flow.Limits{Memory: lineMemory, Least: 1 << 20, Up: 1 << 20, Down: 1 << 20}))
 }
 
 // stall describes the large requests of a computer, which hang once some have passed.

@@ -3,14 +3,11 @@ package foldersync
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"sync/atomic"
 	"syscall"
 	"testing"
 
-	"github.com/fsnotify/fsnotify"
 	"golang.org/x/sys/windows"
 
 	"hearth/app/internal/apptest"
@@ -102,55 +99,6 @@ func TestWindowsReplacedFileKeepsMetadata(t *testing.T) {
 	}
 }
 
-// await receives changes until one names the path.
-func await(t *testing.T, w *watcher, name string) {
-	t.Helper()
-	apptest.Eventually(t, name+" is reported", func() bool {
-		select {
-		case dirty := <-w.changes:
-			return dirty[name]
-		default:
-			return false
-		}
-	})
-}
-
-func TestWindowsWatchesSubdirectories(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	check(t, os.MkdirAll(filepath.Join(dir, "d", "e"), 0o777))
-	w := newWatcher(dir)
-	defer w.close()
-
-	// Wine watches a directory only once it has been opened, as by the first scan.
-	check(t, filepath.WalkDir(dir, func(_ string, _ fs.DirEntry, err error) error { return err }))
-	check(t, os.WriteFile(filepath.Join(dir, "d", "e", "Küche"), nil, 0o666))
-	await(t, w, "d/e/Küche")
-	check(t, os.WriteFile(filepath.Join(dir, "d", "e", "LONGNA~1.TXT"), nil, 0o666))
-	await(t, w, "d/e")
-	check(t, os.Rename(filepath.Join(dir, "d"), filepath.Join(dir, "x")))
-	await(t, w, "x")
-	if w.scanDelay(0) != scanInterval {
-		t.Error("the folder is polled")
-	}
-}
-
-// Wine's buffer never overflows, so the test posts the empty result that Windows gives then.
-func TestWindowsScansAfterOverflow(t *testing.T) {
-	port, err := windows.CreateIoCompletionPort(windows.InvalidHandle, 0, 0, 1)
-	check(t, err)
-	defer windows.CloseHandle(port)
-	check(t, windows.PostQueuedCompletionStatus(port, 0, 0, nil))
-
-	w := &watcher{dir: t.TempDir()}
-	events := make(chan fsnotify.Event, 1)
-	wantError(t, new(treeWatch).report(port, w.dir, events), windows.ERROR_INVALID_HANDLE) // from the next read
-	close(events)
-	if name, ok := w.pathOf(<-events); name != "." || !ok {
-		t.Errorf("got %q, %t", name, ok)
-	}
-}
-
 func TestWindowsRun(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"d/e/f": "0"})
@@ -171,15 +119,4 @@ func TestWindowsRun(t *testing.T) {
 	release()
 	apptest.Eventually(t, "the file is retried", func() bool { return problems.Load() == 0 })
 	wantFiles(files{"d/e/f": "1"}, b)
-}
-
-func TestWindowsScansWhereWatchingFails(t *testing.T) {
-	t.Parallel()
-	file := filepath.Join(t.TempDir(), "file")
-	check(t, os.WriteFile(file, nil, 0o666))
-	for _, name := range []string{file + "-missing", file} { // the first cannot be opened, the second not be read
-		w := newWatcher(name)
-		apptest.Eventually(t, "the folder is polled", func() bool { return w.scanDelay(0) == pollInterval })
-		w.close()
-	}
 }

@@ -5,7 +5,8 @@
 //
 // Each of these parts refers only to those below it.
 //
-//   - Passes: [Folder.Sync] and [Folder.Run] (folder*.go) run a pass, which repeats rounds.
+//   - Passes: [Folder.Sync] and [Folder.Run] (folder*.go) run a pass, which repeats rounds. Run learns
+//     of local changes from package folderwatch.
 //   - Merge: in a round, the scanner finds the paths that differ, the scheduler orders them, the
 //     merger applies the rules to each, and a batch commits the results.
 //   - Transfers: the uploader and the downloader move the content of small files within a round.
@@ -14,14 +15,14 @@
 //   - Queue: the paths that are dirty, wait or have a problem, and the progress. Only the queue's
 //     methods write its fields.
 //   - Log: a replica is the stream together with its index. It pulls entries and fetches chunks;
-//     a packer stores them. The windows of a line size the requests.
+//     a packer stores them. The windows of a line (package flow) size the requests.
 //   - Disk: a tree looks up, reads and writes files, and the ignore rules exclude some.
 //
 // # The other parts
 //
 //   - Opening: options, folder, folderjoin, location and state.
 //   - Leaving directories off: folderleaveoff, folderfollow, leftoff, eviction and listing.
-//   - History: timeline, step, burst, selection, rewind, archive and conflict.
+//   - History: timeline, step, burst, selection, rewind, retiredcontent and conflict.
 //   - Clean-up and move: cleanup, decision, foldermove and mover.
 //   - Recovery: seal, sealed and coverage. A [Reader] reads a folder that is not synced here.
 //   - Phones: [Served] reads and changes the files beside a sync, through a view.

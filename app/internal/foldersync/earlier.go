@@ -53,7 +53,7 @@ func openEarlier(ctx context.Context, o Options, log *replica) (streams []earlie
 		refused := errors.Is(s.err, client.ErrWrongPassphrase)
 		switch {
 		case errors.Is(s.err, client.ErrNotFound), refused && known: // erased, and perhaps used for something else
-			_ = removeDatabases(state, archiveFile(name)) // only a cache
+			_ = removeDatabases(state, retiredIndexFile(name)) // only a cache
 			continue
 		case refused:
 			s.err = errNeedsPassphrase

@@ -2,43 +2,14 @@ package foldersync
 
 import (
 	"os"
-	"os/exec"
-	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/mounttest"
 )
 
-// mountExFAT mounts a new image, or skips the test. remount drops what only the cache holds.
-func mountExFAT(t *testing.T) (dir string, remount func()) {
-	needtest.Root(t)
-	image := filepath.Join(t.TempDir(), "image")
-	dir = t.TempDir()
-	check(t, os.WriteFile(image, nil, 0o600))
-	check(t, os.Truncate(image, 16<<20))
-	run := func(name string, args ...string) string {
-		out, err := exec.Command(name, args...).Output()
-		if err != nil {
-			needtest.Missing(t, "needs exfatprogs and exfat-fuse: %s: %v", name, err)
-		}
-		return strings.TrimSpace(string(out))
-	}
-
-	run("mkfs.exfat", image)
-	device := run("losetup", "--find", "--show", image)
-	t.Cleanup(func() { check(t, exec.Command("losetup", "--detach", device).Run()) })
-	run("mount.exfat-fuse", device, dir)
-	t.Cleanup(func() { check(t, exec.Command("umount", dir).Run()) })
-	return dir, func() {
-		check(t, exec.Command("umount", dir).Run())
-		check(t, exec.Command("mount.exfat-fuse", device, dir).Run())
-	}
-}
-
 func TestRenamesOnExFAT(t *testing.T) {
-	dir, _ := mountExFAT(t)
+	dir, _ := mounttest.ExFAT(t)
 	_, a, b := pair(t, files{"photos/1.jpg": "1", "photos/d/2.jpg": "2", "ok": "3", "note": "4"})
 	b.o.Dir = dir
 	b.reopen()
@@ -58,7 +29,7 @@ func TestRenamesOnExFAT(t *testing.T) {
 }
 
 func TestMetadataOnExFAT(t *testing.T) {
-	dir, remount := mountExFAT(t)
+	dir, remount := mounttest.ExFAT(t)
 	w, a, b := pair(t, files{"key": "1", "d/f": "2", "run": "3", "plain": "4", "old key": "5", "old run": "6", "container": "7"})
 	a.chmod(modes{"key": 0o600, "d": 0o700, "run": 0o755, "old key": 0o600, "old run": 0o755})
 	modified := time.Date(2020, 1, 2, 3, 4, 5, 678_901_234, time.UTC) // finer than the disk

@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"path"
 	"sync"
 	"time"
+
+	"hearth/app/internal/folderwatch"
 )
 
 const (
@@ -66,8 +69,8 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 // them in [Status.Err]. It returns when ctx is canceled or an error needs the user, such as
 // [ErrMissing] or a wrong passphrase.
 func (f *Folder) Run(ctx context.Context) error {
-	w := newWatcher(f.options.Dir)
-	defer w.close()
+	w := folderwatch.New(f.options.Dir, pathToScan)
+	defer w.Close()
 
 	f.queue.setRunning(true)
 	f.transfers.patience = outagePatience
@@ -83,7 +86,7 @@ func (f *Folder) Run(ctx context.Context) error {
 	dirty := everything()
 	backoff := minBackoff
 	for {
-		err := f.sync(ctx, dirty, w.add)
+		err := f.sync(ctx, dirty, w.Add)
 		if err == nil {
 			dirty, err = f.wait(ctx, w, retry.C)
 		}
@@ -113,15 +116,23 @@ func (f *Folder) Run(ctx context.Context) error {
 	}
 }
 
+// pathToScan returns the path to scan after name has changed, if any.
+func pathToScan(name string) (string, bool) {
+	if name == markerName {
+		return ".", true
+	}
+	return name, !isReserved(path.Base(name))
+}
+
 // wait blocks until a pass is due, and returns the paths to scan.
-func (f *Folder) wait(ctx context.Context, w *watcher, retry <-chan time.Time) (map[string]bool, error) {
+func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan time.Time) (map[string]bool, error) {
 	q := f.queue
 	var group sync.WaitGroup
 	defer group.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	nextScan := q.scanned.Add(w.scanDelay(q.scanTime))
+	nextScan := q.scanned.Add(w.ScanDelay(q.scanTime))
 	if time.Now().After(nextScan) {
 		return everything(), nil
 	}
@@ -158,7 +169,7 @@ func (f *Folder) wait(ctx context.Context, w *watcher, retry <-chan time.Time) (
 			return q.retries(), nil
 		case <-time.After(time.Until(nextScan)):
 			return everything(), nil
-		case dirty := <-w.changes:
+		case dirty := <-w.Changes():
 			maps.Copy(dirty, q.takeGrowing())
 			return dirty, nil
 		case <-settled:
@@ -177,14 +188,14 @@ func (f *Folder) wait(ctx context.Context, w *watcher, retry <-chan time.Time) (
 }
 
 // changesSoFar returns the paths to scan between the rounds of a backlog.
-func (f *Folder) changesSoFar(w *watcher) map[string]bool {
+func (f *Folder) changesSoFar(w *folderwatch.Watcher) map[string]bool {
 	dirty := f.queue.takeGrowing()
 	if time.Since(f.queue.scanned) < scanShare*f.queue.scanTime {
 		return dirty
 	}
 
 	select {
-	case changed := <-w.changes:
+	case changed := <-w.Changes():
 		maps.Copy(dirty, changed)
 	default:
 	}

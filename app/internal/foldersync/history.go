@@ -66,14 +66,14 @@ func Recheck(ctx context.Context, o Options, name string, versions []Version) er
 		return err
 	}
 
-	a, err := openArchive(ctx, o, log, listed)
+	retired, err := openRetiredContent(ctx, o, log, listed)
 	if err != nil {
 		return err
 	}
-	defer a.Close()
+	defer retired.Close()
 
-	if len(a.sources) == 0 {
-		return a.unread
+	if len(retired.sources) == 0 {
+		return retired.unread
 	}
 
 	t, err := log.index.fileTimeline(name)
@@ -91,12 +91,12 @@ func Recheck(ctx context.Context, o Options, name string, versions []Version) er
 			continue
 		}
 
-		source, err := a.find(ctx, s.record)
+		source, err := retired.find(ctx, s.record)
 		if err != nil {
 			return err
 		}
 		if source == nil {
-			unread = a.unread
+			unread = retired.unread
 		}
 		versions[i].Expired = source == nil
 	}

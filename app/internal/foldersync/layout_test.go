@@ -17,7 +17,7 @@ import (
 // those of the history, belong to none.
 var layers = [][]string{
 	{ // log and disk
-		"entry", "record", "vector", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "line", "window",
+		"entry", "record", "vector", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "line",
 		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "scratch", "privacy", "space", "temps", "disk",
 	},
 	{"queue", "task", "progress"},

@@ -3,33 +3,35 @@ package foldersync
 import (
 	"sync"
 
-	"golang.org/x/sync/semaphore"
+	"hearth/app/internal/flow"
 )
 
-// lineMemory limits the bytes of the buffers for blobs and spans.
-const lineMemory = 48 << 20
+const (
+	// lineMemory limits the bytes of the buffers for blobs and spans.
+	lineMemory = 48 << 20
 
-// line is the connection to a relay. The folders of a process share its windows and its memory.
-type line struct {
-	up, down *window
-}
+	// smallBuffer is the size in bytes up to which a request needs no memory of the budget.
+	smallBuffer = 256 << 10
+)
 
-var lines sync.Map // by the relay's URL
+// lines holds the line of each relay by its URL, so that the folders of a process share it.
+var lines sync.Map
 
 // lineTo returns the line to the relay at a URL.
-func lineTo(url string) *line {
+func lineTo(url string) *flow.Line {
 	l, ok := lines.Load(url)
 	if !ok {
-		l, _ = lines.LoadOrStore(url, newLine(minWindow))
+		l, _ = lines.LoadOrStore(url, newLine(flow.MinWindow))
 	}
-	return l.(*line) //nolint:forcetypeassert // the map holds nothing else
+	return l.(*flow.Line) //nolint:forcetypeassert // the map holds nothing else
 }
 
 // newLine returns a line whose windows hold at least the given bytes, up to their maximum.
-func newLine(least int64) *line {
-	memory := semaphore.NewWeighted(lineMemory)
-	return &line{
-		up:   newWindow(memory, least, requestsPerWindow*blobSize),
-		down: newWindow(memory, least, requestsPerWindow*spanSize),
-	}
+func newLine(least int64) *flow.Line {
+	return flow.NewLine(flow.Limits{
+		Memory: lineMemory,
+		Least:  least,
+		Up:     flow.RequestsPerWindow * blobSize,
+		Down:   flow.RequestsPerWindow * spanSize,
+	})
 }

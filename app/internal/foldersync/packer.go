@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"hearth/app/internal/flow"
 	"hearth/relay/client"
 )
 
@@ -38,9 +39,9 @@ type packer struct {
 type packedBlob struct {
 	announcement announcement
 	data         []byte
-	buffer       *buffer // holds data, unless that is small
-	size         int64   // at which it is full
-	content      int64   // bytes before compression
+	buffer       *flow.Buffer // holds data, unless that is small
+	size         int64        // at which it is full
+	content      int64        // bytes before compression
 	err          error
 }
 
@@ -83,19 +84,19 @@ func (p *packer) add(ctx context.Context, h hash, data []byte) error {
 // grow prepares the blob for n more bytes. A small blob waits for no memory.
 func (p *packer) grow(ctx context.Context, n int) (err error) {
 	b := &p.blob
-	up := p.replica.line.up
+	up := p.replica.line.Up
 	if b.size == 0 {
-		b.size = min(p.size, up.requestSize())
+		b.size = min(p.size, up.RequestSize())
 	}
 	if b.buffer != nil || len(b.data)+n <= smallBuffer {
 		return nil
 	}
 
 	const overhead = 1 << 10 // more than that of a piece
-	if b.buffer, err = up.take(ctx, b.size+maxChunk2+overhead); err != nil {
+	if b.buffer, err = up.Take(ctx, b.size+maxChunk2+overhead); err != nil {
 		return err
 	}
-	b.data = append(b.buffer.data, b.data...)
+	b.data = append(b.buffer.Data, b.data...)
 	return nil
 }
 
@@ -110,11 +111,11 @@ func (p *packer) put(ctx context.Context) {
 	p.running++
 	go func() {
 		r := p.replica
-		b.err = r.request(ctx, r.line.up, int64(len(b.data)), func() (err error) {
+		b.err = r.request(ctx, r.line.Up, int64(len(b.data)), func() (err error) {
 			b.announcement.ID, err = r.stream.PutBlob(ctx, b.data)
 			return err
 		})
-		r.line.up.release(b.buffer)
+		r.line.Up.Release(b.buffer)
 		if b.err == nil {
 			p.onStored(b.content)
 		}
@@ -144,7 +145,7 @@ func (p *packer) forget(b packedBlob) {
 // wait drops the current blob, waits for all puts, and returns the blobs that the caller must announce.
 func (p *packer) wait() []announcement {
 	p.forget(p.blob)
-	p.replica.line.up.release(p.blob.buffer)
+	p.replica.line.Up.Release(p.blob.buffer)
 	p.blob = packedBlob{}
 
 	for p.running > 0 {

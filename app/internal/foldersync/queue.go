@@ -6,6 +6,8 @@ import (
 	"path"
 	"slices"
 	"time"
+
+	"hearth/app/internal/folderwatch"
 )
 
 const (
@@ -109,7 +111,7 @@ func (q *queue) takeDirty() map[string]bool {
 
 // retries returns the paths to scan although no event has named them.
 func (q *queue) retries() map[string]bool {
-	if len(q.problems) > maxDirty {
+	if len(q.problems) > folderwatch.MaxPaths {
 		return everything()
 	}
 

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/app/internal/flow"
 	"hearth/relay/client"
 )
 
@@ -18,7 +19,7 @@ const requestRetry = time.Second
 type replica struct {
 	index   *index
 	stream  *client.Stream
-	line    *line
+	line    *flow.Line
 	retired map[hash][]place // pieces of retired blobs that the relay still has; nil in a sync
 	invalid map[string]error // problems with entries
 	cache   chunkCache
@@ -43,20 +44,20 @@ type replica struct {
 
 func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
-		index: x, stream: stream, line: newLine(minWindow), invalid: make(map[string]error), evidence: newEvidence(),
+		index: x, stream: stream, line: newLine(flow.MinWindow), invalid: make(map[string]error), evidence: newEvidence(),
 		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
 		onPull: func() {}, onVersion: func(string) {}, onForeign: func() {},
 	}
 }
 
 // request runs one put or read of n bytes. It repeats it during an outage, at first without a pause.
-func (r *replica) request(ctx context.Context, w *window, n int64, request func() error) error {
+func (r *replica) request(ctx context.Context, w *flow.Window, n int64, request func() error) error {
 	defer r.outage.Store(nil)
 
-	err := w.run(ctx, n, r.queued, request)
+	err := w.Run(ctx, n, r.queued, request)
 	start := time.Now()
 	for errors.Is(err, client.ErrUnavailable) && time.Since(start) < r.patience {
-		err = w.run(ctx, n, r.queued, request)
+		err = w.Run(ctx, n, r.queued, request)
 		if errors.Is(err, client.ErrUnavailable) {
 			r.outage.Store(new(err))
 			select {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"hearth/app/internal/flow"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -23,7 +24,7 @@ type span struct {
 	pieces  []piece
 	damaged bool // the blob is known to be
 
-	buffer  *buffer       // nil if it is small, or exceeds the budget
+	buffer  *flow.Buffer  // nil if it is small, or exceeds the budget
 	entered chan struct{} // closed when the request is sent
 	done    chan struct{} // closed when data and err are set
 	data    [][]byte      // by piece; nil for a corrupt one
@@ -93,11 +94,11 @@ func countAdjacent(spans []*span, limit int64) (n int, length int64) {
 // returns no span unless force is set. Waiting could deadlock, because the caller may hold a
 // blob's buffer.
 func (r *replica) takeSpan(spans []*span, force bool) (s *span, rest []*span) {
-	limit := r.line.down.requestSize()
+	limit := r.line.Down.RequestSize()
 	n, length := countAdjacent(spans, limit)
 	s = spans[0]
 	if length > smallBuffer {
-		s.buffer = r.line.down.tryTake(max(length, limit)) // equal sizes can be reused
+		s.buffer = r.line.Down.TryTake(max(length, limit)) // equal sizes can be reused
 		if s.buffer == nil && !force {
 			return nil, spans
 		}
@@ -116,7 +117,7 @@ func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(has
 	var started []*span
 	release := func() {
 		<-started[0].done
-		r.line.down.release(started[0].buffer)
+		r.line.Down.Release(started[0].buffer)
 		started[0].buffer = nil
 		started[0].data = nil
 		started = started[1:]
@@ -171,7 +172,7 @@ func (r *replica) startRead(ctx context.Context, s *span) {
 	enter := sync.OnceFunc(func() { close(s.entered) })
 	go func() {
 		defer close(s.done)
-		s.err = r.request(ctx, r.line.down, s.at.length, func() error {
+		s.err = r.request(ctx, r.line.Down, s.at.length, func() error {
 			enter()
 			return r.readSpan(ctx, s)
 		})
@@ -210,7 +211,7 @@ func (r *replica) readSpan(ctx context.Context, s *span) error {
 	s.data = make([][]byte, len(s.pieces))
 	var rest []byte
 	if s.buffer != nil {
-		rest = s.buffer.data
+		rest = s.buffer.Data
 	}
 	rest = slices.Grow(rest, int(s.at.length))[:s.at.length]
 

@@ -21,9 +21,9 @@ type rewind struct {
 	isUndo    bool
 	movedTo   string // set if a move has ended the stream
 
-	expired  []string          // files that are not in wanted, because their content is gone
-	archive  *archive          // empty unless the log lacks a wanted version
-	archived map[hash]*replica // the source of each such version, by content
+	expired []string          // files that are not in wanted, because their content is gone
+	retired *retiredContent   // empty unless the log lacks a wanted version
+	sources map[hash]*replica // the source of each such version, by content
 }
 
 // openRewind finds the state that w selects. The caller must call Close.
@@ -36,7 +36,7 @@ func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error)
 
 	r := &rewind{
 		log: log, options: o, computer: o.computer(), top: w.Path, isUndo: w.Undo > 0,
-		expired: []string{}, archive: new(archive), archived: make(map[hash]*replica),
+		expired: []string{}, retired: new(retiredContent), sources: make(map[hash]*replica),
 	}
 	if err := r.find(ctx, w); err != nil {
 		return nil, errors.Join(err, r.Close())
@@ -44,8 +44,8 @@ func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error)
 	return r, nil
 }
 
-// Close closes the snapshot and the archive.
-func (r *rewind) Close() error { return errors.Join(r.archive.Close(), r.log.Close()) }
+// Close closes the snapshot and the retired content.
+func (r *rewind) Close() error { return errors.Join(r.retired.Close(), r.log.Close()) }
 
 func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 	err := r.log.update(ctx)
@@ -80,7 +80,7 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 		return err
 	}
 	if w.Version != 0 && len(r.expired) > 0 {
-		return r.archive.unread
+		return r.retired.unread
 	}
 	return nil
 }
@@ -102,7 +102,7 @@ func (r *rewind) readTimeline(w admin.Rewind) (*timeline, error) {
 	return r.log.index.fileTimeline(w.Path)
 }
 
-// findContent looks in the archive for the wanted versions that the log cannot deliver, and
+// findContent looks in the retired content for the wanted versions that the log cannot deliver, and
 // expires those that it lacks too.
 func (r *rewind) findContent(ctx context.Context) error {
 	if r.log.index.format() == format1 { // nothing was ever removed
@@ -132,21 +132,21 @@ func (r *rewind) findContent(ctx context.Context) error {
 		return nil
 	}
 
-	a, err := openArchive(ctx, r.options, r.log, listed)
+	retired, err := openRetiredContent(ctx, r.options, r.log, listed)
 	if err != nil {
 		return err
 	}
-	r.archive = a
+	r.retired = retired
 
 	for _, want := range missing {
-		source, err := a.find(ctx, want)
+		source, err := retired.find(ctx, want)
 		if err != nil {
 			return err
 		}
 		if source == nil {
 			r.expire(want.Path)
 		} else {
-			r.archived[want.contentID()] = source
+			r.sources[want.contentID()] = source
 		}
 	}
 	return nil
@@ -161,7 +161,7 @@ func (r *rewind) expire(name string) {
 func (r *rewind) fill(ctx context.Context, t *tree, staged []*stagedFile, advance func(bytes int64)) error {
 	bySource := make(map[*replica][]*stagedFile)
 	for _, s := range staged {
-		source := cmp.Or(r.archived[s.version.contentID()], r.log)
+		source := cmp.Or(r.sources[s.version.contentID()], r.log)
 		bySource[source] = append(bySource[source], s)
 	}
 
@@ -330,8 +330,8 @@ func (r *rewind) plan(steps []*step) admin.RewindPlan {
 func (r *rewind) describe(steps []*step) admin.RewindPlan {
 	slices.Sort(r.expired)
 	plan := admin.RewindPlan{Edits: summarize(steps, nil), Expired: r.expired}
-	if len(r.expired) > 0 && r.archive.unread != nil {
-		plan.Unread = r.archive.unread.Error()
+	if len(r.expired) > 0 && r.retired.unread != nil {
+		plan.Unread = r.retired.unread.Error()
 	}
 	return plan
 }

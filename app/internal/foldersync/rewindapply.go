@@ -41,7 +41,7 @@ func Rewind(ctx context.Context, o Options, w admin.Rewind, progress func(done, 
 		return r.plan(steps), r.write(ctx, steps, progress)
 	}
 
-	complete, err := r.uploadArchived(ctx, steps, progress)
+	complete, err := r.uploadRetired(ctx, steps, progress)
 	if err == nil && !complete {
 		steps, err = r.steps()
 	}
@@ -79,12 +79,12 @@ func (r *rewind) write(ctx context.Context, steps []*step, progress func(done, t
 	return failed
 }
 
-// uploadArchived uploads the content of steps that is only in the archive. It expires the files
+// uploadRetired uploads the content of steps that is only in the retired content. It expires the files
 // that turn out to be damaged there, and reports whether there were none.
-func (r *rewind) uploadArchived(ctx context.Context, steps []*step, progress func(done, total int64)) (complete bool, err error) {
+func (r *rewind) uploadRetired(ctx context.Context, steps []*step, progress func(done, total int64)) (complete bool, err error) {
 	bySource := make(map[*replica][]record)
 	for _, s := range steps {
-		if source := r.archived[s.contentID()]; source != nil {
+		if source := r.sources[s.contentID()]; source != nil {
 			bySource[source] = append(bySource[source], s.record)
 		}
 	}

@@ -139,7 +139,7 @@ func (r *round) isFull() bool {
 	}
 
 	line := b.log.line
-	return b.log.index.format() == format2 && (b.uploads.total >= line.up.size() || b.downloads.total >= line.down.size())
+	return b.log.index.format() == format2 && (b.uploads.total >= line.Up.Size() || b.downloads.total >= line.Down.Size())
 }
 
 // settle handles the result of a merge. It returns an error that affects more than the path.

@@ -4,10 +4,11 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/mounttest"
 )
 
 func TestServedOnExFAT(t *testing.T) {
-	dir, _ := mountExFAT(t)
+	dir, _ := mounttest.ExFAT(t)
 	_, a, b := pair(t, files{"note": "1", "d/x": "2", "other": "3"})
 	b.o.Dir = dir
 	b.reopen()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/app/internal/flow"
 	"hearth/internal/wake"
 )
 
@@ -112,12 +113,12 @@ func (ts *transfers) start(ctx context.Context, log *replica, t *tree) error {
 }
 
 // capacity returns the bytes of the files that share a transfer.
-func capacity(l *line, upload bool) int64 {
-	w := l.down
+func capacity(l *flow.Line, upload bool) int64 {
+	w := l.Down
 	if upload {
-		w = l.up
+		w = l.Up
 	}
-	return transferWindows * w.size()
+	return transferWindows * w.Size()
 }
 
 // admits reports whether a transfer may start. Files of equal size never move side by side, so

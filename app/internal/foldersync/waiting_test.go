@@ -257,10 +257,12 @@ func TestDownloadNeedsNoFreeMemory(t *testing.T) {
 	a.write(want)
 	syncAll(a)
 
-	if !lineTo(b.relay.URL).down.memory.TryAcquire(lineMemory) {
+	down := lineTo(b.relay.URL).Down
+	all := down.TryTake(lineMemory)
+	if all == nil {
 		t.Fatal("the memory is in use")
 	}
-	defer lineTo(b.relay.URL).down.memory.Release(lineMemory)
+	defer down.Release(all)
 	syncAll(b)
 	wantFiles(want, b)
 }

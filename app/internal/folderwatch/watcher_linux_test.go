@@ -1,4 +1,4 @@
-package foldersync
+package folderwatch
 
 import (
 	"maps"
@@ -10,16 +10,16 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/app/internal/apptest"
 	"hearth/internal/mounttest"
 	"hearth/internal/needtest"
+	"hearth/internal/waittest"
 )
 
 // watchLocal returns a watcher of dir, and a function that runs its check after some minutes.
-func watchLocal(t *testing.T, dir string) (*watcher, func(minutes int)) {
+func watchLocal(t *testing.T, dir string) (*Watcher, func(minutes int)) {
 	checks := make(chan time.Time)
-	w := startWatcher(dir, "linux", checks)
-	t.Cleanup(w.close)
+	w := startWatcher(dir, keepAll, "linux", checks)
+	t.Cleanup(w.Close)
 	if !isLocalDisk(dir) {
 		needtest.Missing(t, "needs a local disk")
 	}
@@ -31,10 +31,10 @@ func watchLocal(t *testing.T, dir string) (*watcher, func(minutes int)) {
 	}
 }
 
-func wantChanges(t *testing.T, w *watcher, want ...string) {
+func wantChanges(t *testing.T, w *Watcher, want ...string) {
 	t.Helper()
 	got := make(map[string]bool)
-	apptest.Eventually(t, "the changes are reported", func() bool {
+	waittest.Eventually(t, writePause, "the changes are reported", func() bool {
 		select {
 		case dirty := <-w.changes:
 			maps.Copy(got, dirty)
@@ -47,9 +47,9 @@ func wantChanges(t *testing.T, w *watcher, want ...string) {
 	}
 }
 
-func wantScanDelay(t *testing.T, w *watcher, last, want time.Duration) {
+func wantScanDelay(t *testing.T, w *Watcher, last, want time.Duration) {
 	t.Helper()
-	if got := w.scanDelay(last); got != want {
+	if got := w.ScanDelay(last); got != want {
 		t.Errorf("after a scan of %v: got a delay of %v, want %v", last, got, want)
 	}
 }
@@ -57,7 +57,7 @@ func wantScanDelay(t *testing.T, w *watcher, last, want time.Duration) {
 func TestScanDelay(t *testing.T) {
 	t.Parallel()
 	w, _ := watchLocal(t, t.TempDir())
-	w.add("deleted since its parent was read")
+	w.Add("deleted since its parent was read")
 	wantScanDelay(t, w, 0, time.Minute)
 	wantScanDelay(t, w, 70*time.Millisecond, time.Hour/7)
 	wantScanDelay(t, w, 300*time.Millisecond, time.Hour)
@@ -65,17 +65,17 @@ func TestScanDelay(t *testing.T) {
 }
 
 func TestScanDelayOnFUSE(t *testing.T) {
-	dir, _ := mountExFAT(t)
-	w := newWatcher(dir)
-	defer w.close()
+	dir, _ := mounttest.ExFAT(t)
+	w := New(dir, keepAll)
+	defer w.Close()
 	wantScanDelay(t, w, time.Second, time.Minute)
 }
 
 func TestMacOSWatchesNothing(t *testing.T) {
 	t.Parallel()
-	w := startWatcher(t.TempDir(), "darwin", nil)
-	defer w.close()
-	w.add(".")
+	w := startWatcher(t.TempDir(), keepAll, "darwin", nil)
+	defer w.Close()
+	w.Add(".")
 	if w.notify != nil {
 		t.Error("the folder is watched")
 	}
@@ -91,7 +91,7 @@ func TestWatcherReportsModeOfDirectory(t *testing.T) {
 	for _, name := range []string{"dated", "private"} {
 		check(t, os.Mkdir(filepath.Join(dir, name), 0o750))
 		wantChanges(t, w, name)
-		w.add(name)
+		w.Add(name)
 	}
 
 	check(t, os.Chtimes(filepath.Join(dir, "dated"), time.Now(), time.Now()))
@@ -114,9 +114,9 @@ func TestScanAfterSleep(t *testing.T) {
 	wantScanDelay(t, w, time.Second, time.Hour)
 }
 
-func wantScan(t *testing.T, w *watcher) {
+func wantScan(t *testing.T, w *Watcher) {
 	t.Helper()
-	apptest.Eventually(t, "a full scan is due", func() bool {
+	waittest.Eventually(t, writePause, "a full scan is due", func() bool {
 		select {
 		case dirty := <-w.changes:
 			return dirty["."]
@@ -143,7 +143,7 @@ func TestScanAfterParentIsReplaced(t *testing.T) {
 func TestScanAfterWatchFails(t *testing.T) {
 	t.Parallel()
 	w, checkAfter := watchLocal(t, t.TempDir())
-	w.add("invalid\x00name")
+	w.Add("invalid\x00name")
 	checkAfter(1)
 	wantScan(t, w)
 	wantScanDelay(t, w, time.Second, 20*time.Second)
@@ -156,7 +156,7 @@ func TestScanAfterRemount(t *testing.T) {
 
 	check(t, unix.Unmount(dir, 0))
 	check(t, unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k"))
-	apptest.Eventually(t, "the watch ends", func() bool { return len(w.notify.WatchList()) == 0 })
+	waittest.Eventually(t, writePause, "the watch ends", func() bool { return len(w.notify.WatchList()) == 0 })
 	checkAfter(1)
 	wantScan(t, w)
 	wantScanDelay(t, w, time.Second, time.Minute)

@@ -1,4 +1,4 @@
-package foldersync
+package flow
 
 import (
 	"testing"
@@ -7,11 +7,15 @@ import (
 	"hearth/relay/client"
 )
 
+const chunkSize = 512 << 10
+
+var testLimits = Limits{Memory: 48 << 20, Least: MinWindow, Up: 24 << 20, Down: 12 << 20}
+
 // send simulates rounds of requests that fill w, on a line with a speed in bytes per second.
-func send(w *window, rounds int, speed float64, latency time.Duration) {
+func send(w *Window, rounds int, speed float64, latency time.Duration) {
 	for range rounds {
-		n := max(w.requestSize(), normalChunk2)
-		requests := (w.size() + n - 1) / n
+		n := max(w.RequestSize(), chunkSize)
+		requests := (w.Size() + n - 1) / n
 		before := w.delivered
 		for range requests {
 			w.enter(n, true)
@@ -32,41 +36,43 @@ func TestWindowFollowsTheLine(t *testing.T) {
 		{"home network", 100e6, time.Millisecond, 24 << 20, 24 << 20},
 		{"40 Mbit/s", 5e6, 30 * time.Millisecond, 4e6, 6e6},
 		{"8 Mbit/s", 1e6, 50 * time.Millisecond, 1e6, 2e6},
-		{"2 Mbit/s", 250e3, 100 * time.Millisecond, minWindow, 1e6},
+		{"2 Mbit/s", 250e3, 100 * time.Millisecond, MinWindow, 1e6},
 		{"a relay whose bucket is slow", 20e6, 2 * time.Second, 16e6, 24 << 20},
 	} {
-		w := newLine(minWindow).up
+		w := NewLine(testLimits).Up
 		send(w, 30, test.speed, test.latency)
-		if got := w.size(); got < test.least || got > test.most {
+		if got := w.Size(); got < test.least || got > test.most {
 			t.Errorf("%s: the window holds %d bytes", test.name, got)
 		}
 	}
 }
 
 func TestWindowStartsOver(t *testing.T) {
-	for name, disturb := range map[string]func(*window){
-		"outage": func(w *window) { w.run(t.Context(), 1, true, func() error { return client.ErrUnavailable }) },
-		"pause":  func(w *window) { w.lastEnd = w.lastEnd.Add(-2 * windowLife) },
+	for name, disturb := range map[string]func(*Window){
+		"outage": func(w *Window) { w.Run(t.Context(), 1, true, func() error { return client.ErrUnavailable }) },
+		"pause":  func(w *Window) { w.lastEnd = w.lastEnd.Add(-2 * windowLife) },
 	} {
-		w := newLine(minWindow).up
+		w := NewLine(testLimits).Up
 		send(w, 30, 100e6, 0)
 		disturb(w)
-		if got := w.size(); got != minWindow {
+		if got := w.Size(); got != MinWindow {
 			t.Errorf("after the %s, the window holds %d bytes", name, got)
 		}
 	}
 }
 
 func TestBuffersShareTheBudget(t *testing.T) {
-	l := newLine(minWindow)
-	b, err := l.up.take(t.Context(), lineMemory-1)
-	check(t, err)
-	if other := l.down.tryTake(2); other != nil {
+	l := NewLine(testLimits)
+	b, err := l.Up.Take(t.Context(), testLimits.Memory-1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if other := l.Down.TryTake(2); other != nil {
 		t.Fatal("the budget is exceeded")
 	}
 
-	l.up.release(b)
-	if other := l.down.tryTake(2); other == nil {
+	l.Up.Release(b)
+	if other := l.Down.TryTake(2); other == nil {
 		t.Error("the memory has not returned")
 	}
 }

@@ -1,12 +1,14 @@
-package foldersync
+// Package folderwatch reports the paths in a folder that have changed, and says when a full scan is due.
+package folderwatch
 
 import (
+	"errors"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -37,13 +39,17 @@ const (
 	removePause    = 400 * time.Millisecond
 	maxRemoveDelay = time.Minute
 
-	// maxDirty is the number of changed paths above which the whole folder is scanned.
-	maxDirty = 1000
+	// MaxPaths is the number of changed paths above which the whole folder is scanned.
+	MaxPaths = 1000
 )
 
-// watcher reports the paths in a folder that have changed.
-type watcher struct {
+// A Filter returns the path to report for a changed path, or false to report nothing.
+type Filter func(name string) (string, bool)
+
+// Watcher reports the paths in a folder that have changed.
+type Watcher struct {
 	dir     string
+	filter  Filter
 	root    fs.FileInfo       // of dir, when watching began
 	notify  *fsnotify.Watcher // only on Linux, and nil if the system has none left
 	checks  <-chan time.Time  // see missedChanges
@@ -55,14 +61,16 @@ type watcher struct {
 	done    sync.WaitGroup
 }
 
-func newWatcher(dir string) *watcher {
-	return startWatcher(dir, runtime.GOOS, time.Tick(scanInterval))
+// New starts to watch the folder dir. The caller must call [Watcher.Add] for each directory
+// below it, and [Watcher.Close] at the end.
+func New(dir string, filter Filter) *Watcher {
+	return startWatcher(dir, filter, runtime.GOOS, time.Tick(scanInterval))
 }
 
 // startWatcher watches nothing on systems such as macOS, where fsnotify needs a descriptor for
 // every file.
-func startWatcher(dir, system string, checks <-chan time.Time) *watcher {
-	w := &watcher{dir: dir, checks: checks, stop: func() {}, changes: make(chan map[string]bool)}
+func startWatcher(dir string, filter Filter, system string, checks <-chan time.Time) *Watcher {
+	w := &Watcher{dir: dir, filter: filter, checks: checks, stop: func() {}, changes: make(chan map[string]bool)}
 	w.root, _ = statDir(dir) // the first pass reports the error
 
 	canWatch := system == "linux" || system == "windows"
@@ -71,7 +79,7 @@ func startWatcher(dir, system string, checks <-chan time.Time) *watcher {
 		return w
 	}
 
-	w.add(".")
+	w.Add(".")
 	w.trusted.Store(isLocalDisk(dir))
 	return w
 }
@@ -86,13 +94,18 @@ func statDir(name string) (fs.FileInfo, error) {
 	return dir.Stat()
 }
 
-func (w *watcher) close() {
+// Changes delivers sets of changed paths. The paths are relative, with slashes and in NFC;
+// "." asks for a full scan.
+func (w *Watcher) Changes() <-chan map[string]bool { return w.changes }
+
+// Close stops watching.
+func (w *Watcher) Close() {
 	w.stop()
 	w.done.Wait()
 }
 
-// add watches a directory.
-func (w *watcher) add(dir string) {
+// Add watches a directory.
+func (w *Watcher) Add(dir string) {
 	if w.notify == nil {
 		return
 	}
@@ -106,14 +119,14 @@ func (w *watcher) add(dir string) {
 	switch {
 	case err == nil:
 		w.watched.Store(name, info.Mode())
-	case dir != "." && isAny(err, fs.ErrNotExist, fs.ErrPermission): // its parent reports when that changes
+	case dir != "." && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)): // its parent reports when that changes
 	default:
 		w.partial.Store(true)
 	}
 }
 
-// scanDelay returns the time until the next full scan, given the duration of the last.
-func (w *watcher) scanDelay(last time.Duration) time.Duration {
+// ScanDelay returns the time until the next full scan, given the duration of the last.
+func (w *Watcher) ScanDelay(last time.Duration) time.Duration {
 	if w.partial.Load() {
 		return min(max(pollInterval, pollShare*last), scanInterval)
 	}
@@ -121,15 +134,15 @@ func (w *watcher) scanDelay(last time.Duration) time.Duration {
 		return scanInterval
 	}
 
-	// A whole number of scans fills the hour, so that one follows each rehashInterval.
+	// A whole number of scans fills the hour, because the sync rehashes files in one scan per hour.
 	scans := max(scanBudget/max(last, 1), 1)
 	return max(maxScanInterval/scans, scanInterval)
 }
 
-// missedChanges reports whether a full scan cannot wait for [watcher.scanDelay]. elapsed is the
+// missedChanges reports whether a full scan cannot wait for [Watcher.ScanDelay]. elapsed is the
 // time since the last check by the wall clock. Timers stop during sleep, and another system may
 // write to the disk meanwhile.
-func (w *watcher) missedChanges(elapsed time.Duration) bool {
+func (w *Watcher) missedChanges(elapsed time.Duration) bool {
 	if !w.trusted.Load() {
 		return false
 	}
@@ -147,12 +160,12 @@ func (w *watcher) missedChanges(elapsed time.Duration) bool {
 
 // forget removes the watches within a directory that is gone. After a rename, they would
 // keep reporting the old paths.
-func (w *watcher) forget(event fsnotify.Event) {
+func (w *Watcher) forget(event fsnotify.Event) {
 	if _, ok := w.watched.LoadAndDelete(event.Name); !ok || !event.Has(fsnotify.Rename) {
 		return
 	}
 	for _, name := range w.notify.WatchList() {
-		if within(name, event.Name) {
+		if strings.HasPrefix(name+"/", event.Name+"/") {
 			w.watched.Delete(name)
 			_ = w.notify.Remove(name) // it may be gone already
 		}
@@ -160,7 +173,7 @@ func (w *watcher) forget(event fsnotify.Event) {
 }
 
 // collect gathers events and offers them on w.changes once they pause.
-func (w *watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
+func (w *Watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 	var (
 		dirty    = make(map[string]bool)
 		first    time.Time // of the oldest event in dirty
@@ -205,7 +218,7 @@ func (w *watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 		}
 		if len(dirty) == 0 {
 			first = time.Now()
-		} else if len(dirty) >= maxDirty {
+		} else if len(dirty) >= MaxPaths {
 			name = "."
 		}
 		dirty[name] = true
@@ -218,7 +231,7 @@ func (w *watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 }
 
 // pathOf returns the path to scan after an event, if any.
-func (w *watcher) pathOf(event fsnotify.Event) (string, bool) {
+func (w *Watcher) pathOf(event fsnotify.Event) (string, bool) {
 	// The sync dates directories, which must not cause a scan of their contents.
 	if mode, isDir := w.watched.Load(event.Name); isDir && event.Op == fsnotify.Chmod {
 		info, err := os.Lstat(event.Name)
@@ -228,9 +241,9 @@ func (w *watcher) pathOf(event fsnotify.Event) (string, bool) {
 	}
 
 	name, err := filepath.Rel(w.dir, event.Name)
-	if err != nil || name == markerName {
+	if err != nil {
 		return ".", true
 	}
 	name = filepath.ToSlash(name)
-	return norm.NFC.String(name), !isReserved(path.Base(name))
+	return w.filter(norm.NFC.String(name))
 }

@@ -1,12 +1,12 @@
-package foldersync
+package folderwatch
 
 import (
 	"github.com/fsnotify/fsnotify"
 	"golang.org/x/sys/unix"
 )
 
-// start prepares for watching the directories that [watcher.add] names.
-func (w *watcher) start() (err error) {
+// start prepares for watching the directories that [Watcher.Add] names.
+func (w *Watcher) start() (err error) {
 	if w.notify, err = fsnotify.NewWatcher(); err != nil {
 		return err
 	}

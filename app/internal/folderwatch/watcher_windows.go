@@ -1,4 +1,4 @@
-package foldersync
+package folderwatch
 
 import (
 	"errors"
@@ -26,7 +26,7 @@ type treeWatch struct {
 }
 
 // start watches the whole folder.
-func (w *watcher) start() error {
+func (w *Watcher) start() error {
 	name, err := windows.UTF16PtrFromString(w.dir)
 	if err != nil {
 		return err

@@ -83,7 +83,7 @@ func TestHistoryOutlivesMoves(t *testing.T) {
 		}
 		joined.wantCopy(admin.Rewind{Path: ".", Before: 2}, original)
 
-		index := filepath.Join(joined.state, archiveFile("notes"))
+		index := filepath.Join(joined.state, retiredIndexFile("notes"))
 		check(t, os.WriteFile(index, []byte(randomText(8192)), 0o600)) // it is built again
 		_, err := Restore(t.Context(), joined.o, "d/note", 1)
 		check(t, err)
@@ -249,7 +249,7 @@ func TestRestoreFromRetiredBlob(t *testing.T) {
 	}
 }
 
-func TestDamagedArchiveDeletesNothing(t *testing.T) {
+func TestDamagedRetiredContentDeletesNothing(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, files{"draft": randomText(100_000)})
 	blobs, _ := w.blobFiles()

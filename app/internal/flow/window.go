@@ -1,4 +1,4 @@
-package foldersync
+package flow
 
 import (
 	"context"
@@ -13,15 +13,14 @@ import (
 )
 
 const (
-	// A window starts at minWindow bytes, and holds this many requests.
-	minWindow         = 512 << 10
-	requestsPerWindow = 3
+	// MinWindow is the size in bytes at which a window should start on a line of unknown speed.
+	MinWindow = 512 << 10
+
+	// RequestsPerWindow is the number of requests that fill a window.
+	RequestsPerWindow = 3
 
 	// minSample is the size in bytes of the smallest request whose duration shows the line's speed.
 	minSample = 64 << 10
-
-	// smallBuffer is the size in bytes up to which a request needs no memory of the budget.
-	smallBuffer = 256 << 10
 
 	// maxLatency limits what a window adds for a distant or slow relay.
 	maxLatency = 3 * time.Second
@@ -30,9 +29,9 @@ const (
 	windowLife = 10 * time.Second
 )
 
-// window limits the bytes in flight in one direction to about a second of the line. That is
+// Window limits the bytes in flight in one direction to about a second of the line. That is
 // what an interruption repeats, and what a small change waits for.
-type window struct {
+type Window struct {
 	least, most int64
 	memory      *semaphore.Weighted
 	buffers     sync.Pool
@@ -41,45 +40,45 @@ type window struct {
 	freed chan struct{} // signals that a request has ended
 
 	mu        sync.Mutex
-	bytes     int64         // see size
+	bytes     int64         // see Size
 	latency   time.Duration // of the fastest request
 	inFlight  int64
 	delivered int64 // in all
 	lastEnd   time.Time
 }
 
-func newWindow(memory *semaphore.Weighted, least, most int64) *window {
-	return &window{
+func newWindow(memory *semaphore.Weighted, least, most int64) *Window {
+	return &Window{
 		least: min(least, most), most: most, memory: memory,
 		turn: make(chan struct{}, 1), freed: make(chan struct{}, 1),
 	}
 }
 
-// size returns the bytes that may be in flight.
-func (w *window) size() int64 {
+// Size returns the bytes that may be in flight.
+func (w *Window) Size() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.sizeLocked()
 }
 
-func (w *window) sizeLocked() int64 {
+func (w *Window) sizeLocked() int64 {
 	if w.inFlight == 0 && time.Since(w.lastEnd) > windowLife {
 		w.reset()
 	}
 	return w.bytes
 }
 
-func (w *window) reset() {
+func (w *Window) reset() {
 	w.bytes = w.least
 	w.latency = maxLatency
 }
 
-// requestSize returns the bytes that a request should move. A chunk can be larger.
-func (w *window) requestSize() int64 { return w.size() / requestsPerWindow }
+// RequestSize returns the bytes that a request should move. A chunk can be larger.
+func (w *Window) RequestSize() int64 { return w.Size() / RequestsPerWindow }
 
-// run calls request, which moves n bytes, and adapts the size to its duration. If queued is
+// Run calls request, which moves n bytes, and adapts the size to its duration. If queued is
 // set, it first waits for room.
-func (w *window) run(ctx context.Context, n int64, queued bool, request func() error) error {
+func (w *Window) Run(ctx context.Context, n int64, queued bool, request func() error) error {
 	if !queued {
 		w.enter(n, true)
 	} else if err := w.wait(ctx, n); err != nil {
@@ -97,7 +96,7 @@ func (w *window) run(ctx context.Context, n int64, queued bool, request func() e
 }
 
 // wait enters the window in the order of arrival.
-func (w *window) wait(ctx context.Context, n int64) error {
+func (w *Window) wait(ctx context.Context, n int64) error {
 	select {
 	case w.turn <- struct{}{}:
 		defer func() { <-w.turn }()
@@ -116,7 +115,7 @@ func (w *window) wait(ctx context.Context, n int64) error {
 }
 
 // enter counts n bytes as in flight if there is room or force is set, and reports whether it did.
-func (w *window) enter(n int64, force bool) bool {
+func (w *Window) enter(n int64, force bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -129,7 +128,7 @@ func (w *window) enter(n int64, force bool) bool {
 }
 
 // leave ends a request of n bytes, at whose start the window had delivered the given bytes.
-func (w *window) leave(n, deliveredBefore int64, took time.Duration, err error) {
+func (w *Window) leave(n, deliveredBefore int64, took time.Duration, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	defer wake.Signal(w.freed)
@@ -156,40 +155,40 @@ func (w *window) leave(n, deliveredBefore int64, took time.Duration, err error) 
 	w.bytes = max(w.least, min(next, 2*w.bytes, w.most)) // a router's burst must not fill it at once
 }
 
-// buffer is memory that counts against the budget of a line.
-type buffer struct {
-	data []byte
+// Buffer is memory that counts against the budget of a line.
+type Buffer struct {
+	Data []byte
 	size int64
 }
 
-// take returns an empty buffer for n bytes. It waits while the memory is in use.
-func (w *window) take(ctx context.Context, n int64) (*buffer, error) {
+// Take returns an empty buffer for n bytes. It waits while the memory is in use.
+func (w *Window) Take(ctx context.Context, n int64) (*Buffer, error) {
 	if err := w.memory.Acquire(ctx, n); err != nil {
 		return nil, err
 	}
 	return w.newBuffer(n), nil
 }
 
-// tryTake is like take, but returns nil instead of waiting.
-func (w *window) tryTake(n int64) *buffer {
+// TryTake is like Take, but returns nil instead of waiting.
+func (w *Window) TryTake(n int64) *Buffer {
 	if !w.memory.TryAcquire(n) {
 		return nil
 	}
 	return w.newBuffer(n)
 }
 
-func (w *window) newBuffer(n int64) *buffer {
-	b, ok := w.buffers.Get().(*buffer)
-	if !ok || int64(cap(b.data)) < n {
-		b = &buffer{data: make([]byte, n)}
+func (w *Window) newBuffer(n int64) *Buffer {
+	b, ok := w.buffers.Get().(*Buffer)
+	if !ok || int64(cap(b.Data)) < n {
+		b = &Buffer{Data: make([]byte, n)}
 	}
-	b.data = b.data[:0]
+	b.Data = b.Data[:0]
 	b.size = n
 	return b
 }
 
-// release returns a buffer, which may be nil.
-func (w *window) release(b *buffer) {
+// Release returns a buffer, which may be nil.
+func (w *Window) Release(b *Buffer) {
 	if b != nil {
 		w.memory.Release(b.size)
 		w.buffers.Put(b)

@@ -1,9 +1,9 @@
 //go:build !linux && !windows
 
-package foldersync
+package folderwatch
 
 import "errors"
 
-func (*watcher) start() error { return errors.ErrUnsupported }
+func (*Watcher) start() error { return errors.ErrUnsupported }
 
 func isLocalDisk(string) bool { return false }

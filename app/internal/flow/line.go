@@ -1,0 +1,26 @@
+// Package flow is the flow control of folder sync. It adapts the bytes in flight to the speed of
+// the connection, and limits the memory of their buffers.
+package flow
+
+import "golang.org/x/sync/semaphore"
+
+// Line is the connection to a relay. Its two windows share one memory budget.
+type Line struct {
+	Up, Down *Window
+}
+
+// Limits are the bounds of a [Line], in bytes.
+type Limits struct {
+	Memory   int64 // of all buffers
+	Least    int64 // the initial and smallest size of a window, unless its maximum is lower
+	Up, Down int64 // the maximum size of each window
+}
+
+// NewLine returns an idle line.
+func NewLine(limits Limits) *Line {
+	memory := semaphore.NewWeighted(limits.Memory)
+	return &Line{
+		Up:   newWindow(memory, limits.Least, limits.Up),
+		Down: newWindow(memory, limits.Least, limits.Down),
+	}
+}
