@@ -1,5 +1,5 @@
 export { type ErrorCode, HearthError } from './errors.js'
 export { indexedDBStore } from './indexeddb.js'
 export { open } from './open.js'
-export { MAX_ITEM } from './stream.js'
+export { MAX_ITEM } from './queue.js'
 export type { Handler, Journal, Options, Status, Store, Stream } from './types.js'

@@ -5,6 +5,9 @@ import type { Replica } from './replica.js'
 import type { Change, State } from './state.js'
 import { Refusal } from './wire.js'
 
+/** The size in bytes of the largest item that `push` accepts. With its framing, it fits the relay's limit of 16 MiB. */
+export const MAX_ITEM = 16_000_000
+
 /** Limits the data in a batch of several entries. With its framing, it fits the 1 MiB that proxies commonly allow. */
 const BATCH_BYTES = 1_000_000
 /** Limits the items in one call of `merge`, whose time can grow with their square. */

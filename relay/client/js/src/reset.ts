@@ -1,12 +1,10 @@
 import { HearthError, wrap } from './errors.js'
 import { type Joined, join, openItems, readToHead, skipToSnapshot, type Template } from './history.js'
+import { MAX_ITEM } from './queue.js'
 import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
 import { openSnapshot } from './snapshot.js'
 import type { Change, State } from './state.js'
-
-/** With its framing, an item of this size fits the relay's limit of 16 MiB. */
-const MAX_MISSING = 16_000_000
 
 /**
  * Replaces the local copy with the relay's history, and queues what that lacks. The store may be the
@@ -47,7 +45,7 @@ function missingItems(replica: Replica, { key, history }: Joined): Uint8Array[] 
     throw wrap(error, 'handler', "the app cannot compare its state with the relay's")
   }
 
-  if (items.some((item) => item.length > MAX_MISSING)) {
+  if (items.some((item) => item.length > MAX_ITEM)) {
     throw new HearthError('too_large', 'the changes that the relay lacks exceed 16 MB in one item; the local copy is unchanged')
   }
   return items

@@ -1,16 +1,13 @@
 import { concat, hex } from './bytes.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { Notifier } from './notifier.js'
-import { storePending } from './queue.js'
+import { MAX_ITEM, storePending } from './queue.js'
 import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
 import { reset } from './reset.js'
 import { Session } from './session.js'
 import type { Handler, Status, Stream } from './types.js'
 import { Refusal } from './wire.js'
-
-/** The size in bytes of the largest item that `push` accepts. */
-export const MAX_ITEM = 4 << 20
 
 // These delays are in milliseconds.
 const STORE_RETRY = 1000
@@ -22,7 +19,7 @@ export function itemError(item: Uint8Array): HearthError | undefined {
   if (!(item instanceof Uint8Array)) {
     return new HearthError('invalid', 'an item must be a Uint8Array')
   }
-  return item.length > MAX_ITEM ? new HearthError('too_large', `not saved: ${item.length} bytes exceed the limit of 4 MiB`) : undefined
+  return item.length > MAX_ITEM ? new HearthError('too_large', `not saved: ${item.length} bytes exceed the limit of 16 MB`) : undefined
 }
 
 /** Runs one session after another, and reports their status. */

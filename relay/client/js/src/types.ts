@@ -68,7 +68,7 @@ export interface Stream {
   sync(handler: Handler, signal?: AbortSignal): Promise<void>
 
   /**
-   * Queues an item of up to 4 MiB, and resolves once it is in the store. It needs no network.
+   * Queues an item of up to 16 MB, and resolves once it is in the store. It needs no network.
    * After the error `store`, the item stays in memory and is retried, so do not push it again.
    */
   push(item: Uint8Array): Promise<void>

@@ -1,7 +1,17 @@
 import * as Y from 'yjs'
 import { HearthError, hasCode } from './errors.js'
-import { MAX_ITEM } from './stream.js'
+import { MAX_ITEM } from './queue.js'
 import type { Handler, Stream } from './types.js'
+
+/** An update that is too large for an item. */
+interface Held {
+  update: Uint8Array
+  /** The document's state vector without the update. */
+  before: Uint8Array
+  /** For each client, the update's first clock and the clock after its last. */
+  from: Map<number, number>
+  to: Map<number, number>
+}
 
 /** Syncs a Yjs document through a stream. The stream's status has the connection and the errors. */
 export class HearthProvider {
@@ -15,8 +25,8 @@ export class HearthProvider {
   readonly #lifetime = new AbortController()
   /** Receives the local copy too, while a document that already has content is loading. */
   #copy: Y.Doc | undefined
-  /** The state vector before an edit that is too large. Later edits depend on that edit, so they wait. */
-  #held: Uint8Array | undefined
+  /** Later edits depend on this update, so they wait until the user has deleted enough of it. */
+  #held: Held | undefined
 
   /** Starts to sync. A stream serves one provider at a time. Content that doc already has is pushed too. */
   constructor(stream: Stream, doc: Y.Doc) {
@@ -58,14 +68,31 @@ export class HearthProvider {
   }
 
   readonly #onUpdate = (update: Uint8Array, origin: unknown): void => {
+    if (this.#held && deletesFrom(update, this.#held)) {
+      this.#pushSince(this.#held.before)
+      return
+    }
     if (origin === this) {
       return
     }
 
-    // The held edits fit again once the user has deleted the large content.
-    const item = this.#held ? Y.encodeStateAsUpdate(withoutDeleted(this.#doc), this.#held) : update
-    this.#held = item.length > MAX_ITEM ? stateBefore(this.#doc, item) : undefined
+    if (this.#held) {
+      this.#push(this.#held.update) // the stream refuses it again, and so reports this edit as unsaved
+    } else if (update.length > MAX_ITEM) {
+      this.#pushSince(hold(this.#doc, update).before)
+    } else {
+      this.#push(update)
+    }
+  }
 
+  /** Pushes the changes after a state vector without their deleted content, or holds them. It copies the whole document. */
+  #pushSince(before: Uint8Array): void {
+    const update = Y.encodeStateAsUpdate(withoutDeleted(this.#doc), before)
+    this.#held = update.length > MAX_ITEM ? hold(this.#doc, update) : undefined
+    this.#push(update)
+  }
+
+  #push(item: Uint8Array): void {
     // The status shows a failure too, and the stream retries its store.
     this.#stream.push(item).catch(console.error)
   }
@@ -132,8 +159,18 @@ function difference(doc: Y.Doc, other: Y.Doc): Uint8Array[] {
   return changed || other.store.pendingStructs || other.store.pendingDs ? [update] : []
 }
 
-/** Returns the state vector that doc has without update. */
-function stateBefore(doc: Y.Doc, update: Uint8Array): Uint8Array {
+/** Locates an update in the document that contains it. */
+function hold(doc: Y.Doc, update: Uint8Array): Held {
+  const { from, to } = Y.parseUpdateMeta(update)
   const clocks = Y.decodeStateVector(Y.encodeStateVector(doc))
-  return Y.encodeStateVector(new Map([...clocks, ...Y.parseUpdateMeta(update).from]))
+  return { update, before: Y.encodeStateVector(new Map([...clocks, ...from])), from, to }
+}
+
+/** Reports whether update deletes content of a held update. */
+function deletesFrom(update: Uint8Array, { from, to }: Held): boolean {
+  return [...Y.decodeUpdate(update).ds.clients].some(([client, ranges]) => {
+    const start = from.get(client) ?? 0
+    const end = to.get(client) ?? 0
+    return ranges.some(({ clock, len }) => clock < end && clock + len > start)
+  })
 }

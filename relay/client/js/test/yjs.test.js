@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { fileStore, open } from 'hearth-client'
+import { fileStore, MAX_ITEM, open } from 'hearth-client'
 import { HearthProvider } from 'hearth-client/yjs'
 import * as Y from 'yjs'
 import { startRelay, until } from './relay.js'
@@ -164,17 +164,65 @@ test('a document of another copy of Yjs is refused', async (t) => {
   assert.throws(() => new HearthProvider(stream, new other.Doc()), { code: 'invalid', message: /two copies of Yjs/ })
 })
 
+test('a pasted photo and later edits are saved and sent', async (t) => {
+  const dir = await relay.tempDir()
+  const photo = 'x'.repeat(4_400_000)
+  const watcher = await device(t, 'photo')
+  const first = await device(t, 'photo', { dir })
+  first.doc.getMap('photos').set('beach', photo)
+  first.text.insert(0, 'a sentence')
+  await first.stream.close()
+
+  const second = await device(t, 'photo', { dir })
+  assert.equal(second.text.toString(), 'a sentence')
+
+  await until(() => watcher.text.length > 0)
+  assert.ok(watcher.doc.getMap('photos').get('beach') === photo)
+})
+
+test('an existing document of 5 MB is uploaded', async (t) => {
+  const doc = new Y.Doc()
+  for (let i = 0; i < 50; i++) {
+    doc.getMap('values').set(`${i}`, 'x'.repeat(100_000))
+  }
+
+  const writer = await device(t, 'existing', { doc })
+  await writer.stream.flush()
+
+  const reader = await device(t, 'existing')
+  await reader.provider.synced
+  assert.equal(reader.doc.getMap('values').size, 50)
+})
+
+test('typing after an edit above the limit encodes nothing again, and another device can delete that edit', async (t) => {
+  t.mock.method(console, 'error', () => {})
+  const [a, b] = [await device(t, 'held'), await device(t, 'held')]
+  const album = a.doc.getMap('albums').set('summer', new Y.Map())
+  await until(() => b.doc.getMap('albums').has('summer'))
+
+  const push = t.mock.method(a.stream, 'push')
+  album.set('beach', new Uint8Array(MAX_ITEM))
+  a.text.insert(0, 'typedd')
+  a.text.delete(5, 1)
+  assert.equal(new Set(push.mock.calls.map((call) => call.arguments[0])).size, 1)
+  assert.equal(a.stream.status.unsaved, true)
+
+  b.doc.getMap('albums').delete('summer')
+  await until(() => b.text.toString() === 'typed')
+  assert.equal(a.stream.status.error, undefined)
+})
+
 test('an edit above the limit is reported, and later ones follow when it is deleted', async (t) => {
   t.mock.method(console, 'error', () => {})
   const { stream, text } = await device(t, 'large')
   new Y.UndoManager(text) // an editor has one, and it keeps deleted content
   text.insert(0, 'before ')
-  text.insert(7, 'x'.repeat(5 << 20))
+  text.insert(7, 'x'.repeat(MAX_ITEM))
   text.insert(text.length, 'after')
   await assert.rejects(stream.flush(), { code: 'too_large' })
   assert.equal(stream.status.error?.code, 'too_large')
 
-  text.delete(7, 5 << 20)
+  text.delete(7, MAX_ITEM)
   await stream.flush()
   assert.equal(stream.status.error, undefined)
   assert.equal(await relayText(t, 'large'), 'before after')
