@@ -69,3 +69,17 @@ func TestJavaScriptSharesStreams(t *testing.T) {
 		}
 	})
 }
+
+// JavaScript writes larger items than Go does.
+func TestGoReadsLargestJavaScriptItem(t *testing.T) {
+	needtest.Target(t, "test-js", *jsPackage)
+	const maxItem = 16_000_000 // MAX_ITEM in the JavaScript client
+	items := []string{"before", strings.Repeat("x", maxItem), "after"}
+
+	eachRelay(t, func(t *testing.T, r relay) {
+		device(jsDevice).must(t, r.options(t, "large", "passphrase"), command{push: items})
+
+		got := device(goDevice).must(t, r.options(t, "large", "passphrase"), command{})
+		wantItems(t, itemsOf(got, false), items...)
+	})
+}
