@@ -13,7 +13,7 @@ export type ErrorCode =
   | 'unavailable' // the relay is unreachable or busy
   | 'refused' // any other refusal by the relay or a proxy
   | 'store' // the local store cannot be read or written
-  | 'handler' // a function of the app's handler threw
+  | 'handler' // a function of the app's handler threw, or a required one is absent
   | 'invalid' // an invalid option or call
   | 'closed' // the stream is closed
 

@@ -1,38 +1,83 @@
-import { HearthError, wrap } from './errors.js'
-import { type Joined, join, openItems, readToHead, skipToSnapshot, type Template } from './history.js'
+import { sha256 } from '@noble/hashes/sha2.js'
+import { equal, hex } from './bytes.js'
+import { HearthError, hasCode, wrap } from './errors.js'
+import { join, openItems, readToHead, skipToSnapshot, type Template } from './history.js'
 import { MAX_ITEM } from './queue.js'
 import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
-import { openSnapshot } from './snapshot.js'
-import type { Change, State } from './state.js'
+import type { Key } from './seal.js'
+import { openSnapshot, parseCursor } from './snapshot.js'
+import type { Change, History, State } from './state.js'
+
+interface Plan {
+  /** Recreates a missing stream. */
+  template?: Template
+  /** Drops what the relay lacks instead of queuing it. */
+  discard?: boolean
+}
+
+/** The relay's history up to its head, and its key. */
+interface RelayCopy {
+  key: Key
+  history: History
+}
 
 /**
  * Replaces the local copy with the relay's history, and queues what that lacks. The store may be the
- * only copy, so one transaction does both. With a template, it recreates a missing stream.
+ * only copy, so one transaction does both.
  */
-export async function reset(remote: Remote, replica: Replica, template: Template | undefined, signal: AbortSignal): Promise<void> {
+export async function reset(remote: Remote, replica: Replica, plan: Plan, signal: AbortSignal): Promise<void> {
   const { generation } = replica.state
-  const joined = await join(remote, replica.secrets, template, signal)
-  const start = replica.handler?.load ? await skipToSnapshot(remote, joined, signal) : joined.history
-  const history = await readToHead(remote, start, signal)
+  const { key, history } = await readRelay(remote, replica, plan, signal)
 
   const prepare = (state: State): Change | undefined => {
     signal.throwIfAborted()
+
+    const next: State = { ...state, ...history, generation: state.generation + 1, queue: [], epoch: 0, fixed: 0 }
+    if (plan.discard) {
+      return { type: 'base', state: { ...next, discards: (state.discards ?? 0) + 1 } }
+    }
     if (state.generation !== generation) {
       return undefined // another tab was faster
     }
 
-    const queue = missingItems(replica, { ...joined, history }).map((item) => joined.key.sealItem(item, state.device, 0))
-    return { type: 'base', state: { ...history, device: state.device, generation: generation + 1, queue, epoch: 0, fixed: 0 } }
+    const queue = missingItems(replica, { key, history }).map((item) => key.sealItem(item, state.device, 0))
+    return { type: 'base', state: { ...next, queue } }
   }
 
   await replica.update(prepare, () => {
-    replica.key = joined.key
+    replica.key = key
     replica.deliverHistory(history)
   })
 }
 
-function missingItems(replica: Replica, { key, history }: Joined): Uint8Array[] {
+/** Reads the relay's history. Only the app can look into a snapshot, so for `compareItems` it starts where the local copy starts. */
+async function readRelay(remote: Remote, replica: Replica, { template, discard }: Plan, signal: AbortSignal): Promise<RelayCopy> {
+  const { handler, key, state } = replica
+  const comparesItems = !discard && !handler?.missing
+  if (comparesItems && state.snapshot) {
+    const start = { keyEntry: state.keyEntry, snapshot: state.snapshot, entries: [], cursor: parseCursor(state.snapshot) }
+    return { key, history: await readToHead(remote, start, signal).catch(explainLostSnapshot) }
+  }
+
+  const joined = await join(remote, replica.secrets, template, signal)
+  const start = handler?.load && !comparesItems ? await skipToSnapshot(remote, joined, signal) : joined.history
+  return { key: joined.key, history: await readToHead(remote, start, signal) }
+}
+
+function explainLostSnapshot(error: unknown): never {
+  if (!hasCode(error, 'not_found', 'replaced', 'ahead', 'diverged')) {
+    throw error
+  }
+
+  throw new HearthError(
+    'handler',
+    'cannot reset: the relay has lost items that this device has only in a snapshot; the local copy is unchanged. ' +
+      'Add missing() to the handler to send them, or call reset({ discard: true }) to delete them',
+  )
+}
+
+function missingItems(replica: Replica, { key, history }: RelayCopy): Uint8Array[] {
   if (replica.failure) {
     throw replica.failure
   }
@@ -40,7 +85,7 @@ function missingItems(replica: Replica, { key, history }: Joined): Uint8Array[] 
   let items: Uint8Array[]
   try {
     const snapshot = history.snapshot && openSnapshot(key, history.snapshot)
-    items = replica.handler?.missing?.(snapshot, openItems(key, history.entries)) ?? replica.queuedItems()
+    items = replica.handler?.missing?.(snapshot, openItems(key, history.entries)) ?? compareItems(replica, { key, history })
   } catch (error) {
     throw wrap(error, 'handler', "the app cannot compare its state with the relay's")
   }
@@ -49,4 +94,21 @@ function missingItems(replica: Replica, { key, history }: Joined): Uint8Array[] 
     throw new HearthError('too_large', 'the changes that the relay lacks exceed 16 MB in one item; the local copy is unchanged')
   }
   return items
+}
+
+/** Returns the items of the local copy that the relay lacks, and then the queue. */
+function compareItems(replica: Replica, { key, history }: RelayCopy): Uint8Array[] {
+  const { snapshot, entries } = replica.state
+  if (snapshot && !equal(snapshot, history.snapshot ?? new Uint8Array())) {
+    throw new HearthError('unavailable', 'the local copy changed during the reset; call reset again')
+  }
+
+  // An item that another device has sent again has a new ciphertext.
+  const known = new Set(Array.from(openItems(key, history.entries), digest))
+  const lost = [...openItems(replica.key, entries)].filter((item) => !known.has(digest(item)))
+  return lost.concat(replica.queuedItems())
+}
+
+function digest(item: Uint8Array): string {
+  return hex(sha256(item))
 }

@@ -65,6 +65,7 @@ export async function findSnapshot(
   return undefined
 }
 
-function parseCursor(snapshot: Uint8Array): Cursor {
+/** Returns the cursor at which a snapshot was taken. */
+export function parseCursor(snapshot: Uint8Array): Cursor {
   return { position: bigEndian(snapshot.subarray(0, 8)), identity: snapshot.slice(8, 24), link: snapshot.slice(24, CURSOR_SIZE) }
 }

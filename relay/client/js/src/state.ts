@@ -23,6 +23,8 @@ export interface State extends History {
   device: Uint8Array
   /** Counts the resets. */
   generation: number
+  /** Counts the resets with `discard`. It is absent before the first. */
+  discards?: number
   /** The entries that have not been read back, sealed in `epoch`. */
   queue: Uint8Array[]
   epoch: number

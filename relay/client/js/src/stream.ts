@@ -6,7 +6,7 @@ import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
 import { reset } from './reset.js'
 import { Session } from './session.js'
-import type { Handler, Status, Stream } from './types.js'
+import type { Handler, ResetOptions, Status, Stream } from './types.js'
 import { Refusal } from './wire.js'
 
 // These delays are in milliseconds.
@@ -38,9 +38,10 @@ export class OpenStream implements Stream {
   #attempt = new AbortController()
   #session: Session | undefined
   #history: string
+  #discards: number
   #online = false
   #failures = 0
-  #errors: { session?: HearthError; write?: HearthError; item?: HearthError; store?: HearthError } = {}
+  #errors: { session?: HearthError; write?: HearthError; item?: HearthError; store?: HearthError; discard?: HearthError } = {}
   #storeTimer: ReturnType<typeof setTimeout> | undefined
   #closing: Promise<void> | undefined
 
@@ -49,6 +50,7 @@ export class OpenStream implements Stream {
     this.#replica = replica
     this.#initial = initial
     this.#history = this.#historyID()
+    this.#discards = replica.state.discards ?? 0
 
     replica.onChange = () => this.#onChange()
     globalThis.addEventListener?.('online', () => this.retry(), { signal: this.#lifetime.signal })
@@ -113,9 +115,10 @@ export class OpenStream implements Stream {
     this.#publish()
   }
 
-  async reset(): Promise<void> {
+  async reset(options?: ResetOptions): Promise<void> {
     const signal = this.#syncSignal()
-    await reset(this.#remote, this.#replica, { keyEntry: this.#replica.state.keyEntry, initial: this.#initial }, signal)
+    const template = { keyEntry: this.#replica.state.keyEntry, initial: this.#initial }
+    await reset(this.#remote, this.#replica, { template, discard: options?.discard === true }, signal)
   }
 
   on(_event: 'status', listener: (status: Status) => void): () => void {
@@ -183,7 +186,7 @@ export class OpenStream implements Stream {
       if (hasCode(error, 'ahead', 'diverged') && replica.handler?.missing && !signal.aborted) {
         this.#online = false
         this.#publish()
-        await reset(this.#remote, replica, undefined, signal)
+        await reset(this.#remote, replica, {}, signal)
       }
       throw error
     }
@@ -226,6 +229,12 @@ export class OpenStream implements Stream {
   }
 
   #onChange(): void {
+    const { discards = 0 } = this.#replica.state
+    if (discards > this.#discards) {
+      this.#closeAfterDiscard()
+    }
+    this.#discards = discards
+
     const history = this.#historyID()
     if (history !== this.#history) {
       this.#history = history
@@ -239,6 +248,16 @@ export class OpenStream implements Stream {
     this.#publish()
   }
 
+  /** Further edits would depend on the discarded items in the app's state, so no device could apply them. */
+  #closeAfterDiscard(): void {
+    const reason = new HearthError('closed', 'a reset has discarded the local items; open the stream again with an empty state')
+    this.#errors = { discard: reason }
+    this.#replica.pending.length = 0
+
+    this.#lifetime.abort(reason)
+    this.close().catch(() => {}) // nothing is left to store
+  }
+
   /** Changes when any tab resets the stream or refills an evicted store. */
   #historyID(): string {
     const { device, generation } = this.#replica.state
@@ -248,7 +267,7 @@ export class OpenStream implements Stream {
   #publish(): void {
     const queued = this.#replica.state.queue.length + this.#replica.pending.length
     const unsaved = this.#replica.pending.length > 0 || this.#errors.item !== undefined
-    const error = this.#errors.item ?? this.#errors.store ?? this.#errors.session ?? this.#errors.write
+    const error = this.#errors.discard ?? this.#errors.item ?? this.#errors.store ?? this.#errors.session ?? this.#errors.write
 
     const { status } = this
     const unchanged = status.online === this.#online && status.queued === queued && status.unsaved === unsaved && status.error === error

@@ -54,6 +54,15 @@ export interface Status {
   readonly error: HearthError | undefined
 }
 
+/** The options of `Stream.reset`. */
+export interface ResetOptions {
+  /**
+   * Deletes the queue and the local items that the relay lacks, even if they are the only copy. The app's state
+   * still contains them, so the stream closes in every tab. Open it again with an empty state.
+   */
+  discard?: boolean | undefined
+}
+
 /** One device's access to a stream. */
 export interface Stream {
   /** A value for `Options.key`, in the format of the Go client. Store it as a secret. */
@@ -86,9 +95,10 @@ export interface Stream {
    * Starts over after `not_found`, `replaced`, `ahead` or `diverged`. It recreates a missing stream
    * with the same key; a stream with another key must match the passphrase. One transaction replaces
    * the local copy with the relay's history, and the queue with the result of `Handler.missing`.
-   * Without that function, the queue is kept. If it fails, the store is unchanged. It requires `sync`.
+   * Without that function, it puts the local items that the relay lacks in front of the queue, and rejects
+   * with `handler` if only a snapshot has some of them. If it fails, the store is unchanged. It requires `sync`.
    */
-  reset(): Promise<void>
+  reset(options?: ResetOptions): Promise<void>
 
   /** Calls listener after each change of the status, and returns a function that removes it. */
   on(event: 'status', listener: (status: Status) => void): () => void

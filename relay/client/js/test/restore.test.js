@@ -8,17 +8,19 @@ import { concat, utf8 } from '../dist/bytes.js'
 import { Remote } from '../dist/remote.js'
 import { sealSnapshot } from '../dist/snapshot.js'
 import { closeAll, device, key, numbered, passphrase, readLog, streamKey } from './app.js'
+import { startProxy } from './proxy.js'
 import { startRelay, until } from './relay.js'
 
 const signal = new AbortController().signal
 const unmerged = { without: ['merge'] }
+const manual = { without: ['merge', 'missing'] }
 
-async function setup(t) {
+async function setup(t, options = unmerged) {
   const relay = await startRelay()
   t.after(() => closeAll(relay))
 
   const remote = new Remote({ url: relay.url, stream: 'notes' })
-  const a = await device(relay, 'notes', unmerged)
+  const a = await device(relay, 'notes', options)
 
   const { identity } = await remote.read(undefined, signal, 1)
   const blobs = async () => (await remote.listBlobs(identity, signal)).length
@@ -63,20 +65,127 @@ test('after a restore, devices push what the relay lacks', async (t) => {
   assert.deepEqual((await readLog(relay, 'notes')).sort(), ['from away', 'new 1', 'new 2', 'old', 'only away'])
 })
 
-test('without Handler.missing, the app decides, and reset keeps the queue', async (t) => {
-  const { relay, a } = await setup(t)
-  await a.stream.close()
-
+test('without Handler.missing, the app decides, and reset sends the lost items once, before the queue', async (t) => {
+  const { relay, a } = await setup(t, manual)
+  const b = await device(relay, 'notes', manual)
+  await a.send('old')
   const backup = await relay.backup()
-  const b = await device(relay, 'notes', { without: ['missing'] })
-  await b.send('lost')
+
+  await b.send('lost of b')
+  await a.send('lost of a')
+  await until(() => b.lines.has('lost of a'))
+  await relay.restore(backup)
+  await assert.rejects(a.send('queued'), { code: 'ahead' })
+
+  for (const { stream } of [a, b]) {
+    await stream.reset()
+    await stream.flush()
+    assert.deepEqual(await readLog(relay, 'notes'), ['old', 'lost of b', 'lost of a', 'queued'])
+  }
+})
+
+test('without Handler.missing, reset fills a recreated stream, and one with another key', async (t) => {
+  const { relay, a } = await setup(t, { ...manual, passphrase, initial: [utf8('title')] })
+  await a.send('mine')
+
+  await wipe(relay)
+  await a.stream.reset()
+  await a.stream.flush()
+  assert.deepEqual(await readLog(relay, 'notes'), ['title', 'mine'])
+
+  await wipe(relay)
+  const other = await device(relay, 'notes', { key: undefined, passphrase, initial: [utf8('theirs')] })
+  await a.stream.reset()
+  await a.stream.flush()
+  assert.deepEqual(await readLog(relay, 'notes', { key: other.stream.key }), ['theirs', 'title', 'mine'])
+})
+
+test('without Handler.missing, reset keeps a snapshot whose entries the relay has', async (t) => {
+  const { relay, a, blobs } = await setup(t, manual)
+  await a.send(...numbered('line', 1000))
+  assert.equal(await blobs(), 1)
+  await a.send('old')
+  const backup = await relay.backup()
+
+  await a.send('lost')
+  await relay.restore(backup)
+  await a.stream.reset()
+  await a.stream.flush()
+  await a.stream.close()
+  assert.deepEqual(await readLog(relay, 'notes'), [...numbered('line', 1000), 'old', 'lost'])
+
+  const again = await device(relay, 'notes', { dir: a.dir })
+  assert.deepEqual([again.loads, again.lines], [1, a.lines])
+})
+
+test('without Handler.missing, reset refuses if only a snapshot has the lost items', async (t) => {
+  const { relay, a } = await setup(t, manual)
+  const refusal = { code: 'handler', message: /only in a snapshot.*missing.*discard/ }
+  const backup = await relay.backup()
+  await a.send(...numbered('line', 1000))
 
   await relay.restore(backup)
-  await assert.rejects(b.send('queued'), { code: 'ahead' })
+  await assert.rejects(a.stream.reset(), refusal, 'ahead')
 
-  await b.stream.reset()
-  await b.stream.flush()
-  assert.deepEqual(await readLog(relay, 'notes'), ['queued'])
+  const other = await device(relay, 'notes', manual)
+  await other.send(...numbered('other', 1100))
+  await assert.rejects(a.stream.reset(), refusal, 'diverged')
+
+  await wipe(relay)
+  await assert.rejects(a.stream.reset(), refusal, 'not_found')
+  await assert.rejects(readLog(relay, 'notes'), { code: 'not_found' })
+
+  await other.stream.reset({ discard: true })
+  await assert.rejects(a.stream.reset(), refusal, 'replaced')
+  await a.stream.close()
+
+  const updated = await device(relay, 'notes', { dir: a.dir })
+  await updated.stream.reset()
+  await updated.stream.flush()
+  assert.deepEqual(await readLog(relay, 'notes'), numbered('line', 1000))
+})
+
+test('reset keeps a snapshot that another tab takes meanwhile', async (t) => {
+  const { relay, a } = await setup(t, manual)
+  let duringRead
+  const proxy = await startProxy(t, relay, async ({ url }, forward) => {
+    const response = await forward()
+    if (url.includes('after=1.')) {
+      await duringRead?.()
+    }
+    return response
+  })
+
+  await a.send('old')
+  const tab = await device(proxy, 'notes', { ...manual, dir: a.dir })
+  duringRead = () => a.send(...numbered('line', 1000))
+  await assert.rejects(tab.stream.reset(), { code: 'unavailable', message: /call reset again/ })
+
+  await tab.stream.reset()
+  assert.equal(tab.stream.status.queued, 0)
+})
+
+test('reset with discard drops the lost items and the queue, and closes every tab', async (t) => {
+  const { relay, a } = await setup(t, manual)
+  const tab = await device(relay, 'notes', { ...manual, dir: a.dir })
+  await a.send('old')
+  const backup = await relay.backup()
+
+  await a.send('lost')
+  await relay.restore(backup)
+  await assert.rejects(a.send('queued'), { code: 'ahead' })
+  await a.stream.reset({ discard: true })
+
+  for (const app of [a, tab]) {
+    await until(() => app.stream.status.error?.code === 'closed')
+    await assert.rejects(app.add('depends on lost'), { code: 'closed', message: /empty state/ })
+  }
+
+  const again = await device(relay, 'notes', { dir: a.dir })
+  await again.stream.reset()
+  await again.send('new')
+  assert.deepEqual([...again.lines], ['old', 'new'])
+  assert.deepEqual(await readLog(relay, 'notes'), ['old', 'new'])
 })
 
 test('a new device starts at a snapshot, also after a restore behind a later one', async (t) => {
