@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"context"
 	"maps"
 	"path"
 	"slices"
@@ -15,6 +16,7 @@ type Directory struct {
 	Absent  int64 // of Bytes, those of the files that this computer lacks
 	Due     int64 // of Absent, those that a sync downloads
 	LeftOff bool  // it or a parent is left off this computer
+	Unsent  bool  // it is left off, and holds files that the relay lacks, which the figures omit
 }
 
 // Listing describes the directories of a folder, and the room for them.
@@ -53,8 +55,19 @@ func listDirectories(x *index, t *tree) (Listing, error) {
 		return Listing{}, err
 	}
 
+	unsent, err := newUnsentSearch(newReplica(x, nil), t, &rules).directories(context.Background())
+	if err != nil {
+		return Listing{}, err
+	}
+
 	dirs := make(map[string]Directory)
-	err := x.heads(func(head record) error {
+	for _, dir := range unsent { // the relay may lack the directory and its parents
+		for name := dir; name != "."; name = path.Dir(name) {
+			dirs[name] = Directory{Unsent: slices.Contains(unsent, name)}
+		}
+	}
+
+	err = x.heads(func(head record) error {
 		if head.Kind == kindNone {
 			return nil
 		}

@@ -74,7 +74,16 @@ func (s *scanner) scan(ctx context.Context, dir string) error {
 		return err
 	}
 
-	search := unsentSearch{log: s.log, tree: s.tree, ignore: s.ignore}
+	return s.reportUnsent(ctx, ignoredDirs)
+}
+
+// reportUnsent reports the files that the relay lacks in ignored directories, given with their paths on disk.
+func (s *scanner) reportUnsent(ctx context.Context, ignoredDirs map[string]string) error {
+	if len(ignoredDirs) == 0 {
+		return nil
+	}
+
+	search := newUnsentSearch(s.log, s.tree, s.ignore)
 	for name, disk := range ignoredDirs {
 		unsent, err := search.check(ctx, name, disk)
 		if err != nil {

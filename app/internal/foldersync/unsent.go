@@ -30,7 +30,7 @@ var errUnsent = errors.New("only on this computer")
 // unsentError is [errUnsent] for an ignored directory.
 type unsentError struct {
 	files   []string // some of them, relative to the directory
-	leftOff bool     // the other computers still sync the directory
+	leftOff bool     // only this computer ignores the directory
 }
 
 func (e *unsentError) Error() string {
@@ -49,17 +49,56 @@ func (e *unsentError) Unwrap() error { return errUnsent }
 
 // unsentSearch looks for such files.
 type unsentSearch struct {
-	log    *replica
-	tree   *tree
-	ignore *ignoreRules
+	log       *replica
+	tree      *tree
+	ignore    *ignoreRules
+	generated []string // the directories whose rules Hearth has written
+}
+
+func newUnsentSearch(log *replica, t *tree, ignore *ignoreRules) unsentSearch {
+	u := unsentSearch{log: log, tree: t, ignore: ignore}
+	for _, rule := range leftOffRules(ignore.localFile().text) {
+		if rule.generated {
+			u.generated = append(u.generated, rule.dir)
+		}
+	}
+	return u
+}
+
+// directories returns the directories that Hearth has left off and that hold such files.
+func (u unsentSearch) directories(ctx context.Context) (dirs []string, err error) {
+	for _, dir := range u.generated {
+		if checkPath(dir) != nil { // the rule was edited
+			continue
+		}
+		at, _ := u.tree.lookup(dir) // a sync reports the failure
+		if at.info == nil || !at.info.IsDir() {
+			continue
+		}
+
+		unsent, err := u.check(ctx, dir, at.disk)
+		if err != nil {
+			return nil, err
+		}
+		if unsent.leftOff && len(unsent.files) > 0 {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs, nil
 }
 
 // check describes the files that the relay lacks in an ignored directory that the stream has or
-// had. It does not read a directory that was never synced, nor the content of any file.
+// had, or that Hearth has left off. It reads no other directory, nor the content of any file.
 func (u unsentSearch) check(ctx context.Context, name, disk string) (unsent unsentError, err error) {
 	f, err := u.log.index.file(name)
-	if err != nil || f.head.Vector == nil && f.base.Vector == nil {
+	if err != nil {
 		return unsent, err
+	}
+
+	// A new or restored stream may not know a directory that is still left off.
+	hasRule := slices.Contains(u.generated, name)
+	if !hasRule && f.head.Vector == nil && f.base.Vector == nil {
+		return unsent, nil
 	}
 
 	scope := u.ignore.scope(path.Dir(name))
@@ -69,7 +108,7 @@ func (u unsentSearch) check(ctx context.Context, name, disk string) (unsent unse
 		return unsent, nil //nolint:nilerr // it would not be synced without the rule either
 	}
 
-	unsent.leftOff = f.head.Kind == kindDir && !scope.ignoresEverywhere(name, true)
+	unsent.leftOff = (hasRule || f.head.Kind == kindDir) && !scope.ignoresEverywhere(name, true)
 	unsent.files, err = u.find(ctx, name, disk)
 	return unsent, err
 }

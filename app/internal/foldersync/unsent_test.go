@@ -3,6 +3,7 @@ package foldersync
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -166,4 +167,22 @@ func TestSyncedLibraryIsNotDeleted(t *testing.T) {
 	syncAll(earlier)
 	b.wantOnlyHere(dir, "NOT protected")
 	wantFiles(want, b)
+}
+
+func TestUnsentFilesInDirectoryThatTheStreamLacks(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	a.write(files{localIgnoreName: addRules("/Private/", "d/Videos", "Gone"), "d/Videos/sub/film": "1", "Private/p": "2"})
+	a.wantProblems(map[string]string{"d/Videos": "only on this computer: sub/film. The directory is left off"})
+
+	listing, err := ListDirectories(a.o.Data, a.o.Dir)
+	check(t, err)
+	if want := []Directory{{Path: "d"}, {Path: "d/Videos", LeftOff: true, Unsent: true}}; !slices.Equal(listing.Directories, want) {
+		t.Errorf("listed %+v", listing.Directories)
+	}
+
+	a.leaveOff(nil, "d/Videos")
+	a.wantProblems(map[string]string{})
+	syncAll(b)
+	wantFiles(files{"d/Videos/sub/film": "1"}, b)
 }

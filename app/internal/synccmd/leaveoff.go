@@ -128,6 +128,8 @@ func printDirectories(out io.Writer, dirs []foldersync.Directory) error {
 	for _, d := range dirs {
 		state := "here"
 		switch {
+		case d.Unsent:
+			state = "left off, files only here"
 		case d.LeftOff && d.Absent < d.Bytes:
 			state = "left off, files remain"
 		case d.LeftOff:
