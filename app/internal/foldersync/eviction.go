@@ -84,7 +84,7 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 			found[name] = at
 			names = append(names, name)
 		},
-		skip: func(name string, err error) { e.keep(name, err.Error(), true) },
+		skip: func(name string, err error) { e.keep(noticePath(name, err), err.Error(), true) },
 		ignored: func(name string, _ location) {
 			if !caches.MatchPath(path.Base(name), false) {
 				e.keep(name, "it is ignored, so it is not uploaded", true)

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -31,7 +32,10 @@ func (f *Folder) reportResult() error {
 	maps.Copy(problems, f.queue.problems)
 
 	f.status.Problems = slices.Concat(f.blockedNotices(), f.foreignNotice(), f.ignore.followed)
-	for _, name := range slices.Sorted(maps.Keys(problems)) {
+	byNoticePath := func(a, b string) int {
+		return cmp.Or(cmp.Compare(noticePath(a, problems[a]), noticePath(b, problems[b])), cmp.Compare(a, b))
+	}
+	for _, name := range slices.SortedFunc(maps.Keys(problems), byNoticePath) {
 		err := problems[name]
 		beingCopied := errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience
 		awaitsTransfer := errors.Is(err, errRenaming) && f.isBusy()

@@ -18,7 +18,7 @@ const (
 )
 
 // Reasons why the rules exclude a path. The scan reports all but errIgnored. See also
-// errLibrary and errJournal.
+// errLibrary, errJournal and errBackup.
 var (
 	errIgnored    = errors.New("ignored")
 	errDoubtful   = errors.New("it is probably meant to be ignored")
@@ -46,6 +46,7 @@ type scope struct {
 	err        error // excludes all children
 	files      []ignoreFile
 	repository bool // the directory is within git's data
+	backups    bool // the directory is a backup folder
 }
 
 // isIgnoreFile reports whether name is the shared ignore file or a conflict copy of it.
@@ -118,6 +119,7 @@ func (r *ignoreRules) enter(dir, disk string, names map[string]string) scope {
 		}
 	}
 
+	s.backups = names[backupMarker] != "" && !s.includesBackups(dir)
 	r.scopes[dir] = s
 	return s
 }
@@ -133,6 +135,15 @@ func (s scope) includes(name string, isDir bool) bool {
 		name += "/"
 	}
 	return slices.ContainsFunc(s.files, func(f ignoreFile) bool { return f.exact.MatchDetail(name).Negate })
+}
+
+// includesBackups reports whether a "!" line in the local ignore file names the marker of the
+// backup folder dir. Neither a wildcard nor another computer may expose backups to deletions.
+func (s scope) includesBackups(dir string) bool {
+	return slices.ContainsFunc(s.files, func(f ignoreFile) bool {
+		match := f.exact.MatchDetail(path.Join(dir, backupMarker))
+		return f.name == localIgnoreName && match.Negate && strings.HasSuffix(match.Pattern, backupMarker)
+	})
 }
 
 // checkDefaults returns the reason why a default rule excludes name, or nil.
@@ -187,6 +198,8 @@ func (r *ignoreRules) check(name string, isDir bool) error {
 		return errIgnored
 	case slices.ContainsFunc(s.files, func(f ignoreFile) bool { return f.exact.MatchPath(name, isDir) }):
 		return errIgnored
+	case s.backups && backupName.MatchString(base):
+		return errBackup
 	case !isDir && (r.tree.isJournal(actual) || name != actual && r.tree.isJournal(name)):
 		return errJournal
 	}

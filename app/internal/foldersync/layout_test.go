@@ -18,7 +18,7 @@ import (
 var layers = [][]string{
 	{ // log and disk
 		"entry", "record", "vector", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "line",
-		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "scratch", "privacy", "space", "temps", "disk",
+		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "backupfolder", "scratch", "privacy", "space", "temps", "disk",
 	},
 	{"queue", "task", "progress"},
 	{"transfer", "job", "uploader", "downloader"},

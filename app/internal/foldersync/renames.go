@@ -286,7 +286,7 @@ func (n *renames) findStuck() (stuck, error) {
 
 		at, _ := n.tree.lookup(name)
 		isNew := at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile
-		if isNew && !isAny(n.queue.problems[name], errPurged, errRepository, client.ErrQuota) {
+		if isNew && !isAny(n.queue.problems[name], errPurged, errRepository, errBackup, client.ErrQuota) {
 			s.local[at.info.Size()] = name
 		}
 	}

@@ -108,7 +108,7 @@ func (s *scanner) addMissing(ctx context.Context, known map[string]stamp) error 
 	var dropped []string
 	for name, stamp := range known {
 		excluded := s.ignore.check(name, stamp.isDir())
-		if errors.Is(excluded, errBare) {
+		if isAny(excluded, errBare, errBackup) {
 			continue // once it is deleted, no rule would stop the download
 		}
 		if errors.Is(excluded, errJournal) {

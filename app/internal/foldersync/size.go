@@ -47,8 +47,8 @@ func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, er
 			}
 		},
 		skip: func(name string, err error) {
-			if isAny(err, errDoubtful, errRepository, errLibrary, errPlaceholder) {
-				warn(name, err)
+			if isAny(err, errDoubtful, errRepository, errLibrary, errPlaceholder, errBackup) {
+				warn(noticePath(name, err), err)
 			} else {
 				size.Skipped++
 			}

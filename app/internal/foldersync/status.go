@@ -58,13 +58,13 @@ type Problem struct {
 // skipReasons are the errors of paths that are left out on purpose.
 var skipReasons = []error{
 	errSymlink, errMount, errSpecial, errTooLarge, errGrowing, errPurged, errDeleted, errRenaming, errDoubtful,
-	errRepository, errPlaceholder, errLibrary, errRemoteLibrary, errJournal, errStrayJournal, errDatabaseUse, errUnsent,
+	errRepository, errPlaceholder, errLibrary, errRemoteLibrary, errJournal, errStrayJournal, errDatabaseUse, errUnsent, errBackup,
 }
 
 func newProblem(name string, err error) Problem {
 	unsent, ok := errors.AsType[*unsentError](err)
 	return Problem{
-		Path:     name,
+		Path:     noticePath(name, err),
 		Message:  err.Error(),
 		Skipped:  isAny(err, skipReasons...),
 		Purged:   isAny(err, errPurged, errDeleted),

@@ -128,9 +128,11 @@ func (u unsentSearch) find(ctx context.Context, dir, disk string) (files []strin
 		case isGone(readErr):
 		case readErr != nil:
 			files = append(files, relative)
-		case isScratch(name, info.IsDir()) && info.IsDir():
-			return fs.SkipDir
-		case isScratch(name, false), isReserved(entry.Name()), !isRegular(info):
+		case isScratch(name, info.IsDir()), isBackup(u.tree, onDisk):
+			if info.IsDir() {
+				return fs.SkipDir
+			}
+		case isReserved(entry.Name()), !isRegular(info):
 		case !u.ignore.match(name, false): // a "!" line includes it
 		default:
 			sent, err := u.isSent(name, info)

@@ -22,7 +22,7 @@ var (
 
 	// hiddenReasons are the errors of paths that are not served.
 	hiddenReasons = []error{
-		errReservedName, errIgnored, errDoubtful, errRepository, errLibrary, errJournal,
+		errReservedName, errIgnored, errDoubtful, errRepository, errLibrary, errJournal, errBackup,
 		errSymlink, errMount, errSpecial, errTooLarge, errPlaceholder, errDuplicate,
 	}
 )
@@ -224,7 +224,7 @@ func (v *view) belongs(head record) bool {
 		return false
 	}
 
-	if isAny(v.checkName(head.Path, isDir), errReservedName, errRepository, errLibrary, errJournal) {
+	if isAny(v.checkName(head.Path, isDir), errReservedName, errRepository, errLibrary, errJournal, errBackup) {
 		return false
 	}
 

@@ -26,6 +26,9 @@ func (w *walker) walk(ctx context.Context, name string, at location) {
 	if ctx.Err() != nil || w.ignore.scope(path.Dir(name)).err != nil { // a parent has the notice
 		return
 	}
+	if errors.Is(err, errBackup) && path.Base(name) != backupMarker { // the marker has the notice
+		return
+	}
 	if isAny(err, errIgnored, errJournal) {
 		w.ignored(name, at)
 		return
