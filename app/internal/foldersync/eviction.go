@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 )
@@ -134,7 +135,6 @@ func (e *eviction) evict(ctx context.Context, heads []record) error {
 	e.crashPoint()
 	t := e.rules.tree
 	var equal []local
-	var names []string
 	for _, head := range heads {
 		l, err := t.stat(head.Path)
 		if err == nil {
@@ -149,21 +149,78 @@ func (e *eviction) evict(ctx context.Context, heads []record) error {
 		case l.Kind == kindNone:
 		case !l.sameContent(head):
 			e.keepUnsent(l.Path)
-		case slices.ContainsFunc(head.Chunks, func(c chunk) bool { return unread[c.Hash] > 0 }):
-			e.keep(l.Path, "the relay cannot return its content", false)
 		default:
 			equal = append(equal, l)
-			names = append(names, l.Path)
 		}
 	}
 
+	reason := "the relay cannot return its content"
+	if err := e.repair(ctx, equal, unread); err != nil {
+		reason += ", and uploading it again failed: " + err.Error()
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
+	var returned []local
+	for _, l := range equal {
+		if slices.ContainsFunc(l.Chunks, func(c chunk) bool { return unread[c.Hash] > 0 }) {
+			e.keep(l.Path, reason, false)
+		} else {
+			returned = append(returned, l)
+		}
+	}
+	return e.remove(returned)
+}
+
+// repair uploads the chunks of files that the relay has lost, or has only in damaged blobs. It then
+// tries the unread chunks again. No sync would do so: a relay does not notice damage in a bucket.
+func (e *eviction) repair(ctx context.Context, files []local, unread map[hash]int64) error {
+	if len(e.log.damaged) == 0 {
+		return nil
+	}
+
+	p := newPacker(e.log, blobSize)
+	defer p.wait()
+	addDamaged := func(c chunk, data []byte) error {
+		if _, safe, err := e.log.locate(c.Hash); err != nil || safe {
+			return err
+		}
+		return p.add(ctx, c.Hash, data)
+	}
+
+	for _, l := range files {
+		safe, err := e.log.canFetch(l.record)
+		if err == nil && !safe {
+			_, err = e.rules.tree.split(l, addDamaged)
+		}
+		if err != nil {
+			return err
+		}
+	}
+
+	if err := p.finish(ctx); err != nil {
+		return err
+	}
+	if err := e.log.update(ctx); err != nil {
+		return err
+	}
+	return e.fetch(ctx, slices.Collect(maps.Keys(unread)), unread)
+}
+
+// remove deletes files, after their bases.
+func (e *eviction) remove(files []local) error {
+	var names []string
+	for _, l := range files {
+		names = append(names, l.Path)
+	}
 	if err := e.log.index.dropBases(names); err != nil {
 		return err
 	}
 
-	for _, l := range equal {
+	for _, l := range files {
 		e.crashPoint()
-		if err := t.remove(l); err != nil {
+		if err := e.rules.tree.remove(l); err != nil {
 			e.fail(l.Path, err)
 			continue
 		}
@@ -187,12 +244,16 @@ func (e *eviction) readBack(ctx context.Context, heads []record) (unread map[has
 		}
 	}
 
-	err = e.log.fetch(ctx, hashes, func(h hash, _ []byte) error {
+	return unread, e.fetch(ctx, hashes, unread)
+}
+
+// fetch downloads and verifies chunks, and deletes those that arrive from unread.
+func (e *eviction) fetch(ctx context.Context, hashes []hash, unread map[hash]int64) error {
+	return e.log.fetch(ctx, hashes, func(h hash, _ []byte) error {
 		e.advance(unread[h])
 		delete(unread, h)
 		return nil
 	})
-	return unread, err
 }
 
 // advance counts bytes as read back, and reports the progress.

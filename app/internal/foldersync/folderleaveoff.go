@@ -70,6 +70,7 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 	err = f.withRules(dirs, func(rules *ignoreRules) error {
 		e.rules = rules
 		e.log = newReplica(f.db, f.client) // its cache is empty, so every chunk comes from the relay
+		e.log.onVersion = f.queue.noteVersion
 		return e.run(ctx, dirs)
 	})
 	return e.freed, err

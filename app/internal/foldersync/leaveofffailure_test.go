@@ -102,3 +102,19 @@ func TestRestoreNamesDroppedFilesThatAreLeftOff(t *testing.T) {
 		}
 	})
 }
+
+func TestLeaveOffRepairsWhatItCannotReadBack(t *testing.T) {
+	forEachLoss(t, func(t *testing.T, w *world, a, _ *computer, lose func(string)) {
+		want := files{"doc": "second", "V/damaged": "1", "V/beside": "2"}
+		a.write(want)
+		lose("1")
+
+		a.leaveOff(nil, "V")
+		a.wantContent(files{"doc": "second"})
+
+		w.runCleanup(a, Policy{})
+		joined := w.computer("c")
+		syncAll(joined)
+		wantFiles(want, joined)
+	})
+}
