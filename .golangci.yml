@@ -182,8 +182,13 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/recovery/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/recovery/**", "!$test"]
           allow: [hearth/internal]
+          deny: [{pkg: hearth}]
+        appstate:
+          list-mode: lax
+          files: ["${config-path}/internal/appstate/**", "!$test"]
+          allow: [hearth/relay/durable$]
           deny: [{pkg: hearth}]
         jobs:
           list-mode: lax

@@ -1,14 +1,12 @@
 package backup
 
 import (
-	"encoding/json"
 	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
-	"hearth/relay/durable"
+	"hearth/internal/appstate"
 	"hearth/relay/protocol"
 )
 
@@ -26,21 +24,17 @@ func newDamage(blobs []protocol.BlobID) *damage {
 	return &damage{Blobs: blobs[:min(len(blobs), MaxDamagedBlobs)]}
 }
 
-func damagePath(dir string, offsite bool) string {
+func damageFile(offsite bool) string {
 	if offsite {
-		return filepath.Join(dir, "offsite-damage.json")
+		return "offsite-damage.json"
 	}
-	return filepath.Join(dir, "backup-damage.json")
+	return "backup-damage.json"
 }
 
 // SaveDamage is like [Manager.ReportDamage] for the backup folder or bucket of a stopped relay with
 // the data folder dir. It replaces an earlier report.
 func SaveDamage(dir string, offsite bool, blobs []protocol.BlobID) error {
-	data, err := json.Marshal(newDamage(blobs))
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(damagePath(dir, offsite), append(data, '\n'))
+	return appstate.WriteJSON(dir, damageFile(offsite), newDamage(blobs))
 }
 
 // ReportDamage records that a check has found a backup damaged, with these blobs if any. The next
@@ -94,14 +88,11 @@ func (mgr *Manager) loadDamage() {
 	}
 	mgr.damageLoaded = true
 
-	data, err := durable.ReadFile(damagePath(mgr.maker.Dir, mgr.plan.remote()))
-	if err != nil {
-		return
-	}
-
 	var saved damage
-	_ = json.Unmarshal(data, &saved) // a corrupt file still makes a backup due
-	mgr.damage = newDamage(saved.Blobs)
+	found, err := appstate.ReadRequired(mgr.maker.Dir, damageFile(mgr.plan.remote()), &saved)
+	if found || errors.Is(err, appstate.ErrCorrupt) { // a corrupt file still makes a backup due
+		mgr.damage = newDamage(saved.Blobs)
+	}
 }
 
 // settleDamage forgets the damage that the successful run r has replaced. mgr.mu must be held.
@@ -114,7 +105,7 @@ func (mgr *Manager) settleDamage(r *run) {
 	if mgr.maker.Dir == "" {
 		return
 	}
-	if err := os.Remove(damagePath(mgr.maker.Dir, r.plan.remote())); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := appstate.Remove(filepath.Join(mgr.maker.Dir, damageFile(r.plan.remote()))); err != nil {
 		mgr.log.Warn("the next start repeats a backup", "error", err)
 	}
 }

@@ -1,13 +1,12 @@
 package backup
 
 import (
-	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
 
+	"hearth/internal/appstate"
 	"hearth/internal/input"
-	"hearth/relay/durable"
 )
 
 const (
@@ -15,9 +14,8 @@ const (
 	// folders. It tells an unplugged disk from a new one, since neither has a marker.
 	mountsName = "backup-mounts.json"
 
-	// maxMounts is the number of folders that it lists, and maxMountsSize its read limit in bytes.
-	maxMounts     = 100
-	maxMountsSize = 1 << 20
+	// maxMounts is the number of folders that it lists.
+	maxMounts = 100
 )
 
 // mount is a backup folder and the mount point of its file system.
@@ -35,14 +33,12 @@ func (e unmountedError) Error() string {
 
 func (e unmountedError) Unwrap() error { return &MissingError{e.Folder} }
 
-func (f folder) readMounts() (list []mount) {
+func (f folder) readMounts() []mount {
 	if f.maker.Dir == "" {
 		return nil
 	}
 
-	data, _ := readLimited(filepath.Join(f.maker.Dir, mountsName), maxMountsSize)
-	_ = json.Unmarshal(data, &list) // the next backup repairs the file
-	return list
+	return appstate.ReadOptional[[]mount](f.maker.Dir, mountsName, nil) // the next backup repairs the file
 }
 
 // checkMounted fails if the folder was on a file system that is no longer mounted.
@@ -76,6 +72,5 @@ func (f folder) recordMount() {
 
 	list = slices.DeleteFunc(list, func(m mount) bool { return m.Folder == f.path })
 	list = append(list, current)
-	data, _ := json.MarshalIndent(list[max(0, len(list)-maxMounts):], "", "  ") // cannot fail for this type
-	_ = durable.WriteFile(filepath.Join(f.maker.Dir, mountsName), data)
+	_ = appstate.WriteJSON(f.maker.Dir, mountsName, list[max(0, len(list)-maxMounts):])
 }

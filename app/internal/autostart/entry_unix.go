@@ -13,7 +13,7 @@ import (
 
 	"github.com/adrg/xdg"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/relay/durable"
 )
 

@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/relay/durable"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/adrg/xdg"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/relay/durable"
 )
 

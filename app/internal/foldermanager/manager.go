@@ -6,18 +6,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/appstate"
 	"hearth/internal/throttle"
 	"hearth/internal/wake"
 	"hearth/relay/client"
@@ -59,7 +58,7 @@ type Manager struct {
 
 // readList returns the saved folders, at the paths to which they have moved since.
 func readList(data string) (saved []savedFolder, err error) {
-	if err := appstate.ReadJSON(data, listFile, &saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := appstate.ReadRequired(data, listFile, &saved); err != nil {
 		return nil, terminal.WithHint(err, "repair the file, or delete it and join the folders again")
 	}
 	for i, s := range saved {

@@ -2,15 +2,13 @@ package foldermanager
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/appstate"
 	"hearth/internal/throttle"
 	"hearth/internal/wake"
 )
@@ -20,7 +18,7 @@ const trafficFile = "traffic.json"
 
 func readTraffic(data string) (t admin.Traffic, err error) {
 	const hint = "repair the file, or delete it and choose the speed limit again"
-	if err := appstate.ReadJSON(data, trafficFile, &t); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := appstate.ReadRequired(data, trafficFile, &t); err != nil {
 		return t, terminal.WithHint(err, hint)
 	}
 	if err := throttle.Check(t.Limit); err != nil {

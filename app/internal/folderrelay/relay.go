@@ -12,12 +12,12 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/link"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
+	"hearth/internal/appstate"
 	"hearth/relay/client"
 	"hearth/relay/durable"
 )
@@ -111,12 +111,12 @@ func (f finder) Running() (client.Relay, error) {
 
 func (f finder) ForFolder(state string) (client.Relay, error) {
 	var chosen client.Relay
-	err := appstate.ReadJSON(state, RelayFile, &chosen)
-	if errors.Is(err, fs.ErrNotExist) { // only the window has synced it
-		return LocalRelay(f.data, state)()
-	}
+	found, err := appstate.ReadRequired(state, RelayFile, &chosen)
 	if err != nil {
 		return client.Relay{}, err
+	}
+	if !found { // only the window has synced it
+		return LocalRelay(f.data, state)()
 	}
 	return FindRelay(chosen, f.data, state)()
 }

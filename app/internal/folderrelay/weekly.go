@@ -4,15 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"math"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/foldersync"
+	"hearth/internal/appstate"
 	"hearth/internal/clock"
 	"hearth/relay/client"
 )
@@ -33,11 +32,8 @@ type weeklyState struct {
 // readWeekly returns nil if no period is saved.
 func readWeekly(state string) (*weeklyState, error) {
 	var saved weeklyState
-	err := appstate.ReadJSON(state, weeklyFile, &saved)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
+	found, err := appstate.ReadRequired(state, weeklyFile, &saved)
+	if err != nil || !found {
 		return nil, err
 	}
 	return &saved, nil

@@ -5,10 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -97,7 +96,7 @@ func keysFile(stream string) string { return "keys-" + stream + ".json" }
 
 func savedKeys(state, name string, stream *client.Stream) (streamKeys, error) {
 	var sealed streamKeys
-	if err := appstate.ReadJSON(state, keysFile(name), &sealed); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := appstate.ReadRequired(state, keysFile(name), &sealed); err != nil {
 		return nil, err
 	}
 

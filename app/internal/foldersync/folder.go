@@ -14,7 +14,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/durable"

@@ -6,7 +6,7 @@ import (
 	"path"
 	"slices"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 )
 
 // followedFile, in the state directory, holds the position up to which followRenames has read the log.
@@ -36,8 +36,8 @@ func (f *Folder) followRenames(rules *ignoreRules) error {
 		return err
 	}
 
-	var seen uint64
-	if appstate.ReadJSON(f.state, followedFile, &seen) != nil || seen > cursor.Seq { // as after a restore of the relay
+	seen := appstate.ReadOptional[uint64](f.state, followedFile, nil)
+	if seen > cursor.Seq { // as after a restore of the relay
 		seen = 0
 	}
 	seen = max(seen, f.db.joined)

@@ -2,15 +2,14 @@ package foldersync
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path/filepath"
 	"slices"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/internal/admin"
+	"hearth/internal/appstate"
 )
 
 // massWatch remembers the last search for mass changes.
@@ -106,16 +105,12 @@ func (f *Folder) saveUnannounced() error {
 }
 
 func (f *Folder) restoreUnannounced() error {
-	var first versionRef
-	err := appstate.ReadJSON(f.state, unannouncedFile, &first)
-	if errors.Is(err, fs.ErrNotExist) {
+	first := appstate.ReadOptional[*versionRef](f.state, unannouncedFile, nil)
+	if first == nil {
 		return nil
 	}
-	if err != nil {
-		return fmt.Errorf("%w: %w", ErrState, err)
-	}
 
-	err = f.db.versions(first.Path, func(v record, seq uint64) error {
+	err := f.db.versions(first.Path, func(v record, seq uint64) error {
 		if !maps.Equal(v.Vector, first.Vector) {
 			return nil
 		}

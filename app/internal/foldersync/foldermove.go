@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"

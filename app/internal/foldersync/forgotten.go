@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 	"path/filepath"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/relay/durable"
 )
 
@@ -47,9 +47,8 @@ func noteJoined(x *index, data, dir string) error {
 		return nil
 	}
 
-	var cursor string
 	notes, name := forgottenNote(data, dir)
-	_ = appstate.ReadJSON(notes, name, &cursor) // most folders have none
+	cursor := appstate.ReadOptional[string](notes, name, nil) // most folders have none
 	if err := x.setJoined(cursor); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/relay/client"
 	"hearth/relay/durable"
 )
@@ -54,7 +54,7 @@ func choose(data, publicKey string) error {
 func keyHash(publicKey string) hash { return sha256.Sum256([]byte(publicKey)) }
 
 func lostKeys(data string) (lost []hash, err error) {
-	if err := appstate.ReadJSON(data, lostFile, &lost); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := appstate.ReadRequired(data, lostFile, &lost); err != nil {
 		return nil, err
 	}
 	return lost, nil

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 )
 
 // editUnnoticed changes a file and keeps its modification time. On a disk with change times,
@@ -48,7 +48,8 @@ func TestRehashTakesTurnsWithinItsBudget(t *testing.T) {
 		check(t, appstate.WriteJSON(a.state, rehashFile, s))
 		a.disk = disk{probed: true}
 		syncAll(a, b)
-		check(t, appstate.ReadJSON(a.state, rehashFile, &s))
+		_, err := appstate.ReadRequired(a.state, rehashFile, &s)
+		check(t, err)
 		return s.After
 	}
 	pass(-time.Minute, "")

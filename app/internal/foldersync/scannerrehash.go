@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 )
 
 const (
@@ -33,8 +33,7 @@ func (s *scanner) rehash(state string) error {
 	}
 	s.disk.rehashed = now
 
-	var r rehashState
-	_ = appstate.ReadJSON(state, rehashFile, &r) // without it, rehashing starts over
+	r := appstate.ReadOptional[rehashState](state, rehashFile, nil) // without it, rehashing starts over
 	const longest = MaxFileSizeLimit / rehashBytes * rehashInterval
 	if debt := r.Paid.Sub(now); debt < -rehashInterval || debt > longest { // the latter after a clock change
 		r.Paid = now.Add(-rehashInterval)

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/internal/escape"
 	"hearth/internal/foldername"
 	"hearth/internal/recovery"
@@ -50,9 +50,8 @@ type sealState struct {
 	Failure   string `json:"failure,omitempty"`
 }
 
-func readSealState(state string) (s sealState) {
-	_ = appstate.ReadJSON(state, sealedFile, &s) // a loss only repeats the entry
-	return s
+func readSealState(state string) sealState {
+	return appstate.ReadOptional[sealState](state, sealedFile, nil) // a loss only repeats the entry
 }
 
 // relayRecipient returns the public key of the relay's backups, or "" if it names none.

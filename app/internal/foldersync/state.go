@@ -16,7 +16,7 @@ import (
 	"github.com/gofrs/flock"
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/internal/escape"
 	"hearth/relay/protocol"
 )
@@ -61,8 +61,8 @@ func readMarker(dir string) (m marker, err error) {
 
 // readState returns the marker that a state directory expects, or [ErrNotSynced].
 func readState(state string) (m marker, err error) {
-	switch err := appstate.ReadJSON(state, markerCopy, &m); {
-	case errors.Is(err, fs.ErrNotExist):
+	switch found, err := appstate.ReadRequired(state, markerCopy, &m); {
+	case err == nil && !found:
 		return m, ErrNotSynced
 	case err != nil:
 		return m, fmt.Errorf("%w: %w", ErrState, err)

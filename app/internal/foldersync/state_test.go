@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -20,4 +21,17 @@ func TestDefaultStreamName(t *testing.T) {
 			t.Errorf("StreamName(%q) = %q, want %q", name, got, want)
 		}
 	}
+}
+
+func TestDamagedOptionalStateStopsNoSync(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	for _, name := range []string{unannouncedFile, followedFile, sealedFile, rehashFile} {
+		check(t, os.WriteFile(filepath.Join(a.state, name), nil, 0o600))
+	}
+
+	a.reopen()
+	a.write(files{"f": "1"})
+	syncAll(a, b)
+	wantFiles(files{"f": "1"}, b)
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/internal/escape"
 )
 
@@ -38,7 +38,7 @@ func hexContentID(r record) string {
 
 func (u *unrecovered) load(state string) {
 	if !u.loaded {
-		_ = appstate.ReadJSON(state, unrecoveredFile, u) // it exists only after a restore
+		*u = appstate.ReadOptional[unrecovered](state, unrecoveredFile, nil) // it exists only after a restore
 		u.loaded = true
 	}
 	if u.Contents == nil || time.Since(u.Since) > unrecoveredTime {

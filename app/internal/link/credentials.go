@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"reflect"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/internal/appstate"
 	"hearth/internal/pairing"
 	"hearth/relay/durable"
 )
@@ -38,9 +38,9 @@ type Credentials struct {
 // Load reads the credentials of a data folder. It returns [ErrNotLinked] if there are none.
 func Load(folder string) (Credentials, error) {
 	var c Credentials
-	err := appstate.ReadJSON(folder, fileName, &c)
+	found, err := appstate.ReadRequired(folder, fileName, &c)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case err == nil && !found:
 		return Credentials{}, ErrNotLinked
 	case errors.Is(err, fs.ErrPermission):
 		return Credentials{}, err

@@ -1,11 +1,10 @@
 package mdns
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
+	"log/slog"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 )
 
 const announcedFileName = "announced.json"
@@ -16,14 +15,9 @@ type announcedFile struct {
 	Instance string `json:"instance"`
 }
 
-// readAnnounced returns the zero value if the file does not exist.
-func readAnnounced(folder string) (announcedFile, error) {
-	var a announcedFile
-	err := appstate.ReadJSON(folder, announcedFileName, &a)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return announcedFile{}, fmt.Errorf("read the announced name: %w", err)
-	}
-	return a, nil
+// readAnnounced returns the zero value if the file cannot be read. The relay's name may then change.
+func readAnnounced(folder string, log *slog.Logger) announcedFile {
+	return appstate.ReadOptional[announcedFile](folder, announcedFileName, log)
 }
 
 func (a announcedFile) write(folder string) error {

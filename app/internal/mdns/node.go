@@ -47,10 +47,7 @@ func NewNode(id, folder string, log *slog.Logger) *Node {
 		id: id, folder: folder, log: log, Changed: make(chan struct{}, 1), ctx: ctx, stop: stop,
 		reason: "The relay is not listening yet.",
 	}
-	var err error
-	if n.last, err = readAnnounced(folder); err != nil {
-		log.Warn("the relay's network name may change", "error", err)
-	}
+	n.last = readAnnounced(folder, log)
 	n.names.Store(&[]string{discovery.HostName(id)})
 	return n
 }

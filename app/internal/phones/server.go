@@ -16,7 +16,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/app/internal/appstate"
+	"hearth/internal/appstate"
 	"hearth/relay"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/app/internal/appstate"
 	"hearth/internal/admin"
+	"hearth/internal/appstate"
 	"hearth/internal/escape"
 	"hearth/relay"
 )
@@ -34,8 +34,8 @@ type status struct {
 	running bool
 }
 
-func (s *Store) status() (st status) {
-	_ = appstate.ReadJSON(s.data, statusFile, &st) // a running server replaces a bad file
+func (s *Store) status() status {
+	st := appstate.ReadOptional[status](s.data, statusFile, nil) // a running server replaces a bad file
 
 	lock := flock.New(filepath.Join(s.data, serverLock), flock.SetFlag(os.O_RDONLY))
 	defer lock.Close()

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/terminal"
+	"hearth/internal/appstate"
 )
 
 // RunFileName is the name of the run file in the data folder.
@@ -48,9 +48,9 @@ func (r RunFile) OwnerToken() string { return cmp.Or(r.AdminToken, r.Token) }
 // ReadRunFile reads a data folder's run file. It returns nil if the file is missing.
 func ReadRunFile(folder string) (*RunFile, error) {
 	var r RunFile
-	err := appstate.ReadJSON(folder, RunFileName, &r)
+	found, err := appstate.ReadRequired(folder, RunFileName, &r)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case err == nil && !found:
 		return nil, nil
 	case errors.Is(err, fs.ErrPermission):
 		return nil, terminal.WithHint(

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
+	"hearth/internal/appstate"
 	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/console"
@@ -88,11 +88,8 @@ func Summarize(result relay.Restored, folder string) console.RestoreSummary {
 }
 
 // Last returns the summary of the latest restore, or the zero value if none can be read.
-func Last(folder string) (summary console.RestoreSummary) {
-	if appstate.ReadJSON(folder, summaryName, &summary) != nil {
-		return console.RestoreSummary{}
-	}
-	return summary
+func Last(folder string) console.RestoreSummary {
+	return appstate.ReadOptional[console.RestoreSummary](folder, summaryName, nil)
 }
 
 // Dismiss deletes the summary of the latest restore.

@@ -14,11 +14,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
+	"hearth/internal/appstate"
 	"hearth/internal/waittest"
 	"hearth/relay/client"
 )

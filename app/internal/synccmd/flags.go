@@ -5,15 +5,14 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"io/fs"
 	"strings"
 
-	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/appstate"
 	"hearth/internal/cause"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
@@ -49,7 +48,7 @@ type session struct {
 
 func (f Flags) load(data, dir string) (s *session, err error) {
 	s = &session{Options: foldersync.Options{Dir: dir, Data: data}, state: foldersync.StateDir(data, dir)}
-	if err := appstate.ReadJSON(s.state, folderrelay.RelayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if _, err := appstate.ReadRequired(s.state, folderrelay.RelayFile, &s.chosen); err != nil {
 		return nil, err
 	}
 	switch f.Relay {

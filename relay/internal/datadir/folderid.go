@@ -3,7 +3,6 @@ package datadir
 import (
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +10,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"hearth/internal/appstate"
 	"hearth/internal/input"
 	"hearth/relay/durable"
 )
@@ -40,7 +40,7 @@ func folderID(dir string, stat func(path string) (fileStat, error)) (string, err
 	if err != nil {
 		return "", err
 	}
-	number, err := firstNumber(filepath.Join(dir, folderStatFile), current)
+	number, err := firstNumber(dir, current)
 	if err != nil {
 		return "", err
 	}
@@ -72,27 +72,24 @@ func (s fileStat) sameFile(before fileStat) bool {
 }
 
 // firstNumber returns the number that a file had when it was first seen. It keeps what it has
-// seen in the file at path.
-func firstNumber(path string, current fileStat) (uint64, error) {
+// seen in folderStatFile in dir.
+func firstNumber(dir string, current fileStat) (uint64, error) {
 	var seen struct {
 		First uint64   `json:"first"`
 		Last  fileStat `json:"last"`
 	}
-	data, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	found, err := appstate.ReadRequired(dir, folderStatFile, &seen)
+	if err != nil && !errors.Is(err, appstate.ErrCorrupt) {
 		return 0, err
 	}
 
-	if json.Unmarshal(data, &seen) != nil || !current.sameFile(seen.Last) {
+	if !found || !current.sameFile(seen.Last) {
 		seen.First = current.Number
 	} else if current == seen.Last {
 		return seen.First, nil
 	}
 
 	seen.Last = current
-	if data, err = json.Marshal(seen); err != nil {
-		return 0, err
-	}
-	_ = durable.WriteFile(path, data) // the disk may be full or read-only; the next call tries again
+	_ = appstate.WriteJSON(dir, folderStatFile, seen) // the disk may be full or read-only; the next call tries again
 	return seen.First, nil
 }

@@ -1,14 +1,10 @@
 package datadir
 
 import (
-	"encoding/json"
-	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"time"
 
-	"hearth/relay/durable"
+	"hearth/internal/appstate"
 )
 
 // LossFile holds a [Loss], so that its warning outlasts a restart.
@@ -22,26 +18,19 @@ type Loss struct {
 
 // RecordLoss saves a loss in the data folder dir.
 func RecordLoss(dir string, l Loss) error {
-	data, err := json.Marshal(l)
-	if err != nil {
-		return err
-	}
-	return durable.WriteFile(filepath.Join(dir, LossFile), append(data, '\n'))
+	return appstate.WriteJSON(dir, LossFile, l)
 }
 
 // ReadLoss returns the recorded loss, if it is readable.
 func ReadLoss(dir string) (l Loss, found bool) {
-	data, err := readLimited(filepath.Join(dir, LossFile))
-	if err == nil {
-		err = json.Unmarshal(data, &l)
+	saved := appstate.ReadOptional[*Loss](dir, LossFile, nil)
+	if saved == nil {
+		return Loss{}, false
 	}
-	return l, err == nil
+	return *saved, true
 }
 
 // ForgetLoss removes the recorded loss, if any.
 func ForgetLoss(dir string) error {
-	if err := os.Remove(filepath.Join(dir, LossFile)); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
+	return appstate.Remove(filepath.Join(dir, LossFile))
 }

@@ -6,14 +6,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/appstate"
 	"hearth/internal/clock"
 	"hearth/relay/console"
 	"hearth/relay/durable"
@@ -26,9 +27,6 @@ const (
 	// maxInboxScan limits the events that one call reads from a space, so that a long
 	// backlog does not block the window.
 	maxInboxScan = 100_000
-
-	// maxInboxFile is in bytes. It fits console.MaxAlerts fully escaped alerts.
-	maxInboxFile = 4 << 20
 )
 
 // Inbox implements [console.Inbox]. It derives alerts from the noticed events in the
@@ -95,12 +93,9 @@ func (b *Inbox) Start(ctx context.Context) error {
 
 // readInbox returns the snapshot, or an empty state if it is missing or unreadable.
 func readInbox(path string) inboxState {
-	if f, err := durable.Open(path); err == nil {
-		defer f.Close()
-		var saved inboxState
-		if json.NewDecoder(io.LimitReader(f, maxInboxFile)).Decode(&saved) == nil && saved.Cursors != nil {
-			return saved
-		}
+	saved := appstate.ReadOptional[inboxState](filepath.Dir(path), filepath.Base(path), nil)
+	if saved.Cursors != nil {
+		return saved
 	}
 	return inboxState{Cursors: make(map[string]string)}
 }

@@ -3,11 +3,10 @@ package telemetry
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"io"
-	"io/fs"
+	"path/filepath"
 	"time"
 
+	"hearth/internal/appstate"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 )
@@ -19,30 +18,13 @@ const (
 
 	// maxSavedMessage limits a saved message, which may quote client input, in bytes.
 	maxSavedMessage = 1 << 10
-
-	// maxRefusalFile fits maxRefusals items even if every byte is escaped.
-	maxRefusalFile = 4 << 20
 )
 
 // loadRefusals restores the saved list. An unreadable file must not stop the relay.
 func (o *Observer) loadRefusals() {
-	list, err := readRefusals(o.refusalFile)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		o.logger.Warn("ignoring the saved refusals", "file", o.refusalFile, "error", err)
-	}
-	o.refusals.list = list
-}
-
-func readRefusals(path string) (list []console.Refusal, err error) {
-	f, err := durable.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	if err := json.NewDecoder(io.LimitReader(f, maxRefusalFile)).Decode(&list); err != nil {
-		return nil, err
-	}
-	return list[:min(len(list), maxRefusals)], nil
+	dir, name := filepath.Split(o.refusalFile)
+	list := appstate.ReadOptional[[]console.Refusal](dir, name, o.logger)
+	o.refusals.list = list[:min(len(list), maxRefusals)]
 }
 
 // Run saves new refusals periodically until ctx is done.

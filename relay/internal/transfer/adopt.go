@@ -5,11 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"path/filepath"
 	"slices"
 
+	"hearth/internal/appstate"
 	"hearth/internal/clock"
 	"hearth/relay/durable"
 	"hearth/relay/internal/blobstore"
@@ -31,19 +30,11 @@ type AdoptedBlobs struct {
 // ReadAdopted returns the blobs that the latest restore into dir adopted. They include the
 // streams that it or an earlier restore removed. It changes only while the relay is stopped.
 func ReadAdopted(dir string) (list []AdoptedBlobs, err error) {
-	path := filepath.Join(dir, datadir.AdoptedFile)
-	data, err := durable.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+	_, err = appstate.ReadRequired(dir, datadir.AdoptedFile, &list)
+	if errors.Is(err, appstate.ErrCorrupt) {
+		return nil, fmt.Errorf("%w; delete it if you no longer need the %s folders", err, asidePrefix+"*")
 	}
-	if err != nil {
-		return nil, err
-	}
-
-	if err := json.Unmarshal(data, &list); err != nil {
-		return nil, fmt.Errorf("%s is corrupt: %w; delete it if you no longer need the %s folders", path, err, asidePrefix+"*")
-	}
-	return list, nil
+	return list, err
 }
 
 // hasAside reports whether dir may have a folder with the data from before a restore.

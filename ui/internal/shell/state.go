@@ -3,14 +3,13 @@ package shell
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"io/fs"
 	"log/slog"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/appstate"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 )
@@ -54,14 +53,13 @@ func LoadState(folder string) *State {
 	if folder == "" {
 		return &State{}
 	}
-	s := &State{path: filepath.Join(folder, "window.json")}
-	data, err := durable.ReadFile(s.path)
-	if err == nil {
-		err = json.Unmarshal(data, s)
+
+	const name = "window.json"
+	s := appstate.ReadOptional[*State](folder, name, slog.Default())
+	if s == nil {
+		s = new(State)
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		slog.Warn("cannot read the window's state", "file", s.path, "error", err)
-	}
+	s.path = filepath.Join(folder, name)
 	return s
 }
 
