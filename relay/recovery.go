@@ -29,7 +29,13 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 			return &guard.RefusedError{Code: string(protocol.BadRequest), Message: err.Error()}
 		}
 
-		answer, err = r.streamOrigin(req, console.StreamRef{Space: c.Space, Name: string(name)})
+		ref := console.StreamRef{Space: c.Space, Name: string(name)}
+		answer, err = r.streamOrigin(req, ref)
+		if err != nil {
+			return err
+		}
+
+		answer.Backup, err = r.console.StreamBackup(req.Context(), ref)
 		if err != nil {
 			return err
 		}

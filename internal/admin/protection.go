@@ -23,6 +23,9 @@ type Protector interface {
 	// damaged ones. The relay forgets it when it stops.
 	RereadCopies(ctx context.Context, r Reread) error
 
+	// RequestBackup makes the scheduled backups due at once, and does not wait for them.
+	RequestBackup(ctx context.Context) error
+
 	// ReportDamage tells the relay what a check has found, and reports whether its next backup replaces
 	// that. The backup is due at once, and the data is not protected there until it is complete.
 	ReportDamage(ctx context.Context, d BackupDamage) (bool, error)
@@ -164,3 +167,9 @@ var reportDamage = declare(Route{Pattern: "POST /protection/damage", MaxBody: ma
 func (c Client) ReportDamage(ctx context.Context, d BackupDamage) (bool, error) {
 	return reportDamage.call(ctx, c, d)
 }
+
+var requestBackup = declareCommand(Route{Pattern: "POST /protection/request", MaxBody: maxSmallRequest},
+	func(o Owner, ctx context.Context, _ none) error { return o.RequestBackup(ctx) })
+
+// RequestBackup implements [Owner].
+func (c Client) RequestBackup(ctx context.Context) error { return requestBackup.do(ctx, c, none{}) }

@@ -17,15 +17,15 @@ const (
 // headKey names a stream in a marker, which must not show names.
 func headKey(s blobstore.Stream) string { return s.Dir()[:16] }
 
-// recordHead notes a recovery stream with its head, or a synced folder.
+// recordHead notes the head of a recovery stream or a synced folder.
 func (j *job) recordHead(s store.Stream, hasBlobs bool) {
-	switch key := headKey(blobstore.StreamOf(s)); {
-	case s.Name == recovery.Stream:
-		j.heads[key] = s.Head
-	case hasBlobs && len(j.heads) < maxHeads:
-		j.heads[key] = 0
+	if s.Name == recovery.Stream || hasBlobs && len(j.heads) < maxHeads {
+		j.heads[headKey(blobstore.StreamOf(s))] = s.Head
 	}
 }
+
+// Head returns the last position of a synced folder in the newest backup, or 0 if it records none.
+func (l Listing) Head(folder blobstore.Stream) uint64 { return l.newest.Heads[headKey(folder)] }
 
 // HasFolder reports whether the newest backup has a synced folder with blobs. A backup that records
 // no positions counts as having it.

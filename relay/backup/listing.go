@@ -59,6 +59,7 @@ func (mgr *Manager) setSnapshot(found snapshot) {
 	mgr.others = found.others
 	mgr.listing = found.Listing
 	mgr.loadDamage()
+	mgr.loadRequest()
 }
 
 func readSnapshot(ctx context.Context, d destination) (found snapshot, err error) {

@@ -46,6 +46,9 @@ type Manager struct {
 
 	damage       *damage // nil if none is known
 	damageLoaded bool
+
+	requests int // calls of Request that no backup has settled
+	requestLoaded bool
 }
 
 // State is a snapshot of the backup status.

@@ -68,7 +68,8 @@ type entry struct {
 	// DamagedCopies lists lost blobs whose copy in backup-blobs is damaged too.
 	DamagedCopies []protocol.BlobID `json:"damaged_copies,omitempty"`
 
-	// Heads has the backup's synced folders, and its recovery streams with their heads, by headKey.
+	// Heads has the heads of the backup's synced folders and recovery streams, by headKey. Earlier
+	// releases record 0 for a folder.
 	Heads map[string]uint64 `json:"heads,omitzero"`
 }
 

@@ -25,6 +25,7 @@ type run struct {
 	dest   destination
 	damage *damage // of dest when the run began; may be nil
 
+	requests int // that were open when the run began
 	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
 	cancel    context.CancelCauseFunc
 }
@@ -127,6 +128,8 @@ func (mgr *Manager) begin(r *run, choose func(*Plan) error) error {
 	if !r.chosen {
 		mgr.loadDamage()
 		r.damage = mgr.damage
+		mgr.loadRequest()
+		r.requests = mgr.requests
 	}
 
 	mgr.running = r
@@ -310,6 +313,7 @@ func (mgr *Manager) record(ctx context.Context, r *run, created Kept, err error)
 			mgr.failed = nil
 			mgr.notBefore = time.Time{}
 			mgr.settleDamage(r)
+			mgr.settleRequests(r)
 		case failed:
 			mgr.failed = err
 			if unavailable(err) {

@@ -102,7 +102,7 @@ func (mgr *Manager) untilDue(now time.Time) time.Duration {
 	}
 
 	last := mgr.kept[len(mgr.kept)-1]
-	if mgr.plan.hasNewKey(last) || mgr.damage != nil {
+	if mgr.plan.hasNewKey(last) || mgr.damage != nil || mgr.requests > 0 {
 		return 0
 	}
 	if mgr.plan.At != "" {

@@ -59,7 +59,7 @@ func (p *Plain) Append(ctx context.Context, data []byte) error {
 	return err
 }
 
-// Recovery returns the recipient of the relay's backups and the origin of the stream. It is zero
+// Recovery returns the recipient of the relay's backups and the stream's origin and backup. It is zero
 // for a relay that does not tell.
 func (p *Plain) Recovery(ctx context.Context) (answer protocol.Recovery, err error) {
 	served := false

@@ -15,4 +15,22 @@ type Recovery struct {
 	Created   int64  `cbor:"1,keyasint,omitempty"` // when the stream's first entry was written, in Unix milliseconds
 	Creator   string `cbor:"2,keyasint,omitempty"` // the name of the access key that wrote it, if any
 	ReadOnly  bool   `cbor:"3,keyasint,omitempty"` // the client may not append
+
+	// Backup is nil without a stream, and from an earlier relay.
+	Backup *StreamBackup `cbor:"4,keyasint,omitempty"`
+}
+
+// StreamBackup says how much of a stream the relay's newest backups hold. A backup inside the
+// data folder does not count.
+type StreamBackup struct {
+	Head     uint64 `cbor:"0,keyasint,omitempty"` // the last position that a complete backup holds
+	Made     int64  `cbor:"1,keyasint,omitempty"` // when that backup began, or else the newest one, in Unix milliseconds
+	SameDisk bool   `cbor:"2,keyasint,omitempty"` // that backup is on the disk of the relay's data
+
+	// Uncertain means that a backup may hold more, but is unavailable, is incomplete, needs an
+	// earlier recovery file, or does not record the position.
+	Uncertain bool `cbor:"3,keyasint,omitempty"`
+
+	FolderPlan bool `cbor:"4,keyasint,omitempty"` // backups to a folder are scheduled
+	BucketPlan bool `cbor:"5,keyasint,omitempty"` // backups to a bucket are scheduled
 }
