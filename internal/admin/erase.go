@@ -53,6 +53,11 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 		lines[0] = fmt.Sprintf("This deletes %s for good: the stored files that remain of a stream that a restore removed.", size)
 	}
 
+	if e.Entries > 0 {
+		lines = append(lines, "If it is a synced folder, the files that are left off your computers are deleted too. "+
+			"Bring them back first, unless a move has copied them to a new stream.")
+	}
+
 	if e.LinkedDatabase != "" {
 		lines = append(lines, "The database is a link to "+e.LinkedDatabase+", so every data folder that links there loses the stream.")
 	}
@@ -77,7 +82,7 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 	if len(e.BeforeRestore) > 0 {
 		lines = append(lines, "That data keeps the entries, but loses the stored files.")
 	}
-	return append(lines, "Exports, backups elsewhere and the files on your computers are not touched. Nothing can write to this name until you release it.")
+	return append(lines, "Exports, backups elsewhere and the files that are stored on your computers are not touched. Nothing can write to this name until you release it.")
 }
 
 // Eraser erases streams for the window.

@@ -24,8 +24,8 @@ type Folders interface {
 	WeeklyPeriod(dir string) (*time.Duration, error)
 
 	// Move moves a folder to a new stream and passphrase, or follows such a move. It
-	// chooses the stream if that is "".
-	Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) error
+	// chooses the stream if that is "". It makes a backup due, and says in sentences whether it could.
+	Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) (backup string, err error)
 
 	// UploadPurged uploads files again although their content was purged.
 	UploadPurged(dir string, paths []string) error
@@ -37,13 +37,14 @@ type Folders interface {
 	// Directories describes a folder's directories as of the last sync.
 	Directories(dir string) (Listing, error)
 
-	// DescribeBackup says in sentences whether a backup protects the files that only the relay has.
-	DescribeBackup(ctx context.Context, dir string) (text string, protected bool, err error)
+	// DescribeBackup says in sentences whether a backup has the files in the directory at path. It
+	// reports whether one has, or LeaveOff would make one.
+	DescribeBackup(ctx context.Context, dir, path string) (text string, protected bool, err error)
 
-	// LeaveOff syncs a folder, and keeps the directory at path off this computer. It deletes the files
-	// that it has read back from the relay, and returns their bytes and what it has kept.
-	// If it fails without freeing a byte, the directory syncs as before.
-	LeaveOff(ctx context.Context, dir, path string, progress func(LeaveOffProgress)) (freed int64, kept []console.FileProblem, err error)
+	// LeaveOff syncs a folder, and keeps a directory off this computer. If no backup has its files, it
+	// makes one or returns a [*NoBackupError]. It then deletes the files that it has read back from
+	// the relay. If it fails without freeing a byte, the directory syncs as before.
+	LeaveOff(ctx context.Context, dir string, r LeaveOffRequest, progress func(LeaveOffProgress)) (LeaveOffResult, error)
 
 	// BringBack makes the next sync download a directory that is left off.
 	BringBack(ctx context.Context, dir, path string) error

@@ -47,7 +47,7 @@ type Manager struct {
 	damage       *damage // nil if none is known
 	damageLoaded bool
 
-	requests int // calls of Request that no backup has settled
+	requests      int // calls of Request that no backup has settled
 	requestLoaded bool
 }
 

@@ -25,7 +25,7 @@ type run struct {
 	dest   destination
 	damage *damage // of dest when the run began; may be nil
 
-	requests int // that were open when the run began
+	requests  int  // that were open when the run began
 	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
 	cancel    context.CancelCauseFunc
 }

@@ -20,35 +20,48 @@ func (m *Manager) Directories(dir string) (admin.Listing, error) {
 }
 
 // DescribeBackup implements [admin.Folders].
-func (m *Manager) DescribeBackup(ctx context.Context, dir string) (text string, protected bool, err error) {
+func (m *Manager) DescribeBackup(ctx context.Context, dir, path string) (text string, protected bool, err error) {
 	f, err := m.find(dir)
 	if err != nil {
 		return "", false, err
 	}
 
-	text, protected = folderrelay.DescribeBackup(ctx, f.options, m.data)
-	return text, protected, nil
+	return folderrelay.DescribeBackup(ctx, f.options, m.data, []string{path})
 }
 
 // LeaveOff implements [admin.Folders].
-func (m *Manager) LeaveOff(ctx context.Context, dir, path string, progress func(admin.LeaveOffProgress)) (int64, []console.FileProblem, error) {
+func (m *Manager) LeaveOff(ctx context.Context, dir string, r admin.LeaveOffRequest, progress func(admin.LeaveOffProgress)) (admin.LeaveOffResult, error) {
 	onStatus := func(s foldersync.Status) { progress(admin.LeaveOffProgress{Done: s.DoneBytes, Total: s.TotalBytes}) }
 
 	ctx = m.limited(ctx)
 	var freed foldersync.Freed
+	var backup string
 	err := m.edit(dir, func(f *folder) error {
-		onFreed := func(freed foldersync.Freed) {
+		report := func(p admin.LeaveOffProgress) {
 			if status := *f.status.Load(); status.State != console.FolderSyncing { // no worker would notice a change
 				f.publish(status, console.FolderSyncing, "")
 			}
-			progress(admin.LeaveOffProgress{Deleting: true, Done: freed.Read, Total: freed.Total})
+			progress(p)
+		}
+		onBackup := func(done, total uint64) {
+			report(admin.LeaveOffProgress{BackingUp: true, Done: int64(done), Total: int64(total)})
+		}
+		onFreed := func(freed foldersync.Freed) {
+			report(admin.LeaveOffProgress{Deleting: true, Done: freed.Read, Total: freed.Total})
+		}
+
+		approve := func(e foldersync.Extent) (err error) {
+			if !r.WithoutBackup {
+				backup, err = folderrelay.EnsureBackup(ctx, f.options, m.data, e, onBackup)
+			}
+			return err
 		}
 		return m.withOpen(ctx, f, onStatus, func(open *foldersync.Folder) (err error) {
-			freed, err = open.LeaveOff(ctx, []string{path}, onFreed)
+			freed, err = open.LeaveOffIf(ctx, []string{r.Path}, approve, onFreed)
 			return err
 		})
 	})
-	return freed.Bytes, convertProblems(freed.Kept), err
+	return admin.LeaveOffResult{Freed: freed.Bytes, Kept: convertProblems(freed.Kept), Backup: backup}, err
 }
 
 // BringBack implements [admin.Folders].
@@ -90,7 +103,7 @@ func (f *folder) loadLeftOff() {
 
 func convertListing(dir string, l foldersync.Listing) admin.Listing {
 	withoutRoom := foldersync.Listing{Directories: l.Directories, Due: l.Due}
-	listing := admin.Listing{Room: l.Room, Due: withoutRoom.Shortfall}
+	listing := admin.Listing{Lacking: l.Lacking(), Room: l.Room, Due: withoutRoom.Shortfall}
 	for _, d := range l.Directories {
 		_, missing := os.Lstat(filepath.Join(dir, filepath.FromSlash(d.Path)))
 		listing.Directories = append(listing.Directories, admin.Directory{

@@ -39,13 +39,14 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	name := f.addFilm()
-	if text, protected, err := f.DescribeBackup(t.Context(), f.dir); protected || err != nil || !strings.Contains(text, "only copy") || strings.Contains(text, "cannot tell") {
+	if text, protected, err := f.DescribeBackup(t.Context(), f.dir, "Videos"); protected || err != nil || !strings.Contains(text, "only copy") || strings.Contains(text, "not certain") {
 		t.Errorf("backup: %q, %t, %v", text, protected, err)
 	}
 
+	request := admin.LeaveOffRequest{Path: "Videos", WithoutBackup: true}
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, _, err := f.LeaveOff(canceled, f.dir, "Videos", func(admin.LeaveOffProgress) {}); err == nil || !exists(name) {
+	if _, err := f.LeaveOff(canceled, f.dir, request, func(admin.LeaveOffProgress) {}); err == nil || !exists(name) {
 		t.Fatalf("a canceled call: %v", err)
 	}
 
@@ -53,13 +54,15 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	check(t, os.Mkdir(filepath.Join(f.dir, "Videos", ".git"), 0o700))
 	check(t, os.WriteFile(filepath.Join(f.dir, "Videos", ".git", "HEAD"), []byte("ref"), 0o600))
 	var last admin.LeaveOffProgress
-	freed, kept, err := f.LeaveOff(t.Context(), f.dir, "Videos", func(p admin.LeaveOffProgress) {
+	result, err := f.LeaveOff(t.Context(), f.dir, request, func(p admin.LeaveOffProgress) {
 		last = p
 		if p.Deleting && f.List()[0].State == console.FolderUpToDate {
 			t.Error("the folder is up to date although nothing watches it")
 		}
 	})
 	check(t, err)
+	freed := result.Freed
+	kept := result.Kept
 	if freed != int64(len(film)) || exists(name) || !last.Deleting || len(kept) != 1 || !strings.HasPrefix(kept[0].Path, "Videos/.git") {
 		t.Errorf("freed %d bytes and kept %+v; last progress %+v", freed, kept, last)
 	}

@@ -15,7 +15,7 @@ const forgottenPassphrase = "If you have forgotten it, use the recovery file. If
 // plainErrors replaces the messages that use the protocol's terms.
 var plainErrors = []plainError{
 	{client.ErrWrongPassphrase, "wrong passphrase. " + forgottenPassphrase},
-	{client.ErrQuota, "no storage left on the relay. Raise its quota, or choose More > Free up space. A refused file keeps the space " +
+	{client.ErrQuota, "no storage left on the relay. Raise its quota, or choose More > Delete earlier versions. A refused file keeps the space " +
 		"of its uploaded part: move it out of the folder, and also remove the unfinished uploads"},
 	{client.ErrForbidden, "the relay refuses the folder: this device is revoked or may only read, or the folder was erased there"},
 	{client.ErrNotFound, "the relay no longer has the folder"},
@@ -25,7 +25,7 @@ var plainErrors = []plainError{
 	{client.ErrCorrupt, "the relay holds damaged data or another app's data under the folder's name"},
 	{foldersync.ErrNotFolder, "this name belongs to an app's data, not to a folder. To keep an app out of the list of folders, give it its own space and key"},
 	{foldersync.ErrOtherStream, "this directory has synced another folder before"},
-	{foldersync.ErrOldFormat, "this folder has an earlier format, which cannot free up space. Choose More > Move to a new passphrase first"},
+	{foldersync.ErrOldFormat, "this folder has an earlier format, which cannot delete earlier versions. Choose More > Move to a new passphrase first"},
 }
 
 // plainError is an error with a message for the window.

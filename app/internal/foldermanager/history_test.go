@@ -86,7 +86,7 @@ func TestHistoryAfterMove(t *testing.T) {
 	f := newFixture(t)
 	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
 	f.editFiles(os.Remove)
-	check(t, f.Move(t.Context(), f.dir, "", "battery staple", noProgress))
+	f.moveTo("", "battery staple")
 	f.waitFor(console.FolderUpToDate)
 
 	if versions, err := f.History(f.dir, "0"); err != nil || len(versions) != 2 || versions[0].Expired {

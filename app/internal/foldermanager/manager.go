@@ -149,7 +149,7 @@ func (m *Manager) Pause(dir string) error {
 func (m *Manager) Resume(dir string, o console.FolderResume) error {
 	return m.edit(dir, func(f *folder) error {
 		if stream := f.movedTo.Load(); stream != nil && o.Passphrase != "" {
-			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {})
+			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {}, func(*foldersync.Folder) {})
 		}
 		if o.AcceptRelay {
 			if err := folderrelay.UnpinRelay(f.state); err != nil {

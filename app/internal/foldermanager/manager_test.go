@@ -57,6 +57,11 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	srv, data := startRelay(t)
+	return newFixtureOn(t, srv, data)
+}
+
+// newFixtureOn uses the relay or link that runs on data.
+func newFixtureOn(t *testing.T, srv *server.Server, data string) *fixture {
 	f := &fixture{t: t, server: srv, dir: foldersync.Resolve(t.TempDir())}
 	f.file = filepath.Join(f.dir, "todo.md")
 	check(t, os.WriteFile(f.file, []byte("one"), 0o600))
@@ -86,6 +91,14 @@ func (f *fixture) another() *fixture {
 	check(f.t, run.Write(data))
 	other.start(data)
 	return other
+}
+
+// moveTo moves the folder, and returns the note about backups.
+func (f *fixture) moveTo(stream, passphrase string) string {
+	f.t.Helper()
+	backup, err := f.Move(f.t.Context(), f.dir, stream, passphrase, func(_, _ uint64) {})
+	check(f.t, err)
+	return backup
 }
 
 func (f *fixture) restart() {
@@ -340,7 +353,7 @@ func TestMoveIsFollowed(t *testing.T) {
 	check(t, err)
 	oldList, err := os.ReadFile(filepath.Join(f.data, listFile))
 	check(t, err)
-	check(t, f.Move(t.Context(), f.dir, "moved", newPassphrase, noProgress))
+	f.moveTo("moved", newPassphrase)
 	f.waitFor(console.FolderUpToDate)
 
 	other.waitFor(console.FolderLocked)

@@ -6,16 +6,23 @@ import (
 	"log/slog"
 	"strings"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/relay/client"
 )
 
 // Move implements [admin.Folders].
-func (m *Manager) Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) error {
-	return m.edit(dir, func(f *folder) error { return m.move(m.limited(ctx), f, stream, passphrase, progress) })
+func (m *Manager) Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) (backup string, err error) {
+	err = m.edit(dir, func(f *folder) error {
+		return m.move(m.limited(ctx), f, stream, passphrase, progress, func(moved *foldersync.Folder) {
+			backup = folderrelay.BackUpMove(ctx, f.options, m.data, moved)
+		})
+	})
+	return backup, err
 }
 
-func (m *Manager) move(ctx context.Context, f *folder, stream, passphrase string, progress func(done, total uint64)) error {
+// move calls onMoved once the new key is saved.
+func (m *Manager) move(ctx context.Context, f *folder, stream, passphrase string, progress func(done, total uint64), onMoved func(*foldersync.Folder)) error {
 	if strings.TrimSpace(passphrase) == "" {
 		return errors.New("enter a passphrase")
 	}
@@ -30,7 +37,12 @@ func (m *Manager) move(ctx context.Context, f *folder, stream, passphrase string
 		if err != nil {
 			return err
 		}
-		return f.saveKey(context.WithoutCancel(ctx), open.Key())
+		if err := f.saveKey(context.WithoutCancel(ctx), open.Key()); err != nil {
+			return err
+		}
+
+		onMoved(open)
+		return nil
 	})
 }
 

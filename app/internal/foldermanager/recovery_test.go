@@ -75,7 +75,7 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 	f := newFixture(t)
 	path := f.protect()
 	check(t, f.ReportRecoveryFileLost(t.Context()))
-	check(t, f.Move(t.Context(), f.dir, "", "new horse", func(_, _ uint64) {}))
+	f.moveTo("", "new horse")
 	f.waitFor(console.FolderUpToDate)
 
 	if c, err := f.Coverage(t.Context()); err != nil || c.Folders[0].State != admin.CoverageLost {

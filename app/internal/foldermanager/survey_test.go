@@ -93,12 +93,12 @@ func TestMovedFolderIsListedOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	other := f.another()
-	check(t, f.Move(t.Context(), f.dir, "", "second passphrase", noProgress))
-	check(t, f.Move(t.Context(), f.dir, "", "third passphrase", noProgress))
+	f.moveTo("", "second passphrase")
+	f.moveTo("", "third passphrase")
 	f.wantJoinable()
 	other.wantJoinable("Notes=notes--3")
 
-	check(t, f.Move(t.Context(), f.dir, "any-name", "fourth passphrase", noProgress))
+	f.moveTo("any-name", "fourth passphrase")
 	f.waitUntil(func() bool { return len(f.Details(f.dir).Former) == 3 })
 	f.wantJoinable()
 }
@@ -238,7 +238,7 @@ func TestMoveSkipsAnErasedName(t *testing.T) {
 	check(t, server.Erase(t.Context(), f.data, console.StreamRef{Space: "default", Name: "notes--2"}))
 	startRelayOn(t, f.data)
 
-	check(t, f.Move(t.Context(), f.dir, "", "second passphrase", noProgress))
+	f.moveTo("", "second passphrase")
 	f.another().wantJoinable("Notes=notes--3")
 }
 

@@ -2,43 +2,127 @@ package folderrelay
 
 import (
 	"context"
+	"strings"
+	"time"
 
 	"hearth/app/internal/foldersync"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 )
 
-// DescribeBackup says in sentences what protects the files that only the relay has, and reports
-// whether a backup does. It asks the relay or link that runs on the data folder relayData, and says
-// so if it cannot tell. It needs no key, and works during a sync. The text is untrusted.
-func DescribeBackup(ctx context.Context, o foldersync.Options, relayData string) (text string, protected bool) {
-	const risk = "Unless another computer keeps these files, the relay will have the only copy. "
-	p, ok := readProtection(ctx, o, relayData)
+const (
+	onlyCopy    = "Unless another computer keeps them, the relay may have the only copy."
+	scheduleOne = `No backup to another disk or a bucket is scheduled: set one up under Backups or with "hearth backup" on the relay's computer.`
+	askTheOwner = "This computer may not start a backup: back up on the relay's computer once the folder has synced, or wait for the next backup."
+	checkTheirs = `See "hearth status" or the window on the relay's computer.`
+)
+
+// DescribeBackup says in sentences whether a backup has the files that leaving dirs off would delete.
+// It reports whether one has, or [EnsureBackup] would make one. relayData is the data folder of this
+// computer's relay or link. It needs no key, and works during a sync.
+func DescribeBackup(ctx context.Context, o foldersync.Options, relayData string, dirs []string) (text string, protected bool, err error) {
+	e, err := foldersync.FindExtent(ctx, o.Data, o.Dir, dirs)
+	if err != nil {
+		return "", false, err
+	}
+	if e.Position == 0 && !e.Unsent {
+		return "There are no files to back up.", true, nil
+	}
+
+	b := openBackups(ctx, o, relayData, e.Stream)
+	defer b.close()
+
+	b.recheck(ctx)
+	switch obstacle := b.obstacle(); {
+	case b.has(e):
+		return b.describeHeld(), true, nil
+	case obstacle != "":
+		return b.describeRisk(e, obstacle), false, ctx.Err()
+	}
+	return b.describeLack(e) + " Hearth backs up the relay before it deletes them.", true, nil
+}
+
+// EnsureBackup backs up the relay unless a backup has e, and says in sentences which
+// backup has it. progress receives bytes. The error is an [*admin.NoBackupError] or that of ctx.
+func EnsureBackup(ctx context.Context, o foldersync.Options, relayData string, e foldersync.Extent, progress func(done, total uint64)) (string, error) {
+	b := openBackups(ctx, o, relayData, e.Stream)
+	defer b.close()
+
+	b.recheck(ctx)
+	obstacle := b.obstacle()
+	if !b.has(e) && obstacle == "" {
+		if err := b.backUp(ctx, e, progress); err != nil {
+			obstacle = "The backup failed: " + endSentence(err)
+		}
+	}
+
 	switch {
-	case !ok:
-		return risk + `This computer cannot tell whether the relay has a backup; see "hearth status" or the window on the relay's computer.`, false
-	case p.Protected:
-		return risk + p.Summary + " Files that were uploaded since the last backup are not in it yet.", true
-	case p.State == admin.ProtectionEmpty:
-		return risk + "The relay has no backup yet.", false
+	case ctx.Err() != nil:
+		return "", ctx.Err()
+	case b.has(e):
+		return b.describeHeld(), nil
 	}
-	return risk + p.Summary, false
+	return "", &admin.NoBackupError{Text: b.describeRisk(e, obstacle)}
 }
 
-// readProtection reports false unless the relay on relayData is that of the folder, and answers.
-func readProtection(ctx context.Context, o foldersync.Options, relayData string) (p admin.Protection, ok bool) {
-	relay, run, err := remote.AttachOwner(ctx, relayData)
-	if err != nil || relay == nil {
-		return p, false
-	}
-	defer relay.Close()
+// BackUpMove makes the relay's backups due after folder has moved, and says in sentences whether it could.
+func BackUpMove(ctx context.Context, o foldersync.Options, relayData string, folder *foldersync.Folder) string {
+	const lack = "A backup from before the move has only the old copy. "
+	folder.Seal(ctx) // or the recovery file would not open the folder in this backup
 
-	chosen, err := o.Relay()
-	if err != nil || chosen.URL != run.URL {
-		return p, false
-	}
+	b := openBackups(ctx, o, relayData, folder.Stream())
+	defer b.close()
 
-	owner, _ := admin.Adapt(relay)
-	p, err = owner.Protection(ctx, admin.ProtectionQuery{Recheck: true})
-	return p, err == nil
+	b.read(ctx)
+	if obstacle := b.obstacle(); obstacle != "" {
+		return lack + obstacle
+	}
+	if err := b.owner.RequestBackup(ctx); err != nil {
+		return lack + "Back up now, because Hearth could not start a backup: " + endSentence(err)
+	}
+	return lack + "The relay's next backup is due now."
 }
+
+// obstacle says in sentences why this computer cannot start a backup, or returns "".
+func (b *backups) obstacle() string {
+	switch {
+	case !b.reported:
+		return "The relay does not answer, or is too old to tell. " + checkTheirs
+	case !b.report.FolderPlan && !b.report.BucketPlan:
+		return scheduleOne
+	case b.owner == nil:
+		return askTheOwner
+	}
+	return ""
+}
+
+func (b *backups) describeHeld() string {
+	text := "The backup of " + b.made() + " has these files."
+	if b.report.SameDisk {
+		text += " It is on the same disk as the relay's data, so a failure of that disk would take both."
+	}
+	return text
+}
+
+func (b *backups) describeLack(e foldersync.Extent) string {
+	uncertain := !e.Unsent && (b.report.Uncertain || !b.reported)
+	switch {
+	case uncertain && b.report.Made == 0:
+		return "It is not certain that a backup has these files."
+	case uncertain:
+		return "It is not certain that the backup of " + b.made() + " has these files."
+	case b.report.Made == 0 && b.reported && !b.report.Uncertain:
+		return "No backup has these files."
+	case b.report.Made == 0:
+		return "No backup has the newest of these files."
+	}
+	return "The backup of " + b.made() + " lacks some or all of these files."
+}
+
+func (b *backups) describeRisk(e foldersync.Extent, obstacle string) string {
+	return b.describeLack(e) + " " + onlyCopy + " " + obstacle
+}
+
+func (b *backups) made() string { return terminal.FormatTime(time.UnixMilli(b.report.Made)) }
+
+func endSentence(err error) string { return strings.TrimSuffix(err.Error(), ".") + "." }

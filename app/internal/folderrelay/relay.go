@@ -1,5 +1,5 @@
 // Package folderrelay connects a synced folder to the relay or link that runs on this computer,
-// also with the owner's rights for a clean-up.
+// also with the owner's rights for a clean-up or a backup.
 package folderrelay
 
 import (

@@ -447,7 +447,7 @@ func (c *Cleanup) RunUnattended(ctx context.Context, keep time.Duration) (freed 
 
 	if len(plan.Marked) > 0 {
 		notice = fmt.Errorf(`the weekly clean-up has kept versions that were marked for removal elsewhere, such as of %s; `+
-			`review them with "hearth cleanup" or Free up space`, escape.Quote(plan.Marked[0]))
+			`review them with "hearth cleanup" or Delete earlier versions`, escape.Quote(plan.Marked[0]))
 	}
 
 	plan.decision.EndsMassChanges = false // nobody has seen them

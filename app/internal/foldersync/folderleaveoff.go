@@ -28,9 +28,14 @@ type Freed struct {
 // It fails if it frees no byte and a file stays that is not Skipped. After any failure, dirs are
 // left off only if it has freed bytes, or if they were before.
 //
-// It does not ask: show folderrelay.DescribeBackup first. Repeating it completes an interrupted call, and
-// uploads and frees the files that are new since.
-func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Freed)) (freed Freed, err error) {
+// Repeating it completes an interrupted call, and uploads and frees the files that are new since.
+func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Freed)) (Freed, error) {
+	return f.LeaveOffIf(ctx, dirs, func(Extent) error { return nil }, progress)
+}
+
+// LeaveOffIf is like [Folder.LeaveOff], but calls approve between the upload and the first deletion,
+// if there is a file to delete. It deletes nothing if approve fails.
+func (f *Folder) LeaveOffIf(ctx context.Context, dirs []string, approve func(Extent) error, progress func(Freed)) (freed Freed, err error) {
 	unreceived, present, err := f.checkLeaveOff(ctx, dirs)
 	if err != nil {
 		return Freed{}, err
@@ -59,6 +64,9 @@ func (f *Folder) LeaveOff(ctx context.Context, dirs []string, progress func(Free
 	e := &eviction{reasons: make(map[string]string), progress: progress, crashPoint: f.crashPoint}
 	if present {
 		if err := f.syncLeaving(ctx, dirs, e); err != nil {
+			return Freed{}, err
+		}
+		if err := f.approveExtent(ctx, dirs, approve); err != nil {
 			return Freed{}, err
 		}
 	}
@@ -95,6 +103,19 @@ func (f *Folder) syncLeaving(ctx context.Context, dirs []string, e *eviction) er
 		}
 	}
 	return nil
+}
+
+// approveExtent calls approve, unless the relay has none of the files in dirs.
+func (f *Folder) approveExtent(ctx context.Context, dirs []string, approve func(Extent) error) error {
+	var e Extent
+	err := f.withRules(dirs, func(rules *ignoreRules) (err error) {
+		e, err = findExtent(ctx, f.db, rules, dirs)
+		return err
+	})
+	if err != nil || e.Position == 0 {
+		return err
+	}
+	return approve(Extent{Stream: f.options.Stream, Position: e.Position}) // unsent files stay
 }
 
 // removeNewRules removes the rules for dirs that are not among before. Other new rules stay, such as for a rename.

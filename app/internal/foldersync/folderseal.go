@@ -18,6 +18,14 @@ type sealSchedule struct {
 	announce time.Time // when a folder of format 1 next looks for any entry
 }
 
+// Seal seals the folder's key to the recovery file now, as the next sync would, so that a backup
+// can include it. [Coverage] reports a failure.
+func (f *Folder) Seal(ctx context.Context) {
+	if err := f.connect(ctx); err == nil {
+		f.sealIfDue(ctx)
+	}
+}
+
 // sealIfDue seals the folder's key to the chosen public key while that is the relay's recipient.
 // A failure only leaves the folder uncovered, which [Coverage] reports.
 func (f *Folder) sealIfDue(ctx context.Context) {

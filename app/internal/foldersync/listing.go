@@ -40,6 +40,17 @@ func (l Listing) Shortfall(dirs []string) int64 {
 	return max(due-l.Room, 0)
 }
 
+// Lacking returns the outermost left-off directories that have content which this computer lacks.
+func (l Listing) Lacking() (dirs []string) {
+	for _, d := range l.Directories {
+		inner := len(dirs) > 0 && within(d.Path, dirs[len(dirs)-1])
+		if d.LeftOff && d.Absent > 0 && !inner {
+			dirs = append(dirs, d.Path)
+		}
+	}
+	return dirs
+}
+
 // ListDirectories describes a folder as of the last sync. It needs no relay, and works during a sync.
 func ListDirectories(data, dir string) (l Listing, err error) {
 	err = withTree(data, dir, func(x *index, t *tree) error {

@@ -97,7 +97,7 @@ var hints = []struct {
 	{foldersync.ErrNested, `choose another folder, or first run "hearth sync --forget DIR" for the other one`},
 	{foldersync.ErrInUse, `pause the folder in the window, or stop the other "hearth sync" or the service hearth-sync`},
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
-	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
+	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local". Left-off directories are not uploaded`},
 	{foldersync.ErrDataFull, "choose files outside the synced folders: deleting a synced file deletes it on all computers"},
 	{foldersync.ErrState, "make room on the data folder's disk, or for a clean-up in the system's temporary folder. If neither is full, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder or if an app uses this one. If the stream was created again, " +

@@ -3,15 +3,18 @@ package synccmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path"
 	"slices"
+	"sync"
 	"text/tabwriter"
 
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 )
 
 const (
@@ -47,16 +50,15 @@ func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Fold
 		return err
 	}
 
+	var shown backupNote
 	if present {
-		backup, _ := folderrelay.DescribeBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data))
-		fmt.Fprintf(p.out, "This uploads the files in %s, checks that the relay has them, and deletes them on this computer only.\n", names)
-		fmt.Fprintln(p.out, terminal.Printable(backup))
-		if err := requireYes(ctx, c.Yes); err != nil {
+		if shown, err = c.confirmLeaveOff(ctx, s); err != nil {
 			return err
 		}
 	}
 
-	freed, err := folder.LeaveOff(ctx, s.leaveOff, func(f foldersync.Freed) {
+	approve := func(e foldersync.Extent) error { return c.ensureBackup(ctx, s, e, shown) }
+	freed, err := folder.LeaveOffIf(ctx, s.leaveOff, approve, func(f foldersync.Freed) {
 		p.draw(fmt.Sprintf("Checking %s of %s", formatSize(f.Read), formatSize(f.Total)))
 	})
 	p.clear()
@@ -87,6 +89,62 @@ func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Fold
 	}
 	fmt.Fprintln(p.out, summary)
 	return nil
+}
+
+// backupNote is a result of [folderrelay.DescribeBackup].
+type backupNote struct {
+	text      string
+	protected bool
+}
+
+// confirmLeaveOff asks, and returns what it has said about backups.
+func (c *Sync) confirmLeaveOff(ctx context.Context, s *session) (backupNote, error) {
+	out := s.printer.out
+	fmt.Fprintf(out, "This uploads the files in %s, checks that the relay has them, and deletes them on this computer only.\n", formatNames(s.leaveOff))
+	if c.Yes {
+		return backupNote{}, nil // ensureBackup reports the backups
+	}
+
+	text, protected, err := folderrelay.DescribeBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data), s.leaveOff)
+	if err != nil {
+		return backupNote{}, err
+	}
+
+	fmt.Fprintln(out, terminal.Printable(text))
+	return backupNote{text: text, protected: protected}, requireYes(ctx, false)
+}
+
+// ensureBackup has the relay back up an upload. If it cannot, it warns, and asks again if the first
+// question has promised a backup.
+func (c *Sync) ensureBackup(ctx context.Context, s *session, e foldersync.Extent, shown backupNote) error {
+	p := s.printer
+	announce := sync.OnceFunc(func() {
+		p.clear()
+		fmt.Fprintln(p.out, "Backing up the relay first.")
+	})
+	text, err := folderrelay.EnsureBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data), e, func(done, total uint64) {
+		announce()
+		if total > 0 {
+			p.draw(fmt.Sprintf("Backing up %s of %s", terminal.FormatSize(done), terminal.FormatSize(total)))
+		}
+	})
+	p.clear()
+
+	missing, isMissing := errors.AsType[*admin.NoBackupError](err)
+	if !isMissing {
+		if err == nil && text != shown.text {
+			fmt.Fprintln(p.out, terminal.Printable(text))
+		}
+		return err
+	}
+
+	if missing.Text != shown.text {
+		p.warn(missing.Text)
+	}
+	if !shown.protected {
+		return nil
+	}
+	return c.confirm(ctx, "Delete them without a backup?")
 }
 
 // warnIfTooLarge says how much of a folder does not fit, and lists its largest directories.

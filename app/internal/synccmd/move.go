@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/relay/client"
@@ -44,6 +45,9 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 	if errors.Is(syncErr, client.ErrForbidden) {
 		return nil // the old stream is already erased
 	}
+
+	backup := folderrelay.BackUpMove(ctx, s.Options, folderrelay.RelayFolder(s.Data), folder)
+	fmt.Fprintln(out, terminal.Printable(backup))
 
 	fmt.Fprintf(out, "Only the current files were copied. Left in the stream %q: %s.\n", old, left)
 	fmt.Fprintf(out, "Until %q is erased, \"hearth history\" restores them, and the old key can read them.\n", old)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"hearth/app/internal/folderkey"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
@@ -40,8 +39,8 @@ type Sync struct {
 	RecoveryFileLost bool     `help:"With --move-to: the current recovery file was lost or stolen, so it must never open the new stream."`
 	Once             bool     `help:"Sync once and exit; the status is 1 if a file fails." xor:"mode"`
 	All              bool     `help:"Sync every folder that the command or the window has synced, except paused ones."`
-	Yes              bool     `help:"Do not ask before the first sync, a move or --leave-off."`
-	Forget           bool     `help:"Delete this computer's sync state and key, and keep the files." xor:"mode,move"`
+	Yes              bool     `help:"Do not ask before the first sync, a move, --leave-off or --forget."`
+	Forget           bool     `help:"Delete this computer's sync state and key, and keep the files that are here." xor:"mode,move"`
 }
 
 // Help returns the command's detailed help.
@@ -105,19 +104,14 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 	if c.Directories {
 		return withHint(listDirectories(out, data, c.Dir))
 	}
-	if !c.Forget {
-		if err := c.createDir(ctx, data); err != nil {
-			return err
-		}
-		return withHint(c.sync(ctx, data, newPrinter(out, os.Stderr)))
+	if c.Forget {
+		return withHint(c.forget(ctx, data, out))
 	}
 
-	state := foldersync.StateDir(data, c.Dir)
-	if err := foldersync.Forget(data, c.Dir); err != nil {
-		return withHint(err)
+	if err := c.createDir(ctx, data); err != nil {
+		return err
 	}
-	fmt.Fprintf(out, "%s is no longer synced. Its files and the history on the relay are kept. To join again, you need the passphrase or the recovery file.\n", terminal.Printable(c.Dir))
-	return folderkey.Delete(ctx, state)
+	return withHint(c.sync(ctx, data, newPrinter(out, os.Stderr)))
 }
 
 func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {

@@ -79,7 +79,7 @@ func TestAdministerNAS(t *testing.T) {
 	f.waitUntilEqual("deleting the video")
 	laptop.press("ctrl+4")
 	laptop.click("More")
-	laptop.click("Free up space")
+	laptop.click("Delete earlier versions")
 	laptop.waitForText("Remove deleted files for good")
 	laptop.click("video.mp4")
 	laptop.click("MB for good")

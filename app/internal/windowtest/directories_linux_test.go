@@ -29,11 +29,11 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	d.waitForText("Up to date")
 
 	d.click("More")
-	d.click("Choose directories")
+	d.click("Free up space")
 	d.waitForText("Holidays")
 	d.clickLast("Leave off")
-	d.waitForText("only copy")
-	d.click("Delete from this computer")
+	d.waitForText("No backup has")
+	d.click("Delete without a backup")
 	d.waitForText("Freed 12")
 	if _, err := os.Stat(filepath.Join(dir, "Holidays", "film.mp4")); err == nil {
 		t.Error("the film is still here")

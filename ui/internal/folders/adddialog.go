@@ -242,7 +242,7 @@ func describeUpload(p console.FolderPreview, join bool) string {
 	if p.Skipped > 0 {
 		text += " Hearth skips " + format.Plural(p.Skipped, "item", "items") + " (links, or oversized or unreadable files)."
 	}
-	return text + " The relay keeps earlier versions until you free up space."
+	return text + " The relay keeps earlier versions until you delete them."
 }
 
 // describeWarnings shortens the warnings, so that the dialog fits a small window.

@@ -97,8 +97,8 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 	}
 	if v.manager != nil {
 		items = append(items,
-			widgets.NewMenuItem(chooseDirectories, func() { v.openDirectoryDialog(f) }),
-			widgets.NewMenuItem("Free up space…", func() { v.openCleanupDialog(f) }),
+			widgets.NewMenuItem(freeUpSpace, func() { v.openDirectoryDialog(f) }),
+			widgets.NewMenuItem("Delete earlier versions…", func() { v.openCleanupDialog(f) }),
 			widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(f) }),
 			widgets.NewMenuItem("Use the recovery file…", v.coverage.choose),
 		)

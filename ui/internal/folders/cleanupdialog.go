@@ -61,13 +61,14 @@ type cleanupDialog struct {
 
 func (v *Screen) openCleanupDialog(f console.Folder) {
 	d := &cleanupDialog{screen: v, dir: f.Dir}
-	d.taskDialog = newTaskDialog(v, "Free up space in "+quotedName(f), "Save", d.run)
+	d.taskDialog = newTaskDialog(v, "Delete earlier versions of "+quotedName(f), "Save", d.run)
 	if !d.dialog.Open() {
 		return
 	}
 
 	if v.env.Link != nil && v.env.Console == nil {
-		d.showCancelOnly("Freeing up space needs an administrator. Use the relay’s computer, or make this one an administrator under Devices there.")
+		d.showCancelOnly("Deleting earlier versions needs an administrator. Use the relay’s computer, or make this one an administrator under Devices there. " +
+			"If this computer is full, choose More > " + freeUpSpace)
 		return
 	}
 

@@ -81,7 +81,7 @@ func (s fixture) tick(label string) {
 
 func TestFreeUpSpace(t *testing.T) {
 	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
-	s.chooseMore("Free up space…")
+	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "use 11 GB", "No version expires", "Backups keep the data for up to 12 months.")
 	s.TapDialog("Save") // disabled: nothing has changed
 
@@ -108,7 +108,7 @@ func TestPeriodChecksAndLocksWhatItRemoves(t *testing.T) {
 	m.deleted = m.deleted[:12]
 	m.weekly = new(90 * format.Day)
 	m.mass = true
-	s.chooseMore("Free up space…")
+	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "12 files were deleted or overwritten", "undo it first")
 
 	s.tick("")
@@ -131,7 +131,7 @@ func TestPeriodChecksAndLocksWhatItRemoves(t *testing.T) {
 
 func TestSelectAllFollowsTheFilter(t *testing.T) {
 	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
-	s.chooseMore("Free up space…")
+	s.chooseMore("Delete earlier versions…")
 	s.tick("Select all")
 	uitest.WantText(t, s.Dialog(), "Remove 102 GB for good")
 
@@ -146,7 +146,7 @@ func TestRemoveUnfinishedUploadsAndMarkedVersions(t *testing.T) {
 	s, m := openManaged(t, console.Folder{Dir: "/photos"})
 	m.spared = 7e9
 	m.marked = []string{"wedding.jpg"}
-	s.chooseMore("Free up space…")
+	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "wedding.jpg")
 	s.tick("Also remove 7.0 GB of unfinished uploads, which are kept for 7 days")
 	s.tick("Also remove the versions that were marked for removal elsewhere")
@@ -157,7 +157,7 @@ func TestRemoveUnfinishedUploadsAndMarkedVersions(t *testing.T) {
 func TestGiveUpLostContent(t *testing.T) {
 	s, m := openManaged(t, console.Folder{Dir: "/photos"})
 	m.lost = 2
-	s.chooseMore("Free up space…")
+	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "has lost 2 blobs", "hearth verify --repair")
 	s.tick("Give up the content that the relay has lost")
 	uitest.WantText(t, s.Dialog(), "a.jpg", "c.jpg", "todo.md")
@@ -174,7 +174,7 @@ func TestGiveUpLostContent(t *testing.T) {
 func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
 	s, m := openManaged(t, console.Folder{Dir: "/photos"})
 	m.weekly = new(45 * format.Day)
-	s.chooseMore("Free up space…")
+	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "45 days")
 	s.choosePeriod("Forever")
 	s.TapDialog("Save")
@@ -184,7 +184,7 @@ func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
 func TestCleanupIsRefused(t *testing.T) {
 	s, m := openManaged(t, console.Folder{Dir: "/photos"})
 	m.planErr = errors.New("not the relay's computer")
-	s.chooseMore("Free up space…")
+	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "Not the relay's computer.")
 	uitest.WantNoText(t, s.Dialog(), "Keep earlier versions")
 }

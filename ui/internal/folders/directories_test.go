@@ -26,6 +26,10 @@ type smallDisk struct {
 	slow bool  // LeaveOff lasts until it is canceled
 	part int64 // and has then freed these bytes
 	kept []console.FileProblem
+
+	lacking   []string
+	planned   bool // LeaveOff can back up
+	backupErr error
 }
 
 func (m *smallDisk) Directories(string) (admin.Listing, error) {
@@ -37,22 +41,26 @@ func (m *smallDisk) Directories(string) (admin.Listing, error) {
 		}
 		return bytes
 	}
-	return admin.Listing{Directories: m.dirs, Room: m.room, Due: due}, nil
+	return admin.Listing{Directories: m.dirs, Lacking: m.lacking, Room: m.room, Due: due}, nil
 }
 
-func (m *smallDisk) DescribeBackup(context.Context, string) (string, bool, error) {
-	return "The relay has no backup yet.", false, nil
+func (m *smallDisk) DescribeBackup(context.Context, string, string) (string, bool, error) {
+	return "The relay has no backup yet.", m.planned, nil
 }
 
-func (m *smallDisk) LeaveOff(ctx context.Context, _, path string, _ func(admin.LeaveOffProgress)) (int64, []console.FileProblem, error) {
-	if m.slow {
+func (m *smallDisk) LeaveOff(ctx context.Context, _ string, r admin.LeaveOffRequest, _ func(admin.LeaveOffProgress)) (admin.LeaveOffResult, error) {
+	switch {
+	case m.slow:
 		<-ctx.Done()
-		return m.part, nil, ctx.Err()
+		return admin.LeaveOffResult{Freed: m.part}, ctx.Err()
+	case m.Err != nil:
+		return admin.LeaveOffResult{Kept: m.kept}, m.Err
+	case r.WithoutBackup:
+		return admin.LeaveOffResult{Freed: 8e9, Kept: m.kept}, m.record("leave off %s", r.Path)
+	case m.backupErr != nil:
+		return admin.LeaveOffResult{}, m.backupErr
 	}
-	if m.Err != nil {
-		return 0, m.kept, m.Err
-	}
-	return 8e9, m.kept, m.record("leave off %s", path)
+	return admin.LeaveOffResult{Freed: 8e9, Backup: "A backup has these files."}, m.record("back up and leave off %s", r.Path)
 }
 
 func (m *smallDisk) BringBack(_ context.Context, _, path string) error {
@@ -125,7 +133,7 @@ func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
 		m.kept = append(m.kept, console.FileProblem{Path: fmt.Sprintf("Videos/4999/%d.mov", i), Message: "the relay does not have this version"})
 	}
 
-	s.chooseMore(chooseDirectories)
+	s.chooseMore(freeUpSpace)
 	uitest.WantText(t, s.Dialog(), "Videos", "5,000", "9.0 GB", "room for 1.0 GB")
 	s.wantDisabled("Bring back")
 	s.press(fyne.KeyReturn)
@@ -134,7 +142,7 @@ func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
 	s.TapDialog("Leave off…")
 	uitest.WantText(t, s.Dialog(), "“Videos/4999”", "no backup yet")
 
-	s.TapDialog("Delete from this computer")
+	s.TapDialog("Delete without a backup")
 	s.wantCalls("leave off Videos/4999")
 	uitest.WantText(t, s.Dialog(), "Freed 8.0 GB", "52 items stay", "Videos/4999/0.mov", "does not have this version", "and 2 more")
 
@@ -154,11 +162,11 @@ func TestUnfinishedLeaveOffSaysWhatIsTrue(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	s.chooseMore(chooseDirectories)
+	s.chooseMore(freeUpSpace)
 	start := func() {
 		s.TapDialog("Leave off…")
 		uitest.WantText(t, s.Dialog(), "up to 300 B")
-		s.button("Delete from this computer").OnTapped()
+		s.button("Delete without a backup").OnTapped()
 	}
 	wantOutcome := func(texts ...string) {
 		t.Helper()
@@ -181,6 +189,44 @@ func TestUnfinishedLeaveOffSaysWhatIsTrue(t *testing.T) {
 	m.Err = errors.New("no storage left")
 	start()
 	wantOutcome("Nothing was deleted or left off.", "No storage left.")
+}
+
+func TestLeaveOffAsksAgainIfTheBackupFails(t *testing.T) {
+	s, m := openSmallDisk(t, 1e9, admin.Directory{Path: "Videos", Bytes: 9e9, Present: true})
+	m.planned = true
+	m.backupErr = &admin.NoBackupError{Text: "The backup failed."}
+	s.chooseMore(freeUpSpace)
+	s.TapDialog("Leave off…")
+	s.TapDialog("Delete from this computer")
+	uitest.WantText(t, s.Dialog(), "Nothing is deleted yet.", "The backup failed.")
+	s.wantCalls()
+	s.TapDialog("Delete without a backup")
+	s.TapDialog("Done")
+
+	m.backupErr = nil
+	s.TapDialog("Leave off…")
+	s.TapDialog("Delete from this computer")
+	uitest.WantText(t, s.Dialog(), "Freed 8.0 GB", "A backup has these files.")
+	s.wantCalls("leave off Videos", "back up and leave off Videos")
+}
+
+func TestQuestionsNameWhatThisComputerLacks(t *testing.T) {
+	s, m := openSmallDisk(t, 1e9)
+	s.chooseMore("Remove…")
+	uitest.WantNoText(t, s.Dialog(), "only copy")
+	s.TapDialog("Cancel")
+
+	m.lacking = []string{"Videos"}
+	m.dirs = []admin.Directory{{Path: "Music", Bytes: 2e9, Absent: 2e9}}
+	s.chooseMore("Remove…")
+	uitest.WantText(t, s.Dialog(), "“Videos”", "2.0 GB", "only copy")
+	s.TapDialog("Cancel")
+
+	s.fake.Folders[0].State = console.FolderOtherRelay
+	s.Reload()
+	s.tap("Sync with this relay…")
+	uitest.WantText(t, s.Dialog(), "“Videos”", "not uploaded")
+	s.wantCalls()
 }
 
 func TestCardLeadsToBringBack(t *testing.T) {

@@ -28,13 +28,13 @@ type directoryDialog struct {
 	dir    string
 
 	list    *directoryList
-	spare   int64           // bytes of room after the pending downloads
-	leaving admin.Directory // as the question shows it
+	spare   int64                 // bytes of room after the pending downloads
+	leaving admin.LeaveOffRequest // as the question shows it
 }
 
 func (v *Screen) openDirectoryDialog(f console.Folder) {
 	d := &directoryDialog{screen: v, dir: f.Dir}
-	d.taskDialog = newTaskDialog(v, "Directories of "+quotedName(f), "Delete from this computer", d.leaveOff)
+	d.taskDialog = newTaskDialog(v, "Directories of "+quotedName(f), "", d.leaveOff)
 	if !d.dialog.Open() {
 		return
 	}
@@ -75,26 +75,33 @@ func (d *directoryDialog) showList(listing admin.Listing) {
 
 func (d *directoryDialog) askLeaveOff(dir admin.Directory) {
 	d.prepare("Checking the backups…", func(ctx context.Context) (func(), error) {
-		backup, protected, err := d.screen.manager.DescribeBackup(ctx, d.dir)
+		backup, protected, err := d.screen.manager.DescribeBackup(ctx, d.dir, dir.Path)
 		used := diskUsage(ctx, filepath.Join(d.dir, filepath.FromSlash(dir.Path)))
-		color := theme.ColorNameWarning
-		if protected {
-			color = theme.ColorNameForeground
-		}
-
-		return func() {
-			d.leaving = dir
-			back := widgets.NewButton("Back", d.load)
-			d.form = widgets.Page(
-				widgets.Bold("Leave "+listPaths([]string{dir.Path})+" off this computer?"),
-				widgets.NewParagraph("Hearth uploads its files, checks that the relay has them, and deletes them here. "+
-					"That frees up to "+size(used)+". Files that you put there later are not uploaded.", theme.ColorNameForeground),
-				widgets.NewParagraph(printable(backup), color),
-				widgets.ButtonRow(back, d.task.Button),
-			)
-			d.dialog.Show(d.form, back)
-		}, err
+		effect := "Hearth uploads its files, checks that the relay has them, and deletes them here. " +
+			"That frees up to " + size(used) + ". Files that you put there later are not uploaded."
+		return func() { d.showQuestion(dir.Path, effect, backup, protected) }, err
 	})
+}
+
+// showQuestion asks before leaving path off. Unless it is protected, the answer accepts that no backup has its files.
+func (d *directoryDialog) showQuestion(path, effect, backup string, protected bool) {
+	color := theme.ColorNameWarning
+	action := "Delete without a backup"
+	if protected {
+		color = theme.ColorNameForeground
+		action = "Delete from this computer"
+	}
+
+	d.leaving = admin.LeaveOffRequest{Path: path, WithoutBackup: !protected}
+	d.task.Button.SetText(action)
+	back := widgets.NewButton("Back", d.load)
+	d.form = widgets.Page(
+		widgets.Bold("Leave "+listPaths([]string{path})+" off this computer?"),
+		widgets.NewParagraph(effect, theme.ColorNameForeground),
+		widgets.NewParagraph(printable(backup), color),
+		widgets.ButtonRow(back, d.task.Button),
+	)
+	d.dialog.Show(d.form, back)
 }
 
 // diskUsage returns the bytes of all readable files in dir, also of new ones and of partial downloads.
@@ -111,12 +118,15 @@ func diskUsage(ctx context.Context, dir string) (bytes int64) {
 }
 
 func (d *directoryDialog) leaveOff() {
-	path := d.leaving.Path
+	request := d.leaving
 	var latest atomic.Pointer[admin.LeaveOffProgress] // the task drops reports, so its figures may be of the last step
 	d.task.OnProgress = func(uint64, uint64) {
 		p := latest.Load()
 		step := "Syncing first… "
-		if p.Deleting {
+		switch {
+		case p.BackingUp:
+			step = "Backing up the relay… "
+		case p.Deleting:
 			step = "Checking the relay’s copies… "
 		}
 		d.message.Set(step + size(p.Done) + " of " + size(p.Total))
@@ -129,20 +139,27 @@ func (d *directoryDialog) leaveOff() {
 	}
 
 	d.startTask(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		freed, kept, err := d.screen.manager.LeaveOff(ctx, d.dir, path, func(p admin.LeaveOffProgress) {
+		result, err := d.screen.manager.LeaveOff(ctx, d.dir, request, func(p admin.LeaveOffProgress) {
 			if p.Total > 0 {
 				latest.Store(&p)
 				progress(uint64(p.Done), uint64(p.Total))
 			}
 		})
-		show := func() { d.showOutcome(freed, kept, err) }
+		show := func() { d.showOutcome(result, err) }
 		outcome <- show
 		return show, nil
 	})
 	d.dialog.CancelOnEscape(d.task.Cancel)
 }
 
-func (d *directoryDialog) showOutcome(freed int64, kept []console.FileProblem, err error) {
+func (d *directoryDialog) showOutcome(result admin.LeaveOffResult, err error) {
+	if missing, ok := errors.AsType[*admin.NoBackupError](err); ok {
+		d.showQuestion(d.leaving.Path, "Nothing is deleted yet.", missing.Text, false)
+		return
+	}
+
+	freed := result.Freed
+	kept := result.Kept
 	text := listPaths([]string{d.leaving.Path}) + " is left off."
 	switch {
 	case err != nil && freed == 0:
@@ -155,6 +172,9 @@ func (d *directoryDialog) showOutcome(freed int64, kept []console.FileProblem, e
 	}
 
 	page := widgets.Page(widgets.NewParagraph(text, theme.ColorNameForeground))
+	if freed > 0 && result.Backup != "" {
+		page.Add(widgets.NewParagraph(printable(result.Backup), theme.ColorNameForeground))
+	}
 	if err != nil && !errors.Is(err, context.Canceled) {
 		page.Add(widgets.NewParagraph(printable(format.Error(err)), theme.ColorNameError))
 	}

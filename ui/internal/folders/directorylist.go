@@ -15,7 +15,11 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const chooseDirectories = "Choose directories…"
+// The menu's item and the card's button open the same dialog. The button also leads to Bring back.
+const (
+	freeUpSpace       = "Free up space on this computer…"
+	chooseDirectories = "Choose directories…"
+)
 
 var directoryColumns = &widgets.Columns{List: []widgets.Column{
 	{Title: "Directory", Color: theme.ColorNameForeground, TruncateMiddle: true},

@@ -41,8 +41,8 @@ func (m *fakeManager) Preview(context.Context, string) (console.FolderPreview, e
 	return console.FolderPreview{Stream: "notes-2", Existing: "notes", Files: 2}, nil
 }
 
-func (m *fakeManager) Move(_ context.Context, _, stream, passphrase string, _ func(done, total uint64)) error {
-	return m.record("move %s %s", stream, passphrase)
+func (m *fakeManager) Move(_ context.Context, _, stream, passphrase string, _ func(done, total uint64)) (string, error) {
+	return "The next backup is due now.", m.record("move %s %s", stream, passphrase)
 }
 
 func (m *fakeManager) UploadPurged(_ string, paths []string) error {
@@ -130,8 +130,8 @@ func TestCleanupNeedsAdministrator(t *testing.T) {
 	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
 	s.Env.Console = nil
 	s.Env.Link = struct{ admin.Link }{}
-	s.chooseMore("Free up space…")
-	uitest.WantText(t, s.Dialog(), "needs an administrator")
+	s.chooseMore("Delete earlier versions…")
+	uitest.WantText(t, s.Dialog(), "needs an administrator", freeUpSpace)
 }
 
 func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
@@ -157,5 +157,6 @@ func TestReleasedFoldersOfferNoNewOperations(t *testing.T) {
 	s := open(t, console.Folder{Dir: "/notes"})
 	s.tap("More")
 	uitest.WantNoText(t, s.Dialog(), "Free up space")
+	uitest.WantNoText(t, s.Dialog(), "Delete earlier")
 	uitest.WantNoText(t, s.Dialog(), "Move")
 }

@@ -44,7 +44,9 @@ func (v *Screen) openMoveDialog(f console.Folder) {
 					return "", err
 				}
 			}
-			return result, v.manager.Move(ctx, f.Dir, "", secret, progress)
+
+			backup, err := v.manager.Move(ctx, f.Dir, "", secret, progress)
+			return result + " " + backup, err
 		})
 	}
 

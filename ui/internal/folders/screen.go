@@ -3,8 +3,10 @@
 package folders
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"fyne.io/fyne/v2"
@@ -191,9 +193,15 @@ func (v *Screen) askPassphrase(f console.Folder) {
 }
 
 func (v *Screen) confirmRelay(f console.Folder) {
-	text := quotedName(f) + " is uploaded to this relay, encrypted, and stops syncing with the previous one. Its history stays there."
-	shell.Confirm(v.window, "Sync with this relay?", text, "Upload folder", func() {
-		v.resume(f, console.FolderResume{AcceptRelay: true})
+	v.withLacking(f, func(lacking string) {
+		text := quotedName(f) + " is uploaded to this relay, encrypted, and stops syncing with the previous one. Its history stays there."
+		if lacking != "" {
+			text += "\n\n" + lacking + " These files are not uploaded, so the previous relay may have the only copy."
+		}
+
+		shell.Confirm(v.window, "Sync with this relay?", text, "Upload folder", func() {
+			v.resume(f, console.FolderResume{AcceptRelay: true})
+		})
 	})
 }
 
@@ -206,8 +214,44 @@ func (v *Screen) confirmUploadPurged(f console.Folder) {
 }
 
 func (v *Screen) confirmRemove(f console.Folder) {
-	text := "This computer stops syncing " + quotedName(f) + ". The files and their history are kept. To join again, you need the passphrase, or a recovery file that covers it."
-	shell.Confirm(v.window, "Remove this folder?", text, "Stop syncing", func() {
-		v.run("Cannot remove the folder", func(ctx context.Context) error { return v.env.Folders.Remove(ctx, f.Dir) })
+	v.withLacking(f, func(lacking string) {
+		text := "This computer stops syncing " + quotedName(f) + ". The files on this computer and the folder on the relay are kept. " +
+			"To join again, you need the passphrase, or a recovery file that covers it."
+		if lacking != "" {
+			text = lacking + " The relay may have the only copy of these files. To keep them here, bring them back first.\n\n" + text
+		}
+
+		shell.Confirm(v.window, "Remove this folder?", text, "Stop syncing", func() {
+			v.run("Cannot remove the folder", func(ctx context.Context) error { return v.env.Folders.Remove(ctx, f.Dir) })
+		})
 	})
+}
+
+// withLacking calls show with sentences about the files of f that this computer lacks, or with "".
+func (v *Screen) withLacking(f console.Folder, show func(lacking string)) {
+	if v.manager == nil {
+		show("")
+		return
+	}
+
+	v.env.RunAsync(func(context.Context) (func(), error) {
+		listing, err := v.manager.Directories(f.Dir)
+		return func() { show(describeLacking(listing.Lacking, listing.Due(nil))) }, err
+	}, func(error) {
+		known := describeLacking(v.manager.Details(f.Dir).LeftOff, 0)
+		show(cmp.Or(known, "Hearth cannot check which files are left off this computer."))
+	})
+}
+
+func describeLacking(leftOff []string, due int64) string {
+	const maxDirs = 20 // a few lines
+
+	var sentences []string
+	if len(leftOff) > 0 {
+		sentences = append(sentences, "Left off this computer: "+listSome(leftOff, maxDirs)+".")
+	}
+	if due > 0 {
+		sentences = append(sentences, "Not downloaded, or deleted since the last sync: "+size(due)+".")
+	}
+	return strings.Join(sentences, " ")
 }
