@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
+
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/foldersync"
@@ -54,6 +56,7 @@ func (f *fixture) backUp() {
 	check(f.t, err)
 }
 
+// wantBackups can see a due backup, because a relay that has just started postpones it.
 func (f *fixture) wantBackups(count int, due bool) {
 	f.t.Helper()
 	apptest.Eventually(f.t, "the backups and their schedule match", func() bool {
@@ -220,4 +223,22 @@ func TestBackupStaysDueAfterRestart(t *testing.T) {
 	f.backUp()
 	restart()
 	f.wantBackups(2, false)
+}
+
+func TestMoveSealsTheKeyBeforeItsBackup(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	identity, err := age.GenerateX25519Identity()
+	check(t, err)
+	key := identity.Recipient().String()
+	_, err = f.server.Change(t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &key}})
+	check(t, err)
+	_, err = f.UseRecoveryKey(t.Context(), key)
+	check(t, err)
+
+	check(t, f.Pause(f.dir)) // so that no sync seals it
+	f.moveTo("", "battery staple")
+	if p, err := f.server.Protection(t.Context(), admin.ProtectionQuery{}); err != nil || len(p.Uncovered) > 0 {
+		t.Errorf("protection = %+v, %v", p, err)
+	}
 }
