@@ -216,8 +216,9 @@ func (q *queue) pushBacklog(names ...string) {
 	}
 }
 
-// takeBacklog returns up to limit paths of the backlog to the work, and lists them. A path for
-// whose size there is no room keeps its place. A path that is blocked or has a job only leaves the backlog.
+// takeBacklog returns up to limit paths of the backlog to the work, and lists them. A path
+// stays in the backlog if hasRoom refuses its size. A path that is blocked or has a job is removed
+// from the backlog, but still waits.
 func (q *queue) takeBacklog(limit int, hasRoom func(size int64) bool, hasJob func(name string) bool) (names []string) {
 	for i, name := range slices.Backward(q.backlog) {
 		if len(names) == limit {
