@@ -89,8 +89,8 @@ type BackupFolder struct {
 	// Covered reports that the recovery file opens the folder, and Open that it or a passphrase does.
 	Covered, Open bool
 
-	// Unlisted marks a stream that is not open and need not be a current folder. It may have format 1,
-	// hold another app's data, or precede a move by an earlier release.
+	// Unlisted marks a stream that is not open and need not be a current folder. It may have format 1
+	// and no recovery entry, hold another app's data, or precede a move by an earlier release.
 	Unlisted bool
 
 	// These are known only for an open folder.

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/needtest"
+	"hearth/internal/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 )
@@ -254,5 +255,38 @@ func TestUnfinishedMoveHidesNoFile(t *testing.T) {
 	h.wantFiles(dir, files{"Notes/a": "1"})
 	if len(e.Folders) != 1 || !e.Complete() {
 		t.Errorf("got %+v", e)
+	}
+}
+
+func TestLockedFolderOfFormat1(t *testing.T) {
+	h := newHome(t)
+	h.covered("notes", "Notes", files{"1": "1"})
+	old := h.sync(foldersync.Options{Stream: "old", Format: 1}, files{"2": "2"})
+
+	plain, err := client.OpenPlain(old.relay, "old")
+	h.must(err)
+	defer plain.Close()
+	head, err := plain.Head(t.Context())
+	h.must(err)
+
+	entries, err := client.OpenPlain(old.relay, recovery.Stream)
+	h.must(err)
+	defer entries.Close()
+
+	// These entries name no existing stream.
+	for _, name := range []string{"old", "erased", "../old"} {
+		h.must(entries.Append(t.Context(), recovery.Entry{Name: "Old", Stream: name}.Encode()))
+	}
+	if e := h.get(h.backUp(backup.Plan{}), admin.BackupSelection{}, t.TempDir()); !e.Complete() {
+		t.Errorf("got %+v, want no locked folder", e)
+	}
+
+	h.must(entries.Append(t.Context(), recovery.Entry{Name: "Old", Stream: "old", Identity: *head.ID}.Encode()))
+	r := h.backUp(backup.Plan{})
+	if e := h.get(r, admin.BackupSelection{}, t.TempDir()); e.Complete() {
+		t.Errorf("got %+v, want a locked folder", e)
+	}
+	if e := h.get(r, admin.BackupSelection{Passphrase: passphrase}, t.TempDir()); !e.Complete() {
+		t.Errorf("got %+v, want all files", e)
 	}
 }

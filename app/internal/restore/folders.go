@@ -22,6 +22,7 @@ type folder struct {
 	reader  *foldersync.Reader // nil until the folder is open
 	foreign bool               // the stream has turned out to hold other data
 
+	declared     bool // a recovery entry says that it is a folder
 	byPassphrase bool // it was opened without a key
 	superseded   bool // it is locked, and an open folder has moved from it
 }
@@ -67,7 +68,26 @@ func (b *Backup) findFolders(ctx context.Context, identities []byte) error {
 			foreign: !encrypted,
 		})
 	}
+
+	for space := range b.view.Keys {
+		if err := b.markDeclared(ctx, space); err != nil {
+			return b.explain(err)
+		}
+	}
 	return b.addSealedKeys(ctx, identities)
+}
+
+// markDeclared marks the folders that the recovery entries of a space name. A folder of format 1
+// has no blobs, so only an entry tells it from an app's data.
+func (b *Backup) markDeclared(ctx context.Context, space string) error {
+	names, err := foldersync.DeclaredStreams(ctx, b.relay(space))
+	for _, name := range names {
+		if f := b.find(console.StreamRef{Space: space, Name: name}); f != nil {
+			f.declared = true
+			f.Unlisted = false
+		}
+	}
+	return err
 }
 
 func (b *Backup) addSealedKeys(ctx context.Context, identities []byte) error {
@@ -155,7 +175,7 @@ func (b *Backup) openAll(ctx context.Context, passphrase string) ([]*folder, err
 	}
 
 	for _, f := range folders {
-		if f.locked() && !f.Unlisted {
+		if f.locked() && !f.Unlisted && !f.declared {
 			f.Unlisted = b.view.HasOnlySnapshots(ctx, f.Stream)
 		}
 	}
