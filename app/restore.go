@@ -41,7 +41,7 @@ func (restoreCommand) Help() string {
 
 A backup folder or a bucket means its newest backup. If the backups there are of several databases, the command lists them and needs a name. Without a source, it takes the newest backup that it can reach in the places that the recovery file names. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
 
---list, --dry-run and --to restore nothing, so they work beside a running relay and on a linked computer. --dry-run reads the whole backup, lists the folders that would open, and exits with 1 if anything is damaged or missing. --to writes each folder's current files into a directory of its name. It replaces no file, can be repeated, and exits with 1 if it leaves out a file or a folder.
+--list, --dry-run and --to restore nothing, so they work beside a running relay and on a linked computer. --dry-run reads the whole backup, lists the folders that would open, and exits with 1 if anything is damaged or missing, or if this computer's relay backs up to a place that the recovery file lacks. --to writes each folder's current files into a directory of its name. It replaces no file, can be repeated, and exits with 1 if it leaves out a file or a folder.
 
 An incremental backup needs the folder backup-blobs beside it. A backup with missing or damaged blobs requires --force, which restores everything else and keeps what is left of them.
 

@@ -19,7 +19,10 @@ import (
 // maxListedFiles limits the lost files that a check lists for each folder.
 const maxListedFiles = 20
 
-var errFilesLeftOut = errors.New("some files were not written")
+var (
+	errFilesLeftOut = errors.New("some files were not written")
+	errFileOutdated = errors.New("the recovery file is outdated")
+)
 
 // readFlags are the flags of "hearth restore" that read a backup without restoring it.
 type readFlags struct {
@@ -215,6 +218,10 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 		fmt.Fprintf(t, "key\t%s decrypts the backup\n", terminal.Printable(c.Identity))
 	}
 	printDamage(t, b)
+	if b.MissingPlaces != "" {
+		fmt.Fprintf(t, "OUTDATED\tthe relay backs up to %s, which the recovery file does not name\n", terminal.Printable(b.MissingPlaces))
+		fmt.Fprintln(t, "\trun \"hearth recovery add FILE\", and replace your other copies of the file")
+	}
 
 	locked := slices.ContainsFunc(b.Folders, func(f admin.BackupFolder) bool { return !f.Open && !f.Unlisted })
 	checked := b
@@ -231,6 +238,10 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 		fmt.Fprintf(t, "advice\t%s\n", advice)
 	case !b.Sound():
 		fmt.Fprintln(t, "result\tthis backup is intact, but a newer one is damaged")
+	case b.MissingPlaces != "":
+		fmt.Fprintln(t, "result\tthis backup is intact, but the recovery file is outdated")
+	case len(b.Moved) > 0:
+		fmt.Fprintln(t, "result\tthis backup is intact, but later ones may be in another place")
 	case locked:
 		fmt.Fprintln(t, "result\tintact, but the files of some folders cannot be read without their passphrases")
 	default:
@@ -240,10 +251,17 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 		return err
 	}
 
-	if err := printBackupFolders(out, b.Folders); err != nil || b.Sound() {
+	if err := printBackupFolders(out, b.Folders); err != nil {
 		return err
 	}
-	return &terminal.PrintedError{Err: restore.ErrDamaged}
+
+	switch {
+	case !b.Sound():
+		return &terminal.PrintedError{Err: restore.ErrDamaged}
+	case b.MissingPlaces != "":
+		return &terminal.PrintedError{Err: errFileOutdated}
+	}
+	return nil
 }
 
 func printDamage(t io.Writer, b admin.BackupContents) {

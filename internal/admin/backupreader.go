@@ -71,6 +71,12 @@ type BackupContents struct {
 
 	// NewerDamaged names the newer backups that were passed over, because their size has changed.
 	NewerDamaged []string
+
+	// Moved has an untrusted sentence for each place whose note says that later backups go elsewhere.
+	Moved []string
+
+	// MissingPlaces names the relay's current backup places that the recovery file lacks, after a check.
+	MissingPlaces string
 }
 
 // Sound reports whether nothing was found to be damaged or missing.

@@ -34,8 +34,9 @@ type destination interface {
 	// names lists the files beside the backups.
 	names(ctx context.Context) ([]string, error)
 	readFile(ctx context.Context, name string) ([]byte, error)
+	writeFile(ctx context.Context, name string, data []byte) error
 
-	// remove is for a [pruner]. It ignores a file that does not exist.
+	// remove is for a [pruner] and for [removeMoved]. It ignores a file that does not exist.
 	remove(ctx context.Context, name string) error
 
 	// copies returns the store of the incremental backups.

@@ -183,6 +183,13 @@ func (f folder) readFile(_ context.Context, name string) ([]byte, error) {
 	return os.ReadFile(filepath.Join(f.path, name))
 }
 
+func (f folder) writeFile(ctx context.Context, name string, data []byte) error {
+	if err := f.remove(ctx, name); err != nil { // durable would follow a symbolic link
+		return err
+	}
+	return durable.WriteFile(filepath.Join(f.path, name), data)
+}
+
 func (f folder) remove(ctx context.Context, name string) error {
 	if err := ctx.Err(); err != nil {
 		return err

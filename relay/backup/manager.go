@@ -100,6 +100,7 @@ func (mgr *Manager) State() State {
 
 // Change validates and applies a plan. If the folder differs or the user selected it
 // explicitly (chosen), it is marked as a backup folder. A bucket is accessed only if chosen.
+// The former destination gets the new address; see [Choice.MovedTo].
 // Errors are suitable for display and leave the plan unchanged.
 func (mgr *Manager) Change(p Plan, chosen bool) error {
 	if err := p.Check(); err != nil {
@@ -107,9 +108,10 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 	}
 
 	mgr.mu.Lock()
-	folderChanged := !p.sameDestination(mgr.plan)
+	former := mgr.plan
 	mgr.mu.Unlock()
 
+	folderChanged := !p.sameDestination(former)
 	if (chosen || folderChanged && !p.remote()) && !p.Own && p.Folder != "" {
 		if err := mgr.prepareFolder(p); err != nil {
 			return err
@@ -130,6 +132,10 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 
 	mgr.notBefore = time.Now().Add(planChangeDelay)
 	mgr.mu.Unlock()
+
+	if folderChanged && (chosen || !p.remote()) {
+		mgr.recordMove(former, p)
+	}
 
 	mgr.reschedule()
 	return nil

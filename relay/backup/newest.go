@@ -34,6 +34,10 @@ type Choice struct {
 	// Listed has the place's backups, oldest first. Latest has those to choose from: this one, or
 	// the newest of each database. They and Place are also set with [ErrSeveralDatabases].
 	Listed, Latest []Kept
+
+	// MovedTo is where a note in the place says that later backups go, or "". It is also set with an
+	// error. Anyone who can write to the place can forge it: show it as text, and never access it.
+	MovedTo string
 }
 
 // ChooseInFolder returns the newest backup in a backup folder, or in a copy of a bucket's prefix.
@@ -55,9 +59,11 @@ func ChooseInFolder(dir string) (Choice, error) {
 	if _, found := sizes[markerName]; found { // a relay has used the folder since it was copied
 		markers = []string{markerName}
 	}
-	return choose(dir, sizes, markers, func(name string) ([]byte, error) {
-		return readLimited(filepath.Join(dir, name), maxMarkerSize)
-	})
+
+	read := func(name string) ([]byte, error) { return readLimited(filepath.Join(dir, name), maxMarkerSize) }
+	choice, err := choose(dir, sizes, markers, read)
+	choice.MovedTo = readMoved(sizes, read)
+	return choice, err
 }
 
 // ChooseInBucket is like [ChooseInFolder] for the prefix of a bucket. If that has no backups, it
@@ -74,16 +80,19 @@ func ChooseInBucket(ctx context.Context, c bucket.Config) (Choice, error) {
 		return Choice{}, err
 	}
 
+	read := func(name string) ([]byte, error) { return client.Read(ctx, name, maxMarkerSize) }
+	movedTo := readMoved(sizes, read)
+
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(sizes)), isBackupName) {
 		if c.URL, err = findPrefix(ctx, client); err != nil {
-			return Choice{}, err
+			return Choice{MovedTo: movedTo}, err
 		}
 		return ChooseInBucket(ctx, c)
 	}
 
-	return choose(client.String(), sizes, markerNames(sizes), func(name string) ([]byte, error) {
-		return client.Read(ctx, name, maxMarkerSize)
-	})
+	choice, err := choose(client.String(), sizes, markerNames(sizes), read)
+	choice.MovedTo = movedTo
+	return choice, err
 }
 
 // choose selects among the files of a place by the last of its markers.

@@ -196,6 +196,10 @@ func (o *offsite) readFile(ctx context.Context, name string) ([]byte, error) {
 	return o.client.Read(ctx, name, maxListSize)
 }
 
+func (o *offsite) writeFile(ctx context.Context, name string, data []byte) error {
+	return o.client.Put(ctx, name, data)
+}
+
 func (o *offsite) remove(ctx context.Context, name string) error { return o.client.Delete(ctx, name) }
 
 // removeTempFiles also removes unfinished uploads, if the key may.

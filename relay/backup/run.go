@@ -285,6 +285,10 @@ func (mgr *Manager) finish(ctx context.Context, r *run, created Kept) {
 	}
 	note = strings.TrimSpace(note + " " + r.dest.note(ctx))
 
+	if mgr.State().sameDestination(r.plan) {
+		_ = removeMoved(ctx, r.dest) // the next backup tries again
+	}
+
 	mgr.mu.Lock()
 	if mgr.plan.sameDestination(r.plan) {
 		mgr.note = note

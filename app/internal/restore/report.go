@@ -18,11 +18,12 @@ import (
 const reportTimeout = 10 * time.Second
 
 // ReportCheck reports any damage in c, the result of a check of s, to the relay of a data folder.
-// It sets c.Replacing; see [admin.Protector.ReportDamage].
+// It sets c.Replacing (see [admin.Protector.ReportDamage]) and c.MissingPlaces.
 func (s Source) ReportCheck(ctx context.Context, folder string, c *admin.BackupContents) {
 	if c.LostBlobs > 0 || c.DamagedFile {
 		c.Replacing = s.report(ctx, folder, c.LostIDs)
 	}
+	c.MissingPlaces = s.missingPlaces(ctx, folder)
 }
 
 // ReportFailure is like ReportCheck for an error of [OpenBackup], which it returns with any advice.

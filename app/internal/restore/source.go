@@ -8,12 +8,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"hearth/app/internal/runas"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/escape"
 	"hearth/internal/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -33,6 +35,9 @@ type Source struct {
 	// Damaged lists the newer backups that were passed over, because their size has changed.
 	Damaged []string
 
+	// Moved has a sentence for each place whose note says that later backups go elsewhere.
+	Moved []string
+
 	// Other is the newest backup in the recovery file's other place, or nil.
 	Other *Source
 
@@ -48,7 +53,7 @@ func (s Source) Made() time.Time { return s.choice.Made }
 
 // Notes returns a sentence for each reason why a newer backup may exist.
 func (s Source) Notes() []string {
-	notes := s.Unreachable
+	notes := slices.Concat(s.Moved, s.Unreachable)
 	for _, name := range s.Damaged {
 		notes = append(notes, fmt.Sprintf("the newer backup %s is damaged: its size has changed", name))
 	}
@@ -65,6 +70,10 @@ func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Sourc
 	}
 
 	s, err := locate(ctx, folder, r, places)
+	if err == nil && s.choice.Name == "" {
+		s.Moved = s.place(ctx, folder).Moved
+	}
+
 	s.identities = identities
 	if _, offered := errors.AsType[*console.ChoiceError](err); !offered {
 		err = offerDatabases(err, s)
@@ -192,6 +201,7 @@ func newer(a, b Source) (Source, error) {
 	}
 
 	a.Damaged = append(a.Damaged, b.Damaged...)
+	a.Moved = append(a.Moved, b.Moved...)
 	a.Other = &b
 	return a, nil
 }
@@ -217,9 +227,10 @@ func newestInNamedFolder(ctx context.Context, r console.RestoreRequest) (Source,
 }
 
 func newestInFolder(r console.RestoreRequest) (Source, error) {
-	choice, err := backup.ChooseInFolder(r.File)
-	r.File = filepath.Join(r.File, choice.Name)
-	return Source{Request: r, Damaged: choice.Damaged, choice: choice}, err
+	place := r.File
+	choice, err := backup.ChooseInFolder(place)
+	r.File = filepath.Join(place, choice.Name)
+	return newSource(r, place, choice, err)
 }
 
 func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest) (Source, error) {
@@ -230,7 +241,23 @@ func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest
 
 	choice, err := backup.ChooseInBucket(bucket.Patient(ctx), c)
 	r.Bucket.URL = choice.Place + "/" + choice.Name
-	return Source{Request: r, Damaged: choice.Damaged, choice: choice}, err
+	return newSource(r, c.URL, choice, err)
+}
+
+// newSource converts the result of a choice in a place. The address in the place's note becomes
+// text here, and never a request: a forged one would receive the bucket's credentials.
+func newSource(r console.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
+	s := Source{Request: r, Damaged: choice.Damaged, choice: choice}
+	if choice.MovedTo == "" {
+		return s, err
+	}
+
+	note := "a note in " + place + " says that later backups are in “" + escape.TerminalLine(choice.MovedTo) + "”; use that place if you know it as yours"
+	s.Moved = []string{note}
+	if err != nil {
+		err = fmt.Errorf("%w; %s", err, note)
+	}
+	return s, err
 }
 
 // asCaller calls find with the rights of the user who ran the command. It does not wait for find

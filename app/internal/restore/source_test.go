@@ -184,3 +184,30 @@ func TestStaleTemporaryDataIsRemoved(t *testing.T) {
 		}
 	}
 }
+
+func TestNoteOfMoveIsOnlyText(t *testing.T) {
+	h := newHome(t)
+	server := buckettest.Start(t)
+	r := h.backUpOffsite(server)
+
+	other := buckettest.Start(t)
+	other.Intercept(func(http.ResponseWriter, *http.Request) bool {
+		t.Error("the address in the note was accessed")
+		return false
+	})
+	address := "s3://home/r at " + other.Config("r").Endpoint
+
+	for content, notes := range map[string][]string{
+		`{"to": "` + address + `"}`:                    {address},
+		`{"to": "a\nb"}`:                               {`“a\nb”`},
+		`{"to": "` + strings.Repeat("x", 1000) + `"}`:  {"x…”"},
+		`{"to": "` + strings.Repeat("x", 1<<20) + `"}`: nil,
+		`{"to": `: nil,
+	} {
+		server.Put("hearth/hearth-moved.json", []byte(content))
+		h.wantSource(r, r.Bucket.URL, notes...)
+		if c := h.check(r); len(c.Moved) != len(notes) {
+			t.Errorf("the check has the notes %q, want %q", c.Moved, notes)
+		}
+	}
+}

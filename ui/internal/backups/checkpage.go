@@ -31,11 +31,15 @@ func openCheckDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b
 
 func (d *readDialog) showCheck(c admin.BackupContents) {
 	verdict := widgets.Bold("")
-	verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is intact.", theme.ColorNameSuccess)
-	if !c.Sound() {
+	switch {
+	case !c.Sound():
 		verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is damaged or incomplete.", theme.ColorNameError)
+	case c.MissingPlaces != "":
+		verdict.SetColored("The backup is intact, but the recovery file is outdated.", theme.ColorNameError)
+	default:
+		verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is intact.", theme.ColorNameSuccess)
 	}
-	page := widgets.Page(verdict)
+	page := widgets.Page(verdict, sourceWarning(c.Moved))
 
 	table := &tableRows{selected: -1}
 	locked := 0
@@ -51,12 +55,24 @@ func (d *readDialog) showCheck(c admin.BackupContents) {
 		page.Add(tableCard(list, checkColumns, min(float32(len(c.Folders)), maxRows)))
 	}
 	page.Add(text(describeCoverage(c.Folders, locked, d.request.RecoveryFile != "")))
-	page.Add(warningText(describeDamage(c)))
+
+	problems := describeDamage(c)
+	if c.MissingPlaces != "" {
+		problems = append(problems, "The relay backs up to "+oneLine(c.MissingPlaces)+", which this recovery file does not name. "+
+			"Update the file, and replace your other copies of it.")
+	}
+	page.Add(warningText(problems))
+
+	update := widgets.NewButton("Update the file…", func() {
+		d.Close()
+		OpenRecoveryDialog(d.env, d.window)
+	})
+	update.Hidden = c.MissingPlaces == ""
 
 	choose := widgets.NewButton("Choose recovery file…", d.chooseRecoveryFile)
 	choose.Hidden = !slices.ContainsFunc(c.Folders, func(f admin.BackupFolder) bool { return !f.Covered })
 	done := widgets.PrimaryButton("Done", d.Close)
-	page.Add(widgets.HBoxGrow(style.SmallGap, 1, choose, widgets.ButtonRow(done)))
+	page.Add(widgets.HBoxGrow(style.SmallGap, 2, update, choose, widgets.ButtonRow(done)))
 	d.Show(page, done)
 }
 

@@ -220,7 +220,7 @@ func (d *getFilesDialog) showItems(location string, rows []widgets.RowState, dir
 	title := widgets.NewLabel(oneLine(location), theme.ColorNameForeground)
 	title.Truncate, title.TruncateMiddle = true, true
 	d.Show(widgets.Page(
-		title, tableCard(list, itemColumns, 8.5),
+		title, sourceWarning(d.contents.Moved), tableCard(list, itemColumns, 8.5),
 		widgets.HBoxGrow(style.SmallGap, 2, up, enter,
 			widgets.ButtonRow(d.cancelButton(), widgets.PrimaryButton("Save to…", func() { get(table.selected) }))),
 	), list)

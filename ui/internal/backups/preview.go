@@ -50,15 +50,10 @@ func (p preview) content() fyne.CanvasObject {
 	warning := widgets.NewMessage(color)
 	warning.SetOrHide(strings.TrimSpace(p.linkNote() + " " + consequences(p.RestoreSummary)))
 
-	other := widgets.NewMessage(theme.ColorNameWarning)
-	if len(p.SourceNotes) > 0 {
-		other.SetOrHide("This may not be the newest backup: " + oneLine(strings.TrimSuffix(strings.Join(p.SourceNotes, "; "), ".")) + ".")
-	}
-
 	newer := widgets.NewMessage(theme.ColorNameWarning)
 	newer.SetOrHide(p.newerNote())
 
-	page := widgets.Page(text(p.verdict()), other, newer)
+	page := widgets.Page(text(p.verdict()), sourceWarning(p.SourceNotes), newer)
 	if !p.Unused() {
 		page.Add(newChangeTable(p))
 		page.Add(warning)
@@ -80,6 +75,15 @@ func (p preview) content() fyne.CanvasObject {
 	page.Add(widgets.SmallPrint(note))
 	page.Add(warning)
 	return page
+}
+
+// sourceWarning shows the reasons why a newer backup may exist. It is hidden if there are none.
+func sourceWarning(notes []string) fyne.CanvasObject {
+	warning := widgets.NewMessage(theme.ColorNameWarning)
+	if len(notes) > 0 {
+		warning.SetOrHide("This may not be the newest backup: " + oneLine(strings.TrimSuffix(strings.Join(notes, "; "), ".")) + ".")
+	}
+	return warning
 }
 
 // verdict says what the preview has verified, and the result.

@@ -295,3 +295,18 @@ func TestGetFilesCancel(t *testing.T) {
 	s.Submit(t.TempDir())
 	uitest.WantText(t, s.Dialog(), "Stopped.", "Any finished files stay")
 }
+
+func TestMovedBackups(t *testing.T) {
+	const note = "a note in /mnt/old says that later backups are in “/mnt/new”"
+	s := openReader(t)
+	s.reader.contents.Moved = []string{note}
+	s.reader.contents.MissingPlaces = "/mnt/new"
+	s.start("Get files…")
+	uitest.WantText(t, s.Dialog(), note)
+	s.TapDialog("Cancel")
+
+	s.start("Check")
+	uitest.WantText(t, s.Dialog(), note, "the recovery file is outdated", "The relay backs up to /mnt/new,")
+	s.TapDialog("Update the file…")
+	uitest.WantText(t, s.Dialog(), "Recovery file")
+}

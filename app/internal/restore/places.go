@@ -1,0 +1,68 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/internal/admin"
+	"hearth/internal/recovery"
+	"hearth/relay/console"
+)
+
+// missingPlaces describes the places in which the relay of a data folder keeps its backups, but
+// which the recovery file does not name. It is empty for a file without the relay's key, and for
+// a file without places, which cannot lead to outdated backups.
+func (s Source) missingPlaces(ctx context.Context, folder string) string {
+	file, err := recovery.Parse(s.identities)
+	if err != nil || file.Describe() == "" {
+		return ""
+	}
+
+	values, b := backupSettings(ctx, folder)
+	if !file.Has(values.BackupRecipient.Value) {
+		return ""
+	}
+
+	missing := recovery.PlacesOf(values, b)
+	if missing.Folder == file.Folder {
+		missing.Folder = ""
+	}
+	if missing.Bucket == file.Bucket && missing.Endpoint == file.Endpoint {
+		missing.Bucket = ""
+	}
+	return missing.Describe()
+}
+
+// backupSettings returns the settings and the bucket of a running, stopped or linked relay. They
+// are zero if this computer cannot read them.
+func backupSettings(ctx context.Context, folder string) (values console.Values, b console.Bucket) {
+	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
+	defer cancel()
+
+	client, _, err := remote.AttachRunning(ctx, folder)
+	if linked, ok := errors.AsType[*remote.LinkedError](err); ok && linked.State.Report.Admin { // the relay would count a refusal
+		client, _, _ = remote.AttachOwner(ctx, folder)
+	}
+
+	if client != nil {
+		defer client.Close()
+		owner, _ := admin.Adapt(client)
+		values, _ = owner.Settings(ctx)
+		offsite, _ := owner.Offsite(ctx)
+		return values, offsite.Bucket
+	}
+
+	if _, err := os.Stat(filepath.Join(folder, remote.LinkFileName)); err == nil { // its settings are not the relay's
+		return values, b
+	}
+
+	saved, err := config.Load(config.ForFolder(folder))
+	if err != nil {
+		return values, b
+	}
+	return saved.Values(), console.Bucket(saved.OffsitePlan().Bucket)
+}
