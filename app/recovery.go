@@ -23,6 +23,7 @@ type recoveryCommand struct {
 	Show    recoveryShowCommand    `cmd:"" default:"withargs" help:"Show the public key, and which folders the recovery file covers (default)."`
 	Create  recoveryCreateCommand  `cmd:"" help:"Create a recovery file, encrypt backups to it, and cover this computer's folders."`
 	Add     recoveryAddCommand     `cmd:"" help:"Use an existing recovery file on this computer, and update where it says the backups are."`
+	Confirm recoveryConfirmCommand `cmd:"" help:"Confirm that you keep a copy of the recovery file away from the relay."`
 	Decline recoveryDeclineCommand `cmd:"" help:"Stop the reminders of folders that the recovery file does not cover."`
 }
 
@@ -98,6 +99,13 @@ func (f recoveryFlags) setRecipient(ctx context.Context, publicKey string) error
 		_, err := o.Change(ctx, console.Change{BackupChange: console.BackupChange{BackupRecipient: &publicKey}})
 		return err
 	})
+}
+
+// reportCopy calls recordCopy. A failure must not keep the folders from being covered.
+func (f recoveryFlags) reportCopy(ctx context.Context, path, publicKey string) {
+	if err := recordCopy(ctx, f.FolderFlag, path, publicKey); err != nil {
+		terminal.PrintWarning(os.Stderr, "cannot tell the relay where the file is: "+err.Error()+`; try again with "hearth recovery add FILE"`)
+	}
 }
 
 // finish covers this computer's folders with a key, and prints the result.
@@ -179,9 +187,11 @@ func (c recoveryCreateCommand) Run(ctx context.Context, out io.Writer) error {
 		return fmt.Errorf("%s is saved, but the relay has not confirmed its key: %w", c.File, err)
 	}
 
+	c.reportCopy(ctx, c.File, publicKey)
+
 	r := recoveryReport{File: c.File, previous: before.Recipient, Advice: []string{keepAdvice(before.places)}}
 	if onlyHere {
-		r.Advice = append(r.Advice, "the file is on this computer: without a copy elsewhere, a fire or a theft takes it too")
+		r.Advice = append(r.Advice, "the file is on this computer: without a copy elsewhere, a disk failure, a fire or a theft takes it too")
 	}
 	if before.places.Describe() == "" {
 		r.Advice = append(r.Advice, `set up backups with "hearth backup", then run "hearth recovery add FILE", so that the file says where they are`)
@@ -232,6 +242,7 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 
 	if path != "" && relayErr == nil && !otherKey {
 		r.Advice = append(r.Advice, updateFile(path, before.places)...)
+		c.reportCopy(ctx, path, publicKey)
 	}
 	return c.finish(ctx, out, r, publicKey)
 }

@@ -28,6 +28,7 @@ type recoveryReport struct {
 	// Only the relay's computer and administrators know these.
 	Elsewhere []admin.UncoveredFolder `json:"uncovered_elsewhere,omitempty"` // that this computer does not sync
 	Earlier   []earlierBackups        `json:"earlier_backups,omitempty"`
+	OnlyCopy  *admin.RecoveryCopy     `json:"only_recovery_file,omitempty"`
 	places    recovery.Places
 	asked     bool // the relay has answered the owner
 
@@ -83,6 +84,7 @@ func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag) erro
 		r.Earlier = countEarlier(r.Recipient, local, offsite.Backups)
 
 		protection, _ := o.Protection(ctx, admin.ProtectionQuery{}) // an earlier relay lists no folders
+		r.OnlyCopy = protection.OnlyCopy
 		r.Elsewhere = slices.DeleteFunc(protection.Uncovered, func(u admin.UncoveredFolder) bool {
 			return slices.ContainsFunc(r.Folders, func(f admin.FolderCoverage) bool { return f.Stream == u.Name })
 		})
@@ -197,6 +199,9 @@ func (r recoveryReport) print(out io.Writer, asJSON bool) error {
 	}
 	if places := r.places.Describe(); places != "" {
 		row("backups in", places)
+	}
+	if r.OnlyCopy != nil {
+		row("warning", describeOnlyCopy(*r.OnlyCopy))
 	}
 
 	if r.previous != "" {

@@ -169,6 +169,9 @@ func printStatus(out io.Writer, state *statusJSON) error {
 		if p.Gap != "" {
 			line("warning", "%s", terminal.Printable(p.Gap+" "+p.GapAdvice))
 		}
+		if p.OnlyCopy != nil {
+			line("warning", "%s", terminal.Printable(describeOnlyCopy(*p.OnlyCopy)))
+		}
 		if len(p.Uncovered) > 0 {
 			line("not covered", "%s", terminal.Printable(p.UncoveredSummary()+" "+uncoveredAdvice(*p)))
 		}

@@ -189,6 +189,7 @@ for theme in light dark; do
 	sync_folders
 	mkdir "/srv/backups$suffix"
 	"$hearth" recovery create --data "$data" "$scratch/recovery$suffix.txt" >/dev/null
+	"$hearth" recovery confirm --data "$data" >/dev/null
 	"$hearth" backup --data "$data" --every 1d --incremental "/srv/backups$suffix" >/dev/null
 	close_window
 	open_window

@@ -50,6 +50,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		shell.ShowRepair(v.env, v.window)
 	case shell.DeclineRecovery:
 		v.declineRecovery()
+	case shell.CopyRecoveryFile:
+		v.copyRecoveryFile()
 	case shell.ToLog:
 		v.showScreen(v.settings)
 		v.settings.ShowTab(settings.LogTab)

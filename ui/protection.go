@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/ui/internal/backups"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -60,4 +61,11 @@ func (v *mainWindow) declineRecovery() {
 		},
 			func(err error) { widgets.ShowError(v.window, "Cannot save your choice", err) })
 	})
+}
+
+// copyRecoveryFile asks for a copy of the recovery file that Overview names.
+func (v *mainWindow) copyRecoveryFile() {
+	if v.protection != nil && v.protection.OnlyCopy != nil {
+		backups.OpenCopyDialog(v.env, v.window, *v.protection.OnlyCopy)
+	}
 }

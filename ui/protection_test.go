@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/recovery"
 	"hearth/relay/backup"
+	"hearth/ui/internal/backups"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -105,4 +107,50 @@ func TestOverviewShowsGapOfOtherDestination(t *testing.T) {
 	s.window.showScreen(s.window.overview)
 	s.Reload()
 	uitest.WantText(t, s.window.content, "Protected: the last backup", gap, "Back up there now.")
+}
+
+func TestOnlyRecoveryFileIsAnIssue(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	h := screentest.New(t)
+	s := openWindow(t, h, Options{})
+	s.window.showScreen(s.window.overview)
+
+	path := filepath.Join(t.TempDir(), "recovery.txt")
+	backups.OpenRecoveryDialog(s.window.env, s.window.window)
+	s.Drain()
+	s.TapDialog("Save recovery file…")
+	s.Submit(path)
+	s.TapDialog("Done")
+
+	file, err := recovery.Read(path)
+	must(err)
+	must(h.Relay.PlanBackups(backup.Plan{Recipient: file.PublicKey("")}, false)) // the fake settings do not apply it
+	s.Reload()
+	uitest.WantText(t, s.window.content, admin.OnlyCopySummary)
+
+	uitest.TapText(t, s.window.content, "Keep a copy…")
+	s.Drain()
+	s.TapDialog("Save a copy…")
+	s.Submit(path + ".copy")
+	uitest.WantText(t, s.Dialog(), "on the relay's computer too")
+	s.TapDialog("Close")
+
+	must(os.Remove(path + ".copy"))
+	s.TapDialog("Save a copy…")
+	s.Submit(path + ".third")
+	uitest.WantText(t, s.Dialog(), "Cannot read the recovery file")
+	s.TapDialog("Close")
+
+	s.TapDialog("I have a copy elsewhere")
+	s.Reload()
+	uitest.WantNoText(t, s.window.content, admin.OnlyCopySummary)
+	if s.Dialog() != nil {
+		t.Error("the dialog is still open")
+	}
 }

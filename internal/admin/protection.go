@@ -19,6 +19,10 @@ type Protector interface {
 	// one of them does not exist.
 	DeclineRecovery(ctx context.Context, folders []UncoveredFolder) error
 
+	// RecordRecoveryCopy tells the relay of a copy of the recovery file. A copy elsewhere ends
+	// [Protection.OnlyCopy] for its key, and a later copy on the relay does not bring that back.
+	RecordRecoveryCopy(ctx context.Context, file RecoveryCopy) error
+
 	// RereadCopies makes the next incremental backup read every copy of a blob, and replace the
 	// damaged ones. The relay forgets it when it stops.
 	RereadCopies(ctx context.Context, r Reread) error
@@ -75,18 +79,22 @@ type Protection struct {
 
 	// HasRecoveryKey reports whether backups are encrypted to a recovery file.
 	HasRecoveryKey bool `json:"has_recovery_key"`
+
+	// OnlyCopy is set, in any state, while the only known recovery file is on the relay's computer.
+	OnlyCopy *RecoveryCopy `json:"only_recovery_file,omitempty"`
 }
 
 // States of a [Protection].
 const (
 	ProtectionOK          = "ok"
-	ProtectionSameDisk    = "same_disk"   // protected, but not against the failure of the data's disk
-	ProtectionKeyPending  = "key_pending" // the recovery file does not open the last backup, or a covered folder in it
-	ProtectionEmpty       = "empty"       // the relay has no data
-	ProtectionPending     = "pending"     // the relay has just started or woken, and is catching up
-	ProtectionFirstBackup = "first"       // the first backup is due or running
-	ProtectionFailed      = "failed"      // no backup exists, because the last attempt failed
-	ProtectionUnavailable = "unavailable" // the backups cannot be listed
+	ProtectionSameDisk    = "same_disk"    // protected, but not against the failure of the data's disk
+	ProtectionKeyPending  = "key_pending"  // the recovery file does not open the last backup, or a covered folder in it
+	ProtectionKeyOnRelay  = "key_on_relay" // the backups would survive the relay's disk, but the recovery file would not
+	ProtectionEmpty       = "empty"        // the relay has no data
+	ProtectionPending     = "pending"      // the relay has just started or woken, and is catching up
+	ProtectionFirstBackup = "first"        // the first backup is due or running
+	ProtectionFailed      = "failed"       // no backup exists, because the last attempt failed
+	ProtectionUnavailable = "unavailable"  // the backups cannot be listed
 	ProtectionOverdue     = "overdue"
 	ProtectionIncomplete  = "incomplete"
 	ProtectionTakeover    = "takeover" // the schedule waits for a takeover

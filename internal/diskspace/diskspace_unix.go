@@ -3,6 +3,9 @@
 package diskspace
 
 import (
+	"os"
+	"syscall"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -13,4 +16,11 @@ func Of(dir string) (free, total uint64) {
 		return 0, 0
 	}
 	return uint64(s.Bavail) * uint64(s.Bsize), uint64(s.Blocks) * uint64(s.Bsize)
+}
+
+// SameDisk reports whether two paths are on one file system.
+func SameDisk(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && infoA.Sys().(*syscall.Stat_t).Dev == infoB.Sys().(*syscall.Stat_t).Dev
 }

@@ -1,7 +1,12 @@
 package diskspace
 
 import (
+	"path/filepath"
+	"strings"
+
 	"golang.org/x/sys/windows"
+
+	"hearth/internal/input"
 )
 
 // Of returns the available and total bytes of dir's disk, or zeros if they are unknown.
@@ -14,4 +19,11 @@ func Of(dir string) (free, total uint64) {
 		return 0, 0
 	}
 	return free, total
+}
+
+// SameDisk reports whether two paths are on one drive.
+func SameDisk(a, b string) bool {
+	a, errA := input.EvalSymlinks(a)
+	b, errB := input.EvalSymlinks(b)
+	return errA == nil && errB == nil && strings.EqualFold(filepath.VolumeName(a), filepath.VolumeName(b))
 }

@@ -1,2 +1,2 @@
-// Package diskspace measures the disk that holds a directory.
+// Package diskspace measures and compares the disks that hold files.
 package diskspace

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/diskspace"
 	"hearth/internal/input"
 	"hearth/relay/console"
 )
@@ -87,7 +88,16 @@ func OnThisComputer(path string) bool {
 	if !strings.EqualFold(filepath.VolumeName(dir), filepath.VolumeName(home)) {
 		return false
 	}
-	return !slices.ContainsFunc(mountFolders, func(prefix string) bool { return strings.HasPrefix(dir, prefix) })
+	return !slices.ContainsFunc(mountFolders, func(prefix string) bool { return strings.HasPrefix(dir+"/", prefix) })
+}
+
+// OnRelay reports whether the file at path is on a disk of the relay that has its data folder on
+// this computer. The computer's own disk counts too, because its partitions fail together.
+func OnRelay(path, data string) bool {
+	if target, err := input.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	return diskspace.SameDisk(path, data) || OnThisComputer(path)
 }
 
 // realFolder returns the absolute folder of a file, without symbolic links if it exists.

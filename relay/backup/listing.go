@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"hearth/internal/diskspace"
 	"hearth/internal/input"
 )
 
@@ -81,7 +82,7 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 	}
 
 	found.InsideData = contains(f.maker.Dir, path)
-	found.SameDisk = sameDisk(filepath.Join(f.maker.Dir, databaseName), path)
+	found.SameDisk = diskspace.SameDisk(filepath.Join(f.maker.Dir, databaseName), path)
 	return found, err
 }
 

@@ -18,10 +18,3 @@ func isMountPoint(path string) bool {
 	parent, err := os.Stat(filepath.Dir(path))
 	return err == nil && info.Sys().(*syscall.Stat_t).Dev != parent.Sys().(*syscall.Stat_t).Dev
 }
-
-// sameDisk reports whether two paths are on one file system.
-func sameDisk(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && infoA.Sys().(*syscall.Stat_t).Dev == infoB.Sys().(*syscall.Stat_t).Dev
-}

@@ -171,6 +171,7 @@ func TestHouseholdGuide(t *testing.T) {
 	home.waitForText("Save the recovery file")
 	home.submitText("recovery.txt")
 	home.choose("Done", "Back up daily", "Back up now")
+	home.Run(0, "Confirmed", "recovery", "confirm") // the guide's reader has a stick
 	home.picture("backups.png", "Running normally")
 
 	f.check(os.RemoveAll(f.guest + "/Taxes"))

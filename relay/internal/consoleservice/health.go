@@ -76,7 +76,9 @@ func (svc *Service) Health(ctx context.Context, owner console.Relay, failure err
 		add(true, cmp.Or(warningSummaries[w.Code], "The relay has a warning."))
 	}
 	add(o.BackupFailed != "", "The last backup failed.")
-	unprotected := protection.NeedsAttention() && !admin.WarnsOfBackups(o)
+	keyOnRelay := protection.State == admin.ProtectionKeyOnRelay
+	add(keyOnRelay, "The relay's recovery file needs a copy.")
+	unprotected := protection.NeedsAttention() && !keyOnRelay && !admin.WarnsOfBackups(o)
 	add(unprotected && o.BackedUp.IsZero(), "The relay's data has no backup.")
 	add(unprotected && !o.BackedUp.IsZero(), "No recent, scheduled backup protects the relay's data.")
 	add(len(deadLetters) > 0, "Some automations failed.")

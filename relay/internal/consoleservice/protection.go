@@ -14,6 +14,7 @@ import (
 	"hearth/internal/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
 	"hearth/relay/store"
 )
 
@@ -98,6 +99,7 @@ func (sv StoreView) protection(ctx context.Context, states []backup.State, awake
 		p = admin.Protection{State: admin.ProtectionEmpty, Summary: "There is no data to back up yet."}
 	}
 
+	p = judgeCopies(p, recipient, datadir.ReadRecoveryCopies(sv.dir))
 	p.HasRecoveryKey = recipient != ""
 	if p.State != admin.ProtectionNoBackup || p.HasRecoveryKey { // setting up backups comes first
 		p.Uncovered = uncovered

@@ -43,17 +43,22 @@ func finishSetUp(env *shell.Env, w fyne.Window) { startKeyDialog(env, w, true) }
 
 func startKeyDialog(env *shell.Env, w fyne.Window, newPlace bool) {
 	d := &keyDialog{env: env, window: w, newPlace: newPlace}
-	d.PagedDialog = widgets.NewPagedDialog(w, "Recovery file", dialogWidth, func() {})
+	d.start(d.showStart)
+}
+
+// start opens the dialog, loads its state and shows the first page.
+func (d *keyDialog) start(showFirst func()) {
+	d.PagedDialog = widgets.NewPagedDialog(d.window, "Recovery file", dialogWidth, func() {})
 	if !d.Open() {
 		return
 	}
 
 	d.Show(text("Loading…"), nil)
-	env.RunAsync(func(ctx context.Context) (func(), error) {
-		state, err := loadKeyState(ctx, env)
+	d.env.RunAsync(func(ctx context.Context) (func(), error) {
+		state, err := loadKeyState(ctx, d.env)
 		return func() {
 			d.state = state
-			d.showStart()
+			showFirst()
 		}, err
 	}, d.showFailure)
 }

@@ -22,10 +22,12 @@ type keyResult struct {
 	keyChoice
 	keyState
 
-	cover            bool     // the user has agreed to cover this computer's folders
-	elsewhere        []string // uncovered folders that this computer does not sync
-	warning          string   // about the file's place
-	fileErr, sealErr error
+	cover     bool                // the user has agreed to cover this computer's folders
+	elsewhere []string            // uncovered folders that this computer does not sync
+	warning   string              // about the file's place
+	onlyCopy  *admin.RecoveryCopy // see [admin.Protection]
+
+	fileErr, recordErr, sealErr error
 }
 
 // adoptKey updates the comments of a file whose key the relay uses, and covers this computer's
@@ -38,6 +40,7 @@ func adoptKey(ctx context.Context, env *shell.Env, c keyChoice, cover bool) (r k
 
 	if c.path != "" {
 		r.updateFile()
+		r.recordErr = r.recordCopy(ctx, env)
 	}
 
 	if folders, ok := env.Folders.(admin.Folders); ok && cover {
@@ -81,7 +84,7 @@ func (r *keyResult) updateFile() {
 
 	r.warning = recovery.Exposure(r.path)
 	if r.warning == "" && recovery.OnThisComputer(r.path) {
-		r.warning = "The file is on this computer. Without a copy elsewhere, a fire or a theft takes it too."
+		r.warning = "The file is on this computer. Without a copy elsewhere, a disk failure, a fire or a theft takes it too."
 	}
 }
 
@@ -89,7 +92,10 @@ func (r *keyResult) updateFile() {
 func (r keyResult) copyTo(path string) (keyResult, error) {
 	file, err := recovery.Read(r.path)
 	if err != nil {
-		return r, err
+		return r, fmt.Errorf("cannot read the recovery file, so choose it again under Backups, or create a new one: %w", err)
+	}
+	if !file.Has(r.publicKey) {
+		return r, fmt.Errorf("%s no longer has key %s: choose the right file under Backups, or create a new one", r.path, recovery.KeyID(r.publicKey))
 	}
 	if err := file.Create(path); err != nil {
 		return r, err
@@ -160,22 +166,34 @@ func (d *keyDialog) showResult(r keyResult) {
 	coverage.SetOrHide(r.coverageNote())
 	warning := widgets.NewMessage(theme.ColorNameWarning)
 	warning.SetOrHide(r.warning)
+	if r.onlyCopy != nil {
+		warning.SetOrHide(strings.TrimSpace(r.warning + " Overview reminds you until you save or confirm a copy away from the relay."))
+	}
 
-	saveCopy := widgets.NewButton("Save a copy…", func() { d.saveCopy(r) })
+	saveCopy := widgets.NewButton("Save a copy…", func() { d.saveCopy(r, d.showResult, func() { d.showResult(r) }) })
 	saveCopy.Hidden = r.path == ""
 	done := widgets.PrimaryButton("Done", d.Close)
-	d.show(done, widgets.Bold(title), text(r.fileNote()), coverage, errorText(errors.Join(r.fileErr, r.sealErr)), warning, text(advice),
+	d.show(done, widgets.Bold(title), text(r.fileNote()), coverage, errorText(errors.Join(r.fileErr, r.recordErr, r.sealErr)), warning, text(advice),
 		widgets.HBoxGrow(style.SmallGap, 1, saveCopy, widgets.ButtonRow(done)))
 }
 
-func (d *keyDialog) saveCopy(r keyResult) {
+// saveCopy asks where to copy the file of r. After a failure, back shows the current page again.
+func (d *keyDialog) saveCopy(r keyResult, onSaved func(keyResult), back func()) {
 	d.askNewPath(r.publicKey, func(path string) {
 		d.wait()
-		d.env.RunAsync(func(context.Context) (func(), error) {
+		d.env.RunAsync(func(ctx context.Context) (func(), error) {
 			copied, err := r.copyTo(path)
-			return func() { d.showResult(copied) }, err
+			if err != nil {
+				return nil, err
+			}
+
+			copied.recordErr = copied.recordCopy(ctx, d.env)
+			return func() {
+				d.env.Reload()
+				onSaved(copied)
+			}, nil
 		}, func(err error) {
-			d.showResult(r)
+			back()
 			widgets.ShowError(d.window, "Cannot save the copy", err)
 		})
 	})

@@ -28,6 +28,7 @@ func keyNote(b console.Backup, recipient string) string {
 // keyState is what the relay and this computer know of the recovery file.
 type keyState struct {
 	recipient     string // "" if backups are not encrypted
+	dataFolder    string // on the relay's computer
 	places        recovery.Places
 	local, remote []console.Backup // in the folder and in the bucket
 	coverage      admin.Coverage
@@ -48,6 +49,7 @@ func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
 	if err != nil {
 		return s, err
 	}
+	s.dataFolder = values.Folder.Value
 	s.recipient, _ = recovery.CleanPublicKey(values.BackupRecipient.Value) // the relay has checked it
 
 	local, err := env.Console.Backups(ctx)

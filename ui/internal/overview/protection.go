@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
+	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -44,7 +45,7 @@ func (h Health) backupIssues() (list issues) {
 	}
 
 	switch {
-	case !p.NeedsAttention():
+	case !p.NeedsAttention(), p.State == admin.ProtectionKeyOnRelay:
 	case p.State == admin.ProtectionNoBackup:
 		list.add(shell.Warning, "Your data has no backup.", p.Advice, "Set up backups", toBackups)
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
@@ -53,6 +54,9 @@ func (h Health) backupIssues() (list issues) {
 		list.add(shell.Warning, p.Summary, p.Advice, "Open Backups", toBackups)
 	}
 
+	if p.OnlyCopy != nil {
+		list.add(shell.Warning, admin.OnlyCopySummary, render.Line(p.OnlyCopy.Risk(), format.MaxNoticeLen), "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile})
+	}
 	if p.Gap != "" {
 		list.add(shell.Warning, p.Gap, p.GapAdvice, "Open Backups", toBackups)
 	}

@@ -84,7 +84,8 @@ const (
 	ToSyncedFolders
 	UndoMassChange // opens a dialog
 	DismissMassChanges
-	RepairBlobs     // opens a dialog
-	DeclineRecovery // opens a dialog
-	AddFolder       // opens a dialog
+	RepairBlobs      // opens a dialog
+	DeclineRecovery  // opens a dialog
+	CopyRecoveryFile // opens a dialog
+	AddFolder        // opens a dialog
 )

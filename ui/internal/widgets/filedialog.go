@@ -13,6 +13,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/escape"
 	"hearth/internal/input"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -100,16 +101,16 @@ func (f FileDialog) show(w fyne.Window, action fileAction, onPath func(string)) 
 	c.path.TypedShortcut(&fyne.ShortcutSelectAll{})
 }
 
-// newDrivesButton returns a menu of Windows drives, which Up cannot reach.
+// newDrivesButton returns a menu of the drives that are connected when it opens.
 func (c *fileChooser) newDrivesButton() (b *Button) {
 	b = NewIconButton("Drives", theme.StorageIcon(), func() {
 		var items []*fyne.MenuItem
 		for _, root := range drives() {
-			items = append(items, NewMenuItem(root, func() { c.pick(root, true) }))
+			label := format.ShortenMiddle(escape.TerminalLine(root), format.MaxTitleLen)
+			items = append(items, NewMenuItem(label, func() { c.pick(root, true) }))
 		}
 		ShowMenu(b, items...)
 	})
-	b.Hidden = len(drives()) == 0
 	return b
 }
 
