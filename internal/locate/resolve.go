@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"hearth/discovery"
+	"hearth/internal/escape"
 	"hearth/internal/pairing"
 )
 
@@ -253,5 +254,5 @@ func (r relay) at(addr string) string {
 	if r.name == "" {
 		return "the relay at " + addr
 	}
-	return fmt.Sprintf("the relay %q at %s", r.name, addr)
+	return fmt.Sprintf("the relay %s at %s", escape.Quote(r.name), addr)
 }
