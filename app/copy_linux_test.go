@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"os"
 	"os/exec"
 	"slices"
@@ -122,11 +121,7 @@ func stopGracefully(t *testing.T, cmd *exec.Cmd) {
 
 func pairingCode(t *testing.T, c apptest.Computer) string {
 	t.Helper()
-	var pairing struct{ Code string }
-	if err := json.Unmarshal(c.Run(0, "code", "pair", "--json"), &pairing); err != nil {
-		t.Fatal(err)
-	}
-	return pairing.Code
+	return startPairing(t, c).Code
 }
 
 // awaitStatus waits until the JSON status contains text, or until it does not.

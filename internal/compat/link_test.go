@@ -56,6 +56,20 @@ func TestLinkAcrossVersions(t *testing.T) {
 	})
 }
 
+// A relay without short codes does not make digits look wrong.
+func TestDigitsWithReleasedRelay(t *testing.T) {
+	t.Parallel()
+	relay, laptop := programsAfterFirstRelease(t)
+	relay.serve(t, "--share")
+
+	link := laptop.command(t, "link", "1234-5678", "--relay", relay.address(), "--listen", "127.0.0.1:0")
+	link.Stderr = nil
+	out, err := link.CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "enter the long code") {
+		t.Errorf("got %v: %s; want the advice to enter the long code", err, out)
+	}
+}
+
 // An administrator that the release paired keeps its rights, whichever computer is upgraded first.
 func TestReleasedAdministrator(t *testing.T) {
 	t.Parallel()

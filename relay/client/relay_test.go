@@ -44,6 +44,23 @@ func TestPairAndRevoke(t *testing.T) {
 	wantError(t, s.Sync(t.Context(), nil), ErrRevoked)
 }
 
+func TestPairWithDigits(t *testing.T) {
+	server := newFixture(t).relay.Load()
+	server.SetShared(true)
+	pairing, err := server.Sharing().StartPairing(t.Context(), console.PairingRequest{})
+	check(t, err)
+
+	typo := []byte(pairing.ShortCode)
+	typo[0] ^= 1
+	_, err = Pair(t.Context(), string(typo), server.URL)
+	wantMessage(t, err, "code is wrong")
+
+	relay, err := Pair(t.Context(), pairing.ShortCode, server.URL)
+	if err != nil || relay.ID != server.ID() || relay.AccessKey == "" {
+		t.Fatalf("Pair = %+v, %v", relay, err)
+	}
+}
+
 func TestAccessKeyIsNotExposed(t *testing.T) {
 	_, err := newRemote(Relay{URL: "http://example.com", AccessKey: "k"}, "notes") // does not connect
 	wantMessage(t, err, "unencrypted")

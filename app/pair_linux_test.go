@@ -1,0 +1,72 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/relay/console"
+)
+
+// Digits find their relay beside another relay that also waits for a device. A typo in either
+// form is called wrong, and pairing again replaces the key.
+func TestDigitsAmongTwoRelays(t *testing.T) {
+	t.Parallel()
+	lan := apptest.NewSwitch(t)
+	home := apptest.NewComputer(t, headlessBinary(t), lan.NewHost(apptest.HomeAddr))
+	attic := apptest.NewComputer(t, headlessBinary(t), lan.NewHost("10.78.0.3"))
+	laptop := apptest.NewComputer(t, headlessBinary(t), lan.NewHost("10.78.0.2"))
+	for name, computer := range map[string]apptest.Computer{"Küche": home, "Attic": attic} {
+		_, prints := computer.Start("serve", "--share", "--name", name)
+		prints("listening on")
+	}
+	findRelays(t, laptop.Namespace, 2)
+	startPairing(t, attic)
+
+	offer := startPairing(t, home)
+	laptop.Run(1, "code is wrong for the relay", "link", mistype(offer.ShortCode))
+	laptop.Run(1, "code is wrong for the relay", "link", mistype(offer.Code))
+	laptop.Run(1, "code is wrong for the relay", "link", mistype(offer.Code), "--relay", apptest.HomeAddr)
+
+	for range 2 {
+		first, second, _ := strings.Cut(startPairing(t, home).ShortCode, "-")
+		link, prints := laptop.Start("link", first, second)
+		prints("msg=connected")
+		laptop.Run(0, "Küche", "status")
+		stopGracefully(t, link)
+	}
+
+	var keys []struct{ Name string }
+	if err := json.Unmarshal(home.Run(0, "", "keys", "list", "--json"), &keys); err != nil || len(keys) != 1 {
+		t.Errorf("got the keys %v, %v; want one key", keys, err)
+	}
+}
+
+func TestPairReportsEndOfDigits(t *testing.T) {
+	t.Parallel()
+	homeNet, _ := apptest.NewNamespaces(t)
+	home := apptest.NewComputer(t, headlessBinary(t), homeNet)
+	startShared(home)
+	_, prints := home.Start("pair")
+	prints("Waiting for the device")
+
+	startPairing(t, home)
+	prints("A newer pairing code has replaced the digits. The long code still works")
+}
+
+func startPairing(t *testing.T, c apptest.Computer) (offer console.Pairing) {
+	t.Helper()
+	if err := json.Unmarshal(c.Run(0, "code", "pair", "--json"), &offer); err != nil {
+		t.Fatal(err)
+	}
+	return offer
+}
+
+// mistype changes the first symbol of a code.
+func mistype(code string) string {
+	if code[0] == '2' {
+		return "3" + code[1:]
+	}
+	return "2" + code[1:]
+}
