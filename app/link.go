@@ -36,9 +36,9 @@ Get a code on the relay's computer with "hearth pair", or with Add device in the
 
 Examples:
 
-  hearth link 1234-5678                              pair and serve
-  hearth link 1234-5678 --relay 192.168.1.20:2451    on a network without mDNS
-  hearth link                                        resume
+  hearth link 1234-5678                         pair and serve
+  hearth link 1234-5678 --relay 192.168.1.20    on a network without mDNS
+  hearth link                                   resume
   hearth link --print-key`
 }
 
