@@ -111,7 +111,7 @@ type Overview struct {
 	Entries  uint64 // entries in all streams
 	Bytes    uint64 // total size of entry data
 	DiskUsed uint64 // database size in bytes
-	DiskFree uint64 // free bytes on the database's disk; 0 if unknown
+	DiskFree uint64 // free bytes on the database's disk; 0 if unknown, and 1 if the disk is full
 
 	Blobs     uint64 // intact blobs in all streams
 	BlobBytes uint64 // their total size

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/internal/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 )
@@ -47,31 +46,6 @@ func CheckLinks(dir string) error {
 		}
 	}
 	return nil
-}
-
-// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
-func FreeBytes(dir string) uint64 {
-	free, _ := diskspace.Of(dir)
-	return free
-}
-
-// DiskLow reports whether the disk of the database in dir is full or nearly full.
-func DiskLow(dir string) bool {
-	path, err := durable.Resolve(filepath.Join(dir, DatabaseFile))
-	if err != nil {
-		return false
-	}
-	free, total := diskspace.Of(filepath.Dir(path))
-	return total > 0 && free < LowSpace
-}
-
-// DatabaseFreeBytes is [FreeBytes] for the database in dir, which may link to another disk.
-func DatabaseFreeBytes(dir string) uint64 {
-	path, err := durable.Resolve(filepath.Join(dir, DatabaseFile))
-	if err != nil {
-		return 0
-	}
-	return FreeBytes(filepath.Dir(path))
 }
 
 // FindDatabase returns the path of the database in dir. The error wraps fs.ErrNotExist if

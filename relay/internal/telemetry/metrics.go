@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
@@ -110,7 +111,10 @@ func (o *Observer) registerGauges(dir string, s Store) {
 	m.gauge("entry_bytes", "Bytes of all entries.", total(func(t store.Totals) float64 { return float64(t.Bytes) }))
 	m.gauge("disk_bytes", "Bytes of the database files.", total(func(t store.Totals) float64 { return float64(t.Disk) }))
 	m.gauge("log_bytes", "Bytes of the write-ahead log.", total(func(t store.Totals) float64 { return float64(t.Log) }))
-	m.gauge("disk_free_bytes", "Free bytes on the database's disk.", func() float64 { return float64(datadir.DatabaseFreeBytes(dir)) })
+	m.gauge("disk_free_bytes", "Free bytes on the database's disk.", func() float64 {
+		free, _ := datadir.DatabaseDisk(dir)
+		return float64(free)
+	})
 
 	blobs := func(of func(blobstore.Usage) uint64) func() float64 {
 		return func() (sum float64) {
@@ -125,7 +129,8 @@ func (o *Observer) registerGauges(dir string, s Store) {
 	m.gauge("blob_bytes", "Bytes of all intact blobs.", blobs(func(u blobstore.Usage) uint64 { return u.Bytes }))
 	m.gauge("blobs_lost", "Blobs that are missing or corrupt.", blobs(func(u blobstore.Usage) uint64 { return u.Lost }))
 	m.gauge("blob_disk_free_bytes", "Free bytes on the blob store's disk.", func() float64 {
-		return float64(datadir.FreeBytes(filepath.Join(dir, datadir.BlobsDir)))
+		free, _ := diskspace.Of(filepath.Join(dir, datadir.BlobsDir))
+		return float64(free)
 	})
 }
 

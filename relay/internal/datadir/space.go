@@ -1,0 +1,37 @@
+package datadir
+
+import (
+	"path/filepath"
+
+	"hearth/internal/diskspace"
+	"hearth/relay/durable"
+)
+
+// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown. It
+// returns 1 for a full disk, because the released API uses 0 for an unknown size.
+func FreeBytes(dir string) uint64 { return knownFree(diskspace.Of(dir)) }
+
+// DatabaseFreeBytes is [FreeBytes] for the database in dir.
+func DatabaseFreeBytes(dir string) uint64 { return knownFree(DatabaseDisk(dir)) }
+
+func knownFree(free, total uint64) uint64 {
+	if total > 0 {
+		return max(1, free)
+	}
+	return free
+}
+
+// DiskLow reports whether the disk of the database in dir is full or nearly full.
+func DiskLow(dir string) bool {
+	free, total := DatabaseDisk(dir)
+	return total > 0 && free < LowSpace
+}
+
+// DatabaseDisk is [diskspace.Of] for the database in dir, which may link to another disk.
+func DatabaseDisk(dir string) (free, total uint64) {
+	path, err := durable.Resolve(filepath.Join(dir, DatabaseFile))
+	if err != nil {
+		return 0, 0
+	}
+	return diskspace.Of(filepath.Dir(path))
+}
