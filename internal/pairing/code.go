@@ -84,8 +84,10 @@ func normalize(text string) (string, error) {
 	var symbols []rune
 	for _, r := range strings.ToUpper(text) {
 		switch {
-		case unicode.In(r, unicode.White_Space, unicode.Dash, unicode.Cf):
-			// Messengers and word processors substitute dashes and add invisible marks.
+		case unicode.In(r, unicode.White_Space, unicode.Dash, unicode.Cf), r == 'ー':
+			// Messengers, word processors and Japanese keyboards substitute dashes or add invisible marks.
+		case unicode.IsDigit(r):
+			symbols = append(symbols, asciiDigit(r))
 		case r == 'O':
 			symbols = append(symbols, '0')
 		case r == 'I', r == 'L':
@@ -97,6 +99,15 @@ func normalize(text string) (string, error) {
 		}
 	}
 	return string(symbols), nil
+}
+
+// asciiDigit converts a digit of any script. Unicode lists each script's digits from 0 to 9.
+func asciiDigit(r rune) rune {
+	first := r
+	for unicode.IsDigit(first - 1) {
+		first--
+	}
+	return '0' + (r-first)%10
 }
 
 // String returns the code in groups of four. It includes the secret.

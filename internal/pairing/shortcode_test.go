@@ -49,7 +49,7 @@ func TestCPaceVector(t *testing.T) {
 }
 
 func TestCheckCode(t *testing.T) {
-	for _, text := range []string{"0123-4567", "01234567", " 0123 4567\n", "Ol23–4567"} {
+	for _, text := range []string{"0123-4567", "01234567", " 0123 4567\n", "Ol23–4567", "０１２３ー４５６７", "۰۱۲۳−۴۵۶۷", "٠١٢٣\u3000٤٥٦٧", "०१२३४५६७"} {
 		if short, _ := ParseShortCode(text); short.String() != "0123-4567" || CheckCode(text) != nil {
 			t.Errorf("%q became %q: %v", text, short, CheckCode(text))
 		}
