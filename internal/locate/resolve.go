@@ -177,7 +177,7 @@ func (f finder) ask(relays []relay, short pairing.ShortCode, searched bool) (Tar
 			case errors.Is(err, pairing.ErrWrongCode):
 				wrong = append(wrong, r.at(addr))
 			case refused:
-				failures = append(failures, fmt.Errorf("%s answered: %w", r.at(addr), err))
+				failures = append(failures, fmt.Errorf("%s answered: %w%s", r.at(addr), err, otherRelayAdvice(searched)))
 			case errors.Is(err, pairing.ErrEarlierRelease):
 				failures = append(failures, fmt.Errorf("%s takes no digits, because %w", r.at(addr), err))
 			default:
@@ -223,14 +223,18 @@ func notFound(relays []relay, chosen string) error {
 	return fmt.Errorf("%w: %w", ErrNotFound, cause)
 }
 
-// wrongCode returns the error for a code that the named relays did not issue. If they come from
-// a search of the whole network, the search may have missed the right relay.
+// wrongCode returns the error for a code that the named relays did not issue.
 func wrongCode(names []string, searched bool) error {
-	advice := "check it against the newest code on the relay"
-	if searched {
-		advice += "; if you mean another relay, give its address"
-	}
+	advice := "check it against the newest code on the relay" + otherRelayAdvice(searched)
 	return fmt.Errorf("%w for %s: %s", pairing.ErrWrongCode, strings.Join(names, " and "), advice)
+}
+
+// otherRelayAdvice ends an error after a search of the whole network, which may have missed the right relay.
+func otherRelayAdvice(searched bool) string {
+	if !searched {
+		return ""
+	}
+	return "; if you mean another relay, give its address"
 }
 
 // computers returns an address for each computer that may have the relay's identity. A relay and

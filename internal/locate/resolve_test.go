@@ -45,7 +45,7 @@ func TestResolve(t *testing.T) {
 		"digits, address":      {digits, "192.0.2.1:1", nil, 1, "<nil>"},
 		"digits, copy":         {digits, "", []relay{copied}, 2, "<nil>"},
 		"digits, typo":         {"1234-5679", "", []relay{own, home}, 1, `code is wrong for the relay "Home"`},
-		"digits, no offer":     {digits, "", []relay{idle}, 1, `"Idle" at 192.0.2.4:1 answered: expired`},
+		"digits, no offer":     {digits, "", []relay{idle}, 1, `"Idle" at 192.0.2.4:1 answered: expired; if you mean another relay`},
 		"digits, earlier":      {digits, "", []relay{earlier}, 1, "enter the long code"},
 		"digits, no relay":     {digits, "", []relay{own}, 0, "cannot find the relay"},
 		"digits, firewall":     {digits, "", []relay{other, blocked}, 1, "may be for another relay: blocked"},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"runtime"
 	"strings"
 
@@ -65,6 +66,7 @@ func explainRefusal(ctx context.Context, code pairing.Code, address string, refu
 
 // withPairingHint adds advice to a pairing error on the operating system goos.
 func withPairingHint(goos string, err error) error {
+	op, isNetwork := errors.AsType[*net.OpError](err)
 	switch {
 	case errors.Is(err, locate.ErrNotFound):
 		hint := "check that the relay is shared, that its firewall admits Hearth and that both computers are on the same network, or give the relay's address"
@@ -76,6 +78,8 @@ func withPairingHint(goos string, err error) error {
 		return terminal.WithHint(err, localNetworkAdvice+"; otherwise check the address")
 	case errors.Is(err, certs.ErrWrongRelay):
 		return terminal.WithHint(err, "check the address")
+	case isNetwork && op.Op == "dial":
+		return terminal.WithHint(err, "check the address, that the relay is shared, and that its firewall admits Hearth")
 	default:
 		return err
 	}

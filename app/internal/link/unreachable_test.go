@@ -56,3 +56,14 @@ func TestOutage(t *testing.T) {
 		t.Error("IsUnreachable does not recognize the link's message alone")
 	}
 }
+
+func TestPairingWithClosedPortNamesFirewall(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	check(t, err)
+	check(t, listener.Close())
+
+	_, err = Pair(t.Context(), t.TempDir(), "1234-5678", listener.Addr().String(), locate.OwnRelay{})
+	if hint := terminal.Hint(err); !strings.Contains(hint, "firewall") {
+		t.Errorf("got %v with the hint %q", err, hint)
+	}
+}

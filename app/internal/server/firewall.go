@@ -56,6 +56,15 @@ func (in Inbound) ports() []inboundPort {
 	return slices.DeleteFunc(ports, func(p inboundPort) bool { return p.number == 0 })
 }
 
+// portList names the ports for a firewall that Hearth does not know.
+func (in Inbound) portList() string {
+	var names []string
+	for _, port := range in.ports() {
+		names = append(names, fmt.Sprintf("%s port %d", strings.ToUpper(port.protocol), port.number))
+	}
+	return strings.Join(names, ", ")
+}
+
 // firewall describes how to detect and configure a host firewall.
 type firewall struct {
 	name string

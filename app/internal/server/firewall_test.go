@@ -109,3 +109,10 @@ func TestWindowsRule(t *testing.T) {
 		t.Errorf("PowerShell would expand the path: %q", todo)
 	}
 }
+
+func TestUnknownFirewallListsPorts(t *testing.T) {
+	check := firewallCheck("plan9", Inbound{RelayPort: 2460}, "")
+	if !strings.Contains(check.Todo, "TCP port 2460, UDP port 5353") {
+		t.Errorf("got %q", check.Todo)
+	}
+}

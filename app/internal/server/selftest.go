@@ -221,7 +221,7 @@ func firewallCheck(system string, in Inbound, client string) console.Check {
 		check.Detail = "This computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
 	default:
 		check.Detail = "No firewall was found on this computer, but no other device has connected yet."
-		check.Todo = "To check, connect another device, and test again."
+		check.Todo = "To check, connect another device, and test again. If it cannot connect, allow " + in.portList() + " in any firewall."
 	}
 	return check
 }

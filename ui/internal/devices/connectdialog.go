@@ -124,7 +124,7 @@ func (d *ConnectDialog) newEntry(hint string) *widgets.Entry {
 }
 
 func (d *ConnectDialog) showForm(err error) {
-	d.failure.SetOrHide(format.Error(err))
+	d.failure.SetOrHide(format.ErrorWithHint(err))
 	d.dialog.Show(d.form, d.code)
 }
 

@@ -81,3 +81,15 @@ func TestConnectToAnnouncedRelay(t *testing.T) {
 		t.Errorf("calls %q, want %q", l.Calls, want)
 	}
 }
+
+type blockedError struct{}
+
+func (blockedError) Error() string { return "cannot find the relay" }
+func (blockedError) Hint() string  { return "check its firewall" }
+
+func TestConnectShowsAdvice(t *testing.T) {
+	h := screentest.New(t)
+	NewConnectDialog(h.Env, &screentest.FakeLink{Err: blockedError{}}, h.Frame, func() {}).Open(false, nil, nil)
+	h.Submit(linkCode)
+	uitest.WantText(t, h.Dialog(), "Cannot find the relay. Check its firewall.")
+}

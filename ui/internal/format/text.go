@@ -2,6 +2,7 @@
 package format
 
 import (
+	"errors"
 	"regexp"
 	"strings"
 	"unicode/utf8"
@@ -85,4 +86,13 @@ func Error(err error) string {
 		return ""
 	}
 	return Sentence(err.Error())
+}
+
+// ErrorWithHint is like [Error], but adds the advice of a Hint method in err's tree.
+func ErrorWithHint(err error) string {
+	var hinted interface{ Hint() string }
+	if errors.As(err, &hinted) {
+		return Error(err) + " " + Sentence(hinted.Hint())
+	}
+	return Error(err)
 }

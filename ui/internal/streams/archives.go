@@ -120,7 +120,7 @@ func (v *Screen) transfer(title, noun string, work func(context.Context, *meter)
 			finish(noun+" cancelled. You can safely start it again.", theme.ColorNameForeground)
 			return
 		}
-		finish(noun+" failed. "+errorWithHint(err), theme.ColorNameError)
+		finish(noun+" failed. "+format.ErrorWithHint(err), theme.ColorNameError)
 	}
 	d.Open()
 	task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
@@ -140,14 +140,6 @@ func (m *meter) Write(p []byte) (int, error) {
 	m.done += uint64(len(p))
 	m.report(m.done, max(m.done, m.total))
 	return len(p), nil
-}
-
-func errorWithHint(err error) string {
-	var hinted interface{ Hint() string }
-	if errors.As(err, &hinted) {
-		return format.Error(err) + " " + format.Sentence(hinted.Hint())
-	}
-	return format.Error(err)
 }
 
 // importSummary describes how an import affected each stream.

@@ -105,7 +105,7 @@ func CommandCard(command string) fyne.CanvasObject {
 	lines := widget.NewLabel(command)
 	lines.TextStyle.Monospace = true
 	lines.Selectable = true
-	lines.Wrapping = fyne.TextWrapBreak
+	lines.Wrapping = fyne.TextWrapWord
 	return Card(lines)
 }
 
