@@ -94,10 +94,13 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 	b.showIssues(list)
 
+	lan := format.LANAddress(o.URLs)
 	access, color := "This computer only", style.ColorMuted
 	switch {
 	case o.Open:
 		access, color = "Open to this network", theme.ColorNameError
+	case o.Shared && lan == "":
+		access, color = "Shared, but without a LAN address", theme.ColorNameWarning
 	case o.Shared:
 		access = "Shared on this network"
 	}
@@ -108,7 +111,7 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 		access += " · Key required"
 	}
 
-	b.showRelay(o.Name, format.LANAddress(o.URLs))
+	b.showRelay(o.Name, lan)
 	b.showAddress(access, color, format.LocalURL(o.URLs))
 }
 

@@ -6,6 +6,7 @@ import (
 	"hearth/relay/console"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/welcome"
 	"hearth/ui/internal/widgets"
@@ -36,14 +37,17 @@ func (v *mainWindow) updateWelcome() {
 func (v *mainWindow) runRelay(share, login *bool) {
 	v.showScreen(v.overview)
 
-	apply := func(change console.Change, failure string) {
-		v.env.ChangeSettings(change, func(console.Values, string) {}, func(err error) { widgets.ShowError(v.window, failure, err) })
+	apply := func(change console.Change, failure, screen string) {
+		v.env.ChangeSettings(change, func(console.Values, string) {}, func(err error) {
+			text := format.Error(err) + " The relay runs, and you can try again under " + screen + "."
+			widgets.ShowMessage(v.window, failure, text, widgets.CloseButton())
+		})
 	}
 	if share != nil {
-		apply(console.Change{Share: share}, "The relay runs, but sharing is unchanged")
+		apply(console.Change{Share: share}, "Cannot set up sharing", devicesTitle)
 	}
 	if login != nil {
-		apply(console.Change{DesktopChange: console.DesktopChange{Login: login}}, "The relay runs, but start at login is unchanged")
+		apply(console.Change{DesktopChange: console.DesktopChange{Login: login}}, "Cannot set up start at login", settingsTitle)
 	}
 }
 

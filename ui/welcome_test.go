@@ -26,7 +26,7 @@ func TestRunRelay(t *testing.T) {
 	if len(h.Applied) != 2 || !*h.Applied[0].Share || !*h.Applied[1].Login {
 		t.Errorf("changes %+v, want sharing and start at login", h.Applied)
 	}
-	uitest.WantText(t, h.Dialog(), "The port is taken.")
+	uitest.WantText(t, h.Dialog(), "The port is taken.", "try again under Settings")
 	if m.main.currentScreen() != m.main.overview {
 		t.Errorf("the choice leads to %s", m.main.currentScreen().Title())
 	}

@@ -224,3 +224,15 @@ func TestKeyForApp(t *testing.T) {
 		t.Errorf("keys %+v, %v; want the second one used", keys, err)
 	}
 }
+
+func TestCodeWithoutNetwork(t *testing.T) {
+	status := console.Overview{Name: "Shelf", Shared: true, URLs: []string{"http://127.0.0.1:2451"}}
+	h, d := openDialog(t, status)
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "no LAN address")
+
+	status.URLs = []string{"https://192.0.2.7:2451"}
+	d.Update(status)
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "Shelf · 192.0.2.7:2451")
+}

@@ -72,7 +72,11 @@ func (p *codePage) show(source *codeSource, status console.Overview, now time.Ti
 	p.showCode(pairing)
 
 	relay := AnnouncedRelay{Name: format.ShortenMiddle(status.Name, maxRelayNameLen), LAN: format.LANAddress(status.URLs)}
-	p.relay.Set(relay.label())
+	if relay.LAN == "" {
+		p.relay.SetColored("The relay has no LAN address. Check its network connection.", theme.ColorNameWarning)
+	} else {
+		p.relay.SetColored(relay.label(), style.ColorMuted)
+	}
 	p.panel.Refresh()
 
 	validity := ""
@@ -103,9 +107,9 @@ func (p *codePage) showCode(pairing console.Pairing) {
 	note, color := "", theme.ColorNameWarning
 	switch {
 	case pairing.ShortCodeEnd == console.ShortCodeExhausted:
-		note = "The eight digits have ended after too many attempts. If those were not yours, someone on this network is guessing. This long code still works."
+		note = "The eight digits no longer work, after too many attempts. If the attempts were not yours, someone on this network is guessing. This long code still works."
 	case pairing.ShortCodeEnd != "":
-		note = "The eight digits have ended, because a newer code was created. This long code still works."
+		note = "The eight digits no longer work, because a newer code was created. This long code still works."
 	case pairing.ShortCode == "":
 	case p.wantLong:
 		note, color = "Hearth 0.4 and earlier need this long code.", style.ColorMuted
