@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 )
 
@@ -72,23 +74,16 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		}{p, info.URL})
 	}
 
-	// Scripts read the long code from the first line of standard output.
-	if p.ShortCode != "" {
-		fmt.Fprintf(os.Stderr, shortCodeInstructions, p.ShortCode)
-	}
-	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, info.PageURL); err != nil {
+	status, err := client.Overview(ctx)
+	if err != nil {
 		return err
 	}
-	return awaitPairing(ctx, out, os.Stderr, client, p.ID)
+	shortest := cmp.Or(p.ShortCode, p.Code) // a relay of an earlier release has no digits
+	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, escape.Quote(status.Name), shortest, info.PageURL); err != nil {
+		return err
+	}
+	return awaitPairing(ctx, out, client, p.ID)
 }
-
-const shortCodeInstructions = `On the other computer, enter these digits in Hearth, or run "hearth link %[1]s":
-
-  %[1]s
-
-An earlier release of Hearth needs the long code instead.
-
-`
 
 // shortCodeEnds explains why the digits no longer work.
 var shortCodeEnds = map[console.ShortCodeEnd]string{
@@ -96,18 +91,20 @@ var shortCodeEnds = map[console.ShortCodeEnd]string{
 	console.ShortCodeSuperseded: "A newer pairing code has replaced the digits.",
 }
 
+// Scripts read the long code from the first line.
 const pairingInstructions = `Pairing code: %[1]s
+Only Hearth 0.4 and earlier need this long form.
 
-On the other computer, choose "Connect to my Hearth", or run:
+On the other computer, choose %[2]s in Hearth and enter %[3]s, or run:
 
-  hearth link %[1]s
+  hearth link %[3]s
 
-To test the connection, open %[2]s in a browser there.
+To test the connection, open %[4]s in a browser there.
 The code works once and for ten minutes. Waiting for the device...
 `
 
-// awaitPairing waits until a code is used or has expired. It reports the end of the digits to notes.
-func awaitPairing(ctx context.Context, out, notes io.Writer, sharing console.Sharing, id string) error {
+// awaitPairing waits until a code is used or has expired. It reports the end of the digits on standard error.
+func awaitPairing(ctx context.Context, out io.Writer, sharing console.Sharing, id string) error {
 	var reported console.ShortCodeEnd
 	for {
 		p, err := sharing.Pairing(ctx, id)
@@ -126,7 +123,7 @@ func awaitPairing(ctx context.Context, out, notes io.Writer, sharing console.Sha
 			return err
 		case p.ShortCodeEnd != reported:
 			reported = p.ShortCodeEnd
-			fmt.Fprintf(notes, "%s The long code still works: %s\n", shortCodeEnds[reported], p.Code)
+			fmt.Fprintf(os.Stderr, "%s The long code still works: %s\n", shortCodeEnds[reported], p.Code)
 		}
 		select {
 		case <-time.After(pairingPollInterval):
