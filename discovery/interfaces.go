@@ -23,7 +23,10 @@ var virtualPrefixes = []struct{ prefix, reason string }{
 	{"cni", reasonContainer},
 	{"lxc", reasonContainer},
 	{"lxdbr", reasonContainer},
+	{"incusbr", reasonContainer},
+	{"waydroid", reasonContainer},
 	{"virbr", reasonVM},
+	{"mpqemubr", reasonVM}, // Multipass
 	{"vboxnet", reasonVM},
 	{"VirtualBox", reasonVM}, // Windows
 	{"vmnet", reasonVM},
