@@ -47,8 +47,7 @@ func (v *Screen) newAddDialog(title string) *addDialog {
 	d.passphrase = newEntry(true, d.submit)
 	d.repeated = newEntry(true, d.submit)
 	d.selective = widgets.NewCheck("Choose which directories to download", func(bool) {})
-	d.login = widgets.NewCheck("Start Hearth when I log in", func(bool) {})
-	d.login.Checked = true
+	d.login = newLoginCheck()
 	d.dialog = widgets.NewPagedDialog(v.window, title, 540, func() { d.job.Cancel() })
 	if !d.dialog.Open() {
 		return nil
@@ -308,9 +307,7 @@ func (d *addDialog) join(join joinFunc) {
 // finish closes the dialog after the folder was added.
 func (d *addDialog) finish() {
 	d.dialog.Close()
-	if d.login.Checked && !d.login.Hidden {
-		d.screen.startAtLogin()
-	}
+	d.screen.applyLogin(d.login)
 }
 
 func (d *addDialog) showError(err error) {

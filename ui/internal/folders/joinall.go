@@ -37,6 +37,7 @@ type joinAllDialog struct {
 	choices []*joinChoice // not yet joined
 	locked  int           // folders that the file does not open
 	listErr error         // why choices may be incomplete
+	login   *widget.Check
 }
 
 // joinChoice is a folder and its place on this computer.
@@ -53,7 +54,7 @@ type joinChoice struct {
 // lacks some, it shows the screen, and offers to join those that the recovery file opens.
 // recoveryFile may be empty.
 func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder) {
-	d := &joinAllDialog{screen: v, recoveryFile: recoveryFile}
+	d := &joinAllDialog{screen: v, recoveryFile: recoveryFile, login: newLoginCheck()}
 	for _, f := range restored {
 		if f.Stream.Space == format.DefaultSpace && !v.syncs(f.Stream.Name) { // the relay's computer joins only in that space
 			d.expected = append(d.expected, f)
@@ -122,8 +123,10 @@ func (d *joinAllDialog) list() {
 				choices = append(choices, &joinChoice{SealedFolder: f, selected: true, dir: dir, renamed: filepath.Base(dir) != f.Name})
 			}
 		}
+		offersLogin := len(choices) > 0 && d.screen.offersLogin(ctx)
 
 		return func() {
+			d.login.Hidden = !offersLogin
 			d.choices = choices
 			d.locked = max(0, len(d.expected)-len(choices))
 			d.listErr = err
@@ -194,7 +197,7 @@ func (d *joinAllDialog) show() {
 		focus = later // the key that chose a directory must not also merge it
 	}
 	d.dialog.Show(widgets.Page(
-		intro, widgets.ScrolledUpTo(maxJoinListHeight, rows), note,
+		intro, widgets.ScrolledUpTo(maxJoinListHeight, rows), note, d.login,
 		widgets.ButtonRow(later, action),
 	), focus)
 }
@@ -245,6 +248,7 @@ func (d *joinAllDialog) chooseDirectories(c *joinChoice) {
 	pending := *c
 	join := func(ctx context.Context, choose admin.Chooser) error { return d.joinOne(ctx, &pending, choose) }
 	joined := func() {
+		d.screen.applyLogin(d.login)
 		d.choices = slices.DeleteFunc(d.choices, func(other *joinChoice) bool { return other == c })
 		d.show()
 	}
@@ -298,6 +302,9 @@ func (d *joinAllDialog) join() {
 		}
 
 		return func() {
+			if len(failed) < len(pending) {
+				d.screen.applyLogin(d.login)
+			}
 			d.choices = failed
 			d.listErr = nil
 			d.show()

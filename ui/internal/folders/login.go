@@ -3,6 +3,8 @@ package folders
 import (
 	"context"
 
+	"fyne.io/fyne/v2/widget"
+
 	"hearth/relay/console"
 	"hearth/ui/internal/widgets"
 )
@@ -22,8 +24,20 @@ func (v *Screen) offersLogin(ctx context.Context) bool {
 	return err == nil && values.Login == console.Value[bool]{Origin: console.OriginDefault}
 }
 
-// startAtLogin turns on start at login in the background, and shows a failure in a dialog.
-func (v *Screen) startAtLogin() {
+func newLoginCheck() *widget.Check {
+	check := widgets.NewCheck("Start Hearth when I log in", func(bool) {})
+	check.Checked = true
+	return check
+}
+
+// applyLogin turns on start at login if check is visible and checked, and then hides check. It
+// works in the background, and shows a failure in a dialog.
+func (v *Screen) applyLogin(check *widget.Check) {
+	if check.Hidden || !check.Checked {
+		return
+	}
+	check.Hide()
+
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		change := console.DesktopChange{Login: new(true)}
 		if v.env.Link != nil {

@@ -95,3 +95,17 @@ func TestJoinExplainsANumber(t *testing.T) {
 	uitest.WantNoText(t, s.Dialog(), "Documents 2")
 	uitest.WantText(t, s.Dialog(), "Its contents are merged")
 }
+
+// The takeover also offers start at login, but the owner can postpone it.
+func TestJoinAfterRestoreStartsAtLogin(t *testing.T) {
+	s, r, _ := openRestored(t, "photos")
+	r.Folders = nil
+	s.View.JoinRestored("recovery.txt", backupFolders("photos"))
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), loginLabel)
+
+	s.TapDialog("Join")
+	if len(s.Applied) != 1 || !*s.Applied[0].Login {
+		t.Errorf("got changes %+v, want start at login", s.Applied)
+	}
+}
