@@ -46,7 +46,7 @@ type folder struct {
 
 	measured      atomic.Bool // the summary in details is current
 	leftOffLoaded atomic.Bool // and so are its left-off directories
-	position      uint64      // in the stream; used only by the worker
+	position      uint64      // in the stream; used only by the worker while there is one
 
 	movedTo       atomic.Pointer[string] // the stream whose passphrase the folder waits for, or nil
 	weeklyFailure atomic.Pointer[string] // nil unless the last weekly clean-up failed
@@ -73,6 +73,7 @@ func (m *Manager) newFolder(s savedFolder) *folder {
 func (m *Manager) restart(f *folder, r request) {
 	f.stop()
 	f.movedTo.Store(nil)
+	f.position = 0 // after a move, the new stream can reach the same position
 	f.measured.Store(false)
 	f.leftOffLoaded.Store(false)
 	f.endTransfer()

@@ -27,7 +27,11 @@ import (
 // waitUntil waits for a condition that the survey brings about.
 func (f *fixture) waitUntil(done func() bool) {
 	f.t.Helper()
+	deadline := time.Now().Add(2 * apptest.Timeout) // unrelated changes signal too
 	for f.Joinable(); !done() && !f.t.Failed(); f.Joinable() {
+		if time.Now().After(deadline) {
+			f.t.Fatalf("timed out with the details %+v", f.Details(f.dir))
+		}
 		apptest.WantSignal(f.t, f.Changed())
 	}
 }
@@ -101,6 +105,21 @@ func TestMovedFolderIsListedOnce(t *testing.T) {
 	f.moveTo("any-name", "fourth passphrase")
 	f.waitUntil(func() bool { return len(f.Details(f.dir).Former) == 3 })
 	f.wantJoinable()
+}
+
+// A survey can meet the empty index of a moved folder, whose new stream then reaches the old position.
+func TestSummaryIsOutdatedAtSamePositionOfNewStream(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	moved := f.newFolder(savedFolder{Dir: t.TempDir(), Stream: "moved", Paused: true})
+	moved.report(foldersync.Status{Position: 7})
+
+	f.restart(moved, request{})
+	moved.measure()
+	moved.report(foldersync.Status{Position: 7})
+	if moved.measured.Load() {
+		t.Error("the summary of the empty index counts as current")
+	}
 }
 
 func TestVersionsFollowTheRelaysName(t *testing.T) {
