@@ -39,7 +39,7 @@ func DescribeBackup(ctx context.Context, o foldersync.Options, relayData string,
 	case obstacle != "":
 		return b.describeRisk(e, obstacle), false, ctx.Err()
 	}
-	return b.describeLack(e) + " Hearth backs up the relay before it deletes them.", true, nil
+	return b.describeLack(e) + " Hearth backs up the relay before it deletes them." + b.recoveryWarning(), true, nil
 }
 
 // EnsureBackup backs up the relay unless a backup has e, and says in sentences which
@@ -101,7 +101,15 @@ func (b *backups) describeHeld() string {
 	if b.report.SameDisk {
 		text += " It is on the same disk as the relay's data, so a failure of that disk would take both."
 	}
-	return text
+	return text + b.recoveryWarning()
+}
+
+// recoveryWarning returns sentences to append if the relay's disk has the only key to its backups.
+func (b *backups) recoveryWarning() string {
+	if b.onlyRecoveryFile == nil {
+		return ""
+	}
+	return " " + admin.OnlyCopySummary + " " + b.onlyRecoveryFile.Risk()
 }
 
 func (b *backups) describeLack(e foldersync.Extent) string {

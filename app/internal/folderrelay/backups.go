@@ -27,6 +27,8 @@ type backups struct {
 
 	report   protocol.StreamBackup
 	reported bool // otherwise report has at most the time that a link knows
+
+	onlyRecoveryFile *admin.RecoveryCopy // see [admin.Protection.OnlyCopy]; only an owner learns it
 }
 
 // openBackups takes the owner's rights from the relay or link on relayData, if the folder uses it.
@@ -84,7 +86,8 @@ func (b *backups) read(ctx context.Context) {
 // recheck is like read, but an owner first has the relay look whether the backups still exist.
 func (b *backups) recheck(ctx context.Context) {
 	if b.owner != nil {
-		_, _ = b.owner.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // the report has the result
+		protection, _ := b.owner.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // the report has the result
+		b.onlyRecoveryFile = protection.OnlyCopy
 	}
 	b.read(ctx)
 }
