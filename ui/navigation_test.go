@@ -31,6 +31,7 @@ func TestNavigate(t *testing.T) {
 
 func TestAddDeviceStartsSelfTest(t *testing.T) {
 	s := newFixture(t)
+	s.Relay.SetShared(true)
 	c := s.window.addDialog
 	c.Update(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451"}})
 	c.Open()
