@@ -78,17 +78,18 @@ func (c phonesAddCommand) Run(store *phones.Store, out io.Writer) error {
 
 // describePhoneCode returns the text below the QR code.
 func describePhoneCode(code admin.PhoneCode) string {
-	text := fmt.Sprintf(phoneInstructions, code.URL)
+	var text strings.Builder
+	fmt.Fprintf(&text, phoneInstructions, code.URL)
 	if code.FirewallTodo != "" {
-		text += "\n" + code.FirewallTodo + "\n"
+		fmt.Fprintf(&text, "\n%s\n", code.FirewallTodo)
 	}
 	if code.FirewallCommand != "" {
-		text += "\n"
-		for _, line := range strings.Split(code.FirewallCommand, "\r\n") {
-			text += "  " + terminal.Printable(line) + "\n"
+		text.WriteString("\n")
+		for line := range strings.SplitSeq(code.FirewallCommand, "\r\n") {
+			fmt.Fprintf(&text, "  %s\n", terminal.Printable(line))
 		}
 	}
-	return text
+	return text.String()
 }
 
 // warnAboutPhone prints what the owner must know before using a new secret.

@@ -78,7 +78,7 @@ func (c ShortCode) Seal(relayID string, request ShortRequest, code Code) (ShortR
 	if err != nil {
 		return ShortResponse{}, err
 	}
-	sealed := aead.Seal(nil, nonce[:], []byte(code.String()), nil)
+	sealed := aead.Seal(nil, nonce[:], []byte(code.String()), nil) //nolint:gosec // each exchange has a new key
 	return ShortResponse{Share: relay.share, SealedCode: sealed}, nil
 }
 

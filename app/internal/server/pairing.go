@@ -6,7 +6,7 @@ import (
 )
 
 // OwnRelay describes the relay to a pairing of this computer, which must not link to itself.
-func (s *Server) OwnRelay() locate.OwnRelay {
-	sharing := s.relay.Sharing().(interface{ HasShortCode(pairing.ShortCode) bool })
-	return locate.OwnRelay{ID: s.relay.ID(), HasShortCode: sharing.HasShortCode}
+func (srv *Server) OwnRelay() locate.OwnRelay {
+	sharing := srv.relay.Sharing().(interface{ HasShortCode(pairing.ShortCode) bool })
+	return locate.OwnRelay{ID: srv.relay.ID(), HasShortCode: sharing.HasShortCode}
 }
