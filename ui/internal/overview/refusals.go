@@ -2,12 +2,14 @@ package overview
 
 import (
 	"cmp"
+	"slices"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/console"
 	"hearth/relay/console/render"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -23,9 +25,13 @@ var refusalColumns = widgets.Columns{MinFlexWidth: 70, List: []widgets.Column{
 
 // showRefusals lists the latest refusals, and highlights the codes that the sidebar counts.
 func (v *Screen) showRefusals() {
-	all := v.health.Refusals
-	if len(all) == 0 {
+	all := slices.DeleteFunc(slices.Clone(v.health.Refusals), v.precededCreation)
+	switch {
+	case len(v.health.Refusals) == 0:
 		v.refusals.collapse("None")
+		return
+	case len(all) == 0:
+		v.refusals.collapse(format.Number(len(v.health.Refusals)) + " routine")
 		return
 	}
 
@@ -36,7 +42,7 @@ func (v *Screen) showRefusals() {
 			color = theme.ColorNamePrimary
 		}
 
-		stream := format.FullName(console.StreamRef{Space: cmp.Or(r.Space, format.DefaultSpace), Name: r.Stream})
+		stream := format.FullName(refusedStream(r))
 		if r.Stream == "" {
 			stream = "–"
 		}
@@ -50,4 +56,20 @@ func (v *Screen) showRefusals() {
 	}
 	v.refusals.show(lines, "")
 	v.refusals.note.Set(moreNote(len(all)))
+}
+
+// precededCreation reports whether r is a read of a stream that has been created since. Every new
+// folder and app causes such a refusal.
+func (v *Screen) precededCreation(r console.Refusal) bool {
+	if r.Code != string(protocol.StreamNotFound) {
+		return false
+	}
+	_, exists := slices.BinarySearchFunc(v.streams.All, refusedStream(r), func(s console.Stream, ref console.StreamRef) int {
+		return cmp.Or(cmp.Compare(s.Space, ref.Space), cmp.Compare(s.Name, ref.Name))
+	})
+	return exists
+}
+
+func refusedStream(r console.Refusal) console.StreamRef {
+	return console.StreamRef{Space: cmp.Or(r.Space, format.DefaultSpace), Name: r.Stream}
 }

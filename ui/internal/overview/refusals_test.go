@@ -51,3 +51,15 @@ func TestRefusalOfUnknownClient(t *testing.T) {
 		t.Errorf("stream = %q, want one line", got)
 	}
 }
+
+func TestReadBeforeCreationIsNotListed(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	health := Health{Refusals: []console.Refusal{{Code: "stream_not_found", Stream: "notes", Last: s.Now}}}
+	s.View.SetStatus(health, nil)
+	uitest.WantText(t, s.View.refusals.content, "stream_not_found notes")
+
+	s.Write("notes", "one")
+	s.Reload()
+	s.View.SetStatus(health, nil)
+	uitest.WantText(t, s.View.refusals.content, "Latest refusals 1 routine")
+}
