@@ -4,11 +4,15 @@
 # light and dark screenshots of each screen in FOLDER.
 set -euo pipefail
 
-# The Folders screen shows paths, so the sample folders live in a private /srv.
+# The Folders screen shows paths, so the sample folders live in a private /srv. The relay is
+# shared on a private network.
 if [[ -z ${PRIVATE_MOUNTS-} ]]; then
-	PRIVATE_MOUNTS=1 exec unshare --map-root-user --mount "$0" "$@"
+	PRIVATE_MOUNTS=1 exec unshare --map-root-user --mount --net "$0" "$@"
 fi
 mount -t tmpfs samples /srv
+ip link add lan0 type veth peer name veth0
+ip address add 192.168.1.20/24 dev lan0
+for interface in lo lan0 veth0; do ip link set "$interface" up; done
 
 hearth=$1 folder=$2
 mkdir -p "$folder"
@@ -98,7 +102,7 @@ shot() {
 
 # open_window starts the program on $data and waits for its window and its relay.
 open_window() {
-	FYNE_THEME=$theme "$hearth" --data "$data" --listen 127.0.0.1:2451 --name "Hearth at home" 2>"$scratch/log" &
+	FYNE_THEME=$theme "$hearth" --data "$data" --share --name "Hearth at home" 2>"$scratch/log" &
 	program=$!
 	started+=("$program")
 	window=$(xdotool search --sync --onlyvisible --name '^Hearth$' | head -1)

@@ -93,6 +93,7 @@ func TestAppGuide(t *testing.T) {
 	r := newReader(t, network, "app-guide.md")
 	r.open("--name", "Shelf")
 	r.choose("Run the relay on this computer")
+	r.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1100,520")
 
 	repository, err := filepath.Abs("../../..")
 	r.check(err)
