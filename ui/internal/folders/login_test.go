@@ -99,7 +99,7 @@ func TestJoinExplainsANumber(t *testing.T) {
 // The takeover also offers start at login, but the owner can postpone it.
 func TestJoinAfterRestoreStartsAtLogin(t *testing.T) {
 	s, r, _ := openRestored(t, "photos")
-	r.Folders = nil
+	r.FakeFolders.Folders = nil
 	s.View.JoinRestored("recovery.txt", backupFolders("photos"))
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), loginLabel)
