@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -129,6 +130,11 @@ func (h *household) reader(r *relay, stream string) *computer {
 		flags = []string{"--stream", stream, "--passphrase-file", stream}
 	}
 
+	if c.source != r {
+		h.clearIndex(c)
+		c.source = r
+	}
+
 	result := h.quietly(slices.Concat([]string{"sync", c.dir, "--once"}, c.flags(r), flags)...)
 	if strings.Contains(result.output, "has moved") {
 		r.ended[stream] = true
@@ -140,4 +146,17 @@ func (h *household) reader(r *relay, stream string) *computer {
 
 	h.readers[stream] = c
 	return c
+}
+
+// clearIndex makes a reader forget all but its key. Otherwise it would take another relay for a
+// restored one, and send it the versions that it has read.
+func (h *household) clearIndex(reader *computer) {
+	names, _ := filepath.Glob(h.path(reader.data, "folders", "*", "*.db*"))
+	for _, name := range names {
+		if filepath.Base(name) == "index.db" {
+			h.check(os.Truncate(name, 0))
+		} else {
+			h.check(os.Remove(name))
+		}
+	}
 }

@@ -54,6 +54,7 @@ type household struct {
 type computer struct {
 	dir, data string
 	off       string // the directory that it leaves off, if any
+	source    *relay // that a reader has read last
 }
 
 // newHousehold sets up a household. The seed also selects its kind of backups, and whether its
@@ -162,6 +163,7 @@ func (h *household) read(dir string) map[string]content {
 
 // write saves new content in a file.
 func (h *household) write(c *computer, name string) {
+	h.discard(c, name)
 	name = filepath.Join(c.dir, name)
 	h.writeFile(name, h.newContent(name))
 }
@@ -204,10 +206,14 @@ func (c *computer) flags(r *relay) []string {
 }
 
 // sync syncs a computer once. If that succeeds, the relay owes each new file that the output
-// does not name. Only damage may make it fail.
+// does not name. Only damage may make it fail. The computer follows a move when Hearth asks it to.
 func (h *household) sync(c *computer, flags ...string) (r result) {
 	h.watchFiles(func() {
-		r = h.try(slices.Concat([]string{"sync", c.dir, "--once"}, c.flags(h.relay), flags)...)
+		args := slices.Concat([]string{"sync", c.dir, "--once"}, c.flags(h.relay), flags)
+		r = h.try(args...)
+		if !r.ok && strings.Contains(r.output, "use --passphrase-file") {
+			r = h.try(append(args, "--passphrase-file", h.stream)...)
+		}
 	})
 	if !r.ok && h.flips == 0 {
 		h.t.Fatalf("%s failed to sync:\n%s", c.dir, r.output)
@@ -216,7 +222,7 @@ func (h *household) sync(c *computer, flags ...string) (r result) {
 	files := h.read(c.dir)
 	h.current = nil
 	if r.ok && c == h.desktop && h.identity != nil {
-		h.current = &state{stream: h.stream, files: files}
+		h.current = &state{stream: h.stream, files: h.folderOf(c)}
 	}
 
 	for name, content := range files {

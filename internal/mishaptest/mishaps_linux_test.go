@@ -28,8 +28,8 @@ var steps = []step{
 	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
 	{"use a phone with the desktop", 1, func(h *household) { h.usePhone(h.desktop) }},
 	{"use a phone with the paused laptop", 1, func(h *household) { h.usePhone(h.laptop) }},
-	{"sync", 12, func(h *household) { h.sync(pick(h, h.computers())) }},
-	{"back up", 6, (*household).backUp},
+	{"sync", 10, func(h *household) { h.sync(pick(h, h.computers())) }},
+	{"back up", 5, (*household).backUp},
 	{"get files from a backup", 1, (*household).getFiles},
 	{"go back in history", 2, (*household).goBack},
 	{"repair", 1, (*household).repair},
@@ -41,15 +41,19 @@ var steps = []step{
 	{"unplug the backup disk", 1, (*household).unplug},
 	{"flip a bit on the relay", 2, (*household).flipOnRelay},
 	{"flip a bit on the backup disk", 1, (*household).flipOnBackupDisk},
-	{"restore a backup", 2, (*household).restore},
+	{"restore a backup", 2, func(h *household) { h.restore(pick(h, h.backups)) }},
 	{"move to a new passphrase", 1, (*household).moveStream},
+	{"restore from before a move", 1, (*household).restoreBeforeMove},
+	{"leave a directory off everywhere", 1, (*household).leaveOffEverywhere},
+	{"move files into a left-off directory", 1, (*household).archive},
 	{"move the folder", 1, (*household).moveFolder},
-	{"leave a directory off", 1, (*household).leaveOff},
+	{"leave a directory off", 1, (*household).leaveOffLaptop},
 	{"ignore and delete a directory", 1, (*household).ignoreAndDelete},
 }
 
 // TestMishaps checks that content can be fetched with Hearth's commands, unless a confirmed
-// plan has named it, or the test has destroyed every copy.
+// plan has named it, or the test has destroyed every copy. It also checks that the files of a
+// restored backup stay current, and that the computers agree.
 func TestMishaps(t *testing.T) {
 	needtest.Env(t, "HEARTH_BIN")
 
@@ -96,6 +100,7 @@ func (h *household) live(count int) {
 	h.auditRelay()
 	h.auditBackups()
 	h.getFiles()
+	h.bringBack(h.desktop)
 	h.tidy()
 	h.eraseOldStreams()
 	h.repair()
@@ -122,16 +127,22 @@ func (h *household) changeFiles(c *computer, n int) {
 		case 2, 3:
 			h.delete(c, name)
 		case 4:
-			to := h.anyDir(c) + "/" + h.newName("renamed")
-			h.note("rename %s/%s to %s", c.dir, name, to)
-			h.check(os.MkdirAll(filepath.Dir(h.path(c.dir, to)), 0o700))
-			h.check(os.Rename(h.path(c.dir, name), h.path(c.dir, to)))
+			h.rename(c, name, h.anyDir(c))
 		}
 	}
 }
 
+// rename gives a file a new name in a directory.
+func (h *household) rename(c *computer, name, dir string) {
+	to := dir + "/" + h.newName("renamed")
+	h.note("rename %s/%s to %s", c.dir, name, to)
+	h.check(os.MkdirAll(h.path(c.dir, dir), 0o700))
+	h.check(os.Rename(h.path(c.dir, name), h.path(c.dir, to)))
+}
+
 func (h *household) delete(c *computer, name string) {
 	h.note("delete %s/%s", c.dir, name)
+	h.discard(c, name)
 	h.check(os.RemoveAll(h.path(c.dir, name)))
 }
 
@@ -154,7 +165,11 @@ func (h *household) goBack() {
 		choices = append(choices, []string{c.dir + "/" + name, "--restore", "1"})
 	}
 	h.current = nil
+	listed := contentsOf(h.listed(c))
+	onDisk := contentsOf(h.read(c.dir))
 	h.watchFiles(func() { h.try(slices.Concat([]string{"history"}, pick(h, choices), c.flags(h.relay))...) })
+	maps.Copy(h.discarded, listed.without(contentsOf(h.listed(c))))
+	maps.Copy(h.discarded, onDisk.without(contentsOf(h.read(c.dir))))
 }
 
 // earlier returns the contents of the earlier versions whose paths match, as of the desktop's last sync.
@@ -184,8 +199,7 @@ func (h *household) earlier(match func(path string) bool) contents {
 
 // cleanUp removes all earlier versions. While it waits for its answer, the laptop makes more.
 func (h *household) cleanUp() {
-	h.sync(h.laptop)
-	h.sync(h.desktop)
+	h.settle()
 	h.confirm(func(string) {
 		h.release(h.earlier(func(string) bool { return true }))
 		h.changeFiles(h.laptop, 4)
@@ -218,8 +232,7 @@ func (h *household) purge() {
 // repair follows Hearth's advice on lost content. Afterwards, both computers must sync.
 func (h *household) repair() {
 	h.try("verify", "--repair", "--data", relayData)
-	h.sync(h.laptop)
-	h.sync(h.desktop)
+	h.settle()
 	h.auditRelay()
 
 	h.confirm(func(shown string) {
@@ -256,8 +269,7 @@ func (h *household) tidy() {
 
 // eraseOldStreams erases the streams from before the moves, which must leave the current files.
 func (h *household) eraseOldStreams() {
-	h.sync(h.laptop)
-	h.sync(h.desktop)
+	h.settle()
 	h.auditRelay()
 	h.release(h.earlier(func(string) bool { return true }))
 
@@ -282,6 +294,7 @@ func (h *household) loseDatabase() {
 	h.database++
 	h.lineage = h.database
 	h.onRelay = contents{}
+	h.restored = nil
 	h.current = nil
 	h.damaged = contents{}
 	h.relay = h.serve(relayData)
@@ -364,9 +377,7 @@ func (h *household) flip(dir string) {
 
 // flipOnRelay damages a blob, which may cost one content. Then one computer deletes its copy.
 func (h *household) flipOnRelay() {
-	h.sync(h.laptop)
-	h.sync(h.desktop)
-	h.sync(h.laptop)
+	h.settle()
 	h.flip(relayData + "/blobs")
 	if h.rand.IntN(2) == 0 {
 		h.try("verify", "--data", relayData)
@@ -390,9 +401,8 @@ func (h *household) flipOnRelay() {
 
 func (h *household) flipOnBackupDisk() { h.flip(backupDisk) }
 
-// restore restores any backup that the household keeps, also one of a lost database.
-func (h *household) restore() {
-	b := pick(h, h.backups)
+// restore restores a backup that the household keeps, also one of a lost database.
+func (h *household) restore(b *copyOfRelay) {
 	h.relay.stop()
 
 	pattern := h.path(relayData, "before-restore-*")
@@ -411,21 +421,40 @@ func (h *household) restore() {
 	h.damaged = contents{}
 	h.relay = h.serve(relayData)
 	h.forgive(h.survey(), b.name)
+	h.noteRestored()
 }
 
 // moveStream moves the folder to a new passphrase. Lost content may prevent that.
 func (h *household) moveStream() {
+	h.moveDesktop()
+	h.sync(h.laptop)
+	h.auditRelay()
+}
+
+// moveDesktop makes a move that the laptop has yet to follow.
+func (h *household) moveDesktop() {
 	h.changeFiles(h.desktop, 3)
 	name := h.newStream()
 	r := h.sync(h.desktop, "--move-to", name, "--passphrase-file", name)
 	h.current = nil
-	if !strings.Contains(r.stdout, "Moved to") {
-		return
+	if strings.Contains(r.stdout, "Moved to") {
+		h.stream = name
+	}
+}
+
+// restoreBeforeMove loses the relay after a move, which the laptop may not have followed yet.
+func (h *household) restoreBeforeMove() {
+	h.backUp()
+	h.moveDesktop()
+	if h.rand.IntN(2) == 0 {
+		h.sync(h.laptop)
 	}
 
-	h.stream = name
-	h.sync(h.laptop, "--passphrase-file", name)
-	h.auditRelay()
+	h.restore(h.backups[len(h.backups)-1])
+	for _, c := range h.computers() {
+		h.write(c, h.anyDir(c)+"/"+h.newName("photo"))
+	}
+	h.settle()
 }
 
 // moveFolder gives the laptop's folder another path.
@@ -436,31 +465,64 @@ func (h *household) moveFolder() {
 	h.sync(h.laptop)
 }
 
-// bringBack makes the laptop sync all directories again.
-func (h *household) bringBack() {
-	if c := h.laptop; c.off != "" {
+// bringBack makes a computer sync all directories again.
+func (h *household) bringBack(c *computer) {
+	if c.off != "" {
 		h.sync(c, "--bring-back", c.off)
 		c.off = ""
 	}
 }
 
-// leaveOff leaves a directory with an unsent file off the laptop. Damage may make that fail.
-func (h *household) leaveOff() {
-	h.bringBack()
-	c := h.laptop
-	dir := h.anyDir(c)
+// leaveOff leaves a directory with an unsent file off a computer. Damage may make that fail.
+func (h *household) leaveOff(c *computer, dir string) {
 	h.write(c, dir+"/"+h.newName("unsent"))
 	if r := h.sync(c, "--leave-off", dir, "--yes"); strings.Contains(r.stdout, "Left off") {
 		c.off = dir
 	}
+}
+
+func (h *household) leaveOffLaptop() {
+	h.bringBack(h.laptop)
+	h.leaveOff(h.laptop, h.anyDir(h.laptop))
 	h.auditRelay()
+}
+
+// leaveOffEverywhere gives the relay the only copy of a directory.
+func (h *household) leaveOffEverywhere() {
+	dir := h.anyDir(h.desktop)
+	for _, c := range h.computers() {
+		h.bringBack(c)
+		h.leaveOff(c, dir)
+	}
+}
+
+// archive moves files into a directory that every computer leaves off. The relay may then be lost
+// before a backup has the new names.
+func (h *household) archive() {
+	c := pick(h, h.computers())
+	if c.off == "" || h.desktop.off != h.laptop.off {
+		h.leaveOffEverywhere()
+	}
+	if c.off == "" {
+		return
+	}
+
+	for _, name := range h.someFiles(c, 3) {
+		h.rename(c, name, c.off)
+	}
+	h.leaveOff(c, c.off)
+
+	if h.rand.IntN(3) > 0 {
+		h.restore(h.backups[len(h.backups)-1])
+		h.settle()
+	}
 }
 
 // ignoreAndDelete leaves a directory off the laptop by hand: add a rule, sync, and delete the
 // directory unless the sync objects. The directory may hold a file that was not sent yet.
 func (h *household) ignoreAndDelete() {
-	h.bringBack()
 	c := h.laptop
+	h.bringBack(c)
 	rules := c.dir + "/.hearthignore.local"
 	dir := h.anyDir(c)
 	h.write(c, dir+"/"+h.newName("sent"))
@@ -476,7 +538,8 @@ func (h *household) ignoreAndDelete() {
 	}
 
 	c.off = dir
-	h.delete(c, dir)
+	h.note("delete the ignored %s/%s", c.dir, dir)
+	h.check(os.RemoveAll(h.path(c.dir, dir)))
 	h.sync(c)
 	h.auditRelay()
 }

@@ -34,6 +34,9 @@ type oracle struct {
 	offered contents             // to a sync
 	named   contents             // by a confirmed plan, so no longer owed anywhere
 
+	restored  contents // current in the backup from which the relay was last restored
+	discarded contents // deleted or replaced by somebody, at any time
+
 	onRelay  contents
 	damaged  contents // on the relay, by a flipped bit
 	current  *state   // of the relay, after the desktop's sync; nil if it is not known
@@ -67,6 +70,7 @@ func newOracle() oracle {
 	return oracle{
 		sums: make(map[content][sha256.Size]byte), paths: make(map[content][]string), periods: make(map[int]int),
 		offered: contents{}, named: contents{}, onRelay: contents{}, damaged: contents{}, forgiven: contents{},
+		discarded: contents{},
 	}
 }
 

@@ -43,6 +43,7 @@ func (h *household) usePhone(c *computer) {
 	p.put(album + "/first")
 
 	for i, name := range p.intactFiles(4) {
+		h.discard(c, name)
 		switch i {
 		case 0:
 			p.put(name)

@@ -87,6 +87,7 @@ func (h *household) recoverFromFire() {
 	h.try(slices.Concat([]string{"sync", c.dir, "--once", "--stream", h.stream}, c.flags(r), h.identity)...)
 	h.wantFiles(c.dir, h.current, "the new computer")
 
+	c.source = r
 	h.readers = map[string]*computer{h.stream: c}
 	owed := h.onRelay.without(h.named)
 	h.forgive(owed.without(h.fetch(r, owed, owed)), "the new computer's history")
