@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -27,7 +28,7 @@ type earlierStream struct {
 // openEarlier opens the earlier streams of the folder whose replica is log, newest first. It
 // leaves out the erased ones. The caller must close the others.
 func openEarlier(ctx context.Context, o Options, log *replica) (streams []earlierStream, err error) {
-	if log.index.start == nil || len(log.index.start.From) == 0 {
+	if len(log.index.earlierNames()) == 0 {
 		return nil, nil
 	}
 
@@ -109,13 +110,18 @@ func savedKeys(state, name string, stream *client.Stream) (streamKeys, error) {
 	return keys, nil
 }
 
-// saveKey remembers the key of an earlier stream of the stream name.
-func saveKey(state, name string, stream *client.Stream, earlier string, key []byte) error {
+// saveKeys remembers keys of earlier streams of the stream name.
+func saveKeys(state, name string, stream *client.Stream, added streamKeys) error {
 	keys, err := savedKeys(state, name, stream)
 	if err != nil {
 		return err
 	}
-	keys[earlier] = key
+
+	before := maps.Clone(keys)
+	maps.Copy(keys, added)
+	if maps.EqualFunc(keys, before, bytes.Equal) {
+		return nil
+	}
 
 	sealed := make(streamKeys)
 	for earlier, key := range keys {
@@ -181,7 +187,7 @@ func UnlockEarlier(ctx context.Context, o Options, passphrase string) error {
 				return err
 			}
 
-			err = saveKey(state, SavedStream(state), log.stream, s.name, stream.Key())
+			err = saveKeys(state, SavedStream(state), log.stream, streamKeys{s.name: stream.Key()})
 			return errors.Join(err, stream.Close())
 		}
 		return refusal

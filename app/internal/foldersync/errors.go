@@ -28,7 +28,10 @@ var (
 )
 
 // MovedError means that another computer has moved the folder. [Folder.Move] follows it.
-type MovedError struct{ Stream string }
+type MovedError struct {
+	Stream string
+	forked bool // the move began at an earlier stream, which a restore had brought back
+}
 
 func (e *MovedError) Error() string {
 	return fmt.Sprintf("the folder has moved to the stream %q, which has a new passphrase", e.Stream)

@@ -31,6 +31,9 @@ type Folder struct {
 	relay   client.Relay
 	client  *client.Stream // nil until the relay's address is known
 
+	keysSaved bool       // see saveEarlierKeys
+	startKeys streamKeys // for the start entry, if a reset recreates the stream
+
 	previewed *replica // has read the log for Confirm; the first pass takes it
 
 	queue     *queue
@@ -43,6 +46,7 @@ type Folder struct {
 	progress  progress
 	windows   windowsNames
 	dropped   unrecovered
+	replayed  replaySchedule
 	runID     uint16 // see record.Run
 
 	temps    temps
@@ -251,6 +255,9 @@ func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err er
 	o.State = filepath.Join(f.state, streamFile)
 	o.Create = f.options.Create
 	o.Exclusive = f.options.Exclusive
+	if s != nil {
+		o.Initial = [][]byte{encodeEntry(entry{format: format2, Start: s, Keys: f.startKeys})}
+	}
 
 	f.relay = relay
 	f.sealing = sealSchedule{} // the relay may have been restored, or the folder has moved

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"time"
@@ -50,9 +51,12 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 		return syncErr
 	}
 
-	from := f.options.Stream
-	if isMoved && moved.Stream != name {
-		from = moved.Stream // it may have moved again, but an abandoned move must not split the folder
+	from := []string{f.options.Stream}
+	switch {
+	case isMoved && moved.Stream == name:
+		from = append(from, f.db.earlierNames()...) // after a restore, the move can have begun there
+	case isMoved:
+		from = []string{moved.Stream} // it may have moved again, but an abandoned move must not split the folder
 	}
 
 	target, err := f.openTarget(ctx, from, name, normalizePassphrase(passphrase), !follow)
@@ -64,7 +68,7 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 	}
 	defer target.Close()
 
-	if !follow {
+	if !follow || isMoved && moved.forked {
 		if err := f.copyTo(ctx, name, target); err != nil {
 			return err
 		}
@@ -75,8 +79,15 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 		return err
 	}
 
+	first, err := firstEntry(ctx, target)
+	if err != nil {
+		return err
+	}
+
 	// A move by an earlier release leaves the key out of the new stream.
-	if err := saveKey(f.state, name, target, f.options.Stream, f.Key()); err != nil {
+	keys := streamKeys{f.options.Stream: f.Key()}
+	maps.Copy(keys, first.Keys)
+	if err := saveKeys(f.state, name, target, keys); err != nil {
 		return err
 	}
 
@@ -97,7 +108,15 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 	f.repaired = time.Time{}
 	f.mass = massWatch{}
 	f.crashPoint()
-	return f.completeMove()
+	if err := f.completeMove(); err != nil {
+		return err
+	}
+
+	// These let the folder recreate the new stream, if a restore drops it before the next sync.
+	// That sync repeats both steps, so a failure must not keep the caller from saving the key.
+	_ = f.db.setStart(first.Start)
+	_ = f.connect(ctx)
+	return nil
 }
 
 // completeMove forgets the old stream if the folder's marker still names it. As after a wipe
@@ -109,14 +128,14 @@ func (f *Folder) completeMove() error {
 	if err := removeDatabases(f.state, streamFile); err != nil {
 		return err
 	}
-	if err := f.db.forgetStream(); err != nil {
+	if err := f.forgetStream(); err != nil {
 		return err
 	}
 	return f.marker.write(f.options.Dir)
 }
 
-// openTarget opens or creates a stream that continues the stream from.
-func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, create bool) (*client.Stream, error) {
+// openTarget opens or creates a stream that continues one of the streams in from.
+func (f *Folder) openTarget(ctx context.Context, from []string, name, passphrase string, create bool) (*client.Stream, error) {
 	if passphrase == "" {
 		return nil, errors.New("the new passphrase is empty")
 	}
@@ -126,7 +145,7 @@ func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, 
 	}
 
 	if create {
-		if old, err := (Options{Relay: f.options.Relay, Passphrase: passphrase}).openStream(ctx, from); err == nil {
+		if old, err := (Options{Relay: f.options.Relay, Passphrase: passphrase}).openStream(ctx, f.options.Stream); err == nil {
 			return nil, errors.Join(errors.New("this is the folder's current passphrase; choose a new one"), old.Close())
 		}
 	}
@@ -150,7 +169,7 @@ func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, 
 	}
 
 	first, err := firstEntry(ctx, target)
-	if err == nil && (first.Start == nil || !slices.Contains(first.Start.From, from)) {
+	if err == nil && !continues(first.Start, from) {
 		err = fmt.Errorf("%q on the relay %w", name, errOtherFolder)
 	}
 	if err == nil {
@@ -160,6 +179,11 @@ func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, 
 		return nil, errors.Join(err, target.Close())
 	}
 	return target, nil
+}
+
+// continues reports whether s starts a stream to which a folder has moved from any of some streams.
+func continues(s *start, from []string) bool {
+	return s != nil && slices.ContainsFunc(from, func(name string) bool { return slices.Contains(s.From, name) })
 }
 
 // adoptLost remembers the lost recovery files that the target of a move names. If this computer
@@ -226,12 +250,8 @@ func (f *Folder) LeftBehind() (versions, deleted int, err error) {
 	return versions, deleted, err
 }
 
-// copyTo copies the folder until the entry that ends the old stream follows all copied ones.
+// copyTo copies the folder to target, and ends its stream.
 func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream) error {
-	if err := target.EnableBlobs(ctx); err != nil {
-		return err
-	}
-
 	if err := removeDatabases(f.state, moveFile); err != nil {
 		return err
 	}
@@ -243,16 +263,25 @@ func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream)
 	}
 	defer x.Close()
 
+	return f.runMover(ctx, &mover{from: f.newReplica(), to: newReplica(x, target)}, name)
+}
+
+// runMover copies until the entry that ends the old stream follows all copied entries. name is the new stream.
+func (f *Folder) runMover(ctx context.Context, m *mover, name string) error {
+	if err := m.to.stream.EnableBlobs(ctx); err != nil {
+		return err
+	}
+
 	t, err := openTree(f.options.Dir, MaxFileSizeLimit, nil)
 	if err != nil {
 		return err
 	}
 	defer t.root.Close()
 
-	m := &mover{
-		from: f.newReplica(), to: newReplica(x, target), tree: t, entries: newEntryWriter(format2),
-		progress: &f.progress, crashPoint: f.crashPoint,
-	}
+	m.tree = t
+	m.entries = newEntryWriter(format2)
+	m.progress = &f.progress
+	m.crashPoint = f.crashPoint
 	m.packer = newPacker(m.to, blobSize)
 	defer m.packer.wait()
 
@@ -261,7 +290,7 @@ func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream)
 		if err := m.copyAfter(ctx, copied.Seq); err != nil {
 			return err
 		}
-		if copied, err = f.db.cursor(); err != nil {
+		if copied, err = m.from.index.cursor(); err != nil {
 			return err
 		}
 

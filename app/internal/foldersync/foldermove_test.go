@@ -98,7 +98,7 @@ func TestMoveSurvivesKillsAndRaces(t *testing.T) {
 func TestAbandonedMoveCannotSplitTheFolder(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"f": "0"})
-	abandoned, err := b.openTarget(t.Context(), "notes", "abandoned", "new secret", true)
+	abandoned, err := b.openTarget(t.Context(), []string{"notes"}, "abandoned", "new secret", true)
 	check(t, errors.Join(err, abandoned.Close()))
 	a.move(w, "first")
 	a.move(w, "second")

@@ -26,6 +26,7 @@ const (
 // synced are listed in [Status.Problems] and cause no error.
 func (f *Folder) Sync(ctx context.Context) (Status, error) {
 	f.queue.clearPostponed()
+	f.replayed.time = time.Time{}
 	err := f.sync(ctx, everything(), func(string) {})
 	if err != nil {
 		f.stopTransfers()

@@ -98,10 +98,5 @@ func (f *Folder) adoptSealed(ctx context.Context) error {
 		}
 	}
 
-	for name, key := range s.key.earlier {
-		if err := saveKey(f.state, s.Stream, f.client, name, key); err != nil {
-			return err
-		}
-	}
-	return nil
+	return saveKeys(f.state, s.Stream, f.client, s.key.earlier)
 }

@@ -27,6 +27,8 @@ var (
 	schema3 string
 	//go:embed schema4.sql
 	schema4 string
+	//go:embed schema5.sql
+	schema5 string
 )
 
 // ErrDataFull is a cause of [ErrState].
@@ -42,6 +44,7 @@ type index struct {
 	maxFileSize       int64
 	hasJoined         bool
 	joined, forgotten uint64
+	restored          bool // see setRestored
 
 	hasPurges bool // if not, each file saves three queries
 	frozen    bool // see freeze
@@ -93,19 +96,20 @@ func (x *index) prepare() error {
 }
 
 func (x *index) readFolder() error {
-	return x.query("SELECT start, max_file_size, EXISTS (SELECT 1 FROM purges), joined, forgotten FROM folder", func(s *sqlite.Stmt) error {
+	return x.query("SELECT start, max_file_size, EXISTS (SELECT 1 FROM purges), joined, forgotten, restored FROM folder", func(s *sqlite.Stmt) error {
 		x.maxFileSize = s.ColumnInt64(1)
 		x.hasPurges = s.ColumnBool(2)
 		x.hasJoined = !s.ColumnIsNull(3)
 		x.joined = uint64(s.ColumnInt64(3))
 		x.forgotten = uint64(s.ColumnInt64(4))
+		x.restored = s.ColumnBool(5)
 		return readColumn(s, 0, &x.start)
 	})
 }
 
 // migrations returns the scripts that the index lacks.
 func (x *index) migrations() ([]string, error) {
-	scripts := []string{schema1, schema2, schema3, schema4}
+	scripts := []string{schema1, schema2, schema3, schema4, schema5}
 	version := 0
 	if err := x.query("PRAGMA user_version", func(s *sqlite.Stmt) error { version = s.ColumnInt(0); return nil }); err != nil {
 		return nil, err
@@ -393,7 +397,7 @@ func (x *index) queryCursor(sql string, args ...any) (c client.Cursor, err error
 }
 
 // forgetStream deletes everything that was read from the stream. It keeps the bases, the
-// format and the purges.
+// former heads, the format and the purges.
 func (x *index) forgetStream() error {
 	x.hasJoined = false
 	return sqlitex.ExecuteScript(x.conn, `DELETE FROM versions; DELETE FROM chunks; DELETE FROM entries; DELETE FROM blobs; DELETE FROM pieces;

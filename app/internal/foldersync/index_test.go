@@ -18,7 +18,7 @@ func (c *computer) downgrade(scripts []string, tables map[string]string) {
 	check(c.t, os.Rename(name, name+".new"))
 	x, err := openIndex(name)
 	check(c.t, err)
-	for table := range strings.FieldsSeq("files versions chunks entries folder purges old_sizes blobs pieces uses lists") {
+	for table := range strings.FieldsSeq("files versions chunks entries folder purges old_sizes blobs pieces uses lists former_heads") {
 		check(c.t, x.exec("DROP TABLE "+table))
 	}
 
@@ -41,8 +41,8 @@ func TestIndexWithoutConfirmationsOpens(t *testing.T) {
 	syncAll(a)
 	a.close()
 
-	tables := map[string]string{"purges": "size, version, content, logged"}
-	for table := range strings.FieldsSeq("files versions chunks entries folder old_sizes blobs pieces uses lists") {
+	tables := map[string]string{"purges": "size, version, content, logged", "folder": "start, max_file_size, joined, forgotten, announced"}
+	for table := range strings.FieldsSeq("files versions chunks entries old_sizes blobs pieces uses lists") {
 		tables[table] = "*"
 	}
 	a.downgrade([]string{schema1, schema2, schema3}, tables)

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"context"
 	"os"
+	"slices"
 )
 
 // mover copies a folder from one stream to another.
@@ -13,6 +14,9 @@ type mover struct {
 	entries  *entryWriter
 	heads    []record // the current batch
 	bytes    int64
+
+	// onLost, if set, receives the heads whose content cannot be read. Otherwise they stop the move.
+	onLost func([]record) error
 
 	progress   *progress
 	crashPoint func() // as in Folder
@@ -31,7 +35,11 @@ func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
 	if err != nil {
 		return err
 	}
-	m.entries.addPurges(purges)
+	copied, err := m.to.index.purgedVersions("logged")
+	if err != nil {
+		return err
+	}
+	m.entries.addPurges(slices.DeleteFunc(purges, func(p purge) bool { return copied[p.Version] }))
 
 	if err := m.copyHistory(ctx, seq); err != nil {
 		return err
@@ -66,6 +74,10 @@ func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
 func (m *mover) copyHistory(ctx context.Context, after uint64) error {
 	size := 0
 	return m.from.index.versionsAfter(after, func(v record, seq uint64) error {
+		if logged, err := m.to.index.isLogged(v); err != nil || logged { // by an earlier attempt
+			return err
+		}
+
 		if seq != after {
 			m.entries.closeEntry()
 			after = seq
@@ -100,15 +112,24 @@ func (m *mover) copyHeads(ctx context.Context) error {
 		return err
 	}
 
+	var lost []record
 	for _, head := range m.heads {
 		complete, err := m.to.index.hasChunks(head, m.packer.chunks)
-		if err != nil {
+		switch {
+		case err != nil:
+			return err
+		case complete:
+			m.entries.addRecord(head)
+		case m.onLost == nil:
+			return failFile(head.Path, errLost)
+		default:
+			lost = append(lost, head)
+		}
+	}
+	if len(lost) > 0 {
+		if err := m.onLost(lost); err != nil {
 			return err
 		}
-		if !complete {
-			return failFile(head.Path, errLost)
-		}
-		m.entries.addRecord(head)
 	}
 
 	m.crashPoint()

@@ -166,6 +166,13 @@ func (p *pass) pull(ctx context.Context) (before uint64, err error) {
 		return 0, err
 	}
 
+	if err := p.repeatMoves(ctx); err != nil {
+		return 0, err
+	}
+	if err := p.replay(ctx); err != nil {
+		return 0, err
+	}
+
 	f.status.Format = int(f.db.format())
 	return cursor.Seq, noteJoined(f.db, f.options.Data, f.options.Dir)
 }
@@ -280,8 +287,13 @@ func (p *pass) repair(ctx context.Context) error {
 // resetStream starts over after the relay was restored or wiped. The index is reset last,
 // so that its cursor detects the loss again after a crash.
 func (p *pass) resetStream(ctx context.Context) error {
-	// The new connection recreates a missing stream in its current format.
 	f := p.folder
+	if err := f.db.setRestored(true); err != nil {
+		return err
+	}
+
+	// The new connection recreates a missing stream in its current format.
+	f.startKeys, _ = savedKeys(f.state, f.options.Stream, f.client) // repeatMoves reports a failure
 	if err := f.disconnect(); err != nil {
 		return err
 	}
@@ -305,10 +317,7 @@ func (p *pass) resetStream(ctx context.Context) error {
 	f.repaired = time.Time{}
 	f.queue.rescanAll()
 	f.queue.clearPostponed()
-	if err := f.dropped.note(f.state, f.db); err != nil {
-		return err
-	}
-	return f.db.forgetStream()
+	return f.forgetStream()
 }
 
 // finish publishes the result of the rounds.

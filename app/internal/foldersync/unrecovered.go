@@ -55,18 +55,39 @@ func (u *unrecovered) save(state string) {
 	_ = appstate.WriteJSON(state, unrecoveredFile, u)
 }
 
-// note adds the files whose current content this computer lacks. Call it before the log is forgotten.
-func (u *unrecovered) note(state string, x *index) error {
+// add notes heads whose content this computer lacks.
+func (u *unrecovered) add(state string, heads []record) {
+	u.checked = 0
+	if len(heads) == 0 {
+		return
+	}
+
 	u.load(state)
 	u.Since = time.Now()
-	u.checked = 0
-	defer u.save(state)
+	for _, head := range heads {
+		u.Contents[head.Path] = hexContentID(head)
+	}
+	u.save(state)
+}
 
-	return x.pending(func(name string, f fileState) {
-		if f.head.Kind == kindFile && !f.hasApplied() && !f.head.sameContent(f.base) {
-			u.Contents[name] = hexContentID(f.head)
+// isRecovered reports whether the log has a version of a path with some content. A version that
+// a move has copied without its chunks counts only if the head has replaced it.
+func isRecovered(x *index, name, content string) (found bool, err error) {
+	f, err := x.file(name)
+	if err != nil {
+		return false, err
+	}
+
+	err = x.versions(name, func(v record, _ uint64) error {
+		if found || v.Kind != kindFile || hexContentID(v) != content {
+			return nil
 		}
+
+		exists, err := x.hasChunks(v, nil)
+		found = exists || f.head.Vector.includes(v.Vector)
+		return err
 	})
+	return found, err
 }
 
 // update forgets the files that the log has again.
@@ -78,7 +99,7 @@ func (u *unrecovered) update(state string, x *index) error {
 
 	before := len(u.Contents)
 	for name, content := range u.Contents {
-		found, err := x.hasVersion(name, func(r record) bool { return r.Kind == kindFile && hexContentID(r) == content })
+		found, err := isRecovered(x, name, content)
 		if err != nil {
 			return err
 		}

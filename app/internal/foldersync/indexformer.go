@@ -1,0 +1,85 @@
+package foldersync
+
+import "zombiezen.com/go/sqlite"
+
+// This file holds the part of the index that remembers what a restore of the relay may have undone.
+
+func (x *index) addFormerHeads(heads []formerHead) error {
+	return x.transaction(func() error {
+		for _, h := range heads {
+			id := h[0].id()
+			if err := x.exec("INSERT OR IGNORE INTO former_heads VALUES (?, ?, ?)", h[0].Path, id[:], encode(h)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// missingHeads returns the former heads that the log lacks, and forgets the others. Deletions
+// come last, as in a rename.
+func (x *index) missingHeads() (missing []formerHead, err error) {
+	var logged []int64
+	var deletions []formerHead
+	err = x.query("SELECT records, rowid FROM former_heads ORDER BY path", func(s *sqlite.Stmt) error {
+		var h formerHead
+		if err := readColumn(s, 0, &h); err != nil {
+			return err
+		}
+
+		f, err := x.file(h[0].Path)
+		switch {
+		case f.head.Vector.includes(h[0].Vector):
+			logged = append(logged, s.ColumnInt64(1))
+		case h[0].Kind == kindNone:
+			deletions = append(deletions, h)
+		default:
+			missing = append(missing, h)
+		}
+		return err
+	})
+
+	missing = append(missing, deletions...)
+	if err != nil || len(logged) == 0 {
+		return missing, err
+	}
+
+	return missing, x.transaction(func() error {
+		for _, row := range logged {
+			if err := x.exec("DELETE FROM former_heads WHERE rowid = ?", row); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// setRestored records whether a restore may have undone a move.
+func (x *index) setRestored(restored bool) error {
+	if err := x.exec("UPDATE folder SET restored = ?", restored); err != nil {
+		return err
+	}
+	x.restored = restored
+	return nil
+}
+
+// earlierNames returns the streams from which the folder has moved, newest first.
+func (x *index) earlierNames() []string {
+	if x.start == nil {
+		return nil
+	}
+	return x.start.From
+}
+
+// hasHeads reports whether the log holds any path.
+func (x *index) hasHeads() (found bool, err error) {
+	err = x.query("SELECT 1 FROM files WHERE head IS NOT NULL LIMIT 1", func(*sqlite.Stmt) error { found = true; return nil })
+	return found, err
+}
+
+// isLogged reports whether the history holds exactly this version.
+func (x *index) isLogged(r record) (found bool, err error) {
+	id := r.id()
+	err = x.query("SELECT 1 FROM versions WHERE path = ? AND id = ?", func(*sqlite.Stmt) error { found = true; return nil }, r.Path, id[:])
+	return found, err
+}

@@ -1,0 +1,174 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// After a restore of the relay, a computer sends its deletions again, and some of those are the old
+// names of renamed files. The new names must return too, even if this computer leaves them off. So
+// the index keeps such heads, and a replay logs them again once the relay has their content.
+
+// formerHead is a head from before a restore or a move, followed by its fallbacks: the earlier
+// contents of the same file, newest first.
+type formerHead []record
+
+// replaySchedule keeps a running sync from examining the former heads in every pass.
+type replaySchedule struct {
+	position uint64 // of the log at the last replay
+	time     time.Time
+	searched bool // the earlier streams, for content
+}
+
+// unsyncedHeads returns the heads that this computer cannot send from its own files, and the files
+// among them whose content it lacks.
+func unsyncedHeads(x *index, t *tree) (heads []formerHead, absent []record, err error) {
+	var rules ignoreRules
+	_, _ = rules.load(t) // damaged rules exclude everything
+
+	var unsynced []record
+	err = x.heads(func(head record) error {
+		if head.Kind == kindNone {
+			// A file that was given up as lost is welcome back.
+			if head.Lost == nil && rules.match(head.Path, false) {
+				unsynced = append(unsynced, head)
+			}
+			return nil
+		}
+
+		f, err := x.file(head.Path)
+		if err != nil {
+			return err
+		}
+
+		l, unreadable := t.stat(head.Path)
+		skipped := unreadable != nil || f.stamp == stampHidden || rules.excludes(head)
+		if skipped || !f.hasApplied() {
+			unsynced = append(unsynced, head)
+		}
+
+		received := f.hasApplied() || head.sameContent(f.base)
+		vanished := skipped && l.info == nil
+		if head.Kind == kindFile && (!received || vanished) {
+			absent = append(absent, head)
+		}
+		return nil
+	})
+	if err != nil || len(unsynced) == 0 {
+		return nil, nil, err
+	}
+
+	history, err := x.timeline()
+	if err != nil {
+		return nil, nil, err
+	}
+
+	a := newAncestry(history)
+	for _, head := range unsynced {
+		heads = append(heads, a.withFallbacks(head))
+	}
+	return heads, absent, nil
+}
+
+// candidates returns the versions of h that the folder would gain, best first.
+func (h formerHead) candidates(x *index) (versions []record, err error) {
+	f, err := x.file(h[0].Path)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, v := range h {
+		purged, err := x.isPurged(v)
+		switch {
+		case err != nil || purged:
+			return versions, err
+		case v.Vector.after(f.head.Vector):
+			versions = append(versions, v)
+		case i == 0 && v.Kind == kindFile:
+			return conflictVersion(x, v, f.head)
+		}
+	}
+	return versions, nil
+}
+
+// conflictVersion returns v as a conflict copy, because head has taken its name meanwhile. It
+// returns nothing if head derives from the content of v, or if the log has had such a copy.
+func conflictVersion(x *index, v, head record) ([]record, error) {
+	known, err := x.hasVersion(v.Path, func(r record) bool { return r.sameContent(v) && head.Vector.includes(r.Vector) })
+	if err != nil || known {
+		return nil, err
+	}
+
+	for n := 1; ; n++ {
+		name := conflictName(v, n)
+		f, err := x.file(name)
+		if err != nil || len(name) > maxPath {
+			return nil, err
+		}
+		if f.head.Vector == nil {
+			v.Path = name
+			return []record{v}, nil
+		}
+
+		copied, err := x.hasVersion(name, v.sameContent)
+		if err != nil || copied {
+			return nil, err
+		}
+	}
+}
+
+// replay adds the best version of h whose chunks exist to w. It returns the better versions.
+func (h formerHead) replay(x *index, w *entryWriter) (lacking []record, err error) {
+	versions, err := h.candidates(x)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, v := range versions {
+		exists, err := x.hasChunks(v, nil)
+		if err != nil {
+			return nil, err
+		}
+		if !exists {
+			continue
+		}
+
+		if v.Path != h[0].Path {
+			w.addRecord(h[0]) // stays in the history, like the loser of any race
+		}
+		w.addRecord(v)
+		return versions[:i], nil
+	}
+	return versions, nil
+}
+
+// copyEarlier uploads, for each file, the first of its versions that an earlier stream holds.
+func copyEarlier(ctx context.Context, o Options, log *replica, files [][]record) (err error) {
+	a, err := openRetiredContent(ctx, o, log, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, a.Close()) }()
+
+	bySource := make(map[*replica][]record)
+	for _, versions := range files {
+		for _, v := range versions {
+			source, err := a.find(ctx, v)
+			if err != nil {
+				return err
+			}
+			if source != nil {
+				bySource[source] = append(bySource[source], v)
+				break
+			}
+		}
+	}
+
+	for source, versions := range bySource {
+		if err := log.uploadFrom(ctx, source, versions, func(_, _ int64) {}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

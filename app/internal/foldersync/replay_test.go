@@ -1,0 +1,161 @@
+package foldersync
+
+import (
+	"strings"
+	"testing"
+)
+
+// wantFolder checks the files that a new computer gets.
+func (w *world) wantFolder(want files) *computer {
+	w.t.Helper()
+	c := w.computer("new")
+	syncAll(c)
+	wantFiles(want, c)
+	return c
+}
+
+// wantDropped checks a part of the warning about dropped files, or that there is no warning.
+func (c *computer) wantDropped(part string) {
+	c.t.Helper()
+	if got := c.status.Dropped; !strings.Contains(got, part) || part == "" && got != "" {
+		c.t.Errorf("got the warning %q, want %q", got, part)
+	}
+}
+
+func TestRestoreKeepsFilesThatWereRenamedAndLeftOff(t *testing.T) {
+	moved := files{"Camera": gone, "Archive/2025/photo": "1"}
+	for name, test := range map[string]struct {
+		changes []files // each is synced
+		dropped string
+	}{
+		"renamed":              {changes: []files{moved}},
+		"renamed, then edited": {changes: []files{moved, {"Archive/2025/photo": "edit"}}, dropped: "Archive/2025/photo"},
+		"renamed and edited":   {changes: []files{{"Camera": gone, "Archive/2025/photo": "edit"}}, dropped: "Archive/2025/photo"},
+		"edited between renames": {
+			changes: []files{{"Camera": gone, "draft": "1"}, {"draft": "edit"}, {"draft": gone, "Archive/2025/photo": "edit"}},
+			dropped: "Archive/2025/photo",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBothFormats(t, func(t *testing.T, w *world) {
+				a, b := w.pair(files{"Camera/photo": "1", "Camera/deleted": "2", "Archive/deleted": "3"})
+				backup := w.backUp()
+				a.apply(files{"Archive/deleted": gone})
+				for _, change := range test.changes {
+					a.apply(change)
+					syncAll(a, b)
+				}
+				a.leaveOff(nil, "Archive")
+				latest := b.files()
+
+				w.restore(backup)
+				syncAll(a)
+				a.wantDropped(test.dropped)
+				c := w.wantFolder(files{"Archive/2025/photo": "1"})
+
+				syncAll(b, c, a)
+				wantFiles(latest, b, c)
+				a.wantDropped("")
+			})
+		})
+	}
+}
+
+// archivePhoto returns a backup from before a has renamed a photo into a directory, and left that off.
+func archivePhoto(t *testing.T) (w *world, a, b *computer, backup string) {
+	w, a, b = pair(t, files{"photo": "1"})
+	backup = w.backUp()
+	a.apply(files{"photo": gone, "Archive/photo": "1"})
+	a.leaveOff(nil, "Archive")
+	return w, a, b, backup
+}
+
+func TestReplaySurvivesKills(t *testing.T) {
+	t.Parallel()
+	for step, killed := 1, true; killed; step++ {
+		w, a, _, backup := archivePhoto(t)
+		w.restore(backup)
+		killed = a.killAt(step)
+		syncAll(a)
+		w.wantFolder(files{"Archive/photo": "1"})
+	}
+}
+
+func TestReplayWaitsForContent(t *testing.T) {
+	t.Parallel()
+	for _, source := range []string{"backup", "computer"} {
+		w, a, b, backup := archivePhoto(t)
+		w.restore(t.TempDir())
+		syncAll(a)
+		a.wantDropped("Archive/photo")
+
+		if source == "backup" {
+			w.restore(backup)
+		} else {
+			syncAll(b)
+		}
+		syncAll(a)
+		a.wantDropped("")
+		w.wantFolder(files{"Archive/photo": "1"})
+	}
+}
+
+func TestReplayKeepsBothFilesOfOneName(t *testing.T) {
+	t.Parallel()
+	w, a, b, backup := archivePhoto(t)
+	w.restore(backup)
+	b.apply(files{"Archive/photo": "other"})
+	syncAll(b, a, b)
+	wantFiles(files{"Archive/photo": "other", "Archive/photo(a)": "1"}, b)
+	a.wantDropped("")
+}
+
+func TestReplayLeavesPurgedContentOut(t *testing.T) {
+	t.Parallel()
+	w, a, b, backup := archivePhoto(t)
+	w.restore(backup)
+	photo, err := b.db.file("photo")
+	check(t, err)
+	b.apply(files{"photo": gone})
+	syncAll(b)
+	b.push(encodeEntry(entry{format: format2, Purges: []purge{photo.head.purge()}}))
+
+	syncAll(a)
+	w.wantFolder(files{"Archive": emptyDir})
+}
+
+func TestReplayTakesContentFromBeforeAMove(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"photo": "1", "Archive/old": "2"})
+	a.leaveOff(nil, "Archive")
+	backup := w.backUp()
+	a.apply(files{"photo": gone, "Archive/photo": "1"})
+	a.mustSync()
+	syncAll(b) // learns only of the deletion
+	a.leaveOff(nil, "Archive")
+
+	w.restore(backup)
+	b.move(w, "moved")
+	a.move(w, "moved")
+	syncAll(a, b)
+	wantFiles(files{"Archive/photo": "1", "Archive/old": "2"}, b)
+}
+
+func TestRestoreKeepsRenamedFilesThatAreNotSyncedHere(t *testing.T) {
+	t.Parallel()
+	for _, reason := range []string{"ignored", "too large"} {
+		w, a, _ := pair(t, files{"photo": "12"})
+		backup := w.backUp()
+		a.apply(files{"photo": gone, "renamed": "12"})
+		syncAll(a)
+		if reason == "ignored" {
+			a.apply(files{localIgnoreName: "renamed"})
+		} else {
+			check(t, a.db.setMaxFileSize(1))
+		}
+
+		w.restore(backup)
+		a.mustSync()
+		w.wantFolder(files{"renamed": "12"})
+	}
+}
