@@ -159,3 +159,22 @@ func TestRestoreKeepsRenamedFilesThatAreNotSyncedHere(t *testing.T) {
 		w.wantFolder(files{"renamed": "12"})
 	}
 }
+
+func TestRestoredVersionOfLeftOffFileReachesTheFolder(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"Videos/edited": "1", "Videos/sub/deleted": "2"})
+	a.apply(files{"Videos/edited": "3", "Videos/sub": gone})
+	syncAll(a)
+	a.leaveOff(nil, "Videos")
+
+	for _, name := range []string{"Videos/edited", "Videos/sub/deleted"} {
+		_, err := Restore(t.Context(), a.o, name, 1)
+		check(t, err)
+	}
+	syncAll(b)
+	wantFiles(files{"Videos/edited": "1", "Videos/sub/deleted": "2"}, b)
+
+	syncAll(a)
+	a.leaveOff(nil, "Videos")
+	a.wantContent(files{})
+}

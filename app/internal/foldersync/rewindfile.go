@@ -5,13 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 
 	"hearth/internal/admin"
 )
 
 // Restore writes a version from [History] to its path, where the next sync finds it like
 // any edit. If the file holds content that the relay cannot return, Restore keeps that as a
-// conflict copy and returns the copy's path. It works during a sync.
+// conflict copy and returns the copy's path. It works during a sync. No sync looks into a
+// left-off directory, so there Restore also logs the version.
 func Restore(ctx context.Context, o Options, name string, number int) (kept string, err error) {
 	r, err := openRewind(ctx, o, admin.Rewind{Path: name, Version: number})
 	if err != nil {
@@ -22,7 +24,45 @@ func Restore(ctx context.Context, o Options, name string, number int) (kept stri
 	if len(r.expired) > 0 {
 		return "", fmt.Errorf("version %d of %s has expired or was purged: the relay no longer has its content", number, name)
 	}
-	return r.restore(ctx, r.selection.wanted[name])
+
+	kept, err = r.restore(ctx, r.selection.wanted[name])
+	if err != nil || r.movedTo != "" {
+		return kept, err
+	}
+	if err := r.logIfLeftOff(ctx, name); err != nil {
+		return kept, fmt.Errorf("%s is restored on this computer only; repeat the restore: %w", name, err)
+	}
+	return kept, nil
+}
+
+// logIfLeftOff logs the restore of a file if it is in a left-off directory.
+func (r *rewind) logIfLeftOff(ctx context.Context, name string) error {
+	t, err := openSynced(r.options.Data, r.options.Dir, r.log.index)
+	if err != nil {
+		return err
+	}
+	defer t.root.Close()
+
+	var rules ignoreRules
+	_, _ = rules.load(t) // the sync reports damaged rules
+	holdsFile := func(rule leftOffRule) bool { return within(path.Dir(name), rule.dir) }
+	if !slices.ContainsFunc(leftOffRules(rules.localFile().text), holdsFile) {
+		return nil
+	}
+
+	steps, err := r.steps()
+	if err != nil {
+		return err
+	}
+
+	complete, err := r.uploadRetired(ctx, steps, func(_, _ int64) {})
+	if err != nil {
+		return err
+	}
+	if !complete {
+		return errLost
+	}
+	return r.logSteps(ctx, steps)
 }
 
 func (r *rewind) restore(ctx context.Context, version record) (kept string, err error) {
