@@ -100,6 +100,7 @@ func TestJoinExplainsANumber(t *testing.T) {
 func TestJoinAfterRestoreStartsAtLogin(t *testing.T) {
 	s, r, _ := openRestored(t, "photos")
 	r.FakeFolders.Folders = nil
+	s.Values = screentest.DefaultSettings
 	s.View.JoinRestored("recovery.txt", backupFolders("photos"))
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), loginLabel)
