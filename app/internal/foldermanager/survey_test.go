@@ -114,7 +114,7 @@ func TestSummaryIsOutdatedAtSamePositionOfNewStream(t *testing.T) {
 	moved := f.newFolder(savedFolder{Dir: t.TempDir(), Stream: "moved", Paused: true})
 	moved.report(foldersync.Status{Position: 7})
 
-	f.restart(moved, request{})
+	f.Manager.restart(moved, request{})
 	moved.measure()
 	moved.report(foldersync.Status{Position: 7})
 	if moved.measured.Load() {
