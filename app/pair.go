@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"net/url"
 	"os"
 	"time"
 
@@ -79,7 +81,7 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		return err
 	}
 	shortest := cmp.Or(p.ShortCode, p.Code) // a relay of an earlier release has no digits
-	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, escape.Quote(status.Name), shortest, info.PageURL); err != nil {
+	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, escape.Quote(status.Name), shortest, connectionAdvice(info.PageURL)); err != nil {
 		return err
 	}
 	return awaitPairing(ctx, out, client, p.ID)
@@ -93,15 +95,25 @@ var shortCodeEnds = map[console.ShortCodeEnd]string{
 
 // Scripts read the long code from the first line.
 const pairingInstructions = `Pairing code: %[1]s
-Only Hearth 0.4 and earlier need this long form.
+Use that long code only with Hearth 0.4 or earlier, or if the digits fail.
 
-On the other computer, choose %[2]s in Hearth and enter %[3]s, or run:
+On the other computer, choose %[2]s in Hearth, and enter:
 
-  hearth link %[3]s
+  %[3]s
 
-To test the connection, open %[4]s in a browser there.
+Or run "hearth link %[3]s" there. If it finds no relay, add --relay HOST:PORT.
+%[4]s
 The code works once and for ten minutes. Waiting for the device...
 `
+
+// connectionAdvice says how to test the connection to a relay with the given welcome page.
+func connectionAdvice(pageURL string) string {
+	page, err := url.Parse(pageURL)
+	if err != nil || net.ParseIP(page.Hostname()).IsLoopback() {
+		return "The relay has no LAN address. Check its network connection."
+	}
+	return "To test the connection, open " + pageURL + " in a browser there."
+}
 
 // awaitPairing waits until a code is used or has expired. It reports the end of the digits on standard error.
 func awaitPairing(ctx context.Context, out io.Writer, sharing console.Sharing, id string) error {

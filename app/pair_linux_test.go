@@ -55,6 +55,14 @@ func TestPairReportsEndOfDigits(t *testing.T) {
 	prints("A newer pairing code has replaced the digits. The long code still works")
 }
 
+func TestConnectionAdvice(t *testing.T) {
+	for page, want := range map[string]string{"http://127.0.0.1:2451/": "no LAN address", "http://192.0.2.7:2451/": "open http://192.0.2.7:2451/"} {
+		if got := connectionAdvice(page); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", page, got, want)
+		}
+	}
+}
+
 func startPairing(t *testing.T, c apptest.Computer) (offer console.Pairing) {
 	t.Helper()
 	if err := json.Unmarshal(c.Run(0, "code", "pair", "--json"), &offer); err != nil {

@@ -67,9 +67,13 @@ func explainRefusal(ctx context.Context, code pairing.Code, address string, refu
 // withPairingHint adds advice to a pairing error on the operating system goos.
 func withPairingHint(goos string, err error) error {
 	op, isNetwork := errors.AsType[*net.OpError](err)
+	dialFailed := isNetwork && op.Op == "dial"
 	switch {
 	case errors.Is(err, locate.ErrNotFound):
-		hint := "check that the relay is shared, that its firewall admits Hearth and that both computers are on the same network, or give the relay's address"
+		hint := "check that the relay is shared, that its firewall allows Hearth and that both computers are on the same network, or give the relay's address"
+		if dialFailed { // the relay is announced
+			hint = "allow Hearth in the firewall of the relay's computer"
+		}
 		if goos == "darwin" { // without the permission, a search finds nothing
 			hint = localNetworkAdvice + "; otherwise " + hint
 		}
@@ -78,8 +82,8 @@ func withPairingHint(goos string, err error) error {
 		return terminal.WithHint(err, localNetworkAdvice+"; otherwise check the address")
 	case errors.Is(err, certs.ErrWrongRelay):
 		return terminal.WithHint(err, "check the address")
-	case isNetwork && op.Op == "dial":
-		return terminal.WithHint(err, "check the address, that the relay is shared, and that its firewall admits Hearth")
+	case dialFailed:
+		return terminal.WithHint(err, "check the address, that the relay is shared, and that its firewall allows Hearth")
 	default:
 		return err
 	}

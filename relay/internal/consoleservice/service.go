@@ -127,7 +127,7 @@ var forwarderWarning = console.Warning{
 // diskProblem returns a warning if disk space is low, or "".
 func diskProblem(o console.Overview) string {
 	if o.DiskFree > 0 && o.DiskFree < datadir.LowSpace {
-		return "The disk is nearly full, and writes will soon fail. Free some space; stored data is safe."
+		return "The disk is nearly full or full, and writes can fail. Free some space; stored data is safe."
 	}
 	return ""
 }
