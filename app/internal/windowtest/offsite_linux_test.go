@@ -68,5 +68,7 @@ func TestOffsiteBackup(t *testing.T) {
 	d.press("Tab", "Tab", "space")
 	d.waitForText("must be encrypted")
 	d.press("Escape", "ctrl+1")
+	d.click("Keep a copy…")
+	d.clickLast("I have a copy elsewhere")
 	d.waitForText("Running normally")
 }

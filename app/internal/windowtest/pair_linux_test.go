@@ -40,7 +40,7 @@ func TestPairTwoWindows(t *testing.T) {
 	guest.press("Return")
 	guest.waitForText("Connected to Shelf")
 	guest.waitForTray("Shelf: connected")
-	guest.press("ctrl+3") // Settings, below Overview and Folders
+	guest.press("ctrl+4") // Settings, below Overview, Folders and Devices
 	home.waitForText("is connected")
 	home.press("Escape", "ctrl+5")
 

@@ -30,10 +30,10 @@ func TestStartWithPortTaken(t *testing.T) {
 	d.waitForText("is in use by")
 	d.click("Use another port")
 	d.waitForText("Welcome to Hearth")
-	d.Run(0, "127.0.0.1:2452", "status")
-	d.waitForTray("Copy 127.0.0.1:2452")
+	d.Run(0, "127.0.0.1:2453", "status")
+	d.waitForTray("Copy 127.0.0.1:2453")
 	d.stop()
-	if saved, err := config.ReadFile(d.Folder); err != nil || saved.Port == nil || *saved.Port != 2452 || saved.Name == nil {
-		t.Errorf("settings = %+v, %v; want the name and port 2452", saved, err)
+	if saved, err := config.ReadFile(d.Folder); err != nil || saved.Port == nil || *saved.Port != 2453 || saved.Name == nil {
+		t.Errorf("settings = %+v, %v; want the name and port 2453", saved, err)
 	}
 }
