@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/flow"
 	"hearth/relay/client"
 )
 
@@ -151,7 +152,9 @@ func TestRenameKeepsPartialDownload(t *testing.T) {
 			a.write(files{"d/video": randomText(size)})
 			syncAll(a)
 
-			s := b.stallAfter(5)
+			// Six chunks exceed a third. They are written in order, so no request may overtake another.
+			s := b.stallAfter(6)
+			lines.Store(b.relay.URL, flow.NewLine(flow.Limits{Memory: lineMemory, Least: minChunk2, Up: minChunk2, Down: minChunk2}))
 			b.pass(".")
 			s.await(t)
 			apptest.Eventually(t, "the chunks are written", func() bool { return b.transfers.moved() > size/3 })
