@@ -35,7 +35,7 @@ func (f *Folder) keepLost(lost []record) error {
 			return err
 		}
 		if !state.base.Vector.includes(head.Vector) {
-			heads = append(heads, formerHead{head})
+			heads = append(heads, formerHead{Versions: []record{head}})
 			absent = append(absent, head)
 		}
 	}

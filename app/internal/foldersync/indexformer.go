@@ -7,8 +7,8 @@ import "zombiezen.com/go/sqlite"
 func (x *index) addFormerHeads(heads []formerHead) error {
 	return x.transaction(func() error {
 		for _, h := range heads {
-			id := h[0].id()
-			if err := x.exec("INSERT OR IGNORE INTO former_heads VALUES (?, ?, ?)", h[0].Path, id[:], encode(h)); err != nil {
+			id := h.head().id()
+			if err := x.exec("INSERT OR IGNORE INTO former_heads VALUES (?, ?, ?)", h.head().Path, id[:], encode(h)); err != nil {
 				return err
 			}
 		}
@@ -27,11 +27,11 @@ func (x *index) missingHeads() (missing []formerHead, err error) {
 			return err
 		}
 
-		f, err := x.file(h[0].Path)
+		f, err := x.file(h.head().Path)
 		switch {
-		case f.head.Vector.includes(h[0].Vector):
+		case f.head.Vector.includes(h.head().Vector):
 			logged = append(logged, s.ColumnInt64(1))
-		case h[0].Kind == kindNone:
+		case h.head().Kind == kindNone:
 			deletions = append(deletions, h)
 		default:
 			missing = append(missing, h)

@@ -60,8 +60,9 @@ func (p *pass) logFormerHeads(ctx context.Context) ([][]record, error) {
 
 		var lacking [][]record
 		w := newEntryWriter(x.format())
+		kept := make(map[string]bool)
 		for _, h := range heads {
-			versions, err := h.replay(x, w)
+			versions, err := h.replay(x, w, kept)
 			if err != nil {
 				return nil, err
 			}

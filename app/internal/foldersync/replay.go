@@ -3,6 +3,7 @@ package foldersync
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"time"
 )
 
@@ -10,9 +11,13 @@ import (
 // names of renamed files. The new names must return too, even if this computer leaves them off. So
 // the index keeps such heads, and a replay logs them again once the relay has their content.
 
-// formerHead is a head from before a restore or a move, followed by its fallbacks: the earlier
-// contents of the same file, newest first.
-type formerHead []record
+// formerHead is a head from before a restore or a move.
+type formerHead struct {
+	Versions  []record `cbor:"1,keyasint"`           // the head, and then the file's earlier contents, newest first
+	Namesakes []record `cbor:"2,keyasint,omitempty"` // see [ancestry.namesakes]
+}
+
+func (h formerHead) head() record { return h.Versions[0] }
 
 // replaySchedule keeps a running sync from examining the former heads in every pass.
 type replaySchedule struct {
@@ -66,19 +71,19 @@ func unsyncedHeads(x *index, t *tree) (heads []formerHead, absent []record, err 
 
 	a := newAncestry(history)
 	for _, head := range unsynced {
-		heads = append(heads, a.withFallbacks(head))
+		heads = append(heads, formerHead{Versions: a.withFallbacks(head), Namesakes: a.namesakes(head.Path)})
 	}
 	return heads, absent, nil
 }
 
 // candidates returns the versions of h that the folder would gain, best first.
 func (h formerHead) candidates(x *index) (versions []record, err error) {
-	f, err := x.file(h[0].Path)
+	f, err := x.file(h.head().Path)
 	if err != nil {
 		return nil, err
 	}
 
-	for i, v := range h {
+	for i, v := range h.Versions {
 		purged, err := x.isPurged(v)
 		switch {
 		case err != nil || purged:
@@ -119,9 +124,10 @@ func conflictVersion(x *index, v, head record) ([]record, error) {
 }
 
 // replay adds the best version of h whose chunks exist to w. It returns the better versions.
-func (h formerHead) replay(x *index, w *entryWriter) (lacking []record, err error) {
+// kept is as for keepNamesakes.
+func (h formerHead) replay(x *index, w *entryWriter, kept map[string]bool) (lacking []record, err error) {
 	versions, err := h.candidates(x)
-	if err != nil {
+	if err != nil || len(versions) == 0 {
 		return nil, err
 	}
 
@@ -134,13 +140,49 @@ func (h formerHead) replay(x *index, w *entryWriter) (lacking []record, err erro
 			continue
 		}
 
-		if v.Path != h[0].Path {
-			w.addRecord(h[0]) // stays in the history, like the loser of any race
+		if v.Path != h.head().Path {
+			w.addRecord(h.head()) // stays in the history, like the loser of any race
 		}
 		w.addRecord(v)
 		return versions[:i], nil
 	}
-	return versions, nil
+	return versions, h.keepNamesakes(x, w, kept)
+}
+
+// keepNamesakes adds versions to w that override the deletions of the namesakes of h, unless the
+// log has a file at its path. A namesake may be all that is left of that file. kept has the paths
+// that are in w already.
+func (h formerHead) keepNamesakes(x *index, w *entryWriter, kept map[string]bool) error {
+	own, err := x.file(h.head().Path)
+	if err != nil || own.head.Kind == kindFile {
+		return err
+	}
+
+	for _, deletion := range h.Namesakes {
+		f, err := x.file(deletion.Path)
+		if err != nil {
+			return err
+		}
+		v := f.head
+		if v.Kind != kindFile || kept[v.Path] || !deletion.Vector.after(v.Vector) {
+			continue
+		}
+
+		purged, err := x.isPurged(v)
+		if err != nil {
+			return err
+		}
+		if purged {
+			continue
+		}
+
+		v.Vector = successor(deletion.Vector, nil, rand.Uint64()) //nolint:gosec // unique, not secret
+		v.Previous = 0
+		v.Restored = true
+		w.addRecord(v)
+		kept[v.Path] = true
+	}
+	return nil
 }
 
 // copyEarlier uploads, for each file, the first of its versions that an earlier stream holds.

@@ -30,7 +30,6 @@ func TestRestoreKeepsFilesThatWereRenamedAndLeftOff(t *testing.T) {
 	}{
 		"renamed":              {changes: []files{moved}},
 		"renamed, then edited": {changes: []files{moved, {"Archive/2025/photo": "edit"}}, dropped: "Archive/2025/photo"},
-		"renamed and edited":   {changes: []files{{"Camera": gone, "Archive/2025/photo": "edit"}}, dropped: "Archive/2025/photo"},
 		"edited between renames": {
 			changes: []files{{"Camera": gone, "draft": "1"}, {"draft": "edit"}, {"draft": gone, "Archive/2025/photo": "edit"}},
 			dropped: "Archive/2025/photo",
@@ -55,6 +54,40 @@ func TestRestoreKeepsFilesThatWereRenamedAndLeftOff(t *testing.T) {
 
 				syncAll(b, c, a)
 				wantFiles(latest, b, c)
+				a.wantDropped("")
+			})
+		})
+	}
+}
+
+// A name alone does not prove a move, so the backup's file stays at its old path.
+func TestRestoreKeepsNamesakesOfDroppedFiles(t *testing.T) {
+	before := files{"Tax/2024/return": "24", "Tax/2025/return": "25", "Tax/deleted": "x"}
+	edited := files{"Archive/Tax/2024/return": "24 filed", "Archive/Tax/2025/return": "25 filed"}
+	for name, changes := range map[string][]files{ // each is synced
+		"one change":     {{"Tax": gone, "Archive/Tax/2024/return": "24 filed", "Archive/Tax/2025/return": "25 filed"}},
+		"two changes":    {{"Tax": gone}, edited},
+		"renamed before": {{"Tax": gone, "Old/2024/return": "24", "Old/2025/return": "25"}, {"Old": gone}, edited},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBothFormats(t, func(t *testing.T, w *world) {
+				a, b := w.pair(before)
+				backup := w.backUp()
+				for _, change := range changes {
+					a.apply(change)
+					syncAll(a, b)
+				}
+				a.leaveOff(nil, "Archive")
+
+				w.restore(backup)
+				syncAll(a)
+				a.wantDropped("Archive/Tax/2024/return")
+				c := w.wantFolder(files{"Tax/2024/return": "24", "Tax/2025/return": "25", "Archive/Tax/2024": emptyDir, "Archive/Tax/2025": emptyDir})
+
+				// A second deletion holds.
+				c.apply(files{"Tax": gone})
+				syncAll(c, a, b, c, a)
+				wantFiles(edited, b, c)
 				a.wantDropped("")
 			})
 		})
