@@ -142,7 +142,7 @@ func TestLeaveOffWithoutAdministrator(t *testing.T) {
 	check(t, err)
 
 	f.wantNote("lacks some or all", false)
-	f.wantNoBackup("may not start a backup")
+	f.wantNoBackup("cannot start a backup")
 
 	f.backUp()
 	check(t, os.WriteFile(f.file, []byte("a later change elsewhere"), 0o600))
@@ -152,7 +152,7 @@ func TestLeaveOffWithoutAdministrator(t *testing.T) {
 	if after, err := f.server.Refusals(t.Context()); err != nil || len(after) > len(before) {
 		t.Errorf("refusals: %+v, %v", after, err)
 	}
-	if note := f.moveTo("", "battery staple"); !strings.Contains(note, "may not start a backup") {
+	if note := f.moveTo("", "battery staple"); !strings.Contains(note, "cannot start a backup") {
 		t.Errorf("the move says %q", note)
 	}
 }

@@ -13,9 +13,12 @@ import (
 const (
 	onlyCopy    = "Unless another computer keeps them, the relay may have the only copy."
 	scheduleOne = `No backup to another disk or a bucket is scheduled: set one up under Backups or with "hearth backup" on the relay's computer.`
-	askTheOwner = "This computer may not start a backup: back up on the relay's computer once the folder has synced, or wait for the next backup."
+	askTheOwner = "This computer cannot start a backup: back up on the relay's computer once the folder has synced, or wait for the next backup."
 	checkTheirs = `See "hearth status" or the window on the relay's computer.`
 )
+
+// RetentionNote accompanies each backup that Hearth makes beside the schedule.
+const RetentionNote = "The plan keeps a fixed number of backups, so this backup can replace the oldest."
 
 // DescribeBackup says in sentences whether a backup has the files that leaving dirs off would delete.
 // It reports whether one has, or [EnsureBackup] would make one. relayData is the data folder of this
@@ -39,7 +42,7 @@ func DescribeBackup(ctx context.Context, o foldersync.Options, relayData string,
 	case obstacle != "":
 		return b.describeRisk(e, obstacle), false, ctx.Err()
 	}
-	return b.describeLack(e) + " Hearth backs up the relay before it deletes them." + b.recoveryWarning(), true, nil
+	return b.describeLack(e) + " Hearth backs up the relay before it deletes them. " + RetentionNote + b.recoveryWarning(), true, nil
 }
 
 // EnsureBackup backs up the relay unless a backup has e, and says in sentences which
@@ -80,7 +83,7 @@ func BackUpMove(ctx context.Context, o foldersync.Options, relayData string, fol
 	if err := b.owner.RequestBackup(ctx); err != nil {
 		return lack + "Back up now, because Hearth could not start a backup: " + endSentence(err)
 	}
-	return lack + "The relay's next backup is due now."
+	return lack + "The relay's next backup is due now. " + RetentionNote
 }
 
 // obstacle says in sentences why this computer cannot start a backup, or returns "".

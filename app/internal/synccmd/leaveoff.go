@@ -120,7 +120,7 @@ func (c *Sync) ensureBackup(ctx context.Context, s *session, e foldersync.Extent
 	p := s.printer
 	announce := sync.OnceFunc(func() {
 		p.clear()
-		fmt.Fprintln(p.out, "Backing up the relay first.")
+		fmt.Fprintln(p.out, "Backing up the relay first.", folderrelay.RetentionNote)
 	})
 	text, err := folderrelay.EnsureBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data), e, func(done, total uint64) {
 		announce()
