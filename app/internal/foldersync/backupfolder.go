@@ -17,7 +17,7 @@ var errBackup = errors.New("the backups in this directory are not synced, becaus
 	"choose a backup folder outside the synced folder")
 
 // backupName matches the names that a relay writes in a backup folder, also the temporary ones.
-var backupName = regexp.MustCompile(`^\.?(copy-\w+-)?hearth-.*\.(backup|json)(\.|$)|^\.hearth-(backup-|pruning$)|^backup-blobs$`)
+var backupName = regexp.MustCompile(`^\.?(copy-\w+-)?hearth-.*\.(backup|json)(\.|$)|^\.hearth-backup-|^\.hearth-pruning$|^backup-blobs$`)
 
 // noticePath returns the path to show with the problem of name, which for a backup folder is the directory.
 func noticePath(name string, problem error) string {

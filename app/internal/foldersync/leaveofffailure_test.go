@@ -104,7 +104,7 @@ func TestRestoreNamesDroppedFilesThatAreLeftOff(t *testing.T) {
 }
 
 func TestLeaveOffRepairsWhatItCannotReadBack(t *testing.T) {
-	forEachLoss(t, func(t *testing.T, w *world, a, _ *computer, lose func(string)) {
+	forEachLoss(t, func(_ *testing.T, w *world, a, _ *computer, lose func(string)) {
 		want := files{"doc": "second", "V/damaged": "1", "V/beside": "2"}
 		a.write(want)
 		lose("1")

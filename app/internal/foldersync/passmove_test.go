@@ -32,7 +32,7 @@ func (w *world) moveAfterBackup() (a, b *computer, backup string) {
 }
 
 func TestRestoreFromBeforeMove(t *testing.T) {
-	inBothFormats(t, func(t *testing.T, w *world) {
+	inBothFormats(t, func(_ *testing.T, w *world) {
 		a, b, backup := w.moveAfterBackup()
 		w.restore(backup)
 		a.apply(files{"a": "1"})

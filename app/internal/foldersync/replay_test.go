@@ -36,7 +36,7 @@ func TestRestoreKeepsFilesThatWereRenamedAndLeftOff(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBothFormats(t, func(t *testing.T, w *world) {
+			inBothFormats(t, func(_ *testing.T, w *world) {
 				a, b := w.pair(files{"Camera/photo": "1", "Camera/deleted": "2", "Archive/deleted": "3"})
 				backup := w.backUp()
 				a.apply(files{"Archive/deleted": gone})
@@ -70,7 +70,7 @@ func TestRestoreKeepsNamesakesOfDroppedFiles(t *testing.T) {
 		"renamed before": {{"Tax": gone, "Old/2024/return": "24", "Old/2025/return": "25"}, {"Old": gone}, edited},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBothFormats(t, func(t *testing.T, w *world) {
+			inBothFormats(t, func(_ *testing.T, w *world) {
 				a, b := w.pair(before)
 				backup := w.backUp()
 				for _, change := range changes {

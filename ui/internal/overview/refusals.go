@@ -9,7 +9,6 @@ import (
 
 	"hearth/relay/console"
 	"hearth/relay/console/render"
-	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -61,7 +60,7 @@ func (v *Screen) showRefusals() {
 // precededCreation reports whether r is a read of a stream that has been created since. Every new
 // folder and app causes such a refusal.
 func (v *Screen) precededCreation(r console.Refusal) bool {
-	if r.Code != string(protocol.StreamNotFound) {
+	if r.Code != "stream_not_found" {
 		return false
 	}
 	_, exists := slices.BinarySearchFunc(v.streams.All, refusedStream(r), func(s console.Stream, ref console.StreamRef) int {
