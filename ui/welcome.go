@@ -37,18 +37,27 @@ func (v *mainWindow) updateWelcome() {
 func (v *mainWindow) runRelay(share, login *bool) {
 	v.showScreen(v.overview)
 
-	apply := func(change console.Change, failure, screen string) {
-		v.env.ChangeSettings(change, func(console.Values, string) {}, func(err error) {
-			text := format.Error(err) + " The relay runs, and you can try again under " + screen + "."
-			widgets.ShowMessage(v.window, failure, text, widgets.CloseButton())
-		})
+	applyLogin := func() {
+		if login != nil {
+			change := console.Change{DesktopChange: console.DesktopChange{Login: login}}
+			v.applyTick(change, "Cannot set up start at login", settingsTitle, func() {})
+		}
 	}
-	if share != nil {
-		apply(console.Change{Share: share}, "Cannot set up sharing", devicesTitle)
+	if share == nil {
+		applyLogin()
+		return
 	}
-	if login != nil {
-		apply(console.Change{DesktopChange: console.DesktopChange{Login: login}}, "Cannot set up start at login", settingsTitle)
-	}
+	v.applyTick(console.Change{Share: share}, "Cannot set up sharing", devicesTitle, applyLogin)
+}
+
+// applyTick makes a change in the background, and then calls next, also after a failure. screen
+// has the setting's switch.
+func (v *mainWindow) applyTick(change console.Change, failure, screen string, next func()) {
+	v.env.ChangeSettings(change, func(console.Values, string) { next() }, func(err error) {
+		text := format.Error(err) + " The relay runs, and you can try again under " + screen + "."
+		widgets.ShowMessage(v.window, failure, text, widgets.CloseButton())
+		next()
+	})
 }
 
 // endWelcome shows the screens, now and at later starts.
