@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/remote"
@@ -132,18 +133,19 @@ func TestFailureIsShown(t *testing.T) {
 	}
 	defer taken.Close()
 	c := p.command(t, "--listen", taken.Addr().String())
-	var stderr bytes.Buffer
-	c.Stderr = &stderr
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	stderr := startProcess(t, c)
+	needTools(t, "tesseract", "convert")
+	p.desktop.findText(t, "is in use by") // the window may not handle events before it is drawn
 	p.closeWindow(t)
+
+	limit := time.AfterFunc(apptest.Timeout, func() { _ = c.Process.Kill() })
+	defer limit.Stop()
 	err = c.Wait()
 	if failed, ok := errors.AsType[*exec.ExitError](err); !ok || failed.ExitCode() != 1 {
 		t.Errorf("got %v, want exit code 1", err)
 	}
 	if strings.Count(stderr.String(), "is in use by") != 1 {
-		t.Errorf("want the error exactly once; stderr:\n%s", &stderr)
+		t.Errorf("want the error exactly once; stderr:\n%s", stderr)
 	}
 }
 
