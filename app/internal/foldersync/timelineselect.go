@@ -25,7 +25,8 @@ func (t *timeline) selectState(x *index, w admin.Rewind) (*selection, error) {
 	var err error
 	if number > 0 {
 		first := t.changes[number-1]
-		earlier = func(s *step) bool { return s.index < first.steps[0].index }
+		begin := t.beginning(first)
+		earlier = func(s *step) bool { return s.index < begin }
 		if series, err = t.series(x, first); err != nil {
 			return nil, err
 		}
@@ -92,4 +93,17 @@ func (t *timeline) laterFiles(top string, earlier func(*step) bool, series map[*
 	}
 	slices.Sort(names)
 	return names
+}
+
+// beginning returns the index of the step with which c begins. A change gets its number with its
+// first edit of a file. After a restore, its other steps can precede the changes with lower numbers.
+func (t *timeline) beginning(c *change) int {
+	floor := -1
+	if c.number > 1 {
+		steps := t.changes[c.number-2].steps
+		floor = steps[slices.IndexFunc(steps, (*step).editsFile)].index
+	}
+
+	first := slices.IndexFunc(c.steps, func(s *step) bool { return s.index > floor || s.editsFile() })
+	return c.steps[first].index
 }
