@@ -21,6 +21,7 @@ var madePattern = regexp.MustCompile(`"made": "([^"]+)"`)
 // calendar lets weeks or months pass. The program's clock cannot be set, so the dates in the list of
 // backups move back instead. They can keep their place in either their week or their month.
 type calendar struct {
+	started time.Time // in UTC
 	monthly bool
 	passed  int // periods
 	made    int // backups
@@ -37,6 +38,16 @@ func (c *calendar) flags() []string {
 		return []string{"--keep-monthly", fmt.Sprint(keptPeriods)}
 	}
 	return []string{"--keep-weekly", fmt.Sprint(keptPeriods)}
+}
+
+// monthBefore returns a time in the month before made. That month may be shorter, so a test that
+// starts late in a month moves its backups by two more weeks. They keep their order across midnight.
+func (c *calendar) monthBefore(made time.Time) time.Time {
+	const late = 21
+	if c.started.Day() >= late && made.Day() >= late {
+		return made.AddDate(0, -1, -14)
+	}
+	return made.AddDate(0, -1, 0)
 }
 
 // periodOf returns the number of a new backup's week or month.
@@ -66,7 +77,7 @@ func (h *household) passPeriod() {
 
 		earlier := made.AddDate(0, 0, -7)
 		if h.calendar.monthly {
-			earlier = made.AddDate(0, -1, min(0, 28-made.Day()))
+			earlier = h.calendar.monthBefore(made)
 		}
 		return fmt.Appendf(nil, `"made": %q`, earlier.Format(time.RFC3339))
 	}))

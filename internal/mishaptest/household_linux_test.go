@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // Paths within a household's root.
@@ -65,7 +66,7 @@ func newHousehold(t *testing.T, seed uint64) *household {
 		desktop:  &computer{dir: "desktop", data: relayData},
 		laptop:   &computer{dir: "laptop", data: "laptop-data"},
 		readers:  make(map[string]*computer),
-		calendar: calendar{monthly: seed%4 < 2},
+		calendar: calendar{started: time.Now().UTC(), monthly: seed%4 < 2},
 		oracle:   newOracle(),
 	}
 	t.Cleanup(func() {
