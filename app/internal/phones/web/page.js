@@ -50,9 +50,10 @@ async function request(url, options) {
   return response
 }
 
-/** @type {(id: string, action: () => Promise<void>) => void} Runs action when the button is pressed, and shows its failure. */
+/** @type {(id: string, action: () => Promise<void>) => void} Enables a button, which runs action and shows its failure. */
 function onPress(id, action) {
   const button = document.getElementById(id)
+  button?.toggleAttribute('disabled', false)
   button?.addEventListener('click', async () => {
     byId('failure').textContent = ''
     button.toggleAttribute('disabled', true)
@@ -88,9 +89,7 @@ async function reaches(root) {
 /** Lets Connect pair at the .local name if this browser reaches it, and otherwise here. A cookie belongs to one host. */
 async function offerPairing() {
   const root = document.getElementById('local')?.dataset.url
-  byId('pair').toggleAttribute('disabled', true)
   const moves = root !== undefined && (await reaches(root))
-  byId('pair').toggleAttribute('disabled', false)
 
   if (moves) {
     byId('local').hidden = false
@@ -481,6 +480,7 @@ if (document.getElementById('more')) {
 
 if (document.getElementById('picker')) {
   const picker = find('#picker', HTMLInputElement)
+  byId('upload').toggleAttribute('disabled', false)
   byId('upload').addEventListener('click', () => {
     requestWakeLock().then((lock) => lock?.release()) // Safari grants a page's first lock only during a tap
     picker.click()

@@ -76,7 +76,7 @@ async function drag(page, ...fingers) {
   await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))))
 }
 
-/** Taps a link, and waits for the next page's script. The page shows its buttons before they work. */
+/** Taps a link, and waits for the next page's script. */
 async function followLink(page, name) {
   await Promise.all([page.waitForEvent('load'), page.getByRole('link', { name }).tap()])
 }
@@ -141,6 +141,20 @@ test('a phone uses the page', needsRoot, async (t) => {
     await followForeignLink(page, `${origin}/photos/`)
     assert.equal(await page.title(), 'Photos')
     await pair(page, address)
+  })
+
+  await t.test('disables its buttons while the script is missing', async () => {
+    const slow = await page.context().newPage()
+    await slow.route('**/page.js', (route) => route.abort())
+
+    await slow.goto(`${origin}/photos/`)
+    assert.ok(await slow.getByRole('button', { name: 'Upload' }).isDisabled())
+    await slow.goto(origin)
+    await followLink(slow, 'Notes and passwords')
+    assert.ok(await slow.getByRole('button', { name: 'Create a password' }).isDisabled())
+    await slow.goto(address)
+    assert.ok(await slow.getByRole('button', { name: 'Connect' }).isDisabled())
+    await slow.close()
   })
 
   await t.test('shows thumbnails by month, 200 at a time', async () => {
