@@ -142,7 +142,7 @@ FUZZTIME ?= 20s
 PEER_VERSION := 0.9.0
 BENCH ?=
 
-# Number of kills in the soak test; 1,000 take five minutes on two cores.
+# Number of kills in the soak test; 1,000 take over 20 minutes on two cores.
 SOAK_KILLS ?= 1000
 
 # Number of seeds, and of steps for each, in the long test of mishaps.
