@@ -89,6 +89,11 @@ func (m *Manager) restart(f *folder, r request) {
 		f.publish(*f.status.Load(), console.FolderPaused, "")
 		return
 	}
+
+	if len(m.folders) > 1 {
+		CollectEarly()
+	}
+
 	f.publish(*f.status.Load(), console.FolderStarting, "")
 	ctx, cancel := context.WithCancel(m.ctx)
 	var worker sync.WaitGroup

@@ -97,8 +97,7 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 
 	ctx = c.limited(ctx)
 	if c.All {
-		restore := collectEarly()
-		defer restore()
+		foldermanager.CollectEarly()
 		return c.syncAll(ctx, data, out)
 	}
 	if c.Dir == "" {
