@@ -240,7 +240,7 @@ func describeUpload(p console.FolderPreview, join bool) string {
 		text = "This folder already holds " + size + ". Its contents are merged and appear on the other computers."
 	}
 	if p.Skipped > 0 {
-		text += " Hearth skips " + format.Plural(p.Skipped, "item", "items") + " (links, or oversized or unreadable files)."
+		text += " Hearth skips " + format.Plural(p.Skipped, "item", "items") + " (symbolic links, or oversized or unreadable files)."
 	}
 	return text + " The relay keeps earlier versions until you delete them."
 }

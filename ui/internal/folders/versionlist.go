@@ -86,7 +86,7 @@ func (l *versionList) showChange(c admin.Change, later int) {
 		note = "Undo keeps later edits. Restoring the folder also undoes " + format.Plural(later, "later change", "later changes") + "."
 	}
 	if c.Changed > 0 {
-		note = "For a changed file, the links give the earlier version.\n" + note
+		note = "For a changed file, you open or restore the earlier version.\n" + note
 	}
 	l.show(printable(c.Computer)+": "+describeEdits(c.Edits)+" · "+size(c.Bytes), note, len(c.Files))
 }

@@ -28,7 +28,7 @@ const (
 var streamColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{
 	{Title: "Name", Color: theme.ColorNameForeground, TruncateMiddle: true},
 	{Title: "Head", Width: 64, Grow: 0.1, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
-	{Title: "Link", Width: 66, Style: fyne.TextStyle{Monospace: true}, Color: style.ColorMuted, HidePriority: 1},
+	{Title: "Chain link", Width: 66, Style: fyne.TextStyle{Monospace: true}, Color: style.ColorMuted, HidePriority: 1},
 	{Title: "Last write", Width: 78, Grow: 0.1, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 2},
 }}
 

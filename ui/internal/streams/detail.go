@@ -217,7 +217,7 @@ func (d *detail) set(s console.Stream) {
 	d.kind.Set(spaceAndKind(s))
 	d.identity.Set(s.Identity)
 	d.head.Set(format.Number(s.Head))
-	d.link.Set("link " + format.Shorten(s.Link, 12))
+	d.link.Set("chain link " + format.Shorten(s.Link, 12))
 	d.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + " of file content, " + format.ByteSize(s.BlobBytes))
 	if d.blobsRow.Hidden != (s.Blobs == 0) {
 		d.blobsRow.Hidden = s.Blobs == 0

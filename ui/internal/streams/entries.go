@@ -9,12 +9,12 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// entryColumns hides the link first, because it is the least useful.
+// entryColumns hides the chain link first, because it is the least useful.
 var entryColumns = widgets.Columns{MinFlexWidth: 80, List: []widgets.Column{
 	{Title: "Position", Width: 64, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
 	{Title: "Epoch", Width: 38, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 1},
 	{Title: "Size", Width: 52, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
-	{Title: "Link", Width: 66, Style: fyne.TextStyle{Monospace: true}, Color: theme.ColorNameForeground, HidePriority: 2},
+	{Title: "Chain link", Width: 66, Style: fyne.TextStyle{Monospace: true}, Color: theme.ColorNameForeground, HidePriority: 2},
 	{Title: "Written", Color: style.ColorMuted},
 }}
 

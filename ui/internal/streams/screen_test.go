@@ -37,7 +37,7 @@ func TestStreamInDetail(t *testing.T) {
 	v.list.Select(1)
 	s.Drain()
 	stream := v.detail.stream
-	uitest.WantText(t, v.detail.content, "notes", stream.Identity, "link "+stream.Link[:12], "1.2 kB", "5 B")
+	uitest.WantText(t, v.detail.content, "notes", stream.Identity, "chain link "+stream.Link[:12], "1.2 kB", "5 B")
 	if got := uitest.VisibleText(v.detail.content); strings.Index(got, "\n3\n") > strings.Index(got, "\n1\n") {
 		t.Errorf("the newest entry is not first:\n%s", got)
 	}
@@ -72,13 +72,13 @@ func TestOpensWithAStreamSelected(t *testing.T) {
 	}
 
 	s.Reload()
-	uitest.WantText(t, v.detail.content, "calendar", "Head 1 link")
+	uitest.WantText(t, v.detail.content, "calendar", "Head 1 chain link")
 	s.Frame.Resize(fyne.NewSize(800, 600))
 	uitest.WantText(t, v.body, "Name ↑ Head", "notes 2")
 
 	uitest.TapText(t, v.detail.content, "Hide…")
 	s.TapDialog("Hide stream")
-	uitest.WantText(t, v.detail.content, "notes", "Head 2 link")
+	uitest.WantText(t, v.detail.content, "notes", "Head 2 chain link")
 }
 
 func TestCopy(t *testing.T) {
