@@ -328,7 +328,7 @@ release-check: ## Test with the race detector throughout, real peers, the Debian
 	$(MAKE) test-all RACE_SHORT=
 	$(MAKE) interop
 	$(MAKE) package-test
-	$(MAKE) smoke-windows
+	$(MAKE) test-windows
 	$(MAKE) folders-windows
 
 .PHONY: compat

@@ -26,16 +26,17 @@ shows() {
 		OMP_THREAD_LIMIT=1 prints "$1" timeout "$limit" tesseract "$scratch/ocr.pgm" - --psm 11
 }
 
+# await_window TEXT waits for the relay and for a window with the text.
 await_window() {
 	eventually healthy "$url"
-	eventually shows Automations window
+	eventually shows "$1" window
 	window=$(xdotool getactivewindow)
 	relay=$(xdotool getwindowpid "$window")
 }
 
 start_relay() {
 	win start /unix "$shortcut"
-	await_window
+	await_window Automations
 }
 
 test_install() {
@@ -44,7 +45,7 @@ test_install() {
 	xdotool key Return
 	eventually shows Completing installed
 	xdotool key Return # starts the program
-	await_window
+	await_window 'Run the relay'
 	prints "$version" win reg query "$windows_key\\Uninstall\\$name" /v DisplayVersion
 	prints "hearth $version" hearth version
 	prints 'Windows GUI' x86_64-w64-mingw32-objdump --private-headers "$programs/hearth-desktop.exe"
@@ -52,6 +53,14 @@ test_install() {
 		prints "$text" x86_64-w64-mingw32-windres --output-format rc "$programs/hearth-desktop.exe"
 	done
 	ok "the installer opens the window"
+}
+
+test_welcome() {
+	xdotool key Tab space # chooses "Run the relay on this computer"
+	eventually shows Automations overview
+	eventually prints hearth-desktop.exe win reg query "$windows_key\\Run" /v Hearth
+	eventually prints 192.0.2.1 timeout "$limit" "${peer[@]}" "$linux" find
+	ok "after the welcome, Hearth starts at login and another computer discovers it"
 }
 
 test_second_start() {
@@ -114,7 +123,7 @@ test_uninstall() {
 	local before
 	kill -KILL "$link"
 	kill_relay
-	win reg add "$windows_key\\Run" /v Hearth /d hearth-desktop.exe /f >/dev/null
+	win reg query "$windows_key\\Run" /v Hearth >/dev/null
 	before=$(checksums)
 	win "$programs/uninstall.exe"
 	eventually shows 'Your data' uninstaller
@@ -134,6 +143,7 @@ shortcut="$PWD/users/$USER/AppData/Roaming/Microsoft/Windows/Start Menu/Programs
 cli=$programs/hearth.exe
 
 test_install
+test_welcome
 test_second_start
 test_notification
 test_recovery
