@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/client/internal/seal"
+	"hearth/internal/seal"
 )
 
 func skipping(o Options) Options {

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"hearth/relay/client/internal/seal"
+	"hearth/internal/seal"
 	"hearth/relay/protocol"
 )
 

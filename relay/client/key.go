@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/relay/client/internal/seal"
+	"hearth/internal/seal"
 	"hearth/relay/protocol"
 )
 

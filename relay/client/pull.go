@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"iter"
 
-	"hearth/relay/client/internal/seal"
+	"hearth/internal/seal"
 	"hearth/relay/protocol"
 )
 

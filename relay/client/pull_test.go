@@ -11,7 +11,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/relay/client/internal/seal"
+	"hearth/internal/seal"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )

@@ -8,8 +8,8 @@ import (
 	"iter"
 	"net/http"
 
+	"hearth/internal/seal"
 	"hearth/internal/wake"
-	"hearth/relay/client/internal/seal"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )

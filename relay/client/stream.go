@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"hearth/internal/seal"
 	"hearth/internal/throttle"
-	"hearth/relay/client/internal/seal"
 	"hearth/relay/client/internal/state"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/relay/client/internal/seal"
+	"hearth/internal/seal"
 	"hearth/relay/protocol"
 )
 

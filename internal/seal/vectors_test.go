@@ -23,7 +23,7 @@ type vector struct {
 }
 
 func readVectors(t *testing.T) (vectors, *Key) {
-	text, err := os.ReadFile("../../../../docs/entry-vectors.json")
+	text, err := os.ReadFile("../../docs/entry-vectors.json")
 	if err != nil {
 		t.Fatal(err)
 	}
