@@ -56,10 +56,24 @@ func TestLinkAcrossVersions(t *testing.T) {
 	})
 }
 
+func TestDigitsAcrossVersions(t *testing.T) {
+	t.Parallel()
+	programsAfterFourthRelease(t)
+	bothWays(t, func(t *testing.T, relay, laptop *program) {
+		relay.serve(t, "--share")
+		digits := field(t, relay.run(t, "pair", "--json"), "short_code")
+		laptop.start(t, "link", digits, "--relay", relay.address(), "--listen", "127.0.0.1:0")
+		laptop.await(t, `"connected"`, 1, "status", "--json")
+	})
+}
+
 // A relay without short codes does not make digits look wrong.
 func TestDigitsWithReleasedRelay(t *testing.T) {
 	t.Parallel()
 	relay, laptop := programsAfterFirstRelease(t)
+	if relay.isAfterFourthRelease() {
+		t.Skip("this release has short codes")
+	}
 	relay.serve(t, "--share")
 
 	link := laptop.command(t, "link", "1234-5678", "--relay", relay.address(), "--listen", "127.0.0.1:0")

@@ -32,6 +32,9 @@ func TestCommandsAndFlags(t *testing.T) {
 		commands += ",recovery show,recovery create,recovery add,recovery decline," +
 			"phones list,phones add,phones password,phones revoke,jobs list,jobs add,jobs delete,keys alert"
 	}
+	if released.isAfterFourthRelease() {
+		commands += ",recovery confirm"
+	}
 
 	options := regexp.MustCompile(`(?m)^ {6}--[a-z\[\]-]+|\$HEARTH_\w+`)
 	for command := range strings.SplitSeq(commands, ",") {
@@ -148,12 +151,12 @@ func TestAccessOutput(t *testing.T) {
 
 	compareCommand("keys add tablet --space family --expires 1d --rate 60", "id", "key", "created", "expires")
 	compareCommand("hooks add job --stream home --id-header Job-Id", "url", "local_url", "created", "notes")
-	compareCommand("pair --access read", "id", "code", "expires", "url")
+	compareCommand("pair --access read", "id", "code", "short_code", "expires", "url")
 	pairing := func(p *program) string {
 		id := field(t, p.run(t, "pair", "--json"), "id")
 		return p.get(t, "/admin/pairing?id="+id)
 	}
-	compareJSON(t, "/admin/pairing", pairing(released), pairing(current), "id", "code", "expires")
+	compareJSON(t, "/admin/pairing", pairing(released), pairing(current), "id", "code", "short_code", "expires")
 }
 
 // TestJobOutput covers a job of the release, which keeps its status and its URL.

@@ -29,6 +29,9 @@ const (
 	// thirdRelease has no recovery file, left-off directories, phones, jobs, repairs, compressed
 	// backups or JavaScript client.
 	thirdRelease = "213324a"
+
+	// fourthRelease has no short pairing codes, list of problems, notes of moved backups or JavaScript drafts.
+	fourthRelease = "b6e79b0"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -94,6 +97,16 @@ func skipUpToThirdRelease(t *testing.T, list ...*program) {
 	}
 }
 
+// programsAfterFourthRelease is like programs, but skips the test for the first four releases.
+func programsAfterFourthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterFourthRelease() {
+		t.Skip("the first four releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -123,6 +136,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterFourthRelease() bool {
+	return p.isAfterThirdRelease() && filepath.Base(p.build) != fourthRelease
+}
 
 func (p *program) isAfterThirdRelease() bool {
 	return p.hasBlobs() && filepath.Base(p.build) != thirdRelease
