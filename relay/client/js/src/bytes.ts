@@ -1,5 +1,13 @@
 export { equalBytes as equal } from '@noble/ciphers/utils.js'
-export { bytesToHex as hex, concatBytes as concat, isBytes, randomBytes as random, utf8ToBytes as utf8 } from '@noble/hashes/utils.js'
+export { concatBytes as concat, isBytes, utf8ToBytes as utf8 } from '@noble/hashes/utils.js'
+
+export function random(size: number): Uint8Array {
+  return crypto.getRandomValues(new Uint8Array(size))
+}
+
+export function hex(data: Uint8Array): string {
+  return Array.from(data, (byte) => byte.toString(16).padStart(2, '0')).join('')
+}
 
 /** Encodes a big-endian integer of 4 bytes. */
 export function uint32(n: number): Uint8Array {

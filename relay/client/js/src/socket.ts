@@ -1,6 +1,5 @@
 // Follows a stream on the relay's live socket; see docs/events.md.
 
-import { hexToBytes } from '@noble/hashes/utils.js'
 import { type Cursor, formatCursor, type LinkedEntry, verify } from './chain.js'
 import { Notifier } from './notifier.js'
 import type { Remote } from './remote.js'
@@ -95,7 +94,10 @@ export function decodeFrame(text: string): LinkedEntry | 'other' | 'end' {
 
     const binary = atob(frame.event.data ?? '')
     const data = new Uint8Array(binary.length).map((_, i) => binary.charCodeAt(i))
-    return { position: integer(frame.seq), epoch: integer(frame.event.epoch, 2 ** 32), link: hexToBytes(frame.event.link), data }
+
+    // The chain's check refuses a malformed link, so the bundle needs no strict hex decoder.
+    const link = Uint8Array.from(frame.event.link.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16))
+    return { position: integer(frame.seq), epoch: integer(frame.event.epoch, 2 ** 32), link, data }
   } catch {
     return 'end'
   }
