@@ -3,13 +3,16 @@ import { HearthProvider } from 'hearth-client/yjs'
 import * as Y from 'yjs'
 import { showEditor } from './editor.js'
 
+// Raise this when a version stores something that older pages would misread or delete.
+const epoch = 1
+
 const $ = (selector) => document.querySelector(selector)
 
 // A page from a plain HTTP address has no crypto.randomUUID.
 const randomID = () => crypto.getRandomValues(new Uint32Array(4)).join('-')
 
 async function start({ url, accessKey, passphrase, key }) {
-  const stream = await open({ url, accessKey, stream: 'shopping', create: true, passphrase, key })
+  const stream = await open({ url, accessKey, stream: 'shopping', create: true, passphrase, key, epoch })
   const doc = new Y.Doc()
   const items = doc.getMap('items')
   items.observe(() => render(items))
@@ -26,6 +29,9 @@ async function start({ url, accessKey, passphrase, key }) {
   }
 
   $('#reset').onclick = () => stream.reset().catch((error) => showStatus({ ...stream.status, error }))
+
+  // Closing first stores the last edits.
+  $('#reload').onclick = () => stream.close().then(() => location.reload(), showError)
 
   // Edits that the store has refused exist only in this tab.
   window.onbeforeunload = () => (stream.status.unsaved ? true : undefined)
@@ -58,15 +64,25 @@ function row(items, id, item) {
 function showStatus({ online, queued, error }) {
   const changes = queued === 1 ? '1 change' : `${queued} changes`
   $('#status').textContent = `${online ? 'Online' : 'Offline'}, ${queued > 0 ? `${changes} to send` : 'nothing to send'}`
-  $('#error').textContent = error?.message ?? ''
+  showError(error)
   $('#reset').hidden = !['not_found', 'replaced'].includes(error?.code)
 }
 
-function askToJoin(error) {
-  $('#error').textContent = error?.message ?? ''
-  $('#join').inert = false
-  $('#join').hidden = false
+function showError(error) {
+  const outdated = error?.code === 'newer_epoch'
+  $('#error').textContent = outdated
+    ? 'This list needs a newer version of the page. Reload it; your changes are kept.'
+    : (error?.message ?? '')
+  $('#reload').hidden = !outdated
 }
+
+function askToJoin(error) {
+  showError(error)
+  $('#join').inert = false
+  $('#join').hidden = error?.code === 'newer_epoch'
+}
+
+$('#reload').onclick = () => location.reload()
 
 $('#join').onsubmit = (event) => {
   event.preventDefault()

@@ -9,7 +9,7 @@ export interface Cursor {
   link: Uint8Array
 }
 
-/** An encrypted entry. */
+/** An entry. Its data is encrypted, except in the results of `openItems`. */
 export interface Entry {
   epoch: number
   data: Uint8Array

@@ -3,18 +3,20 @@
 import { equal, random } from './bytes.js'
 import { genesis } from './chain.js'
 import { HearthError, hasCode } from './errors.js'
-import { join, openItems } from './history.js'
+import { join, openItems, type Template } from './history.js'
+import { newerEntry } from './keyentry.js'
+import { sealItems } from './queue.js'
 import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
 import { DEVICE_SIZE, type Key } from './seal.js'
-import type { Change, History, State } from './state.js'
+import { type Change, type History, type State, sealedEpoch } from './state.js'
 
 const NO_IDENTITY = new Uint8Array(16)
 
 /** Returns the history of a new draft. */
-export function newDraft(key: Key, keyEntry: Uint8Array, items: readonly Uint8Array[]): History & Pick<State, 'initial'> {
+export function newDraft(key: Key, keyEntry: Uint8Array, { initial: items, epoch }: Template): History & Pick<State, 'initial'> {
   const device = random(DEVICE_SIZE)
-  const initial = items.map((item) => ({ epoch: 0, data: key.sealItem(item, device, 0) }))
+  const initial = items.map((item) => ({ epoch, data: key.sealItem(item, device, epoch) }))
   return { keyEntry, snapshot: undefined, entries: [], cursor: genesis(NO_IDENTITY), initial }
 }
 
@@ -22,15 +24,16 @@ export function isDraft({ cursor }: State): boolean {
   return cursor.position === 0
 }
 
-/** Decrypts the initial items of a draft. */
-export function initialItems({ key, state }: Replica): Uint8Array[] {
-  return [...openItems(key, state.initial ?? [])]
+/** Returns what a draft's stream is created from. It starts in the epoch of its oldest item, which an earlier version may have written. */
+export function draftTemplate({ key, state, epoch = 0 }: Replica): Template {
+  const initial = Array.from(openItems(key, state.initial ?? []), ({ data }) => data)
+  const oldest = state.initial?.[0] ?? state.queue[0]
+  return { keyEntry: state.keyEntry, initial, epoch: oldest ? sealedEpoch(state, oldest) : epoch }
 }
 
 /** Creates a draft's stream on the relay, or joins it if another device was first. If it fails, the store is unchanged. */
 export async function joinDraft(remote: Remote, replica: Replica, signal: AbortSignal): Promise<void> {
-  const template = { keyEntry: replica.state.keyEntry, initial: initialItems(replica) }
-  const { key, history } = await join(remote, replica.secrets, template, signal).catch(explainOtherKey)
+  const { key, history } = await join(remote, replica.secrets, draftTemplate(replica), signal).catch(explainOtherKey)
 
   const prepare = (state: State): Change | undefined => {
     signal.throwIfAborted()
@@ -39,8 +42,9 @@ export async function joinDraft(remote: Remote, replica: Replica, signal: AbortS
     }
 
     const sameKey = equal(key.secret, replica.key.secret)
-    const queue = sameKey ? state.queue : replica.queuedItems().map((item) => key.sealItem(item, state.device, state.epoch))
-    return { type: 'base', state: { ...state, ...history, queue, initial: undefined } }
+    const queue = sameKey ? state.queue : sealItems(key, state, replica.queuedItems())
+    const keyEntry = newerEntry(key, history.keyEntry, state.keyEntry)
+    return { type: 'base', state: { ...state, ...history, keyEntry, queue, initial: undefined } }
   }
 
   await replica.update(prepare, () => {

@@ -4,6 +4,7 @@ export type ErrorCode =
   | 'replaced' // another stream has this name now
   | 'ahead' // the relay has lost entries, probably in a restore
   | 'diverged' // the relay has a different history, probably after a restore
+  | 'newer_epoch' // a newer version of the app has written to the stream or the local store
   | 'wrong_passphrase' // neither the passphrase nor the key opens the stream
   | 'revoked' // the access key is revoked, expired, unknown or missing
   | 'forbidden' // the access key lacks the permission, or the stream was erased

@@ -2,8 +2,10 @@
 
 import { equal, random, utf8 } from './bytes.js'
 import type { Entry } from './chain.js'
+import { checkEpoch } from './epoch.js'
 import { HearthError, hasCode } from './errors.js'
-import { lock, resolveKey, type Secrets } from './keyentry.js'
+import { lock, type Secrets } from './keyentry.js'
+import { readOtherKeyEntries, unlockAny } from './passphrase.js'
 import type { Remote } from './remote.js'
 import { DEVICE_SIZE, KEY_SIZE, Key } from './seal.js'
 import { findSnapshot } from './snapshot.js'
@@ -16,6 +18,7 @@ const FOLDER_MAGIC = utf8('hearth-sync')
 export interface Template {
   keyEntry: Uint8Array | undefined
   initial: readonly Uint8Array[]
+  epoch: number
 }
 
 /** A stream's key, a history, and the relay's head when the reading started. */
@@ -36,34 +39,41 @@ export async function join(remote: Remote, secrets: Secrets, template: Template 
     return remote.read(undefined, signal, 1)
   })
 
-  const keyEntry = page.entries[0]?.data ?? new Uint8Array()
-  const key = await resolveKey(keyEntry, known)
+  const first = page.entries[0]?.data ?? new Uint8Array()
+  const { key, keyEntry } = await unlockAny(first, known, () => readOtherKeyEntries(remote, first, signal))
   return { key, history: { keyEntry, snapshot: undefined, entries: [], cursor: page.end }, head: page.head }
 }
 
-/** Returns the history up to the furthest snapshot, or the given one if there is none. */
-export async function skipToSnapshot(remote: Remote, { key, history, head }: Joined, signal: AbortSignal): Promise<History> {
-  const found = await findSnapshot(remote, key, { identity: history.cursor.identity, head }, signal)
+/** Returns the history up to the furthest snapshot, or the given one if there is none. It throws `newer_epoch`. */
+export async function skipToSnapshot(
+  remote: Remote,
+  { key, history, head }: Joined,
+  epoch: number | undefined,
+  signal: AbortSignal,
+): Promise<History> {
+  const found = await findSnapshot(remote, key, { identity: history.cursor.identity, head, epoch }, signal)
   return found ? { keyEntry: history.keyEntry, entries: [], ...found } : history
 }
 
-/** Returns a history extended to the relay's head. */
-export async function readToHead(remote: Remote, history: History, signal: AbortSignal): Promise<History> {
+/** Returns a history extended to the relay's head. It throws `newer_epoch`. */
+export async function readToHead(remote: Remote, history: History, epoch: number | undefined, signal: AbortSignal): Promise<History> {
   const page = await remote.read(history.cursor, signal)
+  checkEpoch(page.epoch, epoch)
+
   const entries = history.entries.concat(page.entries.map(({ epoch, data }) => ({ epoch, data })))
   const longer = { ...history, entries, cursor: page.end }
-  return page.end.position === page.head ? longer : readToHead(remote, longer, signal)
+  return page.end.position === page.head ? longer : readToHead(remote, longer, epoch, signal)
 }
 
 /** Decrypts entries one at a time, and skips foreign ones. It refuses the log of a synced folder, which an app's items would spoil. */
-export function* openItems(key: Key, entries: Iterable<Entry>): Generator<Uint8Array> {
+export function* openItems(key: Key, entries: Iterable<Entry>): Generator<Entry> {
   for (const { data, epoch } of entries) {
     const item = key.openItem(data, epoch)
     if (item && equal(item.subarray(0, FOLDER_MAGIC.length), FOLDER_MAGIC)) {
       throw new HearthError('invalid', 'the stream is a synced folder: choose another name, or a key for another space')
     }
     if (item) {
-      yield item
+      yield { epoch, data: item }
     }
   }
 }
@@ -81,11 +91,12 @@ async function create(remote: Remote, secrets: Secrets, template: Template, sign
   }
 
   const device = random(DEVICE_SIZE)
-  const entries = template.initial.map((item) => key.sealItem(item, device, 0))
+  const entries = template.initial.map((item) => key.sealItem(item, device, template.epoch))
   try {
-    await remote.append(undefined, 0, [keyEntry, ...entries], signal)
+    await remote.append(undefined, template.epoch, [keyEntry, ...entries], signal)
   } catch (error) {
-    if (!(error instanceof Refusal && error.reason === 'out_of_place')) {
+    const exists = error instanceof Refusal && (error.reason === 'out_of_place' || error.reason === 'epoch_behind')
+    if (!exists) {
       throw error
     }
   }

@@ -81,6 +81,16 @@ export async function resolveKey(entry: Uint8Array, secrets: Secrets): Promise<K
   return key
 }
 
+/** Reports whether data has the form of a key entry for the same key as entry. */
+export function hasSameKey(entry: Uint8Array, data: Uint8Array): boolean {
+  return data.length === ENTRY_SIZE && equal(data.subarray(KEY_ID_OFFSET, NONCE_OFFSET), entry.subarray(KEY_ID_OFFSET, NONCE_OFFSET))
+}
+
+/** Returns other if it locks the same key in a higher generation, and otherwise entry. Both must be authentic. */
+export function newerEntry(key: Key, entry: Uint8Array, other: Uint8Array): Uint8Array {
+  return locks(other, key) && authenticate(key, other) > authenticate(key, entry) ? other : entry
+}
+
 /** Splits a `stream.key` into the key and, if it is complete, the key entry. */
 export function parseKey(data: Uint8Array): { key: Key; entry: Uint8Array | undefined } {
   const key = new Key(data.subarray(0, KEY_SIZE))

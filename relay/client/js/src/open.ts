@@ -1,19 +1,21 @@
 import { fit, isBytes, random } from './bytes.js'
 import { newDraft } from './draft.js'
+import { checkVersion } from './epoch.js'
 import { HearthError, hasCode } from './errors.js'
 import { join, type Template } from './history.js'
 import { indexedDBStore } from './indexeddb.js'
-import { parseKey, resolveKey, type Secrets } from './keyentry.js'
+import { newerEntry, parseKey, type Secrets } from './keyentry.js'
+import { otherKeyEntries, readOtherKeyEntries, unlockAny } from './passphrase.js'
 import { MAX_ITEM } from './queue.js'
 import { Remote } from './remote.js'
 import { Replica, readState, storeFailed } from './replica.js'
 import { DEVICE_SIZE, type Key } from './seal.js'
-import { encodeChange, type History } from './state.js'
+import { encodeChange, type History, type State } from './state.js'
 import { itemError, OpenStream } from './stream.js'
 import type { Options, Stream } from './types.js'
 
-/** The milliseconds that a new stream waits for the relay's first response. Away from home, requests often hang instead of failing. */
-const DRAFT_DELAY = 3000
+/** The milliseconds that `open` waits for a relay that it can do without. Away from home, requests often hang instead of failing. */
+const PATIENCE = 3000
 
 /**
  * Opens a stream. It needs no relay if the store knows the stream, or with `create` and a complete `key`.
@@ -21,7 +23,8 @@ const DRAFT_DELAY = 3000
  */
 export async function open(options: Options): Promise<Stream> {
   const remote = new Remote(options)
-  const { passphrase, initial = [] } = options
+  const { passphrase, initial = [], epoch = 0 } = options
+  checkVersion(options)
 
   const invalid = initial.map(itemError).find(Boolean)
   if (invalid) {
@@ -35,7 +38,7 @@ export async function open(options: Options): Promise<Stream> {
   }
 
   const given = options.key && parseKey(options.key)
-  const template = options.create ? { keyEntry: given?.entry, initial } : undefined
+  const template = options.create ? { keyEntry: given?.entry, initial, epoch } : undefined
   const secrets = { passphrase, key: given?.key }
   const journal = (options.store ?? indexedDBStore())(options.stream)
 
@@ -43,8 +46,9 @@ export async function open(options: Options): Promise<Stream> {
     for (;;) {
       const { state, last } = await readState(journal)
       if (state) {
-        const key = await resolveKey(state.keyEntry, secrets)
-        const replica = new Replica(journal, last, state, { passphrase, key })
+        const { key, keyEntry } = await unlockAny(state.keyEntry, secrets, () => findKeyEntries(remote, state))
+        const replica = new Replica(journal, last, state, { passphrase, key }, options)
+        await storeKeyEntry(replica, keyEntry).catch(() => {}) // the next open searches again
         return bind(new OpenStream(remote, replica, initial))
       }
 
@@ -62,27 +66,48 @@ export async function open(options: Options): Promise<Stream> {
 
 /** Joins a stream. If the relay is unavailable and the stream can be created later, it returns a draft. */
 async function joinOrDraft(remote: Remote, secrets: Secrets, template: Template | undefined): Promise<{ key: Key; history: History }> {
-  const attempt = new AbortController()
   const { key } = secrets
 
   // Initial items that exceed one request would block the draft's queue for good.
   if (!key || !template?.keyEntry || fit(template.initial, MAX_ITEM) < template.initial.length) {
-    return join(remote, secrets, template, attempt.signal)
+    return join(remote, secrets, template, new AbortController().signal)
   }
 
-  const timer = setTimeout(() => {
-    if (!remote.reached) {
-      attempt.abort(new HearthError('unavailable', 'the relay does not respond'))
-    }
-  }, DRAFT_DELAY)
-
   try {
-    return await join(remote, secrets, template, attempt.signal)
+    return await unlessSilent(remote, (signal) => join(remote, secrets, template, signal))
   } catch (error) {
     if (!hasCode(error, 'unavailable')) {
       throw error
     }
-    return { key, history: newDraft(key, template.keyEntry, template.initial) }
+    return { key, history: newDraft(key, template.keyEntry, template) }
+  }
+}
+
+/** Returns the other key entries of a stored stream, from the relay or else from the local copy. */
+async function findKeyEntries(remote: Remote, { keyEntry, entries }: State): Promise<Uint8Array[]> {
+  const found = await unlessSilent(remote, (signal) => readOtherKeyEntries(remote, keyEntry, signal)).catch(() => [])
+  return found.length > 0 ? found : otherKeyEntries(keyEntry, entries)
+}
+
+/** Stores a key entry if it is newer, so that its passphrase also works offline. */
+function storeKeyEntry(replica: Replica, entry: Uint8Array): Promise<void> {
+  return replica.update((state) => {
+    const keyEntry = newerEntry(replica.key, state.keyEntry, entry)
+    return keyEntry === state.keyEntry ? undefined : { type: 'base', state: { ...state, keyEntry } }
+  })
+}
+
+/** Runs requests, and ends them with `unavailable` if the relay's first response takes too long. */
+async function unlessSilent<T>(remote: Remote, requests: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const attempt = new AbortController()
+  const timer = setTimeout(() => {
+    if (!remote.reached) {
+      attempt.abort(new HearthError('unavailable', 'the relay does not respond'))
+    }
+  }, PATIENCE)
+
+  try {
+    return await requests(attempt.signal)
   } finally {
     clearTimeout(timer)
   }

@@ -1,8 +1,11 @@
 // The transactions that fill the queue and form its batches.
 
 import { fit } from './bytes.js'
+import { checkEpoch, type Item, upgradeItem } from './epoch.js'
+import { HearthError } from './errors.js'
 import type { Replica } from './replica.js'
-import type { Change, State } from './state.js'
+import type { Key } from './seal.js'
+import { appEpoch, bytesOf, type Change, type Queued, type State, sealedEpoch } from './state.js'
 import { Refusal } from './wire.js'
 
 /** The size in bytes of the largest item that `push` accepts. With its framing, it fits the relay's limit of 16 MiB. */
@@ -23,60 +26,119 @@ export function storePending(replica: Replica): Promise<void> {
       return undefined
     }
 
-    const entries = seal(replica, merge(replica, replica.pending), state.epoch)
-    return { type: 'push', entries, fixed: state.queue.length === 0 ? fit(entries, BATCH_BYTES) : state.fixed }
+    const entries = sealItems(replica.key, state, merge(replica, replica.pending))
+    return { type: 'push', entries, fixed: state.queue.length === 0 ? batchLength(entries) : state.fixed }
   }
   return replica.update(prepare, () => replica.pending.splice(0, count))
 }
 
 /** Fixes the next batch, unless the queue has one. */
 export function fixBatch(replica: Replica): Promise<void> {
-  return replica.update(({ queue, fixed, epoch }) => {
-    if (fixed > 0 || queue.length === 0) {
+  return replica.update((state) => {
+    if (state.fixed > 0 || state.queue.length === 0) {
       return undefined
     }
 
-    const replaces = fit(queue, BATCH_BYTES)
-    const entries = seal(replica, merge(replica, replica.queuedItems(replaces)), epoch)
-    return { type: 'batch', replaces, entries, fixed: entries.length, epoch }
+    const replaces = batchLength(state.queue)
+    const entries = sealItems(replica.key, state, merge(replica, replica.queuedItems(replaces)))
+    return { type: 'batch', replaces, entries, fixed: entries.length, epoch: state.epoch }
+  })
+}
+
+/** Removes the batch of a state, which the relay has confirmed, if a snapshot had already taken the cursor past its last position. */
+export function dropCoveredBatch(replica: Replica, sent: State, last: number): Promise<void> {
+  return replica.update((state) => {
+    const covered = hasSameBatch(state, sent) && last <= sent.cursor.position
+    return covered ? { type: 'batch', replaces: state.fixed, entries: [], fixed: 0, epoch: state.epoch } : undefined
   })
 }
 
 /** Replaces the batch of a state with one that the relay may accept, or else throws the error. */
 export async function adaptBatch(replica: Replica, sent: State, error: unknown): Promise<void> {
-  const newerEpoch = error instanceof Refusal && error.reason === 'epoch_behind' && error.epoch > sent.epoch
+  const behind = error instanceof Refusal && error.reason === 'epoch_behind' && error.epoch > sealedEpoch(sent, sent.queue[0])
   const divisible = error instanceof Refusal && error.code === 'too_large' && sent.fixed > 1
-  if (!newerEpoch && !divisible) {
+  if (!behind && !divisible) {
     throw error
   }
 
-  await replica.update(({ queue, fixed, epoch }) => {
-    if (queue[0] !== sent.queue[0] || fixed !== sent.fixed) {
+  await replica.update((state) => {
+    if (!hasSameBatch(state, sent)) {
       return undefined // another tab was faster
     }
     if (divisible) {
-      return { type: 'batch', replaces: 0, entries: [], fixed: fixed >> 1, epoch }
+      return { type: 'batch', replaces: 0, entries: [], fixed: state.fixed >> 1, epoch: state.epoch }
     }
 
-    // Any write key can raise the epoch, so it must not end the stream.
-    const entries = seal(replica, replica.queuedItems(), error.epoch)
-    return { type: 'batch', replaces: queue.length, entries, fixed, epoch: error.epoch }
+    checkEpoch(error.epoch, replica.epoch)
+    return replica.epoch === undefined ? followEpoch(replica, error.epoch) : upgradeBatch(replica)
   })
 }
 
-function seal({ key, state }: Replica, items: Uint8Array[], epoch: number): Uint8Array[] {
-  return items.map((item) => key.sealItem(item, state.device, epoch))
+/** Encrypts items for the queue of a state. */
+export function sealItems(key: Key, state: State, items: Item[]): Queued[] {
+  return items.map(({ epoch, data }) => {
+    const sealed = key.sealItem(data, state.device, epoch ?? state.epoch)
+    return epoch === undefined ? sealed : { epoch, data: sealed }
+  })
 }
 
-function merge({ handler }: Replica, items: Uint8Array[]): Uint8Array[] {
-  const merged: Uint8Array[] = []
+/** Moves the items of an app without an epoch to the stream's. Any write key can raise the epoch, so that must not stop such an app. */
+function followEpoch(replica: Replica, epoch: number): Change {
+  const { key, state } = replica
+  if (appEpoch(state.queue[0]) !== undefined) {
+    throw new HearthError('newer_epoch', 'only a newer version of the app can convert the queued items: update or reload the app')
+  }
+
+  const entries = sealItems(key, { ...state, epoch }, replica.queuedItems())
+  return { type: 'batch', replaces: state.queue.length, entries, fixed: state.fixed, epoch }
+}
+
+/**
+ * Converts the batch to the app's epoch. The relay looks for a repeated batch before it compares epochs,
+ * so only `epoch_behind` proves that the items are not stored. Converting them any earlier could store them twice.
+ */
+function upgradeBatch(replica: Replica): Change {
+  const { key, state, handler, epoch } = replica
+  const from = sealedEpoch(state, state.queue[0])
+  const upgrade = replica.upgrade ?? handler?.upgrade?.bind(handler)
+
+  const items = replica.queuedItems(state.fixed).map(({ data }) => ({ epoch, data: upgradeItem(upgrade, from, data) }))
+  if (items.some(({ data }) => data.length > MAX_ITEM)) {
+    throw new HearthError('too_large', `cannot upgrade an item of epoch ${from}, so it stays queued: the result exceeds 16 MB`)
+  }
+
+  const entries = sealItems(key, state, items)
+  return { type: 'batch', replaces: state.fixed, entries, fixed: batchLength(entries), epoch: state.epoch }
+}
+
+function hasSameBatch(state: State, sent: State): boolean {
+  return state.queue[0] === sent.queue[0] && state.fixed === sent.fixed
+}
+
+/** Returns the number of leading entries that fit into a batch, which has one epoch. */
+function batchLength(queue: Queued[]): number {
+  return fit(inFirstEpoch(queue, appEpoch).map(bytesOf), BATCH_BYTES)
+}
+
+/** Returns the leading elements that have the epoch of the first. */
+function inFirstEpoch<T>(list: T[], epochOf: (element: T | undefined) => number | undefined): T[] {
+  const end = list.findIndex((element) => epochOf(element) !== epochOf(list[0]))
+  return end < 0 ? list : list.slice(0, end)
+}
+
+/** Merges neighboring items of the app's own epoch. The handler could not write another format. */
+function merge({ handler, epoch }: Replica, items: Item[]): Item[] {
+  const merged: Item[] = []
   for (let start = 0; start < items.length; ) {
-    const next = items.slice(start, start + MAX_MERGE)
-    const group = next.slice(0, fit(next, BATCH_BYTES))
-    start += group.length
+    const next = inFirstEpoch(items.slice(start, start + MAX_MERGE), (item) => item?.epoch)
+    const parts = next.map(({ data }) => data)
+    const count = fit(parts, BATCH_BYTES)
+    const group = next.slice(0, count)
+    start += count
 
     try {
-      merged.push(...(handler?.merge && group.length > 1 ? [handler.merge(group)] : group))
+      const data = count > 1 && group[0]?.epoch === epoch ? handler?.merge?.(parts.slice(0, count)) : undefined
+      merged.push(...(data ? [{ epoch, data }] : group))
     } catch {
       merged.push(...group)
     }

@@ -1,11 +1,12 @@
 import { equal, random } from './bytes.js'
 import type { Entry } from './chain.js'
+import { checkEpoch, type Item, type Version } from './epoch.js'
 import { HearthError, wrap } from './errors.js'
 import { openItems } from './history.js'
 import { resolveKey, type Secrets } from './keyentry.js'
 import { DEVICE_SIZE, type Key } from './seal.js'
-import { openSnapshot } from './snapshot.js'
-import { type Change, decodeChange, encodeChange, reduce, type State } from './state.js'
+import { openSnapshot, snapshotEpoch } from './snapshot.js'
+import { appEpoch, bytesOf, type Change, decodeChange, encodeChange, type Queued, reduce, type State, sealedEpoch } from './state.js'
 import type { Handler, Journal } from './types.js'
 
 /** Limits the bytes in one call of `apply`, because a page of compressed items could fill the memory. */
@@ -30,11 +31,13 @@ export function storeFailed(error: unknown): never {
 export class Replica {
   state: State
   key: Key
+  readonly epoch: Version['epoch']
+  readonly upgrade: Version['upgrade']
   handler: Handler | undefined
   /** Set once the handler has missed an item. Its state must then not be saved or compared. */
   failure: HearthError | undefined
   /** The items that wait for the store. */
-  readonly pending: Uint8Array[] = []
+  readonly pending: Item[] = []
   onChange = (): void => {}
 
   readonly #journal: Journal
@@ -44,9 +47,11 @@ export class Replica {
   #tail: Promise<unknown> = Promise.resolve()
   #closed = false
 
-  constructor(journal: Journal, last: number, state: State, { key, passphrase }: Secrets & { key: Key }) {
+  constructor(journal: Journal, last: number, state: State, { key, passphrase }: Secrets & { key: Key }, { epoch, upgrade }: Version) {
     this.state = state
     this.key = key
+    this.epoch = epoch
+    this.upgrade = upgrade
     this.#journal = journal
     this.#last = last
     this.#passphrase = passphrase
@@ -65,7 +70,7 @@ export class Replica {
     this.handler = handler
     this.failure = undefined
     this.#deliverState()
-    this.#call(() => this.pending.length > 0 && handler.apply([...this.pending]))
+    this.#apply([...this.pending])
   }
 
   /** Adopts the changes of other tabs. */
@@ -97,39 +102,34 @@ export class Replica {
 
   /** Passes the items in entries to the handler. */
   deliver(entries: Entry[]): void {
-    this.#call((handler) => {
-      let items: Uint8Array[] = []
-      let size = 0
-      for (const item of openItems(this.key, entries)) {
-        if (size > APPLY_BYTES) {
-          handler.apply(items)
-          items = []
-          size = 0
-        }
-        items.push(item)
-        size += item.length
-      }
-
-      if (items.length > 0) {
-        handler.apply(items)
-      }
-    })
+    this.#apply(openItems(this.key, entries))
   }
 
   /** Passes a snapshot, if any, and the entries after it to the handler. */
   deliverHistory({ snapshot, entries }: Pick<State, 'snapshot' | 'entries'>): void {
     this.#call((handler) => {
+      const epoch = snapshotEpoch(snapshot) ?? 0
+      checkEpoch(epoch, this.epoch)
       if (snapshot && !handler.load) {
         throw new HearthError('handler', 'the local copy starts with a snapshot, so the handler needs load')
       }
-      return snapshot && handler.load?.(openSnapshot(this.key, snapshot))
+      return snapshot && handler.load?.(openSnapshot(this.key, snapshot), ...this.withEpoch(epoch))
     })
     this.deliver(entries)
   }
 
   /** Decrypts the first count entries of the queue, or all. */
-  queuedItems(count?: number): Uint8Array[] {
-    return [...openItems(this.key, this.#inEpoch(this.state.queue.slice(0, count)))]
+  queuedItems(count?: number): Item[] {
+    return this.state.queue.slice(0, count).flatMap((queued) => {
+      // Only an app without an epoch lets items follow the stream's.
+      const follows = this.epoch === undefined && appEpoch(queued) === undefined
+      return Array.from(openItems(this.key, this.#inEpoch([queued])), (item) => (follows ? { ...item, epoch: undefined } : item))
+    })
+  }
+
+  /** Returns the last argument for a function of the handler, which only an app with an epoch expects. */
+  withEpoch<T>(argument: T): [T?] {
+    return this.epoch === undefined ? [] : [argument]
   }
 
   /** Closes the journal after the transactions that have started. */
@@ -206,8 +206,36 @@ export class Replica {
     this.deliver(this.#inEpoch(this.state.queue))
   }
 
-  #inEpoch(entries: Uint8Array[]): Entry[] {
-    return entries.map((data) => ({ epoch: this.state.epoch, data }))
+  #inEpoch(queue: Queued[]): Entry[] {
+    return queue.map((queued) => ({ epoch: sealedEpoch(this.state, queued), data: bytesOf(queued) }))
+  }
+
+  /** Passes items to the handler, in groups of one epoch. It fails before an item that an updated tab has stored. */
+  #apply(items: Iterable<Item>): void {
+    this.#call((handler) => {
+      let group: Uint8Array[] = []
+      let groupEpoch = 0
+      let size = 0
+      const commit = (): void => {
+        if (group.length > 0) {
+          handler.apply(group, ...this.withEpoch(groupEpoch))
+        }
+        group = []
+        size = 0
+      }
+
+      for (const { epoch = 0, data } of items) {
+        if (size > APPLY_BYTES || epoch !== groupEpoch) {
+          commit()
+        }
+        checkEpoch(epoch, this.epoch)
+
+        group.push(data)
+        groupEpoch = epoch
+        size += data.length
+      }
+      commit()
+    })
   }
 
   #call(use: (handler: Handler) => unknown): void {

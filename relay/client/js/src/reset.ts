@@ -1,12 +1,14 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { equal, hex } from './bytes.js'
+import type { Item } from './epoch.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { join, openItems, readToHead, skipToSnapshot, type Template } from './history.js'
-import { MAX_ITEM } from './queue.js'
+import { newerEntry } from './keyentry.js'
+import { MAX_ITEM, sealItems } from './queue.js'
 import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
 import type { Key } from './seal.js'
-import { openSnapshot, parseCursor } from './snapshot.js'
+import { openSnapshot, parseCursor, snapshotEpoch } from './snapshot.js'
 import type { Change, History, State } from './state.js'
 
 interface Plan {
@@ -33,7 +35,17 @@ export async function reset(remote: Remote, replica: Replica, plan: Plan, signal
   const prepare = (state: State): Change | undefined => {
     signal.throwIfAborted()
 
-    const next: State = { ...state, ...history, generation: state.generation + 1, queue: [], epoch: 0, fixed: 0, initial: undefined }
+    const keyEntry = newerEntry(key, history.keyEntry, state.keyEntry) // a changed passphrase must keep opening the store
+    const next: State = {
+      ...state,
+      ...history,
+      keyEntry,
+      generation: state.generation + 1,
+      queue: [],
+      epoch: 0,
+      fixed: 0,
+      initial: undefined,
+    }
     if (plan.discard) {
       return { type: 'base', state: { ...next, discards: (state.discards ?? 0) + 1 } }
     }
@@ -41,7 +53,7 @@ export async function reset(remote: Remote, replica: Replica, plan: Plan, signal
       return undefined // another tab was faster
     }
 
-    const queue = missingItems(replica, { key, history }).map((item) => key.sealItem(item, state.device, 0))
+    const queue = sealItems(key, next, missingItems(replica, { key, history }))
     return { type: 'base', state: { ...next, queue } }
   }
 
@@ -53,16 +65,16 @@ export async function reset(remote: Remote, replica: Replica, plan: Plan, signal
 
 /** Reads the relay's history. Only the app can look into a snapshot, so for `compareItems` it starts where the local copy starts. */
 async function readRelay(remote: Remote, replica: Replica, { template, discard }: Plan, signal: AbortSignal): Promise<RelayCopy> {
-  const { handler, key, state } = replica
+  const { handler, key, state, epoch } = replica
   const comparesItems = !discard && !handler?.missing
   if (comparesItems && state.snapshot) {
     const start = { keyEntry: state.keyEntry, snapshot: state.snapshot, entries: [], cursor: parseCursor(state.snapshot) }
-    return { key, history: await readToHead(remote, start, signal).catch(explainLostSnapshot) }
+    return { key, history: await readToHead(remote, start, epoch, signal).catch(explainLostSnapshot) }
   }
 
   const joined = await join(remote, replica.secrets, template, signal)
-  const start = handler?.load && !comparesItems ? await skipToSnapshot(remote, joined, signal) : joined.history
-  return { key: joined.key, history: await readToHead(remote, start, signal) }
+  const start = handler?.load && !comparesItems ? await skipToSnapshot(remote, joined, epoch, signal) : joined.history
+  return { key: joined.key, history: await readToHead(remote, start, epoch, signal) }
 }
 
 function explainLostSnapshot(error: unknown): never {
@@ -77,27 +89,50 @@ function explainLostSnapshot(error: unknown): never {
   )
 }
 
-function missingItems(replica: Replica, { key, history }: RelayCopy): Uint8Array[] {
+function missingItems(replica: Replica, relay: RelayCopy): Item[] {
   if (replica.failure) {
     throw replica.failure
   }
 
-  let items: Uint8Array[]
+  let items: Item[]
   try {
-    const snapshot = history.snapshot && openSnapshot(key, history.snapshot)
-    items = replica.handler?.missing?.(snapshot, openItems(key, history.entries)) ?? compareItems(replica, { key, history })
+    items = askHandler(replica, relay) ?? compareItems(replica, relay)
   } catch (error) {
     throw wrap(error, 'handler', "the app cannot compare its state with the relay's")
   }
 
-  if (items.some((item) => item.length > MAX_ITEM)) {
+  if (items.some(({ data }) => data.length > MAX_ITEM)) {
     throw new HearthError('too_large', 'the changes that the relay lacks exceed 16 MB in one item; the local copy is unchanged')
   }
   return items
 }
 
+/** Returns the result of `Handler.missing`, if the handler has that function. */
+function askHandler(replica: Replica, { key, history }: RelayCopy): Item[] | undefined {
+  const snapshot = history.snapshot && openSnapshot(key, history.snapshot)
+  const epochs = new WeakMap(snapshot && [[snapshot, snapshotEpoch(history.snapshot) ?? 0]])
+
+  function* items(): Generator<Uint8Array> {
+    for (const { epoch, data } of openItems(key, history.entries)) {
+      epochs.set(data, epoch)
+      yield data
+    }
+  }
+
+  function epochOf(data: Uint8Array): number {
+    const epoch = epochs.get(data)
+    if (epoch === undefined) {
+      throw new HearthError('handler', 'epochOf takes the snapshot or an item of this call, not a copy')
+    }
+    return epoch
+  }
+
+  const missing = replica.handler?.missing?.(snapshot, items(), ...replica.withEpoch(epochOf))
+  return missing?.map((data) => ({ epoch: replica.epoch, data }))
+}
+
 /** Returns the items of the local copy that the relay lacks, and then the queue. */
-function compareItems(replica: Replica, { key, history }: RelayCopy): Uint8Array[] {
+function compareItems(replica: Replica, { key, history }: RelayCopy): Item[] {
   const { snapshot, entries } = replica.state
   if (snapshot && !equal(snapshot, history.snapshot ?? new Uint8Array())) {
     throw new HearthError('unavailable', 'the local copy changed during the reset; call reset again')
@@ -106,9 +141,10 @@ function compareItems(replica: Replica, { key, history }: RelayCopy): Uint8Array
   // An item that another device has sent again has a new ciphertext.
   const known = new Set(Array.from(openItems(key, history.entries), digest))
   const lost = [...openItems(replica.key, entries)].filter((item) => !known.has(digest(item)))
-  return lost.concat(replica.queuedItems())
+  const items: Item[] = replica.epoch === undefined ? lost.map(({ data }) => ({ epoch: undefined, data })) : lost
+  return items.concat(replica.queuedItems())
 }
 
-function digest(item: Uint8Array): string {
-  return hex(sha256(item))
+function digest({ data }: Item): string {
+  return hex(sha256(data))
 }

@@ -1,15 +1,16 @@
 import { equal } from './bytes.js'
 import type { Cursor, LinkedEntry } from './chain.js'
+import { checkEpoch, isNewer } from './epoch.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { skipToSnapshot } from './history.js'
 import { type Notifier, sleep } from './notifier.js'
 import { waitForChange } from './poller.js'
-import { adaptBatch, fixBatch } from './queue.js'
+import { adaptBatch, dropCoveredBatch, fixBatch } from './queue.js'
 import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
 import { MAX_BLOB, SNAPSHOT_INTERVAL, sealSnapshot } from './snapshot.js'
 import { followSocket } from './socket.js'
-import type { Change, State } from './state.js'
+import { bytesOf, type Change, type State, sealedEpoch } from './state.js'
 
 /** The pause in milliseconds before a step that made no progress is repeated. */
 const PAUSE = 1000
@@ -50,10 +51,10 @@ export class Session {
 
   /** Reads to the relay's head. A new device starts at a snapshot. */
   async start(): Promise<void> {
-    const { state, key, handler } = this.#replica
+    const { state, key, handler, epoch } = this.#replica
     if (state.cursor.position === 1 && handler?.load) {
       const { head } = await this.#remote.read(state.cursor, this.#signal, 1)
-      const history = await skipToSnapshot(this.#remote, { key, history: state, head }, this.#signal)
+      const history = await skipToSnapshot(this.#remote, { key, history: state, head }, epoch, this.#signal)
 
       await this.#replica.update((current) => {
         if (!history.snapshot || current.cursor !== state.cursor) {
@@ -61,9 +62,7 @@ export class Session {
         }
 
         this.#replica.deliverHistory(history)
-
-        // The snapshot may cover the batch, which would then never be read back. So it is sealed anew.
-        return { type: 'base', state: { ...current, ...history, fixed: 0 } }
+        return { type: 'base', state: { ...current, ...history } }
       })
       this.#considered = history.cursor.position
     }
@@ -96,7 +95,7 @@ export class Session {
     }
   }
 
-  /** Sends the queue. If the relay refuses only writes, reading goes on. */
+  /** Sends the queue. If the relay refuses only writes, or an item cannot be upgraded, reading goes on. */
   async send(): Promise<never> {
     for (;;) {
       await this.#until(() => this.#replica.state.queue.length > 0)
@@ -104,7 +103,7 @@ export class Session {
       try {
         await this.#sendBatch()
       } catch (error) {
-        if (!(error instanceof HearthError && hasCode(error, 'quota', 'forbidden', 'too_large'))) {
+        if (!(error instanceof HearthError && hasCode(error, 'quota', 'forbidden', 'too_large', 'handler', 'newer_epoch'))) {
           throw error
         }
         this.#context.onWrite(error)
@@ -165,7 +164,7 @@ export class Session {
 
   /** Returns a new snapshot if the entries since the last one outweigh it. */
   #save({ entries, snapshot, cursor }: State): Uint8Array | undefined {
-    const { handler, key } = this.#replica
+    const { handler, key, epoch } = this.#replica
     const weight = entries.reduce((size, { data }) => size + data.length, 0)
     if (!handler?.load || weight <= (snapshot?.length ?? 0)) {
       return undefined
@@ -173,7 +172,7 @@ export class Session {
 
     try {
       const saved = handler.save?.()
-      return saved && sealSnapshot(key, cursor, saved)
+      return saved && sealSnapshot(key, cursor, saved, epoch)
     } catch (error) {
       throw wrap(error, 'handler', 'the app cannot save its state')
     }
@@ -185,7 +184,8 @@ export class Session {
     }
 
     const sent = this.#replica.state
-    const append = this.#remote.append(sent.cursor.identity, sent.epoch, sent.queue.slice(0, sent.fixed), this.#signal)
+    const batch = sent.queue.slice(0, sent.fixed)
+    const append = this.#remote.append(sent.cursor.identity, sealedEpoch(sent, batch[0]), batch.map(bytesOf), this.#signal)
     const confirm = append.then((last) => {
       this.#uploads ||= crossesInterval(last - sent.fixed, last)
       this.#context.onWrite(undefined)
@@ -201,6 +201,7 @@ export class Session {
     const readBack = await this.#until(() => this.#replica.state.queue[0] !== sent.queue[0], PAUSE)
     if (!readBack) {
       await this.#pull() // the socket may be dead
+      await dropCoveredBatch(this.#replica, sent, await append)
     }
   }
 
@@ -211,13 +212,20 @@ export class Session {
 
       await this.#receive(after, page.entries)
       if (page.end.position === page.head) {
-        return
+        return checkEpoch(page.epoch, this.#replica.epoch) // a stream can start in a newer epoch
       }
     }
   }
 
-  /** Applies and stores the verified entries after a cursor, without those that another tab or task has stored. */
-  #receive(after: Cursor, entries: LinkedEntry[]): Promise<void> {
+  /** Takes the verified entries after a cursor, and throws before an entry that is too new for the app. */
+  async #receive(after: Cursor, entries: LinkedEntry[]): Promise<void> {
+    const newer = entries.find(({ epoch }) => isNewer(epoch, this.#replica.epoch))
+    await this.#store(after, newer ? entries.slice(0, entries.indexOf(newer)) : entries)
+    checkEpoch(newer?.epoch ?? 0, this.#replica.epoch)
+  }
+
+  /** Applies and stores the entries after a cursor, without those that another tab or task has stored. */
+  #store(after: Cursor, entries: LinkedEntry[]): Promise<void> {
     return this.#replica.update(({ cursor }): Change | undefined => {
       this.#signal.throwIfAborted()
 

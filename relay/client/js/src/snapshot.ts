@@ -1,7 +1,8 @@
-// A snapshot is a cursor, then a piece with the app's state at that cursor; see docs/design/javascript.md.
+// A snapshot is a cursor, the app's epoch if it has one, and a piece with the app's state at that cursor; see docs/design/javascript.md.
 
-import { bigEndian, concat, uint64, utf8 } from './bytes.js'
+import { bigEndian, concat, uint32, uint64, utf8 } from './bytes.js'
 import type { Cursor } from './chain.js'
+import { checkEpoch, isNewer } from './epoch.js'
 import { hasCode } from './errors.js'
 import type { Remote } from './remote.js'
 import type { Key } from './seal.js'
@@ -12,25 +13,40 @@ export const MAX_BLOB = 16 << 20
 
 const CURSOR_SIZE = 56
 const LABEL = utf8('hearth/snapshot/v1')
+const LABEL_WITH_EPOCH = utf8('hearth/snapshot/v2')
+/** Precedes the epoch. It is "E", which is not a codec, so no piece starts with it. */
+const EPOCH_MARK = 0x45
+const EPOCH_END = CURSOR_SIZE + 5
 /** Any write key can add junk, so a new device looks at the newest blobs only, and tries few. */
 const MAX_CANDIDATES = 8
 const MAX_TRIES = 3
 
-export function sealSnapshot(key: Key, { position, identity, link }: Cursor, state: Uint8Array): Uint8Array {
-  const header = concat(uint64(position), identity, link)
-  return concat(header, key.sealPiece(state, concat(LABEL, header)))
+export function sealSnapshot(key: Key, { position, identity, link }: Cursor, state: Uint8Array, epoch?: number): Uint8Array {
+  const cursor = concat(uint64(position), identity, link)
+  const header = epoch === undefined ? cursor : concat(cursor, Uint8Array.of(EPOCH_MARK), uint32(epoch))
+  return concat(header, key.sealPiece(state, label(header)))
 }
 
 /** Returns the state in a snapshot. It throws `corrupt`. */
 export function openSnapshot(key: Key, snapshot: Uint8Array): Uint8Array {
-  return key.openPiece(snapshot.subarray(CURSOR_SIZE), concat(LABEL, snapshot.subarray(0, CURSOR_SIZE)))
+  const headerSize = snapshotEpoch(snapshot) === undefined ? CURSOR_SIZE : EPOCH_END
+  return key.openPiece(snapshot.subarray(headerSize), label(snapshot.subarray(0, headerSize)))
 }
 
-/** Returns the furthest snapshot that belongs to the relay's history up to head, if it finds one. */
+/** Returns the epoch of a snapshot's writer, if it had one. Only `openSnapshot` authenticates it. */
+export function snapshotEpoch(snapshot: Uint8Array | undefined): number | undefined {
+  return snapshot?.[CURSOR_SIZE] === EPOCH_MARK ? bigEndian(snapshot.subarray(CURSOR_SIZE + 1, EPOCH_END)) : undefined
+}
+
+function label(header: Uint8Array): Uint8Array {
+  return concat(header.length === CURSOR_SIZE ? LABEL : LABEL_WITH_EPOCH, header)
+}
+
+/** Returns the furthest snapshot that belongs to the relay's history up to head, if it finds one. It throws `newer_epoch`. */
 export async function findSnapshot(
   remote: Remote,
   key: Key,
-  { identity, head }: { identity: Uint8Array; head: number },
+  { identity, head, epoch }: { identity: Uint8Array; head: number; epoch: number | undefined },
   signal: AbortSignal,
 ): Promise<{ snapshot: Uint8Array; cursor: Cursor } | undefined> {
   if (head < SNAPSHOT_INTERVAL) {
@@ -54,9 +70,18 @@ export async function findSnapshot(
       openSnapshot(key, snapshot)
 
       const cursor = parseCursor(snapshot)
-      await remote.read(cursor, signal, 1)
-      return { snapshot, cursor }
+      const page = await remote.read(cursor, signal, 1)
+      const written = snapshotEpoch(snapshot)
+      checkEpoch(written ?? 0, epoch)
+
+      // An app without an epoch applies every item, so its snapshot can be as new as the stream.
+      if (written !== undefined || !isNewer(page.epoch, epoch)) {
+        return { snapshot, cursor }
+      }
     } catch (error) {
+      if (hasCode(error, 'newer_epoch')) {
+        throw error
+      }
       if (hasCode(error, 'unavailable')) {
         break
       }

@@ -2,11 +2,14 @@
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { decode, encode } from 'cborg'
-import { concat, equal } from './bytes.js'
+import { concat, equal, isBytes } from './bytes.js'
 import type { Cursor, Entry } from './chain.js'
 import { HearthError } from './errors.js'
+import { snapshotEpoch } from './snapshot.js'
 
 const FORMAT = 1
+/** The format of a record with an app's epoch. Release 0.5 must refuse it, because it would drop or mislabel the items. */
+const FORMAT_WITH_EPOCHS = 2
 const CHECKSUM_SIZE = 8
 
 /** A copy of a stream up to a cursor. */
@@ -18,6 +21,9 @@ export interface History {
   cursor: Cursor
 }
 
+/** An encrypted item with its app's epoch. From an app without one, it is only the bytes, which are sealed in `State.epoch`. */
+export type Queued = Entry | Uint8Array
+
 export interface State extends History {
   /** Names the writer in items. A store that was evicted gets a new one. */
   device: Uint8Array
@@ -27,8 +33,9 @@ export interface State extends History {
   discards?: number
   /** The first items of a draft. They are written only if this device creates the stream, so the handler does not get them before. */
   initial?: Entry[]
-  /** The entries that have not been read back, sealed in `epoch`. */
-  queue: Uint8Array[]
+  /** The entries that have not been read back. */
+  queue: Queued[]
+  /** The stream's epoch, as an app without its own epoch has last learned it from a refusal. */
   epoch: number
   /** The length of the batch at the front of the queue. The relay may have it, so it must be sent unchanged. */
   fixed: number
@@ -37,8 +44,22 @@ export interface State extends History {
 export type Change =
   | { type: 'base'; state: State }
   | { type: 'read'; entries: Entry[]; cursor: Cursor }
-  | { type: 'push'; entries: Uint8Array[]; fixed: number }
-  | { type: 'batch'; replaces: number; entries: Uint8Array[]; fixed: number; epoch: number }
+  | { type: 'push'; entries: Queued[]; fixed: number }
+  | { type: 'batch'; replaces: number; entries: Queued[]; fixed: number; epoch: number }
+
+export function bytesOf(queued: Queued): Uint8Array {
+  return isBytes(queued) ? queued : queued.data
+}
+
+/** Returns the epoch of the app that queued an item, if it has one. */
+export function appEpoch(queued: Queued | undefined): number | undefined {
+  return isBytes(queued) ? undefined : queued?.epoch
+}
+
+/** Returns the epoch in which a queued item is sealed. */
+export function sealedEpoch(state: State, queued: Queued | undefined): number {
+  return appEpoch(queued) ?? state.epoch
+}
 
 /** Returns the state after a change. It modifies the given state. */
 export function reduce(state: State | undefined, change: Change): State | undefined {
@@ -56,7 +77,7 @@ export function reduce(state: State | undefined, change: Change): State | undefi
         state.entries.push(entry)
       }
 
-      const readBack = last !== undefined && change.entries.some(({ data }) => equal(data, last))
+      const readBack = last !== undefined && change.entries.some(({ data }) => equal(data, bytesOf(last)))
       const queue = readBack ? state.queue.slice(state.fixed) : state.queue
       return { ...state, cursor: change.cursor, queue, fixed: readBack ? 0 : state.fixed }
     }
@@ -70,13 +91,14 @@ export function reduce(state: State | undefined, change: Change): State | undefi
 /** Returns a record: the format, a checksum, and the change in CBOR. */
 export function encodeChange(change: Change): Uint8Array {
   const body = view(encode(change))
-  return concat(header(body), body)
+  return concat(Uint8Array.of(hasEpochs(change) ? FORMAT_WITH_EPOCHS : FORMAT), checksum(body), body)
 }
 
 export function decodeChange(record: Uint8Array): Change {
   const bytes = view(record)
   const body = bytes.subarray(1 + CHECKSUM_SIZE)
-  if (!equal(bytes.subarray(0, 1 + CHECKSUM_SIZE), header(body))) {
+  const supported = bytes[0] === FORMAT || bytes[0] === FORMAT_WITH_EPOCHS
+  if (!supported || !equal(bytes.subarray(1, 1 + CHECKSUM_SIZE), checksum(body))) {
     throw new HearthError('corrupt', 'the local store is damaged or from a newer version; deleting it loses only the unsent items')
   }
   return decode(body)
@@ -87,6 +109,15 @@ function view(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
-function header(body: Uint8Array): Uint8Array {
-  return Uint8Array.of(FORMAT, ...sha256(body).subarray(0, CHECKSUM_SIZE))
+function checksum(body: Uint8Array): Uint8Array {
+  return sha256(body).subarray(0, CHECKSUM_SIZE)
+}
+
+function hasEpochs(change: Change): boolean {
+  if (change.type !== 'base') {
+    return change.type !== 'read' && !change.entries.every(isBytes)
+  }
+
+  const { queue, snapshot, initial = [] } = change.state
+  return !queue.every(isBytes) || snapshotEpoch(snapshot) !== undefined || initial.some(({ epoch }) => epoch > 0)
 }

@@ -1,5 +1,5 @@
 import { concat, hex, isBytes } from './bytes.js'
-import { initialItems, isDraft, joinDraft } from './draft.js'
+import { draftTemplate, isDraft, joinDraft } from './draft.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { Notifier } from './notifier.js'
 import { MAX_ITEM, storePending } from './queue.js'
@@ -78,6 +78,8 @@ export class OpenStream implements Stream {
     signal?.addEventListener('abort', () => this.#stop(), { signal: syncing.signal })
 
     this.#replica.attach(handler)
+    this.#errors.session = this.#replica.failure
+    this.#publish()
     void this.#run(syncing.signal)
 
     const synced = this.#waitFor(() => this.#online)
@@ -95,7 +97,7 @@ export class OpenStream implements Stream {
       throw invalid
     }
 
-    this.#replica.pending.push(new Uint8Array(item))
+    this.#replica.pending.push({ epoch: this.#replica.epoch, data: new Uint8Array(item) })
     this.#publish()
     await this.#store()
   }
@@ -123,8 +125,8 @@ export class OpenStream implements Stream {
 
   async reset(options?: ResetOptions): Promise<void> {
     const signal = this.#syncSignal()
-    const initial = isDraft(this.#replica.state) ? initialItems(this.#replica) : this.#initial
-    const template = { keyEntry: this.#replica.state.keyEntry, initial }
+    const { state, epoch = 0 } = this.#replica
+    const template = isDraft(state) ? draftTemplate(this.#replica) : { keyEntry: state.keyEntry, initial: this.#initial, epoch }
     await reset(this.#remote, this.#replica, { template, discard: options?.discard === true }, signal)
   }
 
@@ -213,7 +215,10 @@ export class OpenStream implements Stream {
 
     const backoff = Math.min(MIN_BACKOFF * 2 ** this.#failures, MAX_BACKOFF) * (0.5 + Math.random() / 2)
     const delay = Math.max(backoff, failure instanceof Refusal ? failure.delay : 0)
-    await this.#changed.until(() => false, signal, isFinal(failure) ? undefined : delay)
+
+    // Another tab can stop the handler meanwhile, which the next attempt reports.
+    const known = this.#replica.failure
+    await this.#changed.until(() => this.#replica.failure !== known, signal, isFinal(failure) ? undefined : delay)
   }
 
   /** Stores the pending items. After a failure, it tries again until the stream closes. */

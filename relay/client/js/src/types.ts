@@ -19,6 +19,17 @@ export interface Options {
   key?: Uint8Array | undefined
   /** The first items of a new stream. They are written once, together with the key entry, and arrive from the relay. */
   initial?: readonly Uint8Array[] | undefined
+  /**
+   * The version of the app's item format, from 0 to 2^32 - 1. The stream writes in this epoch, and stops
+   * with `newer_epoch` before newer data. Without it, the app receives every item, and nothing can stop it.
+   */
+  epoch?: number | undefined
+  /**
+   * Converts an item that an earlier version has queued, from the format of its epoch to the current one. It is
+   * synchronous, and is called only after the relay has refused the item for its epoch, perhaps more than once.
+   * If it throws or returns more than 16 MB, sending stops and the queue stays. It requires `epoch`.
+   */
+  upgrade?: ((epoch: number, item: Uint8Array) => Uint8Array) | undefined
   /** Holds the local copy and the queue. The default is IndexedDB; in Node, pass `fileStore(dir)`. */
   store?: Store | undefined
 }
@@ -27,22 +38,27 @@ export interface Options {
  * Connects a stream to the app's state, which must be a CRDT: an item or snapshot can arrive
  * twice, and queued items arrive before their place in the stream is known. All functions are
  * synchronous. If one throws, the stream stops with `handler` until it is opened again.
+ *
+ * With `Options.epoch`, the functions also get the epoch of their data, which is never higher than the
+ * app's. Their results must be in the app's current format.
  */
 export interface Handler {
   /** Merges items into the state. The items that this Stream pushes arrive once they are read back. */
-  apply(items: Uint8Array[]): void
+  apply(items: Uint8Array[], epoch?: number): void
   /** Merges a result of `save` into the state. Without it, a new device reads the whole stream. */
-  load?(snapshot: Uint8Array): void
+  load?(snapshot: Uint8Array, epoch?: number): void
   /** Returns the whole state. It must return undefined while a local change is not pushed. It requires `load`. */
   save?(): Uint8Array | undefined
-  /** Combines items that have not been sent yet into one. If it throws, they are sent as they are. */
+  /** Combines unsent items of the app's current epoch into one. If it throws, they are sent as they are. */
   merge?(items: Uint8Array[]): Uint8Array
   /**
    * Returns the items, of up to 16 MB each, that the state has and the relay's history lacks.
    * That history is a snapshot, if any, and the items after it. With this function, the stream
-   * resets itself after `ahead` and `diverged`.
+   * resets itself after `ahead` and `diverged`. `epochOf` takes that snapshot or one of those items.
    */
-  missing?(snapshot: Uint8Array | undefined, items: Iterable<Uint8Array>): Uint8Array[]
+  missing?(snapshot: Uint8Array | undefined, items: Iterable<Uint8Array>, epochOf?: (data: Uint8Array) => number): Uint8Array[]
+  /** The default for `Options.upgrade`. */
+  upgrade?(epoch: number, item: Uint8Array): Uint8Array
 }
 
 /** The state of a stream's connection and queue. */

@@ -21,6 +21,7 @@ const CODES = new Map<unknown, ErrorCode>([
 
 export interface Page {
   identity: Uint8Array
+  epoch: number
   head: number
   entries: LinkedEntry[]
 }
@@ -66,7 +67,7 @@ export function decodePage(body: Uint8Array): Page {
     link: bytes(entry.get(2), 32),
     data: bytes(entry.get(3)),
   }))
-  return { identity: bytes(page.get(0), 16), head: integer(page.get(2)), entries }
+  return { identity: bytes(page.get(0), 16), epoch: integer(page.get(1), 2 ** 32), head: integer(page.get(2)), entries }
 }
 
 /** Returns the position of the last entry that an append wrote. */

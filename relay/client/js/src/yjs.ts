@@ -15,7 +15,7 @@ interface Held {
 
 /** Syncs a Yjs document through a stream. The stream's status has the connection and the errors. */
 export class HearthProvider {
-  /** Resolves when the local copy is applied. It needs no network. */
+  /** Resolves when the local copy is applied. It needs no network. It rejects if a newer version of the app has stored data. */
   readonly loaded: Promise<void>
   /** Resolves when the relay's head is first applied. It rejects if syncing stops before that. */
   readonly synced: Promise<void>
@@ -49,11 +49,12 @@ export class HearthProvider {
       save: () => (this.#held ? undefined : Y.encodeStateAsUpdateV2(doc)),
       merge: Y.mergeUpdates,
       missing: (snapshot, items) => difference(doc, replay(snapshot, items)),
+      upgrade: (_epoch, update) => update, // later updates depend on this one, whatever the document's schema
     }
     this.synced = stream.sync(handler, this.#lifetime.signal)
 
     const { error } = stream.status
-    this.loaded = hasCode(error, 'handler') ? Promise.reject(error) : Promise.resolve()
+    this.loaded = hasCode(error, 'handler', 'newer_epoch') ? Promise.reject(error) : Promise.resolve()
     this.loaded.catch(() => {}) // the app may use the status instead
 
     const earlier = this.#copy ? difference(doc, this.#copy) : []

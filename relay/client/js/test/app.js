@@ -26,7 +26,7 @@ const format = (lines) => utf8([...lines].join('\n'))
  * A slow relay may lack a new stream until `synced` resolves.
  */
 export async function device(relay, stream, { dir, without = [], ...options } = {}) {
-  const app = { dir: dir ?? (await relay.tempDir()), lines: new Set(), applied: [], loads: 0 }
+  const app = { dir: dir ?? (await relay.tempDir()), lines: new Set(), applied: [], epochs: [], loads: 0 }
   const absorb = (data) => {
     for (const line of parse(data)) {
       app.lines.add(line)
@@ -34,11 +34,13 @@ export async function device(relay, stream, { dir, without = [], ...options } = 
   }
 
   const handler = {
-    apply(items) {
+    apply(items, epoch) {
+      app.epochs.push(...items.map(() => epoch))
       items.forEach(absorb)
       app.applied.push(...items.flatMap(parse))
     },
-    load(snapshot) {
+    load(snapshot, epoch) {
+      app.epochs.push(epoch)
       absorb(snapshot)
       app.loads++
     },

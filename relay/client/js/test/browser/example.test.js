@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { fileStore, open } from 'hearth-client'
+import * as Y from 'yjs'
 import { startRelay } from '../relay.js'
 import { defer } from './defer.js'
 import { passphrase, startProfile, startProgram } from './harness.js'
@@ -71,6 +73,21 @@ test('the shopping list', async (t) => {
     await bob.getByLabel('Eggs').waitFor()
     await bob.getByLabel('Milk').waitFor({ state: 'detached' })
     await alice.getByText('Online, nothing to send').waitFor()
+  })
+
+  await t.test('asks for a reload after a newer version has written, and keeps the changes', async () => {
+    const { url, accessKey, key } = await alice.evaluate(() => JSON.parse(localStorage.shopping))
+    const store = fileStore(await relay.tempDir())
+    const newer = await open({ url, accessKey, key: Uint8Array.from(key), stream: 'shopping', store, epoch: 2 })
+    defer(t, () => newer.close())
+    newer.sync({ apply() {} })
+    await newer.push(Y.encodeStateAsUpdate(new Y.Doc()))
+
+    await alice.getByRole('alert').getByText('newer version').waitFor()
+    await add(alice, 'Jam')
+    await Promise.all([alice.waitForEvent('load'), alice.getByRole('button', { name: 'Reload' }).click()])
+    await alice.getByLabel('Jam').waitFor()
+    await alice.getByText('Offline, 1 change to send').waitFor()
   })
 
   assert.deepEqual(errors, [])

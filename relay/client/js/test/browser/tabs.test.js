@@ -21,7 +21,7 @@ test('tabs of one profile', async (t) => {
     })
 
     const key = await first.key()
-    const another = () => openTab(profile, address, { url: line.url, accessKey: options.accessKey, stream, key })
+    const another = (epoch) => openTab(profile, address, { url: line.url, accessKey: options.accessKey, stream, key, epoch })
     const head = async () => JSON.parse(await relay.run('streams', '--json')).find(({ name }) => name === stream).head
     return { line, first, another, head }
   }
@@ -41,6 +41,20 @@ test('tabs of one profile', async (t) => {
     line.mend()
     await Promise.all(tabs.map((tab) => tab.retry()))
     await Promise.all(tabs.map((tab) => tab.flush()))
+    assert.equal(await head(), 3)
+  })
+
+  await t.test('an updated tab stops an old tab, and sends its edits', async (t) => {
+    const { first, another, head } = await setUp(t, 'updated')
+    await first.close()
+    const [old, updated] = [await another(1), await another(2)]
+
+    await updated.add('new')
+    await until(async () => (await old.status()).error === 'newer_epoch')
+    await old.add('old')
+    await converge([updated], ['new', 'old'])
+    await updated.flush()
+    assert.deepEqual(await old.items(), ['old'])
     assert.equal(await head(), 3)
   })
 
