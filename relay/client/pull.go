@@ -116,6 +116,26 @@ func (s *Stream) Ack(c Cursor) error {
 	return s.save(r)
 }
 
+// Resume sets the acknowledged cursor to c, also backwards, and keeps the queue. An app that
+// stores the cursor with its own data calls Resume after [Open], before Sync or Pull. The zero
+// cursor is the start. Resume returns [ErrReplaced] if c belongs to another stream.
+func (s *Stream) Resume(c Cursor) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	r := s.record
+	c = cmp.Or(c, start(r.Cursor.Stream))
+	if c.Stream != r.Cursor.Stream {
+		return ErrReplaced
+	}
+	if c == r.Cursor {
+		return nil
+	}
+
+	r.Cursor = c
+	return s.save(r)
+}
+
 // Wait blocks until the head of the stream differs from the acknowledged cursor. The next
 // Pull delivers entries, an error or, after a passphrase change, nothing.
 func (s *Stream) Wait(ctx context.Context) error {

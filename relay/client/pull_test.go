@@ -112,3 +112,19 @@ func FuzzResponse(f *testing.F) {
 		}
 	})
 }
+
+func TestResume(t *testing.T) {
+	f := newFixture(t)
+	s := open(t, f.options("p"))
+	send(t, s, "three", "four")
+	entries := receive(t, s, "three", "four")
+	check(t, s.Push([]byte("queued")))
+
+	for cursor, want := range map[Cursor][]string{{}: {"three", "four"}, entries[0].Cursor: {"four"}, entries[1].Cursor: nil} {
+		check(t, s.Resume(cursor))
+		wantError(t, s.Resume(Cursor{Seq: 1}), ErrReplaced)
+		s = update(t, s, 0, nil)
+		expect(t, s.Pull(t.Context()), nil, want...)
+		wantQueued(t, s, 1)
+	}
+}

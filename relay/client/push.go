@@ -1,12 +1,12 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"iter"
 	"net/http"
+	"slices"
 
 	"hearth/internal/seal"
 	"hearth/internal/wake"
@@ -88,36 +88,6 @@ func (s *Stream) AppendAfter(ctx context.Context, after Cursor, item []byte) err
 	}
 }
 
-// followEpoch adopts the stream's epoch if err refuses b for a lower one and the options
-// allow it. It reports whether it did.
-func (s *Stream) followEpoch(b protocol.Batch, err error) bool {
-	refusal, refused := errors.AsType[*refusalError](err)
-	if !s.options.SkipForeign || !refused || !errors.Is(err, ErrNewerEpoch) || refusal.epoch <= b.Epoch {
-		return false
-	}
-
-	s.epoch.Store(refusal.epoch)
-	return true
-}
-
-// reseal replaces a queued batch with one in the current epoch. The relay must have refused
-// it, or its items could be stored twice.
-func (s *Stream) reseal(b state.Batch) error {
-	sealer := s.sealer(s.snapshot())
-	var entries protocol.Entries
-	for entry := range b.Entries.All() {
-		item, _, err := sealer.Key.OpenItem(bytes.Clone(entry), b.Epoch)
-		if err != nil {
-			return fmt.Errorf("a queued item is corrupt: %w", err)
-		}
-		entries = entries.Add(sealer.Seal(item))
-	}
-
-	b.Epoch = sealer.Epoch
-	b.Entries = entries
-	return s.state.Replace(b)
-}
-
 // Flush sends the queue. After an error or a crash, the unconfirmed items remain queued, and
 // the relay stores each exactly once. Do not push them again.
 func (s *Stream) Flush(ctx context.Context) error {
@@ -127,7 +97,7 @@ func (s *Stream) Flush(ctx context.Context) error {
 	defer s.writing.Release(1)
 
 	for {
-		b, found, err := s.state.Oldest()
+		b, found, err := s.state.Next(state.Batch{})
 		if err != nil || !found {
 			return err
 		}
@@ -144,10 +114,8 @@ func (s *Stream) send(ctx context.Context, b state.Batch) error {
 	switch {
 	case err == nil:
 		return s.state.Confirm(b, last)
-	case s.followEpoch(b.Batch, err):
-		return s.reseal(b)
-	case errors.Is(err, ErrNewerEpoch) && b.Epoch < s.options.Epoch:
-		return fmt.Errorf("items queued in epoch %d can no longer be sent; reset the stream and push them again: %w", b.Epoch, err)
+	case refused && errors.Is(err, ErrNewerEpoch):
+		return s.raiseEpoch(b, refusal)
 	case !refused || refusal.status != http.StatusRequestEntityTooLarge:
 		return err
 	case b.Entries.Len() > 1:
@@ -159,3 +127,40 @@ func (s *Stream) send(ctx context.Context, b state.Batch) error {
 
 // Queued returns the number of unconfirmed items and their encrypted size.
 func (s *Stream) Queued() (items int, bytes int64, err error) { return s.state.Queued() }
+
+// Unsent iterates over the queue, oldest first. Each entry has Data, Epoch and Own, but no
+// cursors. The relay may already have an item whose confirmation was lost. Stop Sync first, and
+// do not call Flush or Reset while iterating, or items can be skipped. An error ends the iteration.
+func (s *Stream) Unsent() iter.Seq2[Entry, error] {
+	return func(yield func(Entry, error) bool) {
+		b, found, err := s.state.Next(state.Batch{})
+		for ; found && err == nil; b, found, err = s.state.Next(b) {
+			for e, err := range s.queuedItems(b) {
+				if !yield(e, err) || err != nil {
+					return
+				}
+			}
+		}
+
+		if err != nil {
+			yield(Entry{}, err)
+		}
+	}
+}
+
+// queuedItems decrypts a queued batch, one item at a time.
+func (s *Stream) queuedItems(b state.Batch) iter.Seq2[Entry, error] {
+	return func(yield func(Entry, error) bool) {
+		k, _ := s.snapshot()
+		for entry := range b.Entries.All() {
+			item, _, err := k.key.OpenItem(slices.Clone(entry), b.Epoch)
+			if err != nil {
+				yield(Entry{}, fmt.Errorf("a queued item is corrupt: %w", err))
+				return
+			}
+			if !yield(Entry{Data: item, Epoch: b.Epoch, Own: true}, nil) {
+				return
+			}
+		}
+	}
+}

@@ -56,6 +56,17 @@ type Options struct {
 	// with a lower one stop with [ErrNewerEpoch].
 	Epoch uint32
 
+	// Upgrade converts an item that an earlier version of the app has queued, from the format of
+	// epoch to that of Epoch. It is called only after the relay has refused the item for its epoch.
+	// An error, or a result above [MaxItem], stops sending and keeps the queue. Upgrade may be
+	// called again for the same item, and must not use the Stream.
+	Upgrade func(epoch uint32, item []byte) ([]byte, error)
+
+	// CheckFirst makes [Stream.Sync] pull before it sends, which costs one more request. It then
+	// reports a restored relay while the new items are still queued, instead of appending them
+	// ahead of the lost items. Save [Stream.Unsent] before calling [Stream.Reset].
+	CheckFirst bool
+
 	// SkipForeign keeps a writer without the key from ending the stream. Entries that fail
 	// authentication are delivered with [Entry.Foreign] set, and items are written in the
 	// stream's epoch if that is higher than Epoch. [ErrNewerEpoch] then never occurs, so the
@@ -181,7 +192,8 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 }
 
 // Reset starts over after [ErrNotFound], [ErrReplaced], [ErrAhead] or [ErrDiverged]. It
-// discards the queue and moves the cursor to the start. The app should then pull, and push
+// discards the queue and moves the cursor to the start. The app should first save
+// [Stream.Unsent] and clear its copy of the cursor. Afterwards it should pull, and push
 // whatever the stream lacks. Stop Sync and Pull before calling Reset.
 //
 // Reset recreates a missing stream with the same key and passphrase. A stream with another

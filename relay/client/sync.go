@@ -20,7 +20,8 @@ const (
 // acknowledges a group when apply returns nil. A crash in between delivers the group again.
 //
 // Sync retries [ErrUnavailable] with exponential backoff, and returns any other error,
-// including that of apply. Run at most one Sync per Stream.
+// including that of apply. Run at most one Sync per Stream. New apps should set
+// [Options.CheckFirst].
 func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 	onRetry := s.options.OnRetry
 	if onRetry == nil {
@@ -30,8 +31,8 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 	backoff := minBackoff
 	retrying := false
 	for {
-		err := s.Flush(ctx)
-		if !errors.Is(err, ErrUnavailable) {
+		err := s.checkAndFlush(ctx, apply)
+		if !s.options.CheckFirst && !errors.Is(err, ErrUnavailable) {
 			// A device that cannot write still receives what it can read.
 			readErr := s.catchUp(ctx, apply)
 			err = cmp.Or(readErr, err)
@@ -41,7 +42,7 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 				retrying = false
 				onRetry(nil)
 			}
-			err = s.idle(ctx)
+			err = s.idle(ctx, apply)
 		}
 		if err == nil {
 			backoff = minBackoff
@@ -60,6 +61,18 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 		backoff = min(2*backoff, maxBackoff)
 		retrying = true
 	}
+}
+
+// checkAndFlush sends the queue. With CheckFirst, it first catches up, which verifies the cursor
+// and the receipts. It does so every time, because a device that slept through an outage has
+// seen no error.
+func (s *Stream) checkAndFlush(ctx context.Context, apply func([]Entry) error) error {
+	if s.options.CheckFirst {
+		if err := s.catchUp(ctx, apply); err != nil {
+			return err
+		}
+	}
+	return s.Flush(ctx)
 }
 
 // retryDelay returns the backoff with jitter, or the relay's requested delay if that is longer.
@@ -107,7 +120,7 @@ func (s *Stream) catchUp(ctx context.Context, apply func([]Entry) error) error {
 
 // idle sends one long poll, and flushes the items that are pushed meanwhile. Their arrival
 // ends the poll; canceling it would cost a new connection.
-func (s *Stream) idle(ctx context.Context) error {
+func (s *Stream) idle(ctx context.Context, apply func([]Entry) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -122,7 +135,7 @@ func (s *Stream) idle(ctx context.Context) error {
 		case err := <-done:
 			return err
 		case <-s.pushed:
-			if err := s.Flush(ctx); err != nil {
+			if err := s.checkAndFlush(ctx, apply); err != nil {
 				return err
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"math/rand/v2"
 	"net/http"
+	"sync"
 	"testing"
 	"time"
 
@@ -125,4 +126,66 @@ func TestExactlyOnceModel(t *testing.T) {
 			t.Errorf("device %d received %v items, want %v", i, seen, pushed)
 		}
 	}
+}
+
+func TestCheckFirstSendsNothingToRestoredRelay(t *testing.T) {
+	for _, when := range []string{"start", "unread write", "outage", "sleep"} {
+		t.Run(when, func(t *testing.T) {
+			f := newFixture(t)
+			o := f.options("p")
+			o.CheckFirst = true
+			s := open(t, o)
+			restore := f.backUp()
+			send(t, s, "add:milk")
+			if when != "unread write" {
+				receive(t, s, "add:milk")
+			}
+
+			mishap := sync.OnceFunc(func() {
+				restore()
+				check(t, s.Push([]byte("del:milk")))
+			})
+			polling := make(chan struct{}, 1)
+			switch when {
+			case "outage":
+				f.inject(offline)
+				s.options.OnRetry = func(error) {
+					mishap()
+					f.heal()
+				}
+			case "sleep": // the long poll neither fails nor ends
+				f.inject(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+					if r.URL.Path == "/v1/wait" {
+						polling <- struct{}{}
+						<-r.Context().Done()
+					}
+					next.ServeHTTP(w, r)
+				})
+				go func() {
+					<-polling
+					mishap()
+				}()
+			default:
+				mishap()
+			}
+
+			wantError(t, s.Sync(t.Context(), func([]Entry) error { return nil }), ErrAhead)
+			expect(t, s.Unsent(), nil, "del:milk")
+			receive(t, open(t, f.withKey(s)))
+		})
+	}
+}
+
+// A released app calls Reset without saving the queue, so its items must reach the relay first.
+func TestSyncSendsFirstByDefault(t *testing.T) {
+	f := newFixture(t)
+	s := open(t, f.options("p"))
+	restore := f.backUp()
+	send(t, s, "lost")
+	receive(t, s, "lost")
+	restore()
+
+	check(t, s.Push([]byte("queued")))
+	wantError(t, s.Sync(t.Context(), func([]Entry) error { return nil }), ErrDiverged)
+	receive(t, open(t, f.withKey(s)), "queued")
 }

@@ -171,8 +171,8 @@ func (f *File) exec(sql string, args ...any) error {
 	return sqlitex.Execute(f.conn, sql, &sqlitex.ExecOptions{Args: args})
 }
 
-func (f *File) query(sql string, visit func(*sqlite.Stmt) error) error {
-	return sqlitex.Execute(f.conn, sql, &sqlitex.ExecOptions{ResultFunc: visit})
+func (f *File) query(sql string, visit func(*sqlite.Stmt) error, args ...any) error {
+	return sqlitex.Execute(f.conn, sql, &sqlitex.ExecOptions{Args: args, ResultFunc: visit})
 }
 
 func (f *File) wrap(err error) error {

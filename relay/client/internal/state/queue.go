@@ -45,14 +45,19 @@ func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
 			return err
 		}
 
-		for b := range batches {
-			if err := f.put(Batch{b, next}); err != nil {
-				return err
-			}
-			next += b.Entries.Len()
-		}
-		return nil
+		return f.putAll(next, batches)
 	})
+}
+
+// putAll stores batches whose entries are numbered from first.
+func (f *File) putAll(first int, batches iter.Seq[protocol.Batch]) error {
+	for b := range batches {
+		if err := f.put(Batch{b, first}); err != nil {
+			return err
+		}
+		first += b.Entries.Len()
+	}
+	return nil
 }
 
 func (f *File) put(b Batch) error {
@@ -60,10 +65,10 @@ func (f *File) put(b Batch) error {
 	return f.exec("REPLACE INTO queue VALUES (?, ?, ?, ?)", b.first, b.Entries.Len(), crc32.ChecksumIEEE(body), body)
 }
 
-// Oldest returns the first batch of the queue, if there is one.
-func (f *File) Oldest() (b Batch, found bool, err error) {
+// Next returns the batch that follows after, if there is one. The oldest batch follows the zero Batch.
+func (f *File) Next(after Batch) (b Batch, found bool, err error) {
 	err = f.transact(func() error {
-		return f.query("SELECT first, checksum, batch FROM queue ORDER BY first LIMIT 1", func(row *sqlite.Stmt) (err error) {
+		return f.query("SELECT first, checksum, batch FROM queue WHERE first >= ? ORDER BY first LIMIT 1", func(row *sqlite.Stmt) (err error) {
 			body := blob(row, 2)
 			// Once sent, a corrupt entry would stop every reader permanently.
 			if int64(crc32.ChecksumIEEE(body)) != row.ColumnInt64(1) {
@@ -73,14 +78,14 @@ func (f *File) Oldest() (b Batch, found bool, err error) {
 			found = true
 			b.Batch, err = protocol.DecodeBatch(body)
 			return err
-		})
+		}, after.first+after.Entries.Len())
 	})
 	return b, found, err
 }
 
-// Replace stores a batch from [File.Oldest] again. Its number of entries must be unchanged.
-func (f *File) Replace(b Batch) error {
-	return f.transact(func() error { return f.put(b) })
+// Replace replaces a batch with batches that have the same number of entries in total.
+func (f *File) Replace(b Batch, batches iter.Seq[protocol.Batch]) error {
+	return f.transact(func() error { return f.putAll(b.first, batches) })
 }
 
 // Split replaces a batch of at least two entries with its halves.

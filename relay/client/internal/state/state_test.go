@@ -84,7 +84,7 @@ func TestCorruptBatchIsNotReturned(t *testing.T) {
 	f := create(t)
 	check(t, f.Enqueue(slices.Values(batches(1, 100))))
 	check(t, f.exec("UPDATE queue SET batch = ?", batches(1, 99)[0].Append(nil)))
-	if _, found, err := f.Oldest(); found || err == nil {
+	if _, found, err := f.Next(Batch{}); found || err == nil {
 		t.Errorf("Oldest = %t, %v", found, err)
 	}
 }
@@ -92,7 +92,7 @@ func TestCorruptBatchIsNotReturned(t *testing.T) {
 func TestFileShrinks(t *testing.T) {
 	f := create(t)
 	check(t, f.Enqueue(slices.Values(batches(1, 100))))
-	b, _, err := f.Oldest()
+	b, _, err := f.Next(Batch{})
 	check(t, err)
 	check(t, f.exec("UPDATE queue SET batch = zeroblob(34000000)"))
 	check(t, f.Confirm(b, 2))

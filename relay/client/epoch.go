@@ -1,0 +1,72 @@
+package client
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"hearth/relay/client/internal/state"
+	"hearth/relay/protocol"
+)
+
+// followEpoch adopts the stream's epoch if err refuses b for a lower one and the options
+// allow it. It reports whether it did.
+func (s *Stream) followEpoch(b protocol.Batch, err error) bool {
+	refusal, refused := errors.AsType[*refusalError](err)
+	if !s.options.SkipForeign || !refused || !errors.Is(err, ErrNewerEpoch) || refusal.epoch <= b.Epoch {
+		return false
+	}
+
+	s.epoch.Store(refusal.epoch)
+	return true
+}
+
+// raiseEpoch replaces a queued batch that the relay has refused for its epoch, if the options
+// allow it. The relay looks for a repeated batch before it compares epochs, so only this refusal
+// proves that the items are not stored. Sealing them again any earlier could store them twice.
+func (s *Stream) raiseEpoch(b state.Batch, refusal *refusalError) error {
+	follows := s.followEpoch(b.Batch, refusal)
+	updated := b.Epoch < s.options.Epoch
+	switch {
+	case !follows && (!updated || refusal.epoch > s.options.Epoch):
+		return refusal
+	case updated && s.options.Upgrade != nil:
+		return s.reseal(b, s.upgrade)
+	case follows:
+		return s.reseal(b, func(e Entry) ([]byte, error) { return e.Data, nil })
+	default:
+		return fmt.Errorf("cannot send the items queued in epoch %d; set Options.Upgrade to convert them: %w", b.Epoch, refusal)
+	}
+}
+
+// upgrade returns a queued item in the app's current format.
+func (s *Stream) upgrade(e Entry) ([]byte, error) {
+	item, err := s.options.Upgrade(e.Epoch, e.Data)
+	if err != nil {
+		return nil, fmt.Errorf("cannot upgrade an item of epoch %d, so it stays queued: %w", e.Epoch, err)
+	}
+	if len(item) > MaxItem {
+		return nil, fmt.Errorf("cannot upgrade an item of epoch %d, so it stays queued: the result has %d bytes; the limit is %d", e.Epoch, len(item), MaxItem)
+	}
+	return bytes.Clone(item), nil // the app may reuse its buffer
+}
+
+// reseal replaces a queued batch with its converted items in the current epoch. After an error,
+// the queue is unchanged.
+func (s *Stream) reseal(b state.Batch, convert func(Entry) ([]byte, error)) error {
+	var items [][]byte
+	for e, err := range s.queuedItems(b) {
+		if err != nil {
+			return err
+		}
+		item, err := convert(e)
+		if err != nil {
+			return err
+		}
+		items = append(items, item)
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state.Replace(b, s.batches(items))
+}

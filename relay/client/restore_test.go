@@ -1,0 +1,112 @@
+package client_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"hearth/relay/client"
+)
+
+var (
+	errKilled = errors.New("killed")
+	errSynced = errors.New("synced")
+)
+
+// recipeDevice holds what an App keeps across a kill: its state file and its saved data.
+type recipeDevice struct {
+	options client.Options
+	disk    []byte
+}
+
+// start opens the App. It is killed just before or after a save, at the given one of those
+// points. Otherwise Run ends once nothing is pending.
+func (d *recipeDevice) start(t *testing.T, killAt int) *App {
+	stream, err := client.Open(t.Context(), d.options)
+	must(err)
+	d.options.Key = stream.Key()
+
+	store := func(data Data) (err error) {
+		d.disk, err = json.Marshal(data)
+		return err
+	}
+	var saved Data
+	must(json.Unmarshal(d.disk, &saved))
+	a := &App{stream: stream, save: store}
+	must(a.Load(saved))
+
+	a.save = func(data Data) error {
+		killAt -= 2
+		if killAt == -1 {
+			return errKilled
+		}
+		must(store(data))
+		if killAt == 0 {
+			return errKilled
+		}
+		if len(data.Pending) == 0 && !data.Recovering {
+			return errSynced
+		}
+		return nil
+	}
+	return a
+}
+
+func TestRestoreRecipeSurvivesKills(t *testing.T) {
+	want := []Change{{"1", "in the backup"}, {"2", "add:milk"}, {"3", "sent, but not read"}, {"4", "del:milk"}, {"5", "only queued"}, {"6", "after the kill"}}
+	run := func(t *testing.T, a *App, want error) {
+		t.Helper()
+		if err := a.Run(t.Context()); !errors.Is(err, want) {
+			t.Fatalf("Run = %v, want %v", err, want)
+		}
+	}
+
+	for killAt := 1; killAt <= 8; killAt++ { // three saves in Recover, and one in Sync
+		t.Run(fmt.Sprint(killAt), func(t *testing.T) {
+			options, backUp := client.StartRelay(t)
+			options.CheckFirst = true
+			d := &recipeDevice{options: options, disk: []byte("{}")}
+
+			a := d.start(t, 0)
+			must(a.Add(want[0]))
+			run(t, a, errSynced)
+			restore := backUp()
+			must(a.Add(want[1]))
+			run(t, a, errSynced)
+			must(a.Add(want[2]))
+			must(a.stream.Flush(t.Context()))
+			must(a.Add(want[3]))
+			must(a.push(want[4])) // as if Add was killed
+			must(a.stream.Close())
+			restore()
+
+			a = d.start(t, killAt)
+			run(t, a, errKilled)
+			must(a.stream.Close())
+
+			a = d.start(t, 0)
+			defer a.stream.Close()
+			must(a.Add(want[5]))
+			run(t, a, errSynced)
+			if !slices.Equal(a.data.Log, want) || !strings.HasPrefix(a.data.Cursor, "7.") {
+				t.Errorf("got %+v, want each of %v once", a.data, want)
+			}
+		})
+	}
+}
+
+func TestManualShowsTestedCode(t *testing.T) {
+	manual, err := os.ReadFile("../../docs/client.md")
+	must(err)
+	recipe, err := os.ReadFile("recipe_test.go")
+	must(err)
+
+	_, code, _ := strings.Cut(string(recipe), "\n)\n\n")
+	if !strings.Contains(string(manual), "```go\n"+code+"```") {
+		t.Error("the recipe in docs/client.md differs from recipe_test.go")
+	}
+}
