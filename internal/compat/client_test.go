@@ -84,3 +84,31 @@ func runChat(t *testing.T, p *program, o client.Options) {
 		t.Fatal("the chat ignored a refused write")
 	}
 }
+
+// An updated app converts the queue that the release's example chat left.
+func TestUpgradeOfReleasedQueue(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFirstRelease(t)
+	current.serve(t)
+	options := client.Options{
+		Relay: client.Relay{URL: current.url}, Stream: "chat", State: filepath.Join(t.TempDir(), "chat.db"), Passphrase: passphrase,
+		Epoch:   1,
+		Upgrade: func(epoch uint32, item []byte) ([]byte, error) { return fmt.Appendf(item, " from %d", epoch), nil },
+	}
+	runChat(t, released, options)
+
+	stream, err := client.Open(t.Context(), options)
+	check(t, err)
+	defer stream.Close()
+	check(t, stream.ChangePassphrase(t.Context(), "raises the epoch"))
+	check(t, stream.Flush(t.Context()))
+
+	var got []string
+	for entry, err := range stream.Pull(t.Context()) {
+		check(t, err)
+		got = append(got, string(entry.Data))
+	}
+	if want := []string{"queued from 0"}; !slices.Equal(got, want) {
+		t.Errorf("pulled %q, want %q", got, want)
+	}
+}

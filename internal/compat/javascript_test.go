@@ -26,6 +26,7 @@ type jsDevice struct {
 	build string // folder with the client
 	store string
 	key   string // in hex; empty for the passphrase
+	epoch string // empty for none
 }
 
 // jsState is the output of testdata/device.mjs.
@@ -44,7 +45,7 @@ func (d jsDevice) run(t *testing.T, mode, url string, items ...string) jsState {
 
 	args := []string{"testdata/device.mjs", filepath.Join(d.build, jsClient), url, d.store, mode}
 	cmd := exec.CommandContext(ctx, "node", append(args, items...)...)
-	cmd.Env = append(os.Environ(), "KEY="+d.key, "PASSPHRASE="+passphrase)
+	cmd.Env = append(os.Environ(), "KEY="+d.key, "EPOCH="+d.epoch, "PASSPHRASE="+passphrase)
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()
 	check(t, err)
@@ -54,25 +55,36 @@ func (d jsDevice) run(t *testing.T, mode, url string, items ...string) jsState {
 	return state
 }
 
+// needJavaScript checks that p has the JavaScript client, and returns a relay that is always unavailable.
+func needJavaScript(t *testing.T, p *program) (away *httptest.Server) {
+	if _, err := os.Stat(filepath.Join(p.build, jsClient)); err != nil {
+		needtest.Missing(t, "needs Node: %v", err)
+	}
+
+	away = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	t.Cleanup(away.Close)
+	return away
+}
+
+// itemsForSnapshot returns enough items to make a snapshot due.
+func itemsForSnapshot() []string {
+	items := make([]string, 1000)
+	for i := range items {
+		items[i] = fmt.Sprint("item ", i)
+	}
+	return items
+}
+
 // The current JavaScript client continues with the release's stored key, snapshot, later entries
 // and queue. A new device starts at the snapshot that the release uploaded.
 func TestReleasedJavaScriptStore(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterThirdRelease(t)
 	current.data = released.data
-	if _, err := os.Stat(filepath.Join(current.build, jsClient)); err != nil {
-		needtest.Missing(t, "needs Node: %v", err)
-	}
-
-	away := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.WriteHeader(http.StatusServiceUnavailable)
-	}))
-	defer away.Close()
-
-	saved := make([]string, 1000) // makes a snapshot due
-	for i := range saved {
-		saved[i] = fmt.Sprint("item ", i)
-	}
+	away := needJavaScript(t, current)
+	saved := itemsForSnapshot()
 
 	stop := released.serve(t)
 	device := jsDevice{build: released.build, store: t.TempDir()}
@@ -107,6 +119,42 @@ func TestReleasedJavaScriptStore(t *testing.T) {
 	newDevice := jsDevice{build: current.build, store: t.TempDir()}
 	wantState("new device", newDevice.run(t, "online", current.url))
 
+	newDevice = jsDevice{build: current.build, store: t.TempDir(), key: device.key, epoch: "1"}
+	wantState("new device with an epoch", newDevice.run(t, "online", current.url))
+
+	device.build = released.build
+	wantState("release again", device.run(t, "online", current.url))
+
 	// The key entry comes first, and no item was sent twice.
 	current.await(t, fmt.Sprintf(`"head": %d,`, 1+len(want.Items)), 1, "streams", "--json")
+}
+
+// An app with an epoch converts the release's queue and draft, and the release skips its snapshot.
+func TestJavaScriptEpochsWithRelease(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFourthRelease(t)
+	away := needJavaScript(t, current)
+	current.serve(t)
+
+	joined := jsDevice{build: released.build, store: t.TempDir()}
+	joined.key = joined.run(t, "online", current.url).Key
+	joined.run(t, "offline", away.URL, "queued")
+	draft := jsDevice{build: released.build, store: t.TempDir(), key: joined.key}
+	draft.run(t, "offline", away.URL, "draft")
+
+	updated := jsDevice{build: current.build, store: t.TempDir(), key: joined.key, epoch: "1"}
+	saved := itemsForSnapshot()
+	updated.run(t, "online", current.url, saved...)
+	for _, old := range []jsDevice{joined, draft} {
+		updated.store = old.store
+		if got := updated.run(t, "online", current.url); got.FromSnapshot != len(saved) {
+			t.Errorf("%d items came from the snapshot, want %d", got.FromSnapshot, len(saved))
+		}
+	}
+
+	reader := jsDevice{build: released.build, store: t.TempDir(), key: joined.key}
+	want := jsState{Key: joined.key, Items: append(saved, "queued from 0", "draft from 0")}
+	if diff := cmp.Diff(want, reader.run(t, "online", current.url)); diff != "" {
+		t.Errorf("the release's state (-want +got):\n%.2000s", diff)
+	}
 }

@@ -2,16 +2,17 @@
 // state as JSON. With the mode "online", it first reads to the head, and waits for an empty queue.
 //
 // Usage: node device.mjs CLIENT URL STORE MODE [ITEM...]
-// The variable KEY holds a stream key in hex. If it is empty, the device uses PASSPHRASE.
+// The variable KEY holds a stream key in hex. If it is empty, the device uses PASSPHRASE. EPOCH is optional.
 
 import { pathToFileURL } from 'node:url'
 
 const [client, url, store, mode, ...pushes] = process.argv.slice(2)
 const { fileStore, open } = await import(pathToFileURL(client))
 
-const { KEY, PASSPHRASE } = process.env
+const { EPOCH, KEY, PASSPHRASE } = process.env
 const secret = KEY ? { key: Buffer.from(KEY, 'hex') } : { passphrase: PASSPHRASE }
-const stream = await open({ url, stream: 'list', create: true, store: fileStore(store), ...secret })
+const version = EPOCH && { epoch: Number(EPOCH), upgrade: (epoch, item) => Buffer.from(`${Buffer.from(item)} from ${epoch}`) }
+const stream = await open({ url, stream: 'list', create: true, store: fileStore(store), ...secret, ...version })
 
 const items = new Set()
 let fromSnapshot = 0

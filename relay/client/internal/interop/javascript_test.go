@@ -84,3 +84,17 @@ func TestGoReadsLargestJavaScriptItem(t *testing.T) {
 		wantItems(t, itemsOf(got, false), items...)
 	})
 }
+
+func TestJavaScriptJoinsWithChangedPassphrase(t *testing.T) {
+	needtest.Target(t, "test-js", *jsPackage)
+	eachRelay(t, func(t *testing.T, r relay) {
+		creator := r.options(t, "notes", "old words")
+		device(goDevice).must(t, creator, command{push: []string{"note"}, group: 1})
+		device(goDevice).must(t, creator, command{passphrase: "new words"})
+
+		for _, passphrase := range []string{"new words", "old words"} {
+			got := device(jsDevice).must(t, r.options(t, "notes", passphrase), command{})
+			wantItems(t, itemsOf(got, false), "note")
+		}
+	})
+}
