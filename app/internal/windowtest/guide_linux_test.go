@@ -102,13 +102,16 @@ func TestAppGuide(t *testing.T) {
 	r.check(os.Symlink(repository, clone+"/../hearth"))
 
 	commands := r.blocks("sh")
-	script := commands[0] + `printf %s "$1" >main.go` + "\n" + commands[1] + commands[2]
+	script := commands[0] + `printf %s "$1" >main.go` + "\n" + commands[1] +
+		strings.TrimSpace(commands[2]) + " && exit 1\n" + commands[3] // the old version must fail
 	shell := apptest.CommandIn(network, "sh", "-ec", script, "sh", r.blocks("go")[0])
 	shell.Dir = clone
 	shell.Env = append(os.Environ(), "GOFLAGS=-trimpath") // shares the build cache
 	out, err := shell.CombinedOutput()
-	if err == nil || !strings.Contains(string(out), r.blocks("text")[0]) || !strings.Contains(string(out), "epoch") {
-		t.Fatalf("got %v and %s; want the guide's output and a refused epoch", err, out)
+	for _, want := range append(r.blocks("text"), "requires a newer version") {
+		if err != nil || !strings.Contains(string(out), want) {
+			t.Fatalf("got %v and %s; want %q", err, out, want)
+		}
 	}
 
 	r.choose("Streams")
