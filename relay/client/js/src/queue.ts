@@ -98,9 +98,8 @@ function followEpoch(replica: Replica, epoch: number): Change {
  * so only `epoch_behind` proves that the items are not stored. Converting them any earlier could store them twice.
  */
 function upgradeBatch(replica: Replica): Change {
-  const { key, state, handler, epoch } = replica
+  const { key, state, epoch, upgrade } = replica
   const from = sealedEpoch(state, state.queue[0])
-  const upgrade = replica.upgrade ?? handler?.upgrade?.bind(handler)
 
   const items = replica.queuedItems(state.fixed).map(({ data }) => ({ epoch, data: upgradeItem(upgrade, from, data) }))
   if (items.some(({ data }) => data.length > MAX_ITEM)) {

@@ -32,7 +32,6 @@ export class Replica {
   state: State
   key: Key
   readonly epoch: Version['epoch']
-  readonly upgrade: Version['upgrade']
   handler: Handler | undefined
   /** Set once the handler has missed an item. Its state must then not be saved or compared. */
   failure: HearthError | undefined
@@ -40,6 +39,7 @@ export class Replica {
   readonly pending: Item[] = []
   onChange = (): void => {}
 
+  readonly #upgrade: Version['upgrade']
   readonly #journal: Journal
   readonly #passphrase: string | undefined
   readonly #channel: BroadcastChannel
@@ -51,7 +51,7 @@ export class Replica {
     this.state = state
     this.key = key
     this.epoch = epoch
-    this.upgrade = upgrade
+    this.#upgrade = upgrade
     this.#journal = journal
     this.#last = last
     this.#passphrase = passphrase
@@ -63,6 +63,10 @@ export class Replica {
 
   get secrets(): Secrets {
     return { key: this.key, passphrase: this.#passphrase }
+  }
+
+  get upgrade(): Version['upgrade'] {
+    return this.#upgrade ?? this.handler?.upgrade?.bind(this.handler)
   }
 
   /** Sets the handler, and gives it the whole state. */

@@ -1,6 +1,6 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { equal, hex } from './bytes.js'
-import type { Item } from './epoch.js'
+import { type Item, upgradeItem } from './epoch.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { join, openItems, readToHead, skipToSnapshot, type Template } from './history.js'
 import { newerEntry } from './keyentry.js'
@@ -138,13 +138,19 @@ function compareItems(replica: Replica, { key, history }: RelayCopy): Item[] {
     throw new HearthError('unavailable', 'the local copy changed during the reset; call reset again')
   }
 
-  // An item that another device has sent again has a new ciphertext.
+  // An item that another device has sent again has a new ciphertext, and perhaps a newer format.
+  const digest = (item: Item): string => hex(sha256(inCurrentFormat(replica, item)))
   const known = new Set(Array.from(openItems(key, history.entries), digest))
   const lost = [...openItems(replica.key, entries)].filter((item) => !known.has(digest(item)))
   const items: Item[] = replica.epoch === undefined ? lost.map(({ data }) => ({ epoch: undefined, data })) : lost
   return items.concat(replica.queuedItems())
 }
 
-function digest({ data }: Item): string {
-  return hex(sha256(data))
+/** An item that cannot be converted is compared as it is. It fails only if the relay lacks it and refuses it. */
+function inCurrentFormat({ epoch: current = 0, upgrade }: Replica, { epoch = 0, data }: Item): Uint8Array {
+  try {
+    return upgrade && epoch < current ? upgradeItem(upgrade, epoch, new Uint8Array(data)) : data
+  } catch {
+    return data
+  }
 }

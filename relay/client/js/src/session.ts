@@ -170,6 +170,11 @@ export class Session {
       return undefined
     }
 
+    // Until the stream has reached the app's epoch, a snapshot would lock out older versions too early.
+    if (isNewer(epoch ?? 0, entries.at(-1)?.epoch)) {
+      return undefined
+    }
+
     try {
       const saved = handler.save?.()
       return saved && sealSnapshot(key, cursor, saved, epoch)

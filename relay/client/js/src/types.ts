@@ -26,7 +26,7 @@ export interface Options {
   epoch?: number | undefined
   /**
    * Converts an item that an earlier version has queued, from the format of its epoch to the current one. It is
-   * synchronous, and is called only after the relay has refused the item for its epoch, perhaps more than once.
+   * synchronous, and must always give the same result. That result is sent only after the relay has refused the item for its epoch.
    * If it throws or returns more than 16 MB, sending stops and the queue stays. It requires `epoch`.
    */
   upgrade?: ((epoch: number, item: Uint8Array) => Uint8Array) | undefined

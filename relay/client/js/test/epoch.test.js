@@ -194,6 +194,36 @@ test('a reset keeps the epochs of lost items, and tells `missing` those of the h
   assert.deepEqual(await stored('reset'), [...want, '3:1,1,2,2'])
 })
 
+test('a reset recognizes a lost item that another device has converted', async (t) => {
+  const backup = await relay.backup()
+  await write('twice', { epoch: 1 }, 'add')
+  await write('twice', { epoch: 2 }, 'delete')
+  const dirs = [await queueOffline(t, 'twice', { epoch: 2 }), await queueOffline(t, 'twice', { epoch: 2 })]
+  await relay.restore(backup)
+
+  for (const dir of dirs) {
+    const app = await device(relay, 'twice', { epoch: 2, upgrade, dir, without: ['missing', 'merge'] })
+    await assert.rejects(app.synced)
+    await app.stream.reset()
+    await app.stream.flush()
+  }
+  assert.deepEqual(await stored('twice'), ['2:add from 1', '2:delete'])
+})
+
+test('an update that has only read can be taken back', async (t) => {
+  await write('rollback', { epoch: 1 }, 'first')
+  const dir = await queueOffline(t, 'rollback', { epoch: 1 })
+  await write('rollback', { epoch: 1 }, ...numbered('line', 1000))
+
+  for (const epoch of [2, 1]) {
+    const app = await device(relay, 'rollback', { epoch, dir })
+    await app.synced
+    await app.stream.flush()
+    await app.stream.close()
+    assert.equal(app.lines.size, 1001)
+  }
+})
+
 test('a snapshot authenticates its epoch', () => {
   const cursor = { position: 1000, identity: new Uint8Array(16), link: new Uint8Array(32) }
   const snapshot = sealSnapshot(key, cursor, utf8('state'), 2)
