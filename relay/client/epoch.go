@@ -17,7 +17,7 @@ func (s *Stream) followEpoch(b protocol.Batch, err error) bool {
 		return false
 	}
 
-	s.epoch.Store(refusal.epoch)
+	s.epoch.Store(max(refusal.epoch, s.options.Epoch))
 	return true
 }
 

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"crypto/rand"
 	"fmt"
 	"net/http"
@@ -105,15 +104,19 @@ func TestUpgradeSplitsGrownBatch(t *testing.T) {
 }
 
 func TestUpgradeWithSkipForeign(t *testing.T) {
-	f := newFixture(t)
-	o := f.options("p")
-	o.SkipForeign = true
-	o.FixedPassphrase = true
-	s := open(t, o)
-	check(t, s.Push([]byte("old")))
-	f.raise(s, 7)
+	for streamEpoch, want := range map[uint32]uint32{2: 3, 7: 7} {
+		f := newFixture(t)
+		o := f.options("p")
+		o.SkipForeign = true
+		o.FixedPassphrase = true
+		s := open(t, o)
+		check(t, s.Push([]byte("old")))
+		f.raise(s, streamEpoch)
 
-	s = update(t, s, 1, func(_ uint32, item []byte) ([]byte, error) { return bytes.ToUpper(item), nil })
-	send(t, s, "current")
-	receive(t, s, "new", "OLD", "current")
+		s = update(t, s, 3, markUpgraded)
+		send(t, s, "current")
+		if got := receive(t, s, "new", "old from 0", "current")[1].Epoch; got != want {
+			t.Errorf("a stream in epoch %d got the item in epoch %d, want %d", streamEpoch, got, want)
+		}
+	}
 }

@@ -31,16 +31,23 @@ type App struct {
 }
 
 // Load starts from the saved data. After a kill, the queue can have changes that the data lacks.
+// With a new or older state file, the data can have changes that the queue lacks.
 func (a *App) Load(data Data) error {
-	a.data = data
+	var queued []Change
 	for e, err := range a.stream.Unsent() {
 		if err != nil {
 			return err
 		}
-		if a.data.Pending, err = appendNew(a.data.Pending, e); err != nil {
+		if queued, err = appendNew(queued, e); err != nil {
 			return err
 		}
 	}
+
+	if err := a.push(without(data.Pending, queued)...); err != nil {
+		return err
+	}
+	a.data = data
+	a.data.Pending = slices.Concat(data.Pending, without(queued, data.Pending))
 	return a.apply(nil)
 }
 
@@ -123,7 +130,7 @@ func (a *App) apply(entries []client.Entry) (err error) {
 		}
 		a.data.Cursor = e.Cursor.String()
 	}
-	a.data.Pending = slices.DeleteFunc(a.data.Pending, func(c Change) bool { return slices.Contains(a.data.Log, c) })
+	a.data.Pending = without(a.data.Pending, a.data.Log)
 	return a.save(a.data)
 }
 
@@ -135,6 +142,10 @@ func appendNew(list []Change, e client.Entry) ([]Change, error) {
 		return list, err
 	}
 	return append(list, c), nil
+}
+
+func without(list, others []Change) []Change {
+	return slices.DeleteFunc(slices.Clone(list), func(c Change) bool { return slices.Contains(others, c) })
 }
 
 func (a *App) push(changes ...Change) error {

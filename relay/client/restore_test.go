@@ -92,10 +92,30 @@ func TestRestoreRecipeSurvivesKills(t *testing.T) {
 			defer a.stream.Close()
 			must(a.Add(want[5]))
 			run(t, a, errSynced)
-			if !slices.Equal(a.data.Log, want) || !strings.HasPrefix(a.data.Cursor, "7.") {
-				t.Errorf("got %+v, want each of %v once", a.data, want)
+
+			head := "7."
+			if killAt == 7 { // four changes were sent but not saved as read, so Load repeats them
+				head = "11."
+			}
+			if !slices.Equal(a.data.Log, want) || !strings.HasPrefix(a.data.Cursor, head) {
+				t.Errorf("got %+v, want %v up to position %s", a.data, want, head)
 			}
 		})
+	}
+}
+
+func TestRestoreRecipeSurvivesLostStateFile(t *testing.T) {
+	options, _ := client.StartRelay(t)
+	options.State = ""
+	d := &recipeDevice{options: options, disk: []byte("{}")}
+	a := d.start(t, 0)
+	must(a.Add(Change{"1", "offline"}))
+	must(a.stream.Close())
+
+	a = d.start(t, 0)
+	defer a.stream.Close()
+	if queued, _, err := a.stream.Queued(); queued != 1 {
+		t.Errorf("Queued = %d, %v; want the pending change", queued, err)
 	}
 }
 
