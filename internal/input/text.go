@@ -1,4 +1,4 @@
-// Package input reads what people type and save: text files, durations and paths. Its
+// Package input reads what people type and save: text files, times, durations and paths. Its
 // errors name the cause and the fix; callers add the file or field.
 package input
 

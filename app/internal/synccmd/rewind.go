@@ -17,47 +17,23 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/input"
-	"hearth/internal/lazyregexp"
 )
 
 // maxPlanned is the number of files that a plan lists, except in JSON.
 const maxPlanned = 50
 
-// monthsOrMinutes matches an age such as 1M or 1Y6M, but not 1H30M or PT5M.
-var monthsOrMinutes = lazyregexp.New(`^[^PpHh]*\d\s*M([^\pL][^Ss]*)?$`)
-
-// parseMoment parses a time in the past. A day without a time of day means its end.
+// parseMoment parses a time in the past. A day without a time of day means its last second.
 func parseMoment(text string, now time.Time) (time.Time, error) {
-	if monthsOrMinutes().MatchString(text) {
-		return time.Time{}, errors.New(`the M may be months or minutes: write them out, as in "6 months" or "30 minutes"`)
+	period, err := input.Time(text, now)
+	switch {
+	case err != nil:
+		return time.Time{}, err
+	case period.Start.After(now):
+		return time.Time{}, errors.New("the time is in the future")
+	case period.End.After(period.Start):
+		return period.End.Truncate(time.Second), nil
 	}
-
-	text = strings.ToUpper(strings.Join(strings.Fields(text), " "))
-	if clock, ok := strings.CutPrefix(text, "YESTERDAY"); ok {
-		text = now.AddDate(0, 0, -1).Format(time.DateOnly) + clock
-	} else if strings.Contains(text, ":") && !strings.Contains(text, "-") {
-		text = now.Format(time.DateOnly) + " " + text
-	}
-
-	if day, err := time.ParseInLocation(time.DateOnly, text, now.Location()); err == nil && !day.After(now) {
-		return day.AddDate(0, 0, 1).Add(-time.Second), nil
-	}
-
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly} {
-		t, err := time.ParseInLocation(layout, strings.Replace(text, " ", "T", 1), now.Location())
-		if err == nil && t.After(now) {
-			return time.Time{}, errors.New("the time is in the future")
-		}
-		if err == nil && !t.IsZero() {
-			return t, nil
-		}
-	}
-
-	age, err := input.Duration(strings.ToLower(strings.TrimSuffix(text, " AGO")))
-	if err != nil || age < 0 {
-		return time.Time{}, errors.New(`use a time such as 2026-03-14, "2026-03-14 09:30", 2026-03-14T09:30:00Z, 09:30, yesterday or 2h`)
-	}
-	return now.Add(-age), nil
+	return period.Start, nil
 }
 
 // moment is a flag for [parseMoment].
