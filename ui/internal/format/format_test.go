@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/input"
 	"hearth/relay/console"
 )
 
@@ -21,8 +22,10 @@ func TestAgo(t *testing.T) {
 		{time.Hour, "1 h ago"},
 		{23 * time.Hour, "23 h ago"},
 		{25 * time.Hour, "yesterday"},
+		{36 * time.Hour, "yesterday"},
+		{36*time.Hour + time.Second, "2 days ago"},
 		{3 * Day, "3 days ago"},
-		{dateAfter - time.Second, "13 days ago"},
+		{dateAfter - time.Second, "14 days ago"},
 		{dateAfter, "2026-03-06"},
 	} {
 		if got := Ago(now.Add(-test.since), now); got != test.want {
@@ -34,6 +37,16 @@ func TestAgo(t *testing.T) {
 	}
 	if got := Timestamp(now.Add(-time.Hour), now); got != "2026-03-20 11:00:00 · 1 h ago" {
 		t.Errorf("Timestamp = %q", got)
+	}
+}
+
+func TestLogTimeCanBeTyped(t *testing.T) {
+	now := time.Date(2026, 3, 20, 12, 0, 0, 0, time.Local)
+	for _, text := range []string{"2 Mar 04:58:10", "28 Dec 2025 14:58:10"} {
+		period, err := input.Time(text, now)
+		if got := LogTime(period.Start, now); err != nil || got != text {
+			t.Errorf("got %q, %v; want %q", got, err, text)
+		}
 	}
 }
 

@@ -15,16 +15,14 @@ const (
 	dateAfter = 14 * Day
 )
 
-// ages holds relative time formats that fit a column.
+// ages holds relative time formats for the first 24 hours. They fit a column.
 var ages = []humanize.RelTimeMagnitude{
 	{D: time.Minute, Format: "just now", DivBy: 1},
 	{D: time.Hour, Format: "%d min %s", DivBy: time.Minute},
 	{D: Day, Format: "%d h %s", DivBy: time.Hour},
-	{D: 2 * Day, Format: "yesterday", DivBy: 1},
-	{D: dateAfter, Format: "%d days %s", DivBy: Day},
 }
 
-// Ago formats t relative to now, or as a date after two weeks.
+// Ago formats t relative to now, or as a date after two weeks. Days follow the local calendar.
 func Ago(t, now time.Time) string {
 	switch {
 	case t.IsZero():
@@ -33,8 +31,32 @@ func Ago(t, now time.Time) string {
 		return "just now"
 	case now.Sub(t) >= dateAfter:
 		return Date(t)
+	case now.Sub(t) < Day:
+		return humanize.CustomRelTime(t, now, "ago", "", ages)
 	}
-	return humanize.CustomRelTime(t, now, "ago", "", ages)
+
+	switch days := dayNumber(now) - dayNumber(t); days {
+	case 0: // the day on which daylight saving time ends has 25 hours
+		return "today"
+	case 1:
+		return "yesterday"
+	default:
+		return Number(days) + " days ago"
+	}
+}
+
+// dayNumber counts the days from 1970 to the local date of t.
+func dayNumber(t time.Time) int {
+	_, offset := t.Local().Zone()
+	return int((t.Unix() + int64(offset)) / int64(Day/time.Second))
+}
+
+// LogTime formats t to the second for a row of a log. It omits the year of now.
+func LogTime(t, now time.Time) string {
+	if t.Local().Year() == now.Local().Year() {
+		return t.Local().Format("2 Jan 15:04:05")
+	}
+	return t.Local().Format("2 Jan 2006 15:04:05")
 }
 
 // Date formats the day of t.
