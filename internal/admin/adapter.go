@@ -38,6 +38,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		Inbox:          part[console.Inbox](c, client, new(bool)),
 		Publisher:      part[console.Publisher](c, client, &m.Publisher),
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
+		Scanner:        part[Scanner](c, client, new(bool)),
 		Blobs:          part[Blobs](c, client, new(bool)),
 		Repairer:       part[Repairer](c, client, new(bool)),
 		Protector:      part[Protector](c, client, new(bool)),
@@ -70,6 +71,7 @@ type adapter struct {
 	console.Inbox
 	console.Publisher
 	console.Sharing
+	Scanner
 	Blobs
 	Repairer
 	Protector

@@ -83,6 +83,7 @@ type Reader interface {
 	console.Relay
 	Buckets
 	Protector
+	Scanner
 
 	Keys(ctx context.Context) ([]console.Key, error)
 	ListHooks(ctx context.Context) ([]console.Hook, error)

@@ -69,6 +69,11 @@ func (s *Sealer) seal(nonce, item []byte) []byte {
 	return s.entry
 }
 
+// IsItem reports whether data has the form of an encrypted item.
+func IsItem(data []byte) bool {
+	return len(data) >= blobOverhead && string(data[:len(blobMagic)]) == blobMagic
+}
+
 // OpenItem decrypts an entry in place and returns its item and writer.
 func (k *Key) OpenItem(entry []byte, epoch uint32) ([]byte, Device, error) {
 	p, err := k.open(entry, itemContext(epoch))

@@ -2,15 +2,14 @@ package consoleservice
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"math"
 	"slices"
 	"strings"
 
+	"hearth/internal/browse"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -145,7 +144,7 @@ func (f *eventFilter) actorOf(e store.Envelope) console.Actor {
 	if actor, ok := f.actorCache[string(e.Actor)]; ok {
 		return actor
 	}
-	actor := parseActor(e.Actor)
+	actor := browse.ParseActor(e.Actor)
 	putBounded(f.actorCache, maxCachedActors, string(e.Actor), actor)
 	putBounded(f.actors, maxFacets, actor.Participant(), actor)
 	return actor
@@ -167,20 +166,4 @@ func (f *eventFilter) toEvent(seq uint64, e store.Envelope, size int) console.Ev
 	return console.Event{
 		Position: seq, At: e.TS, ID: e.ID, Type: f.typeOf(e), Actor: f.actorOf(e), Size: size, Summary: render.Summary(e.Event),
 	}
-}
-
-// parseActor decodes an actor. All runs of one rule map to the same actor.
-func parseActor(data []byte) console.Actor {
-	var a reflex.Actor
-	if json.Unmarshal(data, &a) != nil {
-		return console.Actor{Kind: "unknown"}
-	}
-	out := console.Actor{Kind: a.Kind, ID: a.Name, Name: a.Name}
-	switch a.Kind {
-	case reflex.User:
-		out.ID = a.ID
-	case reflex.ExternalAgent:
-		out.ID = a.ClientID
-	}
-	return out
 }

@@ -133,19 +133,5 @@ func entriesUpTo(seg segmentRow, last uint64, limit int) ([]protocol.Entry, erro
 		return nil, errors.New("entries are missing")
 	}
 	first := max(seg.first, last-min(last, uint64(limit))+1)
-	e, rest, err := seg.seek(first)
-	if err != nil {
-		return nil, err
-	}
-	entries := make([]protocol.Entry, 0, last-first+1)
-	for entries = append(entries, e); e.Seq < last; entries = append(entries, e) {
-		want := e.Seq + 1
-		if e, rest, err = protocol.DecodeEntry(rest); err != nil {
-			return nil, err
-		}
-		if e.Seq != want {
-			return nil, errors.New("entries are out of order")
-		}
-	}
-	return entries, nil
+	return seg.appendEntries(make([]protocol.Entry, 0, last-first+1), first, last)
 }

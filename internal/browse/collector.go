@@ -1,0 +1,136 @@
+package browse
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/relay/store"
+)
+
+const (
+	// maxScanBytes and console.MaxScan limit the data and the entries that one scan examines,
+	// and so the life of its snapshot. The last entry may exceed it.
+	maxScanBytes = 8 << 20
+
+	// maxMatches and maxResultBytes limit a result, so that it arrives in time on a slow line.
+	maxMatches     = 1000
+	maxResultBytes = 512 << 10
+
+	// A result has only the first previewSize bytes of an entry that is larger than maxInline.
+	maxInline   = 256 << 10
+	previewSize = 8 << 10
+)
+
+// Collector builds the result of one [admin.Scanner.Scan].
+type Collector struct {
+	query   admin.ScanQuery
+	events  bool
+	matcher *matcher
+	actors  actorCache
+
+	result                             admin.ScanResult
+	scanned, scannedBytes, resultBytes int
+}
+
+// NewCollector returns a collector for a query of s, or an error if the query is invalid.
+func NewCollector(s console.Stream, q admin.ScanQuery) (*Collector, error) {
+	m, err := newMatcher(q.Text)
+	if err != nil {
+		return nil, err
+	}
+
+	if q.Limit <= 0 || q.Limit > maxMatches {
+		q.Limit = maxMatches
+	}
+	return &Collector{
+		query: q, events: s.Kind == console.KindEvents, matcher: m, actors: make(actorCache),
+		result: admin.ScanResult{Identity: s.Identity, Head: s.Head},
+	}, nil
+}
+
+// Add examines the next entry in the order of the scan, and reports whether the scan should
+// continue. It does not retain r.
+func (c *Collector) Add(r *store.Record) bool {
+	c.result.Last = r.Seq
+	c.scanned++
+	c.scannedBytes += len(r.Data)
+
+	if c.match(r) {
+		data := r.Data
+		if len(data) > maxInline {
+			data = data[:previewSize]
+		}
+		c.resultBytes += len(data)
+		c.result.Matches = append(c.result.Matches, admin.ScanMatch{
+			Position: r.Seq, WrittenAt: r.WrittenAt, Epoch: r.Epoch, Link: r.Link.String(),
+			EndsBatch: r.EndsBatch, Writer: r.Writer, Size: len(r.Data), Data: bytes.Clone(data),
+		})
+	}
+
+	hasRoom := len(c.result.Matches) < c.query.Limit && c.resultBytes < maxResultBytes
+	return hasRoom && c.scanned < console.MaxScan && c.scannedBytes < maxScanBytes
+}
+
+// Result returns the matches so far.
+func (c *Collector) Result() admin.ScanResult { return c.result }
+
+func (c *Collector) match(r *store.Record) bool {
+	switch {
+	case c.query.KeyEntries:
+		return stateOf(r.Data) == StreamKey
+	case c.events:
+		return c.matchEvent(r)
+	case c.filtersEnvelopes() || !c.inPeriod(r.WrittenAt):
+		return false
+	default:
+		return c.matcher == nil || stateOf(r.Data) == Plain && c.matcher.matchEntry(r.Data)
+	}
+}
+
+func (c *Collector) matchEvent(r *store.Record) bool {
+	if c.matcher != nil && !c.matcher.mayMatch(r.Data) {
+		return false
+	}
+
+	e, err := store.ReadEnvelope(r.Data)
+	switch {
+	case err != nil:
+		return c.matcher == nil && !c.filtersEnvelopes() && c.inPeriod(r.WrittenAt)
+	case !c.inPeriod(e.TS):
+		return false
+	case len(c.query.Types) > 0 && !slices.Contains(c.query.Types, eventType(e)):
+		return false
+	case c.query.Actor != "" && c.query.Actor != c.actors.parse(e.Actor).Participant():
+		return false
+	default:
+		return c.matcher == nil || c.matcher.matchEvent(e, r.Data)
+	}
+}
+
+func (c *Collector) filtersEnvelopes() bool { return len(c.query.Types) > 0 || c.query.Actor != "" }
+
+func (c *Collector) inPeriod(t time.Time) bool {
+	return !t.Before(c.query.Since) && (c.query.Until.IsZero() || !t.After(c.query.Until))
+}
+
+// Bisect finds the result of [admin.Scanner.PositionAt] by binary search.
+func Bisect(head uint64, t time.Time, timeAt func(position uint64) (time.Time, error)) (uint64, error) {
+	low, high := uint64(1), head
+	for low < high {
+		middle := low + (high-low)/2
+		at, err := timeAt(middle)
+		if err != nil {
+			return 0, err
+		}
+
+		if at.Before(t) {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return high, nil
+}

@@ -1,0 +1,123 @@
+package browse
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"hearth/relay/store"
+)
+
+// minIDPart is the length in bytes from which a word finds a part of an event's ID. Shorter
+// words, such as "bed" or "17", occur in random IDs by chance.
+const minIDPart = 8
+
+// matcher tests whether all words of a search occur in the paths or values of a document.
+// It is not safe for concurrent use.
+type matcher struct {
+	words   [][]byte // folded
+	overlap int      // the most bytes that a word can take before folding
+	needles [][]byte // parts of the words that the source of every match has, longest first
+	members []byte   // the search as compact JSON, if it looks like members of an object
+
+	walker  walker
+	folded  []byte
+	missing [][]byte
+}
+
+// newMatcher returns nil for a search without words.
+func newMatcher(text string) (*matcher, error) {
+	if utf8.RuneCountInString(text) > MaxText {
+		return nil, fmt.Errorf("the search is longer than %d characters", MaxText)
+	}
+	if strings.TrimSpace(text) == "" {
+		return nil, nil
+	}
+
+	m := new(matcher)
+	for _, word := range splitWords(text) {
+		folded := appendFolded(nil, []byte(word))
+		m.words = append(m.words, folded)
+		m.overlap = max(m.overlap, utf8.UTFMax*len(folded))
+
+		// The source has no dots between nested names, and it escapes the other characters.
+		parts := bytes.FieldsFunc(folded, func(r rune) bool { return r < ' ' || strings.ContainsRune(`./"\`, r) })
+		m.needles = append(m.needles, parts...)
+	}
+	slices.SortFunc(m.needles, func(a, b []byte) int { return len(b) - len(a) })
+
+	if strings.Contains(text, `":`) {
+		m.members = compact([]byte(text))
+	}
+	return m, nil
+}
+
+// compact removes the white space between the tokens of a JSON fragment.
+func compact(fragment []byte) []byte {
+	var out []byte
+	for rest := trimSpace(fragment); len(rest) > 0; {
+		n := tokenLen(rest)
+		out = append(out, rest[:n]...)
+		rest = trimSpace(rest[n:])
+	}
+	return out
+}
+
+// mayMatch is the prefilter. Without parsing, it rules out most sources that do not match.
+func (m *matcher) mayMatch(source []byte) bool {
+	m.folded = appendFolded(m.folded[:0], source)
+	for _, needle := range m.needles {
+		if !bytes.Contains(m.folded, needle) {
+			return bytes.Contains(source, []byte(`\u`)) // an escape can stand for any character
+		}
+	}
+	return true
+}
+
+// matchEntry tests the content of an entry.
+func (m *matcher) matchEntry(content []byte) bool {
+	// CBOR does not hold its numbers as text, so only text can be ruled out.
+	if isText(content) && !m.mayMatch(content) {
+		return false
+	}
+
+	m.missing = append(m.missing[:0], m.words...)
+	return m.findMissing(parse(content))
+}
+
+// matchEvent tests an event and its ID. The rest of the envelope, which is data, counts only
+// for copied JSON, or the stream's name and most numbers would match every event.
+func (m *matcher) matchEvent(e store.Envelope, data []byte) bool {
+	if m.members != nil && bytes.Contains(data, m.members) {
+		return true
+	}
+
+	m.folded = appendFolded(m.folded[:0], []byte(e.ID))
+	m.missing = m.missing[:0]
+	for _, word := range m.words {
+		inID := len(word) >= min(minIDPart, len(m.folded)) && bytes.Contains(m.folded, word)
+		if !inID {
+			m.missing = append(m.missing, word)
+		}
+	}
+	return m.findMissing(document{syntaxJSON, e.Event})
+}
+
+// findMissing reports whether d has all missing words.
+func (m *matcher) findMissing(d document) bool {
+	m.walker.walk(d, func(f field) bool {
+		if f.shared < len(f.path) { // searching each whole path would take quadratic time
+			m.removeFound(f.path[max(0, f.shared-m.overlap):])
+		}
+		m.removeFound(f.value)
+		return len(m.missing) > 0
+	})
+	return len(m.missing) == 0
+}
+
+func (m *matcher) removeFound(text []byte) {
+	m.folded = appendFolded(m.folded[:0], text)
+	m.missing = slices.DeleteFunc(m.missing, func(word []byte) bool { return bytes.Contains(m.folded, word) })
+}

@@ -1,0 +1,180 @@
+package browse
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf16"
+
+	"github.com/fxamacker/cbor/v2"
+	"pgregory.net/rapid"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/relay/console/render"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+func envelope(event string) string {
+	return `{"seq":190,"id":"evt_0bed17c0ffee","ts":"2026-12-28T15:00:00Z","stream_id":"house",` +
+		`"actor":{"kind":"source","name":"hall"},"causation":null,"correlation_id":"c1","event":` + event + "}"
+}
+
+func entry(data string) Record {
+	return entryRecord(admin.ScanMatch{Position: 1, Size: len(data), Data: []byte(data)}, nil)
+}
+
+func event(object string) Record {
+	data := envelope(object)
+	return eventRecord(admin.ScanMatch{Position: 190, Size: len(data), Data: []byte(data)}, actorCache{})
+}
+
+// finds reports whether a relay's scan for text returns r.
+func finds(t rapid.TB, r Record, text string) bool {
+	var s console.Stream
+	if r.isEvent() {
+		s.Kind = console.KindEvents
+	}
+	c, err := NewCollector(s, admin.ScanQuery{Text: text})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Add(&store.Record{Entry: protocol.Entry{Seq: 1, Data: r.Data}})
+	return len(c.Result().Matches) == 1
+}
+
+func TestMatch(t *testing.T) {
+	for _, test := range []struct {
+		record         Record
+		found, missing []string
+	}{
+		{
+			event(`{"type":"temperature","room":"K\u00fcche","at":"15:30","box":{"url":"a\/b"}}`),
+			[]string{
+				"room küche", `"room": "Küche",`, `"room":"K\u00fcche"`, "KÜCHE temp", "box.url a/b", "15:30",
+				"evt_0bed17c0ffee", "17C0FFEE room", `"seq": 190,`, `"name": "hall"`, " ",
+			},
+			[]string{"küche attic", "house", "190", "bed", "u00fc", "30:15", "room.url", `"room": "house"`, "room=küche"},
+		},
+		{entry(`Saved C:\new\ΟΔΌΣ :)`), []string{`c:\new`, "οδός", ":)"}, []string{":(", "old"}},
+		{entry("\xa2\x61n\x19\x04\xd2\x01\xc1\x18\x63"), []string{"n 1234", "1: 1(99)"}, []string{"1235"}},
+		{entry("\x00\xffBuy milk\x00"), []string{"milk buy"}, []string{"tea"}},
+		{entry("S\x01" + strings.Repeat("a", 60)), nil, []string{"a"}},
+		{entry(strings.Repeat(`{"a":`, 9000) + `"deep"` + strings.Repeat("}", 9000)), []string{"a.a.a deep"}, []string{"a.deep"}},
+	} {
+		for _, text := range slices.Concat(test.found, test.missing) {
+			if got := finds(t, test.record, text); got != slices.Contains(test.found, text) {
+				t.Errorf("%q in %.80q: found is %v", text, test.record.Content, got)
+			}
+		}
+	}
+}
+
+func drawText(t *rapid.T) string {
+	return rapid.StringOfN(rapid.RuneFrom([]rune("aAzZ@`kK\u212aüÜσςΣİi1n./\\\"<\n :😀\u200b")), 1, 10, -1).Draw(t, "text")
+}
+
+func drawValue(t *rapid.T, depth int) any {
+	switch rapid.IntRange(0, 2+2*min(depth, 1)).Draw(t, "kind") {
+	case 0:
+		return drawText(t)
+	case 1:
+		return rapid.Int64().Draw(t, "number")
+	case 2:
+		return rapid.SampledFrom([]any{true, -1.5, []any{}, map[string]any{}}).Draw(t, "constant")
+	case 3:
+		return []any{drawValue(t, depth-1), drawValue(t, depth-1)}
+	default:
+		return map[string]any{drawText(t): drawValue(t, depth-1), drawText(t): drawValue(t, depth-1)}
+	}
+}
+
+// drawRecord returns a value, and a record that holds it in one of its encodings.
+func drawRecord(t *rapid.T) (any, Record) {
+	value := map[string]any{"type": "t", "v": drawValue(t, 2)}
+	data, _ := json.Marshal(value)
+	text := string(data)
+	if rapid.Bool().Draw(t, "escaped") {
+		for _, r := range "ZÜ😀" {
+			var escaped []byte
+			for _, unit := range utf16.AppendRune(nil, r) {
+				escaped = fmt.Appendf(escaped, `\u%04X`, unit)
+			}
+			text = strings.ReplaceAll(text, string(r), string(escaped))
+		}
+		text = strings.ReplaceAll(text, "/", `\/`)
+	}
+
+	mode, _ := cbor.CanonicalEncOptions().EncMode()
+	data, _ = mode.Marshal(value)
+	records := []Record{entry(text), event(text), entry(string(data))}
+	return value, records[rapid.IntRange(0, 2).Draw(t, "encoding")]
+}
+
+// plainTexts lists the paths and values in a decoded value.
+func plainTexts(path string, value any) []string {
+	texts := []string{path}
+	switch value := value.(type) {
+	case map[string]any:
+		for name, member := range value {
+			texts = append(texts, plainTexts(strings.TrimPrefix(path+"."+name, "."), member)...)
+		}
+	case []any:
+		for _, element := range value {
+			texts = append(texts, plainTexts(path, element)...)
+		}
+	default:
+		texts = append(texts, fmt.Sprint(value))
+	}
+	slices.Sort(texts)
+	return texts
+}
+
+func TestMatcherAgreesWithPlainMatcher(t *testing.T) {
+	fold := func(s string) string { return strings.ToLower(strings.ToUpper(s)) }
+	rapid.Check(t, func(t *rapid.T) {
+		value, record := drawRecord(t)
+		texts := plainTexts("", value)
+		for range 20 {
+			var parts []string
+			for range rapid.IntRange(1, 2).Draw(t, "words") {
+				runes := []rune(rapid.SampledFrom(append(texts, drawText(t))).Draw(t, "source"))
+				parts = append(parts, string(runes[rapid.IntRange(0, len(runes)).Draw(t, "start"):]))
+			}
+			search := strings.ToUpper(strings.Join(parts, " "))
+			if record.isEvent() && strings.Contains(search, `":`) {
+				continue // also searches the envelope
+			}
+
+			want := true
+			for _, word := range splitWords(search) {
+				want = want && slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(fold(text), fold(word)) })
+			}
+			if got := finds(t, record, search); got != want {
+				t.Fatalf("%q in %q: got %v", search, record.Content, got)
+			}
+		}
+	})
+}
+
+func TestCopiedTextFindsItsRecord(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		_, record := drawRecord(t)
+		for _, text := range []string{record.Row().String(), render.Views(record.Content)[0].Text} {
+			if !finds(t, record, text) {
+				t.Fatalf("%q does not find %q", text, record.Content)
+			}
+		}
+	})
+}
+
+func TestHighlights(t *testing.T) {
+	got := Highlights("\u212aÜche attic", `"küc": che TT`)
+	if want := [][2]int{{0, 8}, {10, 12}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

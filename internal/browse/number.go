@@ -1,0 +1,75 @@
+package browse
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+
+	"hearth/internal/escape"
+)
+
+const (
+	// maxNumericFields limits the fields that a record offers for a chart.
+	maxNumericFields = 64
+
+	// maxPathLen is the length in bytes of the longest path that names a chart or a column.
+	maxPathLen = 200
+)
+
+// bareName names the value of an entry that has no fields.
+var bareName = []byte("value")
+
+func (f field) name() []byte {
+	if len(f.path) == 0 {
+		return bareName
+	}
+	return f.path
+}
+
+// NumericFields lists the first fields for which [Record.Number] succeeds. The names are safe
+// to display.
+func (r Record) NumericFields() []string {
+	var names []string
+	r.preview().walkIndexed(func(f field) bool {
+		if _, ok := parseNumber(f.value); !ok || len(f.path) > maxPathLen {
+			return true
+		}
+
+		name := string(f.name())
+		if name == escape.TerminalLine(name) && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+		return len(names) < maxNumericFields
+	})
+	return names
+}
+
+// Number returns the finite number in a field. Text such as "21.5" counts, because forms and
+// many sensors send numbers that way.
+func (r Record) Number(name string) (n float64, ok bool) {
+	r.walkIndexed(func(f field) bool {
+		if string(f.name()) == name {
+			n, ok = parseNumber(f.value)
+		}
+		return !ok
+	})
+	return n, ok
+}
+
+func (r Record) walkIndexed(visit func(field) bool) {
+	if r.State.readable() {
+		w := walker{indexes: true}
+		w.walk(r.document(), visit)
+	}
+}
+
+// parseNumber parses a decimal number. A leading plus sign marks a phone number instead.
+func parseNumber(text []byte) (float64, bool) {
+	text = bytes.TrimSpace(text)
+	if len(text) == 0 || text[0] == '+' || len(bytes.TrimLeft(text, "0123456789+-.eE")) > 0 {
+		return 0, false
+	}
+
+	n, err := strconv.ParseFloat(string(text), 64)
+	return n, err == nil
+}

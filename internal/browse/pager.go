@@ -1,0 +1,196 @@
+package browse
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	"hearth/internal/admin"
+)
+
+// maxPageBytes limits the content of a page, which large or compressed entries make larger than
+// the result of a scan. The last record may exceed it.
+const maxPageBytes = 1 << 20
+
+// pager holds the state of one iteration.
+type pager struct {
+	reader    *Reader
+	query     admin.ScanQuery // for the next scan
+	matcher   *matcher        // set if the words must stay in this process
+	preview   bool
+	remaining int // matches
+
+	first, last uint64           // the whole range; 0 before the first scan
+	pending     admin.ScanResult // the latest scan, with the matches that are not yet in a page
+}
+
+func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
+	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit}
+	if q.Limit <= 0 {
+		p.remaining = math.MaxInt
+	}
+	p.query = admin.ScanQuery{
+		Stream: admin.StreamName(r.ref), After: q.After, Before: q.Before, Backward: q.Backward,
+		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(), KeyEntries: q.keyEntries,
+	}
+
+	if err := p.setText(ctx, q.Text); err != nil {
+		return nil, err
+	}
+	if !r.events { // the times of entries can decrease, so the scan tests them all
+		return p, nil
+	}
+	return p, p.narrowToPeriod(ctx)
+}
+
+// setText decides where the words are matched. Those for an encrypted stream are never sent.
+func (p *pager) setText(ctx context.Context, text string) error {
+	m, err := newMatcher(text)
+	if err != nil || m == nil {
+		return err
+	}
+	if p.reader.Unlocked() {
+		p.matcher = m
+		return nil
+	}
+
+	encrypted, err := p.reader.Encrypted(ctx)
+	if err != nil {
+		return err
+	}
+	if encrypted {
+		return ErrLocked
+	}
+	p.query.Text = text
+	return nil
+}
+
+// narrowToPeriod excludes the positions of events that are too old or too new.
+func (p *pager) narrowToPeriod(ctx context.Context) error {
+	q := &p.query
+	if !q.Since.IsZero() {
+		position, err := p.reader.PositionAt(ctx, q.Since)
+		if err != nil {
+			return err
+		}
+		q.After = max(q.After, position-1)
+	}
+
+	if !q.Until.IsZero() {
+		position, err := p.reader.PositionAt(ctx, q.Until.Add(time.Nanosecond))
+		if err != nil {
+			return err
+		}
+		_, last := q.Range(position)
+		q.Before = last + 1
+	}
+	return nil
+}
+
+// next returns the next page.
+func (p *pager) next(ctx context.Context) (Page, error) {
+	if err := ctx.Err(); err != nil {
+		return Page{}, err
+	}
+	if len(p.pending.Matches) == 0 {
+		if err := p.scan(ctx); err != nil || p.first > p.last {
+			return Page{}, err
+		}
+	}
+
+	page, err := p.decodePending(ctx)
+	if err != nil {
+		return Page{}, err
+	}
+
+	page.Total = p.last - p.first + 1
+	page.Done = page.Last - p.first + 1
+	if p.query.Backward {
+		page.Done = p.last - page.Last + 1
+	}
+	return page, nil
+}
+
+// scan fills p.pending, and advances the query.
+func (p *pager) scan(ctx context.Context) error {
+	if p.matcher == nil {
+		p.query.Limit = min(p.remaining, maxMatches)
+	}
+	result, err := withScanner(p.reader, func(s admin.Scanner) (admin.ScanResult, error) { return s.Scan(ctx, p.query) })
+	if err != nil {
+		return err
+	}
+	if result.Identity != p.reader.identity || result.Head < p.last {
+		return ErrReplaced
+	}
+
+	first, last := p.query.Range(result.Head)
+	if first <= last && (result.Last < first || result.Last > last) {
+		return fmt.Errorf("invalid response from the relay: a scan of %d to %d ended at %d", first, last, result.Last)
+	}
+	if p.first == 0 {
+		p.first, p.last = first, last
+		p.query.Before = last + 1
+	}
+
+	if p.query.Backward {
+		p.query.Before = result.Last
+	} else {
+		p.query.After = result.Last
+	}
+	p.pending = result
+	return nil
+}
+
+// decodePending moves pending matches into a page until it is full.
+func (p *pager) decodePending(ctx context.Context) (Page, error) {
+	var page Page
+	if p.matcher == nil {
+		page.Records = make([]Record, 0, len(p.pending.Matches))
+	}
+
+	actors := make(actorCache)
+	for size := 0; len(p.pending.Matches) > 0; {
+		if size >= maxPageBytes || p.remaining == 0 {
+			return page, nil
+		}
+
+		record, err := p.decode(ctx, p.pending.Matches[0], actors)
+		if err != nil {
+			return Page{}, err
+		}
+		p.pending.Matches = p.pending.Matches[1:]
+		page.Last = record.Position
+		size += len(record.Content)
+
+		if p.matcher != nil && (record.State != Decrypted || !p.matcher.matchEntry(record.Content)) {
+			continue
+		}
+		if p.preview {
+			record = record.preview()
+		}
+		page.Records = append(page.Records, record)
+		p.remaining--
+	}
+
+	page.Last = p.pending.Last
+	return page, nil
+}
+
+// decode converts a match to a record. It fetches the rest of a large entry if that is needed.
+func (p *pager) decode(ctx context.Context, m admin.ScanMatch, actors actorCache) (Record, error) {
+	r := p.reader
+	if len(m.Data) < m.Size && (!p.preview || r.Unlocked()) {
+		data, err := r.source.EntryData(ctx, r.ref, m.Position)
+		if err != nil {
+			return Record{}, err
+		}
+		m.Data = data
+	}
+
+	if r.events {
+		return eventRecord(m, actors), nil
+	}
+	return entryRecord(m, r.key), nil
+}

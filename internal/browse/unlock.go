@@ -1,0 +1,90 @@
+package browse
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"hearth/internal/seal"
+)
+
+// Errors of encrypted streams.
+var (
+	ErrLocked          = errors.New("the stream is encrypted; unlock it to search")
+	ErrNotEncrypted    = errors.New("the stream is not encrypted")
+	ErrWrongPassphrase = errors.New("wrong passphrase")
+)
+
+// maxLaterKeys is the number of changed passphrases that the entry format lets a reader try.
+const maxLaterKeys = 8
+
+// Encrypted reports whether the stream starts with a key entry.
+func (r *Reader) Encrypted(ctx context.Context) (bool, error) {
+	if r.events {
+		return false, nil
+	}
+	first, err := r.recordAt(ctx, 1, true)
+	return first.State == StreamKey, err
+}
+
+// Unlocked reports whether r decrypts.
+func (r *Reader) Unlocked() bool { return r.key != nil }
+
+// Key returns the stream key of an unlocked reader.
+func (r *Reader) Key() *seal.Key { return r.key }
+
+// Unlock returns a new reader that decrypts the stream. It accepts the first passphrase and
+// the latest changed ones, and writes nothing.
+func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error) {
+	record, err := r.recordAt(ctx, 1, true)
+	if err != nil {
+		return nil, err
+	}
+	first, err := seal.ParseKeyEntry(record.Data)
+	if err != nil {
+		return nil, ErrNotEncrypted
+	}
+
+	key := first.Unlock(passphrase)
+	if key == nil {
+		key, err = r.unlockLater(ctx, first, passphrase)
+		if err != nil {
+			return nil, err
+		}
+	}
+	if _, err := first.Generation(key); err != nil {
+		return nil, fmt.Errorf("the stream's key entry is invalid: %w", err)
+	}
+
+	unlocked := *r
+	unlocked.key = key
+	return &unlocked, nil
+}
+
+// unlockLater tries the passphrase on the newest key entries that hold the same key as first.
+func (r *Reader) unlockLater(ctx context.Context, first seal.KeyEntry, passphrase string) (*seal.Key, error) {
+	tried := []seal.KeyEntry{first}
+	for record, err := range r.Records(ctx, Query{After: 1, Backward: true, keyEntries: true}, nil) {
+		if err != nil {
+			return nil, err
+		}
+		entry, err := seal.ParseKeyEntry(record.Data)
+		if err != nil || !entry.SameKey(first) || slices.Contains(tried, entry) {
+			continue
+		}
+
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		if key := entry.Unlock(passphrase); key != nil {
+			return key, nil
+		}
+
+		tried = append(tried, entry)
+		if len(tried) > maxLaterKeys {
+			break
+		}
+	}
+	return nil, ErrWrongPassphrase
+}

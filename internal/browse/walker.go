@@ -1,0 +1,150 @@
+package browse
+
+import (
+	"bytes"
+	"strconv"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// field is a value in a document. It is valid only during its visit.
+type field struct {
+	path   []byte // the names that lead to it, as in "container.id"; empty for a bare value
+	shared int    // bytes at the start of path that the previous field had too
+	value  []byte // without quotes and escapes; empty for an empty object or array
+	null   bool
+}
+
+// walker visits the fields of documents. It reads JSON and CBOR's diagnostic notation alike,
+// which no JSON decoder does. It validates nothing, does not recurse, and reuses its buffers.
+type walker struct {
+	indexes bool // whether paths include array indexes, as in "load[0]"
+
+	path     []byte
+	shared   int
+	levels   []level
+	unquoted []byte
+}
+
+// level is an open object or array.
+type level struct {
+	pathLen int
+	array   bool
+	count   int // values so far
+}
+
+// walk calls visit for each field until it returns false. Text and binary content are one field.
+func (w *walker) walk(d document, visit func(field) bool) {
+	if d.syntax == syntaxText || d.syntax == syntaxBinary {
+		visit(field{value: d.source})
+		return
+	}
+
+	w.levels = append(w.levels[:0], level{})
+	w.cutPath()
+	for rest := d.source; len(rest) > 0; {
+		token := rest[:tokenLen(rest)]
+		rest = trimSpace(rest[len(token):])
+
+		f, ok := w.consume(token, rest)
+		if !ok {
+			continue
+		}
+		f.path = w.path
+		f.shared = w.shared
+		w.shared = len(w.path)
+		if !visit(f) {
+			return
+		}
+	}
+}
+
+// consume processes a token that precedes rest, and reports whether it completes a field.
+func (w *walker) consume(token, rest []byte) (f field, ok bool) {
+	var next byte
+	if len(rest) > 0 {
+		next = rest[0]
+	}
+
+	switch c := token[0]; {
+	case c == '{' || c == '[':
+		w.beginValue()
+		w.levels = append(w.levels, level{pathLen: len(w.path), array: c == '['})
+	case c == '}' || c == ']':
+		empty := w.top().count == 0
+		w.cutPath()
+		w.levels = w.levels[:max(1, len(w.levels)-1)]
+		return field{}, empty
+	case isDelimiter[c]:
+	case next == '(' && isDigit(c): // a CBOR tag
+	case next == ':':
+		w.cutPath()
+		if len(w.path) > 0 {
+			w.path = append(w.path, '.')
+		}
+		w.path = append(w.path, w.unquote(token)...)
+	default:
+		w.beginValue()
+		return field{value: w.unquote(token), null: string(token) == "null"}, true
+	}
+	return field{}, false
+}
+
+func (w *walker) top() *level { return &w.levels[len(w.levels)-1] }
+
+// cutPath returns to the path of the innermost object or array.
+func (w *walker) cutPath() {
+	w.path = w.path[:w.top().pathLen]
+	w.shared = min(w.shared, len(w.path))
+}
+
+func (w *walker) beginValue() {
+	top := w.top()
+	if top.array && w.indexes {
+		w.cutPath()
+		w.path = append(w.path, '[')
+		w.path = strconv.AppendInt(w.path, int64(top.count), 10)
+		w.path = append(w.path, ']')
+	}
+	top.count++
+}
+
+func (w *walker) unquote(token []byte) []byte {
+	if token[0] != '"' {
+		return token
+	}
+	if bytes.IndexByte(token, '\\') < 0 {
+		return bytes.TrimSuffix(token[1:], []byte(`"`))
+	}
+	w.unquoted, _ = jsontext.AppendUnquote(w.unquoted[:0], token) // a truncated string yields its start
+	return w.unquoted
+}
+
+// isDelimiter marks the bytes that are tokens of their own. In CBOR, "_" marks an indefinite length.
+var isDelimiter = [256]bool{
+	'{': true, '}': true, '[': true, ']': true, '(': true, ')': true, ',': true, ':': true, '_': true,
+	' ': true, '\t': true, '\r': true, '\n': true,
+}
+
+// tokenLen returns the length of the delimiter, string or literal that starts source.
+func tokenLen(source []byte) int {
+	if source[0] != '"' {
+		n := 0
+		for n < len(source) && !isDelimiter[source[n]] {
+			n++
+		}
+		return max(n, 1)
+	}
+
+	for i := 1; i < len(source); i++ {
+		switch source[i] {
+		case '\\':
+			i++
+		case '"':
+			return i + 1
+		}
+	}
+	return len(source)
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }

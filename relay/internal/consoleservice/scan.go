@@ -1,0 +1,52 @@
+package consoleservice
+
+import (
+	"context"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/internal/browse"
+	"hearth/relay/store"
+)
+
+// Scan implements [admin.Scanner].
+func (sv StoreView) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
+	s, err := sv.store.Stream(ctx, store.Ref(q.Stream))
+	if err != nil {
+		return admin.ScanResult{}, mapNotFound(err)
+	}
+	collector, err := browse.NewCollector(toStream(s), q)
+	if err != nil {
+		return admin.ScanResult{}, err
+	}
+
+	from, to := q.Range(s.Head)
+	if from > to {
+		return collector.Result(), nil
+	}
+	if q.Backward {
+		from, to = to, from
+	}
+
+	err = sv.store.Scan(ctx, s.Ref, from, to, collector.Add)
+	return collector.Result(), mapNotFound(err)
+}
+
+// PositionAt implements [admin.Scanner].
+func (sv StoreView) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64, error) {
+	s, err := sv.store.Stream(ctx, store.Ref(q.StreamName))
+	if err != nil {
+		return 0, mapNotFound(err)
+	}
+
+	return browse.Bisect(s.Head, q.Time, func(position uint64) (at time.Time, err error) {
+		err = sv.store.Scan(ctx, s.Ref, position, position, func(r *store.Record) bool {
+			at = r.WrittenAt
+			if e, err := store.ReadEnvelope(r.Data); err == nil && s.Kind == store.Events {
+				at = e.TS
+			}
+			return false
+		})
+		return at, mapNotFound(err)
+	})
+}
