@@ -1,0 +1,189 @@
+package widgets
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/driver/desktop"
+	"fyne.io/fyne/v2/widget"
+)
+
+// chartKeySteps is the largest number of arrow keys that cross a chart.
+const chartKeySteps = 50
+
+// LineChart draws a [Series], and lets the user choose one of its points.
+//
+// Left, Right, Home and End move the cursor, Up and Down move it to the maximum and minimum, and
+// Enter or Space chooses its point.
+type LineChart struct {
+	widget.BaseWidget
+	onSelect func(time.Time)
+
+	points    []point
+	low, high point
+	cursor    int       // index of the point under the pointer or the keyboard; -1 for none
+	marked    time.Time // zero for none
+	focused   bool
+
+	view *lineChartRenderer
+}
+
+// NewLineChart returns an empty chart that calls onSelect with the time of a chosen point,
+// truncated to milliseconds.
+func NewLineChart(onSelect func(time.Time)) *LineChart {
+	c := &LineChart{onSelect: GuardArg(onSelect), cursor: -1}
+	c.view = newLineChartRenderer(c)
+	c.ExtendBaseWidget(c)
+	return c
+}
+
+// Set shows the current values of s.
+func (c *LineChart) Set(s *Series) {
+	points := s.points()
+	if slices.Equal(points, c.points) {
+		return
+	}
+
+	if c.cursor >= 0 {
+		at := c.points[c.cursor].at
+		c.cursor = slices.IndexFunc(points, func(p point) bool { return p.at >= at })
+	}
+	c.points = points
+	for i, p := range points {
+		if i == 0 || p.value < c.low.value {
+			c.low = p
+		}
+		if i == 0 || p.value > c.high.value {
+			c.high = p
+		}
+	}
+	c.Refresh()
+}
+
+// Mark draws a vertical line at t. The zero time removes it.
+func (c *LineChart) Mark(t time.Time) {
+	c.marked = t
+	c.view.refreshOverlay()
+}
+
+// locate returns the position of p in a plot of the given size. The chart must have points.
+func (c *LineChart) locate(p point, size fyne.Size) fyne.Position {
+	x := fraction(float64(p.at), float64(c.points[0].at), float64(c.points[len(c.points)-1].at))
+	y := 1 - fraction(p.value, c.low.value, c.high.value)
+	return fyne.NewPos(plotInset+x*(size.Width-2*plotInset), plotInset+y*(size.Height-2*plotInset))
+}
+
+// fraction maps low to 0 and high to 1. An empty range maps to the middle.
+func fraction(value, low, high float64) float32 {
+	span := high/2 - low/2 // the full difference can overflow
+	if span == 0 {
+		return 0.5
+	}
+	return float32((value/2 - low/2) / span)
+}
+
+// nearest returns the index of the point nearest to a position in the widget, or -1. Height counts
+// little: enough to hit a spike, but not to leave the time under the pointer.
+func (c *LineChart) nearest(to fyne.Position) int {
+	const heightWeight = 0.1
+
+	to = to.Subtract(c.view.plot.Position())
+	best := -1
+	shortest := math.Inf(1)
+	for i, p := range c.points {
+		offset := c.locate(p, c.view.plot.Size()).Subtract(to)
+		if distance := math.Hypot(float64(offset.X), heightWeight*float64(offset.Y)); distance < shortest {
+			best = i
+			shortest = distance
+		}
+	}
+	return best
+}
+
+func (c *LineChart) moveCursor(i int) {
+	c.cursor = i
+	c.view.refreshOverlay()
+}
+
+func (c *LineChart) choose(i int) {
+	if i >= 0 {
+		c.onSelect(time.UnixMilli(c.points[i].at))
+	}
+}
+
+// keyCursor returns the point from which the keyboard continues: the cursor, the mark or the end.
+func (c *LineChart) keyCursor() int {
+	if c.cursor >= 0 {
+		return c.cursor
+	}
+
+	i := slices.IndexFunc(c.points, func(p point) bool { return p.at >= c.marked.UnixMilli() })
+	if i < 0 || c.marked.IsZero() {
+		return len(c.points) - 1
+	}
+	return i
+}
+
+// Tapped implements fyne.Tappable.
+func (c *LineChart) Tapped(e *fyne.PointEvent) { c.choose(c.nearest(e.Position)) }
+
+// Cursor implements desktop.Cursorable.
+func (c *LineChart) Cursor() desktop.Cursor { return desktop.PointerCursor }
+
+// MouseIn implements desktop.Hoverable.
+func (c *LineChart) MouseIn(e *desktop.MouseEvent) { c.MouseMoved(e) }
+
+// MouseMoved implements desktop.Hoverable.
+func (c *LineChart) MouseMoved(e *desktop.MouseEvent) { c.moveCursor(c.nearest(e.Position)) }
+
+// MouseOut implements desktop.Hoverable.
+func (c *LineChart) MouseOut() { c.moveCursor(-1) }
+
+// FocusGained implements fyne.Focusable.
+func (c *LineChart) FocusGained() {
+	c.focused = true
+	c.moveCursor(c.keyCursor())
+}
+
+// FocusLost implements fyne.Focusable.
+func (c *LineChart) FocusLost() {
+	c.focused = false
+	c.moveCursor(-1)
+}
+
+// TypedKey implements fyne.Focusable.
+func (c *LineChart) TypedKey(e *fyne.KeyEvent) {
+	if len(c.points) == 0 {
+		ForwardKey(c, e)
+		return
+	}
+
+	last := len(c.points) - 1
+	step := 1 + last/chartKeySteps
+	switch e.Name {
+	case fyne.KeyLeft:
+		c.moveCursor(max(c.keyCursor()-step, 0))
+	case fyne.KeyRight:
+		c.moveCursor(min(c.keyCursor()+step, last))
+	case fyne.KeyHome:
+		c.moveCursor(0)
+	case fyne.KeyEnd:
+		c.moveCursor(last)
+	case fyne.KeyUp:
+		c.moveCursor(slices.Index(c.points, c.high))
+	case fyne.KeyDown:
+		c.moveCursor(slices.Index(c.points, c.low))
+	case fyne.KeySpace, fyne.KeyReturn, fyne.KeyEnter:
+		c.choose(c.keyCursor())
+	default:
+		ForwardKey(c, e)
+	}
+}
+
+// TypedRune forwards the character to the window.
+func (c *LineChart) TypedRune(r rune) { ForwardRune(c, r) }
+
+// CreateRenderer implements fyne.Widget.
+func (c *LineChart) CreateRenderer() fyne.WidgetRenderer { return guardRenderer(c.view) }

@@ -1,0 +1,225 @@
+package widgets
+
+import (
+	"image"
+	"image/color"
+	"math"
+	"strconv"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/theme"
+	"github.com/dustin/go-humanize"
+	"golang.org/x/image/vector"
+
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+)
+
+const (
+	plotInset     = 6 // keeps the line and the cursor inside the plot
+	plotLineWidth = 1.5
+	plotDotSize   = 7
+)
+
+// lineChartRenderer draws the line into a raster. The mark, the cursor and the labels lie above
+// it, so that moving them does not draw the line again.
+type lineChartRenderer struct {
+	chart *LineChart
+
+	plot             fyne.CanvasObject
+	frame, mark, dot *canvas.Rectangle
+	high, low        *Label
+	times            [3]*Label // start, middle and end; the middle describes the cursor, if any
+}
+
+func newLineChartRenderer(c *LineChart) *lineChartRenderer {
+	r := &lineChartRenderer{
+		chart: c,
+		frame: &canvas.Rectangle{FillColor: color.Transparent, StrokeWidth: 1, CornerRadius: 4},
+		mark:  new(canvas.Rectangle),
+		dot:   &canvas.Rectangle{CornerRadius: plotDotSize / 2.0},
+		high:  Caption(""),
+		low:   Caption(""),
+		times: [3]*Label{Caption(""), Caption(""), Caption("")},
+	}
+	r.plot = newRasterRenderer(fyne.Size{}, r.draw).Objects()[0]
+	return r
+}
+
+func (r *lineChartRenderer) Objects() []fyne.CanvasObject {
+	return []fyne.CanvasObject{r.frame, r.mark, r.plot, r.dot, r.high, r.low, r.times[0], r.times[1], r.times[2]}
+}
+
+func (r *lineChartRenderer) MinSize() fyne.Size { return fyne.NewSize(240, 104) }
+func (r *lineChartRenderer) Destroy()           {}
+
+func (r *lineChartRenderer) Refresh() {
+	r.Layout(r.chart.Size())
+	for _, o := range r.Objects() {
+		o.Refresh()
+	}
+}
+
+func (r *lineChartRenderer) Layout(size fyne.Size) {
+	var low, high string
+	if len(r.chart.points) > 0 {
+		low = axisValue(r.chart.low.value)
+		high = axisValue(r.chart.high.value)
+	}
+	r.low.Set(low)
+	r.high.Set(high)
+
+	label := r.high.MinSize().Max(r.low.MinSize())
+	left := label.Width + style.SmallGap
+	area := fyne.NewSize(max(0, size.Width-left), max(0, size.Height-label.Height))
+	setBounds(r.plot, fyne.NewPos(left, 0), area)
+	setBounds(r.frame, r.plot.Position(), area)
+	setBounds(r.high, fyne.NewPos(0, 0), label)
+	setBounds(r.low, fyne.NewPos(0, area.Height-label.Height), label)
+	r.refreshOverlay()
+}
+
+// refreshOverlay updates the focus frame, the mark, the cursor and the time axis.
+func (r *lineChartRenderer) refreshOverlay() {
+	c := r.chart
+	origin := r.plot.Position()
+	area := r.plot.Size()
+
+	r.frame.StrokeColor = color.Transparent
+	if c.focused {
+		r.frame.StrokeColor = r.color(theme.ColorNamePrimary)
+	}
+
+	r.mark.FillColor = color.Transparent
+	if at := c.marked.UnixMilli(); len(c.points) > 0 && c.points[0].at <= at && at <= c.points[len(c.points)-1].at {
+		r.mark.FillColor = r.color(style.ColorMuted)
+		x := c.locate(point{at: at}, area).X
+		setBounds(r.mark, origin.AddXY(x-plotLineWidth/2, 0), fyne.NewSize(plotLineWidth, area.Height))
+	}
+
+	r.dot.FillColor = color.Transparent
+	if c.cursor >= 0 {
+		r.dot.FillColor = r.color(theme.ColorNameForeground)
+		center := origin.Add(c.locate(c.points[c.cursor], area))
+		setBounds(r.dot, center.SubtractXY(plotDotSize/2.0, plotDotSize/2.0), fyne.NewSquareSize(plotDotSize))
+	}
+
+	r.frame.Refresh()
+	r.mark.Refresh()
+	r.dot.Refresh()
+	r.refreshTimes()
+}
+
+func (r *lineChartRenderer) refreshTimes() {
+	c := r.chart
+	texts := axisTimes(c.points)
+	middleColor := style.ColorMuted
+	if c.cursor >= 0 {
+		p := c.points[c.cursor]
+		texts[1] = axisValue(p.value) + " on " + format.LogTime(time.UnixMilli(p.at), time.Now())
+		middleColor = theme.ColorNameForeground
+	}
+	r.times[1].SetColored(texts[1], middleColor)
+
+	area := r.plot.Size()
+	room := (area.Width-r.times[1].MinSize().Width)/2 - style.SmallGap // beside the middle label
+	for i, label := range r.times {
+		label.Set(texts[i])
+		size := label.MinSize()
+		if i != 1 && size.Width > room {
+			label.Set("")
+		}
+		setBounds(label, r.plot.Position().AddXY(float32(i)/2*(area.Width-size.Width), area.Height), size)
+	}
+}
+
+func (r *lineChartRenderer) color(name fyne.ThemeColorName) color.Color {
+	return r.chart.Theme().Color(name, fyne.CurrentApp().Settings().ThemeVariant())
+}
+
+// draw renders the line at a size in pixels.
+func (r *lineChartRenderer) draw(width, height int) image.Image {
+	img := image.NewRGBA(image.Rect(0, 0, width, height))
+	points := r.chart.points
+	area := r.plot.Size()
+	if len(points) == 0 || min(area.Width, area.Height) <= 2*plotInset {
+		return img
+	}
+
+	scale := float32(width) / area.Width
+	pixel := func(p point) fyne.Position {
+		at := r.chart.locate(p, area)
+		return fyne.NewPos(at.X*scale, at.Y*scale)
+	}
+
+	path := vector.NewRasterizer(width, height)
+	if len(points) == 1 {
+		addStroke(path, pixel(points[0]), pixel(points[0]), 3*plotLineWidth*scale)
+	}
+	for i, p := range points[1:] {
+		addStroke(path, pixel(points[i]), pixel(p), plotLineWidth*scale)
+	}
+	path.Draw(img, img.Bounds(), image.NewUniform(r.color(theme.ColorNamePrimary)), image.Point{})
+	return img
+}
+
+// addStroke adds the outline of a straight line. A line without length becomes a square.
+func addStroke(path *vector.Rasterizer, from, to fyne.Position, width float32) {
+	if from == to {
+		from.X -= width / 2
+		to.X += width / 2
+	}
+
+	sin, cos := math.Sincos(math.Atan2(float64(to.Y-from.Y), float64(to.X-from.X)))
+	side := fyne.NewDelta(float32(-sin)*width/2, float32(cos)*width/2)
+	path.MoveTo(from.Add(side).Components())
+	path.LineTo(to.Add(side).Components())
+	path.LineTo(to.Subtract(side).Components())
+	path.LineTo(from.Subtract(side).Components())
+	path.ClosePath()
+}
+
+func setBounds(o fyne.CanvasObject, at fyne.Position, size fyne.Size) {
+	o.Move(at)
+	o.Resize(size)
+}
+
+// axisValue formats a value with up to seven significant digits, but does not round a counter.
+func axisValue(value float64) string {
+	text := strconv.FormatFloat(value, 'g', 7, 64)
+	switch size := math.Abs(value); {
+	case size < 1e3 || size >= 1e15:
+		return text
+	case size >= 1e6:
+		return humanize.Commaf(math.Round(value))
+	}
+
+	rounded, _ := strconv.ParseFloat(text, 64) // text is a number
+	return humanize.Commaf(rounded)
+}
+
+// axisTimes returns the labels for the start, middle and end of the time axis.
+func axisTimes(points []point) [3]string {
+	if len(points) == 0 {
+		return [3]string{1: "No values"}
+	}
+
+	first, last := points[0].at, points[len(points)-1].at
+	layout := "2 Jan 2006"
+	switch span := time.UnixMilli(last).Sub(time.UnixMilli(first)); {
+	case span < 10*time.Minute:
+		layout = "2 Jan 15:04:05"
+	case span < 4*format.Day:
+		layout = "2 Jan 15:04"
+	case span < 180*format.Day:
+		layout = "2 Jan"
+	}
+
+	label := func(at int64) string { return time.UnixMilli(at).Format(layout) }
+	if first == last {
+		return [3]string{1: label(first)}
+	}
+	return [3]string{label(first), label((first + last) / 2), label(last)}
+}
