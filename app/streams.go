@@ -33,7 +33,7 @@ type streamsCommand struct {
 
 // Help returns the detailed help text.
 func (streamsCommand) Help() string {
-	return `Lists streams, or shows the identity, head, cursor and newest entries of one. The relay may be running or stopped; its data is not modified.
+	return `Lists streams, or shows the identity, head, cursor and newest entries of one, and how far each device has fetched it. The relay may be running or stopped; its data is not modified.
 
 Examples:
 
@@ -93,8 +93,9 @@ func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.
 // streamJSON is the --json output for one stream.
 type streamJSON struct {
 	consolehttp.Stream
-	Cursor string              `json:"cursor"`
-	Latest []consolehttp.Entry `json:"latest"`
+	Cursor  string              `json:"cursor"`
+	Latest  []consolehttp.Entry `json:"latest"`
+	Fetches []admin.Fetch       `json:"fetches,omitempty"`
 }
 
 // show prints one stream.
@@ -114,10 +115,17 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 	if err != nil {
 		return err
 	}
-	if !c.JSON {
-		return printStream(out, s, entries)
+
+	fetches, err := r.Fetches(ctx, admin.StreamName(ref))
+	oldRelay := errors.Is(err, admin.ErrUnsupported)
+	if err != nil && !oldRelay {
+		return err
 	}
-	result := streamJSON{streamOf(s), cursorOf(s), make([]consolehttp.Entry, 0, len(entries))}
+
+	if !c.JSON {
+		return printStream(out, s, describeFetches(fetches, oldRelay), entries)
+	}
+	result := streamJSON{Stream: streamOf(s), Cursor: cursorOf(s), Latest: make([]consolehttp.Entry, 0, len(entries)), Fetches: fetches}
 	for _, e := range entries {
 		result.Latest = append(result.Latest, consolehttp.EntryOf(e))
 	}
@@ -193,8 +201,24 @@ func printStreams(out io.Writer, streams []console.Stream) error {
 	return t.Flush()
 }
 
-// printStream prints a stream's details and the given entries.
-func printStream(out io.Writer, s console.Stream, entries []console.Entry) error {
+// describeFetches returns one line for each reader of a stream.
+func describeFetches(fetches []admin.Fetch, oldRelay bool) (lines []string) {
+	if oldRelay {
+		return []string{"unknown; the relay needs Hearth 0.6 or later"}
+	}
+
+	for _, f := range fetches {
+		progress := "everything"
+		if f.Behind() > 0 {
+			progress = fmt.Sprintf("up to %d, %d behind", f.Position, f.Behind())
+		}
+		lines = append(lines, fmt.Sprintf("%s: %s, last fetch %s", terminal.Printable(f.Reader()), progress, terminal.FormatTime(f.Time)))
+	}
+	return lines
+}
+
+// printStream prints a stream's details, its readers and the given entries.
+func printStream(out io.Writer, s console.Stream, readers []string, entries []console.Entry) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "stream\t%s in space %s\n", s.Name, s.Space)
 	fmt.Fprintf(t, "identity\t%s\n", s.Identity)
@@ -208,6 +232,9 @@ func printStream(out io.Writer, s console.Stream, entries []console.Entry) error
 	}
 	fmt.Fprintf(t, "created\t%s\n", terminal.FormatTime(s.CreatedAt))
 	fmt.Fprintf(t, "last write\t%s\n", terminal.FormatTime(s.WrittenAt))
+	for _, reader := range readers {
+		fmt.Fprintf(t, "fetched by\t%s\n", reader)
+	}
 	if s.Damage != "" {
 		fmt.Fprintf(t, "corrupt\t%s\n", terminal.Printable(s.Damage))
 	}

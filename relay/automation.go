@@ -65,7 +65,9 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a := &r.automation
 	r.SetRunRetention(r.options.Automations.Runs)
 	a.notices = systemevents.NewNotices(r.store, r.hub.Nudge)
-	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents})
+	a.service = reflex.New(reflex.Options{
+		Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
+	})
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
 	a.settings.Store(&r.options.Automations.Actions)
 	a.actions = actions.New(actions.Options{

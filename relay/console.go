@@ -10,7 +10,7 @@ func (r *Relay) newConsole() *consoleservice.Service {
 	return consoleservice.New(consoleservice.Relay{
 		ID: r.ID(), Name: r.options.Name, Version: r.options.Version, Dir: r.dir, Started: r.started, Context: r.ctx,
 		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor, Blobs: r.blobs,
-		Offsite: r.offsite, Live: r.liveBlobs,
+		Offsite: r.offsite, Live: r.liveBlobs, Fetches: r.fetches,
 		Editor:   consoleservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
 		Tester:   consoleservice.ActionTester{Actions: r.automation.actions},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},

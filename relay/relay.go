@@ -29,6 +29,7 @@ import (
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/sharing"
@@ -105,6 +106,7 @@ type Relay struct {
 	backups        *backup.Manager
 	offsite        *backup.Manager
 	observer       *telemetry.Observer
+	fetches        *fetches.Table
 	console        *consoleservice.Service
 	activity       activity
 	clockMonitor   consoleservice.ClockMonitor
@@ -213,6 +215,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.clockMonitor.Logger = o.Logger
 	r.clockMonitor.Now() // the first reading
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
+	r.fetches = fetches.Load(ctx, dir, r.store, o.Logger)
 	r.syncMonitor = consoleservice.NewSyncMonitor(r.keys, r.store)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
@@ -229,6 +232,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.automation.engine.Resume(ctx) // before anything publishes
 	r.startVerification()
 	r.background.Go(func() { r.observer.Run(r.ctx) })
+	r.background.Go(func() { r.fetches.Run(r.ctx) })
 	r.background.Go(func() { r.keys.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.hooks.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.backups.Run(r.ctx) })

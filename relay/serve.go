@@ -107,6 +107,7 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 	r.systemEvents.Stop()
 	r.background.Wait()
 	r.observer.SaveRefusals()
+	r.fetches.Save()
 	r.liveBlobs.Close()
 	return errors.Join(r.store.Close(), r.lock.Unlock())
 }

@@ -71,6 +71,7 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 		reader: reader{store: s.store, ref: ref, withoutData: f.WithoutData},
 		feed:   feed, pages: s.feeds.pages, budget: f.Room, header: f.Lead,
 		upTo: stream.Head, complete: complete, filter: newFilter(types), unwatch: unwatch,
+		fetched: s.fetchReporter(ctx, f, stream),
 	}
 	if f.OpaqueOnly && stream.Head == 0 {
 		sub.admit = func(ctx context.Context) error { return s.requireOpaque(ctx, ref) }

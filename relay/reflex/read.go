@@ -40,6 +40,8 @@ func (s *Service) Read(ctx context.Context, c Caller, stream string, q Query) (P
 	if err != nil {
 		page.Release()
 		page, err = s.emptyPage(ctx, ref, err)
+	} else if s.isFetch(c, q.WithoutData) && !q.cursorOnly() {
+		s.fetched(c.Key, ref, page.Cursor.Stream, page.Cursor.Seq)
 	}
 	page.Reset = reset
 	return page, err

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"hearth/relay/guard"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -20,6 +21,10 @@ type Options struct {
 
 	// Moves, if not nil, learns of the clients that read [StreamMoved] events.
 	Moves MoveReporter
+
+	// Fetched, if not nil, receives the position up to which a client has read or followed a
+	// stream, with the ID of its access key. It must not block.
+	Fetched func(key string, ref store.Ref, stream protocol.Identity, position uint64)
 }
 
 // Service handles reflexr.v1 requests for all transports. It is safe for concurrent use.
@@ -27,6 +32,7 @@ type Service struct {
 	store       Store
 	caused      func(store.Ref, Causation)
 	moves       MoveReporter
+	fetched     func(string, store.Ref, protocol.Identity, uint64)
 	schemas     *schemaCache
 	feeds       *feedRegistry
 	automations Automations
@@ -38,7 +44,7 @@ func New(o Options) *Service {
 		o.Caused = func(store.Ref, Causation) {}
 	}
 	return &Service{
-		store: o.Store, caused: o.Caused, moves: o.Moves,
+		store: o.Store, caused: o.Caused, moves: o.Moves, fetched: o.Fetched,
 		schemas: &schemaCache{store: o.Store, spaces: make(map[string]map[string]*schemaEntry)},
 		feeds:   &feedRegistry{store: o.Store, hub: o.Hub, pages: o.Pages},
 	}

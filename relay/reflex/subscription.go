@@ -34,7 +34,8 @@ type Subscription struct {
 	header FrameHeader
 	filter filter
 
-	unwatch func() // from WatchMoves
+	unwatch func()                // from WatchMoves
+	fetched func(position uint64) // receives the position up to which entries are sent or filtered out
 
 	// admit, if not nil, must succeed before the first entry is sent.
 	admit func(context.Context) error
@@ -128,6 +129,7 @@ func (s *Subscription) next(ctx context.Context, limit int) ([]byte, error) {
 		s.release()
 		return nil, err
 	case len(s.frames) == 0:
+		s.fetched(s.at.Seq)
 		s.release()
 		return nil, nil
 	}
@@ -307,6 +309,7 @@ func (s *Subscription) Taken(n int) (rest []byte) {
 		if n < end.at {
 			s.sent = n - start
 			s.rewind(done)
+			s.fetched(done)
 			return rest
 		}
 		if end.complete {
@@ -316,6 +319,7 @@ func (s *Subscription) Taken(n int) (rest []byte) {
 		}
 		done, start = end.position, end.at
 	}
+	s.fetched(s.at.Seq)
 	return rest
 }
 

@@ -58,6 +58,10 @@ type Options struct {
 	// Synced, if set, receives folder sync's appends, and its reads after a cursor. It must return quickly.
 	Synced func(v access.Client, ref store.Ref)
 
+	// Fetched, if set, receives the position up to which a client has a stream, with the ID of its
+	// access key. It must return quickly.
+	Fetched func(key string, ref store.Ref, stream protocol.Identity, position uint64)
+
 	// Metrics serves /metrics to loopback clients. If nil, the route returns 404.
 	Metrics http.Handler
 

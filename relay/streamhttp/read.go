@@ -8,6 +8,10 @@ import (
 	"hearth/relay/store"
 )
 
+// joinEntries is the number of entries that even a client that only writes may read: the key
+// entry, and the first item, which shows the app. Such a read is no fetch.
+const joinEntries = 2
+
 // read responds with a page of entries ("Read").
 func (x *request) read() error {
 	ref, err := x.ref()
@@ -40,8 +44,22 @@ func (x *request) read() error {
 	defer page.Release()
 	err = x.send(http.StatusOK, page.Chunks...)
 	o.Observer.Read(ctx, x.client, ref, page.Value, page.Size, page.Took, err)
+
+	joining := after == nil && limit <= joinEntries
+	if err == nil && !joining {
+		x.noteFetch(ref, page.Value.Stream, page.Value.Last)
+	}
 	if after != nil && o.Synced != nil && x.isFolderSync() {
 		o.Synced(x.client, ref)
 	}
 	return nil
+}
+
+// noteFetch reports that the client has a stream up to a position. The owner only browses, except
+// that folder sync on the relay's computer also sends the owner token.
+func (x *request) noteFetch(ref store.Ref, stream protocol.Identity, position uint64) {
+	fetched := x.handler.options.Fetched
+	if fetched != nil && (!x.client.Owner || x.isFolderSync()) {
+		fetched(x.client.Key, ref, stream, position)
+	}
 }

@@ -47,7 +47,7 @@ func (x *request) poll() error {
 	defer unwatch()
 
 	start := time.Now()
-	heads, err := x.handler.blockingWait(x.r.Context(), w)
+	heads, err := x.blockingWait(x.r.Context(), w)
 	if err != nil {
 		return err
 	}
@@ -100,7 +100,8 @@ func parseWait(space, rawQuery string) (*waiter, error) {
 
 // blockingWait returns when a stream changes, the timeout expires or the hub closes. The
 // error comes from the store or from ctx.
-func (h *Handler) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head, error) {
+func (x *request) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head, error) {
+	h := x.handler
 	h.options.Observer.Waiting(1)
 	defer h.options.Observer.Waiting(-1)
 
@@ -113,6 +114,7 @@ func (h *Handler) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head,
 		}
 		return nil, err
 	}
+	x.noteCurrent(w)
 
 	heads := w.changed()
 	if len(heads) > 0 || w.timeout == 0 {
@@ -133,6 +135,16 @@ func (h *Handler) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head,
 			return heads, nil
 		case <-ctx.Done():
 			return nil, ctx.Err()
+		}
+	}
+}
+
+// noteCurrent reports the cursors that are at their stream's head. Any other cursor leads to a
+// read, which also verifies its link. This happens before the wait, so that waking costs no more.
+func (x *request) noteCurrent(w *waiter) {
+	for i, state := range w.states {
+		if state.Exists() && !state.Differs(w.watches[i].Cursor) {
+			x.noteFetch(w.refs[i], state.Stream, state.Head)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
@@ -40,6 +41,7 @@ type Relay struct {
 	Live     *transfer.LiveBlobs // holds the store of Blobs
 	Importer *transfer.Importer
 	Observer *telemetry.Observer
+	Fetches  *fetches.Table
 	Notices  *systemevents.Notices
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
@@ -87,6 +89,7 @@ var _ admin.Service = (*Service)(nil)
 func New(r Relay) *Service {
 	view := NewStoreView(r.ID, r.Dir, r.Editor.Store, r.Live, r.Backups, r.Offsite)
 	view.version = r.Version
+	view.fetches = r.Fetches
 	view.workers = runtime.GOMAXPROCS(0)/2 - 1 // Verify leaves half of the CPUs for clients
 	return &Service{
 		StoreView:    view,

@@ -14,6 +14,7 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/protocol"
@@ -31,6 +32,7 @@ type Reader interface {
 	Find(ctx context.Context, ref store.Ref, id string) (store.Record, error)
 	Epochs(ctx context.Context, ref store.Ref, limit int) ([]store.EpochStart, error)
 	Page(ctx context.Context, r store.Read) (store.Page, error)
+	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
 	Totals(ctx context.Context) (store.Totals, error)
 	Damaged() []*store.CorruptError
 	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
@@ -51,6 +53,7 @@ type StoreView struct {
 	blobs       *transfer.LiveBlobs
 	backups     *backup.Manager
 	offsite     *backup.Manager
+	fetches     *fetches.Table                  // nil for a stopped relay
 	adopted     *func() []transfer.AdoptedBlobs // a pointer keeps the released relay.Stopped comparable
 }
 

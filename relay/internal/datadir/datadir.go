@@ -23,6 +23,7 @@ const (
 	folderIDFile   = "folder-id"          // see FolderID
 	folderStatFile = "folder-id.json"     // what the file system last reported about folder-id
 	AlertsFile     = "alerts.json"
+	FetchesFile    = "fetches.json"
 	lockFile       = "hearth.lock"
 	IdentityFile   = "identity.pem"
 	CAFile         = "ca-key.pem" // the local CA with its private key; absent until first used

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
+	"hearth/internal/appstate"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 )
@@ -108,6 +109,9 @@ func FinishRestore(dir string) (aside string, err error) {
 			}
 		}
 
+		if err := clearFetches(dir, ready); err != nil {
+			return "", err
+		}
 		if err := finishErasure(dir, ready, asideDir); err != nil {
 			return "", err
 		}
@@ -123,6 +127,15 @@ func FinishRestore(dir string) (aside string, err error) {
 		}
 	}
 	return aside, err
+}
+
+// clearFetches forgets what the devices have fetched, because a restored stream can continue
+// differently. An erasure leaves the other streams as they are.
+func clearFetches(dir, ready string) error {
+	if strings.HasSuffix(ready, eraseSuffix) {
+		return nil
+	}
+	return appstate.Remove(filepath.Join(dir, datadir.FetchesFile))
 }
 
 // swapFile moves path to old, and replacement to path. While replacement exists, the file

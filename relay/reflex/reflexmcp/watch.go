@@ -123,6 +123,8 @@ func (w *runWatcher) join(ctx context.Context, c reflex.Caller, run runURI, budg
 		f := reflex.Follower{
 			Caller: c, Stream: run.stream, Room: budget, Lead: func(dst []byte, _ int) []byte { return append(dst, '\n') },
 			Hello: reflex.Hello{Protocol: reflex.Protocol, FromHead: true, Types: &runEvents},
+
+			WithoutData: true, // the subscribers get no entries, so this is no fetch
 		}
 		sub, _, err := w.handler.options.Service.Follow(ctx, f)
 		if err != nil {

@@ -5,9 +5,11 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -39,6 +41,8 @@ type deviceRow struct {
 	key               console.Key
 	cells             *widgets.Row
 	admin             *widget.Check
+	fetches           *widgets.Label
+	fetchLine         *fyne.Container
 	controls, content *fyne.Container
 }
 
@@ -59,7 +63,11 @@ func newDeviceRow(toggleAdmin, edit, revoke func(console.Key)) *deviceRow {
 		widgets.NewIconButton("", theme.DocumentCreateIcon(), func() { edit(r.key) }),
 		widgets.NewButton("Revoke…", func() { revoke(r.key) }),
 	)
-	r.content = widgets.VBox(0, widget.NewSeparator(), withControls(r.cells, r.controls))
+
+	r.fetches = widgets.Caption("")
+	r.fetches.Truncate = true
+	r.fetchLine = widgets.NewContainer(layout.NewCustomPaddedLayout(-style.SmallGap, style.SmallGap, style.Gap, style.Gap), r.fetches)
+	r.content = widgets.VBox(0, widget.NewSeparator(), withControls(r.cells, r.controls), r.fetchLine)
 	return r
 }
 
@@ -77,6 +85,16 @@ func (r *deviceRow) set(k console.Key, own bool, now time.Time) {
 		state.Colors = expiredColors
 	}
 	r.cells.Set(state)
+}
+
+// setFetches shows how far the device has fetched its streams, which are sorted furthest behind first.
+func (r *deviceRow) setFetches(fetches []admin.Fetch, now time.Time) {
+	color := style.ColorMuted
+	if len(fetches) > 0 && fetches[0].Behind() > 0 {
+		color = theme.ColorNamePrimary
+	}
+	r.fetches.SetColored(format.DeviceFetches(fetches, now), color)
+	r.fetchLine.Hidden = len(fetches) == 0
 }
 
 func (r *deviceRow) showAdmin() {

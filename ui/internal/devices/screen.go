@@ -3,6 +3,7 @@ package devices
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,6 +33,7 @@ const (
 	ownAdvice = " To undo this, you need the relay's computer or another administrator."
 
 	notAdminNote = "Not an administrator: this computer manages only its own phones. Other devices are managed on the relay's computer."
+	oldRelayNote = "To see which device is behind, update the relay to Hearth 0.6 or later."
 	offlineNote  = "Computers and apps can be managed again as soon as the relay can be reached."
 )
 
@@ -42,9 +44,12 @@ type Screen struct {
 	keys   []console.Key // in display order
 	limit  int           // maximum number of rows
 
+	fetches map[string][]admin.Fetch // by key ID
+
 	share        *shell.AccessSwitch
 	message      *widgets.Paragraph
 	adminNote    *widgets.Paragraph
+	fetchNote    *widgets.Paragraph // says why fetches is empty
 	rows         []*deviceRow
 	lines        *fyne.Container
 	table, empty *fyne.Container
@@ -65,12 +70,13 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 		share:      shell.NewShareSwitch(env),
 		message:    widgets.NewMessage(theme.ColorNameForeground),
 		adminNote:  widgets.NewParagraph(adminNote, style.ColorMuted),
+		fetchNote:  widgets.NewMessage(style.ColorMuted),
 		relayNote:  widgets.NewMessage(style.ColorMuted),
 		lines:      widgets.VBox(0),
 		editDialog: widgets.NewPagedDialog(w, "Edit device", 440, func() {}),
 	}
 	v.more = widgets.NewButton("Show more", func() { v.limit += pageSize; v.render() })
-	v.table = widgets.VBox(style.SmallGap, widgets.Card(widgets.VBox(0, newHeader(), v.lines)), v.more, v.adminNote)
+	v.table = widgets.VBox(style.SmallGap, widgets.Card(widgets.VBox(0, newHeader(), v.lines)), v.more, v.fetchNote, v.adminNote)
 	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No computers or apps yet",
 		widgets.NewParagraph("Choose “Add device” to connect a computer or an app. Each gets its own access key, which you can revoke here.", style.ColorMuted),
 	)))
@@ -128,7 +134,11 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the settings: %w", err)
 	}
+	fetches, fetchNote := v.loadFetches(ctx)
+
 	return func() {
+		v.fetches = fetches
+		v.fetchNote.SetOrHide(fetchNote)
 		v.share.Show(values)
 		list := listed(keys, v.env.Now())
 		if len(list) > len(v.keys) {
@@ -138,6 +148,23 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		v.render()
 		v.setRelayNote("")
 	}, nil
+}
+
+// loadFetches returns the fetches by key ID, or a note. A failure must not keep the owner from revoking a device.
+func (v *Screen) loadFetches(ctx context.Context) (byKey map[string][]admin.Fetch, note string) {
+	fetches, err := v.env.Console.Fetches(ctx, admin.StreamName{})
+	if errors.Is(err, admin.ErrUnsupported) {
+		return nil, oldRelayNote
+	}
+	if err != nil {
+		return nil, "Cannot show which device is behind. " + format.Error(err)
+	}
+
+	byKey = make(map[string][]admin.Fetch)
+	for _, f := range fetches {
+		byKey[f.KeyID] = append(byKey[f.KeyID], f)
+	}
+	return byKey, ""
 }
 
 // setRelayNote shows text in place of the relay's devices, unless it is empty, and reloads the phones.
@@ -180,6 +207,7 @@ func (v *Screen) render() {
 	v.rows, v.lines.Objects = v.rows[:n], v.lines.Objects[:n]
 	for i, row := range v.rows {
 		row.set(v.keys[i], v.isOwn(v.keys[i]), v.env.Now())
+		row.setFetches(v.fetches[v.keys[i].ID], v.env.Now())
 	}
 	v.adminNote.Hidden = !slices.ContainsFunc(v.keys, canAdminister)
 	v.table.Hidden, v.empty.Hidden, v.more.Hidden = n == 0, n > 0, n == len(v.keys)

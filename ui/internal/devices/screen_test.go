@@ -1,7 +1,10 @@
 package devices
 
 import (
+	"context"
 	"errors"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,6 +44,36 @@ func TestRevoke(t *testing.T) {
 	uitest.WantText(t, s.View.content, "The access key of “Phone” is revoked", "still has the keys of its synced folders")
 	uitest.WantText(t, s.View.table, "Laptop read and write")
 	uitest.WantNoText(t, s.View.table, "Phone")
+}
+
+// relayWithoutFetches answers like a relay that lacks the route.
+type relayWithoutFetches struct{ admin.Owner }
+
+func (relayWithoutFetches) Call(context.Context, string, any, any) error { return console.ErrNotFound }
+
+func (r relayWithoutFetches) Fetches(ctx context.Context, stream admin.StreamName) ([]admin.Fetch, error) {
+	return admin.NewClient(r).Fetches(ctx, stream)
+}
+
+func TestDeviceThatIsBehind(t *testing.T) {
+	s := openScreen(t, "Sensor")
+	s.Write("notes", "a", "b")
+	read := httptest.NewRequest(http.MethodGet, "http://127.0.0.1/v1/streams/notes/entries", http.NoBody)
+	read.RemoteAddr = "127.0.0.1:40000"
+	read.Header.Set("Authorization", "Bearer "+s.AddKey("Desktop").Secret)
+	s.Relay.ServeHTTP(httptest.NewRecorder(), read)
+	s.Reload()
+	uitest.WantNoText(t, s.View.rows[0].content, "fetch")
+	uitest.WantText(t, s.View.rows[1].content, "Fetched everything in 1 stream")
+
+	s.Write("notes", "c", "d", "e")
+	s.Reload()
+	uitest.WantText(t, s.View.rows[1].content, "3 behind in notes, last fetch just now")
+
+	s.Env.Console = relayWithoutFetches{s.Env.Console}
+	s.Reload()
+	uitest.WantText(t, s.View.table, "Desktop", "update the relay")
+	uitest.WantNoText(t, s.View.table, "notes")
 }
 
 func TestExpiredKeyIsListedForAWeek(t *testing.T) {

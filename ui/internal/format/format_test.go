@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/internal/input"
 	"hearth/relay/console"
 )
@@ -46,6 +47,26 @@ func TestLogTimeCanBeTyped(t *testing.T) {
 		period, err := input.Time(text, now)
 		if got := LogTime(period.Start, now); err != nil || got != text {
 			t.Errorf("got %q, %v; want %q", got, err, text)
+		}
+	}
+}
+
+func TestFetches(t *testing.T) {
+	now := time.Date(2026, 3, 20, 12, 0, 0, 0, time.Local)
+	behind := admin.Fetch{StreamName: admin.StreamName{Name: "notes"}, Device: "desktop", Position: 4, Head: 44, Time: now.Add(-3 * Day)}
+	current := admin.Fetch{Position: 44, Head: 44, Time: now}
+	const inNotes = "40 behind in notes, last fetch 3 days ago · "
+
+	for _, test := range []struct{ got, want string }{
+		{Behind([]admin.Fetch{current}, now), ""},
+		{Behind([]admin.Fetch{behind, current}, now), "desktop is 40 behind, last fetch 3 days ago"},
+		{Behind([]admin.Fetch{behind, behind, current}, now), "2 devices are behind"},
+		{Fetch(behind, now), "desktop: fetched up to 4, 40 behind, last fetch 3 days ago"},
+		{Fetch(current, now), "a client without a key: fetched everything, last fetch just now"},
+		{DeviceFetches([]admin.Fetch{behind, behind, behind, current}, now), inNotes + inNotes + "behind in 1 more stream"},
+	} {
+		if test.got != test.want {
+			t.Errorf("got %q, want %q", test.got, test.want)
 		}
 	}
 }

@@ -1,0 +1,38 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"hearth/relay/console"
+)
+
+// A Fetch says how far a device has fetched a stream. The relay cannot know what the device's
+// apps have applied.
+type Fetch struct {
+	StreamName
+	KeyID    string    `json:"key_id,omitempty"` // empty for the clients without a key
+	Device   string    `json:"device,omitempty"` // the key's name
+	Position uint64    `json:"position"`         // the furthest that the relay has served or was shown
+	Head     uint64    `json:"head"`
+	Time     time.Time `json:"time"` // of the last fetch
+}
+
+// Behind returns the number of entries after the fetched position.
+func (f Fetch) Behind() uint64 { return f.Head - min(f.Position, f.Head) }
+
+// Reader returns the device's name for a sentence.
+func (f Fetch) Reader() string { return cmp.Or(f.Device, f.KeyID, "a client without a key") }
+
+var listFetches = declare(Route{Pattern: "GET /fetches", Params: "space name"}, Owner.Fetches)
+
+// Fetches implements [Owner].
+func (c Client) Fetches(ctx context.Context, stream StreamName) ([]Fetch, error) {
+	list, err := listFetches.call(ctx, c, stream)
+	if errors.Is(err, console.ErrNotFound) { // an older relay lacks the route
+		return nil, ErrUnsupported
+	}
+	return list, err
+}

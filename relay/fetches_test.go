@@ -1,0 +1,188 @@
+package relay_test
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/coder/websocket"
+
+	"hearth/internal/admin"
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/relaytest"
+	"hearth/relay/reflex"
+)
+
+// fetchTest is a relay with four entries in "notes", and the access key "desktop".
+type fetchTest struct {
+	*relaytest.Server
+	t   *testing.T
+	dir string
+	key console.NewKey
+}
+
+func newFetchTest(t *testing.T) *fetchTest {
+	f := &fetchTest{t: t, dir: t.TempDir()}
+	f.Server = relaytest.Start(t, f.dir)
+	f.addNotes(4)
+
+	var err error
+	if f.key, err = f.Devices().AddKey(t.Context(), console.KeyRequest{Name: "desktop"}); err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func (f *fetchTest) addNotes(n int) {
+	if status := f.Append(f.t, "notes", 0, slices.Repeat([][]byte{[]byte("note")}, n)...); status != http.StatusOK {
+		f.t.Fatalf("appending: status %d", status)
+	}
+}
+
+func (f *fetchTest) header() http.Header {
+	return http.Header{"Authorization": {"Bearer " + f.key.Secret}}
+}
+
+// get returns once the handler has, because the relay notes a page after sending it.
+func (f *fetchTest) get(header http.Header, path string) {
+	r := httptest.NewRequestWithContext(f.t.Context(), http.MethodGet, f.URL+path, http.NoBody)
+	r.RemoteAddr = "127.0.0.1:1234"
+	maps.Copy(r.Header, header)
+	f.ServeHTTP(httptest.NewRecorder(), r)
+}
+
+func (f *fetchTest) list(r console.Relay) string {
+	f.t.Helper()
+	list, err := r.(admin.Reader).Fetches(f.t.Context(), admin.StreamName{})
+	if err != nil {
+		f.t.Fatal(err)
+	}
+
+	var lines []string
+	for _, fetch := range list {
+		lines = append(lines, fmt.Sprintf("%s:%s %d/%d", fetch.Device, fetch.Name, fetch.Position, fetch.Head))
+	}
+	return strings.Join(lines, ", ")
+}
+
+func (f *fetchTest) want(after, want string) {
+	f.t.Helper()
+	if got := f.list(f.Console()); got != want {
+		f.t.Fatalf("after %s: got %q, want %q", after, got, want)
+	}
+}
+
+func TestFetchesOfReadsAndPolls(t *testing.T) {
+	f := newFetchTest(t)
+	const entries, events, poll = "/v1/streams/notes/entries", "/reflex/v1/streams/notes/events", "/v1/wait?timeout=0&watch=notes"
+	notes := f.Stream(t, "notes")
+	head := "4." + notes.Identity + "." + notes.Link
+	foreign := "4." + strings.Repeat("0", 32) + "." + strings.Repeat("0", 64)
+
+	for _, step := range []struct{ path, want string }{
+		{entries + "?limit=1", ""},
+		{entries + "?after=" + foreign, ""},
+		{events + "?data=none", ""},
+		{events + "?last=0", ""},
+		{events + "?after_seq=99", ""},
+		{poll, ""},
+		{poll + ":" + foreign, ""},
+		{poll + ":9" + head, ""},
+		{events + "?limit=2", "desktop:notes 2/4"},
+		{entries + "?limit=3", "desktop:notes 3/4"},
+		{events + "?limit=2", "desktop:notes 3/4"},
+		{poll + ":" + head, "desktop:notes 4/4"},
+	} {
+		f.get(f.header(), step.path)
+		f.want(step.path, step.want)
+	}
+
+	f.addNotes(40)
+	owner := http.Header{"Authorization": {"Bearer " + f.OwnerToken()}}
+	f.get(owner, entries)
+	f.get(owner, events)
+	f.want("the owner's reads", "desktop:notes 4/44")
+
+	owner.Set("User-Agent", console.SyncUserAgent)
+	f.get(owner, entries+"?limit=5")
+	f.want("the owner's folder sync", "desktop:notes 4/44, :notes 5/44")
+	f.get(nil, entries)
+	f.want("a read without a key", "desktop:notes 4/44, :notes 44/44")
+
+	if err := f.Devices().RevokeKey(t.Context(), f.key.ID); err != nil {
+		t.Fatal(err)
+	}
+	f.want("revoking", ":notes 44/44")
+}
+
+// The stream does not exist at first, and its second event is filtered out.
+func TestFetchesOfASocket(t *testing.T) {
+	f := newFetchTest(t)
+	options := &websocket.DialOptions{HTTPClient: f.Client, HTTPHeader: f.header(), Subprotocols: []string{reflex.Protocol}}
+	conn, _, err := websocket.Dial(t.Context(), f.URL+"/reflex/v1/streams/house/live", options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.CloseNow()
+
+	conn.Write(t.Context(), websocket.MessageText, []byte(`{"type":"hello","protocol":"reflexr.v1","types":["bell"]}`))
+	if _, _, err := conn.Read(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	for i, kind := range []string{"bell", "door"} {
+		f.Publish(t, "house", kind)
+		want := fmt.Sprintf("desktop:house %d/%[1]d", i+1)
+		relaytest.Eventually(t, want, func() bool { return f.list(f.Console()) == want })
+	}
+}
+
+func TestFetchesSurviveARestartButNoRestore(t *testing.T) {
+	f := newFetchTest(t)
+	f.get(f.header(), "/v1/streams/notes/entries?limit=3")
+	backup := f.BackUp(t)
+	f.Stop(t)
+
+	stopped, err := relay.OpenReadOnly(t.Context(), f.dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := f.list(stopped); got != "desktop:notes 3/4" {
+		t.Errorf("the stopped relay lists %q", got)
+	}
+	stopped.Close()
+
+	f.Server = relaytest.Start(t, f.dir)
+	f.want("a restart", "desktop:notes 3/4")
+	f.Stop(t)
+
+	relaytest.Restore(t, relay.Restore{File: backup}, f.dir)
+	f.Server = relaytest.Start(t, f.dir)
+	f.want("a restore", "")
+}
+
+func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
+	for old, changed := range map[string]string{`"position":4`: `"position":5`, `"identity":"`: `"identity":"0`, "]": ""} {
+		f := newFetchTest(t)
+		f.get(f.header(), "/v1/streams/notes/entries")
+		f.Stop(t)
+
+		path := filepath.Join(f.dir, datadir.FetchesFile)
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		os.WriteFile(path, []byte(strings.Replace(string(data), old, changed, 1)), 0o600)
+
+		f.Server = relaytest.Start(t, f.dir)
+		f.want("changing "+old, "")
+	}
+}

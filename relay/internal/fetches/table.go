@@ -1,0 +1,112 @@
+// Package fetches records how far each access key has fetched each stream.
+package fetches
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"hearth/internal/clock"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// maxRows fits 20 devices that each read 200 streams, in a file of less than 1.2 MB.
+const maxRows = 4096
+
+// A Row is the progress of one access key in one stream.
+type Row struct {
+	Space    string `json:"space"`
+	Name     string `json:"name"`
+	Identity string `json:"identity"`      // of the stream, in hexadecimal
+	Key      string `json:"key,omitempty"` // ID; empty for clients without a key
+	Position uint64 `json:"position"`      // the furthest so far
+	Time     int64  `json:"time"`          // of the last fetch, in Unix seconds
+
+	used uint64 // orders the rows by their last fetch, whatever the wall clock does
+}
+
+type rowID struct {
+	stream protocol.Identity
+	key    string
+}
+
+// A Table holds the most recently used rows. It is safe for concurrent use.
+type Table struct {
+	mu     sync.Mutex
+	rows   map[rowID]*Row
+	counts counts
+
+	file file
+}
+
+// counts tell whether a table has changed.
+type counts struct {
+	fetches  uint64
+	advances uint64 // fetches that added a row or raised its position
+}
+
+// Note records that a key has a stream up to a position. It never lowers a position, and does no I/O.
+func (t *Table) Note(key string, ref store.Ref, stream protocol.Identity, position uint64) {
+	if position == 0 {
+		return
+	}
+	now := clock.Now().Unix()
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	row := t.rows[rowID{stream, key}]
+	if row == nil {
+		// The names can share memory with a long request.
+		row = &Row{Space: strings.Clone(ref.Space), Name: strings.Clone(ref.Name), Identity: stream.String(), Key: key}
+		t.makeRoom()
+		t.rows[rowID{stream, key}] = row
+	}
+
+	t.counts.fetches++
+	row.used = t.counts.fetches
+	row.Time = now
+	if position > row.Position {
+		row.Position = position
+		t.counts.advances++
+	}
+}
+
+// makeRoom evicts the least recently used eighth of a full table, so that evictions are rare.
+func (t *Table) makeRoom() {
+	if len(t.rows) < maxRows {
+		return
+	}
+
+	used := make([]uint64, 0, len(t.rows))
+	for _, row := range t.rows {
+		used = append(used, row.used)
+	}
+	slices.Sort(used)
+	maps.DeleteFunc(t.rows, func(_ rowID, row *Row) bool { return row.used < used[maxRows/8] })
+}
+
+// Rows returns the rows of a stream, or all rows for the zero Ref, in no order.
+func (t *Table) Rows(only store.Ref) []Row {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	var rows []Row
+	for _, row := range t.rows {
+		if only == (store.Ref{}) || only == row.Ref() {
+			rows = append(rows, *row)
+		}
+	}
+	return rows
+}
+
+// Ref returns the row's stream.
+func (r Row) Ref() store.Ref { return store.Ref{Space: r.Space, Name: r.Name} }
+
+func (t *Table) currentCounts() counts {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.counts
+}

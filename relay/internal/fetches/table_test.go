@@ -1,0 +1,72 @@
+package fetches
+
+import (
+	"log/slog"
+	"os"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+var notes = store.Ref{Space: "default", Name: "notes"}
+
+func emptyTable(t testing.TB) *Table {
+	return Load(t.Context(), t.TempDir(), nil, slog.New(slog.DiscardHandler))
+}
+
+func TestFullTableKeepsActiveReaders(t *testing.T) {
+	table := emptyTable(t)
+	table.Note("desktop", notes, protocol.Identity{1}, 44)
+	for i := range 3 * maxRows {
+		table.Note(strconv.Itoa(i), store.Ref{Name: "other"}, protocol.Identity{2}, 1)
+		if i%(maxRows/2) == 0 {
+			table.Note("desktop", notes, protocol.Identity{1}, 1)
+		}
+	}
+
+	if n := len(table.Rows(store.Ref{})); n > maxRows {
+		t.Errorf("the table has %d rows", n)
+	}
+	if rows := table.Rows(notes); len(rows) != 1 || rows[0].Position != 44 {
+		t.Errorf("got %v, want position 44", rows)
+	}
+}
+
+func TestOnlyNewPositionsAreSavedSoon(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		table := emptyTable(t)
+		go table.Run(t.Context())
+		savedWithin := func(d time.Duration) bool {
+			time.Sleep(d + time.Second)
+			return os.Remove(table.file.path) == nil
+		}
+
+		table.Note("desktop", notes, protocol.Identity{1}, 4)
+		if savedWithin(0) || !savedWithin(saveInterval) {
+			t.Error("a new position must be saved after saveInterval")
+		}
+
+		table.Note("desktop", notes, protocol.Identity{1}, 4)
+		if savedWithin(saveInterval) || !savedWithin(timeSaveInterval) {
+			t.Error("a new time must be saved after timeSaveInterval")
+		}
+
+		if savedWithin(2 * timeSaveInterval) {
+			t.Error("an unchanged table was saved")
+		}
+	})
+}
+
+func BenchmarkNote(b *testing.B) {
+	table := emptyTable(b)
+	b.ReportAllocs()
+	b.RunParallel(func(pb *testing.PB) {
+		for i := uint64(1); pb.Next(); i++ {
+			table.Note("e56cd27f", notes, protocol.Identity{byte(i)}, i)
+		}
+	})
+}
