@@ -18,8 +18,6 @@ Without a command, it runs the relay and opens its window.
 const helpEnd = `
 Examples:
   hearth serve --share                 run the relay for the devices on the LAN
-  hearth pair                          show a code that connects another device
-  hearth streams notes                 show a stream's head and newest entries
   hearth sync ~/Notes                  sync a folder while the relay runs
   hearth backup /mnt/usb --every 1d    back up the relay every day
 

@@ -25,12 +25,14 @@ type Follow struct {
 	After  uint64   `help:"Start after this position (default: the start of the stream)." placeholder:"SEQ" xor:"begin"`
 	Last   *uint    `help:"Start with the last N events." placeholder:"N" xor:"begin"`
 	Once   bool     `help:"Exit after printing the existing events."`
-	NoData bool     `help:"Omit the data of opaque entries."`
+	NoData bool     `help:"Omit the data of opaque entries." xor:"data"`
+
+	PassphraseFile *string `help:"File whose first line is the passphrase that decrypts the entries." type:"path" placeholder:"FILE" xor:"data"`
 }
 
 // Help returns the detailed help text.
 func (Follow) Help() string {
-	return `Prints the existing events of a stream, then new ones as they arrive. Each line is a JSON object with the position, ID, time, actor, cause and event. Opaque entries appear as events of type "entry".
+	return `Prints the existing events of a stream, then new ones as they arrive. Each line is a JSON object with the position, ID, time, actor, cause and event. Opaque entries appear as events of type "entry", with their data in base64. With --passphrase-file, that data is decrypted; key entries and entries that do not open are skipped.
 
 If the relay becomes unreachable, the command waits and resumes without gaps or duplicates. If the stream's history has changed, such as after a restore, it reports this on standard error and starts from the beginning.
 
@@ -43,6 +45,7 @@ Examples:
   hearth follow doorbell
   hearth follow climate --type temperature --type humidity --last 100
   hearth follow climate --once | jq .event
+  hearth follow diary --passphrase-file ~/diary.pass
   hearth follow _relay --type stream_moved`
 }
 
@@ -63,6 +66,12 @@ func (c Follow) Run(ctx context.Context, out io.Writer) error {
 		relay: relay, stream: c.Stream, types: c.Type, once: c.Once, withoutData: c.NoData, after: c.After,
 		out: bufio.NewWriterSize(out, 64<<10), // about 100 replayed events per write
 	}
+	if c.PassphraseFile != nil {
+		if f.decrypter, err = newDecrypter(relay, c.Stream, *c.PassphraseFile); err != nil {
+			return err
+		}
+	}
+
 	ended := make(chan error, 1)
 	go func() { ended <- f.run(ctx, c.Last) }()
 	select {
@@ -86,6 +95,11 @@ const closeTimeout = 2 * time.Second
 
 // run follows the stream. If last is not nil, it starts with the last *last events.
 func (f *follower) run(ctx context.Context, last *uint) error {
+	if f.decrypter != nil { // a wrong passphrase must not wait for the next entry
+		if err := f.decrypter.unlock(ctx); err != nil {
+			return err
+		}
+	}
 	if last != nil {
 		if err := f.relay.Retry(ctx, func() error { return f.startAtLast(ctx, *last) }); err != nil {
 			return err

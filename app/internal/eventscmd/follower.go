@@ -38,6 +38,7 @@ type follower struct {
 	types       []string // empty means all
 	once        bool     // stop after the existing events
 	withoutData bool
+	decrypter   *decrypter // nil without a passphrase
 	out         *bufio.Writer
 
 	after    uint64 // position to resume after
@@ -129,7 +130,7 @@ func (f *follower) handshake(ctx context.Context, conn *websocket.Conn) error {
 	if err != nil {
 		return closeError(err)
 	}
-	_, err = f.handleFrame(text)
+	_, err = f.handleFrame(ctx, text)
 	return err
 }
 
@@ -144,7 +145,7 @@ func (f *follower) readFrames(ctx context.Context, conn *websocket.Conn) (done b
 		case readErr != nil:
 			return false, closeError(readErr)
 		case ctx.Err() == nil:
-			done, err = f.handleFrame(text)
+			done, err = f.handleFrame(ctx, text)
 		}
 	}
 	return done, err
@@ -175,7 +176,7 @@ type frame struct {
 }
 
 // handleFrame processes one frame and reports whether the follower is done.
-func (f *follower) handleFrame(text []byte) (done bool, err error) {
+func (f *follower) handleFrame(ctx context.Context, text []byte) (done bool, err error) {
 	var msg frame
 	if err := json.Unmarshal(text, &msg); err != nil {
 		return false, fmt.Errorf("invalid frame from the relay: %w", err)
@@ -184,7 +185,7 @@ func (f *follower) handleFrame(text []byte) (done bool, err error) {
 	case "welcome":
 		f.handleWelcome(msg)
 	case "event":
-		if err := f.print(text, msg.Cursor); err != nil {
+		if err := f.print(ctx, text, msg.Cursor); err != nil {
 			return false, err
 		}
 		f.after = msg.Seq
@@ -210,6 +211,9 @@ func (f *follower) handleWelcome(msg frame) {
 	case msg.Reset:
 		fmt.Fprintf(f.relay.Stderr, "hearth: %s; following from the start (%s)\n", f.resetReason(msg), escape.TerminalLine(msg.Reason))
 		f.after, f.cursor = 0, ""
+		if f.decrypter != nil {
+			f.decrypter.reset()
+		}
 	case msg.HeadSeq == 0 && !f.once && !f.welcomed:
 		fmt.Fprintf(f.relay.Stderr, "hearth: stream %q does not exist yet; waiting for its first event\n", f.stream)
 	}
@@ -225,7 +229,14 @@ func (f *follower) resetReason(msg frame) string {
 }
 
 // print writes an event's envelope as one line, without the frame's own fields.
-func (f *follower) print(text []byte, cursor string) error {
+func (f *follower) print(ctx context.Context, text []byte, cursor string) (err error) {
+	if f.decrypter != nil {
+		text, err = f.decrypter.decrypt(ctx, text)
+		if err != nil || text == nil {
+			return err
+		}
+	}
+
 	envelope, ok := bytes.CutPrefix(text, []byte(`{"type":"event",`))
 	if cursor != "" {
 		envelope, ok = bytes.CutSuffix(envelope, []byte(`,"cursor":"`+cursor+`"}`))

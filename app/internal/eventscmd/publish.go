@@ -1,4 +1,4 @@
-// Package eventscmd implements the publish, follow and types commands.
+// Package eventscmd implements the append, read, publish, follow and types commands.
 package eventscmd
 
 import (

@@ -55,6 +55,12 @@ type entry struct {
 	Retire  *retirement       `cbor:"6,keyasint,omitempty"`
 }
 
+// IsEntry reports whether a decrypted item is an entry of a folder's log, in any format.
+func IsEntry(item []byte) bool {
+	rest, ok := bytes.CutPrefix(item, []byte(entryMagic))
+	return ok && len(rest) > 0 && rest[0] < '\t' // a format byte, where a note would continue with text
+}
+
 // ends reports whether the entry, which was read as at, ends its stream. A seal binds no
 // position, so a move that does not follow its cursor is a replay.
 func (e entry) ends(at client.Entry) bool { return e.MovedTo != "" && e.After == at.Previous.String() }

@@ -1,0 +1,176 @@
+package eventscmd
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/terminal"
+	"hearth/internal/input"
+	"hearth/internal/seal"
+	"hearth/relay/protocol"
+)
+
+// errUnconfirmed means that a batch may or may not be on the relay.
+var errUnconfirmed = errors.New("the relay did not confirm the write")
+
+// newStreamKDF holds the parameters that docs/entries.md prescribes for writers.
+var newStreamKDF = seal.KDF{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4}
+
+// appender appends batches to one stream. Each batch names the identity that open has checked, or
+// demands a new stream, so no batch lands in a stream that another client creates meanwhile.
+type appender struct {
+	stream     entryStream
+	passphrase string  // empty for plain entries
+	epochFlag  *uint32 // nil for the stream's epoch
+	raiseEpoch bool
+
+	identity *protocol.Identity // nil while the stream does not exist
+	epoch    uint32
+	sealer   *seal.Sealer // nil for plain entries
+}
+
+// open checks that the entries cannot harm the stream's readers. It writes nothing.
+func (a *appender) open(ctx context.Context) error {
+	if a.epochFlag != nil {
+		a.epoch = *a.epochFlag
+	}
+	start, err := a.stream.start(ctx)
+	if err != nil || start == nil {
+		return err
+	}
+
+	a.identity = &start.Identity
+	a.epoch = *cmp.Or(a.epochFlag, &start.Epoch)
+	switch {
+	case a.epoch > start.Epoch && !a.raiseEpoch:
+		return terminal.WithHint(
+			fmt.Errorf("stream %q is in epoch %d, and epoch %d would lock out older apps for good", a.stream.name, start.Epoch, a.epoch),
+			"leave out --epoch, or add --raise-epoch",
+		)
+	case a.passphrase != "":
+		return a.unlock(ctx, start)
+	case start.encrypted():
+		return terminal.WithHint(
+			fmt.Errorf("stream %q is encrypted, and a plain entry would stop its apps", a.stream.name),
+			"add --passphrase-file, unless the stream is a synced folder, which takes no entries",
+		)
+	}
+	return nil
+}
+
+// unlock prepares the sealer, unless the stream is a folder's.
+func (a *appender) unlock(ctx context.Context, start *streamStart) error {
+	key, err := a.stream.unlock(ctx, start, a.passphrase)
+	if err != nil {
+		return err
+	}
+
+	for _, entry := range start.Entries[1:] {
+		item, _, err := key.OpenItem(entry.Data, entry.Epoch)
+		if err == nil && foldersync.IsEntry(item) {
+			return terminal.WithHint(
+				fmt.Errorf("stream %q is a synced folder, which takes no other entries", a.stream.name),
+				"save a file in the folder, or choose another stream",
+			)
+		}
+	}
+
+	// Lines can mix secrets with the text of others, so they are not compressed.
+	a.sealer = &seal.Sealer{Key: key, Epoch: a.epoch}
+	rand.Read(a.sealer.Device[:])
+	return nil
+}
+
+// append stores items as one batch, and creates a missing stream.
+func (a *appender) append(ctx context.Context, items protocol.Entries) (protocol.Written, error) {
+	if a.passphrase == "" {
+		return a.appendPlain(ctx, items)
+	}
+
+	if a.sealer == nil {
+		if err := a.createEncrypted(ctx); err != nil {
+			return protocol.Written{}, err
+		}
+	}
+
+	var sealed protocol.Entries
+	for item := range items.All() {
+		sealed = sealed.Add(a.sealer.Seal(item))
+	}
+	return a.send(ctx, sealed)
+}
+
+func (a *appender) appendPlain(ctx context.Context, entries protocol.Entries) (protocol.Written, error) {
+	// The batch cannot be repeated, so a harmless request waits out an outage first.
+	if _, err := a.stream.exists(ctx); err != nil {
+		return protocol.Written{}, err
+	}
+
+	written, err := a.send(ctx, entries)
+	if !a.createdMeanwhile(err) {
+		return written, err
+	}
+	if err := a.open(ctx); err != nil {
+		return protocol.Written{}, err
+	}
+	return a.send(ctx, entries)
+}
+
+// createEncrypted writes a key entry, and then opens the stream, because another client may have been first.
+func (a *appender) createEncrypted(ctx context.Context) error {
+	if warning := input.PassphraseWarning(a.passphrase); warning != "" {
+		fmt.Fprintln(a.stream.relay.Stderr, "hearth: warning:", warning)
+	}
+
+	entry := seal.NewKeyEntry(seal.GenerateKey(), a.passphrase, newStreamKDF, 0)
+	_, err := a.send(ctx, protocol.NewEntries(entry[:]))
+	if err != nil && !a.createdMeanwhile(err) {
+		return err
+	}
+
+	err = a.open(ctx)
+	if err == nil && a.sealer == nil {
+		return fmt.Errorf("stream %q disappeared after it was created", a.stream.name)
+	}
+	return err
+}
+
+// createdMeanwhile reports whether err refuses a first batch because the stream exists by now.
+func (a *appender) createdMeanwhile(err error) bool {
+	return a.identity == nil && hasCode(err, protocol.OutOfPlace, protocol.EpochBehind)
+}
+
+// send posts a batch. The relay recognizes a repeated batch only if it is encrypted, so send
+// repeats a plain batch only if the relay cannot have stored it.
+func (a *appender) send(ctx context.Context, entries protocol.Entries) (written protocol.Written, err error) {
+	batch := protocol.Batch{Epoch: a.epoch, Entries: entries, Stream: a.identity}
+	if a.identity == nil {
+		batch.First = new(uint64(1))
+	}
+
+	var unknown error // of an attempt that may have stored the batch
+	err = a.stream.relay.Retry(ctx, func() (err error) {
+		written, err = a.stream.post(ctx, batch)
+		if mayBeStored(err) {
+			unknown = err
+		}
+		if unknown != nil && a.passphrase == "" {
+			return errUnconfirmed
+		}
+		return err
+	})
+
+	switch {
+	case errors.Is(err, errUnconfirmed):
+		return written, fmt.Errorf("%w: %w", err, unknown)
+	case err != nil && unknown != nil:
+		return written, fmt.Errorf("%w: %w", errUnconfirmed, err)
+	case err == nil:
+		a.identity = &written.Stream
+	}
+	return written, err
+}
