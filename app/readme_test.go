@@ -21,21 +21,29 @@ var (
 	consoleStep = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n((?:[^$\n].*\n)*)`)
 )
 
-// The commands in the README print what it shows.
-func TestReadmeTranscript(t *testing.T) {
+func TestReadmeTranscript(t *testing.T) { checkTranscript(t, "../README.md") }
+
+func TestScriptingTranscript(t *testing.T) { checkTranscript(t, "../docs/scripting.md") }
+
+func TestProtocolTranscript(t *testing.T) {
+	needtest.Program(t, "curl")
+	checkTranscript(t, "../docs/protocol.md")
+}
+
+// checkTranscript checks that the commands of a page print what it shows, on a new relay.
+func checkTranscript(t *testing.T, path string) {
 	t.Parallel()
 	needtest.Program(t, "sh")
-	needtest.Program(t, "curl")
 
-	readme, err := os.ReadFile("../README.md")
+	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var steps [][]string
-	for _, block := range consoleBlock.FindAllStringSubmatch(string(readme), -1) {
+	for _, block := range consoleBlock.FindAllStringSubmatch(string(page), -1) {
 		steps = append(steps, consoleStep.FindAllStringSubmatch(block[1], -1)...)
 	}
-	if prompts := strings.Count(string(readme), "\n$ "); len(steps) != prompts || prompts == 0 {
+	if prompts := strings.Count(string(page), "\n$ "); len(steps) != prompts || prompts == 0 {
 		t.Fatalf("found %d commands for %d prompts", len(steps), prompts)
 	}
 
@@ -59,12 +67,13 @@ func TestReadmeTranscript(t *testing.T) {
 		}
 
 		if !want.MatchString(got) {
-			t.Fatalf("$ %s\n%s\nThe README shows:\n%s", step[1], got, step[2])
+			t.Fatalf("$ %s\n%s\nThe page shows:\n%s", step[1], got, step[2])
 		}
 	}
 }
 
 // typeCommand runs a shell command at the top of the clone, and returns what a terminal would show.
+// The command must fail if, and only if, it prints an error.
 func typeCommand(t *testing.T, data, command string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
@@ -72,7 +81,7 @@ func typeCommand(t *testing.T, data, command string) string {
 	cmd.Env = []string{"PATH=" + binDir + string(filepath.ListSeparator) + os.Getenv("PATH"), "HOME=" + data, "HEARTH_DATA=" + data}
 
 	out, err := cmd.CombinedOutput()
-	if err != nil {
+	if (err != nil) != strings.HasPrefix(string(out), "hearth: ") {
 		t.Fatalf("$ %s\n%s\n%v", command, out, err)
 	}
 	return string(out)
