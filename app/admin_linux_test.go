@@ -58,6 +58,8 @@ func TestAdministratorCommands(t *testing.T) {
 		{0, "", "types add ring " + write(filepath.Join(files, "schema.json"), "{}")},
 		{0, "", `publish notes {"type":"a"} --space default`},
 		{0, "notes", "streams"},
+		{0, `{"type":"a"}`, "read notes --space default --match A --since 1h"},
+		{0, "", `publish house {"type":"b"}`},
 		{0, "", "verify"},
 		{0, "", "export notes " + filepath.Join(files, "notes.hearth")},
 		{0, "up to date", "import " + filepath.Join(files, "notes.hearth")},
@@ -102,6 +104,7 @@ func TestAdministratorCommands(t *testing.T) {
 	laptop.Run(1, "hearth keys admin", "rules", "enable", "bell")
 	laptop.Run(1, "on the relay's computer", "erase", "notes")
 	laptop.Run(0, "bell", "rules", "list")
+	laptop.Run(0, `{"type":"b"}`, "read", "house", "--match", "B", "--since", "1h")
 	laptop.Run(0, "", "sync", photos, "--once")
 	laptop.Run(0, "link", "status")
 	laptop.Run(1, "is not an administrator", "recovery", "create", recoveryFile+".new")

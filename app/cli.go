@@ -40,6 +40,7 @@ type commandLine struct {
 
 	Streams streamsCommand    `cmd:"" heading:"Streams for apps" help:"List the streams, or the entries of one."`
 	Append  eventscmd.Append  `cmd:"" help:"Append entries to a stream."`
+	Read    eventscmd.Read    `cmd:"" help:"Print or search the entries or events of a stream."`
 	Publish eventscmd.Publish `cmd:"" help:"Publish events to a stream."`
 	Follow  eventscmd.Follow  `cmd:"" help:"Print the events of a stream as they arrive."`
 	Types   eventscmd.Types   `cmd:"" help:"Manage event type schemas."`

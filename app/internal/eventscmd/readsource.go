@@ -1,0 +1,189 @@
+package eventscmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/browse"
+	"hearth/internal/escape"
+	"hearth/relay/console"
+	"hearth/relay/protocol"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+// openReader returns a reader for a stream. It uses the relay's scan if the relay has one and
+// this computer has the owner's rights, and otherwise the events API. The caller must call
+// release. The error for a missing stream wraps [console.ErrNotFound].
+func openReader(ctx context.Context, relay *remote.Client, stream string) (r *browse.Reader, release func(), err error) {
+	ref := console.StreamRef{Space: relay.Space, Name: stream}
+	if client, _ := remote.AttachIfOwner(ctx, relay.Folder); client != nil {
+		release = func() { _ = client.Close() }
+		owner, _ := admin.Adapt(client)
+		s, err := owner.Stream(ctx, ref)
+		if err == nil {
+			_, err = owner.Scan(ctx, admin.ScanQuery{Stream: admin.StreamName(ref), Before: 1})
+		}
+		if err == nil {
+			return browse.NewReader(owner, s), release, nil
+		}
+
+		release()
+	}
+
+	// This also serves a link that has just lost its rights, and explains a missing stream.
+	source, err := openEventSource(ctx, relay, ref)
+	if err != nil {
+		return nil, nil, err
+	}
+	return browse.NewReader(source, source.stream), func() {}, nil
+}
+
+// eventSource is a [browse.Source] that fetches one stream through the events API, and matches
+// in this process. It ends at the head that the stream had when it was opened. Its entries have
+// no chain links or batch ends.
+type eventSource struct {
+	relay  *remote.Client
+	stream console.Stream
+}
+
+func openEventSource(ctx context.Context, relay *remote.Client, ref console.StreamRef) (*eventSource, error) {
+	s := &eventSource{relay: relay, stream: console.Stream{StreamRef: ref, Kind: console.KindEvents}}
+	_, head, err := s.get(ctx, "last=0")
+	if err != nil {
+		return nil, err
+	}
+	s.stream.Identity = head.Stream.String()
+	s.stream.Head = head.Seq
+
+	// An entry's ID holds the stream's identity, which the publisher of a first event cannot know.
+	first, err := s.envelopeAt(ctx, 1)
+	if err != nil {
+		return nil, err
+	}
+	if first.ID == s.stream.Identity+".1" {
+		s.stream.Kind = console.KindEntries
+	}
+	return s, nil
+}
+
+// get fetches a page of envelopes, and the cursor at its end.
+func (s *eventSource) get(ctx context.Context, query string) (page []json.RawMessage, end protocol.Cursor, err error) {
+	var data []byte
+	var header http.Header
+	err = s.relay.Retry(ctx, func() (err error) {
+		data, header, err = s.relay.Do(ctx, http.MethodGet, remote.StreamPath(s.stream.Name, "events?"+query), nil)
+		return err
+	})
+	if err != nil {
+		return nil, end, remote.UserError(err)
+	}
+
+	if header.Get(cursorHeader) == "" {
+		err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), console.ErrNotFound, escape.Quote(s.stream.Space))
+		return nil, end, terminal.WithHint(err, `"hearth streams" lists the streams`)
+	}
+	end, err = protocol.ParseCursor(header.Get(cursorHeader))
+	if err != nil {
+		return nil, end, err
+	}
+
+	err = remote.DecodeResponse(data, &page)
+	return page, end, err
+}
+
+// getExisting is like get for positions that the stream is known to have.
+func (s *eventSource) getExisting(ctx context.Context, query string) ([]json.RawMessage, error) {
+	page, end, err := s.get(ctx, query)
+	if err == nil && (len(page) == 0 || end.Stream.String() != s.stream.Identity) {
+		return nil, browse.ErrReplaced
+	}
+	return page, err
+}
+
+func (s *eventSource) envelopeAt(ctx context.Context, position uint64) (store.Envelope, error) {
+	page, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&limit=1&data=none", position-1))
+	if err != nil {
+		return store.Envelope{}, err
+	}
+	return store.ReadEnvelope(page[0])
+}
+
+// toRecord returns the stored entry that an envelope stands for.
+func (s *eventSource) toRecord(envelope []byte) (store.Record, error) {
+	e, err := store.ReadEnvelope(envelope)
+	record := store.Record{Entry: protocol.Entry{Seq: e.Seq, Data: envelope}, WrittenAt: e.TS}
+	if err != nil || s.stream.Kind == console.KindEvents {
+		return record, err
+	}
+
+	var entry struct {
+		Epoch uint32 `json:"epoch"`
+		Data  []byte `json:"data"`
+	}
+	err = remote.DecodeResponse(e.Event, &entry)
+	record.Epoch = entry.Epoch
+	record.Data = entry.Data
+	if writer := browse.ParseActor(e.Actor).Name; writer != "local" { // the name of a writer without a key
+		record.Writer = writer
+	}
+	return record, err
+}
+
+// Scan implements [admin.Scanner]. It examines a whole page, and so can exceed the query's limit.
+func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
+	collector, err := browse.NewCollector(s.stream, q)
+	if err != nil {
+		return admin.ScanResult{}, err
+	}
+	first, last := q.Range(s.stream.Head)
+	if first > last {
+		return collector.Result(), nil
+	}
+
+	side := "limit"
+	if q.Backward {
+		side = "last"
+	}
+	page, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&before_seq=%d&%s=%d", first-1, last+1, side, reflex.DefaultLimit))
+	if err != nil {
+		return admin.ScanResult{}, err
+	}
+	if q.Backward {
+		slices.Reverse(page)
+	}
+
+	for _, envelope := range page {
+		record, err := s.toRecord(envelope)
+		if err != nil {
+			return admin.ScanResult{}, err
+		}
+		collector.Add(&record)
+	}
+	return collector.Result(), nil
+}
+
+// PositionAt implements [admin.Scanner].
+func (s *eventSource) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64, error) {
+	return browse.Bisect(s.stream.Head, q.Time, func(position uint64) (time.Time, error) {
+		e, err := s.envelopeAt(ctx, position)
+		return e.TS, err
+	})
+}
+
+// EntryData implements [browse.Source].
+func (s *eventSource) EntryData(ctx context.Context, _ console.StreamRef, position uint64) ([]byte, error) {
+	page, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&limit=1", position-1))
+	if err != nil {
+		return nil, err
+	}
+	record, err := s.toRecord(page[0])
+	return record.Data, err
+}

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/relay/client"
+)
+
+// The output is the same through the relay's scan and through the events API.
+func TestRead(t *testing.T) {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	folder := t.TempDir()
+	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(apptest.FreePort(t))}), server.Options{Logger: apptest.DiscardLogger()})
+	check(err)
+	defer srv.Close()
+	runFile, err := remote.ReadRunFile(folder)
+	check(err)
+
+	notes, err := client.Open(t.Context(), client.Options{
+		Relay: client.Relay{URL: runFile.URL}, Stream: "notes", Passphrase: "first", Create: true,
+		KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}, DisableCompression: true,
+		Initial: [][]byte{[]byte(strings.Repeat("x", 300_000) + "end"), []byte(`{"buy":"Müsli"}`), []byte("\x00\x1b")},
+	})
+	check(err)
+	check(notes.ChangePassphrase(t.Context(), "changed"))
+	check(notes.Close())
+	t.Chdir(t.TempDir())
+	check(os.WriteFile("right", []byte("\uFEFFchanged\r\n"), 0o600))
+	check(os.WriteFile("wrong", []byte("wrong"), 0o600))
+
+	hearth := func(folder, args string) (string, int) {
+		var out strings.Builder
+		code := run(append(strings.Fields(args), "--data", folder), &out, &out)
+		return out.String(), code
+	}
+	hearth(folder, `publish house {"type":"entry","room":"attic","c":-1.5}`)
+	for range 2 {
+		hearth(folder, `publish house {"events":[`+strings.Repeat(`{"event":{"type":"a"}},`, 600)+`{"event":{"type":"b"}}]}`)
+	}
+
+	// The run file of a second folder leads to the same relay, but without the scan.
+	target, err := url.Parse(runFile.URL)
+	check(err)
+	mux := http.NewServeMux()
+	mux.Handle("/", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }})
+	mux.HandleFunc("/admin/scan", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"code":"not_found"}`, http.StatusNotFound)
+	})
+	proxy := httptest.NewServer(mux)
+	defer proxy.Close()
+	oldFolder := t.TempDir()
+	runFile.URL = proxy.URL
+	check(runFile.Write(oldFolder))
+
+	const attic = `{"type":"entry","room":"attic","c":-1.5}` + "\n"
+	const unlocked = "notes --passphrase-file right "
+	for _, test := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"house --match ATTIC --match room", exitOK, "^" + attic + "$"},
+		{"house --match attic --last 5 --since 2h --until now", exitOK, "^" + attic + "$"},
+		{"house --match b --json", exitOK, `^{"seq":602,.*\n{"seq":1203,.*\n$`},
+		{"house --match attic --csv", exitOK, `"room","c"\r\n1,.*,"entry","owner","attic",-1.5\r\n$`},
+		{"house --after 1,202", exitOK, `^{"type":"b"}\n$`},
+		{"house --last 2", exitOK, `^{"type":"a"}\n{"type":"b"}\n$`},
+		{"house --last 0", exitOK, "^$"},
+		{"house --after 9999", exitOK, "^$"},
+		{"house --until 2h", exitOK, "^$"},
+		{unlocked + "--last 2", exitOK, `^{"buy":"Müsli"}\n\x00\x1b\n$`},
+		{unlocked + "--match end", exitOK, `^x+end\n$`},
+		{unlocked + "--after 2 --json", exitOK, `^{"seq":3,.*"json":{"buy":"Müsli"}}\n.*"base64":"ABs="}\n$`},
+		{"notes", exitError, "--passphrase-file"},
+		{"notes --passphrase-file wrong", exitError, "wrong passphrase"},
+		{"house --passphrase-file right", exitError, "not encrypted"},
+		{"house --space other", exitError, `"house" not found in space "other"`},
+		{"house --since=", exitError, "--since: "},
+		{"house --since 1h --until 2h", exitError, "is before --since"},
+		{"house --match " + strings.Repeat("a", 1001), exitError, "longer than 1000"},
+		{"house --json --csv", exitUsage, "together"},
+	} {
+		got, code := hearth(folder, "read "+test.args)
+		if code != test.code || !regexp.MustCompile(test.want).MatchString(got) {
+			t.Errorf("%s: exit code %d, output %.300q", test.args, code, got)
+		}
+
+		old, oldCode := hearth(oldFolder, "read "+test.args)
+		if oldCode != code || code == exitOK && old != got {
+			t.Errorf("%s without the scan: exit code %d, output %.300q", test.args, oldCode, old)
+		}
+	}
+}
