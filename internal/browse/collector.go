@@ -12,8 +12,8 @@ import (
 
 const (
 	// maxScanBytes and console.MaxScan limit the data and the entries that one scan examines,
-	// and so the life of its snapshot. The last entry may exceed it.
-	maxScanBytes = 8 << 20
+	// and so the life of its snapshot. The last entry or segment may exceed them.
+	maxScanBytes = 12 << 20
 
 	// maxMatches and maxResultBytes limit a result, so that it arrives in time on a slow line.
 	maxMatches     = 1000
@@ -70,6 +70,27 @@ func (c *Collector) Add(r *store.Record) bool {
 		})
 	}
 
+	return c.wantsMore()
+}
+
+// Skip passes over the next segment if its bytes show that it has no match. If it does, more
+// reports whether the scan should continue. Only events are skipped, because entries can be CBOR.
+func (c *Collector) Skip(s store.Segment) (skipped, more bool) {
+	if !c.events || c.matcher == nil || c.matcher.mayContain(s.Wire) {
+		return false, true
+	}
+
+	first, last := c.query.Range(c.result.Head)
+	c.result.Last = min(s.Last(), last)
+	if c.query.Backward {
+		c.result.Last = max(s.First, first)
+	}
+	c.scanned += s.Count
+	c.scannedBytes += s.Bytes
+	return true, c.wantsMore()
+}
+
+func (c *Collector) wantsMore() bool {
 	hasRoom := len(c.result.Matches) < c.query.Limit && c.resultBytes < maxResultBytes
 	return hasRoom && c.scanned < console.MaxScan && c.scannedBytes < maxScanBytes
 }
@@ -93,6 +114,11 @@ func (c *Collector) match(r *store.Record) bool {
 func (c *Collector) matchEvent(r *store.Record) bool {
 	if c.matcher != nil && !c.matcher.mayMatch(r.Data) {
 		return false
+	}
+
+	hasPeriod := !c.query.Since.IsZero() || !c.query.Until.IsZero()
+	if c.matcher == nil && !c.filtersEnvelopes() && !hasPeriod {
+		return true
 	}
 
 	e, err := store.ReadEnvelope(r.Data)

@@ -17,13 +17,13 @@ const minIDPart = 8
 // matcher tests whether all words of a search occur in the paths or values of a document.
 // It is not safe for concurrent use.
 type matcher struct {
+	prefilter
 	words   [][]byte // folded
 	overlap int      // the most bytes that a word can take before folding
-	needles [][]byte // parts of the words that the source of every match has, longest first
 	members []byte   // the search as compact JSON, if it looks like members of an object
 
 	walker  walker
-	folded  []byte
+	scratch []byte
 	missing [][]byte
 }
 
@@ -41,12 +41,8 @@ func newMatcher(text string) (*matcher, error) {
 		folded := appendFolded(nil, []byte(word))
 		m.words = append(m.words, folded)
 		m.overlap = max(m.overlap, utf8.UTFMax*len(folded))
-
-		// The source has no dots between nested names, and it escapes the other characters.
-		parts := bytes.FieldsFunc(folded, func(r rune) bool { return r < ' ' || strings.ContainsRune(`./"\`, r) })
-		m.needles = append(m.needles, parts...)
 	}
-	slices.SortFunc(m.needles, func(a, b []byte) int { return len(b) - len(a) })
+	m.prefilter = newPrefilter(m.words)
 
 	if strings.Contains(text, `":`) {
 		m.members = compact([]byte(text))
@@ -63,17 +59,6 @@ func compact(fragment []byte) []byte {
 		rest = trimSpace(rest[n:])
 	}
 	return out
-}
-
-// mayMatch is the prefilter. Without parsing, it rules out most sources that do not match.
-func (m *matcher) mayMatch(source []byte) bool {
-	m.folded = appendFolded(m.folded[:0], source)
-	for _, needle := range m.needles {
-		if !bytes.Contains(m.folded, needle) {
-			return bytes.Contains(source, []byte(`\u`)) // an escape can stand for any character
-		}
-	}
-	return true
 }
 
 // matchEntry tests the content of an entry.
@@ -94,10 +79,10 @@ func (m *matcher) matchEvent(e store.Envelope, data []byte) bool {
 		return true
 	}
 
-	m.folded = appendFolded(m.folded[:0], []byte(e.ID))
+	m.scratch = appendFolded(m.scratch[:0], []byte(e.ID))
 	m.missing = m.missing[:0]
 	for _, word := range m.words {
-		inID := len(word) >= min(minIDPart, len(m.folded)) && bytes.Contains(m.folded, word)
+		inID := len(word) >= min(minIDPart, len(m.scratch)) && bytes.Contains(m.scratch, word)
 		if !inID {
 			m.missing = append(m.missing, word)
 		}
@@ -118,6 +103,6 @@ func (m *matcher) findMissing(d document) bool {
 }
 
 func (m *matcher) removeFound(text []byte) {
-	m.folded = appendFolded(m.folded[:0], text)
-	m.missing = slices.DeleteFunc(m.missing, func(word []byte) bool { return bytes.Contains(m.folded, word) })
+	m.scratch = appendFolded(m.scratch[:0], text)
+	m.missing = slices.DeleteFunc(m.missing, func(word []byte) bool { return bytes.Contains(m.scratch, word) })
 }

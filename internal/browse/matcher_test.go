@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"unicode"
 	"unicode/utf16"
 
 	"github.com/fxamacker/cbor/v2"
@@ -43,7 +44,10 @@ func finds(t rapid.TB, r Record, text string) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Add(&store.Record{Entry: protocol.Entry{Seq: 1, Data: r.Data}})
+	stored := protocol.Entry{Seq: 1, Data: r.Data}
+	if skipped, _ := c.Skip(store.Segment{First: 1, Count: 1, Wire: stored.Append(nil)}); !skipped {
+		c.Add(&store.Record{Entry: stored})
+	}
 	return len(c.Result().Matches) == 1
 }
 
@@ -62,6 +66,7 @@ func TestMatch(t *testing.T) {
 		},
 		{entry(`Saved C:\new\ΟΔΌΣ :)`), []string{`c:\new`, "οδός", ":)"}, []string{":(", "old"}},
 		{entry("\xa2\x61n\x19\x04\xd2\x01\xc1\x18\x63"), []string{"n 1234", "1: 1(99)"}, []string{"1235"}},
+		{entry("a\\\u200b"), []string{`a\\u200b`}, nil},
 		{entry("\x00\xffBuy milk\x00"), []string{"milk buy"}, []string{"tea"}},
 		{entry("S\x01" + strings.Repeat("a", 60)), nil, []string{"a"}},
 		{entry(strings.Repeat(`{"a":`, 9000) + `"deep"` + strings.Repeat("}", 9000)), []string{"a.a.a deep"}, []string{"a.deep"}},
@@ -135,7 +140,7 @@ func plainTexts(path string, value any) []string {
 }
 
 func TestMatcherAgreesWithPlainMatcher(t *testing.T) {
-	fold := func(s string) string { return strings.ToLower(strings.ToUpper(s)) }
+	fold := func(s string) string { return strings.Map(foldRune, s) }
 	rapid.Check(t, func(t *rapid.T) {
 		value, record := drawRecord(t)
 		texts := plainTexts("", value)
@@ -172,9 +177,17 @@ func TestCopiedTextFindsItsRecord(t *testing.T) {
 	})
 }
 
+func TestOnlyIHasCasesOutsideASCII(t *testing.T) {
+	for r := rune(unicode.MaxASCII + 1); r <= unicode.MaxRune; r++ {
+		if folded := foldRune(r); folded <= unicode.MaxASCII && folded != 'i' {
+			t.Errorf("the prefilter misses %U, which folds to %c", r, folded)
+		}
+	}
+}
+
 func TestHighlights(t *testing.T) {
-	got := Highlights("\u212aÜche attic", `"küc": che TT`)
-	if want := [][2]int{{0, 8}, {10, 12}}; !reflect.DeepEqual(got, want) {
+	got := Highlights("İÜche attic", `"iüc": che TT`)
+	if want := [][2]int{{0, 7}, {9, 11}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -58,7 +58,7 @@ func (r Record) Number(name string) (n float64, ok bool) {
 
 func (r Record) walkIndexed(visit func(field) bool) {
 	if r.State.readable() {
-		w := walker{indexes: true}
+		w := walker{indexes: true, path: make([]byte, 0, 32), levels: make([]level, 0, 4)} // enough for most records
 		w.walk(r.document(), visit)
 	}
 }

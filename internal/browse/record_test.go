@@ -17,6 +17,7 @@ func TestRow(t *testing.T) {
 		"Lunch at noon":                        entry("Lunch at\r\nnoon\n"),
 		`\u001b[31mred`:                        entry("\x1b[31mred"),
 		"empty":                                entry(""),
+		"white space":                          entry("\n "),
 		"{}":                                   entry("{}"),
 		"[info] up":                            entry("[info] up"),
 		"binary, 3 B":                          entry("\xff\x00\x01"),
@@ -134,7 +135,7 @@ func FuzzEntry(f *testing.F) {
 
 		if m, _ := newMatcher(search); m != nil {
 			filtered := m.matchEntry(record.Content)
-			m.needles = nil
+			m.prefilter = prefilter{}
 			if m.matchEntry(record.Content) != filtered {
 				t.Error("the prefilter changed the result")
 			}

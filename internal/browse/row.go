@@ -58,10 +58,14 @@ func (r Record) Row() Row {
 	}
 
 	text := line(d.source, maxRowLen)
-	if text == "" {
+	switch {
+	case len(r.Content) == 0:
 		return Row{{Text: "empty", Dim: true}}
+	case text == "":
+		return Row{{Text: "white space", Dim: true}}
+	default:
+		return Row{{Text: text}}
 	}
-	return Row{{Text: text}}
 }
 
 // preview returns r with only the start of large content.

@@ -31,9 +31,6 @@ func (r *Reader) Encrypted(ctx context.Context) (bool, error) {
 // Unlocked reports whether r decrypts.
 func (r *Reader) Unlocked() bool { return r.key != nil }
 
-// Key returns the stream key of an unlocked reader.
-func (r *Reader) Key() *seal.Key { return r.key }
-
 // Unlock returns a new reader that decrypts the stream. It accepts the first passphrase and
 // the latest changed ones, and writes nothing.
 func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error) {

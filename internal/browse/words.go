@@ -16,7 +16,7 @@ const MaxText = 1000
 
 // separators matches white space and the notation that a row or a pane puts around names and
 // values: escapes, CBOR's tags and indefinite lengths, and punctuation.
-var separators = lazyregexp.New(`\\(u[[:xdigit:]]{4}|[\\bfnrt])?|\b\d+\(_?|[\[{(]_|[\pZ\p{Cc}"{}\[\](),·…\x{FFFD}]`)
+var separators = lazyregexp.New(`\\+(u[[:xdigit:]]{4}|[bfnrt])?|\b\d+\(_?|[\[{(]_|[\pZ\p{Cc}"{}\[\](),·…\x{FFFD}]`)
 
 // splitWords returns the words of a search. Text that has only punctuation is taken literally.
 func splitWords(text string) []string {
@@ -34,11 +34,26 @@ func splitWords(text string) []string {
 	return words
 }
 
+// These masks treat a uint64 as eight bytes.
+const (
+	ones     = 0x0101010101010101
+	highBits = 0x80 * ones
+)
+
+// caseBit is the difference between the two cases of an ASCII letter.
+const caseBit = 'a' - 'A'
+
+// foldRune maps all cases of a letter to one. The Kelvin sign and the long s stay, so that the
+// prefilter can search for k and s as bytes.
+func foldRune(r rune) rune {
+	if r == '\u212a' || r == 'ſ' {
+		return r
+	}
+	return unicode.ToLower(unicode.ToUpper(r))
+}
+
 // appendFolded appends text with all letters in one case. It copies invalid UTF-8.
 func appendFolded(dst, text []byte) []byte {
-	const ones = 0x0101010101010101
-	const highBits = 0x80 * ones
-
 	dst = slices.Grow(dst, len(text))
 	for len(text) > 0 {
 		// Fold eight ASCII bytes at once. Each sum sets a byte's high bit from one bound upward.
@@ -57,7 +72,7 @@ func appendFolded(dst, text []byte) []byte {
 		case size == 1 && (r < 'A' || r > 'Z'):
 			dst = append(dst, text[0])
 		case size > 0:
-			dst = utf8.AppendRune(dst, unicode.ToLower(unicode.ToUpper(r)))
+			dst = utf8.AppendRune(dst, foldRune(r))
 		}
 		text = text[size:]
 	}

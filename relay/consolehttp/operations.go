@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	jsonv2 "github.com/go-json-experiment/json"
+
 	"hearth/internal/admin"
 	"hearth/relay/console"
 )
@@ -82,6 +84,10 @@ func (c *Client) Call(ctx context.Context, route string, request, response any) 
 		return restoreTextError(err)
 	}
 
+	// A save transfers a whole stream in scans, which this decoder reads several times as fast.
+	if _, isScan := response.(*admin.ScanResult); isScan && jsonv2.Unmarshal(body, response) == nil {
+		return nil
+	}
 	return decodeResponse(body, response)
 }
 

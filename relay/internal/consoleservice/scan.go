@@ -28,7 +28,7 @@ func (sv StoreView) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResu
 		from, to = to, from
 	}
 
-	err = sv.store.Scan(ctx, s.Ref, from, to, collector.Add)
+	err = sv.store.Scan(ctx, s.Ref, from, to, collector.Skip, collector.Add)
 	return collector.Result(), mapNotFound(err)
 }
 
@@ -40,7 +40,7 @@ func (sv StoreView) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64, 
 	}
 
 	return browse.Bisect(s.Head, q.Time, func(position uint64) (at time.Time, err error) {
-		err = sv.store.Scan(ctx, s.Ref, position, position, func(r *store.Record) bool {
+		err = sv.store.Scan(ctx, s.Ref, position, position, nil, func(r *store.Record) bool {
 			at = r.WrittenAt
 			if e, err := store.ReadEnvelope(r.Data); err == nil && s.Kind == store.Events {
 				at = e.TS

@@ -153,6 +153,18 @@ func TestScanContinuesAcrossPages(t *testing.T) {
 	})
 }
 
+func TestScanSkipsSegmentsBeyondItsRange(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	for _, kind := range []string{"door", "leak", "door"} {
+		srv.Publish(t, "house", kind, kind)
+	}
+
+	eachReader(t, srv.Console(), "house", func(t *testing.T, r *browse.Reader) {
+		wantRecords(t, r, browse.Query{Text: "leak", After: 1, Before: 6}, 3, 4)
+		wantRecords(t, r, browse.Query{Text: "leak", After: 1, Before: 6, Backward: true}, 4, 3)
+	})
+}
+
 func TestScanLargeEntries(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	large := []byte(`{"a":1,"b":"` + strings.Repeat("x", 13<<20) + ` end"}`) // in base64, it exceeds a response

@@ -17,10 +17,12 @@ const segmentsForward = `SELECT id, count, bytes, body, written_at, coalesce(wri
 
 // Scan visits the entries at the positions from and to, and all between, until visit returns
 // false. It runs backward if from exceeds to. It returns the same errors as Record.
+// If skip is not nil, it gets each segment first, without its time and writer. It can pass over
+// the segment, and end the scan.
 //
 // Scan copies nothing, so a record is read-only and valid only during its visit. All visits
 // share one snapshot, so visit must not block, and should stop after about one page of work.
-func (r *Reader) Scan(ctx context.Context, ref store.Ref, from, to uint64, visit func(*store.Record) bool) error {
+func (r *Reader) Scan(ctx context.Context, ref store.Ref, from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) bool) error {
 	return r.read(ctx, func(conn *connection) error {
 		s, err := r.find(conn, ref)
 		if err != nil {
@@ -31,11 +33,11 @@ func (r *Reader) Scan(ctx context.Context, ref store.Ref, from, to uint64, visit
 				return &store.NotFoundError{Ref: ref, Seq: seq}
 			}
 		}
-		return r.scan(conn, s, from, to, visit)
+		return r.scan(conn, s, from, to, skip, visit)
 	})
 }
 
-func (r *Reader) scan(conn *connection, s streamRow, from, to uint64, visit func(*store.Record) bool) (err error) {
+func (r *Reader) scan(conn *connection, s streamRow, from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) bool) (err error) {
 	backward := from >= to
 	stmt := conn.Prep(segmentsBackward)
 	if !backward {
@@ -58,19 +60,34 @@ func (r *Reader) scan(conn *connection, s streamRow, from, to uint64, visit func
 			return r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: from, Reason: "entries are missing"})
 		}
 
-		record.WrittenAt = time.UnixMilli(stmt.ColumnInt64(4)).UTC()
-		record.Writer = stmt.ColumnText(5)
-		seg.body = columnNoCopy(stmt, 3)
-		entries, err = seg.appendEntries(entries[:0], min(from, to), max(from, to))
-		if err != nil {
-			return r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: from, Reason: err.Error()})
-		}
-
+		first, last := min(from, to), max(from, to)
 		from = seg.last() + 1
 		if backward {
 			from = seg.first - 1
+		}
+
+		seg.body = columnNoCopy(stmt, 3)
+		if skip != nil {
+			skipped, more := skip(store.Segment{First: seg.first, Count: seg.count, Bytes: seg.bytes, Wire: seg.body})
+			isFinal := seg.first <= to && to <= seg.last()
+			if !more || skipped && isFinal {
+				return nil
+			}
+			if skipped {
+				continue
+			}
+		}
+
+		entries, err = seg.appendEntries(entries[:0], first, last)
+		if err != nil {
+			return r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: seg.first, Reason: err.Error()})
+		}
+		if backward {
 			slices.Reverse(entries)
 		}
+
+		record.WrittenAt = time.UnixMilli(stmt.ColumnInt64(4)).UTC()
+		record.Writer = stmt.ColumnText(5)
 		for _, record.Entry = range entries {
 			if !visit(&record) || record.Seq == to {
 				return nil
