@@ -150,15 +150,15 @@ for theme in light dark; do
 	xdotool key ctrl+2
 	sleep 1
 	# The coordinates assume the default window size.
-	xdotool mousemove --window "$window" 300 250 click 1
+	xdotool mousemove --window "$window" 300 245 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 900 482 click 1 mousemove --window "$window" 400 700
+	xdotool mousemove --window "$window" 900 300 click 1 mousemove --window "$window" 400 700
 	shot "streams$suffix"
-	xdotool mousemove --window "$window" 300 373 click 1
+	xdotool mousemove --window "$window" 300 341 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 900 572 click 1
+	xdotool mousemove --window "$window" 900 240 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 770 535 click 1 mousemove --window "$window" 400 700
+	xdotool mousemove --window "$window" 1025 500 click 1 mousemove --window "$window" 400 700
 	shot "events$suffix"
 
 	install_rules

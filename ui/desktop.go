@@ -56,10 +56,11 @@ type desktopIntegration struct {
 
 	quit          func()
 	onThemeChange func()
+	onHide        func()
 }
 
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
-	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onThemeChange: func() {}}
+	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onThemeChange: func() {}, onHide: func() {}}
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
 		di.tray = platform.NewTray(desk, platform.TrayActions{
@@ -132,6 +133,7 @@ func (di *desktopIntegration) show() {
 func (di *desktopIntegration) hide() {
 	di.hidden.Store(true)
 	di.window.Hide()
+	di.onHide()
 }
 
 // setShared turns sharing on, or turns off every kind of network access that is not fixed.
@@ -276,6 +278,11 @@ func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	v.env.OnSettingsChanged = l.applySettings
 	v.settings.ReopenHint = l.reopenHint
 	l.onThemeChange = func() { v.staleThemes.mark(v.screens, int(v.current.Load())) }
+	l.onHide = func() {
+		if v.streams != nil {
+			v.streams.Lock()
+		}
+	}
 }
 
 // hidden reports whether the window is hidden.

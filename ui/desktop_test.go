@@ -29,6 +29,22 @@ func newDesktopFixture(t *testing.T, values console.Values) (*fixture, *desktopI
 	return s, l
 }
 
+func TestClosingLocksStreams(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	s.WriteEncrypted("notes", "open sesame", "buy milk")
+	s.window.showScreen(s.window.streams)
+	s.Reload()
+	uitest.TapText(t, s.window.content, "Unlock…")
+	s.Submit("open sesame")
+	uitest.WantText(t, s.window.content, "buy milk")
+
+	l.hide()
+	l.show()
+	s.Reload()
+	uitest.WantNoText(t, s.window.content, "buy milk")
+	uitest.WantText(t, s.window.content, "Unlock…")
+}
+
 // The first close asks whether to keep running, and the answer is saved.
 func TestCloseConfirmation(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)

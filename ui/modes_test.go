@@ -99,7 +99,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 
 	l.remote = h.Env.Console
 	m.followLink()
-	wantKeys("12345678FDRQF1")
+	wantKeys("12345678FGDRQF1")
 	if got := m.main.currentScreen().Title(); got != settingsTitle {
 		t.Errorf("the screen changed to %s", got)
 	}

@@ -13,7 +13,7 @@ var toConnection = shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
 func (v *mainWindow) navigate(l shell.Link) {
 	switch l.To {
 	case shell.ToStream:
-		v.streams.Open(l.Stream)
+		v.streams.Open(l.Stream, l.Position)
 		v.showScreen(v.streams)
 	case shell.DismissAlerts:
 		v.dismissAlerts(l.Rule)
@@ -43,6 +43,9 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showOwnerScreen(backupsTitle)
 	case shell.ToSyncedFolders:
 		v.showTitle(foldersTitle)
+	case shell.ToFolderHistory:
+		v.showScreen(v.folders)
+		v.folders.ShowHistory(l.Stream.Name)
 	case shell.AddFolder:
 		v.showScreen(v.folders)
 		v.folders.Follow(l)

@@ -24,7 +24,7 @@ func TestNavigate(t *testing.T) {
 	s.Reload()
 	uitest.FindAll[*widgets.RowList](s.window.content)[1].Select(0)
 	s.Drain()
-	uitest.WantText(t, s.window.content, "Entry 1 · 6 bytes")
+	uitest.WantText(t, s.window.content, "Entry 1", "6 bytes")
 	s.Canvas.OnTypedKey()(&fyne.KeyEvent{Name: fyne.KeyEscape})
 	uitest.WantNoText(t, s.window.content, "Entry 1")
 }

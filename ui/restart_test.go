@@ -44,7 +44,9 @@ func TestHistoryAfterRestart(t *testing.T) {
 		uitest.WantText(t, s.window.content, "Writes 0 "+period)
 		s.Env.Navigate(shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: "default", Name: "notes"}})
 		s.Reload()
+		uitest.TapText(t, s.window.streams.Content(), "Details")
 		uitest.WantText(t, s.window.content, "0 batches "+period)
+		uitest.TapText(t, s.window.content, "Hide details")
 		s.Now = s.Now.Add(2 * time.Hour)
 	}
 }

@@ -34,7 +34,8 @@ func (v *mainWindow) shortcuts() []shortcut {
 	}
 	if v.env.Console != nil {
 		list = append(list,
-			shortcut{withModifier("F"), "Go to the filter", fyne.KeyF, v.focusFilter},
+			shortcut{withModifier("F"), "Go to the search or filter", fyne.KeyF, v.focusFilter},
+			shortcut{withModifier("G"), "Go to a position or time in a stream", fyne.KeyG, v.focusGoTo},
 			shortcut{withModifier("D"), "Add a device", fyne.KeyD, v.addDevice},
 		)
 	}
@@ -84,7 +85,7 @@ func (v *mainWindow) unbindKeys() {
 	c.SetOnTypedRune(widgets.GuardArg(func(rune) {}))
 }
 
-// focusFilter focuses the current screen's filter, or the stream filter if it has none.
+// focusFilter focuses the current screen's filter, or that of Streams if it has none.
 func (v *mainWindow) focusFilter() {
 	type filtered interface{ FilterField() fyne.Focusable }
 	if _, ok := v.currentScreen().(filtered); !ok {
@@ -93,6 +94,11 @@ func (v *mainWindow) focusFilter() {
 	if screen, ok := v.currentScreen().(filtered); ok {
 		v.window.Canvas().Focus(screen.FilterField())
 	}
+}
+
+func (v *mainWindow) focusGoTo() {
+	v.showScreen(v.streams)
+	v.streams.FocusGoTo()
 }
 
 // showHelp lists the shortcuts unless a dialog is open.

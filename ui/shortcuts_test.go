@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -29,26 +28,25 @@ func TestDialogsByKeyboard(t *testing.T) {
 	uitest.WantText(t, top, "Keyboard shortcuts", "Ctrl+1", "Show Overview", "Show Settings", "Ctrl+F", "Esc")
 }
 
-// A screen without a filter falls back to the stream filter.
+// A screen without a filter falls back to Streams, where the shortcut alternates between two fields.
 func TestFindFilter(t *testing.T) {
 	s := newFixture(t)
-	for _, test := range []struct {
-		screen shell.Screen
-		want   fyne.Focusable
-	}{
-		{s.window.refusals, s.window.refusals.FilterField()},
-		{s.window.streams, s.window.streams.FilterField()},
-		{s.window.overview, s.window.streams.FilterField()},
-	} {
-		s.Write("notes", "one")
-		s.Post("notes", []byte("no CBOR"))
-		s.Reload()
-		s.window.showScreen(test.screen)
-		s.Reload()
+	s.Write("notes", "one")
+	s.Post("notes", []byte("no CBOR"))
+	s.window.showScreen(s.window.refusals)
+	s.Reload()
+	s.window.focusFilter()
+	if got := s.Canvas.Focused(); got != s.window.refusals.FilterField() {
+		t.Errorf("Refusals: the focus is on %T", got)
+	}
+
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	for _, want := range []string{"Search", "Filter streams", "Search"} {
 		s.window.focusFilter()
 		s.Reload()
-		if got := s.Canvas.Focused(); got != test.want {
-			t.Errorf("%s: the focus is on %T", test.screen.Title(), got)
+		if got := s.Canvas.Focused().(*widgets.Entry).PlaceHolder; got != want {
+			t.Errorf("the focus is on %q, want %q", got, want)
 		}
 	}
 }

@@ -89,7 +89,7 @@ func TestStreamsBeginEmpty(t *testing.T) {
 	uitest.WantText(t, s.window.content, "No streams yet", "http://127.0.0.1:2451")
 	s.Write("notes", "one", "two")
 	s.Reload()
-	uitest.WantText(t, s.window.content, "notes", "just now", "Head 2 chain link")
+	uitest.WantText(t, s.window.content, "notes", "two", "head 2")
 	uitest.WantNoText(t, s.window.content, "No streams yet")
 }
 

@@ -307,6 +307,7 @@ func (v *mainWindow) showOverview(o console.Overview) {
 	v.facts.Overview = o
 	v.reachable = true
 	v.env.Started = o.Started
+	v.env.Open = o.Open
 	v.overview.SampleDisk(o)
 	if v.addDialog != nil {
 		v.addDialog.Update(o)

@@ -18,11 +18,14 @@ func TestExportAndImport(t *testing.T) {
 	source.waitForText("This is a real event")
 	source.typeText("door.opened\t" + `{"door": "garden"}`)
 	source.press("Return")
+	source.waitForText("Save all")
+	source.press("ctrl+f", "shift+Tab", "space") // the stream's menu
 	source.click("Export")
 	source.waitForText("Export stream")
 	source.press("Return")
 	source.waitForText("Exported")
 	source.press("Escape") // while a button has the focus
+	source.press("ctrl+f", "shift+Tab", "space")
 	source.click("Hide")
 	source.waitForText("Hiding deletes nothing")
 	source.press("Tab", "Tab", "Return")

@@ -65,7 +65,7 @@ func newRuleDetail(env *shell.Env, onDone func(error), edit func(console.Rule), 
 	)
 	heading := widgets.VBox(0, widget.NewSeparator(), widgets.NewHeader(&runColumns), widget.NewSeparator())
 	d.content = widgets.NewContainer(
-		&widgets.DetailLayout{MinListHeight: widgets.MinListHeight},
+		widgets.DetailLayout{},
 		widgets.VBox(0, widgets.Padded(title, style.Gap, 8)),
 		d.info, heading, d.runs.body, d.pane.Content,
 	)

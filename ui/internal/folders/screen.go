@@ -15,6 +15,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
+	"hearth/internal/foldername"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -148,6 +149,17 @@ func (v *Screen) hasOtherDevice() bool {
 		own := v.env.Link != nil && k.ID == v.env.Link.DeviceStatus().KeyID
 		return k.Active(v.env.Now()) && !own
 	})
+}
+
+// ShowHistory opens the history of the folder that a stream holds. If this computer does not sync
+// the folder, the cards stay, which offer to join it.
+func (v *Screen) ShowHistory(stream string) {
+	for _, f := range v.env.Folders.List() {
+		if foldername.Base(f.Stream) == foldername.Base(stream) {
+			v.openHistory(f)
+			return
+		}
+	}
 }
 
 // CloseHistory returns from a folder's history to the cards.

@@ -21,6 +21,7 @@ type refusalRow struct {
 	refusal                  console.Refusal
 	code, status, newMark    *widgets.Label
 	title, explanation, meta *widgets.Paragraph
+	chip                     *widgets.Panel
 	fixButton                *widgets.Button
 	content                  fyne.CanvasObject
 }
@@ -36,13 +37,13 @@ func newRefusalRow(navigate func(shell.Link)) *refusalRow {
 		meta:        widgets.NewParagraph("", style.ColorMuted),
 	}
 	r.code.SizeName, r.newMark.SizeName = theme.SizeNameCaptionText, theme.SizeNameCaptionText
-	r.title.Style.TextStyle.Bold = true
+	r.chip = widgets.Chip(r.code, style.ColorTint)
 	r.fixButton = widgets.NewButton("", func() {
 		if _, to, ok := remedy(r.refusal); ok {
 			r.navigate(to)
 		}
 	})
-	label := widgets.VBox(5, container.NewHBox(widgets.Chip(r.code, style.ColorTint)), r.status, r.newMark)
+	label := widgets.VBox(5, container.NewHBox(r.chip), r.status, r.newMark)
 	text := widgets.VBox(4, r.title, r.explanation, r.meta)
 	r.content = widgets.Padded(container.NewBorder(nil, nil,
 		widgets.NewContainer(widgets.TopMargin(1), widgets.FixedWidth(150, label)), widgets.NewContainer(widgets.LeftMargin(style.Gap), container.NewVBox(r.fixButton)),
@@ -53,7 +54,13 @@ func newRefusalRow(navigate func(shell.Link)) *refusalRow {
 func (r *refusalRow) set(refusal console.Refusal, isNew bool, env *shell.Env) {
 	r.refusal = refusal
 	e := console.Explain(refusal)
-	r.code.Set(refusal.Code)
+	codeColor, chipColor, textColor := theme.ColorNamePrimary, style.ColorTint, theme.ColorNameForeground
+	if e.Routine {
+		codeColor, chipColor, textColor = style.ColorMuted, theme.ColorNameBackground, style.ColorMuted
+	}
+
+	r.code.SetColored(refusal.Code, codeColor)
+	r.chip.SetFill(chipColor)
 	r.status.Set(fmt.Sprintf("status %d", refusal.Status))
 	switch {
 	case e.Routine:
@@ -63,8 +70,9 @@ func (r *refusalRow) set(refusal console.Refusal, isNew bool, env *shell.Env) {
 	default:
 		r.newMark.Set("")
 	}
-	r.title.Set(e.Title)
-	r.explanation.Set(e.What + " " + e.Todo)
+	r.title.Style.TextStyle.Bold = !e.Routine
+	r.title.SetColored(e.Title, textColor)
+	r.explanation.SetColored(e.What+" "+e.Todo, textColor)
 	button, _, ok := remedy(refusal)
 	r.fixButton.SetText(button)
 	r.fixButton.Hidden = !ok || e.Routine
@@ -91,7 +99,11 @@ func remedy(r console.Refusal) (button string, to shell.Link, ok bool) {
 	switch r.Code {
 	case "stream_replaced", "cursor_ahead", "cursor_diverged", "epoch_behind", "wrong_kind", "out_of_place":
 		if r.Space != "" && r.Stream != "" {
-			return "Open stream", shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: r.Space, Name: r.Stream}}, true
+			to = shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: r.Space, Name: r.Stream}}
+			if r.Code != "stream_replaced" { // that position belongs to another stream
+				to.Position = r.Position
+			}
+			return "Open stream", to, true
 		}
 	case "unauthorized":
 		return "View devices", shell.Link{To: shell.ToDevices}, true

@@ -130,14 +130,14 @@ func TestRefusalLinks(t *testing.T) {
 	s := newFixture(t)
 	v := s.View
 	v.show([]console.Refusal{
-		{Code: "cursor_ahead", Space: format.DefaultSpace, Stream: "notes", Last: s.Now}, {Code: "not_found", Last: s.Now}, {Code: "internal", Last: s.Now},
+		{Code: "cursor_ahead", Space: format.DefaultSpace, Stream: "notes", Position: 7, Last: s.Now}, {Code: "not_found", Last: s.Now}, {Code: "internal", Last: s.Now},
 	})
 	if v.rows[1].fixButton.Visible() {
 		t.Errorf("unexpected button %q", v.rows[1].fixButton.Text)
 	}
 	test.Tap(v.rows[0].fixButton)
 	test.Tap(v.rows[2].fixButton)
-	want := []shell.Link{{To: shell.ToStream, Stream: console.StreamRef{Space: format.DefaultSpace, Name: "notes"}}, {To: shell.ToLog}}
+	want := []shell.Link{{To: shell.ToStream, Stream: console.StreamRef{Space: format.DefaultSpace, Name: "notes"}, Position: 7}, {To: shell.ToLog}}
 	if !slices.Equal(s.Links, want) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}

@@ -91,6 +91,9 @@ type Env struct {
 	// Started is when the relay started, as of the last reload. UI thread only.
 	Started time.Time
 
+	// Open reports that other computers need no key, as of the last reload. UI thread only.
+	Open bool
+
 	// Keys holds the relay's keys as of the last reload. UI thread only.
 	Keys []console.Key
 }

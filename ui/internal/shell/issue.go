@@ -55,12 +55,13 @@ const (
 
 // Link points to the place where an issue can be fixed.
 type Link struct {
-	To     Destination
-	Stream console.StreamRef // for ToStream
-	Rule   console.RuleRef   // for ToRule and DismissAlerts; zero dismisses all
-	Tab    string            // title, for ToSettings; empty for the first
-	Folder string            // for UndoMassChange and DismissMassChanges
-	Change int               // for UndoMassChange
+	To       Destination
+	Stream   console.StreamRef // for ToStream and ToFolderHistory
+	Position uint64            // for ToStream; 0 for the head
+	Rule     console.RuleRef   // for ToRule and DismissAlerts; zero dismisses all
+	Tab      string            // title, for ToSettings; empty for the first
+	Folder   string            // for UndoMassChange and DismissMassChanges
+	Change   int               // for UndoMassChange
 }
 
 // Destination is a place in the window.
@@ -83,7 +84,8 @@ const (
 	DismissAlerts // acts without leaving the screen
 	ToBackups
 	ToSyncedFolders
-	UndoMassChange // opens a dialog
+	ToFolderHistory // Folders, if this computer does not sync the folder
+	UndoMassChange  // opens a dialog
 	DismissMassChanges
 	RepairBlobs      // opens a dialog
 	DeclineRecovery  // opens a dialog

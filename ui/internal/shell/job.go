@@ -29,6 +29,13 @@ func (j *Job) Start(e *Env, work func(context.Context) (func(), error), onError 
 	}
 }
 
+// StartJob starts a job that needs no cleanup.
+func (e *Env) StartJob(work func(context.Context) (func(), error), onError func(error)) *Job {
+	j := new(Job)
+	j.Start(e, work, onError, func() {})
+	return j
+}
+
 // Running reports whether the job is in progress. It is false for a nil job.
 func (j *Job) Running() bool { return j != nil && j.stop != nil }
 

@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/escape"
-	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
@@ -23,32 +23,42 @@ const KindHex render.Kind = "Hex"
 // SaveButton saves a complete entry to a file.
 type SaveButton struct {
 	*widgets.Button
-	env     *Env
-	target  func() SaveTarget
-	onSaved func(string) // receives a confirmation
-	onError func(string) // receives an error message, or "" on success
+	env    *Env
+	target func() SaveTarget
+	report func(message string, color fyne.ThemeColorName) // receives the outcome
 }
 
-// SaveTarget identifies an entry and suggests a file name.
+// SaveTarget is an entry to save.
 type SaveTarget struct {
-	Ref      console.StreamRef
-	Position uint64
-	Name     string
+	Name string // the suggested file name
+	Read func(context.Context) ([]byte, error)
 }
 
 // NewSaveButton returns a button that asks for a file and saves the current target to it.
-func NewSaveButton(env *Env, target func() SaveTarget, onSaved, onError func(string)) *SaveButton {
-	v := &SaveButton{env: env, target: target, onSaved: onSaved, onError: onError}
+func NewSaveButton(env *Env, target func() SaveTarget, report func(string, fyne.ThemeColorName)) *SaveButton {
+	v := &SaveButton{env: env, target: target, report: report}
 	v.Button = widgets.NewIconButton("", theme.DocumentSaveIcon(), v.chooseFile)
 	v.Importance = widget.LowImportance
 	return v
 }
 
+// chooseFile keeps no target while its dialog is open, because a target may hold a stream key.
 func (v *SaveButton) chooseFile() {
-	target := v.target()
-	widgets.FileDialog{Title: "Save entry", Path: target.Name}.Save(widgets.WindowOf(v.Button), func(path string) {
+	w := widgets.WindowOf(v.Button)
+	name := v.target().Name
+	widgets.FileDialog{Title: "Save entry", Path: name}.Save(w, func(path string) {
+		target := v.target()
+		if target.Name != name {
+			ShowNotSaved(w)
+			return
+		}
 		v.writeFile(path, target)
 	})
+}
+
+// ShowNotSaved reports that a stream went away behind a file dialog.
+func ShowNotSaved(w fyne.Window) {
+	widgets.ShowMessage(w, "Nothing was saved", "The stream was locked or replaced meanwhile.", widgets.CloseButton())
 }
 
 // writeFile writes the entry to path, which is unchanged on failure.
@@ -56,18 +66,17 @@ func (v *SaveButton) writeFile(path string, target SaveTarget) {
 	v.Disable() // one at a time
 	name := filepath.Base(path)
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		data, err := v.env.Console.EntryData(ctx, target.Ref, target.Position)
+		data, err := target.Read(ctx)
 		if err == nil {
 			err = durable.WriteFile(path, data)
 		}
 		return func() {
 			v.Enable()
-			v.onError("")
-			v.onSaved(fmt.Sprintf("Saved as %s, %s.", name, format.Plural(len(data), "byte", "bytes")))
+			v.report(fmt.Sprintf("Saved as %s, %s.", name, format.Plural(len(data), "byte", "bytes")), theme.ColorNameSuccess)
 		}, err
 	}, func(err error) {
 		v.Enable()
-		v.onError(escape.Sentence("cannot save the entry: " + err.Error()))
+		v.report(escape.Sentence("cannot save the entry: "+err.Error()), theme.ColorNameError)
 	})
 }
 
@@ -83,4 +92,13 @@ func FileName(stream string, position uint64, kind render.Kind) string {
 		return r
 	}, stream)
 	return fmt.Sprintf("%s-%d.%s", strings.TrimLeft(plain, "."), position, extensions[kind])
+}
+
+// StreamFileName suggests a file name for a whole stream.
+func StreamFileName(stream, extension string) string {
+	name := stream + extension
+	if !filepath.IsLocal(name) { // Windows reserves names such as nul and con
+		name = "stream-" + name
+	}
+	return name
 }

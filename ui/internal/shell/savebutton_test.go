@@ -9,26 +9,12 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
-
-// oneEntry is a console whose streams have a single entry.
-type oneEntry struct {
-	admin.Owner
-	data string
-}
-
-func (c oneEntry) EntryData(_ context.Context, _ console.StreamRef, position uint64) ([]byte, error) {
-	if position != 1 {
-		return nil, console.ErrNotFound
-	}
-	return []byte(c.data), nil
-}
 
 // An entry is written in full, and a failed save keeps the existing file.
 func TestWriteFile(t *testing.T) {
@@ -43,15 +29,15 @@ func TestWriteFile(t *testing.T) {
 	}
 	status := widgets.NewParagraph("", style.ColorMuted)
 	status.Resize(fyne.NewSize(400, 100))
-	button := NewSaveButton(&Env{Console: oneEntry{data: whole}, RunAsync: runNow}, nil, status.Set, status.Set)
+	button := NewSaveButton(&Env{RunAsync: runNow}, nil, status.SetColored)
 	path := filepath.Join(t.TempDir(), FileName("notes", 1, render.KindText))
-	button.writeFile(path, SaveTarget{Position: 1})
+	button.writeFile(path, SaveTarget{Read: func(context.Context) ([]byte, error) { return []byte(whole), nil }})
 	uitest.WantText(t, status, "Saved as notes-1.txt, 200,000 bytes.")
 	if got, err := os.ReadFile(path); err != nil || string(got) != whole {
 		t.Errorf("saved %d bytes, %v; want the complete entry", len(got), err)
 	}
 
-	button.writeFile(path, SaveTarget{Position: 2}) // beyond the head
+	button.writeFile(path, SaveTarget{Read: func(context.Context) ([]byte, error) { return nil, console.ErrNotFound }})
 	uitest.WantText(t, status, "Cannot save")
 	if got, err := os.ReadFile(path); string(got) != whole {
 		t.Errorf("a failed save left %d bytes, %v", len(got), err)

@@ -25,6 +25,7 @@ func inBothModes(t *testing.T, run func(t *testing.T, open func() *fixture)) {
 	t.Run("service", func(t *testing.T) {
 		run(t, func() *fixture {
 			h := screentest.New(t)
+			h.Relay.SetAdminConsole(h.Env.Console)
 			server := httptest.NewServer(h.Relay)
 			t.Cleanup(server.Close)
 			h.Env.Console, h.Env.Missing = admin.Adapt(consolehttp.NewClient(consolehttp.At(server.URL, h.Relay.OwnerToken())))
@@ -40,7 +41,11 @@ func TestExportAndImport(t *testing.T) {
 		transfer := func(s *fixture, button, path string, want ...string) {
 			t.Helper()
 			s.Reload()
-			uitest.TapText(t, s.View.body, button)
+			menu := s.View.body
+			if button == "Export…" {
+				menu = s.View.detail.content
+			}
+			choose(s, menu, button)
 			s.Submit(path)
 			uitest.WantText(t, s.Dialog(), want...)
 			s.TapDialog("Close")
@@ -108,7 +113,7 @@ func TestSendTestEvent(t *testing.T) {
 		s := open()
 		s.Write("notes", "one")
 		s.Reload()
-		uitest.TapText(t, s.View.body, "Send test event…")
+		choose(s, s.View.body, "Send test event…")
 		send := func(typed ...string) {
 			for i, e := range uitest.FindAll[*widgets.Entry](s.Dialog()) {
 				e.SetText(typed[i])
@@ -141,7 +146,7 @@ func TestHideAndUnhide(t *testing.T) {
 	s, dir := newFixture(t), t.TempDir()
 	s.Env.State = shell.LoadState(dir)
 	s.Write("typo", "one")
-	uitest.TapText(t, openDetail(s).content, "Hide…")
+	choose(s, openDetail(s).content, "Hide…")
 	uitest.WantText(t, s.Dialog(), "Hiding deletes nothing")
 	s.TapDialog("Hide stream")
 
@@ -152,7 +157,7 @@ func TestHideAndUnhide(t *testing.T) {
 	uitest.WantText(t, s.View.body, "Show hidden (1)")
 	s.View.showHidden.SetChecked(true)
 	uitest.WantText(t, s.View.list, "typo (hidden)")
-	uitest.TapText(t, openDetail(s).content, "Unhide")
+	choose(s, openDetail(s).content, "Unhide")
 	s.Drain()
 	uitest.WantText(t, s.View.list, "typo")
 	uitest.WantNoText(t, s.View.body, "hidden")

@@ -48,9 +48,9 @@ func TestActivity(t *testing.T) {
 		t.Error("the tab does not poll, so it misses reads")
 	}
 
-	s.View.Open(console.StreamRef{Space: "default", Name: "notes"})
+	s.View.Open(console.StreamRef{Space: "default", Name: "notes"}, 0)
 	s.Reload()
-	uitest.WantText(t, s.View.Content(), "Identity")
+	uitest.WantText(t, s.View.Content(), "6 entries")
 	uitest.WantNoText(t, s.View.Content(), "Recent clients")
 }
 

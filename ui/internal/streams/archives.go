@@ -10,11 +10,7 @@ import (
 	"io"
 	"math"
 	"os"
-	"path/filepath"
 	"strings"
-
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
@@ -36,12 +32,8 @@ const (
 // exportStream asks for a file and exports a stream to it.
 func (v *Screen) exportStream(s console.Stream) {
 	const title = "Export stream"
-	name := s.Name + archiveExtension
-	if !filepath.IsLocal(name) { // Windows reserves names such as nul and con
-		name = "stream-" + name
-	}
 	widgets.FileDialog{
-		Title: title, Path: name, Extensions: []string{archiveExtension},
+		Title: title, Path: shell.StreamFileName(s.Name, archiveExtension), Extensions: []string{archiveExtension},
 	}.Save(widgets.WindowOf(v.body), func(path string) {
 		v.transfer(title, "Export", func(ctx context.Context, m *meter) (string, error) {
 			m.total = s.Bytes + s.BlobBytes
@@ -100,34 +92,13 @@ func (v *Screen) importStreams() {
 	})
 }
 
-// transfer runs work behind a dialog that shows its progress and then its result.
-// Closing the dialog cancels it.
+// transfer runs work behind a dialog that counts its bytes.
 func (v *Screen) transfer(title, noun string, work func(context.Context, *meter) (result string, err error)) {
-	task := shell.NewProgressTask(v.env, "", func() {})
-	d := widgets.NewPagedDialog(widgets.WindowOf(v.body), title, dialogWidth, task.Cancel)
-	finish := func(text string, color fyne.ThemeColorName) {
-		closeButton := widgets.PrimaryButton("Close", d.Close)
-		d.Show(widgets.Page(widgets.NewParagraph(text, color), widgets.ButtonRow(closeButton)), closeButton)
-		v.env.Reload()
-	}
-	status := widgets.NewLabel(noun+" in progress…", theme.ColorNameForeground)
-	task.OnResize = func() {}
-	task.OnProgress = func(done, total uint64) {
-		status.Set(fmt.Sprintf("%s in progress… %s of %s", noun, format.ByteSize(done), format.ByteSize(total)))
-	}
-	task.OnFailure = func(err error) {
-		if errors.Is(err, context.Canceled) {
-			finish(noun+" cancelled. You can safely start it again.", theme.ColorNameForeground)
-			return
-		}
-		finish(noun+" failed. "+format.ErrorWithHint(err), theme.ColorNameError)
-	}
-	d.Open()
-	task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		result, err := work(ctx, &meter{report: progress})
-		return func() { finish(result, theme.ColorNameForeground) }, err
+	amount := func(done, total uint64) string { return format.ByteSize(done) + " of " + format.ByteSize(total) }
+	transfer := shell.Transfer{Title: title, Noun: noun, Amount: amount}
+	transfer.Run(v.env, widgets.WindowOf(v.body), func(ctx context.Context, progress func(done, total uint64)) (string, error) {
+		return work(ctx, &meter{report: progress})
 	})
-	d.Show(widgets.Page(status, task.ProgressRow), nil)
 }
 
 // meter reports the number of bytes written to it.

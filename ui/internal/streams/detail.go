@@ -4,114 +4,69 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/internal/escape"
 	"hearth/relay/console"
-	"hearth/ui/internal/events"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/streamlog"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
-// detail shows a stream's properties, its entries or events, and the open one.
+// detail shows the selected stream: a line about it with its actions, its properties on request,
+// and its log.
 type detail struct {
-	env    *shell.Env
-	stream console.Stream
-	shown  bool
+	env     *shell.Env
+	stream  console.Stream
+	shown   bool
+	fetches shell.Reloader
 
-	name, kind, head, created, written *widgets.Label
-	blobs                              *widgets.Label
-	blobsRow                           *fyne.Container
-	rawName                            *widgets.Label  // as commands need it
-	rawNameRow                         *fyne.Container // hidden unless the title differs
-	identity, link, hour               *widgets.Label
-	hourBars                           *widgets.BarChart
-	corruption                         *widgets.Paragraph
-	errorText                          *widgets.Paragraph
-	epochs                             *epochs
-	verify                             *shell.VerifyTask
-	info                               *fyne.Container
-	columns                            widgets.Columns
-	header                             *widgets.Row
-	entries                            *widgets.RowList
-	pager                              *shell.Pager[console.Entry] // nil for an event stream
-	pane                               *entryPane
-	events                             *events.View
-	hide                               *widgets.Button
-	content, detailView                *fyne.Container
-	layout                             widgets.DetailLayout
-	scroll                             *detailScroll       // holds detailView
-	entryParts, eventParts             []fyne.CanvasObject // header, list and pane for each kind of stream
-	placeholder                        fyne.CanvasObject
+	name, facts, behind *widgets.Label
+	lock, history, fold *widgets.Button
+	title               *fyne.Container
+	corruption          *widgets.Paragraph
+	verify              *shell.VerifyTask
+	properties          *properties
+	log                 *streamlog.View
+	view, content       *fyne.Container
+	placeholder         fyne.CanvasObject
 }
 
 func newDetail(v *Screen) *detail {
-	env := v.env
-	plain := func() *widgets.Label { return widgets.NewLabel("", theme.ColorNameForeground) }
 	d := &detail{
-		env:        env,
+		env:        v.env,
 		name:       widgets.Bold(""),
-		kind:       widgets.Caption(""),
-		head:       plain(),
-		created:    plain(),
-		written:    plain(),
-		hour:       plain(),
-		blobs:      plain(),
-		rawName:    widgets.Mono(""),
-		identity:   widgets.Mono(""),
-		link:       widgets.Mono(""),
-		hourBars:   widgets.NewBarChart(fyne.NewSize(60, widgets.ChartHeight)),
+		facts:      widgets.NewLabel("", style.ColorMuted),
+		behind:     widgets.NewLabel("", theme.ColorNamePrimary),
 		corruption: widgets.NewMessage(theme.ColorNameError),
-		errorText:  widgets.NewMessage(theme.ColorNameError),
-		epochs:     newEpochs(env),
+		properties: newProperties(v.env),
 	}
-	for _, w := range []*widgets.Label{d.name, d.identity, d.link, d.created, d.written, d.hour, d.blobs} {
-		w.Truncate = true
-	}
+	d.name.Truncate, d.facts.Truncate, d.behind.Truncate = true, true, true
 	d.name.TruncateMiddle = true
 	d.name.SizeName = theme.SizeNameSubHeadingText
 
-	title := widgets.NewContainer(
-		widgets.FixedHeight(32),
-		widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.kind, theme.ColorNameBackground)),
-	)
-	copyIdentity := widgets.NewCopyButton("", func() string { return d.stream.Identity })
-	copyLink := widgets.NewCopyButton("", func() string { return d.stream.Link })
-	d.verify = shell.NewVerifyTask(env, "Verify", func() { d.scroll.content.Refresh() })
-	d.blobsRow = widgets.InfoRow("Blobs", 0, d.blobs)
-	d.rawNameRow = widgets.InfoRow("Name", 0, widgets.Copyable(d.rawName))
-	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(0,
-		d.rawNameRow,
-		widgets.InfoRow("Identity", 0, d.identity, copyIdentity.Button),
-		widgets.InfoRow("Head", 1, d.head, d.link, copyLink.Button),
-		d.epochs.content, d.blobsRow,
-		widgets.InfoRow("Created", 0, d.created),
-		widgets.InfoRow("Last write", 0, d.written),
-		widgets.InfoRow("From apps", 0, d.hour, d.hourBars),
-		widgets.Padded(d.newButtons(v), 0, 4), d.verify.ProgressRow, d.verify.Message,
-		d.corruption, d.errorText,
-	), style.Gap, 6))
-	d.columns = entryColumns
-	d.header = widgets.NewHeader(&d.columns)
-	d.entries = widgets.NewRowList(&d.columns, style.DenseRowHeight, (*entryRows)(d))
-	d.pane = newEntryPane(env, func() { d.scroll.content.Refresh(); d.entries.Refresh() })
-	d.events = events.New(env, func() { d.scroll.content.Refresh() })
-	separated := func(o fyne.CanvasObject) fyne.CanvasObject {
-		return widgets.VBox(0, widget.NewSeparator(), o, widget.NewSeparator())
-	}
-	d.entryParts = []fyne.CanvasObject{separated(d.header), d.entries.Content(), d.pane.Content}
-	d.eventParts = []fyne.CanvasObject{separated(d.events.Heading), d.events.Body, d.events.PaneContent()}
-	d.detailView = widgets.NewContainer(&d.layout, append(
-		[]fyne.CanvasObject{widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info},
-		d.entryParts...,
-	)...)
-	d.scroll = newDetailScroll(d.detailView, d.list)
+	d.fetches = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: d.prepareFetches, OnDone: d.onFetchesDone}
+	d.log = streamlog.New(v.env, d.render)
+	d.verify = shell.NewVerifyTask(v.env, "Verify", func() { d.view.Refresh() })
+
+	d.lock = widgets.NewButton("", d.log.ToggleLock)
+	d.history = widgets.NewButton("History", func() {
+		d.env.Navigate(shell.Link{To: shell.ToFolderHistory, Stream: d.stream.StreamRef})
+	})
+	d.fold = widgets.NewButton("Details", d.toggleProperties)
+	more := widgets.NewMenuButton(func() []*fyne.MenuItem { return d.actions(v) })
+	labels := widgets.NewContainer(titleLayout{}, d.name, d.facts, d.behind)
+	d.title = widgets.HBoxGrow(style.SmallGap, 0, labels, d.lock, d.history, d.fold, more)
+
+	top := widgets.Padded(widgets.VBox(4, d.title, d.verify.ProgressRow, d.verify.Message, d.corruption), style.Gap, 6)
+	d.view = widgets.NewContainer(detailLayout{}, top, d.properties.content, d.log.Content)
 	d.placeholder = widgets.EmptyState("No stream selected",
 		widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted),
 	)
@@ -119,172 +74,143 @@ func newDetail(v *Screen) *detail {
 	return d
 }
 
-// list returns the list of entries or events.
-func (d *detail) list() *widgets.RowList {
-	if d.pager == nil {
-		return d.events.List()
+// actions returns the rare actions on the displayed stream.
+func (d *detail) actions(v *Screen) []*fyne.MenuItem {
+	s := d.stream
+	hide := "Hide…"
+	if v.isHidden(&s) {
+		hide = "Unhide"
 	}
-	return d.entries
-}
 
-// newButtons returns the actions on the displayed stream.
-func (d *detail) newButtons(v *Screen) fyne.CanvasObject {
-	export := widgets.NewButton("Export…", func() { v.exportStream(d.stream) })
-	export.Hidden = v.env.Missing.Archives
-	d.hide = widgets.NewButton("", func() { v.toggleHidden(d.stream) })
-	var more *widgets.Button
-	more = widgets.NewIconButton("More", theme.MenuDropDownIcon(), func() {
-		items := []*fyne.MenuItem{
-			widgets.NewMenuItem("Copy cursor", func() { fyne.CurrentApp().Clipboard().SetContent(cursor(d.stream)) }),
-			widgets.NewMenuItem("Check a cursor…", func() { newCursorChecker(d.env, d.stream, v.nameByIdentity).open(d.content) }),
-		}
-		if ref := d.stream.StreamRef; v.env.Erase != nil && ref.Name != console.RelayStream {
-			items = append(items, widgets.NewMenuItem("Erase…", func() { v.env.Erase(v.env.Console, ref) }))
-		}
-		widgets.ShowMenu(more, items...)
-	})
-	more.IconPlacement = widget.ButtonIconTrailingText
-	return widgets.HBoxLeft(export, d.hide, d.verify.Button, more)
+	items := []*fyne.MenuItem{
+		widgets.NewMenuItem("Copy cursor", func() { fyne.CurrentApp().Clipboard().SetContent(cursor(s)) }),
+		widgets.NewMenuItem("Check a cursor…", func() { newCursorChecker(d.env, s, v.nameByIdentity).open(d.content) }),
+		widgets.NewMenuItem("Verify", d.verify.Button.OnTapped),
+	}
+	if !d.env.Missing.Archives {
+		items = append(items, widgets.NewMenuItem("Export…", func() { v.exportStream(s) }))
+	}
+	items = append(items, widgets.NewMenuItem(hide, func() { v.toggleHidden(s) }))
+	if d.env.Erase != nil && s.Name != console.RelayStream {
+		items = append(items, widgets.NewMenuItem("Erase…", func() { d.env.Erase(d.env.Console, s.StreamRef) }))
+	}
+	return items
 }
-
-// minEventListHeight replaces widgets.MinListHeight for the taller event rows.
-const minEventListHeight = 240
 
 // cursor returns the text form of the cursor at the head of s.
 func cursor(s console.Stream) string {
 	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)
 }
 
-// show displays a stream. If it is the current one, the scroll position is preserved.
+// show displays a stream. If it is the current stream, the log keeps its place.
 func (d *detail) show(s console.Stream) {
-	same := d.shown && s.StreamRef == d.stream.StreamRef && s.Identity == d.stream.Identity && s.Head >= d.stream.Head
-	switch {
-	case !same:
-		d.verify.SetStream(s.StreamRef)
-		d.setMessage(d.errorText, "")
-		d.openList(s)
-		d.set(s)
-		widgets.Swap(d.content, d.scroll.content)
-	case s.Head == d.stream.Head:
-		d.set(s)
-	case s.Kind == console.KindEvents:
-		d.events.Advance(s.Head, func() { d.set(s) })
-	default:
-		pager := d.pager
-		pager.Advance(s.Head, func() {
-			if grown := int(s.Head) - int(d.stream.Head); d.pager == pager && grown >= 0 {
-				d.setMessage(d.errorText, "")
-				d.set(s)
-				d.entries.PreserveScroll(grown)
-			}
-		})
-	}
-}
-
-// openList lists the entries or events of s, starting at its head.
-func (d *detail) openList(s console.Stream) {
-	d.pane.close()
-	d.events.Close()
-	d.pager = nil
-	lower := d.entryParts
-	d.layout.MinListHeight = widgets.MinListHeight
-	if s.Kind == console.KindEvents {
-		lower = d.eventParts
-		d.layout.MinListHeight = minEventListHeight
-		d.events.Open(s)
+	same := s.StreamRef == d.stream.StreamRef && s.Identity == d.stream.Identity && s.Head >= d.stream.Head
+	d.stream = s
+	d.shown = true
+	if same {
+		d.log.Advance(s)
 	} else {
-		d.pager = shell.NewPager(s.StreamRef, s.Head, func(ctx context.Context, before uint64, limit int) ([]console.Entry, error) {
-			return d.env.Console.Entries(ctx, s.StreamRef, before, limit)
-		}, d.env.RunAsync, d.onEntriesLoaded)
-		d.entries.ScrollToTop()
+		d.verify.SetStream(s.StreamRef)
+		d.behind.Set("")
+		d.properties.readers.Set("…")
+		d.log.Open(s)
 	}
-	copy(d.detailView.Objects[len(d.detailView.Objects)-len(lower):], lower)
-	d.scroll.content.Refresh()
-}
 
-func (d *detail) set(s console.Stream) {
-	d.stream, d.shown = s, true
-	if len(d.env.Keys) > 0 && d.columns.MinFlexWidth != writerWidth {
-		d.columns.MinFlexWidth = writerWidth
-		d.header.Refresh()
-	}
-	d.name.Set(format.StreamName(s.StreamRef))
-	d.rawName.Set(s.Name)
-	if plain := s.Name == d.name.Text || s.Name == console.RelayStream; d.rawNameRow.Hidden != plain {
-		d.rawNameRow.Hidden = plain
-		d.scroll.content.Refresh()
-	}
-	d.kind.Set(spaceAndKind(s))
-	d.identity.Set(s.Identity)
-	d.head.Set(format.Number(s.Head))
-	d.link.Set("chain link " + format.Shorten(s.Link, 12))
-	d.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + " of file content, " + format.ByteSize(s.BlobBytes))
-	if d.blobsRow.Hidden != (s.Blobs == 0) {
-		d.blobsRow.Hidden = s.Blobs == 0
-		d.scroll.content.Refresh()
-	}
-	hide := "Hide…"
-	if d.env.State.HiddenStreams[s.Identity] {
-		hide = "Unhide"
-	}
-	if d.hide.Text != hide {
-		d.hide.SetText(hide)
-	}
-	d.hourBars.Set(chartValues(&s.Hour))
-	d.setMessage(d.corruption, escape.Sentence(s.Damage))
-	if d.epochs.content.Hidden = s.Kind == console.KindEvents; s.Kind != console.KindEvents { // event streams have no epochs
-		d.epochs.show(s)
-	}
-	d.refreshTimes()
+	d.fetches.Reload()
+	d.render()
+	widgets.Swap(d.content, d.view)
 }
 
 func (d *detail) clear() {
-	d.shown, d.pager = false, nil
+	d.shown = false
 	d.stream = console.Stream{}
-	d.events.Close()
+	d.log.Close()
 	widgets.Swap(d.content, d.placeholder)
 }
 
-// escape closes the detail's menu, or else the open entry.
-func (d *detail) escape() {
-	if d.events.CloseMenu() {
-		return
-	}
-	if widgets.WindowOf(d.content).Canvas().Overlays().Top() == nil {
-		d.pane.close()
-		d.events.ClosePane()
-	}
-}
-
-func (d *detail) setMessage(p *widgets.Paragraph, text string) {
-	if p.SetOrHide(text) {
-		d.scroll.content.Refresh()
-	}
-}
-
-func (d *detail) refreshTimes() {
+func (d *detail) render() {
 	if !d.shown {
 		return
 	}
-	d.hour.Set(format.Plural(batchCount(&d.stream.Hour), "batch", "batches") + " " + d.env.ActivityPeriod())
-	d.created.Set(format.Timestamp(d.stream.CreatedAt, d.env.Now()))
-	d.written.Set(format.Timestamp(d.stream.WrittenAt, d.env.Now()))
-	if d.pager == nil {
-		d.events.RefreshTimes()
-		return
+
+	kind := d.log.Kind()
+	d.name.Set(format.StreamName(d.stream.StreamRef))
+	d.facts.Set(summarize(d.stream, kind))
+	d.corruption.SetOrHide(escape.Sentence(d.stream.Damage))
+	if d.properties.content.Visible() {
+		d.properties.show(d.stream)
 	}
-	d.entries.Refresh()
-	d.pane.refreshTimes()
+
+	d.history.Hidden = kind != streamlog.Folder || d.env.Folders == nil
+	d.lock.Hidden = kind != streamlog.Encrypted
+	d.lock.Text = "Unlock…"
+	if d.log.Unlocked() {
+		d.lock.Text = "Lock"
+	}
+	d.title.Refresh()
+	widgets.Relayout(d.view)
 }
 
-func (d *detail) onEntriesLoaded(p *shell.Pager[console.Entry], err error) {
-	if p != d.pager {
-		return // another stream is selected now
+// summarize describes a stream in a few words.
+func summarize(s console.Stream, kind streamlog.Kind) string {
+	var parts []string
+	if s.Space != format.DefaultSpace {
+		parts = append(parts, "space "+s.Space)
 	}
-	if err != nil && !errors.Is(err, context.Canceled) {
-		d.setMessage(d.errorText, escape.Sentence("cannot load entries: "+err.Error()))
-		return
+	parts = append(parts, string(kind), "head "+format.Number(s.Head))
+	if s.Kind != console.KindEvents {
+		parts = append(parts, "epoch "+format.Number(s.Epoch))
 	}
-	d.setMessage(d.errorText, "")
-	d.entries.Refresh()
+	parts = append(parts, format.ByteSize(s.Bytes+s.BlobBytes))
+	return strings.Join(parts, " · ")
+}
+
+func (d *detail) toggleProperties() {
+	if d.properties.content.Visible() {
+		d.properties.content.Hide()
+		d.fold.Text = "Details"
+	} else {
+		d.properties.content.Show()
+		d.fold.Text = "Hide details"
+	}
+	d.render()
+}
+
+// showLog folds the properties if they leave the log no room.
+func (d *detail) showLog() {
+	if d.log.Content.Hidden {
+		d.toggleProperties()
+	}
+}
+
+func (d *detail) prepareFetches() func(context.Context) (func(), error) {
+	ref := d.stream.StreamRef
+	return func(ctx context.Context) (func(), error) {
+		fetches, err := d.env.Console.Fetches(ctx, admin.StreamName(ref))
+		return func() {
+			if ref == d.stream.StreamRef {
+				d.behind.Set(format.Behind(fetches, d.env.Now()))
+				d.properties.showReaders(fetches)
+			}
+		}, err
+	}
+}
+
+func (d *detail) onFetchesDone(err error) {
+	switch {
+	case errors.Is(err, admin.ErrUnsupported):
+		d.properties.readers.Set("Listing the readers needs Hearth 0.6 or later on the relay.")
+	case err != nil:
+		d.behind.Set("")
+		d.properties.readers.Set(format.Error(err))
+	}
+	d.render()
+}
+
+// refreshTimes also reloads the readers, because a fetch sends no change signal.
+func (d *detail) refreshTimes() {
+	if d.shown {
+		d.fetches.Reload()
+		d.log.RefreshTimes()
+	}
 }

@@ -5,14 +5,15 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -33,6 +34,7 @@ func TestNameInPunycode(t *testing.T) {
 	s := newFixture(t)
 	s.Write(raw, "one")
 	d := openDetail(s)
+	test.Tap(d.fold)
 	uitest.WantText(t, d.content, "Документы", raw)
 	for _, query := range []string{"докум", raw} {
 		if got := filterAndSort(s.View.All, query, widgets.SortOrder{}); len(got) != 1 {
@@ -50,9 +52,8 @@ func TestEventsAreListed(t *testing.T) {
 	s.Publish(`{"type":"door.opened","door":"front"}`, `{"type":"service.error","service":"auth","message":"token check failed"}`)
 	s.Write("notes", "one")
 	d := openDetail(s)
-	s.Now = s.Now.Add(3 * time.Minute)
-	d.refreshTimes()
-	uitest.WantText(t, d.content, "house", "events", "service.error", "token check failed · service auth", "user local", "min ago", "door front")
+	test.Tap(d.fold)
+	uitest.WantText(t, d.content, "house", "events", "service.error", "service auth", "this computer", "door front")
 	uitest.WantNoText(t, d.content, "Epoch")
 	s.View.list.Select(1)
 	s.Drain()
@@ -70,31 +71,30 @@ func TestEventsInDetail(t *testing.T) {
 	d := openDetail(s)
 	s.Publish(`{"type":"second"}`)
 	s.Reload()
-	uitest.TapText(t, d.events.Body, "second")
+	uitest.TapText(t, d.content, "second")
 	s.Drain()
-	uitest.TapText(t, d.events.Heading, "All types")
+	uitest.TapText(t, d.content, "All types")
 	s.View.Escape()
-	if s.Canvas.Overlays().Top() != nil || !d.events.PaneContent().Visible() {
+	if s.Canvas.Overlays().Top() != nil {
 		t.Error("the first Esc must close only the menu")
 	}
+	uitest.WantText(t, d.content, "Event 2")
 	s.View.Escape()
-	if d.events.PaneContent().Visible() {
-		t.Error("the second Esc did not close the event")
-	}
+	uitest.WantNoText(t, d.content, "Event 2")
 }
 
 func TestEventsFitASmallWindow(t *testing.T) {
 	s := newFixture(t)
 	s.Publish(`{"type":"` + strings.Repeat("long", 30) + `","message":"` + strings.Repeat("word", 100) + `"}`)
-	e := openDetail(s).events
-	list := uitest.FindAll[*widgets.RowList](e.Body)[0]
-	uitest.FindAll[*widgets.Entry](e.Heading)[0].SetText("word")
+	d := openDetail(s)
+	list := logOf(d)
+	uitest.FindAll[*widgets.Entry](d.content)[0].SetText("word")
 	list.Select(0) // no results yet, so nothing is selected
 	s.Drain()
 	list.Select(0)
 	s.Drain()
 	for _, title := range []string{"Event", "Envelope", "Chain"} {
-		uitest.TapText(t, e.PaneContent(), title)
+		uitest.TapText(t, d.content, title)
 		if got := s.Frame.Content().MinSize(); got.Width > 800 || got.Height > 600 {
 			t.Errorf("tab %s: minimum size %v exceeds 800x600", title, got)
 		}
@@ -107,21 +107,19 @@ func TestVerifyStream(t *testing.T) {
 	s.Write("notes", "one", "two")
 	s.Write("tasks", "three")
 	s.Reload()
-	s.View.Open(console.StreamRef{Space: "default", Name: "notes"})
+	s.View.Open(console.StreamRef{Space: "default", Name: "notes"}, 0)
 	s.Reload()
 	d := s.View.detail
-	test.Tap(uitest.FindButton(t, d.content, "Verify"))
-	s.Drain()
+	choose(s, d.content, "Verify")
 	uitest.WantText(t, d.content, "Verified 2 entries. No errors found.")
-	s.View.Open(console.StreamRef{Space: "default", Name: "tasks"})
+	s.View.Open(console.StreamRef{Space: "default", Name: "tasks"}, 0)
 	s.Reload()
 	uitest.WantNoText(t, d.content, "Verified")
 
 	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(context.Context, console.StreamRef, func(done, total uint64)) (console.Verification, error) {
 		return console.Verification{}, errors.New("the disk is gone")
 	}}
-	test.Tap(d.verify.Button)
-	s.Drain()
+	choose(s, d.content, "Verify")
 	uitest.WantText(t, d.content, "Cannot verify: the disk is gone.")
 }
 
@@ -131,11 +129,13 @@ func TestEpochs(t *testing.T) {
 		s.Post("notes", protocol.Batch{Epoch: epoch + 1, Entries: protocol.NewEntries([]byte("a"), []byte("b"))}.Append(nil))
 	}
 	d := openDetail(s)
+	test.Tap(d.fold)
+	s.Drain()
 	uitest.WantText(t, d.content, "Epoch 4 since position 7")
-	if !d.epochs.all.Visible() {
+	if !d.properties.epochs.all.Visible() {
 		t.Error("Show all is hidden")
 	}
-	test.Tap(d.epochs.all)
+	test.Tap(d.properties.epochs.all)
 	s.Drain()
 	uitest.WantText(t, s.Canvas.Overlays().Top(), "Epochs of notes", "First position")
 	widgets.CloseTopDialog(s.Canvas)
@@ -202,22 +202,79 @@ func TestCheckCursor(t *testing.T) {
 	}
 }
 
-func TestShortWindowHidesInfo(t *testing.T) {
+// A screen of 1920×1080 at scale 2 leaves the window about 960×500.
+func TestShortWindow(t *testing.T) {
 	s := newFixture(t)
-	s.Write("notes", strings.Repeat("a", 500))
+	s.Write("notes", "milk")
 	d := openDetail(s)
-	d.content.Resize(d.content.Size().SubtractWidthHeight(0, d.content.Size().Height-450))
-	if d.info.Hidden {
-		t.Error("info is hidden with no entry open")
+	s.Frame.Resize(fyne.NewSize(960, 500))
+	test.Tap(d.fold)
+	uitest.WantText(t, d.content, "Identity")
+	uitest.WantNoText(t, d.content, "milk")
+
+	s.View.FocusGoTo()
+	s.Submit("1")
+	uitest.WantText(t, d.content, "Entry 1", "milk")
+}
+
+// The title bar and a panel leave a window about 700 of a screen's 768 pixels.
+func TestRowsFitALaptop(t *testing.T) {
+	s := newFixture(t)
+	s.Publish(`{"type":"temperature","celsius":20}`)
+	list := logOf(openDetail(s))
+	s.Frame.Resize(fyne.NewSize(1366, 700))
+	for _, want := range []float32{15, 8} {
+		if got := list.Size().Height / (list.Height + 1); got < want {
+			t.Errorf("%v rows fit, want %v", got, want)
+		}
+		list.Select(0)
+		s.Drain()
 	}
-	d.entries.Select(0)
-	s.Drain()
-	if !d.info.Hidden || d.pane.lines.Size().Height < 50 {
-		t.Errorf("info visible = %v, entry size = %v; want false and a height of 50 or more", !d.info.Hidden, d.pane.lines.Size())
-	}
-	d.pane.close()
-	if d.info.Hidden {
-		t.Error("info is hidden after closing the entry")
+}
+
+func TestReaderIsBehind(t *testing.T) {
+	inBothModes(t, func(t *testing.T, open func() *fixture) {
+		s := open()
+		s.Key = s.AddKey("desktop").Secret
+		s.Write("notes", make([]string, 4)...)
+		s.Fetch("notes")
+		s.Write("notes", make([]string, 40)...)
+		d := openDetail(s)
+		uitest.WantText(t, d.title, "desktop is 40 behind")
+		test.Tap(d.fold)
+		uitest.WantText(t, d.content, "desktop: fetched up to 4, 40 behind")
+
+		s.Fetch("notes")
+		s.View.RefreshTimes()
+		s.Drain()
+		uitest.WantNoText(t, d.content, "40 behind")
+	})
+}
+
+func TestReadersOfAnOlderRelay(t *testing.T) {
+	s := newFixture(t)
+	s.Env.Console, _ = admin.Adapt(struct{ console.Console }{s.Env.Console})
+	s.Write("notes", "milk")
+	d := openDetail(s)
+	test.Tap(d.fold)
+	uitest.WantText(t, d.content, "needs Hearth 0.6", "milk")
+}
+
+func TestFolderIsNotUnlocked(t *testing.T) {
+	s := newFixture(t)
+	s.Env.Folders = &screentest.FakeFolders{}
+	s.WriteEncrypted("photos", "secret", "version")
+	d := openDetail(s)
+	uitest.WantText(t, d.title, "encrypted", "Unlock…")
+
+	stream := d.stream
+	stream.Blobs = 1
+	s.View.show([]console.Stream{stream}, false)
+	uitest.WantText(t, d.title, "folder")
+	uitest.WantNoText(t, d.title, "Unlock")
+	uitest.TapText(t, d.title, "History")
+	if diff := cmp.Diff([]shell.Link{{To: shell.ToFolderHistory, Stream: stream.StreamRef}}, s.Links); diff != "" {
+		t.Error(diff)
 	}
 }
 
@@ -225,6 +282,7 @@ func TestBlobsAreShown(t *testing.T) {
 	s := newFixture(t)
 	s.Write("photos", "log")
 	d := openDetail(s)
+	test.Tap(d.fold)
 	uitest.WantNoText(t, d.content, "Blobs")
 
 	stream := s.View.All[0]

@@ -50,7 +50,7 @@ func (v *Screen) applyHiding() []console.Stream {
 	if label := "Show hidden (" + format.Number(n) + ")"; label != v.showHidden.Text {
 		v.showHidden.Text, v.showHidden.Hidden = label, n == 0
 		v.showHidden.Checked = v.showHidden.Checked && n > 0
-		v.toolbar.Refresh()
+		v.listPane.Refresh()
 	}
 	if v.showHidden.Checked {
 		return v.All

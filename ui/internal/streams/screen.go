@@ -1,4 +1,4 @@
-// Package streams implements the Streams screen: the stream list, details and entries.
+// Package streams implements the Streams screen: the stream list and the selected stream.
 package streams
 
 import (
@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// detailShare is the width of the detail pane while a stream is selected.
-	detailShare = 0.55
+	// detailShare is the width of the selected stream beside the list.
+	detailShare = 0.74
 
 	// maxStreams keeps reloads fast. The screen indicates when the list is truncated.
 	maxStreams = 100_000
@@ -40,36 +40,38 @@ type Screen struct {
 	selected      console.StreamRef // zero for none
 	index         int               // of the selection in shown, or -1
 	scrollPending bool              // scroll to the selection once it is listed
+	position      uint64            // where the selection then opens; 0 for its head
 
 	lastTestEvent testEvent
 
-	activity             *activityPage
-	onActivity           atomic.Bool // the Activity tab is selected
-	listTab, activityTab *widgets.Tab
-	content              *fyne.Container
+	activity              *activityPage
+	onActivity            atomic.Bool // the Activity tab is selected
+	listTab, activityTab  *widgets.Tab
+	content, activityView *fyne.Container
 
-	toolbar, panes *fyne.Container
-	split          widgets.MasterDetail
-	showHidden     *widget.Check
-	filter         *widgets.Entry
-	summary        *widgets.Label
-	header         *widgets.SortHeader
-	list           *widgets.RowList
-	detail         *detail
-	body           *fyne.Container
-	listView       fyne.CanvasObject
-	emptyView      fyne.CanvasObject
-	urlLabel       *widgets.Label
-	systemButton   *widgets.Button // opens the system stream while it is the only one
+	listPane     *fyne.Container
+	columns      widgets.Columns
+	showHidden   *widget.Check
+	filter       *widgets.Entry
+	summary      *widgets.Label
+	header       *widgets.SortHeader
+	list         *widgets.RowList
+	detail       *detail
+	body         *fyne.Container
+	listView     fyne.CanvasObject
+	emptyView    fyne.CanvasObject
+	urlLabel     *widgets.Label
+	systemButton *widgets.Button // opens the system stream while it is the only one
 }
 
-// streamColumns always shows the name and the head.
-var streamColumns = widgets.Columns{MinFlexWidth: 130, List: []widgets.Column{
-	{Title: "Name", TruncateMiddle: true, Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground},
-	{Title: "Head", Width: 64, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
-	{Title: "Epoch", Width: 48, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 5},
-	{Title: "Size", Width: 56, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 3},
-	{Title: "Last write", Width: 78, Color: style.ColorMuted, HidePriority: 1},
+// streamColumns gives the name its room first. A narrow list adds only the head, or the column
+// that it is sorted by.
+var streamColumns = widgets.Columns{MinFlexWidth: 160, List: []widgets.Column{
+	{Title: "Name", TruncateMiddle: true, Spill: true, Color: theme.ColorNameForeground},
+	{Title: "Head", Width: 64, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 1},
+	{Title: "Epoch", Width: 48, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 5},
+	{Title: "Size", Width: 56, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 3},
+	{Title: "Last write", Width: 78, Color: style.ColorMuted, HidePriority: 2},
 	{Title: "Activity", Width: 72, Chart: true, Color: style.ColorMuted, HidePriority: 4},
 }}
 
@@ -80,17 +82,29 @@ func New(env *shell.Env) *Screen {
 	v.detail = newDetail(v)
 	v.filter.SetPlaceHolder("Filter streams")
 	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
-	v.list = widgets.NewRowList(&streamColumns, style.RowHeight, (*streamRows)(v))
-	v.header = widgets.NewSortHeader(&streamColumns, func(widgets.SortOrder) { v.applyFilter() })
+	v.columns = columnsSortedBy(byName)
+	v.list = widgets.NewRowList(&v.columns, style.DenseRowHeight, (*streamRows)(v))
+	v.list.HideSeparators = true
+	v.header = widgets.NewSortHeader(&v.columns, v.onSort)
 	v.showHidden = widgets.NewCheck("", func(bool) { v.applyFilter() })
 	v.summary.Truncate = true
-	v.toolbar = widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(160, v.filter), v.summary, v.showHidden, v.newButtons())
-	v.panes = widgets.NewContainer(&v.split, widgets.Card(v.list.WithHeader(v.header)), widgets.Card(v.detail.content))
-	v.listView = container.NewBorder(v.toolbar, nil, nil, nil, widgets.NewContainer(widgets.TopMargin(12), v.panes))
+
+	// All views share the tabs, which thus keep their place and the focus. Only one view is visible.
+	v.listTab = widgets.NewTab("List", func() { v.showActivity(false) })
+	v.activityTab = widgets.NewTab("Activity", func() { v.showActivity(true) })
+	tabs := func(border float32) fyne.CanvasObject {
+		return widgets.Padded(widgets.HBox(4, v.listTab.Clickable, v.activityTab.Clickable), style.SmallGap+border, 10+border)
+	}
+
+	filterRow := widgets.HBoxGrow(style.SmallGap, 0, v.filter, widgets.NewMenuButton(v.listActions))
+	controls := widgets.Padded(widgets.VBox(4, filterRow, v.showHidden, v.summary), style.SmallGap, 0)
+	v.listPane = widgets.HeaderBody(widgets.VBox(0, tabs(0), controls), v.list.WithHeader(v.header))
+	v.listView = widgets.NewContainer(widgets.MasterDetail{Share: detailShare}, widgets.Card(v.listPane), widgets.Card(v.detail.content))
+
 	v.urlLabel = widgets.Mono("")
-	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef) })
+	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef, 0) })
 	v.systemButton.Importance = widget.LowImportance
-	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No streams yet",
+	v.emptyView = widgets.VBox(0, tabs(1), widgets.Card(widgets.EmptyState("No streams yet",
 		widgets.NewParagraph(
 			"An app creates a stream by writing to it. Enter this address in an app on this computer:",
 			style.ColorMuted,
@@ -99,12 +113,10 @@ func New(env *shell.Env) *Screen {
 		widgets.NewParagraph("An app on another device needs an access key, which “Add device…” creates. The stream appears here after the first write.", style.ColorMuted),
 		widgets.HBox(style.SmallGap, v.newButtons(), v.systemButton),
 	)))
-	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading streams…", style.ColorMuted)))
+	v.body = container.NewStack(widgets.VBox(0, tabs(1), widgets.NewLabel("Loading streams…", style.ColorMuted)))
 	v.activity = newActivityPage(env)
-	v.listTab = widgets.NewTab("List", func() { v.showActivity(false) })
-	v.activityTab = widgets.NewTab("Activity", func() { v.showActivity(true) })
-	v.content = widgets.HeaderBody(widgets.HBox(4, v.listTab.Clickable, v.activityTab.Clickable),
-		widgets.NewContainer(widgets.TopMargin(style.SmallGap), container.NewStack(v.body, v.activity.content)))
+	v.activityView = widgets.HeaderBody(tabs(1), v.activity.content)
+	v.content = container.NewStack(v.body, v.activityView)
 	v.renderTabs()
 	return v
 }
@@ -124,7 +136,7 @@ func (v *Screen) renderTabs() {
 	on := v.onActivity.Load()
 	v.listTab.SetSelected(!on)
 	v.activityTab.SetSelected(on)
-	v.body.Hidden, v.activity.content.Hidden = on, !on
+	v.body.Hidden, v.activityView.Hidden = on, !on
 	v.content.Refresh()
 }
 
@@ -136,16 +148,53 @@ func (v *Screen) newButtons() fyne.CanvasObject {
 	return widgets.HBox(style.SmallGap, send, load)
 }
 
+// listActions returns the menu of the list. It can sort by the columns that a narrow list hides.
+func (v *Screen) listActions() []*fyne.MenuItem {
+	var items []*fyne.MenuItem
+	if !v.env.Missing.Publisher {
+		items = append(items, widgets.NewMenuItem("Send test event…", v.sendTestEvent))
+	}
+	if !v.env.Missing.Archives {
+		items = append(items, widgets.NewMenuItem("Import…", v.importStreams))
+	}
+	for i, column := range streamColumns.List {
+		items = append(items, widgets.NewMenuItem("Sort by "+strings.ToLower(column.Title), func() { v.header.SortBy(i) }))
+	}
+	return items
+}
+
+func (v *Screen) onSort(order widgets.SortOrder) {
+	v.columns = columnsSortedBy(order.Column)
+	v.header.Refresh()
+	v.applyFilter()
+}
+
 // Title implements shell.Screen.
 func (v *Screen) Title() string { return "Streams" }
 
 // Content implements shell.Screen.
 func (v *Screen) Content() fyne.CanvasObject { return v.content }
 
-// FilterField shows and returns the field that the filter shortcut focuses.
+// FilterField shows and returns the field that the filter shortcut focuses: the search of the
+// open stream, and from there the filter of the list.
 func (v *Screen) FilterField() fyne.Focusable {
 	v.showActivity(false)
-	return v.filter
+	search := v.detail.log.SearchField()
+	if !v.detail.shown || widgets.WindowOf(v.content).Canvas().Focused() == search {
+		return v.filter
+	}
+
+	v.detail.showLog()
+	return search
+}
+
+// FocusGoTo gives the keyboard to the "Go to" field of the open stream.
+func (v *Screen) FocusGoTo() {
+	v.showActivity(false)
+	if v.detail.shown {
+		v.detail.showLog()
+		v.detail.log.FocusGoTo()
+	}
 }
 
 // NeedsPolling implements shell.Screen. Reads send no change signal.
@@ -184,8 +233,8 @@ func (v *Screen) LoadList(ctx context.Context) (func(), error) {
 
 func (v *Screen) show(all []console.Stream, more bool) {
 	if v.loaded && v.more == more && slices.Equal(v.All, all) {
-		if v.index >= 0 && v.shown[v.index].Head != v.detail.stream.Head { // retry a failed load of new entries
-			v.detail.show(*v.shown[v.index])
+		if v.detail.shown {
+			v.detail.show(v.detail.stream) // retries a failed load
 		}
 		return
 	}
@@ -217,18 +266,13 @@ func (v *Screen) updateLayout() {
 		v.emptyView.Refresh()
 	}
 	widgets.Swap(v.body, content)
-	var split widgets.MasterDetail
-	if v.detail.shown {
-		split.Share = detailShare
-	}
-	if v.split != split {
-		v.split = split
-		v.panes.Layout.Layout(v.panes.Objects, v.panes.Size())
-	}
 }
 
 // Escape closes the open menu or entry.
-func (v *Screen) Escape() { v.detail.escape() }
+func (v *Screen) Escape() { v.detail.log.Escape() }
+
+// Lock forgets the keys of all unlocked streams.
+func (v *Screen) Lock() { v.detail.log.LockAll() }
 
 // SetURL sets the relay address shown in the instructions.
 func (v *Screen) SetURL(url string) {
@@ -236,10 +280,12 @@ func (v *Screen) SetURL(url string) {
 	v.urlLabel.Set(url)
 }
 
-// Open clears the filter, selects a stream and scrolls to it.
-func (v *Screen) Open(ref console.StreamRef) {
+// Open clears the filter, selects a stream and scrolls to it. It opens the entry at position
+// unless that is 0.
+func (v *Screen) Open(ref console.StreamRef, position uint64) {
 	v.showActivity(false)
 	v.selected, v.scrollPending = ref, true
+	v.position = position
 	v.filter.SetText("")
 	if v.loaded {
 		v.applyFilter()
@@ -265,6 +311,11 @@ func (v *Screen) applyFilter() {
 		v.list.ScrollTo(v.index)
 		v.scrollPending = false
 	}
+	if v.position > 0 && v.detail.shown {
+		v.detail.showLog()
+		v.detail.log.Reveal(v.position)
+		v.position = 0
+	}
 }
 
 // nameByIdentity returns the name of the stream with an identity, or "".
@@ -287,6 +338,10 @@ func (v *Screen) updateSummary() {
 		v.summary.Set(fmt.Sprintf("first %s", format.Number(len(v.All))))
 	default:
 		v.summary.Set("")
+	}
+	if empty := v.summary.Text == ""; empty != v.summary.Hidden {
+		v.summary.Hidden = empty
+		v.listPane.Refresh()
 	}
 }
 
@@ -324,6 +379,7 @@ func (r *streamRows) SelectedRow() int { return r.index }
 
 func (r *streamRows) SelectRow(i int) {
 	r.index, r.selected, r.scrollPending = i, r.shown[i].StreamRef, false
+	r.position = 0
 	r.detail.show(*r.shown[i])
 	(*Screen)(r).updateLayout()
 }
@@ -334,11 +390,4 @@ func chartValues(h *console.Hour) []float64 {
 		values[i] = float64(m)
 	}
 	return values
-}
-
-func spaceAndKind(s console.Stream) string {
-	if s.Space == format.DefaultSpace {
-		return string(s.Kind)
-	}
-	return "space " + s.Space + " · " + string(s.Kind)
 }

@@ -30,6 +30,14 @@ var sortKeys = map[int]func(*console.Stream) uint64{
 	byHour:  func(s *console.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
 }
 
+// columnsSortedBy returns streamColumns so that the sort column, or else the head, is never hidden.
+func columnsSortedBy(column int) widgets.Columns {
+	columns := streamColumns
+	columns.List = slices.Clone(columns.List)
+	columns.List[max(column, byHead)].HidePriority = 0
+	return columns
+}
+
 func batchCount(h *console.Hour) int {
 	n := 0
 	for _, m := range h {

@@ -88,7 +88,7 @@ func (v *Screen) sendTestEvent() {
 			_, err := v.env.Console.PublishEvent(ctx, ref, event)
 			return func() {
 				d.Close()
-				v.Open(ref)
+				v.Open(ref, 0)
 				v.env.Reload()
 			}, err
 		}, fail)

@@ -16,6 +16,7 @@ const (
 	ColorMuted     fyne.ThemeColorName = "hearthMuted"   // captions, units, times
 	ColorTint      fyne.ThemeColorName = "hearthTint"    // background of a selection
 	ColorErrorTint fyne.ThemeColorName = "hearthAlarm"   // background of an error
+	ColorMatch     fyne.ThemeColorName = "hearthMatch"   // background of a word that a search found
 	ColorNone      fyne.ThemeColorName = "hearthNone"    // transparent
 )
 
@@ -33,6 +34,7 @@ var palette = map[fyne.ThemeColorName]colorPair{
 	ColorMuted:     {0x716860FF, 0xA69B8EFF},
 	ColorTint:      {0xFBEDE5FF, 0x3D2B20FF},
 	ColorErrorTint: {0xFCEAE8FF, 0x44211DFF},
+	ColorMatch:     {0xFFE49CFF, 0x5E4712FF},
 	ColorNone:      {0, 0},
 
 	theme.ColorNameBackground:          {0xF6F4F1FF, 0x1B1917FF},

@@ -21,6 +21,7 @@ type Column struct {
 	HidePriority int
 
 	TruncateMiddle bool // truncate in the middle instead of at the end
+	Spill          bool // also use the room that the next, right-aligned cell leaves
 	Chart          bool // show the row's values as a bar chart
 }
 
@@ -77,6 +78,9 @@ func (c Columns) spans(width float32) []span {
 	}
 	return spans
 }
+
+// Shows reports whether a row of the given width has room for column i.
+func (c Columns) Shows(i int, width float32) bool { return c.spans(width)[i].width > 0 }
 
 // flexWidth returns the width of the flexible column when columns above maxPriority are
 // hidden.

@@ -6,19 +6,16 @@ import (
 	"hearth/ui/internal/style"
 )
 
-// MinListHeight fits a few rows of a list in a DetailLayout.
-const MinListHeight = 150
+// minListHeight fits a few rows of a list in a DetailLayout.
+const minListHeight = 150
 
 // DetailLayout stacks five objects: a title, an info block, a list header, a list and a
 // pane for the open item. It hides the info block if the list and the pane would be too
 // short.
-type DetailLayout struct {
-	// MinListHeight is the smallest useful height of the list and of the pane.
-	MinListHeight float32
-}
+type DetailLayout struct{}
 
 // MinSize implements fyne.Layout.
-func (*DetailLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (DetailLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	var size fyne.Size
 	for i, o := range objects {
 		m := o.MinSize()
@@ -31,12 +28,12 @@ func (*DetailLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 }
 
 // Layout implements fyne.Layout.
-func (l *DetailLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (DetailLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	name, info, heading, entries, open := objects[0], objects[1].(*fyne.Container), objects[2], objects[3], objects[4]
 	// Wrapped text knows its height only after it has a width.
 	info.Resize(fyne.NewSize(size.Width, info.MinSize().Height))
 	rest := size.Height - name.MinSize().Height - heading.MinSize().Height
-	info.Hidden = open.Visible() && rest-info.MinSize().Height < 2*l.MinListHeight
+	info.Hidden = open.Visible() && rest-info.MinSize().Height < 2*minListHeight
 	lower := float32(0)
 	if !info.Hidden {
 		rest -= info.MinSize().Height
@@ -44,18 +41,11 @@ func (l *DetailLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	if open.Visible() {
 		lower = rest * 3 / 5
 	}
-	y := float32(0)
-	for _, part := range []struct {
-		object fyne.CanvasObject
-		height float32
-	}{{name, name.MinSize().Height}, {info, info.MinSize().Height}, {heading, heading.MinSize().Height}, {entries, rest - lower}, {open, lower}} {
-		if !part.object.Visible() {
-			continue
-		}
-		part.object.Move(fyne.NewPos(0, y))
-		part.object.Resize(fyne.NewSize(size.Width, part.height))
-		y += part.height
-	}
+	y := PlaceRow(name, 0, size.Width, name.MinSize().Height)
+	y = PlaceRow(info, y, size.Width, info.MinSize().Height)
+	y = PlaceRow(heading, y, size.Width, heading.MinSize().Height)
+	y = PlaceRow(entries, y, size.Width, rest-lower)
+	PlaceRow(open, y, size.Width, lower)
 }
 
 // InfoLabelWidth is the width of an InfoRow's label.

@@ -65,6 +65,11 @@ func (e *Entry) TypedKey(k *fyne.KeyEvent) { TypedKey(e, &e.Entry, k) }
 // the window.
 func TypedShortcut(o fyne.CanvasObject, e *widget.Entry, s fyne.Shortcut) {
 	e.TypedShortcut(s)
+	ForwardShortcut(o, s)
+}
+
+// ForwardShortcut sends a custom shortcut to the window that contains o.
+func ForwardShortcut(o fyne.CanvasObject, s fyne.Shortcut) {
 	if _, custom := s.(*desktop.CustomShortcut); !custom {
 		return
 	}

@@ -45,7 +45,7 @@ type fileList struct {
 func newFileList(extensions []string, foldersOnly bool, onPick func(path string, folder bool)) *fileList {
 	l := &fileList{title: Bold(""), extensions: extensions, foldersOnly: foldersOnly, onPick: onPick}
 	l.title.Truncate, l.title.TruncateMiddle = true, true
-	l.configure(fileColumns, style.DenseRowHeight, l)
+	l.Configure(fileColumns, style.DenseRowHeight, l)
 	var lastClick time.Time
 	l.OnSelected = GuardArg(func(i widget.ListItemID) {
 		l.UnselectAll()

@@ -8,7 +8,7 @@ import (
 	"hearth/ui/internal/style"
 )
 
-// ItemPane is the frame around an open entry, event or run: a title with tools and a
+// ItemPane is the frame around an open run: a title with tools and a
 // close button, an error message and a body.
 type ItemPane struct {
 	Name      *Label

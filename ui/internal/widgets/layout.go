@@ -83,6 +83,20 @@ func Swap(slot *fyne.Container, o fyne.CanvasObject) {
 	}
 }
 
+// Relayout arranges the objects of c again. Unlike Refresh, it does not redraw their content.
+func Relayout(c *fyne.Container) { c.Layout.Layout(c.Objects, c.Size()) }
+
+// PlaceRow puts a visible object at y, and returns the y of the next object.
+func PlaceRow(o fyne.CanvasObject, y, width, height float32) float32 {
+	if !o.Visible() {
+		return y
+	}
+
+	o.Move(fyne.NewPos(0, y))
+	o.Resize(fyne.NewSize(width, height))
+	return y + height
+}
+
 // HeaderBody puts top at its minimum height above rest, which fills the remaining space.
 func HeaderBody(top, rest fyne.CanvasObject) *fyne.Container {
 	return NewContainer(headerBodyLayout{}, top, rest)
@@ -148,8 +162,10 @@ func (MasterDetail) MinSize(objects []fyne.CanvasObject) fyne.Size {
 
 // Layout implements fyne.Layout.
 func (l MasterDetail) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	detail := max(minDetailWidth, objects[1].MinSize().Width, (size.Width-style.Gap)*cmp.Or(l.Share, detailShare))
-	list := max(0, size.Width-style.Gap-detail)
+	width := size.Width - style.Gap
+	share := min(width*cmp.Or(l.Share, detailShare), width-objects[0].MinSize().Width)
+	detail := max(minDetailWidth, objects[1].MinSize().Width, share)
+	list := max(0, width-detail)
 	objects[0].Resize(fyne.NewSize(list, size.Height))
 	objects[1].Move(fyne.NewPos(list+style.Gap, 0))
 	objects[1].Resize(fyne.NewSize(detail, size.Height))

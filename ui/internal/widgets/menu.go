@@ -49,6 +49,13 @@ func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) {
 	c.Focus(m)
 }
 
+// NewMenuButton returns a button with three dots that opens a menu.
+func NewMenuButton(items func() []*fyne.MenuItem) *Button {
+	var b *Button
+	b = NewIconButton("", theme.MoreHorizontalIcon(), func() { ShowMenu(b, items()...) })
+	return b
+}
+
 // activate highlights item i, if it exists, and scrolls to it.
 func (m *menu) activate(i int) {
 	if i < 0 || i >= len(m.items) {

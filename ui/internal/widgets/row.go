@@ -34,6 +34,7 @@ type RowState struct {
 	focused   bool                  // selected in a list with keyboard focus
 	IsError   bool                  // the first cell reports an error
 	Colors    []fyne.ThemeColorName // per-cell overrides of the column colors
+	Segments  []Segment             // drawn in the flexible column, whose cell must be empty
 	Values    []float64
 	GroupLine GroupLine
 }
@@ -84,6 +85,7 @@ func (r *Row) CreateRenderer() fyne.WidgetRenderer {
 			v.objects = append(v.objects, v.chart)
 		}
 	}
+	v.fixed = len(v.objects)
 	safeRenderer := guardRenderer(v)
 	safeRenderer.Refresh()
 	return safeRenderer
@@ -95,7 +97,9 @@ type rowRenderer struct {
 	background, bar, groupLine *canvas.Rectangle
 	texts                      []*canvas.Text
 	chart                      *BarChart // nil without a chart column
+	segments                   segmentLine
 	objects                    []fyne.CanvasObject
+	fixed                      int // the number of objects before those of segments
 }
 
 const (
@@ -118,7 +122,9 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 	v.bar.Move(fyne.Position{})
 	v.bar.Resize(fyne.NewSize(focusBarWidth, size.Height))
 	v.layoutGroupLine(size.Height)
-	for i, s := range v.row.columns.spans(size.Width) {
+	v.objects = v.objects[:v.fixed]
+	spans := v.row.columns.spans(size.Width)
+	for i, s := range spans {
 		if i == v.row.focusedColumn {
 			v.bar.Move(fyne.NewPos(s.x, size.Height-focusBarWidth))
 			v.bar.Resize(fyne.NewSize(s.width, focusBarWidth))
@@ -127,6 +133,9 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 			v.chart.Hidden = s.width == 0
 			v.chart.Move(fyne.NewPos(s.x, (size.Height-ChartHeight)/2))
 			v.chart.Resize(fyne.NewSize(s.width, ChartHeight))
+		}
+		if v.columns[i].Spill {
+			s.width += v.unusedWidth(i+1, spans[i+1])
 		}
 		t := v.texts[i]
 		t.Hidden = s.width == 0
@@ -137,7 +146,19 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 		height := t.MinSize().Height
 		t.Move(fyne.NewPos(s.x, v.centerY(i, size.Height)-height/2))
 		t.Resize(fyne.NewSize(s.width, height))
+		if v.columns[i].Width == 0 {
+			v.objects = v.segments.layout(v.objects, v.row.State.Segments, t)
+		}
 	}
+}
+
+// unusedWidth returns the part of its span that cell i leaves empty.
+func (v *rowRenderer) unusedWidth(i int, s span) float32 {
+	if i >= len(v.row.State.Cells) {
+		return s.width
+	}
+	t := v.texts[i]
+	return max(0, s.width-fyne.MeasureText(v.row.State.Cells[i], t.TextSize, t.TextStyle).Width)
 }
 
 // centerY returns the vertical center of cell i.

@@ -28,7 +28,8 @@ type RowList struct {
 	Height  float32
 	focused bool
 
-	Resized func(fyne.Size) // called on resize; may be nil
+	Resized    func(fyne.Size) // called on resize; may be nil
+	OnScrolled func()          // called when the user scrolls; may be nil
 
 	// OnActivate is called for Enter, and for a double click on a row. It may be nil.
 	OnActivate func(i int)
@@ -46,15 +47,16 @@ type RowModel interface {
 // NewRowList returns a list whose rows have the given columns and height.
 func NewRowList(c *Columns, height float32, rows RowModel) *RowList {
 	l := &RowList{}
-	l.configure(c, height, rows)
+	l.Configure(c, height, rows)
 	l.ExtendBaseWidget(l)
 	return l
 }
 
-func (l *RowList) configure(c *Columns, height float32, rows RowModel) {
+// Configure initializes a RowList that another widget embeds.
+func (l *RowList) Configure(c *Columns, height float32, rows RowModel) {
 	l.rows, l.Height = rows, height
 	l.Length = func() int { return min(rows.Count(), MaxRows) }
-	l.CreateItem = func() fyne.CanvasObject { return NewRow(c, height) }
+	l.CreateItem = func() fyne.CanvasObject { return NewRow(c, l.Height) }
 	l.UpdateItem = func(i widget.ListItemID, o fyne.CanvasObject) {
 		err := RecoverPanic(func() {
 			s := rows.Row(i)
@@ -90,6 +92,31 @@ func (l *RowList) Resize(size fyne.Size) {
 	l.List.Resize(size)
 }
 
+// CreateRenderer implements fyne.Widget. Fyne's list does not report scrolling, but its scroller does.
+func (l *RowList) CreateRenderer() fyne.WidgetRenderer {
+	r := l.List.CreateRenderer()
+	scroller := r.Objects()[0].(*container.Scroll)
+	updateRows := scroller.OnScrolled
+	scroller.OnScrolled = GuardArg(func(offset fyne.Position) {
+		updateRows(offset)
+		l.scrolled()
+	})
+	return guardRenderer(r)
+}
+
+func (l *RowList) scrolled() {
+	if l.OnScrolled != nil {
+		l.OnScrolled()
+	}
+}
+
+// Center scrolls row i to the middle of the list.
+func (l *RowList) Center(i int) {
+	l.Refresh() // the scroller must know the number of rows
+	above := int(l.Size().Height/(l.Height+1)) / 2
+	l.ScrollToOffset(float32(i-above) * (l.Height + 1))
+}
+
 // WithHeader returns the list's content below a header.
 func (l *RowList) WithHeader(header fyne.CanvasObject) fyne.CanvasObject {
 	return HeaderBody(VBox(0, header, widget.NewSeparator()), l.Content())
@@ -113,14 +140,21 @@ func (l *RowList) PreserveScroll(rows int) {
 	}
 }
 
-// FocusGained marks the selected row, and selects the first if none is.
+// FocusGained marks the selected row, and selects the first visible row if none is.
 func (l *RowList) FocusGained() {
 	l.focused = true
 	if l.rows.SelectedRow() < 0 && l.Length() > 0 {
-		GuardArg(l.rows.SelectRow)(0)
+		GuardArg(l.rows.SelectRow)(l.firstVisible())
 	}
 	l.Refresh()
 }
+
+func (l *RowList) firstVisible() int {
+	return min(int((l.GetScrollOffset()+l.Height)/(l.Height+1)), l.Length()-1)
+}
+
+// HasFocus reports whether the list has the keyboard focus.
+func (l *RowList) HasFocus() bool { return l.focused }
 
 // FocusLost removes the focus marker.
 func (l *RowList) FocusLost() {
@@ -138,6 +172,9 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 		return
 	}
 
+	if i < 0 {
+		i = l.firstVisible() - 1
+	}
 	switch e.Name {
 	case fyne.KeyDown:
 		i++

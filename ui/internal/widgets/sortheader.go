@@ -42,8 +42,8 @@ func NewSortHeader(c *Columns, sort func(SortOrder)) *SortHeader {
 	return h
 }
 
-// sortBy sorts by a column, or reverses the order if already sorted by it.
-func (h *SortHeader) sortBy(column int) {
+// SortBy sorts by a column, or reverses the order if already sorted by it.
+func (h *SortHeader) SortBy(column int) {
 	h.Order = h.Order.toggled(column)
 	h.updateTitles()
 	h.onSort(h.Order)
@@ -66,7 +66,7 @@ func (h *SortHeader) updateTitles() {
 func (h *SortHeader) Tapped(e *fyne.PointEvent) {
 	for i, s := range h.columns.spans(h.Size().Width) {
 		if s.width > 0 && e.Position.X >= s.x-style.Gap/2 && e.Position.X < s.x+s.width+style.Gap/2 {
-			h.sortBy(i)
+			h.SortBy(i)
 			return
 		}
 	}
@@ -94,7 +94,7 @@ func (h *SortHeader) TypedKey(e *fyne.KeyEvent) {
 	case fyne.KeyRight:
 		h.step(1)
 	case fyne.KeySpace, fyne.KeyReturn, fyne.KeyEnter:
-		h.sortBy(h.cursor)
+		h.SortBy(h.cursor)
 	default:
 		ForwardKey(h, e)
 	}

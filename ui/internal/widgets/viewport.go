@@ -45,9 +45,9 @@ func findViewports(objects ...fyne.CanvasObject) []viewport {
 			found = append(found, scrollViewport{o})
 			children = append(children, o.Content)
 		case *widget.List:
-			found = append(found, listViewport{o})
+			found = append(found, listViewport{o, func() {}})
 		case embeddedList:
-			found = append(found, listViewport{o.list()})
+			found = append(found, listViewport{&o.list().List, o.list().scrolled})
 		case *fyne.Container:
 			children = o.Objects
 		case *container.Split:
@@ -70,15 +70,25 @@ func (v scrollViewport) contentHeight() float32  { return v.Content.MinSize().He
 func (v scrollViewport) offset() float32         { return v.Offset.Y }
 func (v scrollViewport) scrollTo(offset float32) { v.ScrollToOffset(fyne.NewPos(v.Offset.X, offset)) }
 
-// contains reports whether o moves with the content. Unlike a search, this also finds the
+func (v scrollViewport) contains(o fyne.CanvasObject) bool { return contains(v.Content, o) }
+
+// contains reports whether o moves with parent. Unlike a search, this also finds the
 // private parts of Fyne's widgets, such as the items of a radio group.
-func (v scrollViewport) contains(o fyne.CanvasObject) bool {
+func contains(parent, o fyne.CanvasObject) bool {
 	before := absoluteY(o)
-	position := v.Content.Position()
-	v.Content.Move(position.AddXY(0, 1))
-	defer v.Content.Move(position)
+	position := parent.Position()
+	parent.Move(position.AddXY(0, 1))
+	defer parent.Move(position)
 
 	return absoluteY(o) != before
+}
+
+// UnfocusWithin takes the keyboard from a control in parent. Fyne leaves it with a hidden control.
+func UnfocusWithin(parent fyne.CanvasObject) {
+	c := WindowOf(parent).Canvas()
+	if focused, ok := c.Focused().(fyne.CanvasObject); ok && contains(parent, focused) {
+		c.Unfocus()
+	}
 }
 
 func absoluteY(o fyne.CanvasObject) float32 {
@@ -86,14 +96,21 @@ func absoluteY(o fyne.CanvasObject) float32 {
 }
 
 // embeddedList is a RowList, or a widget that embeds a RowList.
-type embeddedList interface{ list() *widget.List }
+type embeddedList interface{ list() *RowList }
 
-func (l *RowList) list() *widget.List { return &l.List }
+func (l *RowList) list() *RowList { return l }
 
-type listViewport struct{ *widget.List }
+type listViewport struct {
+	*widget.List
+	onScrolled func()
+}
 
-func (v listViewport) offset() float32         { return v.GetScrollOffset() }
-func (v listViewport) scrollTo(offset float32) { v.ScrollToOffset(offset) }
+func (v listViewport) offset() float32 { return v.GetScrollOffset() }
+
+func (v listViewport) scrollTo(offset float32) {
+	v.ScrollToOffset(offset)
+	v.onScrolled()
+}
 
 func (v listViewport) contentHeight() float32 {
 	gap := v.Theme().Size(theme.SizeNamePadding)

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"strings"
 
+	"hearth/internal/seal"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
@@ -33,10 +34,32 @@ func (h *Harness) Write(stream string, entries ...string) {
 	}
 }
 
+// WriteEncrypted creates an encrypted stream.
+func (h *Harness) WriteEncrypted(stream, passphrase string, items ...string) {
+	h.T.Helper()
+	sealer := seal.Sealer{Key: seal.GenerateKey(), Epoch: 1}
+	key := seal.NewKeyEntry(sealer.Key, passphrase, seal.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}, 1)
+
+	entries := []string{string(key[:])}
+	for _, item := range items {
+		entries = append(entries, string(sealer.Seal([]byte(item))))
+	}
+	h.Write(stream, entries...)
+}
+
+// Fetch reads the first page of a stream as a client.
+func (h *Harness) Fetch(stream string) {
+	h.T.Helper()
+	response := h.send(http.MethodGet, "/v1/streams/"+stream+"/entries", "", nil)
+	if response.Code != http.StatusOK {
+		h.T.Fatalf("read %s: status %d", stream, response.Code)
+	}
+}
+
 // Post sends a raw append request and returns the HTTP status.
 func (h *Harness) Post(stream string, body []byte) (status int) {
 	h.T.Helper()
-	return h.post("/v1/streams/"+stream+"/entries", "application/cbor", body).Code
+	return h.send(http.MethodPost, "/v1/streams/"+stream+"/entries", "application/cbor", body).Code
 }
 
 // Publish appends one batch of events to the stream "house".
@@ -48,15 +71,15 @@ func (h *Harness) Publish(events ...string) {
 // PostEvents sends a publish request for the stream "house".
 func (h *Harness) PostEvents(body string) {
 	h.T.Helper()
-	response := h.post("/reflex/v1/streams/house/events", "application/json", []byte(body))
+	response := h.send(http.MethodPost, "/reflex/v1/streams/house/events", "application/json", []byte(body))
 	if response.Code != http.StatusOK {
 		h.T.Fatalf("publish: status %d: %s", response.Code, response.Body)
 	}
 }
 
-// post sends a request from this computer, with h.Key if it is set.
-func (h *Harness) post(path, mediaType string, body []byte) *httptest.ResponseRecorder {
-	q := httptest.NewRequestWithContext(h.T.Context(), http.MethodPost, "http://127.0.0.1"+path, bytes.NewReader(body))
+// send makes a request from this computer, with h.Key if it is set.
+func (h *Harness) send(method, path, mediaType string, body []byte) *httptest.ResponseRecorder {
+	q := httptest.NewRequestWithContext(h.T.Context(), method, "http://127.0.0.1"+path, bytes.NewReader(body))
 	q.RemoteAddr = "127.0.0.1:40000"
 	q.Header.Set("Content-Type", mediaType)
 	if h.Key != "" {

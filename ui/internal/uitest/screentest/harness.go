@@ -213,6 +213,13 @@ func (h *Harness) TapDialog(label string) {
 	h.T.Fatalf("no button %q in:\n%s", label, uitest.VisibleText(h.Dialog()))
 }
 
+// TapMenu taps an item of the open menu and finishes all background work.
+func (h *Harness) TapMenu(label string) {
+	h.T.Helper()
+	uitest.TapText(h.T, uitest.FindAll[*container.Scroll](h.Dialog())[0], label)
+	h.Drain()
+}
+
 // Submit replaces the text of the focused field, presses Enter and finishes all
 // background work.
 func (h *Harness) Submit(text string) {

@@ -1,4 +1,4 @@
-package events
+package streamlog
 
 import (
 	"testing"
@@ -13,24 +13,24 @@ import (
 func TestChainNavigation(t *testing.T) {
 	s := screentest.New(t)
 	s.Publish(append([]string{`{"type":"begins","message":"here"}`}, screentest.NumberedEvents("noise", 5)...)...)
-	e := openEvents(t, s)
-	first, _ := e.pager.At(1)
+	e := openLog(s)
+	first, _ := e.listing.cached(1)
 	s.PostEvents(`{"events":[{"event":{"type":"continues","message":"there"}}],"correlation_id":"` + first.ID + `"}`)
 	s.Reload()
 	e.list.Select(0)
 	s.Drain()
-	test.Tap(e.pane.tabs[tabChain])
-	uitest.WantText(t, e.pane.Content, "Chain · 1", "Causes", "begins", "started the chain · here", "Effects", "None so far.")
+	uitest.TapText(t, e.pane.content, "Chain · 1")
+	uitest.WantText(t, e.pane.content, "Chain · 1", "Causes", "begins", "started the chain · here", "Effects", "None so far.")
 	test.Tap(e.pane.chain.lines[0].Clickable)
 	s.Drain()
-	if e.pane.event.Position != 1 || (*eventRows)(e).SelectedRow() != 6 {
-		t.Errorf("opened event %d in row %d, want event 1 in row 6", e.pane.event.Position, (*eventRows)(e).SelectedRow())
+	if e.pane.position != 1 || e.rows().SelectedRow() != 6 {
+		t.Errorf("opened event %d in row %d, want event 1 in row 6", e.pane.position, e.rows().SelectedRow())
 	}
-	uitest.WantText(t, e.pane.Content, "None. This event started the chain.", "continues", "there")
+	uitest.WantText(t, e.pane.content, "None. This event started the chain.", "continues", "there")
 	e.list.Select(3)
 	s.Drain()
-	uitest.WantText(t, e.pane.Content, "None. This event started the chain.", "None so far.")
-	uitest.WantNoText(t, e.pane.Content, "Search further")
+	uitest.WantText(t, e.pane.content, "None. This event started the chain.", "None so far.")
+	uitest.WantNoText(t, e.pane.content, "Search further")
 }
 
 func TestIncompleteChain(t *testing.T) {

@@ -1,15 +1,23 @@
-package streams
+package streamlog
 
 import (
 	"strings"
 	"testing"
 
+	"fyne.io/fyne/v2"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"hearth/relay/console/render"
-	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/uitest/screentest"
 )
+
+func wrapped(text string, width int) (lines []string) {
+	for _, line := range wrapText(text, width) {
+		lines = append(lines, text[line.offset:][:len(line.text)])
+	}
+	return lines
+}
 
 func TestWrapText(t *testing.T) {
 	for _, test := range []struct {
@@ -23,11 +31,12 @@ func TestWrapText(t *testing.T) {
 		{"supercalifragilistic", 10, []string{"supercalif", "ragilistic"}},
 		{"a supercalifragilistic", 10, []string{"a supercal", "ifragilist", "ic"}},
 		{"one\n\ntwo\n", 10, []string{"one", "", "two"}},
-		{"\tx", 10, []string{"    x"}},
+		{"\tx", 10, []string{"\tx"}},
+		{"\t\txyz", 10, []string{"\t\txy", "z"}},
 		{"日本語日本語", 6, []string{"日本語", "日本語"}},
 		{"日本", 0, []string{"日", "本"}},
 	} {
-		if diff := cmp.Diff(test.want, wrapText(test.text, test.width)); diff != "" {
+		if diff := cmp.Diff(test.want, wrapped(test.text, test.width)); diff != "" {
 			t.Errorf("%q in %d (-want +got):\n%s", test.text, test.width, diff)
 		}
 	}
@@ -38,7 +47,7 @@ func TestWrapTextLosesNothing(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := rapid.StringOf(rapid.RuneFrom([]rune("ab é日🔥"))).Draw(t, "text")
 		width := rapid.IntRange(2, 20).Draw(t, "width")
-		lines := wrapText(text, width)
+		lines := wrapped(text, width)
 		if got := strings.Join(lines, ""); got != text {
 			t.Fatalf("%q became %q", text, got)
 		}
@@ -50,31 +59,41 @@ func TestWrapTextLosesNothing(t *testing.T) {
 	})
 }
 
-func TestEntryText(t *testing.T) {
-	r := entryText{size: 100, data: []byte(strings.Repeat("x", 17)), kind: shell.KindHex}
-	for _, test := range []struct {
-		letters, count int
-		last           string
-	}{
-		{40, 3, "0010  78    "}, {70, 3, "0010  78    "}, {71, 2, "0010  78    "},
-	} {
-		r.setWidth(test.letters)
-		if got := r.Row(r.Count() - 1).Cells[0]; r.Count() != test.count || !strings.HasPrefix(got, test.last) {
-			t.Errorf("width %d: got %d lines ending in %q", test.letters, r.Count(), got)
+func TestDumpFitsTheWidth(t *testing.T) {
+	for width, count := range map[int]int{40: 3, 70: 3, 71: 2} {
+		lines := wrapped(dump([]byte(strings.Repeat("x", 17)), dumpWidth(width)), width)
+		if len(lines) != count || !strings.HasPrefix(lines[count-1], "0010  78    ") {
+			t.Errorf("width %d: got %q", width, lines)
 		}
 	}
-	if !r.truncated() {
-		t.Error("17 of 100 bytes are not reported as truncated")
+}
+
+func TestNamesAreTinted(t *testing.T) {
+	for line, want := range map[string]string{`  "a": "b: c",`: `  "a"`, `"a\": b": 1`: `"a\": b"`, `"15:00",`: "", `1: 2`: "1", `"cut\`: ""} {
+		if got := line[:nameLen(line)]; got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
 	}
-	if got := r.clipboardText(); got != strings.Repeat("78", 17) {
-		t.Errorf("copied as %q", got)
+}
+
+func TestSelectedTextFindsItsEntry(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("notes", `{"room":"hall"}`, `{"room":"Küche"}`)
+	s := openLog(h)
+	s.click(0)
+
+	drag := &fyne.DragEvent{Dragged: fyne.NewDelta(400, 0)}
+	drag.Position = fyne.NewPos(style.Gap+textWidth("  ")+400, 1.5*lineHeight)
+	s.pane.text.Dragged(drag)
+	s.pane.text.DragEnd()
+	s.Canvas.Focused().(fyne.Shortcutable).TypedShortcut(&fyne.ShortcutCopy{})
+	copied := fyne.CurrentApp().Clipboard().Content()
+	if copied != `"room": "Küche"` {
+		t.Fatalf("copied %q", copied)
 	}
-	r.views = []render.View{{Kind: render.KindText, Text: "abc def", Cut: true}}
-	r.setWidth(5)
-	r.setKind(render.KindText)
-	if diff := cmp.Diff([]string{"abc ", "def"}, r.lines); diff != "" || !r.truncated() || r.clipboardText() != "abc def" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
+
+	s.search(copied)
+	s.wantRows(2)
 }
 
 func TestDump(t *testing.T) {

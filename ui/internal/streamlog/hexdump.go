@@ -1,7 +1,8 @@
-package streams
+package streamlog
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -24,6 +25,15 @@ func dumpWidth(chars int) int {
 		return 16
 	}
 	return 8
+}
+
+// dump formats data in lines of width bytes.
+func dump(data []byte, width int) string {
+	var lines []string
+	for line := range slices.Chunk(data, width) {
+		lines = append(lines, dumpLine(len(lines)*width, width, line))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // dumpLine formats the offset, hex and ASCII columns of a line of width bytes.

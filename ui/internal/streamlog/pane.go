@@ -1,0 +1,238 @@
+package streamlog
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/browse"
+	"hearth/relay/console"
+	"hearth/relay/console/render"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// pane shows the selected entry or event.
+type pane struct {
+	env       *shell.Env
+	reader    *browse.Reader
+	stream    console.Stream
+	position  uint64 // of the selection; 0 for none
+	job       *shell.Job
+	entry     entry // the previous selection while job runs
+	view      entryView
+	preferred string // the tab that the user chose last
+
+	name, size, info *widgets.Label
+	message          *widgets.Paragraph
+	titles           []string // of tabs
+	tabs             []*widgets.Tab
+	tabLine, top     *fyne.Container
+	save             *shell.SaveButton
+	text             *textView
+	chain            *chainView
+	content          *fyne.Container
+}
+
+// newPane returns a closed pane. It calls goTo to open a related event.
+func newPane(env *shell.Env, goTo func(console.Event), onClose func()) *pane {
+	p := &pane{
+		env:     env,
+		name:    widgets.Bold(""),
+		size:    widgets.Caption(""),
+		info:    widgets.Caption(""),
+		message: widgets.NewMessage(theme.ColorNameError),
+		tabLine: widgets.HBox(2),
+		text:    newTextView(),
+	}
+	p.name.Truncate, p.info.Truncate = true, true
+	p.chain = newChainView(env, goTo, p.setChainTitle)
+	p.save = shell.NewSaveButton(env, p.saveTarget, p.showMessage)
+	closeButton := widgets.NewIconButton("", theme.CancelIcon(), onClose)
+	closeButton.Importance = widget.LowImportance
+
+	title := widgets.HBoxGrow(0, 0, p.name, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
+	lines := widgets.VBox(0, title, widgets.HBoxGrow(0, 1, p.size, p.info), p.message)
+	p.top = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(lines, style.Gap, 3))
+	body := container.NewStack(p.text.content(), widgets.Padded(p.chain.content, style.SmallGap, 0))
+	p.content = widgets.HeaderBody(p.top, body)
+	p.content.Hide()
+	return p
+}
+
+// open loads and shows the entry at a position, and then calls onShown.
+func (p *pane) open(reader *browse.Reader, s console.Stream, position uint64, onShown func()) {
+	p.job.Cancel()
+	p.reader = reader
+	p.stream = s
+	p.position = position
+
+	p.job = p.env.StartJob(func(ctx context.Context) (func(), error) {
+		record, err := reader.Record(ctx, position)
+		if err != nil {
+			return nil, err
+		}
+
+		e := newEntry(record, s.Kind)
+		return func() {
+			p.show(e, "")
+			onShown()
+		}, nil
+	}, func(err error) {
+		p.show(entry{Record: browse.Record{Position: position}}, format.Error(fmt.Errorf("cannot load the entry: %w", err)))
+		onShown()
+	})
+}
+
+func (p *pane) close() {
+	if p.content.Visible() {
+		widgets.UnfocusWithin(p.content)
+	}
+
+	p.job.Cancel()
+	p.reader = nil
+	p.position = 0
+	p.entry = entry{}
+	p.setTabs(nil)
+	p.showView(entryView{})
+	p.chain.setEvent(p.stream.StreamRef, 0)
+	p.content.Hide()
+}
+
+func (p *pane) show(e entry, failure string) {
+	p.entry = e
+	noun := "Entry "
+	if p.stream.Kind == console.KindEvents {
+		noun = "Event "
+	}
+	p.name.Set(noun + format.Number(e.Position))
+
+	var titles []string
+	var selected entryView
+	for i, view := range e.views {
+		titles = append(titles, view.title)
+		if i == 0 || view.title == p.preferred {
+			selected = view
+		}
+	}
+	p.setTabs(titles)
+	if slices.Contains(titles, chainTab) {
+		p.chain.setEvent(p.stream.StreamRef, e.Position)
+	}
+
+	p.content.Show()
+	p.showView(selected)
+	p.showMessage(failure, theme.ColorNameError)
+}
+
+// setTabs creates the tabs. Unchanged tabs are reused, so that they keep the focus.
+func (p *pane) setTabs(titles []string) {
+	if slices.Equal(titles, p.titles) {
+		return
+	}
+
+	widgets.UnfocusWithin(p.tabLine)
+	p.titles = titles
+	p.tabs = nil
+	p.tabLine.RemoveAll()
+	for i, title := range titles {
+		tab := widgets.NewTab(title, func() {
+			p.preferred = title
+			p.showView(p.entry.views[i])
+		})
+		p.tabs = append(p.tabs, tab)
+		p.tabLine.Add(tab.Clickable)
+	}
+}
+
+func (p *pane) setChainTitle(title string) {
+	if i := slices.Index(p.titles, chainTab); i >= 0 {
+		p.tabs[i].Title.Set(title)
+		p.top.Refresh()
+	}
+}
+
+func (p *pane) showView(view entryView) {
+	p.view = view
+	for i, tab := range p.tabs {
+		tab.SetSelected(p.titles[i] == view.title)
+	}
+	p.size.Set(view.sizeLabel())
+	p.size.Hidden = view.title == ""
+	p.top.Refresh()
+
+	p.text.Hidden = view.title == chainTab
+	p.text.show(view.View)
+	p.chain.content.Hidden = view.title != chainTab
+	p.chain.content.Refresh()
+}
+
+func (p *pane) showMessage(text string, color fyne.ThemeColorName) {
+	p.message.SetColored(text, color)
+	p.message.SetOrHide(text)
+	p.top.Refresh()
+	widgets.Relayout(p.content)
+}
+
+// describe says who wrote the entry, when, and in which batch of l.
+func (p *pane) describe(l *listing) {
+	e := p.entry
+	if len(e.views) == 0 {
+		p.info.Set("")
+		return
+	}
+
+	parts := []string{writerName(p.env, e.Record), format.Timestamp(e.Time, p.env.Now())}
+	if p.stream.Kind != console.KindEvents {
+		parts = append(parts, "epoch "+format.Number(e.Epoch))
+		if first, last, ok := l.batch(e.Position); ok {
+			parts = append(parts, batchLabel(first, last))
+		}
+	}
+	if e.Link != "" {
+		parts = append(parts, "chain link "+format.Shorten(e.Link, 8))
+	}
+	p.info.Set(" · " + strings.Join(parts, " · "))
+}
+
+func (p *pane) clipboardText() string {
+	if p.view.Kind == shell.KindHex {
+		return hex.EncodeToString([]byte(p.view.Text))
+	}
+	return p.view.Text
+}
+
+// saveTarget returns the complete data of the current tab.
+func (p *pane) saveTarget() shell.SaveTarget {
+	reader := p.reader
+	position := p.entry.Position
+	stored := p.view.stored
+
+	kind := shell.KindHex
+	if i := slices.IndexFunc(p.entry.views, func(v entryView) bool { return v.stored == stored }); i >= 0 {
+		kind = p.entry.views[i].Kind
+	}
+	if p.stream.Kind == console.KindEvents {
+		kind = render.KindJSON
+	}
+
+	return shell.SaveTarget{
+		Name: shell.FileName(p.stream.Name, position, kind),
+		Read: func(ctx context.Context) ([]byte, error) {
+			r, err := reader.Record(ctx, position)
+			if stored {
+				return r.Data, err
+			}
+			return r.Content, err
+		},
+	}
+}

@@ -1,0 +1,146 @@
+package streamlog
+
+import (
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/internal/browse"
+	"hearth/relay/console/render"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+	// rowHeight is 28 with the gap. Fyne's float32 coordinates place maxCompactRows such rows
+	// exactly; a longer log gets higher rows. See widgets.MaxRows.
+	rowHeight      = 27
+	maxCompactRows = 1 << 21
+
+	// typeColumn is the index of the column with an event's type or an entry's epoch.
+	typeColumn = 2
+)
+
+// row is a record without its data.
+type row struct {
+	browse.Record
+	content []widgets.Segment
+	numbers []string // the fields that a chart can show
+}
+
+// newRow formats a record, and highlights the words of a search. It parses the record, so call it
+// in the background.
+func newRow(r browse.Record, search string) row {
+	var content []widgets.Segment
+	text := r.Row()
+	for _, span := range text {
+		color := theme.ColorNameForeground
+		switch {
+		case r.State == browse.Unreadable:
+			color = theme.ColorNameError
+		case span.Dim:
+			color = style.ColorMuted
+		}
+		content = append(content, widgets.Segment{Text: span.Text, Color: color})
+	}
+	for _, word := range browse.Highlights(text.String(), search) {
+		content = widgets.Highlight(content, word[0], word[1], style.ColorMatch)
+	}
+
+	numbers := r.NumericFields()
+	r.Data, r.Content = nil, nil
+	return row{Record: r, content: content, numbers: numbers}
+}
+
+// fitColumns sizes the columns for the stream's longest position and time.
+func (v *View) fitColumns() {
+	width := func(text string) float32 {
+		return fyne.MeasureText(text, theme.TextSize(), fyne.TextStyle{}).Width
+	}
+	timeWidth := width("28 May 00:00:00")
+	if v.stream.CreatedAt.Local().Year() != v.env.Now().Year() {
+		timeWidth += width(" 2000")
+	}
+
+	columns := []widgets.Column{
+		{Title: "Position", Width: max(46, width(format.Number(v.stream.Head))+1), Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+		{Title: "Time", Width: timeWidth + 1, Color: style.ColorMuted},
+		{Title: "Epoch", Width: 36, Color: style.ColorMuted, HidePriority: 1},
+		{Title: "Content", Color: theme.ColorNameForeground},
+		{Title: "Writer", Width: 88, Grow: 0.06, Color: style.ColorMuted, HidePriority: 2},
+	}
+	if v.kind == Events {
+		columns[typeColumn] = widgets.Column{Title: "Type", Width: 108, Grow: 0.1, Color: style.ColorMuted, HidePriority: 1}
+	}
+	if slices.Equal(columns, v.columns.List) {
+		return
+	}
+
+	v.columns = widgets.Columns{List: columns, MinFlexWidth: 200}
+	if v.header != nil {
+		v.header.State.Cells[typeColumn] = columns[typeColumn].Title
+		v.header.Refresh()
+	}
+}
+
+// logRows implements widgets.RowModel.
+type logRows View
+
+func (v *logRows) Count() int {
+	if v.listing == nil {
+		return 0
+	}
+	return v.listing.count()
+}
+
+func (v *logRows) Row(i int) widgets.RowState {
+	if i >= v.Count() { // an index from before the search changed
+		return widgets.RowState{}
+	}
+	position := v.listing.position(i)
+	r, ok := v.listing.row(position)
+	if !ok {
+		return widgets.RowState{Cells: []string{format.Number(position), "…"}}
+	}
+
+	state := widgets.RowState{
+		Cells:    []string{format.Number(position), format.LogTime(r.Time, v.env.Now()), "", "", writerName(v.env, r.Record)},
+		Segments: r.content,
+	}
+	switch {
+	case v.kind != Events:
+		state.Cells[typeColumn] = format.Number(r.Epoch)
+		state.GroupLine = v.batchLine(r)
+	case v.columns.Shows(typeColumn, v.list.Size().Width):
+		state.Cells[typeColumn] = render.Line(r.Type, format.MaxLineLen)
+		state.Colors = []fyne.ThemeColorName{typeColumn: theme.ColorNameForeground}
+	default:
+		eventType := widgets.Segment{Text: render.Line(r.Type, format.MaxLineLen) + "  ", Color: theme.ColorNameForeground}
+		state.Segments = append([]widgets.Segment{eventType}, r.content...)
+	}
+	return state
+}
+
+// batchLine joins the entries of a batch, unless a search leaves gaps between the rows.
+func (v *logRows) batchLine(r row) widgets.GroupLine {
+	if v.listing.search != nil {
+		return widgets.GroupLine{}
+	}
+	older, known := v.listing.cached(r.Position - 1)
+	return widgets.GroupLine{Above: !r.EndsBatch, Results: known && !older.EndsBatch}
+}
+
+func (v *logRows) SelectedRow() int {
+	if v.listing == nil {
+		return -1
+	}
+	return v.listing.index(v.pane.position)
+}
+
+func (v *logRows) SelectRow(i int) {
+	v.target = 0
+	v.note = ""
+	(*View)(v).openEntry(v.listing.position(i), v.list.ScrollTo)
+}

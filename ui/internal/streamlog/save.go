@@ -1,0 +1,73 @@
+package streamlog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"hearth/internal/browse"
+	"hearth/relay/durable"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
+)
+
+func (v *View) chooseFormat() {
+	widgets.ShowMenu(v.footer.save,
+		widgets.NewMenuItem("CSV, for a spreadsheet", func() { v.chooseFile(".csv") }),
+		widgets.NewMenuItem("JSON lines, exact", func() { v.chooseFile(".jsonl") }),
+	)
+}
+
+// chooseFile asks where to save the matches. A typed extension overrides the suggested format.
+func (v *View) chooseFile(extension string) {
+	title := strings.TrimSuffix(v.footer.save.Text, "…")
+	if v.Unlocked() {
+		title += ", decrypted"
+	}
+	id, unlocked := idOf(v.stream), v.Unlocked()
+
+	w := widgets.WindowOf(v.Content)
+	widgets.FileDialog{
+		Title:      title,
+		Path:       shell.StreamFileName(v.stream.Name, extension),
+		Extensions: []string{extension, ".csv", ".jsonl", ".ndjson", ".json"},
+	}.Save(w, func(path string) {
+		if v.listing == nil || id != idOf(v.stream) || unlocked != v.Unlocked() {
+			shell.ShowNotSaved(w)
+			return
+		}
+		v.save(title, path)
+	})
+}
+
+// save writes the matches to path, which is unchanged on failure.
+func (v *View) save(title, path string) {
+	fileFormat := browse.JSONLines
+	if strings.EqualFold(filepath.Ext(path), ".csv") {
+		fileFormat = browse.CSV
+	}
+	reader := v.reader
+	kind := v.kind
+	query := v.filter.query()
+
+	transfer := shell.Transfer{Title: title, Noun: "Saving", Amount: percent}
+	transfer.Run(v.env, widgets.WindowOf(v.Content), func(ctx context.Context, progress func(done, total uint64)) (string, error) {
+		var count uint64
+		err := durable.Replace(path, func(f *os.File) (err error) {
+			count, err = reader.Save(ctx, f, fileFormat, query, progress)
+			return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
+		})
+
+		result := fmt.Sprintf("Saved %s to\n%s", kind.count(count), path)
+		if kind == Encrypted && !reader.Unlocked() {
+			result += "\nThe entries are still encrypted. Unlock the stream to save their content."
+		}
+		return result, err
+	})
+}
+
+func percent(done, total uint64) string { return format.Number(100*done/max(total, 1)) + " %" }

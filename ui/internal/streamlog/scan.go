@@ -1,0 +1,117 @@
+package streamlog
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"hearth/internal/browse"
+	"hearth/ui/internal/shell"
+)
+
+// stepTime is how long a scan runs between two updates of the window.
+const stepTime = 200 * time.Millisecond
+
+// scan visits each match of a query once, in background steps: from the head back to the start of
+// the stream, and then the new entries as they arrive. Use it on the UI thread.
+type scan struct {
+	env    *shell.Env
+	reader *browse.Reader
+	query  browse.Query
+
+	// newStep returns a function that receives the matches of a step in the background, and a
+	// function that then uses them on the UI thread.
+	newStep  func(backward bool) (visit func(browse.Record), apply func())
+	onChange func()
+
+	head           uint64
+	oldest, newest uint64 // the scanned positions
+	job            *shell.Job
+	stopped        bool
+	err            error // pauses the scan until the next advance
+}
+
+func (s *scan) start(head uint64) {
+	s.oldest, s.newest = head+1, head
+	s.advance(head)
+}
+
+// advance extends the scan to head, and retries a failed step.
+func (s *scan) advance(head uint64) {
+	s.head = head
+	if errors.Is(s.err, browse.ErrLocked) { // only another reader helps
+		return
+	}
+
+	s.err = nil
+	s.step()
+}
+
+// stop ends the scan for good.
+func (s *scan) stop() {
+	s.stopped = true
+	s.job.Cancel()
+}
+
+// complete reports whether the scan has reached the start of the stream.
+func (s *scan) complete() bool { return s.oldest <= 1 }
+
+// scanned returns the number of scanned positions.
+func (s *scan) scanned() uint64 { return s.newest + 1 - s.oldest }
+
+func (s *scan) step() {
+	upToDate := s.complete() && s.newest >= s.head
+	if s.stopped || s.job.Running() || upToDate {
+		return
+	}
+
+	q := s.query
+	q.Backward = !s.complete()
+	q.Before = s.oldest
+	if !q.Backward {
+		q.After, q.Before = s.newest, s.head+1
+	}
+	first := s.scanned() == 0
+	visit, apply := s.newStep(q.Backward)
+
+	s.job = s.env.StartJob(func(ctx context.Context) (func(), error) {
+		last, err := readStep(ctx, s.reader, q, first, visit)
+		return func() {
+			if q.Backward {
+				s.oldest = last
+			} else {
+				s.newest = last
+			}
+			apply()
+			s.step()
+			s.onChange()
+		}, err
+	}, func(err error) {
+		s.err = err
+		s.onChange()
+	})
+}
+
+// readStep visits matches for about stepTime, and returns the last scanned position. The first
+// step ends with the first matches, so that they appear at once.
+func readStep(ctx context.Context, r *browse.Reader, q browse.Query, first bool, visit func(browse.Record)) (uint64, error) {
+	start := time.Now()
+	for page, err := range r.Pages(ctx, q) {
+		if err != nil {
+			return 0, err
+		}
+		for _, record := range page.Records {
+			visit(record)
+		}
+
+		due := time.Since(start) >= stepTime || first && len(page.Records) > 0
+		if due && page.Done < page.Total {
+			return page.Last, nil
+		}
+	}
+
+	if q.Backward {
+		return q.After + 1, nil
+	}
+	return q.Before - 1, nil
+}

@@ -1,0 +1,140 @@
+package streamlog
+
+import (
+	"errors"
+	"fmt"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/browse"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const oldRelayNote = "Searching, saving and charts are slow until the relay is updated to Hearth 0.6."
+
+// footer counts the rows, and says whether the log follows the head.
+type footer struct {
+	paused             bool
+	summary            *widgets.Label
+	clear, save, pause *widgets.Button
+	content            *fyne.Container
+}
+
+func newFooter(v *View) *footer {
+	f := &footer{
+		summary: widgets.NewLabel("", style.ColorMuted),
+		clear:   widgets.NewButton("Clear", v.clearFilter),
+		save:    widgets.NewButton("", v.chooseFormat),
+		pause:   widgets.NewButton("", v.togglePause),
+	}
+	f.summary.Truncate = true
+	f.clear.Importance = widget.LowImportance
+
+	line := widgets.HBoxGrow(style.SmallGap, 0, f.summary, f.clear, f.save, f.pause)
+	f.content = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(line, style.Gap, 5))
+	return f
+}
+
+func (f *footer) render(v *View) {
+	f.paused = v.paused()
+	f.summary.Text = v.summary()
+	f.pause.Text = "Pause"
+	f.pause.Icon = nil
+	f.pause.Importance = widget.MediumImportance
+	if f.paused {
+		f.summary.Text += " · paused"
+		f.pause.Text = "Follow"
+		f.pause.Icon = theme.MoveUpIcon()
+	}
+	if n := v.listing.unlisted(); f.paused && n > 0 {
+		f.pause.Text = format.Number(n) + " new"
+		f.pause.Importance = widget.HighImportance
+	}
+
+	f.clear.Hidden = v.listing.search == nil
+	f.save.Hidden = v.listing.total() == 0 || v.Kind() == Folder
+	f.save.Text = "Save matches…"
+	if v.listing.search == nil {
+		f.save.Text = "Save all…"
+	}
+	f.content.Refresh()
+}
+
+func (v *View) clearFilter() {
+	v.filter.clear()
+	v.restart()
+	v.focus(v.filter.text)
+}
+
+// count formats a number of entries or events.
+func (k Kind) count(n uint64) string {
+	if k == Events {
+		return format.Plural(n, "event", "events")
+	}
+	return format.Plural(n, "entry", "entries")
+}
+
+func (v *View) summary() string {
+	search := v.listing.search
+	matches := format.Plural(v.listing.total(), "match", "matches")
+	switch {
+	case search == nil || errors.Is(search.err, browse.ErrLocked):
+		return v.kind.count(v.stream.Head)
+	case search.complete():
+		return matches + " in " + v.kind.count(search.scanned())
+	case search.job.Running():
+		return matches + ", searching… " + percent(search.scanned(), search.newest)
+	default:
+		return matches + " in the newest " + v.kind.count(search.scanned())
+	}
+}
+
+// emptyText explains a search without matches.
+func (v *View) emptyText() string {
+	search := v.listing.search
+	switch {
+	case search == nil || v.listing.total() > 0:
+		return ""
+	case errors.Is(search.err, browse.ErrLocked) && v.Kind() == Folder:
+		return "A folder's entries are encrypted. Find its files in the folder's history."
+	case errors.Is(search.err, browse.ErrLocked):
+		return "This stream is encrypted. Unlock it to search it."
+	case !search.complete():
+		return ""
+	case search.query.Text == "":
+		return "Nothing matches."
+	default:
+		return "Nothing matches. The search finds entries that contain all of the words. It has no operators or wildcards. " +
+			"For a position or a time, use “Go to”."
+	}
+}
+
+// renderBanner shows the most important error or note above the rows.
+func (v *View) renderBanner() {
+	busy, err := v.listing.status()
+	if err == nil && v.chart.scan != nil {
+		err = v.chart.scan.err
+	}
+	search := v.listing.search
+	showsError := v.banner.Visible() && v.message.Style.ColorName == theme.ColorNameError
+
+	switch {
+	case err != nil && !errors.Is(err, browse.ErrLocked):
+		v.message.SetColored(format.Error(fmt.Errorf("cannot read the stream: %w", err)), theme.ColorNameError)
+	case showsError && busy: // the error stays while the retry runs
+	case v.note != "":
+		v.message.SetColored(v.note, theme.ColorNameWarning)
+	case search != nil && search.stopped:
+		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a word to see the others.", theme.ColorNameWarning)
+	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
+		v.message.SetColored(oldRelayNote, style.ColorMuted)
+	default:
+		v.banner.Hidden = true
+		return
+	}
+	v.banner.Hidden = false
+}

@@ -1,0 +1,296 @@
+// Package streamlog implements the log of a stream's entries or events, with its search, chart and
+// the pane for one entry.
+package streamlog
+
+import (
+	"context"
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/browse"
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// Kind says in one word what a stream holds.
+type Kind string
+
+// Kinds of streams.
+const (
+	Entries   Kind = "entries"
+	Events    Kind = "events"
+	Encrypted Kind = "encrypted"
+	Folder    Kind = "folder"
+)
+
+// View shows the log of one stream at a time, newest entry first.
+type View struct {
+	Content *fyne.Container
+
+	env      *shell.Env
+	onChange func()
+	stream   console.Stream
+	kind     Kind       // never Folder
+	kindJob  *shell.Job // nil if the kind has yet to be read
+	reader   *browse.Reader
+	listing  *listing // nil unless a stream is open
+	held     bool     // the user chose Pause
+
+	unlocked     map[streamID]*browse.Reader
+	unlockDialog *widgets.PagedDialog // may be nil
+
+	goToJob *shell.Job
+	target  uint64 // the position to open once the search reaches it; 0 for none
+	note    string // about the last "Go to"
+
+	filter    *filter
+	goToField *widgets.Entry
+	chart     *chart
+	toolbar   *fyne.Container
+	message   *widgets.Paragraph
+	banner    *fyne.Container
+	columns   widgets.Columns
+	header    *widgets.Row
+	list      *widgets.RowList
+	empty     *widgets.Paragraph
+	pane      *pane
+	footer    *footer
+}
+
+// New returns an empty view. It calls onChange when the result of Kind or Unlocked changes.
+func New(env *shell.Env, onChange func()) *View {
+	v := &View{
+		env:       env,
+		onChange:  onChange,
+		unlocked:  map[streamID]*browse.Reader{},
+		goToField: widgets.NewEntry(),
+		message:   widgets.NewParagraph("", theme.ColorNameError),
+		empty:     widgets.NewParagraph("", style.ColorMuted),
+	}
+	v.pane = newPane(env, v.openRelated, v.closeEntry)
+	v.chart = newChart(v.restartChart, v.goToTime)
+	v.footer = newFooter(v)
+
+	v.filter = newFilter(env, v.restart)
+	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
+	v.goToField.SetPlaceHolder("Go to position or time")
+	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
+	v.toolbar = widgets.NewContainer(&toolbarLayout{}, v.filter.text, v.goToField, v.filter.types, v.filter.writers, v.chart.menu)
+	v.banner = widgets.Padded(v.message, style.Gap, 6)
+
+	v.fitColumns()
+	v.header = widgets.NewHeader(&v.columns)
+	v.list = widgets.NewRowList(&v.columns, rowHeight, (*logRows)(v))
+	v.list.HideSeparators = true
+	v.list.OnScrolled = widgets.Guard(v.onScrolled)
+	rows := container.NewStack(v.list.Content(), widgets.Padded(v.empty, style.Gap, style.Gap))
+
+	header := widgets.VBox(0, v.header, widget.NewSeparator())
+	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner, v.chart.content, header, rows, v.pane.content, v.footer.content)
+	return v
+}
+
+// Open shows a stream from its head.
+func (v *View) Open(s console.Stream) {
+	v.Close()
+	v.stream = s
+	v.reader = v.unlocked[idOf(s)]
+	if v.reader == nil {
+		v.reader = browse.NewReader(v.env.Console, s)
+	}
+
+	v.kind = Entries
+	if s.Kind == console.KindEvents {
+		v.kind = Events
+	}
+	v.readKind()
+
+	v.list.Height = rowHeight
+	if s.Head > maxCompactRows {
+		v.list.Height = style.DenseRowHeight
+	}
+	v.filter.reset(s)
+	v.restart()
+}
+
+// Close stops all work, and drops all content. An unlocked stream stays unlocked.
+func (v *View) Close() {
+	if v.listing != nil {
+		v.listing.stop()
+	}
+	v.listing = nil
+	v.reader = nil
+	v.held = false
+	v.kindJob.Cancel()
+	v.kindJob = nil
+
+	v.cancelGoTo()
+	v.goToField.SetText("")
+	v.filter.reset(console.Stream{})
+	v.chart.reset()
+	v.pane.close()
+}
+
+// Advance passes on the latest state of the open stream. It also retries work that has failed.
+func (v *View) Advance(s console.Stream) {
+	v.stream = s
+	v.readKind()
+
+	v.filter.facets.head = s.Head
+	v.listing.advance(s.Head)
+	v.chart.advance(s.Head)
+	v.render()
+}
+
+// RefreshTimes updates relative times, and retries work that has failed.
+func (v *View) RefreshTimes() {
+	v.Advance(v.stream)
+	v.pane.chain.refreshTimes()
+}
+
+// Kind returns what the open stream holds. It is Entries until the first entry has been read.
+func (v *View) Kind() Kind {
+	locked := v.kind == Encrypted && !v.Unlocked()
+	if locked && (v.stream.Blobs > 0 || v.isSyncedHere()) {
+		return Folder
+	}
+	return v.kind
+}
+
+// isSyncedHere recognizes a folder that has no blobs yet.
+func (v *View) isSyncedHere() bool {
+	return v.env.Folders != nil && slices.ContainsFunc(v.env.Folders.List(), func(f console.Folder) bool { return f.Stream == v.stream.Name })
+}
+
+func (v *View) readKind() {
+	if v.kind == Events || v.kindJob != nil {
+		return
+	}
+
+	reader := v.reader
+	v.kindJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
+		encrypted, err := reader.Encrypted(ctx)
+		return func() {
+			if encrypted {
+				v.kind = Encrypted
+			}
+			v.render()
+			v.onChange()
+		}, err
+	}, func(error) { v.kindJob = nil }) // loading the rows reports the error
+}
+
+// SearchField returns the field for the words of a search.
+func (v *View) SearchField() fyne.Focusable { return v.filter.text }
+
+// Escape closes the open menu, or else clears the focused search, or else closes the open entry.
+func (v *View) Escape() {
+	c := widgets.WindowOf(v.Content).Canvas()
+	switch {
+	case c.Overlays().Top() != nil:
+		v.filter.closeMenus()
+	case c.Focused() == v.filter.text && v.filter.text.Text != "":
+		v.filter.text.SetText("")
+	case v.listing != nil:
+		v.closeEntry()
+	}
+}
+
+func (v *View) focus(o fyne.Focusable) { widgets.WindowOf(v.Content).Canvas().Focus(o) }
+
+// restart lists the entries that match the filter. Without a filter, the open entry stays in view.
+func (v *View) restart() {
+	if v.listing != nil {
+		v.listing.stop()
+	}
+	v.cancelGoTo()
+
+	v.listing = &listing{env: v.env, reader: v.reader, query: v.filter.query(), onRows: v.chart.offerFields, onChange: v.render}
+	v.listing.start(v.stream.Head)
+	v.banner.Hidden = true
+	v.list.ScrollToTop()
+	v.restartChart()
+
+	if i := v.listing.index(v.pane.position); i >= 0 {
+		v.list.Center(i)
+	}
+}
+
+func (v *View) restartChart() {
+	v.chart.start(&scan{env: v.env, reader: v.reader, query: v.filter.query(), onChange: v.render}, v.stream.Head)
+	v.render()
+}
+
+// paused reports whether the rows stay in place when entries arrive.
+func (v *View) paused() bool {
+	return v.held || v.pane.position != 0 || v.list.GetScrollOffset() > 0
+}
+
+// togglePause holds the rows in place, or returns to the head.
+func (v *View) togglePause() {
+	v.held = !v.paused()
+	if !v.held {
+		v.cancelGoTo()
+		v.goToField.SetText("")
+		v.list.ScrollToTop()
+	}
+	v.closeEntry()
+}
+
+func (v *View) onScrolled() {
+	if v.listing == nil || v.paused() == v.footer.paused {
+		return
+	}
+
+	// Fyne also scrolls while it lays out the list, so this must not redraw the list itself.
+	v.footer.render(v)
+	if !v.paused() && v.listing.unlisted() > 0 {
+		v.env.Reload()
+	}
+}
+
+// openEntry selects a position. Once the pane has taken its room, scroll brings the row into view.
+func (v *View) openEntry(position uint64, scroll func(row int)) {
+	v.pane.open(v.reader, v.stream, position, func() {
+		v.chart.line.Mark(v.pane.entry.Time)
+		v.render()
+		if i := v.listing.index(position); i >= 0 {
+			scroll(i)
+		}
+	})
+}
+
+// openRelated opens a cause or effect, also if the search does not list it.
+func (v *View) openRelated(e console.Event) {
+	v.listing.include(e.Position)
+	v.openEntry(e.Position, v.list.ScrollTo)
+}
+
+func (v *View) closeEntry() {
+	v.note = ""
+	v.pane.close()
+	v.chart.line.Mark(v.pane.entry.Time)
+	v.render()
+}
+
+// render brings all widgets up to date.
+func (v *View) render() {
+	v.openTarget()
+	if !v.paused() {
+		v.listing.follow()
+	}
+
+	v.fitColumns()
+	v.list.Refresh()
+	v.empty.Set(v.emptyText())
+	v.pane.describe(v.listing)
+	v.renderBanner()
+	v.footer.render(v)
+	widgets.Relayout(v.Content)
+}
