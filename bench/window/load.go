@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"strings"
 
 	"hearth/relay/protocol"
 )
@@ -14,15 +15,31 @@ import (
 // entryBytes is the size of a typical sealed entry.
 const entryBytes = 256
 
+// batchSize is the number of entries per request.
+const batchSize = 1000
+
 // appendRequest returns a request that appends one batch.
-func appendRequest(stream string, entries int) []byte {
-	data := make([][]byte, entries)
+func appendRequest(stream string) []byte {
+	data := make([][]byte, batchSize)
 	for i := range data {
 		data[i] = make([]byte, entryBytes)
 	}
 	body := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(data...)}.Append(nil)
-	return fmt.Appendf(nil, "POST /v1/streams/%s/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s",
-		stream, protocol.MediaType, len(body), body)
+	return postRequest("/v1/streams/"+stream+"/entries", protocol.MediaType, body)
+}
+
+// publishRequest returns a request that publishes one batch of sensor readings.
+func publishRequest(stream string) []byte {
+	events := make([]string, batchSize)
+	for i := range events {
+		events[i] = fmt.Sprintf(`{"event":{"type":"temperature","room":"attic","celsius":%.2f}}`, 15+float64(i)/100)
+	}
+	body := `{"events":[` + strings.Join(events, ",") + `]}`
+	return postRequest("/reflex/v1/streams/"+stream+"/events", "application/json", []byte(body))
+}
+
+func postRequest(path, mediaType string, body []byte) []byte {
+	return fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s", path, mediaType, len(body), body)
 }
 
 // writer sends the same request repeatedly.
@@ -56,15 +73,14 @@ func (w *writer) write() error {
 	return err
 }
 
-// fill writes the given number of entries to a stream.
-func fill(ctx context.Context, address, stream string, entries int) error {
-	const batch = 1000
-	w, err := newWriter(address, appendRequest(stream, batch))
+// fill repeats a request until it has written the given number of entries.
+func fill(ctx context.Context, address string, request []byte, entries int) error {
+	w, err := newWriter(address, request)
 	if err != nil {
 		return err
 	}
 	defer w.conn.Close()
-	for range entries / batch {
+	for range entries / batchSize {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}

@@ -1,5 +1,5 @@
 // Command window benchmarks Hearth's window: time to first frame, idle CPU use and frame
-// times while scrolling. It needs Xvfb, openbox and xdotool.
+// times while scrolling and searching. It needs Xvfb, openbox and xdotool.
 //
 // It measures an unmodified binary through the Xvfb framebuffer and /proc.
 package main

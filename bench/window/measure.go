@@ -46,7 +46,7 @@ func (b *bench) measure(ctx context.Context) (rows []row, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, step := range []func(context.Context, string) ([]row, error){b.measureStartup, b.measureIdle, b.measureScrolling} {
+	for _, step := range []func(context.Context, string) ([]row, error){b.measureStartup, b.measureIdle, b.measureScrolling, b.measureSearch} {
 		more, err := step(ctx, fixture)
 		if err != nil {
 			return nil, err
@@ -64,7 +64,7 @@ func (b *bench) newFolder() string {
 // newFixture creates a data folder with one long stream.
 func (b *bench) newFixture(ctx context.Context) (folder string, err error) {
 	folder = b.newFolder()
-	err = b.runHeadless(ctx, folder, func(p *program) error { return fill(ctx, p.address, "long", million) })
+	err = b.runHeadless(ctx, folder, func(p *program) error { return fill(ctx, p.address, appendRequest("long"), million) })
 	return folder, err
 }
 

@@ -11,16 +11,15 @@ import (
 
 // Widget positions at the default window size.
 const (
-	chooseStream = "mousemove --window %w 300 225 click 1"
-	overEntries  = "mousemove --window %w 960 600"
-	onScrollBar  = "mousemove --window %w 1161 471"
+	overEntries = "mousemove --window %w 960 600"
+	onScrollBar = "mousemove --window %w 1161 208"
 )
 
 // measureScrolling measures frame times while scrolling a long stream.
 func (b *bench) measureScrolling(ctx context.Context, fixture string) ([]row, error) {
 	var rows []row
 	err := b.runWindowed(ctx, fixture, func(*program) error {
-		for _, line := range []string{"key ctrl+2", "sleep 1", inWindow(chooseStream), "sleep 2"} {
+		for _, line := range []string{"key ctrl+2", "sleep 3"} {
 			if err := b.display.input(ctx, line); err != nil {
 				return err
 			}
@@ -45,16 +44,16 @@ func (b *bench) measureScrolling(ctx context.Context, fixture string) ([]row, er
 					return err
 				}
 			}
-			rows = append(rows, row{
-				"longest frame while scrolling by " + c.label,
-				fmt.Sprintf("%s (%d frames; p99 %s, median %s)",
-					formatMillis(slices.Max(frames)), len(frames), formatMillis(percentile(frames, 99)), formatMillis(percentile(frames, 50))),
-				"≤ 50 ms",
-			})
+			rows = append(rows, row{"longest frame while scrolling by " + c.label, formatFrames(frames), "≤ 50 ms"})
 		}
 		return nil
 	})
 	return rows, err
+}
+
+func formatFrames(frames []time.Duration) string {
+	return fmt.Sprintf("%s (%d frames; p99 %s, median %s)",
+		formatMillis(slices.Max(frames)), len(frames), formatMillis(percentile(frames, 99)), formatMillis(percentile(frames, 50)))
 }
 
 // inWindow directs an xdotool command at Hearth's window.

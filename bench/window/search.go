@@ -1,0 +1,55 @@
+package main
+
+import (
+	"context"
+	"time"
+)
+
+// searchWheel scrolls for a second. A search in which a million events match takes longer.
+const searchWheel = "click --repeat 100 --delay 10 5"
+
+// measureSearch measures frame times while scrolling a million events, without a search and
+// during a search.
+func (b *bench) measureSearch(ctx context.Context, _ string) ([]row, error) {
+	folder := b.newFolder()
+	err := b.runHeadless(ctx, folder, func(p *program) error { return fill(ctx, p.address, publishRequest("house"), million) })
+	if err != nil {
+		return nil, err
+	}
+
+	var plain, searching []time.Duration
+	err = b.runWindowed(ctx, folder, func(*program) error {
+		for range b.rounds {
+			frames, err := b.framesAfter(ctx, "key ctrl+2 sleep 1 key ctrl+g ctrl+f Escape sleep 2", inWindow(overEntries))
+			if err != nil {
+				return err
+			}
+			plain = append(plain, frames...)
+
+			frames, err = b.framesAfter(ctx, "type room", "sleep 0.2")
+			if err != nil {
+				return err
+			}
+			searching = append(searching, frames...)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return []row{
+		{"longest frame while scrolling events", formatFrames(plain), "≤ 50 ms"},
+		{"the same during a search", formatFrames(searching), "level"},
+	}, nil
+}
+
+// framesAfter sends some lines of input, and then returns the frame times of searchWheel.
+func (b *bench) framesAfter(ctx context.Context, lines ...string) ([]time.Duration, error) {
+	for _, line := range lines {
+		if err := b.display.input(ctx, line); err != nil {
+			return nil, err
+		}
+	}
+	return b.frameTimes(ctx, searchWheel)
+}
