@@ -128,11 +128,7 @@ func TestHouseholdGuide(t *testing.T) {
 	t.Parallel()
 
 	const passphrase = "correct horse battery staple"
-	disk, err := os.MkdirTemp("/dev/shm", "disk") //nolint:usetesting // backups need another file system than the data
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(disk) })
+	disk := newBackupDisk(t)
 
 	homeNet, laptopNet := apptest.NewNamespaces(t)
 	home := newReader(t, homeNet, "guide.md")
@@ -199,4 +195,14 @@ func TestHouseholdGuide(t *testing.T) {
 	spare.choose("Join")
 	f.waitUntilEqual("the restore")
 	spare.Run(0, "/mnt/hearth-", "backup") // only the folder's owner uses this name
+}
+
+func newBackupDisk(t *testing.T) string {
+	t.Helper()
+	disk, err := os.MkdirTemp("/dev/shm", "disk") //nolint:usetesting // backups need another file system than the data
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(disk) })
+	return disk
 }
