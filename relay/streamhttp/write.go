@@ -49,6 +49,11 @@ func (x *request) write() error {
 	if o.Synced != nil && x.isFolderSync() {
 		o.Synced(x.client, ref)
 	}
+	if batch.First != nil && x.isFolderSync() {
+		// Folder sync appends this way only after it has read everything. It never reads the entry
+		// that ends a moved folder's stream, and would stay one behind for good.
+		x.noteFetch(ref, written.Stream, written.Last)
+	}
 	// The batch is committed even if the client misses the response.
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Written{
 		Stream:   written.Stream,
