@@ -61,7 +61,8 @@ func (f *fetchTest) get(header http.Header, path string) {
 
 func (f *fetchTest) list(r console.Relay) string {
 	f.t.Helper()
-	list, err := r.(admin.Reader).Fetches(f.t.Context(), admin.StreamName{})
+	owner, _ := admin.Adapt(r)
+	list, err := owner.Fetches(f.t.Context(), admin.StreamName{})
 	if err != nil {
 		f.t.Fatal(err)
 	}

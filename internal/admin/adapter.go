@@ -40,6 +40,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
 		Scanner:        part[Scanner](c, client, new(bool)),
 		Blobs:          part[Blobs](c, client, new(bool)),
+		FetchLister:    part[FetchLister](c, client, new(bool)),
 		Repairer:       part[Repairer](c, client, new(bool)),
 		Protector:      part[Protector](c, client, new(bool)),
 		Administrators: part[Administrators](c, client, new(bool)),
@@ -73,6 +74,7 @@ type adapter struct {
 	console.Sharing
 	Scanner
 	Blobs
+	FetchLister
 	Repairer
 	Protector
 	Administrators

@@ -82,6 +82,7 @@ type Inbox interface {
 type Reader interface {
 	console.Relay
 	Buckets
+	FetchLister
 	Protector
 	Scanner
 
@@ -94,10 +95,6 @@ type Reader interface {
 
 	// ErasedStreams lists the blocked names, ordered by space and name.
 	ErasedStreams(ctx context.Context) ([]ErasedStream, error)
-
-	// Fetches lists the readers of a stream, or of all streams for the zero name, furthest behind
-	// first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
-	Fetches(ctx context.Context, stream StreamName) ([]Fetch, error)
 }
 
 // StoppedEditor is the Editor of a stopped relay. The value that relay.EditKeys passes to
