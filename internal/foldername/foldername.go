@@ -1,4 +1,4 @@
-// Package foldername derives a synced folder's name from that of its stream.
+// Package foldername derives a synced folder's name from that of its stream, and recognizes its entries.
 //
 // The relay cannot read a folder, so a stream's name carries the folder's: in Punycode if it is not
 // ASCII, and with a generation after each move, as in "photos--2". No derived name ends that way.

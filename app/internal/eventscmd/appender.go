@@ -7,8 +7,8 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/foldername"
 	"hearth/internal/input"
 	"hearth/internal/seal"
 	"hearth/relay/protocol"
@@ -71,7 +71,7 @@ func (a *appender) unlock(ctx context.Context, start *streamStart) error {
 
 	for _, entry := range start.Entries[1:] {
 		item, _, err := key.OpenItem(entry.Data, entry.Epoch)
-		if err == nil && foldersync.IsEntry(item) {
+		if err == nil && foldername.IsEntry(item) {
 			return terminal.WithHint(
 				fmt.Errorf("stream %q is a synced folder, which takes no other entries", a.stream.name),
 				"save a file in the folder, or choose another stream",

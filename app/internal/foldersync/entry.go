@@ -7,12 +7,13 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/foldername"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
 
 // An entry is the magic, the format byte and a CBOR map; see docs/design/sync.md.
-const entryMagic = "hearth-sync"
+const entryMagic = foldername.EntryMagic
 
 // format is the storage format of a stream.
 type format byte
@@ -53,12 +54,6 @@ type entry struct {
 	Records []cbor.RawMessage `cbor:"2,keyasint,omitempty"`
 	Purges  []purge           `cbor:"7,keyasint,omitempty"`
 	Retire  *retirement       `cbor:"6,keyasint,omitempty"`
-}
-
-// IsEntry reports whether a decrypted item is an entry of a folder's log, in any format.
-func IsEntry(item []byte) bool {
-	rest, ok := bytes.CutPrefix(item, []byte(entryMagic))
-	return ok && len(rest) > 0 && rest[0] < '\t' // a format byte, where a note would continue with text
 }
 
 // ends reports whether the entry, which was read as at, ends its stream. A seal binds no

@@ -36,7 +36,7 @@ func (v *View) chooseFile(extension string) {
 		Path:       shell.StreamFileName(v.stream.Name, extension),
 		Extensions: []string{extension, ".csv", ".jsonl", ".ndjson", ".json"},
 	}.Save(w, func(path string) {
-		if v.listing == nil || id != idOf(v.stream) || unlocked != v.Unlocked() {
+		if !v.shows(id) || unlocked != v.Unlocked() {
 			shell.ShowNotSaved(w)
 			return
 		}

@@ -21,7 +21,7 @@ type footer struct {
 	paused             bool
 	summary            *widgets.Label
 	clear, save, pause *widgets.Button
-	content            *fyne.Container
+	line, content      *fyne.Container
 }
 
 func newFooter(v *View) *footer {
@@ -34,8 +34,8 @@ func newFooter(v *View) *footer {
 	f.summary.Truncate = true
 	f.clear.Importance = widget.LowImportance
 
-	line := widgets.HBoxGrow(style.SmallGap, 0, f.summary, f.clear, f.save, f.pause)
-	f.content = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(line, style.Gap, 5))
+	f.line = widgets.HBoxGrow(style.SmallGap, 0, f.summary, f.clear, f.save, f.pause)
+	f.content = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(f.line, style.Gap, 5))
 	return f
 }
 
@@ -61,7 +61,8 @@ func (f *footer) render(v *View) {
 	if v.listing.search == nil {
 		f.save.Text = "Save all…"
 	}
-	f.content.Refresh()
+	f.line.Refresh()
+	widgets.Relayout(f.line) // a button knows its width only after its refresh
 }
 
 func (v *View) clearFilter() {

@@ -24,6 +24,8 @@ type streamID struct {
 
 func idOf(s console.Stream) streamID { return streamID{s.StreamRef, s.Identity} }
 
+func (v *View) shows(id streamID) bool { return v.listing != nil && id == idOf(v.stream) }
+
 // Unlocked reports whether the log decrypts the open stream.
 func (v *View) Unlocked() bool { return v.reader != nil && v.reader.Unlocked() }
 
@@ -89,9 +91,18 @@ func (v *View) askPassphrase() {
 		setStatus("Unlocking…", style.ColorMuted)
 		job = v.env.StartJob(func(ctx context.Context) (func(), error) {
 			unlocked, err := reader.Unlock(ctx, typed)
+			if err != nil {
+				return nil, err
+			}
+
+			isFolder, err := holdsFolder(ctx, unlocked)
 			return func() {
 				d.Close()
-				v.onUnlocked(id, unlocked)
+				if isFolder {
+					v.onFolderFound(id)
+				} else {
+					v.onUnlocked(id, unlocked)
+				}
 			}, err
 		}, func(err error) {
 			setStatus(format.Error(err), theme.ColorNameError)
@@ -112,7 +123,7 @@ func (v *View) askPassphrase() {
 
 // onUnlocked repeats the search and reopens the open entry with the key.
 func (v *View) onUnlocked(id streamID, reader *browse.Reader) {
-	if v.listing == nil || id != idOf(v.stream) {
+	if !v.shows(id) {
 		return
 	}
 

@@ -4,7 +4,6 @@ package streamlog
 
 import (
 	"context"
-	"slices"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -43,6 +42,7 @@ type View struct {
 	held     bool     // the user chose Pause
 
 	unlocked     map[streamID]*browse.Reader
+	folders      map[streamID]bool    // the streams that unlocking has shown to be folders
 	unlockDialog *widgets.PagedDialog // may be nil
 
 	goToJob *shell.Job
@@ -69,6 +69,7 @@ func New(env *shell.Env, onChange func()) *View {
 		env:       env,
 		onChange:  onChange,
 		unlocked:  map[streamID]*browse.Reader{},
+		folders:   map[streamID]bool{},
 		goToField: widgets.NewEntry(),
 		message:   widgets.NewParagraph("", theme.ColorNameError),
 		empty:     widgets.NewParagraph("", style.ColorMuted),
@@ -157,15 +158,10 @@ func (v *View) RefreshTimes() {
 // Kind returns what the open stream holds. It is Entries until the first entry has been read.
 func (v *View) Kind() Kind {
 	locked := v.kind == Encrypted && !v.Unlocked()
-	if locked && (v.stream.Blobs > 0 || v.isSyncedHere()) {
+	if locked && (v.folders[idOf(v.stream)] || v.isSyncedHere()) {
 		return Folder
 	}
 	return v.kind
-}
-
-// isSyncedHere recognizes a folder that has no blobs yet.
-func (v *View) isSyncedHere() bool {
-	return v.env.Folders != nil && slices.ContainsFunc(v.env.Folders.List(), func(f console.Folder) bool { return f.Stream == v.stream.Name })
 }
 
 func (v *View) readKind() {

@@ -147,6 +147,7 @@ func (d *detail) render() {
 	if d.log.Unlocked() {
 		d.lock.Text = "Lock"
 	}
+	d.lock.Refresh() // before the title measures it
 	d.title.Refresh()
 	widgets.Relayout(d.view)
 }
@@ -168,10 +169,10 @@ func summarize(s console.Stream, kind streamlog.Kind) string {
 func (d *detail) toggleProperties() {
 	if d.properties.content.Visible() {
 		d.properties.content.Hide()
-		d.fold.Text = "Details"
+		d.fold.SetText("Details")
 	} else {
 		d.properties.content.Show()
-		d.fold.Text = "Hide details"
+		d.fold.SetText("Hide details")
 	}
 	d.render()
 }

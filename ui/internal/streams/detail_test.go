@@ -262,20 +262,38 @@ func TestReadersOfAnOlderRelay(t *testing.T) {
 
 func TestFolderIsNotUnlocked(t *testing.T) {
 	s := newFixture(t)
-	s.Env.Folders = &screentest.FakeFolders{}
-	s.WriteEncrypted("photos", "secret", "version")
+	s.Env.Folders = &screentest.FakeFolders{Folders: []console.Folder{{Stream: "documents"}}}
+	s.WriteEncrypted("documents", "secret", "hearth-sync\x02")
+	s.WriteEncrypted("photos", "secret", "hearth-sync\x01")
 	d := openDetail(s)
-	uitest.WantText(t, d.title, "encrypted", "Unlock…")
-
-	stream := d.stream
-	stream.Blobs = 1
-	s.View.show([]console.Stream{stream}, false)
 	uitest.WantText(t, d.title, "folder")
 	uitest.WantNoText(t, d.title, "Unlock")
 	uitest.TapText(t, d.title, "History")
-	if diff := cmp.Diff([]shell.Link{{To: shell.ToFolderHistory, Stream: stream.StreamRef}}, s.Links); diff != "" {
+	if diff := cmp.Diff([]shell.Link{{To: shell.ToFolderHistory, Stream: d.stream.StreamRef}}, s.Links); diff != "" {
 		t.Error(diff)
 	}
+
+	s.View.list.Select(1) // another computer's folder
+	s.Drain()
+	uitest.TapText(t, d.title, "Unlock…")
+	s.Submit("secret")
+	uitest.WantText(t, d.content, "photos folder", "stays locked")
+	if d.log.Unlocked() {
+		t.Error("the window kept a folder's key")
+	}
+}
+
+func TestAppWithBlobsIsUnlocked(t *testing.T) {
+	s := newFixture(t)
+	s.WriteEncrypted("notes", "secret", "buy milk")
+	d := openDetail(s)
+	stream := d.stream
+	stream.Blobs = 1
+	s.View.show([]console.Stream{stream}, false)
+
+	uitest.TapText(t, d.title, "Unlock…")
+	s.Submit("secret")
+	uitest.WantText(t, d.content, "buy milk")
 }
 
 func TestBlobsAreShown(t *testing.T) {
@@ -289,7 +307,7 @@ func TestBlobsAreShown(t *testing.T) {
 	stream.Blobs = 3
 	stream.BlobBytes = 15e6
 	s.View.show([]console.Stream{stream}, false)
-	uitest.WantText(t, d.content, "3 blobs of file content, 15 MB")
+	uitest.WantText(t, d.content, "3 blobs, 15 MB")
 	if size := (*streamRows)(s.View).Row(0).Cells[bySize]; size != "15 MB" {
 		t.Errorf("size = %q, want 15 MB", size)
 	}

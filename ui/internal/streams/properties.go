@@ -90,7 +90,7 @@ func (p *properties) show(s console.Stream) {
 	}
 
 	p.size.Set(format.ByteSize(s.Bytes))
-	p.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + " of file content, " + format.ByteSize(s.BlobBytes))
+	p.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + ", " + format.ByteSize(s.BlobBytes))
 	p.blobsRow.Hidden = s.Blobs == 0
 
 	p.created.Set(format.Timestamp(s.CreatedAt, p.env.Now()))

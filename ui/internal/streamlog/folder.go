@@ -1,0 +1,50 @@
+package streamlog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"hearth/internal/browse"
+	"hearth/internal/foldername"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+)
+
+// folderProbe is the number of entries in which holdsFolder expects the first item.
+const folderProbe = 16
+
+// isSyncedHere reports whether this computer syncs a folder through the open stream. Blobs are no
+// evidence of a folder, because apps store blobs too.
+func (v *View) isSyncedHere() bool {
+	space := format.DefaultSpace
+	if v.env.Link != nil {
+		space = cmp.Or(v.env.Link.State().Space, space)
+	}
+	if v.env.Folders == nil || v.stream.Space != space {
+		return false
+	}
+	return slices.ContainsFunc(v.env.Folders.List(), func(f console.Folder) bool { return f.Stream == v.stream.Name })
+}
+
+// holdsFolder reports whether the first item of an unlocked stream belongs to a folder.
+func holdsFolder(ctx context.Context, reader *browse.Reader) (bool, error) {
+	for r, err := range reader.Records(ctx, browse.Query{Limit: folderProbe}, nil) {
+		if err != nil {
+			return false, err
+		}
+		if r.State == browse.Decrypted {
+			return foldername.IsEntry(r.Content), nil
+		}
+	}
+	return false, nil
+}
+
+func (v *View) onFolderFound(id streamID) {
+	v.folders[id] = true
+	if v.shows(id) {
+		v.note = "This stream holds a synced folder, so it stays locked. Join it under Folders to see its files and history."
+		v.render()
+		v.onChange()
+	}
+}
