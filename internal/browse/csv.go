@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"hearth/internal/admin"
 )
 
 // MaxColumns limits the columns for fields in CSV. A record with further fields also has its
@@ -22,7 +24,12 @@ const byteOrderMark = "\uFEFF"
 // saveCSV reads the matches twice: for the header, and for the rows. Keeping the rows instead
 // would take unbounded memory, or put decrypted entries into a temporary file.
 func (r *Reader) saveCSV(ctx context.Context, out io.Writer, q Query, progress func(done, total uint64)) (uint64, error) {
-	t := &table{events: r.events, walker: walker{indexes: true}, index: make(map[string]int)}
+	devices, err := r.deviceNames(ctx)
+	if err != nil {
+		return 0, err
+	}
+
+	t := &table{events: r.events, devices: devices, walker: walker{indexes: true}, index: make(map[string]int)}
 	last := uint64(0)
 	for page, err := range r.Pages(ctx, q) {
 		if err != nil {
@@ -46,9 +53,28 @@ func (r *Reader) saveCSV(ctx context.Context, out io.Writer, q Query, progress f
 	return r.writeLines(ctx, out, q, secondHalf, t.appendRow)
 }
 
+// deviceNames returns the names of the access keys by their IDs, if the source lists them.
+func (r *Reader) deviceNames(ctx context.Context) (map[string]string, error) {
+	owner, ok := r.source.(admin.Reader)
+	if !ok {
+		return nil, nil
+	}
+	keys, err := owner.Keys(ctx)
+	if err != nil && !isMissing(err) {
+		return nil, err
+	}
+
+	names := make(map[string]string)
+	for _, key := range keys {
+		names[key.ID] = key.Name
+	}
+	return names, nil
+}
+
 // table arranges the fields of records in columns, in the order of their first appearance.
 type table struct {
 	events   bool
+	devices  map[string]string // names by key ID
 	walker   walker
 	names    []string
 	index    map[string]int // of names
@@ -140,7 +166,8 @@ func (t *table) appendRow(line []byte, r Record) []byte {
 	} else {
 		line = strconv.AppendUint(append(line, ','), uint64(r.Epoch), 10)
 	}
-	line = appendCell(append(line, ','), []byte(cmp.Or(r.Actor.Name, r.Actor.ID, r.Writer)))
+	writer := cmp.Or(r.Actor.Name, r.Actor.ID, r.Writer) // a device publishes under its key's ID
+	line = appendCell(append(line, ','), []byte(cmp.Or(t.devices[writer], writer)))
 
 	fits := t.fill(r)
 	for _, cell := range t.cells {

@@ -41,7 +41,8 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 	if !r.events { // the times of entries can decrease, so the scan tests them all
 		return p, nil
 	}
-	return p, p.narrowToPeriod(ctx)
+	err := p.narrowToPeriod(ctx)
+	return p, err
 }
 
 // setText decides where the words are matched. Those for an encrypted stream are never sent.

@@ -128,8 +128,7 @@ func withScanner[T any](r *Reader, do func(admin.Scanner) (T, error)) (T, error)
 	relay, canFallBack := r.source.(console.Relay)
 	if !r.OldRelay() {
 		result, err := do(r.source)
-		missing := errors.Is(err, console.ErrNotFound) || errors.Is(err, admin.ErrUnsupported)
-		if !missing || !canFallBack {
+		if !isMissing(err) || !canFallBack {
 			return result, err
 		}
 	}
@@ -140,4 +139,9 @@ func withScanner[T any](r *Reader, do func(admin.Scanner) (T, error)) (T, error)
 		r.old.Store(true)
 	}
 	return result, err
+}
+
+// isMissing reports whether err can mean that the relay lacks an operation.
+func isMissing(err error) bool {
+	return errors.Is(err, console.ErrNotFound) || errors.Is(err, admin.ErrUnsupported)
 }

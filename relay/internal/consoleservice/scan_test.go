@@ -233,6 +233,25 @@ func TestUnlock(t *testing.T) {
 	test(t, browse.NewReader(wordlessSource{srv.Console().(browse.Source)}, srv.Stream(t, "notes")))
 }
 
+func TestCSVNamesDevices(t *testing.T) {
+	dir := t.TempDir()
+	srv := relaytest.Start(t, dir)
+	key, err := srv.Devices().AddKey(t.Context(), console.KeyRequest{Name: "sensors"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv.Stop(t)
+	storeEvents(t, dir, rawEvent{id: "a", actor: fmt.Sprintf(`{"kind":"source","name":%q}`, key.ID), event: `{"type":"a"}`})
+
+	srv = relaytest.Start(t, dir)
+	r := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "house"))
+	var out strings.Builder
+	_, err = r.Save(t.Context(), &out, browse.CSV, browse.Query{}, nil)
+	if err != nil || !strings.Contains(out.String(), `"a","sensors"`) {
+		t.Errorf("got %q, %v", &out, err)
+	}
+}
+
 type fullDisk struct{}
 
 func (fullDisk) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
