@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
+	"sync"
 	"time"
 
 	"hearth/internal/admin"
@@ -13,20 +15,26 @@ import (
 // the result of a scan. The last record may exceed it.
 const maxPageBytes = 1 << 20
 
+// minParallelSpan is the length of a scan from which matches count as rare, so that the relay's
+// CPU is the limit, and not the line.
+const minParallelSpan = 10 * maxMatches
+
 // pager holds the state of one iteration.
 type pager struct {
 	reader    *Reader
 	query     admin.ScanQuery // for the next scan
 	matcher   *matcher        // set if the words must stay in this process
 	preview   bool
+	parallel  bool
 	remaining int // matches
 
 	first, last uint64           // the whole range; 0 before the first scan
+	span        uint64           // positions that the latest forward scan examined
 	pending     admin.ScanResult // the latest scan, with the matches that are not yet in a page
 }
 
 func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
-	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit}
+	p := &pager{reader: r, preview: q.Preview, parallel: q.Parallel && !q.Backward, remaining: q.Limit}
 	if q.Limit <= 0 {
 		p.remaining = math.MaxInt
 	}
@@ -118,23 +126,21 @@ func (p *pager) scan(ctx context.Context) error {
 	if p.matcher == nil {
 		p.query.Limit = min(p.remaining, maxMatches)
 	}
-	result, err := withScanner(p.reader, func(s admin.Scanner) (admin.ScanResult, error) { return s.Scan(ctx, p.query) })
+
+	scan := p.scanOnce
+	if p.parallel && p.span >= minParallelSpan && p.query.After+p.span < p.last {
+		scan = p.scanTwice
+	}
+	result, span, err := scan(ctx, p.query)
 	if err != nil {
 		return err
 	}
-	if result.Identity != p.reader.identity || result.Head < p.last {
-		return ErrReplaced
-	}
+	p.span = span
 
-	first, last := p.query.Range(result.Head)
-	if first <= last && (result.Last < first || result.Last > last) {
-		return fmt.Errorf("invalid response from the relay: a scan of %d to %d ended at %d", first, last, result.Last)
-	}
 	if p.first == 0 {
-		p.first, p.last = first, last
-		p.query.Before = last + 1
+		p.first, p.last = p.query.Range(result.Head)
+		p.query.Before = p.last + 1
 	}
-
 	if p.query.Backward {
 		p.query.Before = result.Last
 	} else {
@@ -142,6 +148,46 @@ func (p *pager) scan(ctx context.Context) error {
 	}
 	p.pending = result
 	return nil
+}
+
+// scanOnce runs a scan and checks its result. span is the length of a forward scan.
+func (p *pager) scanOnce(ctx context.Context, q admin.ScanQuery) (result admin.ScanResult, span uint64, err error) {
+	result, err = withScanner(p.reader, func(s admin.Scanner) (admin.ScanResult, error) { return s.Scan(ctx, q) })
+	first, last := q.Range(result.Head)
+	switch {
+	case err != nil:
+		return result, 0, err
+	case result.Identity != p.reader.identity || result.Head < p.last:
+		return result, 0, ErrReplaced
+	case first > last:
+		return result, 0, nil
+	case result.Last < first || result.Last > last:
+		return result, 0, fmt.Errorf("invalid response from the relay: a scan of %d to %d ended at %d", first, last, result.Last)
+	default:
+		return result, result.Last - first + 1, nil
+	}
+}
+
+// scanTwice scans two adjacent ranges at the same time. The near range is a little shorter than
+// the previous scan, so it usually completes. Otherwise the far result is dropped.
+func (p *pager) scanTwice(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, uint64, error) {
+	farQuery := q
+	farQuery.After += p.span * 9 / 10
+	q.Before = farQuery.After + 1
+
+	var far admin.ScanResult
+	var farSpan uint64
+	var farErr error
+	var wg sync.WaitGroup
+	wg.Go(func() { far, farSpan, farErr = p.scanOnce(ctx, farQuery) })
+	near, span, err := p.scanOnce(ctx, q)
+	wg.Wait()
+
+	if err != nil || near.Last != farQuery.After {
+		return near, span, err
+	}
+	far.Matches = slices.Concat(near.Matches, far.Matches)
+	return far, farSpan, farErr
 }
 
 // decodePending moves pending matches into a page until it is full.

@@ -47,6 +47,7 @@ type Query struct {
 	Backward      bool      // newest first
 	Limit         int       // matches
 	Preview       bool      // the start of a large entry is enough, as for a row
+	Parallel      bool      // a search for rare matches may use two of the relay's cores
 
 	keyEntries bool
 }

@@ -87,7 +87,7 @@ func (c Read) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (c Read) query(now time.Time) (browse.Query, error) {
-	q := browse.Query{Text: strings.Join(c.Match, " ")}
+	q := browse.Query{Text: strings.Join(c.Match, " "), Parallel: true}
 	if c.After != nil {
 		position, err := input.Position(*c.After)
 		if err != nil {

@@ -153,6 +153,26 @@ func TestScanContinuesAcrossPages(t *testing.T) {
 	})
 }
 
+// Matches are rare, except for a burst that ends one of two parallel scans early.
+func TestParallelScanMissesNothing(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	entries := make([][]byte, 90_000)
+	var want []uint64
+	for i := range entries {
+		entries[i] = []byte("hay")
+		if i%11 == 0 || i/2000 == 18 {
+			entries[i] = []byte("pin")
+			want = append(want, uint64(i+1))
+		}
+	}
+	for batch := range slices.Chunk(entries, 5000) {
+		srv.Append(t, "notes", 1, batch...)
+	}
+
+	r := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "notes"))
+	wantRecords(t, r, browse.Query{Text: "pin", Parallel: true}, want...)
+}
+
 func TestScanSkipsSegmentsBeyondItsRange(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	for _, kind := range []string{"door", "leak", "door"} {
