@@ -1,0 +1,212 @@
+//go:build linux
+
+// Read measures searching and saving with "hearth read", beside LIKE in sqlite3.
+//
+// Usage:
+//
+//	go run ./bench/read bin/hearth
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log"
+	"math"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+const (
+	largeEvents = 1_000_000
+	smallEvents = 10_000
+	notes       = 100_000
+	rareEvery   = 50_000 // lines
+	rounds      = 7
+)
+
+func main() {
+	if len(os.Args) != 2 {
+		log.Fatal("usage: read HEARTH")
+	}
+	if err := run(os.Args[1]); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func run(program string) error {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	program, err := filepath.Abs(program)
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "hearth-bench-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+
+	r := &relay{program: program, dir: dir}
+	for _, step := range []func(context.Context, *relay) error{fill, search, goToTime, memory, searchUnlocked} {
+		if err := r.start(ctx); err != nil {
+			return err
+		}
+		err := step(ctx, r)
+		r.stop()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeReadings writes a file of events, of which a few are from the garage.
+func writeReadings(path string, count int) error {
+	f, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	w := bufio.NewWriter(f)
+	rooms := []string{"attic", "Kitchen", "living room", "Büro", "guest room"}
+	for i := range count {
+		room := rooms[i%len(rooms)]
+		if i%rareEvery == 0 {
+			room = "Garage"
+		}
+		celsius := 17 + 4*math.Sin(float64(i)/3000)
+		fmt.Fprintf(w, `{"type":"temperature","room":%q,"celsius":%.1f,"sensor":{"battery":%d}}`+"\n", room, celsius, i%100)
+	}
+	return w.Flush()
+}
+
+func fill(ctx context.Context, r *relay) error {
+	for name, count := range map[string]int{"large": largeEvents, "small": smallEvents, "notes": notes} {
+		if err := writeReadings(filepath.Join(r.dir, name), count); err != nil {
+			return err
+		}
+	}
+
+	return r.command(ctx, "sh", "-ec", `
+		"$0" publish large - <large
+		"$0" publish small - <small
+		echo correct horse battery >passphrase
+		"$0" append notes - --passphrase-file passphrase <notes
+		"$0" follow large --once >lines
+		sqlite3 lines.db 'CREATE TABLE lines(line TEXT)' '.mode ascii' '.separator \t \n' '.import lines lines'
+		rm lines large`, r.program).Run()
+}
+
+// medians runs the tasks in turn, and returns the median seconds of each.
+func medians(rounds int, tasks ...func() error) ([]float64, error) {
+	samples := make([][]float64, len(tasks))
+	for range rounds {
+		for i, task := range tasks {
+			start := time.Now()
+			if err := task(); err != nil {
+				return nil, err
+			}
+			samples[i] = append(samples[i], time.Since(start).Seconds())
+		}
+	}
+
+	var result []float64
+	for _, s := range samples {
+		slices.Sort(s)
+		result = append(result, s[len(s)/2])
+	}
+	return result, nil
+}
+
+// printing returns a task that runs a program, which must print the given number of lines.
+func printing(ctx context.Context, r *relay, lines int, program string, args ...string) func() error {
+	return func() error {
+		out, err := r.command(ctx, program, args...).Output()
+		if got := bytes.Count(out, []byte("\n")); err == nil && got != lines {
+			return fmt.Errorf("%q printed %d lines, want %d", args, got, lines)
+		}
+		return err
+	}
+}
+
+func search(ctx context.Context, r *relay) error {
+	const matches = largeEvents / rareEvery
+	s, err := medians(rounds,
+		printing(ctx, r, matches, r.program, "read", "large", "--match", "garage"),
+		printing(ctx, r, matches, "sqlite3", "lines.db", "SELECT line FROM lines WHERE line LIKE '%garage%'"),
+	)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("rare word: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: 1.0)\n", s[0], s[1], s[1]/s[0])
+	return nil
+}
+
+// goToTime times the window's request for the times of events throughout each stream.
+func goToTime(ctx context.Context, r *relay) error {
+	const targets = 101
+	var tasks []func() error
+	for i, count := range []int{largeEvents, smallEvents} {
+		stream := []string{"large", "small"}[i]
+		var paths []string
+		for target := range targets {
+			var page []struct{ TS string }
+			path := fmt.Sprintf("/reflex/v1/streams/%s/events?limit=1&after_seq=%d", stream, target*count/targets)
+			if err := r.get(ctx, path, &page); err != nil {
+				return err
+			}
+			paths = append(paths, "/admin/position?space=default&name="+stream+"&time="+page[0].TS)
+		}
+
+		calls := 0
+		tasks = append(tasks, func() error {
+			calls++
+			return r.get(ctx, paths[calls%targets], new(json.Number))
+		})
+	}
+
+	s, err := medians(rounds*targets, tasks...)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("going to a time: %.2f ms, and %.2f ms in %d events: %.2f × the time (goal: 2)\n", 1000*s[0], 1000*s[1], smallEvents, s[0]/s[1])
+	return nil
+}
+
+// memory reports the growth of both processes' peaks over those of reading one event.
+func memory(ctx context.Context, r *relay) error {
+	commandBase, relayBase, err := r.peaks(ctx, "read", "small", "--last", "1")
+	if err != nil {
+		return err
+	}
+
+	for _, format := range []string{"--json", "--csv"} {
+		start := time.Now()
+		commandPeak, relayPeak, err := r.peaks(ctx, "read", "large", "--match", "temperature", format)
+		if err != nil {
+			return err
+		}
+		fmt.Printf("everything matches, %s: %.1f s, adds %.0f MiB to the command and %.0f MiB to the relay (goal: 50)\n",
+			format, time.Since(start).Seconds(), commandPeak-commandBase, relayPeak-relayBase)
+	}
+	return nil
+}
+
+func searchUnlocked(ctx context.Context, r *relay) error {
+	s, err := medians(rounds,
+		printing(ctx, r, notes/rareEvery, r.program, "read", "notes", "--passphrase-file", "passphrase", "--match", "garage"),
+		printing(ctx, r, 0, r.program, "read", "notes", "--passphrase-file", "passphrase", "--last", "0"),
+	)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("%d encrypted entries: %.2f s, of which starting and unlocking take %.2f s: %.0f entries/s\n", notes, s[0], s[1], notes/(s[0]-s[1]))
+	return nil
+}

@@ -1,0 +1,92 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// relay is a relay process with its data in a temporary folder.
+type relay struct {
+	program, dir string
+	process      *exec.Cmd
+	run          struct{ URL, Token string }
+}
+
+// command returns a command that runs in the temporary folder and finds the relay.
+func (r *relay) command(ctx context.Context, program string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir = r.dir
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + r.dir, "LANG=en_US.UTF-8", "HEARTH_DATA=" + filepath.Join(r.dir, "data")}
+	cmd.Stderr = os.Stderr
+	return cmd
+}
+
+func (r *relay) start(ctx context.Context) error {
+	r.process = r.command(ctx, r.program, "serve", "--listen", "127.0.0.1:0")
+	var log strings.Builder
+	r.process.Stderr = &log
+	if err := r.process.Start(); err != nil {
+		return err
+	}
+
+	for range 300 {
+		time.Sleep(100 * time.Millisecond)
+		data, err := os.ReadFile(filepath.Join(r.dir, "data", "run.json"))
+		if err == nil && json.Unmarshal(data, &r.run) == nil {
+			return nil
+		}
+	}
+	r.stop()
+	return fmt.Errorf("the relay did not start: %s", &log)
+}
+
+func (r *relay) stop() {
+	_ = r.process.Process.Signal(os.Interrupt)
+	_ = r.process.Wait()
+}
+
+// get decodes the response to a request of the owner.
+func (r *relay) get(ctx context.Context, path string, result any) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.run.URL+path, http.NoBody)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Authorization", "Bearer "+r.run.Token)
+
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s", path, response.Status)
+	}
+	return json.NewDecoder(response.Body).Decode(result)
+}
+
+// peaks runs a command of Hearth, and returns its peak resident memory and the relay's, in MiB.
+func (r *relay) peaks(ctx context.Context, args ...string) (command, relay float64, err error) {
+	cmd := r.command(ctx, r.program, args...)
+	if err := cmd.Run(); err != nil {
+		return 0, 0, err
+	}
+	command = float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
+
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", r.process.Process.Pid))
+	if err != nil {
+		return 0, 0, err
+	}
+	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	_, err = fmt.Sscan(rest, &relay)
+	return command / 1024, relay / 1024, err
+}
