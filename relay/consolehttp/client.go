@@ -19,6 +19,10 @@ const (
 	// postTimeout bounds an action. A self-test takes seconds, and a settings change may
 	// move the relay to another port.
 	postTimeout = 30 * time.Second
+
+	// responseTimeout bounds sending a response. An entry can need that long on an
+	// administrator's slow line: 16 MiB pass at 1.2 Mbit/s.
+	responseTimeout = 2 * time.Minute
 )
 
 // Find returns the relay's URL, such as http://127.0.0.1:2451, and its owner token. It is
@@ -109,7 +113,10 @@ func (c *Client) Entries(ctx context.Context, ref console.StreamRef, before uint
 func (c *Client) EntryData(ctx context.Context, ref console.StreamRef, position uint64) ([]byte, error) {
 	q := streamQuery(ref)
 	q.Set("position", strconv.FormatUint(position, 10))
-	return c.fetch(ctx, "entry", q)
+
+	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
+	defer cancel()
+	return c.roundTrip(ctx, http.MethodGet, "entry?"+q.Encode(), nil)
 }
 
 // Epochs implements [console.Relay]. It returns at most 1,000 items.
