@@ -392,6 +392,11 @@ bench-buckets: ## Benchmark off-site backups against restic, and blobs in a buck
 	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
 	@weed=$$($(FIND_WEED)) && scripts/confine.sh scripts/bench-buckets.sh $(BENCH) .cache/bench/bin/hearth "$$weed" .cache/bench
 
+.PHONY: bench-read
+bench-read: build ## Benchmark hearth read against sqlite3
+	@scripts/apt-install.sh sqlite3
+	@go run -trimpath -buildvcs=false ./bench/read bin/hearth
+
 .PHONY: bench-window
 bench-window: build ## Benchmark the window on a virtual display
 	@scripts/apt-install.sh xvfb openbox xdotool libgl1-mesa-dri fonts-dejavu-core
