@@ -49,7 +49,7 @@ func (v *View) LockAll() {
 	}
 }
 
-// lock opens the stream anew, which drops the search words and all plaintext.
+// lock opens the stream again, which drops the search words and all plaintext.
 func (v *View) lock() {
 	delete(v.unlocked, idOf(v.stream))
 	v.Open(v.stream)
