@@ -140,7 +140,6 @@ func (v *logRows) SelectedRow() int {
 }
 
 func (v *logRows) SelectRow(i int) {
-	v.target = 0
-	v.note = ""
+	(*View)(v).cancelGoTo()
 	(*View)(v).openEntry(v.listing.position(i), v.list.ScrollTo)
 }

@@ -122,6 +122,7 @@ func (d *detail) show(s console.Stream) {
 }
 
 func (d *detail) clear() {
+	widgets.UnfocusWithin(d.view)
 	d.shown = false
 	d.stream = console.Stream{}
 	d.log.Close()
