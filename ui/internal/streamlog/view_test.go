@@ -255,3 +255,16 @@ func TestOlderRelay(t *testing.T) {
 	s.wantRows(1)
 	uitest.WantText(t, s.Content, oldRelayNote)
 }
+
+func TestPlaceSurvivesANewRenderer(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("notes", numbered(300)...)
+	s := openLog(h)
+	s.list.ScrollToOffset(1000)
+
+	s.list.CreateRenderer().Layout(s.list.Size())
+	s.list.Resize(s.list.Size())
+	if got := s.list.GetScrollOffset(); got != 1000 {
+		t.Errorf("the offset is %v, want 1000", got)
+	}
+}

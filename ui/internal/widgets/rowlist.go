@@ -96,6 +96,8 @@ func (l *RowList) Resize(size fyne.Size) {
 func (l *RowList) CreateRenderer() fyne.WidgetRenderer {
 	r := l.List.CreateRenderer()
 	scroller := r.Objects()[0].(*container.Scroll)
+	scroller.Offset.Y = l.GetScrollOffset() // Fyne drops the renderer of a list that is off screen for a minute
+
 	updateRows := scroller.OnScrolled
 	scroller.OnScrolled = GuardArg(func(offset fyne.Position) {
 		updateRows(offset)
