@@ -70,22 +70,27 @@ func (f *Folder) saveRules(rules *ignoreRules, text string) error {
 	return appstate.WriteJSON(f.state, followedFile, cursor.Seq)
 }
 
-// findRenamed returns the old names of left-off directories by their new ones. A new name has no
-// synced file here, and most of its bytes after a position were at the same paths in the old one.
-// It cannot wait for the deletions, which a sender logs last.
+// findRenamed returns the old names of left-off directories by their new ones. A new name does not
+// exist here, and most bytes of its current files after a position were first at the same paths under
+// the old name. It cannot wait for the deletions, which a sender logs last.
 func findRenamed(x *index, rules *ignoreRules, leftOff []leftOffRule, after uint64) (map[string]string, error) {
 	type rename struct{ from, to string }
 	matching := make(map[rename]int64)
 	total := make(map[string]int64)
-	err := x.versionsAfter(after, func(v record, _ uint64) error {
+	err := x.versionsAfter(after, func(v record, seq uint64) error {
 		if v.size() == 0 || rules.excludes(v) {
 			return nil
+		}
+
+		f, err := x.file(v.Path)
+		if err != nil || !maps.Equal(f.head.Vector, v.Vector) {
+			return err
 		}
 
 		for dir := path.Dir(v.Path); dir != "."; dir = path.Dir(dir) {
 			total[dir] += v.size()
 			for _, rule := range leftOff {
-				found, err := x.hasVersion(rule.dir+v.Path[len(dir):], v.sameContent)
+				found, err := hadContent(x, rule.dir+v.Path[len(dir):], v, seq)
 				if err != nil {
 					return err
 				}
@@ -115,10 +120,19 @@ func findRenamed(x *index, rules *ignoreRules, leftOff []leftOffRule, after uint
 			return nil, err
 		}
 
-		maps.DeleteFunc(stamps, func(_ string, s stamp) bool { return s.isDir() })
-		if len(stamps) == 0 {
+		at, unreadable := rules.tree.lookup(r.to)
+		if len(stamps) == 0 && unreadable == nil && at.info == nil {
 			renamed[r.to] = max(renamed[r.to], r.from)
 		}
 	}
 	return renamed, nil
+}
+
+// hadContent reports whether a path had the content of v before a position.
+func hadContent(x *index, name string, v record, before uint64) (found bool, err error) {
+	err = x.versions(name, func(r record, seq uint64) error {
+		found = found || seq < before && r.sameContent(v)
+		return nil
+	})
+	return found, err
 }
