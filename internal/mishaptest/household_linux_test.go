@@ -54,8 +54,9 @@ type household struct {
 // computer is a synced folder and its data folder.
 type computer struct {
 	dir, data string
-	off       string // the directory that it leaves off, if any
-	source    *relay // that a reader has read last
+	off       string   // the directory that it leaves off, if any
+	asked     []string // the directories that the user has asked to leave off, and not brought back
+	source    *relay   // that a reader has read last
 }
 
 // newHousehold sets up a household. The seed also selects its kind of backups, and whether its
@@ -219,6 +220,8 @@ func (h *household) sync(c *computer, flags ...string) (r result) {
 	if !r.ok && h.flips == 0 {
 		h.t.Fatalf("%s failed to sync:\n%s", c.dir, r.output)
 	}
+
+	h.auditLeftOff(c)
 
 	files := h.read(c.dir)
 	h.current = nil

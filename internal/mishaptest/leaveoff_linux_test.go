@@ -2,6 +2,7 @@ package mishaptest
 
 import (
 	"os"
+	"slices"
 	"strings"
 )
 
@@ -9,6 +10,7 @@ import (
 func (h *household) bringBack(c *computer) {
 	if c.off != "" {
 		h.sync(c, "--bring-back", c.off)
+		c.asked = slices.DeleteFunc(c.asked, func(dir string) bool { return dir == c.off })
 		c.off = ""
 	}
 }
@@ -16,6 +18,7 @@ func (h *household) bringBack(c *computer) {
 // leaveOff leaves a directory with an unsent file off a computer. Damage may make that fail.
 func (h *household) leaveOff(c *computer, dir string) {
 	h.write(c, dir+"/"+h.newName("unsent"))
+	c.asked = append(c.asked, dir)
 	if r := h.sync(c, "--leave-off", dir, "--yes"); strings.Contains(r.stdout, "Left off") {
 		c.off = dir
 	}
@@ -71,9 +74,11 @@ func (h *household) ignoreAndDelete() {
 	if h.rand.IntN(2) == 0 {
 		h.write(c, dir+"/"+h.newName("unsent"))
 	}
+	c.asked = []string{dir}
 	h.writeFile(rules, []byte("/"+dir+"/\n"))
 	if r := h.sync(c); !r.ok || strings.Contains(r.output, dir) {
 		h.writeFile(rules, nil)
+		c.asked = nil
 		return
 	}
 
@@ -82,4 +87,50 @@ func (h *household) ignoreAndDelete() {
 	h.check(os.RemoveAll(h.path(c.dir, dir)))
 	h.sync(c)
 	h.auditRelay()
+}
+
+// auditLeftOff checks that a computer leaves off only what its user has asked for. The household
+// renames no directory, so Hearth has no reason to add a rule.
+func (h *household) auditLeftOff(c *computer) {
+	h.t.Helper()
+	rules, _ := os.ReadFile(h.path(c.dir, ".hearthignore.local")) // it need not exist
+	for line := range strings.Lines(string(rules)) {
+		dir := strings.Trim(line, "/\n")
+		if strings.HasPrefix(line, "/") && !slices.Contains(c.asked, dir) {
+			h.t.Fatalf("SPLIT: %s leaves %s off, although nobody asked for that", c.dir, dir)
+		}
+	}
+}
+
+// fileScan moves a file between an empty directory and the directory that the laptop leaves off,
+// in either direction. The laptop must keep syncing the directory that was empty.
+func (h *household) fileScan() {
+	h.bringBack(h.desktop)
+	if h.laptop.off == "" {
+		h.leaveOffLaptop()
+	}
+	if h.laptop.off == "" {
+		return
+	}
+
+	tray := h.newName("Tray")
+	h.check(os.Mkdir(h.path(h.laptop.dir, tray), 0o700))
+	h.settle()
+
+	from, to := tray, h.laptop.off
+	if h.rand.IntN(2) == 0 {
+		from, to = to, from
+	}
+	scan := h.newName("scan")
+	h.write(h.desktop, from+"/"+scan)
+	h.sync(h.desktop)
+
+	h.note("move %s from %s to %s", scan, from, to)
+	h.check(os.MkdirAll(h.path(h.desktop.dir, to), 0o700))
+	h.check(os.Rename(h.path(h.desktop.dir, from, scan), h.path(h.desktop.dir, to, scan)))
+	h.sync(h.desktop)
+	h.sync(h.laptop)
+
+	h.write(h.desktop, tray+"/"+h.newName("ticket"))
+	h.settle()
 }

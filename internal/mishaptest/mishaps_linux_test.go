@@ -22,7 +22,7 @@ type step struct {
 	do    func(*household)
 }
 
-// steps are shuffled into rounds of 53, so that a short test meets every mishap too.
+// steps are shuffled into rounds of 54, so that a short test meets every mishap too.
 var steps = []step{
 	{"import photos", 4, func(h *household) { h.importPhotos(pick(h, h.computers())) }},
 	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
@@ -46,6 +46,7 @@ var steps = []step{
 	{"restore from before a move", 1, (*household).restoreBeforeMove},
 	{"leave a directory off everywhere", 1, (*household).leaveOffEverywhere},
 	{"move files into a left-off directory", 1, (*household).archive},
+	{"move files through an empty directory", 1, (*household).fileScan},
 	{"move the folder", 1, (*household).moveFolder},
 	{"leave a directory off", 1, (*household).leaveOffLaptop},
 	{"ignore and delete a directory", 1, (*household).ignoreAndDelete},
@@ -58,7 +59,7 @@ func TestMishaps(t *testing.T) {
 	needtest.Env(t, "HEARTH_BIN")
 
 	seeds := number(t, "HEARTH_MISHAP_SEEDS", 2)
-	count := number(t, "HEARTH_MISHAP_STEPS", 53)
+	count := number(t, "HEARTH_MISHAP_STEPS", 54)
 	for seed := 1; seed <= seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
