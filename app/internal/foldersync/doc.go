@@ -24,7 +24,7 @@
 //   - Leaving directories off: folderleaveoff, folderfollow, leftoff, eviction and listing.
 //   - History: timeline, step, burst, selection, rewind, retiredcontent and conflict.
 //   - Clean-up and move: cleanup, decision, foldermove and mover.
-//   - After a restore of the relay: folderreset, passmove, passreplay, replay, ancestry and unrecovered.
+//   - After a restore of the relay: folderreset, passmove, passreplay, replay, ancestry, namesakes and unrecovered.
 //   - Recovery: seal, sealed and coverage. A [Reader] reads a folder that is not synced here.
 //   - Phones: [Served] reads and changes the files beside a sync, through a view.
 //

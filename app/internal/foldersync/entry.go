@@ -101,7 +101,7 @@ var (
 	decoding, _ = cbor.DecOptions{MaxArrayElements: maxChunks}.DecMode()
 )
 
-func encode[T entry | start | record | formerHead | announcement | []chunk](value T) []byte {
+func encode[T entry | start | record | formerHead | keptNamesake | announcement | []chunk](value T) []byte {
 	data, err := encoding.Marshal(value)
 	if err != nil {
 		panic(err) // these types always encode

@@ -4,6 +4,10 @@ import "zombiezen.com/go/sqlite"
 
 // This file holds the part of the index that remembers what a restore of the relay may have undone.
 
+// namesakeID is the id, in SQL, of the rows of former_heads that hold a [keptNamesake]. Release 0.5
+// takes such a row for a former head that the log has, and drops it. The file then stays.
+const namesakeID = "x'00'"
+
 func (x *index) addFormerHeads(heads []formerHead) error {
 	return x.transaction(func() error {
 		for _, h := range heads {
@@ -21,7 +25,7 @@ func (x *index) addFormerHeads(heads []formerHead) error {
 func (x *index) missingHeads() (missing []formerHead, err error) {
 	var logged []int64
 	var deletions []formerHead
-	err = x.query("SELECT records, rowid FROM former_heads ORDER BY path", func(s *sqlite.Stmt) error {
+	err = x.query("SELECT records, rowid FROM former_heads WHERE id != "+namesakeID+" ORDER BY path", func(s *sqlite.Stmt) error {
 		var h formerHead
 		if err := readColumn(s, 0, &h); err != nil {
 			return err
@@ -52,6 +56,42 @@ func (x *index) missingHeads() (missing []formerHead, err error) {
 		}
 		return nil
 	})
+}
+
+// keptNamesakes returns the kept namesakes by path.
+func (x *index) keptNamesakes() (map[string]*keptNamesake, error) {
+	kept := make(map[string]*keptNamesake)
+	err := x.query("SELECT path, records FROM former_heads WHERE id = "+namesakeID, func(s *sqlite.Stmt) error {
+		k := new(keptNamesake)
+		kept[s.ColumnText(0)] = k
+		return readColumn(s, 1, k)
+	})
+	return kept, err
+}
+
+// setKeptNamesakes replaces all kept namesakes.
+func (x *index) setKeptNamesakes(kept map[string]*keptNamesake) error {
+	return x.transaction(func() error {
+		if err := x.exec("DELETE FROM former_heads WHERE id = " + namesakeID); err != nil {
+			return err
+		}
+		for name, k := range kept {
+			if err := x.exec("INSERT INTO former_heads VALUES (?, "+namesakeID+", ?)", name, encode(*k)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// isEmptyWithout reports whether each current path below dir is among deleted.
+func (x *index) isEmptyWithout(dir string, deleted map[string]bool) (bool, error) {
+	empty := true
+	err := x.queryRecords("SELECT head FROM files WHERE path > ? AND path < ? AND head IS NOT NULL", func(r record, _ *sqlite.Stmt) error {
+		empty = empty && (r.Kind == kindNone || deleted[r.Path])
+		return nil
+	}, dir+"/", dir+"0") // '0' follows '/'
+	return empty, err
 }
 
 // setRestored records whether a restore may have undone a move.

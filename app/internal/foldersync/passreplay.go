@@ -52,15 +52,20 @@ func (p *pass) replayFromEarlier(ctx context.Context, files [][]record) error {
 // logFormerHeads returns, for each file, the versions that still wait for their content.
 func (p *pass) logFormerHeads(ctx context.Context) ([][]record, error) {
 	x := p.log.index
-	for range maxAttempts { // a version can lose a race, and then becomes a conflict copy
+	// A version can lose a race, and then becomes a conflict copy. Releasing namesakes takes one more turn.
+	for range maxAttempts + 1 {
 		heads, err := x.missingHeads()
 		if err != nil || p.uploads.paused != nil {
 			return nil, err
 		}
 
+		kept, err := loadNamesakes(p.log)
+		if err != nil {
+			return nil, err
+		}
+
 		var lacking [][]record
 		w := newEntryWriter(x.format())
-		kept := make(map[string]bool)
 		for _, h := range heads {
 			versions, err := h.replay(x, w, kept)
 			if err != nil {
@@ -69,6 +74,13 @@ func (p *pass) logFormerHeads(ctx context.Context) ([][]record, error) {
 			if len(versions) > 0 {
 				lacking = append(lacking, versions)
 			}
+		}
+
+		if err := kept.release(ctx, w, author{computer: p.computer, run: p.folder.runID}); err != nil {
+			return nil, err
+		}
+		if err := kept.save(); err != nil {
+			return nil, err
 		}
 
 		entries := w.take()

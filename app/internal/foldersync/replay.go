@@ -3,7 +3,6 @@ package foldersync
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"time"
 )
 
@@ -124,8 +123,7 @@ func conflictVersion(x *index, v, head record) ([]record, error) {
 }
 
 // replay adds the best version of h whose chunks exist to w. It returns the better versions.
-// kept is as for keepNamesakes.
-func (h formerHead) replay(x *index, w *entryWriter, kept map[string]bool) (lacking []record, err error) {
+func (h formerHead) replay(x *index, w *entryWriter, kept *namesakes) (lacking []record, err error) {
 	versions, err := h.candidates(x)
 	if err != nil || len(versions) == 0 {
 		return nil, err
@@ -146,43 +144,7 @@ func (h formerHead) replay(x *index, w *entryWriter, kept map[string]bool) (lack
 		w.addRecord(v)
 		return versions[:i], nil
 	}
-	return versions, h.keepNamesakes(x, w, kept)
-}
-
-// keepNamesakes adds versions to w that override the deletions of the namesakes of h, unless the
-// log has a file at its path. A namesake may be all that is left of that file. kept has the paths
-// that are in w already.
-func (h formerHead) keepNamesakes(x *index, w *entryWriter, kept map[string]bool) error {
-	own, err := x.file(h.head().Path)
-	if err != nil || own.head.Kind == kindFile {
-		return err
-	}
-
-	for _, deletion := range h.Namesakes {
-		f, err := x.file(deletion.Path)
-		if err != nil {
-			return err
-		}
-		v := f.head
-		if v.Kind != kindFile || kept[v.Path] || !deletion.Vector.after(v.Vector) {
-			continue
-		}
-
-		purged, err := x.isPurged(v)
-		if err != nil {
-			return err
-		}
-		if purged {
-			continue
-		}
-
-		v.Vector = successor(deletion.Vector, nil, rand.Uint64()) //nolint:gosec // unique, not secret
-		v.Previous = 0
-		v.Restored = true
-		w.addRecord(v)
-		kept[v.Path] = true
-	}
-	return nil
+	return versions, kept.keep(h, w)
 }
 
 // copyEarlier uploads, for each file, the first of its versions that an earlier stream holds.
