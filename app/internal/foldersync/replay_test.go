@@ -211,3 +211,34 @@ func TestRestoredVersionOfLeftOffFileReachesTheFolder(t *testing.T) {
 	a.leaveOff(nil, "Videos")
 	a.wantContent(files{})
 }
+
+func TestWarningEndsForFilesThatChangedElsewhere(t *testing.T) {
+	for name, change := range map[string]files{
+		"renamed": {"Photos/new": gone, "Photos/Rome/photo": "1"},
+		"deleted": {"Photos/new": gone},
+		"edited":  {"Photos/new/photo": "2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, a, b := pair(t, files{"Photos/old": "0"})
+			b.leaveOff(nil, "Photos")
+			backup := w.backUp()
+			a.apply(files{"Photos/new/photo": "1"})
+			syncAll(a, b)
+			a.apply(change)
+			syncAll(a)
+
+			w.restore(backup)
+			syncAll(b)
+			b.wantDropped("Photos/new/photo")
+			if name == "renamed" { // as release 0.5 saves it
+				saved := unrecovered{Since: b.dropped.Since, Contents: b.dropped.Contents}
+				saved.save(b.state)
+			}
+
+			b.reopen()
+			syncAll(b, a, b)
+			b.wantDropped("")
+		})
+	}
+}

@@ -25,7 +25,8 @@ const (
 // computer cannot upload again, such as those in a directory that is left off.
 type unrecovered struct {
 	Since    time.Time         `json:"since"`
-	Contents map[string]string `json:"files"` // content IDs, by path
+	Contents map[string]string `json:"files"`             // content IDs, by path
+	Vectors  map[string]vector `json:"vectors,omitempty"` // by path; release 0.5 saves none
 
 	loaded  bool
 	checked uint64 // the position up to which the log lacks them; 0 if unknown
@@ -43,6 +44,10 @@ func (u *unrecovered) load(state string) {
 	}
 	if u.Contents == nil || time.Since(u.Since) > unrecoveredTime {
 		u.Contents = make(map[string]string)
+		u.Vectors = nil
+	}
+	if u.Vectors == nil {
+		u.Vectors = make(map[string]vector)
 	}
 }
 
@@ -66,20 +71,25 @@ func (u *unrecovered) add(state string, heads []record) {
 	u.Since = time.Now()
 	for _, head := range heads {
 		u.Contents[head.Path] = hexContentID(head)
+		u.Vectors[head.Path] = head.Vector
 	}
 	u.save(state)
 }
 
-// isRecovered reports whether the log has a version of a path with some content. A version that
-// a move has copied without its chunks counts only if the head has replaced it.
-func isRecovered(x *index, name, content string) (found bool, err error) {
+// isRecovered reports whether the log has the missing version of a path, or a later edit or deletion.
+// A version that a move has copied without its chunks counts only if the head has replaced it.
+func (u *unrecovered) isRecovered(x *index, name string) (found bool, err error) {
 	f, err := x.file(name)
 	if err != nil {
 		return false, err
 	}
 
+	if missing := u.Vectors[name]; missing != nil && f.head.Vector.after(missing) {
+		return true, nil
+	}
+
 	err = x.versions(name, func(v record, _ uint64) error {
-		if found || v.Kind != kindFile || hexContentID(v) != content {
+		if found || v.Kind != kindFile || hexContentID(v) != u.Contents[name] {
 			return nil
 		}
 
@@ -90,6 +100,30 @@ func isRecovered(x *index, name, content string) (found bool, err error) {
 	return found, err
 }
 
+// arrivals returns the missing contents that have become current since the last check, under any name.
+func (u *unrecovered) arrivals(x *index) (map[string]bool, error) {
+	arrived := make(map[string]bool)
+	for _, content := range u.Contents {
+		arrived[content] = false
+	}
+
+	err := x.versionsAfter(u.checked, func(v record, _ uint64) error {
+		content := hexContentID(v)
+		if found, missing := arrived[content]; found || !missing || len(v.Chunks) == 0 {
+			return nil
+		}
+
+		f, err := x.file(v.Path)
+		if err != nil || !f.head.sameContent(v) {
+			return err
+		}
+
+		arrived[content], err = x.hasChunks(v, nil)
+		return err
+	})
+	return arrived, err
+}
+
 // update forgets the files that the log has again.
 func (u *unrecovered) update(state string, x *index) error {
 	cursor, err := x.cursor()
@@ -97,14 +131,20 @@ func (u *unrecovered) update(state string, x *index) error {
 		return err
 	}
 
+	arrived, err := u.arrivals(x)
+	if err != nil {
+		return err
+	}
+
 	before := len(u.Contents)
 	for name, content := range u.Contents {
-		found, err := isRecovered(x, name, content)
+		found, err := u.isRecovered(x, name)
 		if err != nil {
 			return err
 		}
-		if found {
+		if found || arrived[content] {
 			delete(u.Contents, name)
+			delete(u.Vectors, name)
 		}
 	}
 
