@@ -134,7 +134,8 @@ func openHistory(data, dir string) (*index, marker, error) {
 	return openState(StateDir(data, dir), dir)
 }
 
-// openState opens the index in the state directory of dir, without the lock of a sync.
+// openState opens the index in the state directory of dir, without the lock of a sync. While an earlier
+// release syncs the folder, the result may be a copy.
 func openState(state, dir string) (*index, marker, error) {
 	m, err := readState(state)
 	if err != nil {
@@ -146,6 +147,18 @@ func openState(state, dir string) (*index, marker, error) {
 	if _, err := os.Stat(name); err != nil {
 		return nil, m, fmt.Errorf("%w: %w", ErrState, err)
 	}
-	x, err := openIndex(name)
+	x, err := openSharedIndex(name, func() bool { return isSyncing(state) })
+	return x, m, err
+}
+
+// errEarlierSync refuses work for which a copy of the index is not enough.
+var errEarlierSync = fmt.Errorf("%w with an earlier release; restart that process with this release", ErrInUse)
+
+// openLiveState is like openState for a caller that writes to the index, or follows its changes.
+func openLiveState(state, dir string) (*index, marker, error) {
+	x, m, err := openState(state, dir)
+	if err == nil && x.converted {
+		return nil, m, errors.Join(errEarlierSync, x.Close())
+	}
 	return x, m, err
 }

@@ -48,6 +48,7 @@ type index struct {
 
 	hasPurges bool // if not, each file saves three queries
 	frozen    bool // see freeze
+	converted bool // it is a private copy; see openSharedIndex
 }
 
 // IsDatabaseFull reports whether SQLite has run out of disk space.
@@ -56,6 +57,12 @@ func IsDatabaseFull(err error) bool {
 }
 
 func openIndex(name string) (*index, error) {
+	return openSharedIndex(name, func() bool { return false })
+}
+
+// openSharedIndex opens an index that another process may be using. If the index has an earlier version
+// and is in use, it converts a private copy, because the other process could not read the result.
+func openSharedIndex(name string, inUse func() bool) (*index, error) {
 	conn, err := sqlite.OpenConn(name, sqlite.OpenReadWrite, sqlite.OpenCreate, sqlite.OpenWAL)
 	if err != nil {
 		if free, total := diskspace.Of(filepath.Dir(name)); total > 0 && free < 1<<20 { // SQLite says only "disk I/O error"
@@ -63,8 +70,17 @@ func openIndex(name string) (*index, error) {
 		}
 		return nil, fmt.Errorf("%w: %w", ErrState, err)
 	}
+
 	x := &index{conn: conn}
-	if err := x.prepare(); err != nil {
+	scripts, err := x.migrations()
+	if len(scripts) > 0 && inUse() {
+		x.converted = true
+		err = x.detach()
+	}
+	if err == nil {
+		err = x.prepare()
+	}
+	if err != nil {
 		return nil, errors.Join(err, x.Close())
 	}
 	return x, nil

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
@@ -82,4 +83,37 @@ func TestEarlierIndexOpens(t *testing.T) {
 		syncAll(b)
 		wantFiles(files{"f": "1", "rounded": "0"}, a, b)
 	})
+}
+
+func TestIndexOfEarlierSyncIsNotConverted(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"f": "0"})
+	b.apply(files{"g": "1"})
+	syncAll(b)
+
+	// a holds the lock, like a running sync of release 0.4.
+	check(t, sqlitex.ExecuteScript(a.db.conn, "DROP TABLE former_heads; ALTER TABLE folder DROP restored; PRAGMA user_version = 4;", nil))
+
+	log, err := openSnapshot(t.Context(), a.o.withDefaults())
+	check(t, err)
+	for _, name := range []string{"f", "g"} {
+		if f, err := log.index.file(name); err != nil || f.head.Kind != kindFile {
+			t.Errorf("the listing lacks %s: %v", name, err)
+		}
+	}
+	check(t, log.Close())
+
+	wantError(t, DismissMassChanges(a.o.Data, a.o.Dir), ErrInUse)
+	_, err = OpenCleanup(t.Context(), a.o, w)
+	wantError(t, err, ErrInUse)
+
+	check(t, a.db.query("PRAGMA user_version", func(s *sqlite.Stmt) error {
+		if got := s.ColumnInt(0); got != 4 {
+			t.Errorf("the index has version %d, want 4", got)
+		}
+		return nil
+	}))
+
+	a.close()
+	check(t, DismissMassChanges(a.o.Data, a.o.Dir))
 }

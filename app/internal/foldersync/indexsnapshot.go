@@ -17,7 +17,7 @@ func (x *index) freeze() error {
 	return x.readFolder() // the first read starts the transaction
 }
 
-// detach moves a frozen index to a temporary database, which SQLite deletes when it is closed.
+// detach moves an index to a temporary database, which SQLite deletes when it is closed.
 func (x *index) detach() error {
 	conn, err := sqlite.OpenConn("", sqlite.OpenReadWrite, sqlite.OpenCreate)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 type retiredContent struct {
 	sources []*replica // their indexes hold only the places of chunks
 	unread  error      // why a stream that may hold more is not among the sources
+	shared  bool       // an earlier release is syncing the folder, and may open these indexes too
 }
 
 // openRetiredContent opens the retired content of the folder whose replica is log. listed holds the relay's
@@ -36,7 +37,7 @@ func openRetiredContent(ctx context.Context, o Options, log *replica, listed map
 		streams = append([]earlierStream{own}, streams...)
 	}
 
-	c := new(retiredContent)
+	c := &retiredContent{shared: log.index.converted}
 	for _, s := range streams {
 		if err := c.add(ctx, state, s); err != nil {
 			c.unread = cmp.Or(c.unread, fmt.Errorf("the stream %q may still hold the content: %w", s.name, err))
@@ -55,10 +56,10 @@ func (c *retiredContent) add(ctx context.Context, state string, s earlierStream)
 		return s.err
 	}
 
-	source, err := openSource(ctx, state, s)
+	source, err := c.openSource(ctx, state, s)
 	if isDataLoss(err) || errors.Is(err, ErrState) {
 		_ = removeDatabases(state, retiredIndexFile(s.name)) // the second attempt fails if this does
-		source, err = openSource(ctx, state, s)
+		source, err = c.openSource(ctx, state, s)
 	}
 	if err != nil {
 		return errors.Join(err, s.stream.Close())
@@ -68,8 +69,8 @@ func (c *retiredContent) add(ctx context.Context, state string, s earlierStream)
 	return nil
 }
 
-func openSource(ctx context.Context, state string, s earlierStream) (*replica, error) {
-	x, err := openIndex(filepath.Join(state, retiredIndexFile(s.name)))
+func (c *retiredContent) openSource(ctx context.Context, state string, s earlierStream) (*replica, error) {
+	x, err := openSharedIndex(filepath.Join(state, retiredIndexFile(s.name)), func() bool { return c.shared })
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/gofrs/flock"
@@ -139,9 +140,25 @@ func Locate(data, file string) (dir, name string, err error) {
 	}
 }
 
+// probeTime is how long lockState waits for isSyncing to release a lock, which takes microseconds.
+const probeTime = 50 * time.Millisecond
+
+// isSyncing reports whether a process may have the folder of a state directory open.
+func isSyncing(state string) bool {
+	lock := flock.New(filepath.Join(state, lockFile))
+	defer lock.Close()
+
+	free, _ := lock.TryRLock() // false after an error
+	return !free
+}
+
 func lockState(state, name string) (*flock.Flock, error) {
 	lock := flock.New(filepath.Join(state, name))
 	locked, err := lock.TryLock()
+	if err == nil && !locked {
+		time.Sleep(probeTime)
+		locked, err = lock.TryLock()
+	}
 	if err != nil {
 		return nil, err
 	}
