@@ -242,6 +242,8 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 		fmt.Fprintln(t, "result\tthis backup is intact, but the recovery file is outdated")
 	case len(b.Moved) > 0:
 		fmt.Fprintln(t, "result\tthis backup is intact, but later ones may be in another place")
+	case len(b.Guests) > 0:
+		fmt.Fprintln(t, "result\tthis backup is intact, but it may not be the newest")
 	case locked:
 		fmt.Fprintln(t, "result\tintact, but the files of some folders cannot be read without their passphrases")
 	default:

@@ -75,6 +75,9 @@ type BackupContents struct {
 	// Moved has an untrusted sentence for each place whose note says that later backups go elsewhere.
 	Moved []string
 
+	// Guests has an untrusted sentence for each newer backup that was made without a takeover.
+	Guests []string
+
 	// MissingPlaces names the relay's current backup places that the recovery file lacks, after a check.
 	MissingPlaces string
 }

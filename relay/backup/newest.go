@@ -31,6 +31,10 @@ type Choice struct {
 	// Damaged lists the newer backups whose files no longer have the size that they were written with.
 	Damaged []string
 
+	// Guests names the newest backup of each guest, unless it is older than the choice; see [Kept.Guest].
+	// It is never the choice, because it may be of a trial copy. Guests is also set with an error.
+	Guests []string
+
 	// Listed has the place's backups, oldest first. Latest has those to choose from: this one, or
 	// the newest of each database. They and Place are also set with [ErrSeveralDatabases].
 	Listed, Latest []Kept
@@ -63,7 +67,31 @@ func ChooseInFolder(dir string) (Choice, error) {
 	read := func(name string) ([]byte, error) { return readLimited(filepath.Join(dir, name), maxMarkerSize) }
 	choice, err := choose(dir, sizes, markers, read)
 	choice.MovedTo = readMoved(sizes, read)
+	choice.Guests = newerGuests(sizes, choice.Latest)
 	return choice, err
+}
+
+// newerGuests returns the newest backup of each guest among files, unless one of latest is newer.
+func newerGuests(files map[string]int64, latest []Kept) []string {
+	var since string
+	for _, k := range latest {
+		since = max(since, k.Made.UTC().Format(nameTimeLayout))
+	}
+
+	// Without their suffixes, the names of one guest sort by time.
+	stem := func(name string) string {
+		return strings.TrimSuffix(strings.TrimSuffix(name, encryptedSuffix), nameSuffix)
+	}
+
+	newest := make(map[string]string)
+	for name := range files {
+		guest, rest, _ := strings.Cut(name, namePrefix)
+		isGuest := strings.HasPrefix(guest, guestPrefix) && isBackupName(namePrefix+rest)
+		if isGuest && rest >= since && stem(name) > stem(newest[guest]) {
+			newest[guest] = name
+		}
+	}
+	return slices.Sorted(maps.Values(newest))
 }
 
 // ChooseInBucket is like [ChooseInFolder] for the prefix of a bucket. If that has no backups, it

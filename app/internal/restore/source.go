@@ -38,6 +38,9 @@ type Source struct {
 	// Moved has a sentence for each place whose note says that later backups go elsewhere.
 	Moved []string
 
+	// Guests has a sentence for each newer backup that was made without a takeover.
+	Guests []string
+
 	// Other is the newest backup in the recovery file's other place, or nil.
 	Other *Source
 
@@ -53,7 +56,7 @@ func (s Source) Made() time.Time { return s.choice.Made }
 
 // Notes returns a sentence for each reason why a newer backup may exist.
 func (s Source) Notes() []string {
-	notes := slices.Concat(s.Moved, s.Unreachable)
+	notes := slices.Concat(s.Guests, s.Moved, s.Unreachable)
 	for _, name := range s.Damaged {
 		notes = append(notes, fmt.Sprintf("the newer backup %s is damaged: its size has changed", name))
 	}
@@ -71,7 +74,9 @@ func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Sourc
 
 	s, err := locate(ctx, folder, r, places)
 	if err == nil && s.choice.Name == "" {
-		s.Moved = s.place(ctx, folder).Moved
+		place := s.place(ctx, folder)
+		s.Moved = place.Moved
+		s.Guests = describeGuests(filepath.Dir(s.Location()), place.choice.Guests, filepath.Base(s.Location()))
 	}
 
 	s.identities = identities
@@ -202,6 +207,7 @@ func newer(a, b Source) (Source, error) {
 
 	a.Damaged = append(a.Damaged, b.Damaged...)
 	a.Moved = append(a.Moved, b.Moved...)
+	a.Guests = append(a.Guests, b.Guests...)
 	a.Other = &b
 	return a, nil
 }
@@ -248,6 +254,11 @@ func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest
 // text here, and never a request: a forged one would receive the bucket's credentials.
 func newSource(r console.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
 	s := Source{Request: r, Damaged: choice.Damaged, choice: choice}
+	s.Guests = describeGuests(place, choice.Guests, "")
+	if err != nil && len(s.Guests) > 0 {
+		err = fmt.Errorf("%w; %s", err, strings.Join(s.Guests, "; "))
+	}
+
 	if choice.MovedTo == "" {
 		return s, err
 	}
@@ -258,6 +269,17 @@ func newSource(r console.RestoreRequest, place string, choice backup.Choice, err
 		err = fmt.Errorf("%w; %s", err, note)
 	}
 	return s, err
+}
+
+// describeGuests returns a sentence for each of the guests' backups in dir, except the chosen backup.
+func describeGuests(dir string, names []string, chosen string) (notes []string) {
+	for _, name := range names {
+		if name != chosen {
+			file := escape.TerminalLine(filepath.Join(dir, name))
+			notes = append(notes, "a moved or copied relay made "+file+" without a takeover; if that was the relay in use, restore from that file")
+		}
+	}
+	return notes
 }
 
 // asCaller calls find with the rights of the user who ran the command. It does not wait for find

@@ -40,7 +40,7 @@ func (d *readDialog) showCheck(c admin.BackupContents) {
 	default:
 		verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is intact.", theme.ColorNameSuccess)
 	}
-	page := widgets.Page(verdict, sourceWarning(c.Moved))
+	page := widgets.Page(verdict, sourceWarning(slices.Concat(c.Guests, c.Moved)))
 
 	table := &tableRows{selected: -1}
 	locked := 0

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"path"
+	"slices"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -221,7 +222,7 @@ func (d *getFilesDialog) showItems(location string, rows []widgets.RowState, dir
 	title := widgets.NewLabel(oneLine(location), theme.ColorNameForeground)
 	title.Truncate, title.TruncateMiddle = true, true
 	d.Show(widgets.Page(
-		title, sourceWarning(d.contents.Moved), tableCard(list, itemColumns, 8.5),
+		title, sourceWarning(slices.Concat(d.contents.Guests, d.contents.Moved)), tableCard(list, itemColumns, 8.5),
 		widgets.HBoxGrow(style.SmallGap, 2, up, enter,
 			widgets.ButtonRow(d.cancelButton(), widgets.PrimaryButton("Save to…", func() { get(table.selected) }))),
 	), list)

@@ -70,7 +70,7 @@ func (r *statusRow) setSaved(b console.Backup, place string) {
 	case b.LostBlobs > 0 || len(b.Lacking) > 0:
 		r.setResult("The backup is incomplete. "+place, theme.ColorNameWarning)
 	case b.Guest:
-		r.setResult("Backed up and verified. "+place+" It is not listed or counted.", theme.ColorNameSuccess)
+		r.setResult(place+" It is not listed or counted, and a restore does not choose it. Take over, and back up again.", theme.ColorNameWarning)
 	default:
 		r.setResult("Backed up and verified. "+place, theme.ColorNameSuccess)
 	}
