@@ -61,8 +61,8 @@ Examples:
   hearth backup
   hearth backup /media/stick
   hearth backup --every 24h --incremental /mnt/nas/hearth
-  hearth backup --at 03:00 --keep-weekly 4 --keep-monthly 12 /mnt/nas/hearth
-  hearth backup --every 24h --keep 14 --recipient age1… /mnt/nas/hearth
+  hearth backup --incremental --at 03:00 --keep-weekly 4 --keep-monthly 12 /mnt/nas/hearth
+  hearth backup --every 24h --incremental --keep 14 --recipient age1… /mnt/nas/hearth
   hearth backup --every 24h --recipient age1… --endpoint https://s3.example.com s3://my-bucket/hearth`
 }
 
@@ -216,6 +216,9 @@ func (c backupCommand) printResult(ctx context.Context, out io.Writer, o admin.O
 		printBackup(t, filepath.Join(folder, created.Name), *created)
 	}
 	printSchedule(t, all)
+	if created != nil && c.change() != (console.BackupChange{}) {
+		printFullCost(ctx, t, o, *created)
+	}
 	if created != nil && !created.Guest && folder == all.Folder {
 		printOthers(t, all, "")
 	}
@@ -263,7 +266,7 @@ func printBackup(t io.Writer, path string, b console.Backup) {
 		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", terminal.Printable(stream.Name))
 	}
 	if b.Guest {
-		fmt.Fprintln(t, "NOT COUNTED\tanother copy of this relay owns the folder: no older backup is deleted, and the schedule waits for hearth takeover")
+		fmt.Fprintln(t, "NOT COUNTED\tanother copy of this relay owns the folder: a restore uses this backup only if you name it, no older backup is deleted, and the schedule waits for hearth takeover")
 	}
 	if b.Encrypted {
 		fmt.Fprintln(t, "encrypted\tyes; includes the relay's identity key; restoring needs your recovery file")

@@ -38,7 +38,7 @@ func printSchedule(t io.Writer, all console.Backups) {
 	if all.Every > 0 {
 		fmt.Fprintf(t, "schedule\t%s to %s, keeping %v\n", config.FormatSchedule(all.Every, all.At), terminal.Printable(all.Folder), policy)
 	} else {
-		fmt.Fprintln(t, "schedule\tnone; use --every 24h or --at 03:00 for daily backups")
+		fmt.Fprintln(t, "schedule\tnone; use --every 24h or --at 03:00 with --incremental for daily backups")
 	}
 
 	if !policy.Periodic() || len(all.Kept) == 0 {
@@ -48,6 +48,15 @@ func printSchedule(t io.Writer, all console.Backups) {
 		fmt.Fprintf(t, "keeping\t%v\n", policy)
 	}
 	fmt.Fprintf(t, "backups\t%s; the oldest is from %s\n", countReasons(all.Kept), terminal.FormatTime(all.Kept[len(all.Kept)-1].Made))
+}
+
+// printFullCost says what a saved plan costs, unless it is incremental. created is its first backup.
+func printFullCost(ctx context.Context, t io.Writer, o admin.Owner, created console.Backup) {
+	settings, err := o.Settings(ctx)
+	if err != nil || settings.BackupIncremental.Value {
+		return
+	}
+	fmt.Fprintf(t, "space\teach backup copies all synced files again, and now takes %s; add --incremental to store each file once\n", terminal.FormatSize(created.Bytes))
 }
 
 // countReasons returns text such as "6 daily, 3 weekly, 12 monthly".

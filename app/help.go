@@ -17,9 +17,9 @@ Without a command, it runs the relay and opens its window.
 
 const helpEnd = `
 Examples:
-  hearth serve --share                 run the relay for the devices on the LAN
-  hearth sync ~/Notes                  sync a folder while the relay runs
-  hearth backup /mnt/usb --every 1d    back up the relay every day
+  hearth serve --share                             run the relay for the LAN
+  hearth sync ~/Notes                              sync a folder with the relay
+  hearth backup /mnt/usb --every 1d --incremental  back up the relay every day
 
 Flags override the environment, which overrides settings.json.
 Run "hearth help <command>" for its subcommands, flags and examples.
