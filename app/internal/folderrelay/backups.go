@@ -140,6 +140,10 @@ func (b *backups) backUpTo(ctx context.Context, d destination, e foldersync.Exte
 	if err != nil {
 		return err
 	}
+	if made.Guest {
+		return errors.New(`a restore would not choose it, because another copy of this relay owns the backup folder. ` +
+			`If that copy is out of use, choose "Take over" under Backups or run "hearth takeover", and back up again`)
+	}
 	if len(made.Lacking) > 0 || made.LostBlobs > 0 || made.Risk != "" {
 		return errors.New(`it is incomplete or at risk; see "hearth status"`)
 	}
