@@ -30,6 +30,8 @@ func ForwardRune(o fyne.CanvasObject, r rune) {
 type Entry struct {
 	widget.Entry
 	OnLeave func() // called when the field loses the focus; may be nil
+
+	keyed bool // the field has received a key since it got the focus
 }
 
 // NewEntry returns an empty text field.
@@ -41,16 +43,19 @@ func NewEntry() *Entry {
 
 // FocusLost implements fyne.Focusable.
 func (e *Entry) FocusLost() {
+	e.keyed = false
 	e.Entry.FocusLost()
 	if e.OnLeave != nil {
 		Guard(e.OnLeave)()
 	}
 }
 
-// TypedRune ignores a space that would replace the whole text. When Space presses a button
-// that opens a dialog, the character arrives afterwards, in the dialog's focused field.
+// TypedRune ignores a space that would replace the whole text, or start it without its key. When
+// Space presses a button that opens a dialog, the character arrives afterwards, in the dialog's focused field.
 func (e *Entry) TypedRune(r rune) {
-	if r != ' ' || e.Text == "" || e.SelectedText() != e.Text {
+	replaces := e.Text != "" && e.SelectedText() == e.Text
+	stray := e.Text == "" && !e.keyed
+	if r != ' ' || !replaces && !stray {
 		e.Entry.TypedRune(r)
 	}
 }
@@ -59,7 +64,10 @@ func (e *Entry) TypedRune(r rune) {
 func (e *Entry) TypedShortcut(s fyne.Shortcut) { TypedShortcut(e, &e.Entry, s) }
 
 // TypedKey implements fyne.Focusable.
-func (e *Entry) TypedKey(k *fyne.KeyEvent) { TypedKey(e, &e.Entry, k) }
+func (e *Entry) TypedKey(k *fyne.KeyEvent) {
+	e.keyed = true
+	TypedKey(e, &e.Entry, k)
+}
 
 // TypedShortcut sends a shortcut to e, which o embeds, and forwards custom shortcuts to
 // the window.
