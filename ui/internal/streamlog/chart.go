@@ -35,7 +35,7 @@ type chart struct {
 
 // newChart returns a chart that is off. It calls onField when the user chooses a field or none,
 // and onSelect for a click.
-func newChart(onField func(), onSelect func(time.Time)) *chart {
+func newChart(onField func(), onSelect func(position uint64)) *chart {
 	c := &chart{line: widgets.NewLineChart(onSelect)}
 	c.menu = widgets.NewDropDown(nil, func(label string) {
 		i := slices.IndexFunc(c.fields, func(field string) bool { return fieldLabel(field) == label })
@@ -106,7 +106,7 @@ func (c *chart) newStep(bool) (visit func(browse.Record), apply func()) {
 
 	visit = func(r browse.Record) {
 		if value, ok := r.Number(field); ok {
-			series.Add(r.Time, value)
+			series.Add(r.Position, r.Time, value)
 		}
 	}
 	return visit, func() {

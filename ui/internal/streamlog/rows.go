@@ -2,6 +2,8 @@ package streamlog
 
 import (
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -21,6 +23,11 @@ const (
 
 	// typeColumn is the index of the column with an event's type or an entry's epoch.
 	typeColumn = 2
+
+	// A match that starts after visibleLen characters may be outside its column. Its row then starts
+	// at most contextLen characters before it.
+	visibleLen = 32
+	contextLen = 16
 )
 
 // row is a record without its data.
@@ -34,7 +41,7 @@ type row struct {
 // in the background.
 func newRow(r browse.Record, search string) row {
 	var content []widgets.Segment
-	text := r.Row()
+	text := startNearMatch(r.Row(), search)
 	for _, span := range text {
 		color := theme.ColorNameForeground
 		switch {
@@ -52,6 +59,30 @@ func newRow(r browse.Record, search string) row {
 	numbers := r.NumericFields()
 	r.Data, r.Content = nil, nil
 	return row{Record: r, content: content, numbers: numbers}
+}
+
+// startNearMatch replaces the start of a row with an ellipsis if that brings the first match into view.
+func startNearMatch(text browse.Row, search string) browse.Row {
+	matches := browse.Highlights(text.String(), search)
+	if len(matches) == 0 {
+		return text
+	}
+	before := text.String()[:matches[0][0]]
+	length := utf8.RuneCountInString(before)
+	if length <= visibleLen {
+		return text
+	}
+
+	kept := string([]rune(before)[length-contextLen:])
+	kept = kept[strings.IndexByte(kept, ' ')+1:] // starts at a word
+	skip := len(before) - len(kept)
+	for skip >= len(text[0].Text) {
+		skip -= len(text[0].Text)
+		text = text[1:]
+	}
+
+	text[0].Text = text[0].Text[skip:]
+	return slices.Insert(text, 0, browse.Span{Text: "… ", Dim: true})
 }
 
 // fitColumns sizes the columns for the stream's longest position and time.

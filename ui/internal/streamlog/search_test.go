@@ -185,6 +185,30 @@ func TestChart(t *testing.T) {
 	wantPoints(0)
 }
 
+func TestChartOpensTheSpikeInABatch(t *testing.T) {
+	h := screentest.New(t)
+	h.Publish(`{"type":"t","celsius":20}`, `{"type":"t","celsius":90}`, `{"type":"t","celsius":21}`)
+	s := openLog(h)
+	s.tap("Chart")
+	h.TapMenu("celsius")
+	h.Reload()
+
+	s.chart.line.TypedKey(&fyne.KeyEvent{Name: fyne.KeyUp})
+	s.chart.line.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+	h.Drain()
+	uitest.WantText(t, s.Content, "Event 2")
+}
+
+func TestRowStartsNearALateMatch(t *testing.T) {
+	const note = "für the risotto we need rice, stock and saffron"
+	for search, want := range map[string]string{"SAFFRON": "… stock and saffron", "saffron risotto": "text " + note, "": "text " + note} {
+		row := browse.Row{{Text: "text ", Dim: true}, {Text: note}}
+		if got := startNearMatch(row, search).String(); got != want {
+			t.Errorf("the row for %q is %q, want %q", search, got, want)
+		}
+	}
+}
+
 func TestUnlock(t *testing.T) {
 	h := screentest.New(t)
 	h.WriteEncrypted("notes", "open sesame", `{"text":"buy milk","litres":2}`, "pay the rent")

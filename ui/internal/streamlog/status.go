@@ -42,6 +42,9 @@ func newFooter(v *View) *footer {
 func (f *footer) render(v *View) {
 	f.paused = v.paused()
 	f.summary.Text = v.summary()
+	if s := v.chart.scan; s != nil && !s.complete() {
+		f.summary.Text += " · chart at " + percent(s.scanned(), s.newest)
+	}
 	f.pause.Text = "Pause"
 	f.pause.Icon = nil
 	f.pause.Importance = widget.MediumImportance

@@ -75,7 +75,7 @@ func New(env *shell.Env, onChange func()) *View {
 		empty:     widgets.NewParagraph("", style.ColorMuted),
 	}
 	v.pane = newPane(env, v.openRelated, v.closeEntry)
-	v.chart = newChart(v.restartChart, v.goToTime)
+	v.chart = newChart(v.restartChart, v.goToPosition)
 	v.footer = newFooter(v)
 
 	v.filter = newFilter(env, v.restart)

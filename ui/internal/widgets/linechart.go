@@ -19,7 +19,7 @@ const chartKeySteps = 50
 // Enter or Space chooses its point.
 type LineChart struct {
 	widget.BaseWidget
-	onSelect func(time.Time)
+	onSelect func(position uint64)
 
 	points    []point
 	low, high point
@@ -30,9 +30,8 @@ type LineChart struct {
 	view *lineChartRenderer
 }
 
-// NewLineChart returns an empty chart that calls onSelect with the time of a chosen point,
-// truncated to milliseconds.
-func NewLineChart(onSelect func(time.Time)) *LineChart {
+// NewLineChart returns an empty chart that calls onSelect with the position of a chosen point.
+func NewLineChart(onSelect func(position uint64)) *LineChart {
 	c := &LineChart{onSelect: GuardArg(onSelect), cursor: -1}
 	c.view = newLineChartRenderer(c)
 	c.ExtendBaseWidget(c)
@@ -109,7 +108,7 @@ func (c *LineChart) moveCursor(i int) {
 
 func (c *LineChart) choose(i int) {
 	if i >= 0 {
-		c.onSelect(time.UnixMilli(c.points[i].at))
+		c.onSelect(c.points[i].position)
 	}
 }
 
@@ -127,7 +126,11 @@ func (c *LineChart) keyCursor() int {
 }
 
 // Tapped implements fyne.Tappable.
-func (c *LineChart) Tapped(e *fyne.PointEvent) { c.choose(c.nearest(e.Position)) }
+func (c *LineChart) Tapped(e *fyne.PointEvent) {
+	WindowOf(c).Canvas().Focus(c)
+	c.moveCursor(c.nearest(e.Position))
+	c.choose(c.cursor)
+}
 
 // Cursor implements desktop.Cursorable.
 func (c *LineChart) Cursor() desktop.Cursor { return desktop.PointerCursor }

@@ -22,7 +22,7 @@ func TestSeriesKeepsTheExtremesOfEachInterval(t *testing.T) {
 		for _, at := range rapid.SliceOf(rapid.Int64Range(-1e13, 1e13)).Draw(t, "times") {
 			p := point{at: at, value: rapid.Float64Range(-1e6, 1e6).Draw(t, "value")}
 			added = append(added, p)
-			s.Add(time.UnixMilli(p.at), p.value)
+			s.Add(0, time.UnixMilli(p.at), p.value)
 		}
 
 		kept := s.points()
@@ -46,8 +46,9 @@ func TestSeriesKeepsTheExtremesOfEachInterval(t *testing.T) {
 
 var chartStart = time.Date(2026, 12, 19, 12, 0, 0, 0, time.Local)
 
+// showChart expects the positions of s to be Unix times.
 func showChart(t *testing.T, s *Series, onSelect func(time.Time)) *LineChart {
-	c := NewLineChart(onSelect)
+	c := NewLineChart(func(position uint64) { onSelect(time.Unix(int64(position), 0)) })
 	uitest.NewWindow(t).SetContent(c)
 	c.Resize(fyne.NewSize(700, 104))
 	c.Set(s)
@@ -59,9 +60,9 @@ func TestLineChartLeadsToASpike(t *testing.T) {
 	spike := chartStart.Add(end.Sub(chartStart) / 4)
 	var s Series
 	for at := end; !at.Before(chartStart); at = at.Add(-10 * time.Second) {
-		s.Add(at, 12.5)
+		s.Add(uint64(at.Unix()), at, 12.5)
 	}
-	s.Add(spike, 1234.5)
+	s.Add(uint64(spike.Unix()), spike, 1234.5)
 
 	var chosen time.Time
 	c := showChart(t, &s, func(at time.Time) { chosen = at })
@@ -78,6 +79,10 @@ func TestLineChartLeadsToASpike(t *testing.T) {
 		}
 		return chosen
 	}
+	if !c.focused {
+		t.Error("a click did not focus the chart")
+	}
+	c.FocusLost()
 	c.FocusGained()
 	got := []time.Time{press(fyne.KeyRight), press(fyne.KeyHome, fyne.KeyLeft), press(fyne.KeyUp)}
 	if want := []time.Time{end, chartStart, spike}; !slices.EqualFunc(got, want, time.Time.Equal) {
@@ -101,7 +106,7 @@ func TestLineChartDrawsAnyValues(t *testing.T) {
 	for _, values := range [][]float64{{5}, {5, 5}, {-math.MaxFloat64, math.MaxFloat64}, {0, math.SmallestNonzeroFloat64}, {math.NaN(), 1, math.Inf(1)}} {
 		var s Series
 		for i, value := range values {
-			s.Add(chartStart.AddDate(i, 0, 0), value)
+			s.Add(0, chartStart.AddDate(i, 0, 0), value)
 		}
 
 		c := showChart(t, &s, func(time.Time) {})

@@ -19,8 +19,9 @@ type Series struct {
 }
 
 type point struct {
-	at    int64 // Unix milliseconds
-	value float64
+	at       int64 // Unix milliseconds
+	value    float64
+	position uint64 // tells apart the entries of a batch, which share their time
 }
 
 type interval struct {
@@ -31,13 +32,13 @@ type interval struct {
 // Len returns the number of values added.
 func (s *Series) Len() int { return s.count }
 
-// Add adds a value, unless it is NaN or infinite. Times may come in any order.
-func (s *Series) Add(t time.Time, value float64) {
+// Add adds the value of the entry at a position, unless it is NaN or infinite. Times may come in any order.
+func (s *Series) Add(position uint64, t time.Time, value float64) {
 	if math.IsNaN(value) || math.IsInf(value, 0) {
 		return
 	}
 
-	p := point{at: t.UnixMilli(), value: value}
+	p := point{at: t.UnixMilli(), value: value, position: position}
 	if s.count == 0 || p.at < s.first.at {
 		s.first = p
 	}
