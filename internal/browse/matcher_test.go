@@ -67,6 +67,7 @@ func TestMatch(t *testing.T) {
 		{entry(`Saved C:\new\ΟΔΌΣ :)`), []string{`c:\new`, "οδός", ":)"}, []string{":(", "old"}},
 		{entry("\xa2\x61n\x19\x04\xd2\x01\xc1\x18\x63"), []string{"n 1234", "1: 1(99)"}, []string{"1235"}},
 		{entry("a\\\u200b"), []string{`a\\u200b`}, nil},
+		{entry("410(not found)"), []string{"410(not found)"}, []string{"404(not found)"}},
 		{entry("\x00\xffBuy milk\x00"), []string{"milk buy"}, []string{"tea"}},
 		{entry("S\x01" + strings.Repeat("a", 60)), nil, []string{"a"}},
 		{entry(strings.Repeat(`{"a":`, 9000) + `"deep"` + strings.Repeat("}", 9000)), []string{"a.a.a deep"}, []string{"a.deep"}},

@@ -15,13 +15,17 @@ import (
 const MaxText = 1000
 
 // separators matches white space and the notation that a row or a pane puts around names and
-// values: escapes, CBOR's tags and indefinite lengths, and punctuation.
-var separators = lazyregexp.New(`\\+(u[[:xdigit:]]{4}|[bfnrt])?|\b\d+\(_?|[\[{(]_|[\pZ\p{Cc}"{}\[\](),·…\x{FFFD}]`)
+// values: escapes, CBOR's indefinite lengths, and punctuation.
+var separators = lazyregexp.New(`\\+(u[[:xdigit:]]{4}|[bfnrt])?|[\[{(]_|[\pZ\p{Cc}"{}\[\](),·…\x{FFFD}]`)
+
+// tags matches CBOR's tags, and captures the start of their value. It spares "404(not found)".
+var tags = lazyregexp.New(`(?:\b\d+\()+(\PL|$|h'|(?:true|false|null|undefined|NaN|Infinity)\)|simple\()`)
 
 // splitWords returns the words of a search. Text that has only punctuation is taken literally.
 func splitWords(text string) []string {
 	var words []string
-	for _, word := range separators().Split(text, -1) {
+	untagged := tags().ReplaceAllString(text, "($1")
+	for _, word := range separators().Split(untagged, -1) {
 		word = strings.Trim(word, ":")
 		if word != "" {
 			words = append(words, word)
