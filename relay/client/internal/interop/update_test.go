@@ -147,7 +147,7 @@ func (d *todoDevice) step(random *rand.Rand, released uint32) {
 	case 2:
 		d.line.Store(loseResponse)
 		d.add()
-		d.do("sync", "newer_epoch", "unavailable")
+		d.do("sync", "ok", "newer_epoch", "unavailable") // a running read may still bring the item
 	case 3, 4:
 		d.line.Store(lineUp)
 		d.do("sync", "ok", "newer_epoch")
