@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
@@ -14,9 +13,7 @@ import (
 	"hearth/internal/cause"
 	"hearth/internal/diskspace"
 	"hearth/internal/foldername"
-	"hearth/internal/netkit"
 	"hearth/relay/console"
-	"hearth/relay/console/render"
 )
 
 const (
@@ -123,111 +120,4 @@ func OfBlobDisk(dir string, free, databaseFree uint64) (l List) {
 		l.add(code, "Only "+humanize.Bytes(free)+" of disk space left for the stored files in "+dir+".", "")
 	}
 	return l
-}
-
-func (l *List) addNetwork(o console.Overview) {
-	// The released field describes a full disk, a public client, or both.
-	if i := strings.Index(o.Problem, cause.PublicClient); i >= 0 {
-		l.add(Exposed, "", o.Problem[i:])
-	} else if o.Problem != "" && !l.Has(DiskFull) {
-		l.add(other, o.Problem, "")
-	}
-
-	if o.Open {
-		l.add(Open, "", "")
-	} else if o.Shared && netkit.LANAddress(o.URLs) == "" {
-		l.add(NoLANAddress, "", "")
-	}
-}
-
-func (l *List) addBackups(f Facts) {
-	const noBackup = "Your data has no backup."
-	if f.Overview.BackupFailed != "" {
-		l.add(BackupFailed, "", sentence(strings.TrimPrefix(f.Overview.BackupFailed, cause.BackupFailed)))
-	}
-	explained := l.Has(BackupFailed, console.WarningOffsiteFailed, console.WarningBackupOverdue, console.WarningTakeover, DatabaseFailing)
-
-	p := f.Protection
-	if p == nil {
-		if f.HasData && f.Overview.BackedUp.IsZero() && !explained { // a bucket may hold unlisted backups
-			l.add(NoBackup, noBackup, "")
-		}
-		return
-	}
-
-	switch {
-	case !p.NeedsAttention(), p.State == admin.ProtectionKeyOnRelay:
-	case p.State == admin.ProtectionNoBackup:
-		l.add(NoBackup, noBackup, "")
-	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
-		l.add(Unscheduled, p.Summary, p.Advice)
-	case p.Loss, p.State == admin.ProtectionKeyPending, !explained:
-		l.add(Unprotected, p.Summary, p.Advice)
-	}
-	if p.Gap != "" {
-		l.add(Unprotected, p.Gap, p.GapAdvice)
-	}
-	if p.OnlyCopy != nil {
-		only := l.add(RecoveryOnRelay, admin.OnlyCopySummary, render.Line(p.OnlyCopy.Risk(), maxTextLen))
-		only.Hint = "Then run hearth recovery confirm."
-	}
-	if len(p.Uncovered) > 0 {
-		uncovered := l.add(Uncovered, p.UncoveredSummary(), "")
-		uncovered.Hint = "Run hearth recovery add FILE on a computer that has the folder."
-		if !p.HasRecoveryKey {
-			uncovered.Hint = "Run hearth recovery create FILE, then hearth recovery add FILE on each other computer that has folders."
-		}
-		uncovered.Hint += " To rely on the passphrase, run hearth recovery decline."
-	}
-}
-
-func (l *List) addAutomations(f Facts) {
-	// An undelivered alert is a dead letter too.
-	if n := len(f.DeadLetters); n > 1 || n == 1 && !l.Has(console.WarningAlertsUndelivered) {
-		p := l.add(DeadLetters, describeDeadLetters(f.DeadLetters), "")
-		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all."
-	}
-	if f.HeldRuns > 0 {
-		p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "")
-		p.Hint = "Use hearth runs retry --held or hearth runs skip --held."
-	}
-	for _, c := range f.Channels {
-		if c.Warning != "" {
-			l.add(ChannelBroken, "Channel "+quote(c.Name)+" cannot send alerts.", sentence(c.Warning))
-		}
-	}
-}
-
-// describeDeadLetters names the rules, but not the errors, which can quote events.
-func describeDeadLetters(letters []console.DeadLetter) string {
-	var rules []string
-	for _, d := range letters {
-		if name := quote(d.Rule); !slices.Contains(rules, name) {
-			rules = append(rules, name)
-		}
-	}
-
-	names := strings.Join(rules[:min(len(rules), maxNamed)], ", ")
-	if len(rules) > maxNamed {
-		names += " and other rules"
-	}
-	actions := english.Plural(len(letters), "action", "actions")
-	if len(letters) == maxCounted {
-		actions = "At least " + actions
-	}
-	return actions + " of " + names + " failed."
-}
-
-// HeldQuery returns a query for at most limit held runs. The statuses let it use an index.
-func HeldQuery(limit int) console.RunQuery {
-	return console.RunQuery{Status: []console.RunStatus{console.RunPending, console.RunRunning, console.RunRetrying}, Held: true, Limit: limit}
-}
-
-// DescribeHeld describes a number of [Facts.HeldRuns] in a sentence.
-func DescribeHeld(n int) string {
-	text := english.Plural(n, "restored run is held because it", "restored runs are held because they") + " may already have run."
-	if n == maxHeld {
-		return "At least " + text
-	}
-	return text
 }

@@ -1,0 +1,24 @@
+package problem
+
+import (
+	"strings"
+
+	"hearth/internal/cause"
+	"hearth/internal/netkit"
+	"hearth/relay/console"
+)
+
+func (l *List) addNetwork(o console.Overview) {
+	// The released field describes a full disk, a public client, or both.
+	if i := strings.Index(o.Problem, cause.PublicClient); i >= 0 {
+		l.add(Exposed, "", o.Problem[i:])
+	} else if o.Problem != "" && !l.Has(DiskFull) {
+		l.add(other, o.Problem, "")
+	}
+
+	if o.Open {
+		l.add(Open, "", "")
+	} else if o.Shared && netkit.LANAddress(o.URLs) == "" {
+		l.add(NoLANAddress, "", "")
+	}
+}
