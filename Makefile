@@ -9,6 +9,9 @@ COMMIT := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
 DATE := $(shell git log -1 --format=%cI 2>/dev/null || echo unknown)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(COMMIT) -X main.date=$(DATE)
 
+# DEBUG=1 keeps the symbols and debug info for a debugger. Panics show line numbers without them.
+LDFLAGS += $(if $(filter-out 0,$(DEBUG)),,-s -w)
+
 # x11: without it, Fyne also needs the Wayland headers. migrated_fynedo: other
 # goroutines call Fyne only through fyne.Do. VCS stamping is off because it fails
 # in a clone that another user owns. Changing these flags recompiles Fyne, which
@@ -165,7 +168,7 @@ else
 endif
 
 .PHONY: build
-build: ## Build bin/hearth
+build: ## Build bin/hearth; DEBUG=1 keeps the debug info
 	@[[ -e bin/hearth ]] || echo "The first build takes several minutes."
 ifeq ($(EDITION),headless)
 	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o bin/hearth ./app
@@ -216,7 +219,6 @@ example-js: $(JS_MODULES) ## Serve the JavaScript example, a shopping list; need
 	cd $* && npm ci --ignore-scripts --no-audit --no-fund
 
 .PHONY: package
-package package-windows: LDFLAGS += -s -w # Strip debug info; panics still show line numbers.
 package: build headless ## Build the Linux packages and all headless archives in dist
 	@scripts/apt-install.sh $(PACKAGE_PACKAGES)
 	scripts/package.sh '$(VERSION)' $(HEADLESS)
@@ -322,7 +324,7 @@ test-js: $(JS_MODULES) $(if $(HEARTH_BIN),,build) ## Test the JavaScript client 
 	go test $(TEST_FLAGS) $(EXEC) -count 1 -run JavaScript $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
 	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) run test:browser
 
-# Each step has its own make, because packaging links the programs with other flags.
+# Each step has its own make, so that the steps run in order, also with -j.
 .PHONY: release-check
 release-check: ## Test with the race detector throughout, real peers, the Debian package and Wine; needs root
 	$(MAKE) test-all RACE_SHORT=
