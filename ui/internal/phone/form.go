@@ -103,7 +103,7 @@ func Save(ctx context.Context, settings console.ActionSettings, r console.Channe
 
 // Add shows the form in a dialog, and calls onAdded with the name of the saved channel.
 func Add(env *shell.Env, w fyne.Window, onAdded func(name string)) {
-	dialog := widgets.NewPagedDialog(w, "Add phone", 700, env.Reload)
+	dialog := widgets.NewPagedDialog(w, "Phone alerts", 700, env.Reload)
 	page := widgets.Page()
 	form := NewForm(env, func() { dialog.Show(page, nil) })
 

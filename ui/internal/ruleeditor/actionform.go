@@ -144,7 +144,7 @@ func (v *actionForm) showChannels(all []console.Channel) {
 		box.Add(check)
 	}
 	if !v.env.Missing.ActionSettings {
-		box.Add(widgets.HBoxLeft(widgets.NewButton("Add phone…", v.addPhone)))
+		box.Add(widgets.HBoxLeft(widgets.NewButton("Phone alerts…", v.addPhone)))
 	}
 	v.channelRow.form.layOut()
 }

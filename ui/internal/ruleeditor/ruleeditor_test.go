@@ -82,7 +82,7 @@ func TestSilentHookAlertsAChannel(t *testing.T) {
 	s, v := newRuleFixture(t)
 	v.Create(nil)
 	s.set("Name", "No report")
-	uitest.WantText(t, v.Content, "Add phone…")
+	uitest.WantText(t, v.Content, "Phone alerts…")
 	if _, err := s.Relay.Hooks().AddHook(t.Context(), console.HookSpec{Name: "nightly", Space: "work", Stream: "jobs"}); err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func TestAddedPhoneIsSelected(t *testing.T) {
 	s, v := newRuleFixture(t)
 	v.CreateFor(house, "bell")
 	for range 2 {
-		s.tap("Add phone…")
+		s.tap("Phone alerts…")
 		uitest.FindAll[*widgets.Entry](s.Dialog())[0].SetText(url)
 		s.TapDialog("Save")
 	}

@@ -35,7 +35,7 @@ func newAlertsPage(env *shell.Env, w fyne.Window) *alertsPage {
 	t := &alertsPage{env: env, window: w, channels: widgets.VBox(0), addresses: widgets.VBox(0), secrets: widgets.VBox(0)}
 	t.content = widgets.VBox(style.Gap,
 		resourceSection("Channels", "Send alerts to your phone through ntfy or Gotify.", t.channels,
-			widgets.NewButton("Add phone…", func() { phone.Add(env, w, func(string) {}) }),
+			widgets.NewButton("Phone alerts…", func() { phone.Add(env, w, func(string) {}) }),
 			widgets.NewButton("Other channel…", func() { t.editChannel(console.Channel{Type: console.ChannelNtfy}) })),
 		resourceSection("Allowed addresses", env.AboutRelay("Rules can call this computer and your home network only at these addresses."), t.addresses,
 			widgets.NewButton("Add address…", t.addAddress)),
