@@ -3,6 +3,7 @@ package relay
 import (
 	"net/http"
 
+	"hearth/internal/problem"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
@@ -22,12 +23,46 @@ func (r *Relay) serveProblems(w http.ResponseWriter, req *http.Request) error {
 	if !mayReportProblems(req) {
 		return errNotLocalWriter
 	}
-	if req.Method != http.MethodPost {
-		w.Header().Set("Allow", http.MethodPost)
-		return &guard.RefusedError{Code: string(protocol.MethodNotAllowed), Message: "this route requires POST"}
-	}
 
-	r.console.NoteProblems(req.URL.Query()["code"])
-	w.WriteHeader(http.StatusNoContent)
+	var err error
+	switch req.Method {
+	case http.MethodPost:
+		err = r.noteProblems(req)
+	case http.MethodDelete:
+		err = r.dismissStoppedSyncs(req)
+	default:
+		w.Header().Set("Allow", "POST, DELETE")
+		err = &guard.RefusedError{Code: string(protocol.MethodNotAllowed), Message: "this route requires POST or DELETE"}
+	}
+	if err == nil {
+		w.WriteHeader(http.StatusNoContent)
+	}
+	return err
+}
+
+func (r *Relay) noteProblems(req *http.Request) error {
+	report, err := problem.ParseComputerReport(req.URL.Query())
+	if err == nil {
+		err = r.console.NoteProblems(report)
+	}
+	if err != nil {
+		return &guard.RefusedError{Code: string(protocol.BadRequest), Message: err.Error()}
+	}
+	return nil
+}
+
+func (r *Relay) dismissStoppedSyncs(req *http.Request) error {
+	if c, _ := access.FromContext(req.Context()); !c.Owner {
+		return &access.ForbiddenError{Reason: "only the relay's owner can dismiss a stopped sync"}
+	}
+	r.console.DismissStoppedSyncs()
+	return nil
+}
+
+// ownMassChanges asks the program's console, because only the program knows the synced folders.
+func (r *Relay) ownMassChanges() []string {
+	if program, ok := (*r.adminConsole.Load()).(problem.MassChangeLister); ok {
+		return program.MassChanges()
+	}
 	return nil
 }

@@ -36,13 +36,14 @@ const DevicePath = "/device"
 const DeviceHeader = "Hearth-Device"
 
 // ProblemsPath is the route to which a program on the relay's computer posts the problems of its
-// folders and phones. Each query parameter "code" names one problem.
+// folders and phones. The query is a problem.ComputerReport. With DELETE, the owner dismisses the
+// syncs that have stopped.
 const ProblemsPath = "/problems"
 
 // ProblemsHeader is set in the response to /v1/limits if the client may use [ProblemsPath].
 const ProblemsHeader = "Hearth-Problems"
 
-// ProblemsInterval is how often a program repeats its post to [ProblemsPath] while a problem lasts.
+// ProblemsInterval is how often a program repeats its post to [ProblemsPath].
 const ProblemsInterval = 20 * time.Second
 
 // DeviceStatus is what a relay tells each paired device. It reveals nothing of other spaces or devices.

@@ -72,6 +72,7 @@ func OfMassChange(f console.Folder, m admin.MassChange) Problem {
 
 	p := New(MassChange, render.Line(m.Computer, maxNameLen)+" "+what+" in "+quote(filepath.Base(f.Dir))+".", "")
 	p.Hint = fmt.Sprintf("To undo it, run hearth history DIR --undo %d.", m.Number)
+	p.MassChangeID = HashID(f.Dir, m.Number, m.Time.Unix())
 	return p
 }
 

@@ -23,6 +23,9 @@ type Problem struct {
 	Hint     string   `json:"hint,omitempty"` // names the commands for which the window has a button
 
 	Stream console.StreamRef `json:"-"` // set if it concerns one stream
+
+	// MassChangeID tells mass changes apart. It stays the same while a mass change grows.
+	MassChangeID string `json:"-"`
 }
 
 // New returns a problem. The title and the advice default to the summary and the advice of its kind.

@@ -27,7 +27,7 @@ func ReportProblems(ctx context.Context, data string, list problem.List) {
 	ctx, cancel := context.WithTimeout(ctx, admin.ProblemsInterval)
 	defer cancel()
 
-	query := make(url.Values)
+	query := problem.ComputerReport{Source: problem.HashID(foldersync.Resolve(data)), MassChanges: list.MassChanges()}.Query()
 	for _, p := range list.Summaries() {
 		query.Add("code", p.Code)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
+	"hearth/internal/problem"
 	"hearth/relay/access"
 	"hearth/relay/console"
 )
@@ -28,6 +29,16 @@ func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
 	o.Name, o.Open, o.Shared = srv.run.Name, srv.run.Open, srv.run.Shared
 	o.URLs = slices.Clone(srv.run.URLs)
 	return o, err
+}
+
+var _ problem.MassChangeLister = (*Server)(nil)
+
+// MassChanges implements [problem.MassChangeLister].
+func (srv *Server) MassChanges() []string {
+	if srv.problems == nil {
+		return nil
+	}
+	return srv.problems().MassChanges()
 }
 
 // Neighbourhood returns the announcement status and the discovered relays.

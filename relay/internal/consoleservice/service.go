@@ -59,6 +59,8 @@ type Relay struct {
 	RequiresKeys func() bool
 	// Failure returns the error of background work on the database, or nil.
 	Failure func() error
+	// OwnMassChanges returns the IDs of the mass changes of the folders that use the relay's data folder.
+	OwnMassChanges func() []string
 	// LastVerified returns the time of the last full verification, or nil.
 	LastVerified func() *time.Time
 	// OnVerified receives the result of each completed call to Verify.
@@ -77,7 +79,7 @@ type Service struct {
 	relay     Relay
 	summaries summaryCache
 	uptime    *uptime
-	reported  reportedProblems
+	reported  *reportedProblems
 
 	diskLow   atomic.Bool  // at the last overview
 	diskFreed atomic.Int64 // when that ended, in Unix nanoseconds
@@ -99,6 +101,7 @@ func New(r Relay) *Service {
 		Sharing:      r.Sharing,
 		relay:        r,
 		uptime:       &r.Syncs.uptime,
+		reported:     loadReports(r.Dir),
 	}
 }
 

@@ -1,0 +1,113 @@
+package foldermanager
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"hearth/app/internal/foldersync"
+	"hearth/internal/admin"
+	"hearth/internal/appstate"
+	"hearth/internal/problem"
+	"hearth/relay/console"
+)
+
+// problemsFile, in a folder's state directory, holds its problems as of the last sync.
+const problemsFile = "problems.json"
+
+// massChangeAge is how long a saved mass change counts. Without a window, nobody can dismiss it.
+const massChangeAge = 12 * time.Hour
+
+// savedProblem is an element of problemsFile. Only a mass change has ID and Found.
+type savedProblem struct {
+	problem.Problem
+	ID    string `json:"id,omitempty"`
+	Found int64  `json:"found,omitempty"` // when it was first saved, in Unix seconds
+}
+
+// RecordStatus saves what a status says about the folder at dir, for [Problems].
+func RecordStatus(state, dir string, s foldersync.Status) {
+	switch {
+	case s.Phase == foldersync.Syncing && !s.Downloaded, isOffline(s.Err), errors.Is(s.Err, foldersync.ErrInUse):
+	case s.Phase == foldersync.Retrying:
+		RecordFailure(state, dir, s)
+	default:
+		f := console.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: s.Conflicts}
+		saveProblems(state, problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped}))
+	}
+}
+
+// RecordFailure saves that s.Err has stopped the folder at dir, until a sync succeeds.
+func RecordFailure(state, dir string, s foldersync.Status) {
+	f := console.Folder{Dir: dir, State: console.FolderFailed, Message: s.Err.Error()}
+	list := problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped})
+
+	// A failure says nothing about the files that were lost before.
+	var losses problem.List
+	for _, p := range readProblems(state) {
+		isLoss := p.Code == problem.FilesDropped || p.Code == problem.MassChange
+		if isLoss && !list.Has(p.Code) {
+			losses = append(losses, p.Problem)
+		}
+	}
+	saveProblems(state, list.With(losses))
+}
+
+// savedProblems returns a folder's problems as of its last sync, without the expired mass changes.
+func savedProblems(state string) (list problem.List) {
+	for _, p := range readProblems(state) {
+		if p.Code != problem.MassChange || time.Since(time.Unix(p.Found, 0)).Abs() < massChangeAge {
+			list = append(list, p.Problem)
+		}
+	}
+	return list
+}
+
+func readProblems(state string) []savedProblem {
+	info, err := os.Stat(filepath.Join(state, problemsFile))
+	if err != nil {
+		return nil
+	}
+
+	saved := appstate.ReadOptional[[]savedProblem](state, problemsFile, nil)
+	for i, p := range saved {
+		saved[i].MassChangeID = p.ID
+		if p.Code == problem.MassChange && p.Found == 0 { // saved by release 0.5
+			saved[i].Found = info.ModTime().Unix()
+		}
+	}
+	return saved
+}
+
+// saveProblems replaces a folder's saved problems. A mass change keeps its age.
+func saveProblems(state string, list problem.List) {
+	before := readProblems(state)
+
+	var saved []savedProblem
+	for _, p := range list {
+		next := savedProblem{Problem: p, ID: p.MassChangeID}
+		if p.Code == problem.MassChange {
+			next.Found = firstFound(before, p)
+		}
+		saved = append(saved, next)
+	}
+	if !slices.Equal(saved, before) {
+		_ = appstate.WriteJSON(state, problemsFile, saved) // the next status tries again
+	}
+}
+
+// firstFound returns the time of a mass change in saved, or else the current time.
+func firstFound(saved []savedProblem, change problem.Problem) int64 {
+	for _, p := range saved {
+		same := p.ID == change.MassChangeID
+		if p.ID == "" { // saved by release 0.5; the hint has the number of the change
+			same = p.Hint == change.Hint
+		}
+		if same {
+			return p.Found
+		}
+	}
+	return time.Now().Unix()
+}

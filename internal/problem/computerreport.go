@@ -1,0 +1,87 @@
+package problem
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"net/url"
+	"slices"
+)
+
+const (
+	// idSize is the size of a [HashID] in bytes, before it is encoded.
+	idSize = 8
+
+	// MaxMassChanges limits a list of the IDs of mass changes.
+	MaxMassChanges = 64
+)
+
+// HashID returns an opaque ID of 16 hexadecimal digits that depends only on parts.
+func HashID(parts ...any) string {
+	sum := sha256.Sum256(fmt.Appendln(nil, parts...))
+	return hex.EncodeToString(sum[:idSize])
+}
+
+func isID(s string) bool {
+	id, err := hex.DecodeString(s)
+	return err == nil && len(id) == idSize
+}
+
+// MassChanges returns the IDs of the first [MaxMassChanges] mass changes in l.
+func (l List) MassChanges() (ids []string) {
+	for _, p := range l {
+		if p.MassChangeID != "" && len(ids) < MaxMassChanges {
+			ids = append(ids, p.MassChangeID)
+		}
+	}
+	return ids
+}
+
+// MassChangeLister is a console that knows the folders of its relay's data folder.
+type MassChangeLister interface {
+	MassChanges() []string // see [List.MassChanges]
+}
+
+// ComputerReport tells a relay about the folders and phones of another data folder on its
+// computer. It names nothing. Release 0.5 sends and reads only Codes.
+type ComputerReport struct {
+	Source      string   `json:"source"`                 // the [HashID] of the data folder
+	Codes       []string `json:"codes,omitempty"`        // the current problems
+	IfSilent    []string `json:"if_silent,omitempty"`    // replaces Codes when the reports end
+	MassChanges []string `json:"mass_changes,omitempty"` // see [List.MassChanges]
+}
+
+// Query encodes r for a request.
+func (r ComputerReport) Query() url.Values {
+	return url.Values{"source": {r.Source}, "code": r.Codes, "if_silent": r.IfSilent, "mass_change": r.MassChanges}
+}
+
+// ParseComputerReport decodes a [ComputerReport.Query]. It drops all codes but [ComputerCodes],
+// so that no text of the sender reaches the owner.
+func ParseComputerReport(query url.Values) (ComputerReport, error) {
+	r := ComputerReport{Source: query.Get("source"), Codes: computerCodesIn(query["code"])}
+	if r.Source == "" {
+		return r, nil
+	}
+
+	r.IfSilent = computerCodesIn(query["if_silent"])
+	r.MassChanges = query["mass_change"]
+	if len(r.MassChanges) > MaxMassChanges {
+		return ComputerReport{}, fmt.Errorf("a report can have at most %d mass changes", MaxMassChanges)
+	}
+	for _, id := range append([]string{r.Source}, r.MassChanges...) {
+		if !isID(id) {
+			return ComputerReport{}, fmt.Errorf("source and mass_change must have %d hexadecimal digits", 2*idSize)
+		}
+	}
+	return r, nil
+}
+
+func computerCodesIn(codes []string) (known []string) {
+	for _, code := range ComputerCodes {
+		if slices.Contains(codes, code) {
+			known = append(known, code)
+		}
+	}
+	return known
+}
