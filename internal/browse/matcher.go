@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"hearth/relay/store"
 )
 
@@ -18,13 +20,13 @@ const minIDPart = 8
 // It is not safe for concurrent use.
 type matcher struct {
 	prefilter
-	words   [][]byte // folded
-	overlap int      // the most bytes that a word can take before folding
-	members []byte   // the search as compact JSON, if it looks like members of an object
+	words   []word
+	overlap int    // the most bytes that a word can take before folding
+	members []byte // the search as compact JSON, if it looks like members of an object
 
 	walker  walker
 	scratch []byte
-	missing [][]byte
+	missing []word
 }
 
 // newMatcher returns nil for a search without words.
@@ -36,11 +38,9 @@ func newMatcher(text string) (*matcher, error) {
 		return nil, nil
 	}
 
-	m := new(matcher)
-	for _, word := range splitWords(text) {
-		folded := appendFolded(nil, []byte(word))
-		m.words = append(m.words, folded)
-		m.overlap = max(m.overlap, utf8.UTFMax*len(folded))
+	m := &matcher{words: parseWords(text)}
+	for _, reading := range slices.Concat(m.words...) {
+		m.overlap = max(m.overlap, utf8.UTFMax*len(reading))
 	}
 	m.prefilter = newPrefilter(m.words)
 
@@ -82,7 +82,7 @@ func (m *matcher) matchEvent(e store.Envelope, data []byte) bool {
 	m.scratch = appendFolded(m.scratch[:0], []byte(e.ID))
 	m.missing = m.missing[:0]
 	for _, word := range m.words {
-		inID := len(word) >= min(minIDPart, len(m.scratch)) && bytes.Contains(m.scratch, word)
+		inID := len(word[0]) >= min(minIDPart, len(m.scratch)) && word.occursIn(m.scratch)
 		if !inID {
 			m.missing = append(m.missing, word)
 		}
@@ -94,7 +94,7 @@ func (m *matcher) matchEvent(e store.Envelope, data []byte) bool {
 func (m *matcher) findMissing(d document) bool {
 	m.walker.walk(d, func(f field) bool {
 		if f.shared < len(f.path) { // searching each whole path would take quadratic time
-			m.removeFound(f.path[max(0, f.shared-m.overlap):])
+			m.removeFound(tail(f.path, f.shared-m.overlap))
 		}
 		m.removeFound(f.value)
 		return len(m.missing) > 0
@@ -102,7 +102,15 @@ func (m *matcher) findMissing(d document) bool {
 	return len(m.missing) == 0
 }
 
+// tail returns text from an offset, or from a little earlier if an accent would lose its letter.
+func tail(text []byte, offset int) []byte {
+	if offset > 0 && text[offset] >= utf8.RuneSelf {
+		offset = norm.NFC.LastBoundary(text[:offset])
+	}
+	return text[max(0, offset):]
+}
+
 func (m *matcher) removeFound(text []byte) {
 	m.scratch = appendFolded(m.scratch[:0], text)
-	m.missing = slices.DeleteFunc(m.missing, func(word []byte) bool { return bytes.Contains(m.scratch, word) })
+	m.missing = slices.DeleteFunc(m.missing, func(w word) bool { return w.occursIn(m.scratch) })
 }

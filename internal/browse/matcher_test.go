@@ -67,6 +67,13 @@ func TestMatch(t *testing.T) {
 		{entry(`Saved C:\new\ΟΔΌΣ :)`), []string{`c:\new`, "οδός", ":)"}, []string{":(", "old"}},
 		{entry("\xa2\x61n\x19\x04\xd2\x01\xc1\x18\x63"), []string{"n 1234", "1: 1(99)"}, []string{"1235"}},
 		{entry("a\\\u200b"), []string{`a\\u200b`}, nil},
+		{entry("c: empty crew"), nil, []string{`C:\temp\new`, `\temp`, `\u0041`, `crew\n`}},
+		{event(`{"type":"t","path":"C:\\temp\\new"}`), []string{`C:\temp\new`, `"C:\\temp\\new"`, `\new`}, []string{`C:\new`, `C:\temp\few`}},
+		{entry(`["one\ntwo \"x\" \ud83d"]`), []string{`one\ntwo`, `\"x\"`, `\ud83d`}, []string{`two\none`, `one\ttwo`}},
+		{entry(`\\nas\u2024\bills`), []string{`\\nas\u2024\bills`}, []string{`\\nas\u2025\bills`}},
+		{entry("Cafe\u0301 \u1112\u1161\u11ab"), []string{"CAFÉ", "cafe\u0301", "한"}, []string{"cafe", "cafè"}},
+		{event(`{"type":"café"}`), []string{"CAFE\u0301", `cafe\u0301`}, []string{"cafe"}},
+		{event(`{"type":"cafe\u0301"}`), []string{"café"}, []string{"cafe"}},
 		{entry("410(not found)"), []string{"410(not found)"}, []string{"404(not found)"}},
 		{entry("\x00\xffBuy milk\x00"), []string{"milk buy"}, []string{"tea"}},
 		{entry("S\x01" + strings.Repeat("a", 60)), nil, []string{"a"}},
@@ -81,7 +88,7 @@ func TestMatch(t *testing.T) {
 }
 
 func drawText(t *rapid.T) string {
-	return rapid.StringOfN(rapid.RuneFrom([]rune("aAzZ@`kK\u212aüÜσςΣİi1n./\\\"<\n :😀\u200b")), 1, 10, -1).Draw(t, "text")
+	return rapid.StringOfN(rapid.RuneFrom([]rune("aAzZ@`kK\u212aüÜσςΣİi1n./\\\"<\n :😀\u200b\u0301\u0308uá")), 1, 10, -1).Draw(t, "text")
 }
 
 func drawValue(t *rapid.T, depth int) any {
@@ -105,7 +112,7 @@ func drawRecord(t *rapid.T) (any, Record) {
 	data, _ := json.Marshal(value)
 	text := string(data)
 	if rapid.Bool().Draw(t, "escaped") {
-		for _, r := range "ZÜ😀" {
+		for _, r := range "ZÜ😀\u0308" {
 			var escaped []byte
 			for _, unit := range utf16.AppendRune(nil, r) {
 				escaped = fmt.Appendf(escaped, `\u%04X`, unit)
@@ -141,7 +148,7 @@ func plainTexts(path string, value any) []string {
 }
 
 func TestMatcherAgreesWithPlainMatcher(t *testing.T) {
-	fold := func(s string) string { return strings.Map(foldRune, s) }
+	fold := func(s string) string { return strings.Map(foldRune, string(compose([]byte(s)))) }
 	rapid.Check(t, func(t *rapid.T) {
 		value, record := drawRecord(t)
 		texts := plainTexts("", value)
@@ -157,8 +164,8 @@ func TestMatcherAgreesWithPlainMatcher(t *testing.T) {
 			}
 
 			want := true
-			for _, word := range splitWords(search) {
-				want = want && slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(fold(text), fold(word)) })
+			for _, word := range parseWords(search) {
+				want = want && slices.ContainsFunc(texts, func(text string) bool { return word.occursIn([]byte(fold(text))) })
 			}
 			if got := finds(t, record, search); got != want {
 				t.Fatalf("%q in %q: got %v", search, record.Content, got)
@@ -179,8 +186,10 @@ func TestCopiedTextFindsItsRecord(t *testing.T) {
 }
 
 func TestOnlyIHasCasesOutsideASCII(t *testing.T) {
+	var buffer []byte
 	for r := rune(unicode.MaxASCII + 1); r <= unicode.MaxRune; r++ {
-		if folded := foldRune(r); folded <= unicode.MaxASCII && folded != 'i' {
+		buffer = appendFolded(buffer[:0], []byte(string(r)))
+		if folded := buffer[0]; folded <= unicode.MaxASCII && folded != 'i' {
 			t.Errorf("the prefilter misses %U, which folds to %c", r, folded)
 		}
 	}
@@ -190,5 +199,13 @@ func TestHighlights(t *testing.T) {
 	got := Highlights("İÜche attic", `"iüc": che TT`)
 	if want := [][2]int{{0, 7}, {9, 11}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestRowKeepsAccentsWithTheirLetters(t *testing.T) {
+	record := entry("x" + strings.Repeat("e\u0301", maxRowLen))
+	row := record.Row().String()
+	if !finds(t, record, row) || len(Highlights(row, "xe\u0301")) != 1 {
+		t.Errorf("the row %q does not find its entry, or has no highlight", row)
 	}
 }

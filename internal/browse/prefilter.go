@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -16,14 +17,26 @@ type prefilter struct {
 	folded  []byte
 }
 
-// newPrefilter returns a prefilter for folded words.
-func newPrefilter(words [][]byte) prefilter {
-	// JSON has no dots between nested names, and it escapes the other characters.
-	needles := splitAll(words, func(r rune) bool { return r < ' ' || strings.ContainsRune(`./"\`, r) })
+func newPrefilter(words []word) prefilter {
+	var parts [][]byte
+	for _, w := range words {
+		for _, part := range splitAll(w, mayDifferInSource) {
+			if w.alwaysContains(part) {
+				parts = append(parts, part)
+			}
+		}
+	}
+	needles := splitAll(parts, mayDifferInSource)
 
 	// The Turkish İ and ı fold to i.
 	anchors := splitAll(needles, func(r rune) bool { return r >= utf8.RuneSelf || r == 'i' })
 	return prefilter{needles: needles, anchors: anchors}
+}
+
+// mayDifferInSource reports whether folded JSON can lack a character of its paths or values. It has
+// no dots between nested names, it has escapes, and an accent can join the letter of an escape.
+func mayDifferInSource(r rune) bool {
+	return r < ' ' || strings.ContainsRune(`./"\`, r) || unicode.IsMark(r)
 }
 
 // splitAll returns the parts of all words, longest first.

@@ -163,5 +163,7 @@ func joinFields(fields []rowField) Row {
 // line formats the start of text for a row, in at most limit characters before escaping.
 func line(text []byte, limit int) string {
 	start := string(text[:min(len(text), previewSize+1)])
-	return render.Line(escape.Abbreviate(start, previewSize), limit)
+	start = escape.Abbreviate(start, previewSize)
+	composed := compose([]byte(start)) // the limit must not cut off an accent
+	return render.Line(string(composed), limit)
 }

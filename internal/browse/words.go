@@ -2,11 +2,11 @@ package browse
 
 import (
 	"bytes"
-	"encoding/binary"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/lazyregexp"
 )
@@ -15,8 +15,14 @@ import (
 const MaxText = 1000
 
 // separators matches white space and the notation that a row or a pane puts around names and
-// values: escapes, CBOR's indefinite lengths, and punctuation.
-var separators = lazyregexp.New(`\\+(u[[:xdigit:]]{4}|[bfnrt])?|[\[{(]_|[\pZ\p{Cc}"{}\[\](),·…\x{FFFD}]`)
+// values: quotes with their escapes, CBOR's indefinite lengths, and punctuation.
+var separators = lazyregexp.New(`\\*"|[\[{(]_|[\pZ\p{Cc}{}\[\](),·…\x{FFFD}]`)
+
+// A row escapes only invisible characters. JSON also escapes white space and backslashes.
+var (
+	rowEscapes  = lazyregexp.New(`(\\u[[:xdigit:]]{4})+`)
+	jsonEscapes = lazyregexp.New(`(\\u[[:xdigit:]]{4}|\\["\\/bfnrt])+`)
+)
 
 // tags matches CBOR's tags, and captures the start of their value. It spares "404(not found)".
 var tags = lazyregexp.New(`(?:\b\d+\()+(\PL|$|h'|(?:true|false|null|undefined|NaN|Infinity)\)|simple\()`)
@@ -38,61 +44,50 @@ func splitWords(text string) []string {
 	return words
 }
 
-// These masks treat a uint64 as eight bytes.
-const (
-	ones     = 0x0101010101010101
-	highBits = 0x80 * ones
-)
+// word holds the folded readings of a word, of which a match needs one. Only a word with a
+// backslash has several: `C:\temp` can be a path, or JSON with a tab.
+type word [][]byte
 
-// caseBit is the difference between the two cases of an ASCII letter.
-const caseBit = 'a' - 'A'
+// parseWords returns the words of a search. It reads each as it is typed, as a row shows text, and
+// as the pane shows JSON.
+func parseWords(text string) []word {
+	var words []word
+	for _, typed := range splitWords(text) {
+		fromRow := rowEscapes().ReplaceAllStringFunc(typed, unescape)
+		fromJSON := jsonEscapes().ReplaceAllStringFunc(typed, unescape)
 
-// foldRune maps all cases of a letter to one. The Kelvin sign and the long s stay, so that the
-// prefilter can search for k and s as bytes.
-func foldRune(r rune) rune {
-	if r == '\u212a' || r == 'ſ' {
-		return r
+		var w word
+		for _, reading := range slices.Compact([]string{typed, fromRow, fromJSON}) {
+			w = append(w, appendFolded(nil, []byte(reading)))
+		}
+		words = append(words, w)
 	}
-	return unicode.ToLower(unicode.ToUpper(r))
+	return words
 }
 
-// appendFolded appends text with all letters in one case. It copies invalid UTF-8.
-func appendFolded(dst, text []byte) []byte {
-	dst = slices.Grow(dst, len(text))
-	for len(text) > 0 {
-		// Fold eight ASCII bytes at once. Each sum sets a byte's high bit from one bound upward.
-		for len(text) >= 8 {
-			x := binary.LittleEndian.Uint64(text)
-			if x&highBits != 0 {
-				break
-			}
-			upper := (x + (0x80-'A')*ones) &^ (x + (0x7f-'Z')*ones) & highBits
-			dst = binary.LittleEndian.AppendUint64(dst, x|upper>>2)
-			text = text[8:]
-		}
-
-		r, size := utf8.DecodeRune(text)
-		switch {
-		case size == 1 && (r < 'A' || r > 'Z'):
-			dst = append(dst, text[0])
-		case size > 0:
-			dst = utf8.AppendRune(dst, foldRune(r))
-		}
-		text = text[size:]
-	}
-	return dst
+// unescape decodes a sequence of JSON's escapes.
+func unescape(escapes string) string {
+	text, _ := jsontext.AppendUnquote(nil, `"`+escapes+`"`) // half a surrogate pair becomes U+FFFD, as in an entry
+	return string(text)
 }
 
-// Highlights returns the byte ranges of text that hold words of a search, sorted and merged.
+// occursIn reports whether folded text contains the word.
+func (w word) occursIn(text []byte) bool {
+	return slices.ContainsFunc(w, func(reading []byte) bool { return bytes.Contains(text, reading) })
+}
+
+// alwaysContains reports whether every reading of the word contains part.
+func (w word) alwaysContains(part []byte) bool {
+	return !slices.ContainsFunc(w, func(reading []byte) bool { return !bytes.Contains(reading, part) })
+}
+
+// Highlights returns the byte ranges of a [Row]'s text that hold words of a search, sorted and merged.
 func Highlights(text, search string) [][2]int {
-	var words [][]byte
-	for _, word := range splitWords(search) {
-		words = append(words, appendFolded(nil, []byte(word)))
-	}
+	words := slices.Concat(parseWords(search)...)
 
-	// Folding keeps the number of characters, but not their sizes.
+	// A row is already composed. Its lower case has the same number of characters, but not their sizes.
 	var ranges [][2]int
-	folded := appendFolded(nil, []byte(text))
+	folded, _ := appendLower(nil, []byte(text))
 	remaining := 0 // characters of the current match
 	for start := range text {
 		for _, word := range words {
