@@ -21,6 +21,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showTitle(streamsTitle)
 	case shell.ToRefusals:
 		v.showTitle(refusalsTitle)
+	case shell.ToAutomations:
+		v.showScreen(v.automations)
 	case shell.ToDeadLetters:
 		v.showScreen(v.automations)
 		v.automations.ShowDeadLetters()

@@ -1,20 +1,36 @@
 package problem
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize/english"
 
+	"hearth/internal/jobs"
 	"hearth/relay/console"
 )
 
-func (l *List) addAutomations(f Facts) {
-	// An undelivered alert is a dead letter too.
-	if n := len(f.DeadLetters); n > 1 || n == 1 && !l.Has(console.WarningAlertsUndelivered) {
-		p := l.add(DeadLetters, describeDeadLetters(f.DeadLetters), "")
-		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all."
+// readJobs returns the watched jobs. Most relays have none, so it does not read their rules.
+func readJobs(ctx context.Context, r jobs.Relay) []jobs.Job {
+	hooks, _ := r.ListHooks(ctx)
+	if !slices.ContainsFunc(hooks, jobs.Is) {
+		return nil
 	}
+
+	list, _ := jobs.List(ctx, r)
+	return list
+}
+
+func (l *List) addAutomations(f Facts) {
+	for i, p := range *l {
+		if p.Code == console.WarningAlertsWaiting {
+			(*l)[i].Hint = "Correct the channel with hearth channels add, or try it again with hearth channels test NAME."
+		}
+	}
+
+	l.addDeadLetters(f.DeadLetters)
+	l.addJobs(f.Jobs)
 	if f.HeldRuns > 0 {
 		p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "")
 		p.Hint = "Use hearth runs retry --held or hearth runs skip --held."
@@ -26,8 +42,45 @@ func (l *List) addAutomations(f Facts) {
 	}
 }
 
-// describeDeadLetters names the rules, but not the errors, which can quote events.
-func describeDeadLetters(letters []console.DeadLetter) string {
+func (l *List) addJobs(list []jobs.Job) {
+	states := map[string]string{"failed": " has failed.", "late": " is late."}
+	for _, job := range list {
+		if state, ok := states[job.Status]; ok {
+			p := l.add(JobFailed, "The job "+quote(job.Name)+state, "")
+			p.Hint = "If the job no longer runs, use hearth jobs delete NAME."
+		}
+	}
+}
+
+// addDeadLetters adds one problem for failed runs and one for failed events, whose cures differ.
+// They name the rules, but not the errors, which can quote events.
+func (l *List) addDeadLetters(letters []console.DeadLetter) {
+	var runs, events []console.DeadLetter
+	for _, d := range letters {
+		if d.Run == "" {
+			events = append(events, d)
+		} else {
+			runs = append(runs, d)
+		}
+	}
+	atLeast := ""
+	if len(letters) == maxCounted {
+		atLeast = "At least "
+	}
+
+	// An undelivered alert is a dead letter too.
+	if n := len(runs); n > 1 || n == 1 && !l.Has(console.WarningAlertsUndelivered) {
+		p := l.add(DeadLetters, atLeast+english.Plural(n, "action", "actions")+" of "+ruleNames(runs)+" failed.", "")
+		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all."
+	}
+	if n := len(events); n > 0 {
+		title := atLeast + english.Plural(n, "event", "events") + " could not be evaluated by " + ruleNames(events) + "."
+		p := l.add(DeadLetters, title, "Correct the rule or the sender. Such events are kept as dead letters until you acknowledge them.")
+		p.Hint = "See hearth rules dead-letters, then use hearth rules acknowledge --all."
+	}
+}
+
+func ruleNames(letters []console.DeadLetter) string {
 	var rules []string
 	for _, d := range letters {
 		if name := quote(d.Rule); !slices.Contains(rules, name) {
@@ -39,11 +92,7 @@ func describeDeadLetters(letters []console.DeadLetter) string {
 	if len(rules) > maxNamed {
 		names += " and other rules"
 	}
-	actions := english.Plural(len(letters), "action", "actions")
-	if len(letters) == maxCounted {
-		actions = "At least " + actions
-	}
-	return actions + " of " + names + " failed."
+	return names
 }
 
 // HeldQuery returns a query for at most limit held runs. The statuses let it use an index.

@@ -20,6 +20,7 @@ const (
 	RecoveryOnRelay = "recovery_on_relay"
 	Uncovered       = "uncovered"
 	DeadLetters     = "dead_letters"
+	JobFailed       = "job_failed"
 	HeldRuns        = "held_runs"
 	ChannelBroken   = "channel_broken"
 	NoLANAddress    = "no_lan_address"
@@ -74,6 +75,16 @@ type Kind struct {
 }
 
 // Catalog lists every kind of problem in display order, most severe first. It must not be modified.
+//
+// Each kind follows four rules:
+//
+//  1. Silence is not health. What should be running and is not, is a problem. A problem ends on
+//     evidence or by the owner's choice, so a restart forgets no failure.
+//  2. An expected absence is no alarm. A disk in its drawer, a sleeping laptop and a reboot are at
+//     most a [Notice], or end before [ChannelsLater] sends them.
+//  3. A new incident is new. The limit of one message a day applies to one rule, stream or mass
+//     change. No file name reaches a channel.
+//  4. The advice cures. If it names a command, a test runs that command and sees the problem end.
 var Catalog = []Kind{
 	{Corrupt, Critical, everywhere, "corrupt data", "Some stored data is corrupt.", "The relay refuses requests for it. Copy the relay's data folder, then restore a backup under Backups, or stop the relay and run hearth restore."},
 	{DiskFull, Critical, everywhere, "disk full", "The relay's storage is full.", "Uploads are refused, and other writes can fail. Free some space; stored data is safe."},
@@ -115,6 +126,7 @@ var Catalog = []Kind{
 	{console.WarningAlertsWaiting, Warning, Devices, "alerts waiting", "Some alerts cannot be delivered yet.", ""},
 	{ChannelBroken, Warning, Devices, "channel incomplete", "A channel cannot send alerts.", ""},
 	{DeadLetters, Warning, Devices | Channels, "automation failed", "Some automations failed.", "Failed actions are kept as dead letters until you retry or skip them."},
+	{JobFailed, Warning, Devices, "job failed", "A watched job has failed or is late.", "Check the job. This problem ends when the job reports a success."},
 	{HeldRuns, Warning, Devices, "runs on hold", "Some automations are on hold since a restore.", "Resume or skip the held runs."},
 	{console.WarningClock, Warning, Devices | Channels, "wrong clock", "The relay's clock is or was wrong.", ""},
 

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/cause"
+	"hearth/internal/jobs"
 	"hearth/relay/console"
 )
 
@@ -20,6 +21,7 @@ func codes(l List) string {
 }
 
 func TestRelayProblems(t *testing.T) {
+	run := console.DeadLetter{Run: "fir_1"}
 	undelivered := console.Overview{Warnings: []console.Warning{{Code: console.WarningAlertsUndelivered}}}
 	for _, c := range []struct {
 		facts Facts
@@ -36,8 +38,11 @@ func TestRelayProblems(t *testing.T) {
 		{Facts{Protection: &admin.Protection{State: admin.ProtectionInsideData}}, "backup_unscheduled"},
 		{Facts{Protection: &admin.Protection{State: admin.ProtectionKeyOnRelay, OnlyCopy: &admin.RecoveryCopy{}}}, "recovery_on_relay"},
 		{Facts{Protection: &admin.Protection{Protected: true, Gap: "x", Uncovered: make([]admin.UncoveredFolder, 1)}}, "unprotected uncovered"},
-		{Facts{Overview: undelivered, DeadLetters: make([]console.DeadLetter, 1)}, "alerts_undelivered"},
-		{Facts{Overview: undelivered, DeadLetters: make([]console.DeadLetter, 3)}, "alerts_undelivered dead_letters"},
+		{Facts{Overview: undelivered, DeadLetters: []console.DeadLetter{run}}, "alerts_undelivered"},
+		{Facts{Overview: undelivered, DeadLetters: []console.DeadLetter{{}, run}}, "alerts_undelivered dead_letters"},
+		{Facts{DeadLetters: []console.DeadLetter{{}, run}}, "dead_letters dead_letters"},
+		{Facts{Jobs: []jobs.Job{{Status: "ok"}, {Status: "waiting"}, {Status: "unwatched"}}}, ""},
+		{Facts{Overview: undelivered, DeadLetters: []console.DeadLetter{run, run}}, "alerts_undelivered dead_letters"},
 		{Facts{HeldRuns: 1, Channels: []console.Channel{{Warning: "x"}, {}}}, "channel_broken held_runs"},
 	} {
 		list := c.facts.Problems()

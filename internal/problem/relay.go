@@ -13,6 +13,7 @@ import (
 	"hearth/internal/cause"
 	"hearth/internal/diskspace"
 	"hearth/internal/foldername"
+	"hearth/internal/jobs"
 	"hearth/relay/console"
 )
 
@@ -31,6 +32,7 @@ type Facts struct {
 	DeadLetters []console.DeadLetter // the newest
 	HeldRuns    int
 	Channels    []console.Channel
+	Jobs        []jobs.Job
 
 	// ReadErr is set if the relay runs, but cannot read its totals or its runs.
 	ReadErr error
@@ -58,6 +60,7 @@ func Read(ctx context.Context, owner admin.Owner, o console.Overview, q admin.Pr
 
 	resources, _ := owner.Resources(ctx)
 	f.Channels = resources.Channels
+	f.Jobs = readJobs(ctx, owner)
 	return f
 }
 

@@ -141,6 +141,8 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 		return "Set up backups", shell.Link{To: shell.ToBackups}
 	case problem.RecoveryOnRelay:
 		return "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile}
+	case problem.JobFailed:
+		return "View automations", shell.Link{To: shell.ToAutomations}
 	case problem.HeldRuns:
 		return "View runs", shell.Link{To: shell.ToHeldRuns}
 	case console.WarningAlertsWaiting, problem.ChannelBroken:

@@ -72,6 +72,7 @@ const (
 	ToStream Destination = iota
 	ToStreams
 	ToRefusals
+	ToAutomations
 	ToDeadLetters
 	ToHeldRuns
 	ToRule
