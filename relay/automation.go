@@ -77,6 +77,8 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.problems = systemevents.NewProblemReporter(systemevents.ProblemOptions{
 		Problems: r.problems, Settings: a.actionSettings, Push: a.actions.Push, Logger: r.options.Logger, Changed: r.hub.Nudge,
 		Messages: func(ctx context.Context, l problem.List) []systemevents.Message { return r.console.Messages(ctx, l) },
+		Awake:    func() time.Duration { return r.console.Awake() },
+		Dir:      r.dir,
 	})
 	for _, c := range a.actionSettings().Resources().Channels {
 		if c.Warning != "" {
@@ -126,9 +128,14 @@ func (a *automation) actionSettings() actions.Settings { return *a.settings.Load
 // must not be modified afterwards.
 func (r *Relay) SetActionSettings(s actions.Settings) {
 	r.automation.settings.Store(&s)
-	r.automation.problems.Wake()
-	r.automation.outbox.ProbeAll()
-	r.automation.runs.Wake()
+	r.automation.retryChannels()
+}
+
+// retryChannels sends the alerts and problems that wait for a channel.
+func (a *automation) retryChannels() {
+	a.problems.Retry()
+	a.outbox.ProbeAll()
+	a.runs.Wake()
 }
 
 // ActionTester returns the owner's interface for trying actions and channels.

@@ -12,10 +12,10 @@ func (r *Relay) newConsole() *consoleservice.Service {
 		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor, Blobs: r.blobs,
 		Offsite: r.offsite, Live: r.liveBlobs, Fetches: r.fetches,
 		Editor:   consoleservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
-		Tester:   consoleservice.ActionTester{Actions: r.automation.actions},
+		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Delivered: r.automation.retryChannels},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},
 		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
-		Outbox: r.automation.outbox, Syncs: r.syncMonitor, Failure: r.failure,
+		Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
 		IsOpen: r.open.Load, RequiresKeys: r.requireKeys.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,
 		OnBlobsVerified: r.recordBlobVerification, OwnMassChanges: r.ownMassChanges,
 	})

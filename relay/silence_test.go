@@ -119,6 +119,7 @@ func (c *clockTest) pushes(result error) (n int) {
 	ctx, cancel := context.WithTimeout(c.t.Context(), 70*time.Second)
 	defer cancel()
 	systemevents.NewProblemReporter(systemevents.ProblemOptions{
+		Dir: c.t.TempDir(), Awake: c.console.Awake,
 		Problems: c.problems, Messages: c.console.Messages, Changed: func() {}, Logger: slog.New(slog.DiscardHandler),
 		Settings: func() actions.Settings {
 			return actions.Settings{Channels: map[string]actions.Channel{"phone": {Problems: true}}}

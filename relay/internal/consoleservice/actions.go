@@ -11,7 +11,10 @@ import (
 )
 
 // ActionTester implements [console.ActionTester].
-type ActionTester struct{ Actions *actions.Set }
+type ActionTester struct {
+	Actions   *actions.Set
+	Delivered func() // called when a channel has accepted a test
+}
 
 // BlockedAddresses implements [console.ActionTester].
 func (t ActionTester) BlockedAddresses(ctx context.Context, text string) ([]string, error) {
@@ -39,7 +42,11 @@ func (t ActionTester) TestAction(ctx context.Context, test console.ActionTest) (
 
 // TestChannel implements [console.ActionTester].
 func (t ActionTester) TestChannel(ctx context.Context, request console.ChannelRequest) error {
-	return t.Actions.TestChannel(ctx, request)
+	err := t.Actions.TestChannel(ctx, request)
+	if err == nil {
+		t.Delivered()
+	}
+	return err
 }
 
 // actionError converts the error for an invalid action to a *console.TextError.

@@ -16,7 +16,7 @@ import (
 // for alerts. The window asks after every change.
 const maxUndelivered = 200
 
-// waitingWarnings reports each failing channel that has alerts waiting. The runs of a
+// waitingWarnings reports each failing channel that has alerts or problems waiting. The runs of a
 // disabled rule are paused and do not count.
 func (svc *Service) waitingWarnings(ctx context.Context) (list []console.Warning) {
 	counts := make(map[string]int)
@@ -28,6 +28,12 @@ func (svc *Service) waitingWarnings(ctx context.Context) (list []console.Warning
 		counts[b.Channel] += b.Alerts
 		if b.Cause.Error > causes[b.Channel].Error { // any, but the same at each call
 			causes[b.Channel] = b.Cause
+		}
+	}
+	for _, u := range svc.relay.Reporter.Unsent() {
+		counts[u.Channel]++
+		if causes[u.Channel].Error == "" {
+			causes[u.Channel] = outbox.Status{Error: u.Error}
 		}
 	}
 
@@ -49,23 +55,30 @@ func (svc *Service) waitingWarnings(ctx context.Context) (list []console.Warning
 	return list
 }
 
-// undeliveredWarnings reports each channel that dead-lettered alerts did not reach. It
-// skips streams that it cannot read, which are reported elsewhere.
-func (svc *Service) undeliveredWarnings(ctx context.Context) (list []console.Warning) {
-	counts := make(map[string]int)
-	causes := make(map[string]string)
-	capped := false
+// deadRuns returns the newest dead-lettered runs of each stream, oldest first, and whether there
+// may be more. It skips streams that it cannot read, which are reported elsewhere.
+func (svc *Service) deadRuns(ctx context.Context) (all []store.RuleRun, capped bool) {
 	streams, _ := svc.Store.Watched(ctx)
 	for _, ref := range streams {
 		runs, _ := svc.Store.RuleRuns(ctx, ref, store.RunFilter{Status: []store.RunStatus{store.DeadLettered}}, maxUndelivered)
 		capped = capped || len(runs) == maxUndelivered
-		for i := range slices.Backward(runs) {
-			d := outbox.DeliveryOf(&runs[i])
-			for _, name := range d.Undelivered() {
-				counts[name]++
-				if cause := d.Channels[name].Error; cause != "" {
-					causes[name] = "Last error: " + cause + ". "
-				}
+		slices.Reverse(runs)
+		all = append(all, runs...)
+	}
+	return all, capped
+}
+
+// undeliveredWarnings reports each channel that dead-lettered alerts did not reach.
+func (svc *Service) undeliveredWarnings(ctx context.Context) (list []console.Warning) {
+	counts := make(map[string]int)
+	causes := make(map[string]string)
+	runs, capped := svc.deadRuns(ctx)
+	for i := range runs {
+		d := outbox.DeliveryOf(&runs[i])
+		for _, name := range d.Undelivered() {
+			counts[name]++
+			if cause := d.Channels[name].Error; cause != "" {
+				causes[name] = "Last error: " + cause + ". "
 			}
 		}
 	}
@@ -81,7 +94,7 @@ func (svc *Service) undeliveredWarnings(ctx context.Context) (list []console.War
 		list = append(list, console.Warning{
 			Code:   console.WarningAlertsUndelivered,
 			Title:  fmt.Sprintf("%s not delivered to “%s”.", count, name),
-			Advice: causes[name] + "Retry or skip the dead letters, in the window or with hearth runs.",
+			Advice: causes[name] + "Retry or skip the dead letters, in the window or with hearth runs retry --all or skip --all.",
 		})
 	}
 	return list

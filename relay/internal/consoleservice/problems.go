@@ -3,7 +3,6 @@ package consoleservice
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -11,7 +10,6 @@ import (
 	"hearth/internal/cause"
 	"hearth/internal/problem"
 	"hearth/relay/console"
-	"hearth/relay/internal/systemevents"
 	"hearth/relay/protocol"
 )
 
@@ -52,7 +50,9 @@ func (svc *Service) storageWarnings(o console.Overview, readErr error) (warnings
 	failure := cmp.Or(readErr, svc.relay.Failure())
 	explained := failure != nil || known.Has(problem.Corrupt, console.WarningBlobsLost)
 	if !explained && svc.refusedSince(protocol.Internal, svc.relay.Started) {
-		failure = errors.New("a request has failed with an internal error in the last hour")
+		const advice = "A request has failed with an internal error in the last hour. Check the disk and the log. " +
+			"This problem ends an hour after the last failure."
+		warnings = append(warnings, problem.New(problem.DatabaseFailing, "", advice).Warning())
 	}
 	for _, p := range failing(failure) {
 		if readErr != nil {
@@ -75,27 +75,10 @@ func (svc *Service) storageWarnings(o console.Overview, readErr error) (warnings
 }
 
 // refusedSince reports whether a recent request was refused with code after the time of a cure.
+// A start is a cure, because it has opened the database and written to the disk.
 func (svc *Service) refusedSince(code protocol.Code, cured time.Time) bool {
 	return slices.ContainsFunc(svc.relay.Observer.Refusals(), func(r console.Refusal) bool {
 		recent := r.Last.After(svc.relay.Started) && time.Since(r.Last) < failureAge
 		return r.Code == string(code) && recent && r.Last.After(cured)
 	})
-}
-
-// Messages returns one message for each kind of problem in list that goes to channels.
-func (svc *Service) Messages(ctx context.Context, list problem.List) (messages []systemevents.Message) {
-	prefix := cmp.Or(svc.relay.Name, "Hearth") + ": "
-	for i, p := range list {
-		switch {
-		case !p.On(problem.Channels | problem.ChannelsLater), p.Code == console.WarningDeviceSilent:
-		case i > 0 && list[i-1].Code == p.Code:
-			messages[len(messages)-1].Text += "\n" + p.String()
-		default:
-			messages = append(messages, systemevents.Message{Title: prefix + problem.KindOf(p.Code).Title, Text: p.String()})
-		}
-	}
-	if list.Has(console.WarningDeviceSilent) {
-		messages = append(messages, svc.silenceMessages(ctx, prefix)...)
-	}
-	return messages
 }

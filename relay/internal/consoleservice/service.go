@@ -43,6 +43,7 @@ type Relay struct {
 	Observer *telemetry.Observer
 	Fetches  *fetches.Table
 	Notices  *systemevents.Notices
+	Reporter *systemevents.ProblemReporter
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
 	Outbox   *outbox.Outbox

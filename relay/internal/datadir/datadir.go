@@ -24,6 +24,8 @@ const (
 	folderStatFile = "folder-id.json"     // what the file system last reported about folder-id
 	AlertsFile     = "alerts.json"
 	FetchesFile    = "fetches.json"
+	UnsentFile     = "unsent.json"  // the problems that a channel has not accepted
+	SuspectsFile   = "corrupt.json" // what the next start verifies first
 	lockFile       = "hearth.lock"
 	IdentityFile   = "identity.pem"
 	CAFile         = "ca-key.pem" // the local CA with its private key; absent until first used

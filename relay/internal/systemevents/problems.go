@@ -5,9 +5,10 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
-	"hearth/internal/escape"
+	"hearth/internal/clock"
 	"hearth/internal/problem"
 	"hearth/internal/testhook"
 	"hearth/internal/wake"
@@ -18,32 +19,32 @@ const (
 	// problemCheckInterval is the time between checks for problems.
 	problemCheckInterval = 30 * time.Second
 
-	// problemRepeat is the minimum time between messages about one kind of problem, even
-	// if it ends and returns.
-	problemRepeat = 24 * time.Hour
-
-	// problemRetry is the pause after a failed delivery.
-	problemRetry = 5 * time.Minute
-
-	// problemDelay is how long a [problem.ChannelsLater] must last. It covers a restart or a short outage.
+	// problemDelay is how long a [problem.ChannelsLater] must last. It covers a restart or a short outage,
+	// and begins again after a sleep.
 	problemDelay = 15 * time.Minute
-
-	// maxMessage is the length of a message's text in bytes. ntfy takes 4 KiB.
-	maxMessage = 3500
 )
 
 // Message tells a channel of a problem.
 type Message struct {
-	Title string // constant for each kind of problem
-	Text  string
+	Title     string     `json:"title"` // constant for each kind of problem
+	Text      string     `json:"text"`
+	Incidents []Incident `json:"incidents,omitempty"` // empty if the kind has only one
 
 	// Sent, if set, is called after a check in which a channel has accepted the problem.
-	Sent func(context.Context) error
+	Sent func(context.Context) error `json:"-"`
+}
+
+// Incident is one rule, stream or mass change that a message covers. A new incident is sent at once.
+type Incident struct {
+	ID   string `json:"id"`
+	Name string `json:"name,omitempty"` // reaches the channel
 }
 
 // ProblemOptions configures a [ProblemReporter].
 type ProblemOptions struct {
-	Problems func() problem.List // returns the current problems
+	Dir      string               // data folder
+	Awake    func() time.Duration // returns the time since the start or the last sleep
+	Problems func() problem.List  // returns the current problems
 	Messages func(context.Context, problem.List) []Message
 	Changed  func() // called when a kind of problem begins or ends
 	Settings func() actions.Settings
@@ -51,13 +52,15 @@ type ProblemOptions struct {
 	Logger   *slog.Logger
 }
 
-// ProblemReporter logs the relay's problems, and sends them to the channels that ask for them. It keeps
-// its state in memory, so it works while the disk is full or the database fails.
+// ProblemReporter logs the relay's problems, and sends them to the channels that ask for them. It works
+// from memory, so it also sends while the disk is full or the database fails.
 type ProblemReporter struct {
 	options ProblemOptions
 	wakeup  chan struct{}
-	muted   map[problemKey]time.Time // earliest time of the next message
-	began   map[string]time.Time     // by code of the current problems
+	retry   atomic.Bool // ends the pauses after failed deliveries
+	limits  map[problemKey]*messageLimit
+	unsent  *unsentQueue
+	began   map[string]time.Time // by code of the current problems
 }
 
 type problemKey struct {
@@ -67,11 +70,31 @@ type problemKey struct {
 
 // NewProblemReporter returns a reporter that is idle until Run is called.
 func NewProblemReporter(o ProblemOptions) *ProblemReporter {
-	return &ProblemReporter{options: o, wakeup: make(chan struct{}, 1), muted: make(map[problemKey]time.Time)}
+	return &ProblemReporter{
+		options: o,
+		wakeup:  make(chan struct{}, 1),
+		limits:  make(map[problemKey]*messageLimit),
+		unsent:  loadUnsent(o.Dir, o.Logger),
+	}
 }
 
 // Wake requests a check without blocking.
 func (r *ProblemReporter) Wake() { wake.Signal(r.wakeup) }
+
+// Retry is like Wake, and also repeats the failed deliveries at once.
+func (r *ProblemReporter) Retry() {
+	r.retry.Store(true)
+	r.Wake()
+}
+
+// Unsent returns the messages that wait for a channel. A channel without its secret is reported elsewhere.
+func (r *ProblemReporter) Unsent() []Unsent {
+	channels := r.options.Settings().Channels
+	return slices.DeleteFunc(r.unsent.list(), func(u Unsent) bool {
+		c := channels[u.Channel]
+		return !c.Problems || c.Ready() != nil
+	})
+}
 
 // Run reports problems until ctx is done.
 func (r *ProblemReporter) Run(ctx context.Context) {
@@ -87,9 +110,15 @@ func (r *ProblemReporter) Run(ctx context.Context) {
 		case <-r.wakeup:
 		case <-time.After(interval):
 		}
-		maps.DeleteFunc(r.muted, func(_ problemKey, until time.Time) bool { return !time.Now().Before(until) })
+		r.expire()
 		r.check(ctx)
 	}
+}
+
+// expire forgets the messages and failures that no longer limit anything.
+func (r *ProblemReporter) expire() {
+	retry := r.retry.Swap(false)
+	maps.DeleteFunc(r.limits, func(_ problemKey, l *messageLimit) bool { return l.expire(retry) })
 }
 
 // track logs the kinds of problems that have begun or ended since the last check.
@@ -120,41 +149,89 @@ func (r *ProblemReporter) check(ctx context.Context) {
 		return
 	}
 	r.track(list)
+	awake := r.options.Awake()
 	list = slices.DeleteFunc(list, func(p problem.Problem) bool {
-		return p.On(problem.ChannelsLater) && time.Since(r.began[p.Code]) < problemDelay
+		return p.On(problem.ChannelsLater) && min(time.Since(r.began[p.Code]), awake) < problemDelay
 	})
 
 	channels := maps.Clone(r.options.Settings().Channels)
 	maps.DeleteFunc(channels, func(_ string, c actions.Channel) bool { return !c.Problems })
-	for _, p := range r.options.Messages(ctx, list) {
-		sent := false
-		for name, channel := range channels {
-			if r.report(ctx, name, channel, p) {
-				sent = true
-			}
+	if len(channels) > 0 {
+		for _, m := range r.options.Messages(ctx, list) {
+			r.broadcast(ctx, channels, m)
 		}
-		if !sent || p.Sent == nil {
+	}
+	r.sendLate(ctx, channels)
+
+	changed, err := r.unsent.save()
+	if err != nil {
+		r.options.Logger.Warn("cannot save the unsent messages", "error", err)
+	}
+	if changed {
+		r.options.Changed()
+	}
+}
+
+// broadcast sends m to each channel for which it is due.
+func (r *ProblemReporter) broadcast(ctx context.Context, channels map[string]actions.Channel, m Message) {
+	sent := false
+	for name, channel := range channels {
+		if !r.limit(channel, m).allows(m) {
 			continue
 		}
-		if err := p.Sent(context.WithoutCancel(ctx)); err != nil {
-			r.options.Logger.Warn("cannot record a reported problem", "problem", p.Title, "error", err)
+		accepted := r.send(ctx, channel, m, Unsent{Message: m, Channel: name, Seen: clock.Now()})
+		sent = sent || accepted
+	}
+	if !sent || m.Sent == nil {
+		return
+	}
+
+	if err := m.Sent(context.WithoutCancel(ctx)); err != nil {
+		r.options.Logger.Warn("cannot record a reported problem", "problem", m.Title, "error", err)
+	}
+}
+
+// sendLate sends the unsent messages whose problems have left the list. The owner would otherwise
+// never learn of them, and nothing would show that the channel works again.
+func (r *ProblemReporter) sendLate(ctx context.Context, channels map[string]actions.Channel) {
+	for _, u := range r.unsent.list() {
+		channel, wanted := channels[u.Channel]
+		if wanted && r.limit(channel, u.Message).allows(u.Message) {
+			r.send(ctx, channel, u.late(), u)
+		} else {
+			r.unsent.remove(u)
 		}
 	}
 }
 
-// report sends a problem unless it is muted, and reports whether the channel accepted it.
-func (r *ProblemReporter) report(ctx context.Context, name string, channel actions.Channel, p Message) bool {
-	key := problemKey{channel, p.Title}
-	if _, muted := r.muted[key]; muted {
+// send makes one attempt to deliver m, unless an attempt has just failed, and reports whether the
+// channel accepted it. If the attempt fails, it queues u.
+func (r *ProblemReporter) send(ctx context.Context, channel actions.Channel, m Message, u Unsent) bool {
+	limit := r.limit(channel, m)
+	if limit.paused() {
 		return false
 	}
 
-	pause := problemRepeat
-	err := r.options.Push(ctx, channel, p.Title, escape.Abbreviate(p.Text, maxMessage))
-	if err != nil && ctx.Err() == nil {
-		r.options.Logger.Warn("cannot report a problem", "channel", name, "problem", p.Title, "error", err)
-		pause = problemRetry
+	err := r.options.Push(ctx, channel, m.Title, limit.text(m))
+	if err == nil {
+		limit.record(m)
+		r.unsent.remove(u)
+		return true
 	}
-	r.muted[key] = time.Now().Add(pause)
-	return err == nil
+
+	limit.pause()
+	if ctx.Err() == nil {
+		r.options.Logger.Warn("cannot report a problem", "channel", u.Channel, "problem", m.Title, "error", err)
+		u.Error = err.Error()
+		r.unsent.put(u)
+	}
+	return false
+}
+
+func (r *ProblemReporter) limit(channel actions.Channel, m Message) *messageLimit {
+	key := problemKey{channel, m.Title}
+	if r.limits[key] == nil {
+		r.limits[key] = &messageLimit{incidents: make(map[string]time.Time)}
+	}
+	return r.limits[key]
 }

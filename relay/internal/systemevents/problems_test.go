@@ -21,6 +21,7 @@ func TestProblemsDoNotFlood(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Hour+time.Second)
 		defer cancel()
 		NewProblemReporter(ProblemOptions{
+			Dir: t.TempDir(), Awake: func() time.Duration { return time.Since(start) },
 			Logger: slog.New(slog.DiscardHandler),
 			Settings: func() actions.Settings {
 				return actions.Settings{Channels: map[string]actions.Channel{"phone": {Problems: true}, "other": {}}}
@@ -61,6 +62,7 @@ func TestPassingProblemIsNotSent(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour+time.Second)
 		defer cancel()
 		NewProblemReporter(ProblemOptions{
+			Dir: t.TempDir(), Awake: func() time.Duration { return time.Since(start) },
 			Logger: slog.New(slog.DiscardHandler), Changed: func() {}, Messages: messages,
 			Settings: func() actions.Settings {
 				return actions.Settings{Channels: map[string]actions.Channel{"phone": {Problems: true}}}
