@@ -229,6 +229,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.console = r.newConsole()
 	r.SetAdminConsole(r.Console())
 	r.observer.ExportProblems(r.recentProblems)
+	r.verifySuspects(ctx)
 	r.automation.engine.Resume(ctx) // before anything publishes
 	r.startVerification()
 	r.background.Go(func() { r.observer.Run(r.ctx) })

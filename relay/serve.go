@@ -108,6 +108,7 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 	r.background.Wait()
 	r.observer.SaveRefusals()
 	r.fetches.Save()
+	r.saveSuspects()
 	r.liveBlobs.Close()
 	return errors.Join(r.store.Close(), r.lock.Unlock())
 }

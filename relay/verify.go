@@ -90,10 +90,16 @@ func (r *Relay) recordVerification(only console.StreamRef, v console.Verificatio
 		r.lastVerified.Store(new(time.Now()))
 		r.verifyError.Store(nil)
 	}
-	if len(v.Faults) > 0 {
-		r.verifyError.Store(new(fmt.Errorf("the database is corrupt: %s", v.Faults[0])))
-	}
+	r.recordFaults(v.Faults)
 	r.automation.problems.Wake()
 	r.systemEvents.ReportVerification(only, v)
 	r.hub.Nudge()
+	r.saveSuspects()
+}
+
+// recordFaults keeps the faults of a verification as a problem, until a full verification finds none.
+func (r *Relay) recordFaults(faults []string) {
+	if len(faults) > 0 {
+		r.verifyError.Store(new(fmt.Errorf("the database is corrupt: %s", faults[0])))
+	}
 }
