@@ -274,7 +274,7 @@ linters:
         path: ^ui/internal/widgets/recover(draw)?\.go$|_test\.go$
         text: Use the panic-safe
       - linters: [forbidigo]
-        path: ^(app|bench|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate)/|_test\.go$
+        path: ^(app|bench|internal/manual/generate|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate)/|_test\.go$
         text: Only the program
       # A test of compatibility skips the releases that lack its feature.
       - linters: [forbidigo]
