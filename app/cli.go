@@ -28,7 +28,7 @@ const (
 // commandLine is the command-line grammar, with one field per command. A heading tag starts
 // a group on the first help page.
 type commandLine struct {
-	Window  windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" help:"Run the relay and open its window (default)."`
+	Window  windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" help:"${window}"`
 	Serve   serveCommand   `cmd:"" help:"Run the relay without a window."`
 	Status  statusCommand  `cmd:"" help:"Show the relay's status."`
 	Pair    pairCommand    `cmd:"" help:"Show a code that connects another device."`
@@ -71,21 +71,31 @@ type commandLine struct {
 	Takeover takeoverCommand `cmd:"" help:"Let a restored or copied relay continue the backups."`
 }
 
-// run executes the command line and returns the exit code.
-func run(args []string, out, errs io.Writer) int {
-	exited := false
-	parser, err := kong.New(&commandLine{}, append(config.ParserOptions(errs),
+// newParser returns the parser of the command line. It calls exit only for --help, and then continues.
+func newParser(out, errs io.Writer, exit func(int)) (*kong.Kong, error) {
+	return kong.New(&commandLine{}, append(config.ParserOptions(errs),
 		kong.Name("hearth"),
 		kong.Help(printHelp),
 		kong.Writers(out, errs),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
-		kong.Exit(func(int) { exited = true }), // called only for --help; Parse then continues
+		kong.Exit(exit),
 		kong.BindTo(out, (*io.Writer)(nil)),
-		kong.Vars{"port": fmt.Sprint(config.DefaultPort), "folder": config.DefaultFolder(), "suffix": archiveSuffix},
+		kong.Vars{"port": fmt.Sprint(config.DefaultPort), "folder": config.DefaultFolder(), "suffix": archiveSuffix, "window": windowSummary},
 	)...)
+}
+
+// run executes the command line and returns the exit code.
+func run(args []string, out, errs io.Writer) int {
+	exited := false
+	parser, err := newParser(out, errs, func(int) { exited = true })
 	if err != nil {
 		terminal.PrintError(errs, err)
 		return exitError
+	}
+
+	if len(args) > 0 && args[0] == completeCommand {
+		printCompletion(out, parser.Model.Node, args[1:])
+		return exitOK
 	}
 
 	args = expandAlias(args)

@@ -1,18 +1,20 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
 
 	"github.com/alecthomas/kong"
+
+	"hearth/internal/manual"
 )
 
 const helpIntro = `Usage: hearth <command> [flags]
 
 Hearth is a home relay. Devices find it on the LAN, and apps sync through its
 ordered, hash-chained streams. It also runs automations and syncs folders.
-Without a command, it runs the relay and opens its window.
 `
 
 const helpEnd = `
@@ -24,6 +26,8 @@ Examples:
 Flags override the environment, which overrides settings.json.
 Run "hearth help <command>" for its subcommands, flags and examples.
 `
+
+const noManual = "not installed. Its pages are in the folder docs of Hearth's source."
 
 // printHelp prints the help of the selected command, or else the first page.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
@@ -40,6 +44,7 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 		fmt.Fprintf(&page, "  %-11s %s\n", command.Name, command.Help)
 	}
 	page.WriteString(helpEnd)
+	fmt.Fprintln(&page, "Manual:", cmp.Or(manual.Find(), noManual))
 
 	_, err := io.WriteString(ctx.Stdout, page.String())
 	return err

@@ -10,6 +10,8 @@ import (
 	"hearth/app/internal/desktop"
 )
 
+const windowSummary = "Run the relay and open its window (the default command)."
+
 // Run shows the window until the user quits or ctx is canceled.
 func (c windowCommand) Run(ctx context.Context, command *kong.Context) error {
 	return desktop.Launcher{Flags: c.RelayFlags, Minimized: c.Minimized, Version: version}.Run(ctx, command)

@@ -8,6 +8,8 @@ import (
 	"hearth/app/internal/terminal"
 )
 
+const windowSummary = `This build has no window. Use "hearth serve".`
+
 // Run fails, because headless builds have no window.
 func (windowCommand) Run() error {
 	return terminal.WithHint(

@@ -8,9 +8,9 @@ set -euo pipefail
 
 link=$1
 
-# Python, disks, namespaces, a display, a browser and WebDAV clients.
+# Python, disks, namespaces, a display, a browser, WebDAV clients and shells.
 tools=(python3 python3-venv git curl exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip
-	imagemagick tesseract-ocr libgl1-mesa-dri fonts-dejavu-core dbus-daemon chromium libnss3-tools litmus rclone)
+	imagemagick tesseract-ocr libgl1-mesa-dri fonts-dejavu-core dbus-daemon chromium libnss3-tools litmus rclone zsh fish)
 servers=(avahi-daemon avahi-utils nginx prometheus-alertmanager)
 programs=(avahi-daemon avahi-browse nginx prometheus-alertmanager)
 

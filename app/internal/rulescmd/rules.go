@@ -37,7 +37,7 @@ type Rules struct {
 
 // Help returns the detailed help text.
 func (Rules) Help() string {
-	return `A rule runs an action when events in a stream match a condition. Rules are written in YAML or JSON, stored by the relay, and take effect without a restart. See docs/rules.md for the reference.
+	return `A rule runs an action when events in a stream match a condition. Rules are written in YAML or JSON, stored by the relay, and take effect without a restart. The manual's page "Rules" is the reference, and "hearth help" says where the manual is.
 
 Examples:
 
