@@ -1,0 +1,55 @@
+package browse
+
+import (
+	"math"
+	"testing"
+
+	"hearth/internal/admin"
+	"hearth/internal/escape"
+	"hearth/relay/store"
+)
+
+// A scan can end an event at any byte, and a damaged event need not be JSON.
+func FuzzEvent(f *testing.F) {
+	for _, seed := range []string{`{"type":"a","data":{"n":[1.5,"\u00fc"]}}`, `{"type":"\u001b",]"\}`, `{"no":"type"}`} {
+		data := event(seed).Data
+		f.Add(data, false, `"n": 1.5`)
+		f.Add(data[:len(data)-8], true, "data.n ü")
+	}
+	f.Fuzz(func(t *testing.T, data []byte, partial bool, search string) {
+		match := admin.ScanMatch{}
+		match.Data = data
+		match.Size = len(data)
+		if partial {
+			match.Size++
+		}
+
+		record := eventRecord(match, actorCache{})
+		if row := record.Row().String(); row != escape.TerminalLine(row) {
+			t.Errorf("unsafe row %q", row)
+		}
+		record.Text()
+		record.NumericFields()
+
+		envelope, err := store.ReadEnvelope(data)
+		if m, _ := newMatcher(search); m != nil && err == nil {
+			m.matchEvent(envelope, data)
+		}
+	})
+}
+
+// Each field that is offered for a chart has a finite number.
+func FuzzNumbers(f *testing.F) {
+	for _, seed := range []string{`{"a":[1e400,{"b":" -2.5"}],"a":3}`, "21.5\n", "\xa1\x61n\xf9\x7c\x00"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, data string) {
+		record := entry(data).preview()
+		for _, name := range record.NumericFields() {
+			n, ok := record.Number(name)
+			if !ok || math.IsInf(n, 0) || math.IsNaN(n) {
+				t.Errorf("field %q is %v, %v", name, n, ok)
+			}
+		}
+	})
+}
