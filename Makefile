@@ -102,7 +102,10 @@ RELEASES := c61a278 b89316e 213324a b6e79b0 a303edc2
 PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip
 
 # Tools to create a clean Debian system and to drive Hearth in it.
-PACKAGE_TEST_PACKAGES := debootstrap iproute2 xvfb openbox xdotool imagemagick curl
+PACKAGE_TEST_PACKAGES := debootstrap iproute2 xvfb openbox xdotool imagemagick curl unzip
+
+# Checks the manual and the license notices in the packages that follow it.
+CHECK_PACKAGES := go test $(TEST_FLAGS) -count 1 -run '^TestPackagesAreComplete$$' ./internal/manual/generate -args
 
 # A cross-compiler for Windows, and Wine to run its output. A test ends after 30 minutes.
 # The shell detaches the test from the terminal's input.
@@ -157,11 +160,11 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: run
-run: build ## Install build dependencies, build and start Hearth
+run: build manual ## Install build dependencies, build and start Hearth
 ifeq ($(EDITION),headless)
 	bin/hearth serve
 else ifneq ($(MAC),)
-	@scripts/bundle-macos.sh bin/hearth bin/$(BUNDLE)
+	@scripts/bundle-macos.sh bin/hearth bin/manual bin/$(BUNDLE)
 	open bin/$(BUNDLE)
 else
 	@scripts/start.sh bin/hearth
@@ -177,18 +180,24 @@ else
 	go build $(BUILD_FLAGS) -tags $(WINDOW_TAGS) -o bin/hearth ./app
 endif
 
+.PHONY: manual
+manual: ## Render the manual into bin/manual
+	@rm -rf bin/manual
+	@mkdir -p bin
+	@umask 022 && GOOS= GOARCH= go run -trimpath -buildvcs=false ./internal/manual/generate '$(VERSION)' bin/manual
+
 .PHONY: install
-install: build ## Install Hearth under PREFIX; with HEADLESS_ONLY=1, without the window
-	@scripts/install.sh $(EDITION) bin/hearth
+install: build manual ## Install Hearth under PREFIX; with HEADLESS_ONLY=1, without the window
+	@scripts/install.sh $(EDITION) bin/hearth bin/manual
 
 .PHONY: uninstall
 uninstall: ## Remove Hearth from PREFIX and keep its data
 	@scripts/install.sh remove
 
 .PHONY: package-macos
-package-macos: $(if $(MAC),build) ## Build dist/Hearth.app; needs a Mac
+package-macos: $(if $(MAC),build manual) ## Build dist/Hearth.app; needs a Mac
 	@[[ -n "$(MAC)" ]] || { echo "The macOS window needs Apple's SDK: run make package-macos on a Mac." >&2; exit 1; }
-	scripts/bundle-macos.sh bin/hearth dist/$(BUNDLE)
+	scripts/bundle-macos.sh bin/hearth bin/manual dist/$(BUNDLE)
 
 .PHONY: headless
 headless: $(HEADLESS:%=headless/%) ## Cross-compile the program without the window
@@ -219,26 +228,28 @@ example-js: $(JS_MODULES) ## Serve the JavaScript example, a shopping list; need
 	cd $* && npm ci --ignore-scripts --no-audit --no-fund
 
 .PHONY: package
-package: build headless ## Build the Linux packages and all headless archives in dist
+package: build headless manual ## Build the Linux packages and all headless archives in dist
 	@scripts/apt-install.sh $(PACKAGE_PACKAGES)
 	scripts/package.sh '$(VERSION)' $(HEADLESS)
 
 .PHONY: package-test
 package-test: package ## Install the Debian package in a clean Debian, use it, remove it; needs root
 	@scripts/apt-install.sh $(PACKAGE_TEST_PACKAGES)
+	$(CHECK_PACKAGES) dist/hearth_*.deb dist/hearth-*.tar.xz dist/hearth-*-headless-*
 	@mkdir -p .cache/package-test
 	@scripts/clean-debian.sh .cache/clean-debian.tar dist/hearth_*.deb
 	scripts/confine.sh scripts/package-test.sh dist/hearth_*.deb dist/hearth-*-headless-linux-$$(go env GOARCH).tar.gz \
 		.cache/clean-debian.tar .cache/package-test
 
 .PHONY: package-windows
-package-windows: headless/windows/amd64 ## Cross-build the Windows installer and zip in dist
+package-windows: headless/windows/amd64 manual ## Cross-build the Windows installer and zip in dist
 	@scripts/apt-install.sh $(MINGW_PACKAGE) nsis imagemagick zip
 	scripts/package-windows.sh bin/hearth-windows-amd64.exe '$(LDFLAGS)'
 
 .PHONY: test-windows
 test-windows: package-windows smoke-windows ## Install, use and uninstall the Windows package under Wine; needs root
-	@scripts/apt-install.sh xvfb openbox xdotool tesseract-ocr libgl1 libgl1-mesa-dri fonts-wine
+	@scripts/apt-install.sh xvfb openbox xdotool tesseract-ocr libgl1 libgl1-mesa-dri fonts-wine unzip
+	$(CHECK_PACKAGES) dist/hearth-$(VERSION)-windows-amd64.zip
 	@mkdir -p .cache/$@
 	$(WINE_TEST) scripts/wine/desktop.sh dist/hearth-*-setup.exe bin/hearth-linux-amd64 .cache/$@
 
@@ -453,7 +464,7 @@ lint: ## Check format, code, known vulnerabilities and scripts
 	@scripts/go-tool.sh mvdan.cc/gofumpt v0.12.0
 	@scripts/go-tool.sh github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
 	@scripts/go-tool.sh golang.org/x/vuln/cmd/govulncheck v1.9.0
-	shellcheck scripts/*.sh scripts/wine/*.sh packaging/p* .ci/run
+	shellcheck scripts/*.sh scripts/wine/*.sh packaging/p* assets/completion/*.bash .ci/run
 	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
 		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
 	.cache/bin/golangci-lint run

@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# Usage: bundle-macos.sh PROGRAM BUNDLE
+# Usage: bundle-macos.sh PROGRAM MANUAL BUNDLE
 # Creates a macOS application bundle. On a Mac, it also signs the bundle ad hoc, because macOS
 # ties the local network permission to the signature. Works with macOS's bash 3.2.
 set -euo pipefail
 
-contents=$2/Contents
+contents=$3/Contents
 rm -rf "$contents"
 mkdir -p "$contents/MacOS" "$contents/Resources"
 install -m 755 "$1" "$contents/MacOS/hearth"
 sed "s/@NAME@/$(scripts/app-info.sh Name)/; s/@VERSION@/$(scripts/app-info.sh Version)/; s/@ID@/$(scripts/app-info.sh ID)/" \
 	packaging/macos/Info.plist >"$contents/Info.plist"
-cp LICENSE "$contents/Resources"
+cp -R LICENSE assets/completion "$contents/Resources"
+cp -R "$2" "$contents/Resources/manual"
 GOOS=darwin CGO_ENABLED=1 scripts/licenses.sh -tags migrated_fynedo ./app >"$contents/Resources/THIRD-PARTY-LICENSES"
 
 # header TYPE LENGTH writes an ICNS header. The length is big-endian and includes the header.
@@ -25,6 +26,6 @@ size=$(wc -c <"$icon")
 } >"$contents/Resources/hearth.icns"
 
 if [[ $OSTYPE == darwin* ]]; then
-	codesign --force --sign - "$2"
-	codesign --verify --strict "$2"
+	codesign --force --sign - "$3"
+	codesign --verify --strict "$3"
 fi

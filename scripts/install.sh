@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Usage: install.sh desktop|headless PROGRAM
+# Usage: install.sh desktop|headless PROGRAM MANUAL
 #        install.sh remove
-# Installs or removes the program, its systemd units and, for a desktop, its menu entry
-# under $DESTDIR$PREFIX. Data folders are never touched.
+# Installs or removes the program, its manual, shell completion, systemd units and, for a
+# desktop, its menu entry under $DESTDIR$PREFIX. Data folders are never touched.
 set -euo pipefail
 
 # Not every shell expands the tilde in "make PREFIX=~/dir".
@@ -30,6 +30,12 @@ units=(assets/systemd/system/hearth.service:lib/systemd/system/hearth.service
 	"assets/systemd/user/hearth-sync.service:$user_units/hearth-sync.service")
 menu=(assets/hearth.desktop:share/applications/hearth.desktop
 	assets/icon.svg:share/icons/hicolor/scalable/apps/hearth.svg)
+completions=(assets/completion/hearth.bash:share/bash-completion/completions/hearth
+	assets/completion/_hearth:share/zsh/site-functions/_hearth
+	assets/completion/hearth.fish:share/fish/vendor_completions.d/hearth.fish)
+
+manual=$root/share/doc/hearth/manual
+manifest=$manual-files.txt # lists each folder after its content
 
 # install_text SOURCE TARGET copies a text file and points its Exec lines at the program.
 install_text() {
@@ -41,14 +47,41 @@ install_text() {
 	done <"$1" >"$2"
 }
 
-files=("${units[@]}")
-[[ $1 == headless ]] || files+=("${menu[@]}")
+# remove_manual removes the files of the installed manual, which another release may have written.
+remove_manual() {
+	local path
+	[[ -f $manifest ]] || return 0
+	while IFS= read -r path; do
+		if [[ -d $manual/$path ]]; then
+			rmdir "$manual/$path" 2>/dev/null || true
+		else
+			rm -f "$manual/$path"
+		fi
+	done <"$manifest"
+	rm "$manifest"
+	rmdir "$manual" "${manual%/*}" 2>/dev/null || true
+}
+
+# install_manual SOURCE replaces the manual.
+install_manual() {
+	remove_manual
+	mkdir -p "$manual"
+	(cd "$1" && find . -mindepth 1 | LC_ALL=C sort -r) >"$manifest"
+	cp -R "$1/." "$manual"
+}
+
+files=("${completions[@]}")
+if [[ $OSTYPE == linux* ]]; then
+	files+=("${units[@]}")
+	[[ $1 == headless ]] || files+=("${menu[@]}")
+fi
 
 if [[ $1 == remove ]]; then
 	if [[ ! -e $root/bin/hearth ]]; then
 		echo "Hearth is not installed in $root. If it is elsewhere, pass the PREFIX that you installed with."
 		exit
 	fi
+	remove_manual
 	for file in "${files[@]}" :bin/hearth; do rm -f "$root/${file#*:}"; done
 	echo "Removed Hearth from $root. Your data is kept."
 	exit
@@ -60,8 +93,8 @@ if ! mkdir -p "$root/bin" || [[ ! -w $root/bin ]]; then
 	exit 1
 fi
 install -m 755 "$2" "$root/bin/hearth"
-if [[ $OSTYPE == linux* ]]; then
-	for file in "${files[@]}"; do install_text "${file%:*}" "$root/${file#*:}"; done
-fi
+for file in "${files[@]}"; do install_text "${file%:*}" "$root/${file#*:}"; done
+install_manual "$3"
 echo "Installed $root/bin/hearth"
+echo "The manual is $manual/index.html"
 [[ -n ${DESTDIR:-} || :$PATH: == *":$prefix/bin:"* ]] || echo "To run it as hearth, add $prefix/bin to your PATH."

@@ -91,6 +91,27 @@ install() {
 	ok "installed, nothing enabled: $(head -1 "$folder/version")"
 }
 
+# manual FOLDER checks that the help names the manual in FOLDER, and that every user can read it.
+manual() {
+	[[ $(as_person env PATH=/usr/local/bin:/usr/bin hearth help) == *"Manual: $1/index.html" ]] || fail "the help does not name $1"
+	[[ -z $(as_person find "$1" ! -readable) ]] || fail "the manual is not readable"
+	ok "the manual is in $1"
+}
+
+# completion checks that the scripts are where Debian's shells look, and runs the script for bash.
+completion() {
+	local file reply
+	for file in zsh/vendor-completions/_hearth fish/vendor_completions.d/hearth.fish; do
+		as_person test -r "/usr/share/$file" || fail "no /usr/share/$file"
+	done
+	# shellcheck disable=SC2016 # the inner shell expands it
+	reply=$(as_person bash -c 'source /usr/share/bash-completion/completions/hearth
+		COMP_LINE="hearth rest" COMP_POINT=11 COMP_WORDS=(hearth rest) COMP_CWORD=1
+		_hearth hearth && echo "${COMPREPLY[*]}"')
+	[[ $reply == restore ]] || fail "bash completes rest to: $reply"
+	ok "shell completion is installed"
+}
+
 # entry KEY prints a value from the desktop entry.
 entry() { sed -n "s/^$1=//p" "$root/usr/share/applications/hearth.desktop"; }
 
@@ -336,6 +357,8 @@ nas() {
 	inside userdel hearth
 	inside useradd --system --user-group --home-dir /var/lib/hearth hearth
 	inside cp /root/hearth /usr/local/bin
+	inside mkdir -p /usr/local/share/doc/hearth
+	inside cp -R /root/manual /usr/local/share/doc/hearth
 	inside cp /root/hearth.service /etc/systemd/system
 	inside systemctl --quiet enable --now hearth
 	eventually holds machine
@@ -343,6 +366,8 @@ nas() {
 }
 
 install
+manual /usr/share/doc/hearth/manual
+completion
 window
 boot
 exposure
@@ -351,3 +376,4 @@ system
 user
 remove
 nas
+manual /usr/local/share/doc/hearth/manual

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: package-windows.sh HEADLESS.exe LDFLAGS
-# Cross-builds the window program, and packages it with the command-line program as an
-# installer and a zip in dist.
+# Cross-builds the window program, and packages it with the command-line program and
+# bin/manual as an installer and a zip in dist.
 set -euo pipefail
 
 name=$(scripts/app-info.sh Name)
@@ -25,15 +25,17 @@ echo "Building the Windows window. The first build takes about 12 minutes of CPU
 go build -trimpath -buildvcs=false -tags migrated_fynedo -o "$files/hearth-desktop.exe" \
 	-ldflags "$2 -H windowsgui -extldflags $scratch/resources.o" ./app
 cp "$1" "$files/hearth.exe"
-cp docs/windows.md "$files/README.txt"
+cp -R bin/manual "$files"
+(cd "$files" && find manual | LC_ALL=C sort -r | sed 's|/|\\|g') >"$files/manual-files.txt" # for the installer
+sed 's|@MANUAL@/|manual\\|' packaging/README.txt >"$files/README.txt"
 cp LICENSE "$files/LICENSE.txt"
 scripts/licenses.sh -tags migrated_fynedo ./app >"$files/THIRD-PARTY-LICENSES.txt"
-touch --date=@"$SOURCE_DATE_EPOCH" "$files"/*
+find "$files" -exec touch --date=@"$SOURCE_DATE_EPOCH" {} +
 
 rm -f "$dist"/hearth-*-setup.exe "$dist/$package.zip"
 makensis -V2 -WX -DNAME="$name" -DVERSION="$version" -DNUMBERS="$numbers" -DICON="$PWD/$scratch/hearth.ico" \
 	-DFILES="$files" -DOUTPUT="$dist/$package-setup.exe" packaging/windows/installer.nsi
-(cd "$scratch" && zip --quiet -X "$dist/$package.zip" "$package"/*)
+(cd "$scratch" && find "$package" -type f ! -name manual-files.txt | LC_ALL=C sort | zip --quiet -X "$dist/$package.zip" -@)
 
 cd "$dist"
 sha256sum -- hearth* | tee SHA256SUMS

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Usage: package.sh VERSION OS/ARCH...
-# Packages the programs in bin into dist: the desktop program as an archive and a
-# Debian package, and the headless program for each OS/ARCH. The output is
-# reproducible.
+# Packages the programs and the manual in bin into dist: the desktop program as an
+# archive and a Debian package, and the headless program for each OS/ARCH.
+# The output is reproducible.
 set -euo pipefail
+umask 022
 
 version=$1
 shift
@@ -21,17 +22,17 @@ trap 'rm -rf "$scratch"' EXIT
 # copy MODE FILE TARGET copies a file and creates missing folders.
 copy() { install -D --mode="$1" "$2" "$3"; }
 
-# add_docs FOLDER adds the README and the licenses.
+# add_docs FOLDER MANUAL LICENSES adds the licenses, and a README that names the manual's folder.
 add_docs() {
-	copy 644 README.md "$1/README.md"
+	sed "s|@MANUAL@|$2|" packaging/README.txt >"$1/README.txt"
 	copy 644 LICENSE "$1/LICENSE"
-	copy 644 "$scratch/licenses" "$1/THIRD-PARTY-LICENSES"
+	copy 644 "$3" "$1/THIRD-PARTY-LICENSES"
 }
 
-# desktop FOLDER installs the program, desktop entry, icons and systemd units in FOLDER/usr.
+# desktop FOLDER installs Hearth in FOLDER/usr, with icons and AppStream data.
 desktop() {
 	local share=$1/usr/share size icon
-	DESTDIR=$1 PREFIX=/usr scripts/install.sh desktop bin/hearth >/dev/null
+	DESTDIR=$1 PREFIX=/usr scripts/install.sh desktop bin/hearth bin/manual >/dev/null
 	desktop-file-validate "$share/applications/hearth.desktop"
 
 	copy 644 assets/hearth.metainfo.xml "$share/metainfo/hearth.metainfo.xml"
@@ -65,10 +66,12 @@ archive() {
 debian() {
 	local root=$1 doc=$1/usr/share/doc/hearth libc script
 	copy 644 LICENSE "$doc/copyright"
-	copy 644 README.md "$doc/README.md"
+	sed 's|@MANUAL@|manual|' packaging/README.txt >"$doc/README"
 	copy 644 CHANGELOG.md "$doc/changelog"
 	copy 644 "$scratch/licenses" "$doc/THIRD-PARTY-LICENSES"
 	gzip --no-name -9 "$doc/changelog" "$doc/THIRD-PARTY-LICENSES"
+	rm "$doc/manual-files.txt" # dpkg has its own list
+	mv "$root"/usr/share/zsh/{site-functions,vendor-completions} # Debian's zsh looks there
 
 	mkdir "$root/DEBIAN"
 	(cd "$root" && find usr -type f | LC_ALL=C sort | xargs md5sum >DEBIAN/md5sums)
@@ -87,7 +90,7 @@ scripts/licenses.sh -tags x11,migrated_fynedo ./app >"$scratch/licenses"
 name=hearth-$version-linux-$architecture
 desktop "$scratch/deb"
 cp -R "$scratch/deb/usr" "$scratch/$name"
-add_docs "$scratch/$name"
+add_docs "$scratch/$name" share/doc/hearth/manual "$scratch/licenses"
 archive "$name" tar.xz
 debian "$scratch/deb"
 
@@ -102,7 +105,10 @@ for target; do
 		;;
 	esac
 	copy 755 "bin/hearth-$system-$arch$exe" "$scratch/$name/hearth$exe"
-	add_docs "$scratch/$name"
+	cp -R bin/manual "$scratch/$name"
+	[[ $system == windows ]] || cp -R assets/completion "$scratch/$name"
+	CGO_ENABLED=0 GOOS=$system GOARCH=$arch scripts/licenses.sh -tags headless ./app >"$scratch/$name.licenses"
+	add_docs "$scratch/$name" manual "$scratch/$name.licenses"
 	archive "$name" "$extension"
 done
 

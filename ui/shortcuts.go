@@ -115,7 +115,7 @@ func (v *mainWindow) showHelp() {
 			widgets.NewLabel(s.description, style.ColorMuted),
 		))
 	}
-	widgets.ShowDialog(v.window, "Keyboard shortcuts of Hearth "+v.version, fyne.Size{}, lines, widgets.CloseButton())
+	widgets.ShowDialog(v.window, "Keyboard shortcuts of Hearth "+v.version, fyne.Size{}, lines, v.manualButton(), widgets.CloseButton())
 }
 
 // escape cancels the top dialog, or else closes the open entry.

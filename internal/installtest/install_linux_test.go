@@ -8,10 +8,19 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // program stands in for the built program.
 const program = "/bin/true"
+
+// newManual returns a folder that stands in for the rendered manual, with one page.
+func newManual(t *testing.T, page string) string {
+	t.Helper()
+	dir := t.TempDir()
+	check(t, os.CopyFS(dir, fstest.MapFS{page: {}}))
+	return dir
+}
 
 // run runs a command in the repository's root, checks its exit code and returns its output.
 func run(t *testing.T, code int, env []string, args ...string) string {
@@ -66,27 +75,33 @@ func TestInstallAndUninstall(t *testing.T) {
 	prefix := filepath.Join(home, "apps & more")
 	env := []string{"HOME=" + home, "PREFIX=~/apps & more/"}
 	const data, unit, entry = "share/hearth/hearth.db", "share/systemd/user/hearth.service", "share/applications/hearth.desktop"
+	const manual = "share/doc/hearth/manual"
 	const syncUnit = "share/systemd/user/hearth-sync.service"
 	check(t, os.MkdirAll(prefix+"/share/hearth", 0o700))
 	check(t, os.WriteFile(prefix+"/"+data, nil, 0o600))
 
-	wantText(t, run(t, 0, env, "scripts/install.sh", "headless", program), "add "+prefix+"/bin to your PATH")
-	wantFiles(t, prefix, "bin/hearth", "lib/systemd/system/hearth.service", data, syncUnit, unit)
+	wantText(t, run(t, 0, env, "scripts/install.sh", "headless", program, newManual(t, "old/a.html")), "add "+prefix+"/bin to your PATH")
+	wantFiles(t, prefix, "bin/hearth", "lib/systemd/system/hearth.service", "share/bash-completion/completions/hearth",
+		manual+"/old/a.html", manual+"-files.txt", "share/fish/vendor_completions.d/hearth.fish", data, syncUnit, unit,
+		"share/zsh/site-functions/_hearth")
 	wantText(t, read(t, prefix+"/"+syncUnit), "\nExecStart=\""+prefix+"/bin/hearth\" sync --all\n")
 	wantText(t, read(t, prefix+"/"+unit), "\nExecStart=\""+prefix+"/bin/hearth\" serve\n")
 
-	run(t, 0, env, "scripts/install.sh", "desktop", program)
+	run(t, 0, env, "scripts/install.sh", "desktop", program, newManual(t, "docs/b.html"))
 	wantText(t, read(t, prefix+"/"+entry), "\nExec=\""+prefix+"/bin/hearth\"\n")
 	run(t, 0, nil, prefix+"/bin/hearth")
+	wantFiles(t, prefix+"/"+manual, "docs/b.html")
 
+	const notes = manual + "/docs/my notes.txt"
+	check(t, os.WriteFile(prefix+"/"+notes, nil, 0o600))
 	run(t, 0, env, "make", "uninstall")
-	wantFiles(t, prefix, data)
+	wantFiles(t, prefix, notes, data)
 	wantText(t, run(t, 0, env, "make", "uninstall"), "not installed")
 }
 
 func TestInstallRefusesSpecialCharacters(t *testing.T) {
 	folder := t.TempDir()
-	wantText(t, run(t, 1, []string{"PREFIX=" + folder + "/100%"}, "scripts/install.sh", "desktop", program), "PREFIX must not contain")
+	wantText(t, run(t, 1, []string{"PREFIX=" + folder + "/100%"}, "scripts/install.sh", "desktop", program, newManual(t, "docs/b.html")), "PREFIX must not contain")
 	wantFiles(t, folder)
 }
 

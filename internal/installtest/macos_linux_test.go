@@ -15,7 +15,7 @@ import (
 func TestMacBundle(t *testing.T) {
 	needtest.Program(t, "python3")
 	bundle := filepath.Join(t.TempDir(), "Hearth.app")
-	run(t, 0, nil, "scripts/bundle-macos.sh", program, bundle)
+	run(t, 0, nil, "scripts/bundle-macos.sh", program, newManual(t, "index.html"), bundle)
 	contents := bundle + "/Contents/"
 
 	var info struct {
@@ -35,7 +35,9 @@ func TestMacBundle(t *testing.T) {
 		t.Errorf("Bonjour services = %q, want %q", info.NSBonjourServices, want)
 	}
 	wantFiles(t, contents, "Info.plist", "MacOS/"+info.CFBundleExecutable,
-		"Resources/LICENSE", "Resources/THIRD-PARTY-LICENSES", "Resources/"+info.CFBundleIconFile)
+		"Resources/LICENSE", "Resources/THIRD-PARTY-LICENSES",
+		"Resources/completion/_hearth", "Resources/completion/hearth.bash", "Resources/completion/hearth.fish",
+		"Resources/"+info.CFBundleIconFile, "Resources/manual/index.html")
 	run(t, 0, nil, contents+"MacOS/"+info.CFBundleExecutable)
 
 	icon := read(t, contents+"Resources/"+info.CFBundleIconFile)

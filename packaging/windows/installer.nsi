@@ -49,11 +49,29 @@ VIAddVersionKey LegalCopyright "See LICENSE.txt"
 	${Loop}
 !macroend
 
+; RemoveManual deletes the files of the installed manual, which another release may have written.
+; Its list names each folder after its content.
+!macro RemoveManual
+	FileOpen $0 "$INSTDIR\manual-files.txt" r
+	${Do}
+		FileRead $0 $1
+		StrCpy $1 $1 -1 ; without the line feed
+		${If} $1 == ""
+			${Break}
+		${EndIf}
+		Delete "$INSTDIR\$1"
+		RMDir "$INSTDIR\$1"
+	${Loop}
+	FileClose $0
+	Delete "$INSTDIR\manual-files.txt"
+!macroend
+
 Section Install INSTALL_SECTION
 	!insertmacro RequireStopped "${PROGRAM}"
 	!insertmacro RequireStopped "$INSTDIR\hearth.exe"
 	SetOutPath "$INSTDIR"
-	File "${FILES}/*"
+	!insertmacro RemoveManual
+	File /r "${FILES}/*"
 	WriteUninstaller "$INSTDIR\uninstall.exe"
 	CreateShortcut "$SMPROGRAMS\${NAME}.lnk" "${PROGRAM}"
 
@@ -73,6 +91,7 @@ Section Uninstall
 	!insertmacro RequireStopped "${PROGRAM}"
 	!insertmacro RequireStopped "$INSTDIR\hearth.exe"
 	; Files are deleted by name, because the folder may also hold the user's data.
+	!insertmacro RemoveManual
 	Delete "${PROGRAM}"
 	Delete "$INSTDIR\hearth.exe"
 	Delete "$INSTDIR\README.txt"

@@ -6,6 +6,7 @@ set -Eeuo pipefail
 
 installer=$(realpath "$1") linux=$(realpath "$2") folder=$(realpath "$3")
 name=$(scripts/app-info.sh Name) version=$(scripts/app-info.sh Version)
+manual=$(realpath bin/manual)
 windows_key='HKCU\Software\Microsoft\Windows\CurrentVersion'
 source scripts/wine/common.sh
 
@@ -55,6 +56,12 @@ test_install() {
 	ok "the installer opens the window"
 }
 
+test_manual() {
+	diff --recursive "$manual" "$programs/manual"
+	prints "\\Programs\\$name\\manual\\index.html" hearth help
+	ok "the manual is installed, and the help names it"
+}
+
 test_welcome() {
 	xdotool key Tab space # chooses "Run the relay on this computer"
 	eventually shows Automations overview
@@ -85,7 +92,10 @@ test_notification() {
 test_update() {
 	not win "$installer" /S
 	kill_relay
+	touch "$programs/manual/outdated.html"
+	sed -i '1i manual\\outdated.html' "$programs/manual-files.txt"
 	win "$installer" /S
+	diff --recursive "$manual" "$programs/manual"
 	grep --quiet level=INFO "$data/hearth.log"
 	truncate --size 6M "$data/hearth.log"
 	start_relay
@@ -143,6 +153,7 @@ shortcut="$PWD/users/$USER/AppData/Roaming/Microsoft/Windows/Start Menu/Programs
 cli=$programs/hearth.exe
 
 test_install
+test_manual
 test_welcome
 test_second_start
 test_notification

@@ -26,6 +26,9 @@ func OpenDocument(path string) error {
 // OpenFolder shows a folder in the file manager.
 func OpenFolder(path string) error { return open(path, "folder") }
 
+// OpenPage shows an HTML file of Hearth's own in the browser. An error names the file.
+func OpenPage(path string) error { return open(path, "page "+path) }
+
 func open(path, kind string) error {
 	path, err := filepath.Abs(path)
 	if err == nil {
