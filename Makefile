@@ -132,17 +132,18 @@ JS_BENCH_MODULES := $(JS)/bench/node_modules/.package-lock.json
 # Makes a target that needs Node. Without Node it says so, and fails only in CI.
 if-node = if scripts/check-node.sh; then $(MAKE) --no-print-directory $1; else [[ $$CI != true ]] && echo "Skipping make $1."; fi
 
-INTEROP ?= ../shared/interop/rust-client
-INTEROP_CLIENTS := c03 c04 c09
+# An optional folder of further Rust clients for make interop; see scripts/interop.sh.
+INTEROP ?=
 
-# Prints the path of a real S3 server, or nothing without micromamba.
+# Prints the path of a real S3 server. It needs micromamba.
 FIND_WEED := scripts/conda-tool.sh seaweedfs 4.18 weed HEARTH_WEED
 
 # Likewise for an rclone that is newer than Debian's.
 FIND_RCLONE := scripts/conda-tool.sh rclone 1.73 rclone HEARTH_RCLONE
 
-# How long each fuzz target runs.
+# How long each fuzz target runs, and a pattern that selects targets.
 FUZZTIME ?= 20s
+FUZZ ?= .
 
 # The published relay that the benchmark compares with, and flags for the benchmark.
 PEER_VERSION := 0.9.0
@@ -155,9 +156,7 @@ SOAK_KILLS ?= 1000
 SOAK_SEEDS ?= 20
 SOAK_STEPS ?= 300
 
-.PHONY: help
-help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+##@ Getting started
 
 .PHONY: run
 run: build manual ## Install build dependencies, build and start Hearth
@@ -169,6 +168,21 @@ else ifneq ($(MAC),)
 else
 	@scripts/start.sh bin/hearth
 endif
+
+# A file system in memory, if it has 4 GB free and may run programs. The quick tests create
+# and sync many small files, and make test-all repeats them on the disk.
+MEMORY_TMP = $(shell grep -s ' /dev/shm ' /proc/mounts | grep -qv noexec && df -Pk /dev/shm | awk 'NR == 2 && $$4 > 4e6 { print $$6 }')
+
+# Fewer garbage collections save a tenth of the time to compile, link and test.
+.PHONY: test check
+check: test # released name
+test: export GOGC ?= 400
+test: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
+test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
+	@go test -short $(TEST_FLAGS) -p $(TEST_JOBS) $(PKG)
+	@echo
+	@echo "The quick tests passed. make test-all adds the long tests, the race detector, JavaScript,"
+	@echo "browsers, real windows, mDNS between namespaces and failing disks. It needs root and Debian packages."
 
 .PHONY: build
 build: ## Build bin/hearth; DEBUG=1 keeps the debug info
@@ -194,19 +208,145 @@ install: build manual ## Install Hearth under PREFIX; with HEADLESS_ONLY=1, with
 uninstall: ## Remove Hearth from PREFIX and keep its data
 	@scripts/install.sh remove
 
-.PHONY: package-macos
-package-macos: $(if $(MAC),build manual) ## Build dist/Hearth.app; needs a Mac
-	@[[ -n "$(MAC)" ]] || { echo "The macOS window needs Apple's SDK: run make package-macos on a Mac." >&2; exit 1; }
-	scripts/bundle-macos.sh bin/hearth bin/manual dist/$(BUNDLE)
+.PHONY: clean
+clean: ## Remove build output; tools stay in ~/.cache/hearth-build
+	rm -rf bin dist .cache $(JS)/{,bench/}{dist,node_modules}
 
-.PHONY: headless
-headless: $(HEADLESS:%=headless/%) ## Cross-compile the program without the window
+.PHONY: help
+help: ## List the targets
+	@awk -F ':.*## ' '/^##@ / { printf "%s%s:\n", gap, substr($$0, 5); gap = "\n" } \
+		/^[a-z-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# One target per platform, so that a failure names it.
-.PHONY: $(HEADLESS:%=headless/%)
-$(HEADLESS:%=headless/%): headless/%:
-	CGO_ENABLED=0 GOOS=$(*D) GOARCH=$(*F) go build $(BUILD_FLAGS) -tags headless \
-		-o bin/hearth-$(*D)-$(*F)$(if $(filter windows,$(*D)),.exe) ./app
+##@ Checking a change
+
+.PHONY: lint
+lint: export GOFLAGS += -trimpath # Shares the build cache with the tests.
+lint: ## Check format, code, known vulnerabilities and scripts
+	@scripts/apt-install.sh shellcheck
+	@scripts/go-tool.sh mvdan.cc/gofumpt v0.12.0
+	@scripts/go-tool.sh github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
+	@scripts/go-tool.sh golang.org/x/vuln/cmd/govulncheck v1.9.0
+	shellcheck scripts/*.sh scripts/wine/*.sh packaging/p* assets/completion/*.bash .ci/run
+	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
+		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
+	.cache/bin/golangci-lint run
+	.cache/bin/golangci-lint run --build-tags headless $(HEADLESS_PACKAGES)
+	scripts/vulncheck.sh .cache/bin/govulncheck -tags $(TEST_TAGS) ./...
+	+@$(call if-node,lint-js)
+
+.PHONY: lint-js
+lint-js: $(JS_MODULES) $(JS_BENCH_MODULES) ## Check the types, format and code of the JavaScript client
+	npm --prefix $(JS) run lint
+	npm --prefix $(JS)/bench run lint
+
+.PHONY: test-deps
+test-deps:
+	@scripts/test-deps.sh $(SERVERS)
+	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
+
+# The last steps of make test-all. Each can be repeated by itself afterwards.
+TEST_STEPS := $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race $(if $(RACE_SHORT),test/race-short)
+
+# These targets ask for the tests that need root; see internal/needtest.
+test-all $(TEST_STEPS) test-js compat interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
+
+# As in CI, a missing tool or right fails these targets instead of skipping a test.
+release-check interop interop-phones: export CI := true
+
+# Without GORACE, every command that a test runs waits a second before it exits.
+test-all $(TEST_STEPS): export GORACE ?= atexit_sleep_ms=0
+test-all $(TEST_STEPS): export HEARTH_BIN := $(CURDIR)/bin/hearth
+test-all $(TEST_STEPS): export HEARTH_PYTHON := $(PYTHON)/bin/python
+test-all $(TEST_STEPS): export PATH := $(SERVERS):$(PATH)
+
+.PHONY: test-all
+test-all: build test-deps ## Run all tests; installs Debian packages, and needs root
+	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(ALONE)' $(call packages-except,$(WHOLE_PROGRAM) $(RACE_SHORT))
+	go test $(RACE) $(TEST_FLAGS) -p 1 -run '$(ALONE)' $(call packages-with,$(ALONE))
+	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) $(TEST_STEPS)
+	@[[ $$CI == true ]] || echo "Any test that lacks a program or a right was skipped. CI=true makes it fail instead."
+	@((EUID == 0)) || echo "This user is not root, so the tests of namespaces, disks and other users were skipped."
+
+# Is not empty for root, except in most containers.
+can-confine = $(shell ((EUID == 0)) && scripts/confine.sh echo yes 2>/dev/null)
+EXEC = $(if $(CONFINE),-exec "'$(CURDIR)/scripts/confine.sh'")
+
+.PHONY: $(TEST_STEPS)
+$(CONFINED:./%=test/%): test/%:
+	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(ALONE)' ./$*
+$(MULTICAST:./%=test/%): test/%:
+	scripts/rerun.sh go test $(RACE) $(TEST_FLAGS) $(EXEC) ./$*
+$(WINDOW:./%=test/%): test/%:
+	scripts/rerun.sh go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
+$(MISHAPS:./%=test/%): test/%:
+	go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
+test/js:
+	+@$(call if-node,test-js)
+test/no-race:
+	go test $(TEST_FLAGS) -run '$(NO_RACE)' $(filter-out $(RACE_SHORT:%=%/),$(call packages-with,$(NO_RACE)))
+test/race-short: # Without -count, Go needs a minute to note the files that these tests have opened.
+	go test $(TEST_FLAGS) -p 1 -count 1 -skip '$(ALONE)' $(RACE_SHORT)
+	go test $(RACE) $(TEST_FLAGS) -p 1 -count 1 -short $(RACE_SHORT)
+
+.PHONY: test-js
+test-js: export HEARTH_BIN ?= $(CURDIR)/bin/hearth
+test-js: export HEARTH_GO_READER := $(CURDIR)/.cache/js/reader
+test-js: $(JS_MODULES) $(if $(HEARTH_BIN),,build) ## Test the JavaScript client in Node and Chromium, and with Go
+	@scripts/apt-install.sh chromium iproute2
+	go build -trimpath -buildvcs=false -o .cache/js/reader $(INTEROP_PACKAGE)/reader
+	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) test
+	go test $(TEST_FLAGS) $(EXEC) -count 1 -run JavaScript $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
+	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) run test:browser
+
+.PHONY: compat
+compat: ## Check the Go API, stored data and JSON output against the releases
+	@scripts/go-tool.sh golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
+	scripts/compat.sh .cache/bin/apidiff $(TEST_TAGS) $(RELEASES)
+
+.PHONY: soak
+soak: ## Check for data loss after SOAK_KILLS kills, and in SOAK_SEEDS series of SOAK_STEPS mishaps
+	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
+	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/soak/hearth ./app
+	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_MISHAP_SEEDS=$(SOAK_SEEDS) HEARTH_MISHAP_STEPS=$(SOAK_STEPS) \
+		go test $(TEST_FLAGS) -run '^TestMishaps$$' -count 1 -timeout 3h -v $(MISHAPS)
+
+.PHONY: fuzz
+fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME
+	scripts/fuzz.sh $(FUZZTIME) '$(FUZZ)' -trimpath -vet=off -tags $(TEST_TAGS)
+
+.PHONY: interop
+interop: build build-js test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone and Joplin; needs root
+	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
+	$(if $(INTEROP),scripts/interop.sh bin/hearth $(INTEROP))
+	ntfy=$$(scripts/conda-tool.sh ntfy 2.21.0 ntfy HEARTH_NTFY) && HEARTH_NTFY=$$ntfy HEARTH_BIN=$(CURDIR)/bin/hearth \
+		go test $(TEST_FLAGS) -count 1 -run Ntfy ./app/internal/server ./app/internal/windowtest
+	weed=$$($(FIND_WEED)) && rclone=$$($(FIND_RCLONE)) && \
+		HEARTH_WEED=$$weed HEARTH_RCLONE=$$rclone HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 -run SeaweedFS ./app
+	$(MAKE) --no-print-directory interop-phones
+
+# Joplin's first installation takes about five minutes.
+.PHONY: interop-phones
+interop-phones: CONFINE = $(can-confine)
+interop-phones: ## Test WebDAV with litmus, a recent rclone, npm's webdav and Joplin; needs Node
+	@scripts/apt-install.sh litmus rclone iproute2 g++ python3
+	rclone=$$($(FIND_RCLONE)) && webdav=$$(scripts/npm-tool.sh webdav 5.11.0) && joplin=$$(scripts/npm-tool.sh joplin 3.5.1 sqlite3) && \
+		HEARTH_RCLONE=$$rclone HEARTH_WEBDAV=$$webdav HEARTH_JOPLIN=$$joplin \
+		go test $(TEST_FLAGS) $(EXEC) -count 1 -run '^Test(Litmus|Rclone|NpmWebDAV|Joplin)$$' ./app/internal/phones
+
+##@ Generated files and the JavaScript client
+
+.PHONY: schemas
+schemas: ## Regenerate the JSON Schemas, OpenAPI document and MCP tool list
+	go generate ./relay/reflex/schemas
+
+.PHONY: screenshots
+screenshots: export HEARTH_BIN := $(CURDIR)/bin/hearth
+screenshots: CONFINE := 1
+screenshots: build test-deps ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
+	scripts/confine.sh scripts/screenshots.sh bin/hearth bin/screenshots
+	cp bin/screenshots/overview.png docs/window.png
+	cp bin/screenshots/events.png docs/events.png
+	go test $(TEST_FLAGS) $(EXEC) -count 1 -run 'Guide$$' $(WINDOW) -pictures '$(CURDIR)/docs/images'
 
 .PHONY: build-js
 build-js: $(JS_MODULES)
@@ -226,6 +366,22 @@ example-js: $(JS_MODULES) ## Serve the JavaScript example, a shopping list; need
 %/node_modules/.package-lock.json: %/package.json %/package-lock.json
 	@scripts/check-node.sh
 	cd $* && npm ci --ignore-scripts --no-audit --no-fund
+
+##@ Packages and releases
+
+.PHONY: package-macos
+package-macos: $(if $(MAC),build manual) ## Build dist/Hearth.app; needs a Mac
+	@[[ -n "$(MAC)" ]] || { echo "The macOS window needs Apple's SDK: run make package-macos on a Mac." >&2; exit 1; }
+	scripts/bundle-macos.sh bin/hearth bin/manual dist/$(BUNDLE)
+
+.PHONY: headless
+headless: $(HEADLESS:%=headless/%) ## Cross-compile the program without the window
+
+# One target per platform, so that a failure names it.
+.PHONY: $(HEADLESS:%=headless/%)
+$(HEADLESS:%=headless/%): headless/%:
+	CGO_ENABLED=0 GOOS=$(*D) GOARCH=$(*F) go build $(BUILD_FLAGS) -tags headless \
+		-o bin/hearth-$(*D)-$(*F)$(if $(filter windows,$(*D)),.exe) ./app
 
 .PHONY: package
 package: build headless manual ## Build the Linux packages and all headless archives in dist
@@ -265,76 +421,6 @@ folders-windows: ## Run the folder tests under Wine, or those that RUN matches; 
 	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./app/internal/foldersync ./app/internal/folderwatch
 	$(WINE_TEST) scripts/wine/folders.sh .cache/$@ -test.short -test.run '$(RUN)'
 
-# A file system in memory, if it has 4 GB free and may run programs. The quick tests create
-# and sync many small files, and make test-all repeats them on the disk.
-MEMORY_TMP = $(shell grep -s ' /dev/shm ' /proc/mounts | grep -qv noexec && df -Pk /dev/shm | awk 'NR == 2 && $$4 > 4e6 { print $$6 }')
-
-# Fewer garbage collections save a tenth of the time to compile, link and test.
-.PHONY: test check
-check: test # released name
-test: export GOGC ?= 400
-test: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
-test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
-	@go test -short $(TEST_FLAGS) -p $(TEST_JOBS) $(PKG)
-	@echo
-	@echo "The quick tests passed. make test-all adds the long tests, the race detector, JavaScript,"
-	@echo "browsers, real windows, mDNS between namespaces and failing disks. It needs root and Debian packages."
-
-.PHONY: test-deps
-test-deps:
-	@scripts/test-deps.sh $(SERVERS)
-	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
-
-# The last steps of make test-all. Each can be repeated by itself afterwards.
-TEST_STEPS := $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race $(if $(RACE_SHORT),test/race-short)
-
-# These targets ask for the tests that need root; see internal/needtest.
-test-all $(TEST_STEPS) test-js compat interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
-
-# Without GORACE, every command that a test runs waits a second before it exits.
-test-all $(TEST_STEPS): export GORACE ?= atexit_sleep_ms=0
-test-all $(TEST_STEPS): export HEARTH_BIN := $(CURDIR)/bin/hearth
-test-all $(TEST_STEPS): export HEARTH_PYTHON := $(PYTHON)/bin/python
-test-all $(TEST_STEPS): export PATH := $(SERVERS):$(PATH)
-
-.PHONY: test-all
-test-all: build test-deps ## Run all tests; installs Debian packages, and needs root
-	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(ALONE)' $(call packages-except,$(WHOLE_PROGRAM) $(RACE_SHORT))
-	go test $(RACE) $(TEST_FLAGS) -p 1 -run '$(ALONE)' $(call packages-with,$(ALONE))
-	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) $(TEST_STEPS)
-	@((EUID == 0)) || echo "This user is not root, so the tests of namespaces, disks and other users were skipped."
-
-# Is not empty for root, except in most containers.
-can-confine = $(shell ((EUID == 0)) && scripts/confine.sh echo yes 2>/dev/null)
-EXEC = $(if $(CONFINE),-exec "'$(CURDIR)/scripts/confine.sh'")
-
-.PHONY: $(TEST_STEPS)
-$(CONFINED:./%=test/%): test/%:
-	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(ALONE)' ./$*
-$(MULTICAST:./%=test/%): test/%:
-	scripts/rerun.sh go test $(RACE) $(TEST_FLAGS) $(EXEC) ./$*
-$(WINDOW:./%=test/%): test/%:
-	scripts/rerun.sh go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
-$(MISHAPS:./%=test/%): test/%:
-	go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
-test/js:
-	+@$(call if-node,test-js)
-test/no-race:
-	go test $(TEST_FLAGS) -run '$(NO_RACE)' $(filter-out $(RACE_SHORT:%=%/),$(call packages-with,$(NO_RACE)))
-test/race-short: # Without -count, Go needs a minute to note the files that these tests have opened.
-	go test $(TEST_FLAGS) -p 1 -count 1 -skip '$(ALONE)' $(RACE_SHORT)
-	go test $(RACE) $(TEST_FLAGS) -p 1 -count 1 -short $(RACE_SHORT)
-
-.PHONY: test-js
-test-js: export HEARTH_BIN ?= $(CURDIR)/bin/hearth
-test-js: export HEARTH_GO_READER := $(CURDIR)/.cache/js/reader
-test-js: $(JS_MODULES) $(if $(HEARTH_BIN),,build) ## Test the JavaScript client in Node and Chromium, and with Go
-	@scripts/apt-install.sh chromium iproute2
-	go build -trimpath -buildvcs=false -o .cache/js/reader $(INTEROP_PACKAGE)/reader
-	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) test
-	go test $(TEST_FLAGS) $(EXEC) -count 1 -run JavaScript $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
-	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) run test:browser
-
 # Each step has its own make, so that the steps run in order, also with -j.
 .PHONY: release-check
 release-check: ## Test with the race detector throughout, real peers, the Debian package and Wine; needs root
@@ -344,14 +430,7 @@ release-check: ## Test with the race detector throughout, real peers, the Debian
 	$(MAKE) test-windows
 	$(MAKE) folders-windows
 
-.PHONY: compat
-compat: ## Check the Go API, stored data and JSON output against the releases
-	@scripts/go-tool.sh golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
-	scripts/compat.sh .cache/bin/apidiff $(TEST_TAGS) $(RELEASES)
-
-.PHONY: schemas
-schemas: ## Regenerate the JSON Schemas, OpenAPI document and MCP tool list
-	go generate ./relay/reflex/schemas
+##@ Benchmarks
 
 .PHONY: bench
 bench: ## Benchmark Hearth against efema-server; BENCH=-quick takes a minute
@@ -416,67 +495,3 @@ bench-window: build ## Benchmark the window on a virtual display
 	@mkdir -p .cache/bench/bin
 	@go build -trimpath -buildvcs=false -o .cache/bench/bin/window ./bench/window
 	@.cache/bench/bin/window bin/hearth
-
-.PHONY: soak
-soak: ## Check for data loss after SOAK_KILLS kills, and in SOAK_SEEDS series of SOAK_STEPS mishaps
-	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
-	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/soak/hearth ./app
-	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_MISHAP_SEEDS=$(SOAK_SEEDS) HEARTH_MISHAP_STEPS=$(SOAK_STEPS) \
-		go test $(TEST_FLAGS) -run '^TestMishaps$$' -count 1 -timeout 3h -v $(MISHAPS)
-
-.PHONY: fuzz
-fuzz: ## Fuzz each target for FUZZTIME
-	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery ./app/internal/{foldersync,phones,synccmd} ./ui/internal/ruleeditor
-
-.PHONY: interop
-interop: build test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone, Joplin and the clients in INTEROP
-	+@$(call if-node,build-js)
-	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
-	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
-	ntfy=$$(scripts/conda-tool.sh ntfy 2.21.0 ntfy HEARTH_NTFY) && HEARTH_NTFY=$$ntfy HEARTH_BIN=$(CURDIR)/bin/hearth \
-		go test $(TEST_FLAGS) -count 1 -run Ntfy ./app/internal/server ./app/internal/windowtest
-	weed=$$($(FIND_WEED)) && rclone=$$($(FIND_RCLONE)) && \
-		HEARTH_WEED=$$weed HEARTH_RCLONE=$$rclone HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 -run SeaweedFS ./app
-	+@$(call if-node,interop-phones)
-
-# Joplin's first installation takes about five minutes.
-.PHONY: interop-phones
-interop-phones: CONFINE = $(can-confine)
-interop-phones: ## Test WebDAV with litmus, a recent rclone, npm's webdav and Joplin; needs Node
-	@scripts/apt-install.sh litmus rclone iproute2 g++ python3
-	rclone=$$($(FIND_RCLONE)) && webdav=$$(scripts/npm-tool.sh webdav 5.11.0) && joplin=$$(scripts/npm-tool.sh joplin 3.5.1 sqlite3) && \
-		HEARTH_RCLONE=$$rclone HEARTH_WEBDAV=$$webdav HEARTH_JOPLIN=$$joplin \
-		go test $(TEST_FLAGS) $(EXEC) -count 1 -run '^Test(Litmus|Rclone|NpmWebDAV|Joplin)$$' ./app/internal/phones
-
-.PHONY: screenshots
-screenshots: export HEARTH_BIN := $(CURDIR)/bin/hearth
-screenshots: CONFINE := 1
-screenshots: build test-deps ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
-	scripts/confine.sh scripts/screenshots.sh bin/hearth bin/screenshots
-	cp bin/screenshots/overview.png docs/window.png
-	cp bin/screenshots/events.png docs/events.png
-	go test $(TEST_FLAGS) $(EXEC) -count 1 -run 'Guide$$' $(WINDOW) -pictures '$(CURDIR)/docs/images'
-
-.PHONY: lint
-lint: export GOFLAGS += -trimpath # Shares the build cache with the tests.
-lint: ## Check format, code, known vulnerabilities and scripts
-	@scripts/apt-install.sh shellcheck
-	@scripts/go-tool.sh mvdan.cc/gofumpt v0.12.0
-	@scripts/go-tool.sh github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
-	@scripts/go-tool.sh golang.org/x/vuln/cmd/govulncheck v1.9.0
-	shellcheck scripts/*.sh scripts/wine/*.sh packaging/p* assets/completion/*.bash .ci/run
-	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
-		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
-	.cache/bin/golangci-lint run
-	.cache/bin/golangci-lint run --build-tags headless $(HEADLESS_PACKAGES)
-	scripts/vulncheck.sh .cache/bin/govulncheck -tags $(TEST_TAGS) ./...
-	+@$(call if-node,lint-js)
-
-.PHONY: lint-js
-lint-js: $(JS_MODULES) $(JS_BENCH_MODULES) ## Check the types, format and code of the JavaScript client
-	npm --prefix $(JS) run lint
-	npm --prefix $(JS)/bench run lint
-
-.PHONY: clean
-clean: ## Remove build output; tools stay in ~/.cache/hearth-build
-	rm -rf bin dist .cache $(JS)/{,bench/}{dist,node_modules}

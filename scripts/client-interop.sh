@@ -2,15 +2,14 @@
 # Usage: client-interop.sh HEARTH PEER_VERSION [GO_TEST_FLAG...]
 # Builds efema-server and a Rust device, then tests or benchmarks the Go client
 # with them and the program HEARTH, and with the JavaScript client if it is built.
-# Without cargo, prints a note and succeeds.
 set -euo pipefail
 
 hearth=$1 version=$2
 shift 2
 
 if ! command -v cargo >/dev/null; then
-	echo "Skipping the Rust device: cargo not found."
-	exit 0
+	echo "The Rust client and efema-server need cargo: install Rust." >&2
+	exit 1
 fi
 
 package=./relay/client/internal/interop

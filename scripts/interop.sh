@@ -1,23 +1,18 @@
 #!/usr/bin/env bash
-# Usage: interop.sh HEARTH CLIENTS NAME...
-# Builds the client programs NAME... from the folder CLIENTS and runs each
-# against a fresh relay, started from the program HEARTH. If cargo or the folder
-# is missing, prints a note and succeeds.
+# Usage: interop.sh HEARTH CLIENTS
+# Builds each Cargo package in the folder CLIENTS, and runs it with --relay URL
+# against a fresh relay, started from the program HEARTH. A package's program has
+# the name of its folder.
 #
 # A client with access keys runs three ways: on loopback, from a second network
 # namespace over HTTPS, and there through "hearth link". The last two need root.
 set -euo pipefail
 
 hearth=$1 clients=$2
-shift 2
-
-if ! command -v cargo >/dev/null; then
-	echo "Skipping the interop clients: cargo not found."
-	exit 0
-fi
-if [[ ! -d $clients ]]; then
-	echo "Skipping the interop clients: $clients not found (set INTEROP)."
-	exit 0
+manifests=("$clients"/*/Cargo.toml)
+if [[ ! -f ${manifests[0]} ]]; then
+	echo "$clients has no folder with a Cargo.toml. Check INTEROP." >&2
+	exit 1
 fi
 
 scratch=$(mktemp -d)
@@ -85,7 +80,8 @@ pairing_field() { owner pair --json | sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p
 check_network() {
 	local home=interop-home-$$ guest=interop-guest-$$ i address host
 	if ! ip netns add "$home" 2>/dev/null; then
-		echo "skip  $1 over HTTPS and through a link: cannot create network namespaces"
+		echo "FAIL  $1 over HTTPS and through a link: cannot create network namespaces"
+		failed=1
 		return
 	fi
 	namespaces=("$home")
@@ -124,7 +120,8 @@ chmod -R u+w "$sources"
 export CARGO_TARGET_DIR=$PWD/.cache/cargo
 
 on_home=()
-for name in "$@"; do
+for manifest in "${manifests[@]}"; do
+	name=$(basename "${manifest%/*}")
 	echo "Building the client $name"
 	# Starting from one lock file pins the dependencies, and compiles them only once.
 	cp relay/client/internal/interop/device/Cargo.lock "$sources/$name"
