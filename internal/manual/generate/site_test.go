@@ -41,12 +41,13 @@ func readTree(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-// checkManual checks that dir has all pages, and resolves every link, anchor and picture.
+// checkManual checks that dir has all pages and examples, and resolves every link, anchor and picture.
 func checkManual(t *testing.T, dir string) {
 	t.Helper()
 	files := readTree(t, dir)
 	for name := range readTree(t, root+"/docs") {
-		if isMarkdown(name) && files[outputPath("docs/"+name)] == "" {
+		isWanted := isMarkdown(name) || strings.HasPrefix(name, "examples/")
+		if isWanted && files["docs/"+name] == "" && files[outputPath("docs/"+name)] == "" {
 			t.Errorf("the manual lacks %s", name)
 		}
 	}
