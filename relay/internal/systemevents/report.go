@@ -71,12 +71,17 @@ func (p *Publisher) ReportKey(space string, event reflex.SystemEvent) {
 // ReportCause reports that a run publishes to a stream.
 func (p *Publisher) ReportCause(ref store.Ref, by reflex.Causation) { p.causes.record(ref, by) }
 
-// ReportBackup reports the result of a backup.
+// ReportBackup reports the result of a backup. A guest's backup has no event, because a restore
+// would not choose it.
 func (p *Publisher) ReportBackup(made backup.Kept, offsite bool, err error) {
 	if err != nil {
 		p.broadcast(reflex.BackupFailed{Reason: backupFailureReason(err), Offsite: offsite})
 		return
 	}
+	if made.Guest {
+		return
+	}
+
 	p.broadcast(reflex.BackupDone{
 		File: made.Name, Streams: made.Streams, Entries: made.Entries, Bytes: made.Bytes,
 		Encrypted: made.Encrypted, Lacking: len(made.Lacking), Offsite: offsite,
