@@ -14,6 +14,7 @@ const (
 	onlyCopy    = "Unless another computer keeps them, the relay may have the only copy."
 	scheduleOne = `No backup to another disk or a bucket is scheduled: set one up under Backups or with "hearth backup" on the relay's computer.`
 	askTheOwner = "This computer cannot start a backup: back up on the relay's computer once the folder has synced, or wait for the next backup."
+	takeOver    = `If that copy is out of use, choose "Take over" under Backups or run "hearth takeover", and back up.`
 	checkTheirs = `See "hearth status" or the window on the relay's computer.`
 )
 
@@ -92,6 +93,8 @@ func (b *backups) obstacle() string {
 		return scheduleOne
 	case b.owner == nil:
 		return askTheOwner
+	case len(b.destinations()) == 0:
+		return "Backups are paused, because another copy of this relay owns them. " + takeOver
 	}
 	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,6 +28,8 @@ type backups struct {
 
 	report   protocol.StreamBackup
 	reported bool // otherwise report has at most the time that a link knows
+
+	foreignFolder, foreignBucket bool // it waits for a takeover; only an owner learns it
 
 	onlyRecoveryFile *admin.RecoveryCopy // see [admin.Protection.OnlyCopy]; only an owner learns it
 }
@@ -81,8 +84,22 @@ func (b *backups) recheck(ctx context.Context) {
 	if b.owner != nil {
 		protection, _ := b.owner.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // the report has the result
 		b.onlyRecoveryFile = protection.OnlyCopy
+		b.readForeign(ctx)
 	}
 	b.read(ctx)
+}
+
+// readForeign finds the destinations that another copy of the relay owns. If the relay does not
+// tell, the backup does.
+func (b *backups) readForeign(ctx context.Context) {
+	offsite, err := b.owner.Offsite(ctx)
+	if err != nil || len(offsite.Foreign) == 0 {
+		return
+	}
+	b.foreignBucket = slices.Contains(offsite.Foreign, offsite.Bucket.URL)
+
+	local, err := b.owner.Backups(ctx)
+	b.foreignFolder = err == nil && slices.Contains(offsite.Foreign, local.Folder)
 }
 
 func (b *backups) has(e foldersync.Extent) bool { return !e.Unsent && b.report.Head >= e.Position }
@@ -93,12 +110,12 @@ type destination struct {
 	offsite bool
 }
 
-// destinations returns those with a schedule. The folder is first, because it is faster.
+// destinations returns the destinations whose schedules run. The folder is first, because it is faster.
 func (b *backups) destinations() (list []destination) {
-	if b.report.FolderPlan {
+	if b.report.FolderPlan && !b.foreignFolder {
 		list = append(list, destination{owner: b.owner})
 	}
-	if b.report.BucketPlan {
+	if b.report.BucketPlan && !b.foreignBucket {
 		list = append(list, destination{owner: b.owner, offsite: true})
 	}
 	return list
@@ -141,8 +158,7 @@ func (b *backups) backUpTo(ctx context.Context, d destination, e foldersync.Exte
 		return err
 	}
 	if made.Guest {
-		return errors.New(`a restore would not choose it, because another copy of this relay owns the backup folder. ` +
-			`If that copy is out of use, choose "Take over" under Backups or run "hearth takeover", and back up again`)
+		return errors.New(`a restore would not choose it, because another copy of this relay owns the backup folder. ` + takeOver)
 	}
 	if len(made.Lacking) > 0 || made.LostBlobs > 0 || made.Risk != "" {
 		return errors.New(`it is incomplete or at risk; see "hearth status"`)
