@@ -78,6 +78,7 @@ func (r *ReadOnlyRelay) Overview(ctx context.Context) (console.Overview, error) 
 	_ = r.blobs.Store.Check(ctx) // the overview reports it
 	o, err := r.storeView.Overview(ctx)
 	o.Warnings = append(consoleservice.LossWarnings(ctx, r.dir, r.reader), o.Warnings...)
+	consoleservice.AddBackupStatus(r.storeView, &o)
 	return o, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"hearth/relay/console"
 	"hearth/relay/protocol"
@@ -77,7 +78,7 @@ type Protection struct {
 	Loss bool `json:"loss,omitempty"`
 
 	// Gap is a sentence about the destination that Summary does not describe: a loss, a missing
-	// key, or a bucket whose backups are gone or not available. GapAdvice is the next step.
+	// key, or backups that are gone or not available. GapAdvice is the next step.
 	Gap       string `json:"gap,omitempty"`
 	GapAdvice string `json:"gap_advice,omitempty"`
 
@@ -90,6 +91,16 @@ type Protection struct {
 
 	// OnlyCopy is set, in any state, while the only known recovery file is on the relay's computer.
 	OnlyCopy *RecoveryCopy `json:"only_recovery_file,omitempty"`
+
+	// AbsentDisk is set while the backup folder would protect the data if its disk were connected.
+	AbsentDisk *AbsentDisk `json:"absent_disk,omitempty"`
+}
+
+// AbsentDisk is a disk or share that is not connected, and has a complete and recent backup.
+type AbsentDisk struct {
+	Folder     string    `json:"folder"`
+	NextBackup time.Time `json:"next_backup"`
+	Due        bool      `json:"due"` // NextBackup has passed on the relay's clock
 }
 
 // States of a [Protection].
@@ -115,6 +126,9 @@ const (
 func (p Protection) NeedsAttention() bool {
 	return !p.Protected && !slices.Contains([]string{"", ProtectionEmpty, ProtectionPending}, p.State)
 }
+
+// OnlyAbsent reports whether the state follows from [Protection.AbsentDisk] alone.
+func (p Protection) OnlyAbsent() bool { return p.State == ProtectionUnavailable && p.AbsentDisk != nil }
 
 // UncoveredFolder is a synced folder that the recovery file does not open.
 type UncoveredFolder struct {

@@ -1,2 +1,2 @@
-// Package mounttest mounts small disks for tests on Linux.
+// Package mounttest mounts small disks for tests on Linux, and imitates an unplugged disk on any system.
 package mounttest

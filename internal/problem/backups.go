@@ -25,13 +25,16 @@ func (l *List) addBackups(f Facts) {
 	}
 
 	switch {
-	case !p.NeedsAttention(), p.State == admin.ProtectionKeyOnRelay:
+	case !p.NeedsAttention(), p.OnlyAbsent(), p.State == admin.ProtectionKeyOnRelay:
 	case p.State == admin.ProtectionNoBackup:
 		l.add(NoBackup, noBackup, "")
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
 		l.add(Unscheduled, p.Summary, p.Advice)
 	case p.Loss, p.State == admin.ProtectionKeyPending, !explained:
 		l.add(Unprotected, p.Summary, p.Advice)
+	}
+	if p.AbsentDisk != nil {
+		l.addAbsentDisk(*p.AbsentDisk)
 	}
 	if p.Gap != "" {
 		l.add(Unprotected, p.Gap, p.GapAdvice)
@@ -48,4 +51,14 @@ func (l *List) addBackups(f Facts) {
 		}
 		uncovered.Hint += " To rely on the passphrase, run hearth recovery decline."
 	}
+}
+
+func (l *List) addAbsentDisk(d admin.AbsentDisk) {
+	if d.Due {
+		l.add(BackupDiskDue, "A backup is due, but the disk or share with "+d.Folder+" is not connected.", "")
+		return
+	}
+
+	next := d.NextBackup.Local().Format("Monday, 2006-01-02, at 15:04")
+	l.add(BackupDiskAway, "The disk or share with "+d.Folder+" is not connected.", "Its last backup was complete. Connect it for the next backup on "+next+".")
 }

@@ -14,6 +14,8 @@ const (
 	DiskLow         = "disk_low"
 	Exposed         = "exposed"
 	BackupFailed    = "backup_failed"
+	BackupDiskDue   = "backup_disk_due"
+	BackupDiskAway  = "backup_disk_away"
 	NoBackup        = "no_backup"
 	Unscheduled     = "backup_unscheduled"
 	Unprotected     = "unprotected"
@@ -114,6 +116,7 @@ var Catalog = []Kind{
 	{BackupFailed, Warning, everywhere, "backup failed", "The last backup failed.", ""},
 	{console.WarningOffsiteFailed, Warning, everywhere, "off-site backup failed", "The last off-site backup failed.", ""},
 	{console.WarningBackupOverdue, Warning, Devices | Channels, "backup overdue", "A backup is overdue.", ""},
+	{BackupDiskDue, Warning, Devices, "backup disk needed", "A backup is due, but its disk is not connected.", "Connect it. A running relay then starts the backup."},
 	{console.WarningOtherBackups, Warning, Devices | Channels, "backups hold missing data", "Some backups hold data that the relay lacks.", ""},
 	{NoBackup, Warning, Devices, "no backup", "The relay's data has no backup.", "Schedule backups to another disk or to a bucket."},
 	{Unscheduled, Warning, Devices, "backups not set up", "No recent, scheduled backup protects the relay's data.", ""},
@@ -134,6 +137,7 @@ var Catalog = []Kind{
 	{LinkDown, Warning, StatusOnly, "not connected", "This computer is not connected to its relay.", ""},
 	{other, Warning, Devices, "needs attention", "The relay has a warning.", ""},
 
+	{BackupDiskAway, Notice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup."},
 	{NoLANAddress, Notice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens."},
 	{Open, Notice, 0, "open to this network", "Anyone on this network can read and write.", "No key is required. Use this only if you trust every device."},
 }

@@ -71,9 +71,10 @@ func (mgr *Manager) compareNewest(ctx context.Context) {
 	switch {
 	case ctx.Err() != nil, !mgr.plan.sameDestination(p), mgr.listing.newest.Name != newest.Name:
 	case err != nil:
-		mgr.listing.Unlisted = err
+		mgr.setUnlisted(err)
 	default:
 		mgr.compared = result
+		mgr.saveListing()
 	}
 }
 

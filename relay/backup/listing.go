@@ -2,10 +2,12 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"time"
 
+	"hearth/internal/bucket"
 	"hearth/internal/diskspace"
 	"hearth/internal/input"
 )
@@ -23,13 +25,19 @@ type Listing struct {
 	Listed   bool  // an attempt has succeeded
 	Unlisted error // why the last attempt failed
 
+	// Absent means that the folder's disk or share is not connected, and had its backups when it was last seen.
+	Absent bool
+
 	// These describe a folder, after resolving links.
 	InsideData bool // it is a part of the data folder
 	SameDisk   bool // it is on the file system of the database
 
 	periods periods // of the marker
 	newest  entry   // zero if there is no backup
+	marker  *marker // nil once the folder has been found unusable
 }
+
+func listingOf(m marker) Listing { return Listing{periods: m.periods, newest: m.lastOwn(), marker: &m} }
 
 // snapshot is what a destination holds.
 type snapshot struct {
@@ -46,7 +54,8 @@ func (mgr *Manager) list(ctx context.Context, p Plan) (snapshot, error) {
 		}
 		defer d.close()
 
-		return readSnapshot(ctx, d)
+		found, err := readSnapshot(ctx, d)
+		return found, wrapNoVolume(p.Folder, err)
 	})
 }
 
@@ -59,16 +68,63 @@ func (mgr *Manager) setSnapshot(found snapshot) {
 	mgr.kept = found.kept
 	mgr.others = found.others
 	mgr.listing = found.Listing
+	mgr.waitingSince = time.Time{}
 	mgr.loadDamage()
 	mgr.loadRequest()
+	mgr.saveListing()
+}
+
+// setAvailable records a successful listing. mgr.mu must be held.
+func (mgr *Manager) setAvailable(found snapshot) {
+	before := mgr.listing
+	mgr.setSnapshot(found)
+
+	if mgr.failed != nil && mgr.failedUntilListed {
+		mgr.clearFailure()
+		mgr.notBefore = time.Time{}
+	}
+	if before.Absent || unavailable(before.Unlisted) {
+		mgr.notBefore = time.Now().Add(planChangeDelay)
+	}
+	if before.Absent && mgr.plan.At == "" {
+		mgr.returned = mgr.nearlyDue()
+	}
+}
+
+// setForeign records the listing of a destination that another data folder owns. mgr.mu must be held.
+func (mgr *Manager) setForeign(found snapshot, err error) {
+	found.marker = nil
+	mgr.setSnapshot(found)
+
+	if !errors.Is(mgr.failed, bucket.ErrOtherCopy) {
+		mgr.log.Warn("backup folder unavailable", "folder", mgr.plan.Folder, "error", err)
+	}
+	mgr.failed = err
+	mgr.failedUntilListed = true
+}
+
+// setUnlisted records why the destination cannot be listed. The last list stays, but a cached list
+// stands in only for an absent disk. mgr.mu must be held.
+func (mgr *Manager) setUnlisted(err error) {
+	if !mgr.plan.isAbsent(err) {
+		mgr.listing.marker = nil
+	}
+	if mgr.listing.marker == nil && !mgr.listing.Listed {
+		mgr.kept = nil
+		mgr.others = nil
+	}
+
+	mgr.listing.Unlisted = err
+	mgr.listing.Absent = mgr.listing.marker != nil && len(mgr.kept) > 0
+	mgr.returned = false
+	mgr.saveListing()
 }
 
 func readSnapshot(ctx context.Context, d destination) (found snapshot, err error) {
 	m, err := d.readMarker(ctx)
 	found.kept, found.others = m.split()
+	found.Listing = listingOf(m)
 	found.Listed = true
-	found.periods = m.periods
-	found.newest = m.lastOwn()
 
 	f, isFolder := d.(folder)
 	if !isFolder || f.maker.Dir == "" {
@@ -118,7 +174,7 @@ func (mgr *Manager) Recheck(ctx context.Context) <-chan struct{} {
 	go func() {
 		defer close(done)
 		timeout := time.After(comparisonWait)
-		mgr.refresh(ctx, false)
+		mgr.refresh(ctx)
 
 		select {
 		case <-mgr.startComparison(ctx):

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/internal/clock"
 	"hearth/internal/wake"
 )
 
@@ -44,6 +45,16 @@ type Manager struct {
 	compared   comparison     // of the newest backup
 	abandoned  map[string]int // accesses that hang, by folder
 
+	failedUntilListed bool // a successful listing ends failed; otherwise only a backup does
+
+	cache     listingCache // as it is saved
+	cacheOnce sync.Once
+
+	lookedAt        time.Time // end of the last listing, on the monotonic clock
+	lookedNearlyDue bool      // the next backup was nearly due then
+	returned        bool      // the disk has returned for a backup that was nearly due
+	waitingSince    time.Time // when a due backup first found the disk absent; zero if none waits
+
 	damage       *damage // nil if none is known
 	damageLoaded bool
 
@@ -56,6 +67,7 @@ type State struct {
 	Plan
 	Listing
 	Next        time.Time // next scheduled backup; zero if none
+	Due         time.Time // when that backup is or was due, without any delay; zero if none
 	Failed      error     // error of the last attempt
 	Running     bool
 	Done, Total uint64    // progress of the running backup, in bytes
@@ -80,7 +92,9 @@ func NewManager(m Maker, p Plan, log *slog.Logger, changed func()) *Manager {
 		changed = func() {}
 	}
 	m.reread = new(atomic.Bool)
-	return &Manager{maker: m, plan: p, log: log, changed: changed, replan: make(chan struct{}, 1), abandoned: make(map[string]int)}
+	mgr := &Manager{maker: m, plan: p, log: log, changed: changed, replan: make(chan struct{}, 1), abandoned: make(map[string]int)}
+	mgr.loadFailure()
+	return mgr
 }
 
 // State returns the current status. It does no I/O, so a hung share cannot block it.
@@ -93,6 +107,11 @@ func (mgr *Manager) State() State {
 		Listing: mgr.listing, ProgressAt: mgr.notifiedAt,
 		Loss: mgr.loss(), Comparing: mgr.comparing != nil && mgr.compared.backup == "" && mgr.listing.newest.Incremental,
 	}
+	if mgr.plan.Every > 0 {
+		now := clock.Now()
+		s.Due = now.Add(mgr.untilDue(now))
+	}
+
 	slices.Reverse(s.Kept)
 	slices.Reverse(s.Others)
 	return s
@@ -120,13 +139,18 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 
 	mgr.mu.Lock()
 	mgr.adjustUpload(p)
+	turnedOff := former.Every > 0 && p.Every == 0
+	if folderChanged || turnedOff && !errors.Is(mgr.failed, bucket.ErrOtherCopy) {
+		mgr.clearFailure()
+	}
+
 	mgr.plan = p
 	if folderChanged {
 		mgr.kept = nil
 		mgr.others = nil
 		mgr.listing = Listing{}
 		mgr.compared = comparison{}
-		mgr.failed = nil
+		mgr.returned = false
 		mgr.note = ""
 	}
 
@@ -164,6 +188,7 @@ func (mgr *Manager) Assume(p Plan) error {
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
 	mgr.plan = p
+	mgr.loadFailure()
 	return nil
 }
 
@@ -183,45 +208,37 @@ func (mgr *Manager) reschedule() {
 }
 
 // Look reloads the list of backups from the plan's folder.
-func (mgr *Manager) Look() { mgr.refresh(context.Background(), false) }
+func (mgr *Manager) Look() { mgr.refresh(context.Background()) }
 
-// refresh reloads the list of backups and reports whether the folder is missing or hangs. If
-// report is set, it records and logs a failure.
-func (mgr *Manager) refresh(ctx context.Context, report bool) (missing bool) {
+// refresh reloads the list of backups. An error shows in [Listing], because no backup has failed.
+func (mgr *Manager) refresh(ctx context.Context) {
 	p := mgr.State().Plan
 	if p.Folder == "" {
-		return false
+		return
 	}
+	mgr.cacheOnce.Do(func() { mgr.loadListing(ctx, p) })
 
 	found, err := mgr.list(ctx, p)
 	if _, unmarked := errors.AsType[*MissingError](err); unmarked && p.Own { // the first backup creates it
 		err = nil
 	}
-	missing = unavailable(err)
-	otherCopy := errors.Is(err, bucket.ErrOtherCopy)
 
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
-
 	if !mgr.plan.sameDestination(p) || ctx.Err() != nil {
-		return missing
-	}
-	if err == nil || otherCopy {
-		mgr.setSnapshot(found)
-	} else {
-		mgr.listing.Unlisted = err // the last known list stays
+		return
 	}
 
 	switch {
-	case otherCopy && errors.Is(mgr.failed, bucket.ErrOtherCopy): // already reported
-	case err != nil && (mgr.failed == nil && report || otherCopy):
-		mgr.failed = err
-		mgr.log.Warn("backup folder unavailable", "folder", p.Folder, "error", err)
-	case err == nil && (unavailable(mgr.failed) || errors.Is(mgr.failed, bucket.ErrOtherCopy)): // it is available again
-		mgr.failed = nil
-		mgr.notBefore = time.Time{}
+	case err == nil:
+		mgr.setAvailable(found)
+	case errors.Is(err, bucket.ErrOtherCopy):
+		mgr.setForeign(found, err)
+	default:
+		mgr.setUnlisted(err)
 	}
-	return missing
+	mgr.lookedAt = time.Now()
+	mgr.lookedNearlyDue = mgr.nearlyDue()
 }
 
 // unavailable reports whether err means that a folder is missing or hangs.

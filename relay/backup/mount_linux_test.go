@@ -60,6 +60,17 @@ func TestUnpluggedAfterUpgrade(t *testing.T) {
 	mgr.Look()
 	unplug()
 	wantError[*backup.MissingError](t, mgr.Change(plan, true))
+
+	mgr.Look()
+	if !mgr.State().Absent {
+		t.Error("the disk of an empty mount point is not absent")
+	}
+
+	mounttest.Tmpfs(t, plan.Folder, "4m")
+	mgr.Look()
+	if mgr.State().Absent {
+		t.Error("a disk without the backups is absent")
+	}
 }
 
 // Keeping fewer backups makes room on a full disk, but never costs the last one.

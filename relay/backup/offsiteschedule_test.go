@@ -89,6 +89,29 @@ func TestOffsiteAwayAtStart(t *testing.T) {
 	})
 }
 
+// A network that comes up some minutes after the start is no failure, and a failed listing is repeated.
+func TestOffsiteBrieflyAway(t *testing.T) {
+	p := newProvider(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, p, 100)
+		s.setFault(buckettest.Down)
+		defer s.scheduleDaily()()
+		advance(s.mgr, 9*time.Minute+time.Second)
+		s.must(s.mgr.State().Failed)
+
+		s.setFault(nil)
+		if n := advance(s.mgr, 2*time.Minute); n != 1 {
+			t.Errorf("got %d backups, want 1", n)
+		}
+
+		s.setFault(buckettest.Down)
+		s.mgr.Look()
+		s.setFault(nil)
+		advance(s.mgr, 12*time.Minute)
+		s.must(s.mgr.State().Unlisted)
+	})
+}
+
 // Shutdown ends a request that the server never answers, and is no failure.
 func TestOffsiteShutdown(t *testing.T) {
 	for name, work := range map[string]func(context.Context, *backup.Manager){

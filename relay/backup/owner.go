@@ -132,11 +132,7 @@ func (f folder) takeOver(ctx context.Context) error {
 
 // guestName returns the start of the names of this data folder's backups as a guest.
 func (m Maker) guestName() string {
-	var id string
-	if m.FolderID != nil {
-		id, _ = m.FolderID() // it only keeps guests apart
-	}
-	return fmt.Sprintf("%s%.8s-", guestPrefix, id)
+	return fmt.Sprintf("%s%.8s-", guestPrefix, m.ownerID())
 }
 
 func isGuestPart(name string) bool {
@@ -180,7 +176,7 @@ func (mgr *Manager) takeOver(ctx context.Context, p Plan) error {
 	if err := w.run(ctx, d.takeOver); err != nil {
 		return err
 	}
-	mgr.refresh(ctx, false)
+	mgr.refresh(ctx)
 	mgr.reschedule()
 	return nil
 }

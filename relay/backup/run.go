@@ -185,7 +185,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 		err = fullError{err}
 	case err != nil || r.chosen:
 	case created.Guest:
-		mgr.refresh(ctx, false)
+		mgr.refresh(ctx)
 	default:
 		mgr.finish(ctx, r, created)
 	}
@@ -321,12 +321,14 @@ func (mgr *Manager) record(ctx context.Context, r *run, created Kept, err error)
 		case err == nil:
 			mgr.made = created.Name
 			mgr.madeAt = time.Now()
-			mgr.failed = nil
+			mgr.returned = false
+			mgr.lookedNearlyDue = false
 			mgr.notBefore = time.Time{}
+			mgr.clearFailure()
 			mgr.settleDamage(r)
 			mgr.settleRequests(r)
 		case failed:
-			mgr.failed = err
+			mgr.setFailure(r, err)
 			if unavailable(err) {
 				mgr.listing.Unlisted = err
 			}

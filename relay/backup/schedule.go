@@ -16,8 +16,8 @@ const (
 	// retryDelay is the wait after a failed backup or a missing share.
 	retryDelay = 10 * time.Minute
 
-	// planChangeDelay postpones scheduled backups after a plan change, because the user
-	// may start one manually.
+	// planChangeDelay postpones scheduled backups after a plan change or the return of a disk,
+	// because the user may start one manually.
 	planChangeDelay = 10 * time.Second
 
 	// prepareTimeout limits access to a newly selected folder. A sleeping disk needs most
@@ -37,40 +37,37 @@ const (
 // in a single one.
 func (mgr *Manager) Run(ctx context.Context) {
 	earliest := time.Now().Add(startupDelay)
-	nextCheck := earliest // next availability check of the folder; zero if none
-	if !runDetached(ctx, func() { mgr.refresh(ctx, false) }) {
+	if !runDetached(ctx, func() { mgr.refresh(ctx) }) {
 		return
 	}
 	mgr.changed()
 	for {
-		now := time.Now()
 		wait := min(mgr.schedule(earliest), clockCheckInterval)
 		switch {
 		case wait == 0:
-			begin := func() {
-				mgr.refresh(ctx, false) // a remounted share may have newer backups
-				if mgr.schedule(earliest) == 0 {
-					_, _ = mgr.backUp(ctx, &run{scheduled: true}, nil, chooseFolder("")) // it logs and records its error
-				}
-			}
-			if !runDetached(ctx, begin) {
+			if !runDetached(ctx, func() { mgr.backUpIfDue(ctx, earliest) }) {
 				return
 			}
-		case wait > 0 && !nextCheck.IsZero() && !now.Before(nextCheck):
-			// Report a missing share before a backup is due, and poll until it returns.
-			// Do not poll an available share, so that its disks can sleep.
-			var missing bool
-			if !runDetached(ctx, func() { missing = mgr.refresh(ctx, true) }) {
+		case wait > 0 && mgr.needsLook(earliest.Add(clockCheckInterval)):
+			if !runDetached(ctx, func() { mgr.refresh(ctx) }) {
 				return
 			}
 			mgr.changed()
-			if nextCheck = (time.Time{}); missing {
-				nextCheck = now.Add(retryDelay)
-			}
 		case !mgr.sleep(ctx, wait):
 			return
 		}
 	}
+}
+
+// backUpIfDue runs the scheduled backup, unless a new listing gives a reason to wait.
+func (mgr *Manager) backUpIfDue(ctx context.Context, earliest time.Time) {
+	mgr.refresh(ctx) // a remounted share may have newer backups
+	if mgr.schedule(earliest) != 0 || mgr.postpone() {
+		mgr.changed()
+		return
+	}
+
+	_, _ = mgr.backUp(ctx, &run{scheduled: true}, nil, chooseFolder("")) // it logs and records its error
 }
 
 // schedule updates the time of the next backup and returns the wait until then, which ends
@@ -96,8 +93,9 @@ func (mgr *Manager) schedule(earliest time.Time) time.Duration {
 // untilDue returns the time until the last backup is one interval old. Only the wall clock
 // counts sleep and downtime, but it may have been set back. mgr.mu must be held.
 func (mgr *Manager) untilDue(now time.Time) time.Duration {
-	// Only a backup shows that a bucket works again: it may answer reads and still refuse writes.
-	if len(mgr.kept) == 0 || mgr.failed != nil && mgr.plan.remote() {
+	// Only a backup shows that a destination works again: it may answer reads and still refuse writes.
+	retry := mgr.failed != nil && (mgr.plan.remote() || !mgr.failedUntilListed)
+	if len(mgr.kept) == 0 || retry || mgr.returned {
 		return 0
 	}
 

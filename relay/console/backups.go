@@ -16,8 +16,7 @@ type Backups struct {
 	// Next is the time of the next automatic backup or retry; zero if none is scheduled.
 	Next time.Time
 
-	// Last is the time of the newest backup; zero if there is none or the folder is
-	// unreadable.
+	// Last is the time of the newest backup; zero if none is known.
 	Last time.Time
 
 	// Failed explains why the last backup failed or is incomplete, and what to do. It is

@@ -136,6 +136,12 @@ func (r *stoppedReader) assumeBackups() error {
 	return r.data.AssumeBackups(s.BackupPlan())
 }
 
+// Overview implements [admin.Owner].
+func (r *stoppedReader) Overview(ctx context.Context) (console.Overview, error) {
+	_ = r.loadBackupPlan() // Protection reports invalid settings
+	return r.data.Overview(ctx)
+}
+
 // Backups implements [admin.Owner].
 func (r *stoppedReader) Backups(ctx context.Context) (console.Backups, error) {
 	if err := r.loadBackupPlan(); err != nil {

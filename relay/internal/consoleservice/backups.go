@@ -47,8 +47,10 @@ func toBackups(s backup.State) console.Backups {
 }
 
 // LastBackup returns the time of the newest backup in either destination, or zero.
-func (svc *Service) LastBackup() (last time.Time) {
-	for _, mgr := range []*backup.Manager{svc.backups, svc.offsite} {
+func (svc *Service) LastBackup() time.Time { return svc.lastBackup() }
+
+func (sv StoreView) lastBackup() (last time.Time) {
+	for _, mgr := range []*backup.Manager{sv.backups, sv.offsite} {
 		if kept := mgr.State().Kept; len(kept) > 0 && kept[0].Made.After(last) {
 			last = kept[0].Made
 		}
@@ -103,11 +105,11 @@ func folderTakeoverWarning(folder string) console.Warning {
 	return takeoverWarning("Automatic backups are paused", folder)
 }
 
-// addBackupStatus adds the time and the problems of the backups to o.
-func (svc *Service) addBackupStatus(o *console.Overview) {
-	local := svc.backups.State()
-	offsite := svc.offsite.State()
-	o.BackedUp = svc.LastBackup()
+// AddBackupStatus adds the time and the known problems of the backups to o. It lists no destination.
+func AddBackupStatus(sv StoreView, o *console.Overview) {
+	local := sv.backups.State()
+	offsite := sv.offsite.State()
+	o.BackedUp = sv.lastBackup()
 	if errors.Is(local.Failed, bucket.ErrOtherCopy) {
 		o.Warnings = append(o.Warnings, folderTakeoverWarning(local.Folder))
 	} else {

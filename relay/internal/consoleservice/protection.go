@@ -75,7 +75,9 @@ func (sv StoreView) recheck(ctx, background context.Context) []backup.State {
 		select {
 		case <-done:
 		default:
-			states[i].Unlisted = errNoAnswer
+			s := &states[i]
+			s.Absent = s.Absent || s.Unlisted == nil && s.Bucket.URL == ""
+			s.Unlisted = errNoAnswer
 		}
 	}
 	return states
@@ -114,7 +116,7 @@ func (sv StoreView) hasData(ctx context.Context) (bool, error) {
 	return len(streams) > maxSystemStreams || slices.ContainsFunc(streams, ofUser), err
 }
 
-// bestProtection judges each destination, and returns the best result.
+// bestProtection judges each destination, and returns the best result. The folder is first.
 func bestProtection(states []backup.State, awake time.Duration, covered ...coveredFolder) admin.Protection {
 	var all []admin.Protection
 	var places []string
@@ -130,9 +132,14 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 		return slices.Index(protectionRanks, a.State) - slices.Index(protectionRanks, b.State)
 	})
 	best.ProtectedBy = places
+	best.AbsentDisk = absentDisk(states[0], awake, covered)
 
 	for i, p := range all {
-		if p.State == best.State || !isGap(p, states[i], awake) {
+		covers := p.State == best.State
+		if best.AbsentDisk != nil { // it explains the folder, and hides nothing about the bucket
+			covers = i == 0 || p.Summary == best.Summary
+		}
+		if covers || !isGap(p, states[i], awake) {
 			continue
 		}
 
@@ -143,7 +150,10 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 		case admin.ProtectionFirstBackup:
 			best.Gap = "There is no backup in " + states[i].Folder + "." // a URL keeps its case
 		case admin.ProtectionUnavailable:
-			best.GapAdvice = p.Advice + " Check the connection, the bucket and its key."
+			best.GapAdvice = p.Advice
+			if states[i].Bucket.URL != "" {
+				best.GapAdvice += " Check the connection, the bucket and its key."
+			}
 		}
 	}
 	return best
@@ -154,7 +164,10 @@ func isGap(p admin.Protection, s backup.State, awake time.Duration) bool {
 	if p.State != admin.ProtectionUnavailable && p.State != admin.ProtectionFirstBackup {
 		return p.State == admin.ProtectionKeyPending || p.Loss
 	}
-	if s.Bucket.URL == "" || len(offsiteWarnings(s)) > 0 {
+	if s.Bucket.URL == "" { // a folder without a backup gets one at once
+		return p.State == admin.ProtectionUnavailable && s.Failed == nil && !late(s)
+	}
+	if len(offsiteWarnings(s)) > 0 {
 		return false
 	}
 	if awake == stopped {

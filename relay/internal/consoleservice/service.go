@@ -124,7 +124,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	if checked := svc.relay.LastVerified(); checked != nil {
 		o.Checked = *checked
 	}
-	svc.addBackupStatus(&o)
+	AddBackupStatus(svc.StoreView, &o)
 	o.Warnings = append(o.Warnings, svc.overdueWarnings(ctx)...)
 	o.Warnings = append(o.Warnings, svc.relay.Clock.Warnings(ctx)...)
 	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())

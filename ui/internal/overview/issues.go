@@ -150,7 +150,7 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 	case console.WarningAlertsUndelivered, problem.DeadLetters:
 		return "View dead letters", shell.Link{To: shell.ToDeadLetters}
 	case console.WarningOffsiteFailed, console.WarningBackupOverdue, console.WarningTakeover, console.WarningOtherBackups, console.WarningDatabaseLost,
-		problem.BackupFailed, problem.Unprotected, problem.Uncovered:
+		problem.BackupFailed, problem.BackupDiskDue, problem.BackupDiskAway, problem.Unprotected, problem.Uncovered:
 		return "Open Backups", shell.Link{To: shell.ToBackups}
 	case console.WarningBlobsLost:
 		return "Repair…", shell.Link{To: shell.RepairBlobs}

@@ -10,6 +10,10 @@ import (
 
 // protectionColor is green only for data that survives its disk.
 func protectionColor(p admin.Protection) fyne.ThemeColorName {
+	if p.OnlyAbsent() && !p.AbsentDisk.Due {
+		return style.ColorMuted
+	}
+
 	switch p.State {
 	case admin.ProtectionOK:
 		return theme.ColorNameSuccess

@@ -1,0 +1,144 @@
+package relay
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/internal/mounttest"
+	"hearth/internal/needtest"
+	"hearth/internal/problem"
+)
+
+func (c *clockTest) unplugDisk() (plugIn func()) {
+	c.sleep(time.Second)
+	return mounttest.Unplug(c.t, c.dir, c.options.Backups.Folder)
+}
+
+// wantDiskStatus checks the problems that "hearth status" finds.
+func (c *clockTest) wantDiskStatus(want string) {
+	c.t.Helper()
+	_, err := c.console.Protection(c.t.Context(), admin.ProtectionQuery{Recheck: true})
+	c.must(err)
+
+	var codes []string
+	for _, p := range c.problems() {
+		if p.Code != problem.DiskLow {
+			codes = append(codes, p.Code)
+		}
+	}
+	if got := strings.Join(codes, " "); got != want {
+		c.t.Errorf("got %v, want %q", c.problems(), want)
+	}
+}
+
+// restartAfter stops the relay for a time, and lets it run past its startup delay.
+func (c *clockTest) restartAfter(off time.Duration) {
+	c.close()
+	time.Sleep(off)
+	c.open(c.dir)
+	c.sleep(3*time.Minute + time.Second)
+}
+
+func (c *clockTest) wantBackupSoon() {
+	c.t.Helper()
+	const soon = 2*time.Minute + time.Second
+	c.sleep(soon)
+	if age := time.Since(c.console.LastBackup()); age > soon {
+		c.t.Errorf("the last backup is %v old", age)
+	}
+	c.wantDiskStatus("")
+}
+
+func TestWeeklyDisk(t *testing.T) {
+	needtest.Long(t, "restarts a relay seven times")
+	withClock(t, func(c *clockTest) {
+		log := c.backUpElsewhere(7 * day)
+		plugIn := c.unplugDisk()
+		c.wantDiskStatus(problem.BackupDiskAway)
+		c.restartAfter(day)
+		c.wantBackups(admin.ProtectionUnavailable, "")
+		c.wantDiskStatus(problem.BackupDiskAway)
+
+		// The disk is five hours late.
+		c.restartAfter(6*day + 5*time.Hour)
+		c.sleep(20 * time.Minute)
+		c.wantBackups(admin.ProtectionUnavailable, "")
+		c.wantDiskStatus(problem.BackupDiskDue)
+		plugIn()
+		c.wantBackupSoon()
+
+		// The disk is five hours early.
+		plugIn = c.unplugDisk()
+		c.restartAfter(7*day - 5*time.Hour)
+		plugIn()
+		c.wantBackupSoon()
+
+		// The relay is off for the whole tolerance, and starts before the disk is mounted.
+		plugIn = c.unplugDisk()
+		c.restartAfter(10 * day)
+		plugIn()
+		c.wantBackupSoon()
+		if n := log.Load(); n != 0 {
+			c.t.Errorf("%d failed or overdue backups were logged", n)
+		}
+
+		// The disk is forgotten.
+		plugIn = c.unplugDisk()
+		c.restartAfter(8 * day)
+		c.sleep(11 * time.Minute)
+		c.wantBackups(admin.ProtectionUnavailable, "backup failed")
+		c.reopen()
+		c.wantDiskStatus(problem.BackupFailed)
+		c.sleep(3*time.Minute + time.Second)
+		plugIn()
+		c.wantBackupSoon()
+	})
+}
+
+// Nobody asks for the status, so the schedule itself must see that the disk was away.
+func TestUnwatchedDiskReturnsEarly(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		c.backUpElsewhere(time.Hour)
+		plugIn := c.unplugDisk()
+		c.sleep(55 * time.Minute)
+		plugIn()
+		c.wantBackupSoon()
+	})
+}
+
+// Unplugging a disk does not hide what is wrong with its backups.
+func TestAbsentDiskWithoutBackups(t *testing.T) {
+	for name, spoil := range map[string]func(c *clockTest){
+		"wiped": func(c *clockTest) {
+			c.must(os.Remove(filepath.Join(c.options.Backups.Folder, "hearth-backups.json")))
+		},
+		"damaged": func(c *clockTest) { c.Relay.backups.ReportDamage("", c.Relay.backups.State().Kept[0].Name, nil) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withClock(t, func(c *clockTest) {
+				c.backUpElsewhere(7 * day)
+				spoil(c)
+				c.wantDiskStatus(problem.Unprotected)
+				c.unplugDisk()
+				c.wantDiskStatus(problem.Unprotected)
+				c.reopen()
+				c.wantDiskStatus(problem.Unprotected)
+			})
+		})
+	}
+}
+
+// A copy of the data folder does not own the backups that the original has listed.
+func TestAbsentDiskOfAnotherCopy(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		c.backUpElsewhere(7 * day)
+		c.unplugDisk()
+		c.must(os.Remove(filepath.Join(c.dir, "folder-id")))
+		c.reopen()
+		c.wantDiskStatus(problem.Unprotected)
+	})
+}
