@@ -158,7 +158,7 @@ func (b *backups) backUpTo(ctx context.Context, d destination, e foldersync.Exte
 		return err
 	}
 	if made.Guest {
-		return errors.New(`a restore would not choose it, because another copy of this relay owns the backup folder. ` + takeOver)
+		return errors.New(`a restore would not choose it, because another copy of this relay owns the backup folder; see "hearth status"`)
 	}
 	if len(made.Lacking) > 0 || made.LostBlobs > 0 || made.Risk != "" {
 		return errors.New(`it is incomplete or at risk; see "hearth status"`)

@@ -46,7 +46,7 @@ type site struct {
 // generate writes the contents page to dir, with everything that its links reach.
 func generate(repository fs.FS, version, dir string) error {
 	s := &site{repository: repository, version: version, dir: dir, sources: []string{contents}}
-	for i := 0; i < len(s.sources); i++ { // a page adds sources
+	for i := 0; i < len(s.sources); i++ { //nolint:intrange // A page adds sources.
 		source := s.sources[i]
 
 		var err error
