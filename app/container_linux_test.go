@@ -82,6 +82,7 @@ func TestContainerFiles(t *testing.T) {
 
 // install writes the image's file tree, and returns a program that runs hearth in it with the
 // service's user and variables. It copies the C library too, because the tests' build uses cgo.
+// The program mounts the folder $STICK at $VOLUME, if that is set.
 func (c containerFiles) install(t *testing.T, root string) (program string) {
 	t.Helper()
 	const script = `program=$1 root=$2 user=$3; shift 3
@@ -98,15 +99,36 @@ func (c containerFiles) install(t *testing.T, root string) (program string) {
 		variables = append(variables, name+"="+value)
 	}
 	program = filepath.Join(t.TempDir(), "hearth")
-	text := fmt.Appendf(nil, "#!/bin/sh\nexec env -i %s %s --userspec=%s '%s' hearth \"$@\"\n",
-		strings.Join(variables, " "), needtest.Program(t, "chroot"), c.User, root)
+	const wrapper = `#!/bin/sh -e
+		root='%s'
+		[ -z "$VOLUME" ] || exec unshare --mount sh -ec 'mkdir -p "$0"; mount --bind "$STICK" "$0"; VOLUME= exec "$@"' "$root$VOLUME" "$0" "$@"
+		exec env -i %s %s --userspec=%s "$root" hearth "$@"`
+	text := fmt.Appendf(nil, wrapper, root, strings.Join(variables, " "), needtest.Program(t, "chroot"), c.User)
 	if err := os.WriteFile(program, text, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	return program
 }
 
-// The image's file tree is enough to serve the LAN, to back up and to read a backup.
+// newStick returns a folder on another file system than the test's other files.
+func newStick(t *testing.T) string {
+	t.Helper()
+	stick, err := os.MkdirTemp("/dev/shm", "stick") //nolint:usetesting // It must be on another file system.
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(stick) })
+
+	if err := os.Chown(stick, 1000, 1000); err != nil {
+		t.Fatal(err)
+	}
+	return stick
+}
+
+// guideStep matches a command in a numbered step of the guide, with the path of its extra volume.
+var guideStep = regexp.MustCompile(`(?m)^ {7}docker (?:exec (?:-it )?hearth|compose run --rm -v \S+:(\S+)) hearth (.+)$`)
+
+// The image's file tree is enough to serve the LAN, to follow the guide to a green check, and to read a backup.
 func TestContainerRoot(t *testing.T) {
 	home, guest := apptest.NewNamespaces(t)
 	root := filepath.Join(t.TempDir(), "root")
@@ -121,8 +143,25 @@ func TestContainerRoot(t *testing.T) {
 		return strings.Contains(string(out), apptest.HomeAddr)
 	})
 
+	nas.Run(0, "", "publish", "house", `{"type": "bell"}`)
+	nas.Run(1, "no_backup", "status", "--check")
+
+	stick := "STICK=" + newStick(t)
+	var command string
+	for _, step := range guideStep.FindAllStringSubmatch(readText(t, "../docs/container.md"), -1) {
+		command = step[2]
+		if command != "pair" { // it waits for a device
+			nas.Env = []string{stick, "VOLUME=" + step[1]}
+			nas.Run(0, "", strings.Fields(command)...)
+		}
+	}
+	if command != "status --check" {
+		t.Errorf("the guide ends with %q, want the check", command)
+	}
+
+	nas.Env = []string{stick, "VOLUME=/media/usb"}
 	nas.Run(0, "verified", "backup", "--at", "03:00", "/backups")
-	nas.Run(0, "", "restore", "--dry-run", "/backups")
+	nas.Run(0, "", "restore", "--dry-run", "--identity", "/media/usb/recovery.txt", "/backups")
 
 	if !strings.Contains(readText(t, root, "etc/ssl/certs/ca-certificates.crt"), "BEGIN CERTIFICATE") {
 		t.Error("the image has no CA certificates")
