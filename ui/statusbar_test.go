@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
+	"hearth/internal/admin"
 	"hearth/internal/cause"
 	"hearth/internal/problem"
 	"hearth/relay/console"
@@ -92,6 +93,19 @@ func TestStatusBarCountsIssues(t *testing.T) {
 	s.Reload()
 	uitest.TapText(t, s.window.content, "Mark all as seen")
 	uitest.WantText(t, s.window.statusBar.content, "Running normally")
+}
+
+func TestDiskInDrawerNeedsNoAttention(t *testing.T) {
+	s := newFixture(t)
+	s.Reload()
+	disk := &admin.AbsentDisk{Folder: "/media/usb"}
+	s.window.facts.Protection = &admin.Protection{State: admin.ProtectionUnavailable, AbsentDisk: disk}
+	s.window.updateIssues()
+	uitest.WantText(t, s.window.statusBar.content, "Running normally")
+
+	disk.Due = true
+	s.window.updateIssues()
+	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
 }
 
 func TestUnreachableRelay(t *testing.T) {

@@ -372,14 +372,15 @@ func (v *mainWindow) updateIssues() {
 	}
 
 	list := health.Issues()
+	pending := slices.DeleteFunc(slices.Clone(list), func(i shell.Issue) bool { return i.Severity == shell.Expected })
 	if v.env.Link != nil {
-		v.statusBar.showLink(v.linkState(), list)
+		v.statusBar.showLink(v.linkState(), pending)
 	} else {
 		v.statusBar.keysRequired = v.desktop != nil && v.desktop.values.RequireKeys
-		v.statusBar.show(v.facts.Overview, list)
+		v.statusBar.show(v.facts.Overview, pending)
 	}
 	if v.desktop != nil {
-		v.desktop.onIssues(list)
+		v.desktop.onIssues(pending)
 	}
 	if v.shows(v.overview) {
 		v.overview.SetStatus(health, list)

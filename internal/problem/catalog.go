@@ -96,7 +96,7 @@ var Catalog = []Kind{
 
 	{DiskLow, Warning, Devices | Channels, "low disk space", "The relay's disk is full or nearly full.", "Free up space on the relay. Uploads stop when about 270 MB are left."},
 	{console.WarningBlobsLost, Warning, Devices | Channels, "stored files missing", "Some stored files are missing or corrupt.", ""},
-	{console.WarningBlobsOffline, Warning, Devices | Channels, "stored files unavailable", "The relay cannot find its stored files.", ""},
+	{console.WarningBlobsOffline, Warning, Devices | ChannelsLater, "stored files unavailable", "The relay cannot find its stored files.", ""},
 	{console.WarningBlobsAtRisk, Warning, Devices | Channels, "stored files at risk", "The relay's bucket archives or deletes stored files.", ""},
 	{console.WarningTakeover, Warning, everywhere, "takeover needed", "Another copy of the relay owns its backups or stored files.", ""},
 	{console.WarningDuplicateID, Warning, Devices | Channels, "second copy running", "Another computer runs a copy of the relay.", ""},

@@ -122,13 +122,17 @@ func (r *ProblemReporter) expire() {
 }
 
 // track logs the kinds of problems that have begun or ended since the last check.
-func (r *ProblemReporter) track(list problem.List) {
+func (r *ProblemReporter) track(ctx context.Context, list problem.List) {
 	began := make(map[string]time.Time)
 	for _, p := range list {
 		since, known := r.began[p.Code]
 		if !known {
 			since = time.Now()
-			r.options.Logger.Warn("problem", "code", p.Code, "severity", p.Severity, "text", p.String())
+			level := slog.LevelWarn
+			if p.Code == problem.BackupDiskAway {
+				level = slog.LevelInfo
+			}
+			r.options.Logger.Log(ctx, level, "problem", "code", p.Code, "severity", p.Severity, "text", p.String())
 			r.options.Changed()
 		}
 		began[p.Code] = since
@@ -148,7 +152,7 @@ func (r *ProblemReporter) check(ctx context.Context) {
 	if ctx.Err() != nil {
 		return
 	}
-	r.track(list)
+	r.track(ctx, list)
 	awake := r.options.Awake()
 	list = slices.DeleteFunc(list, func(p problem.Problem) bool {
 		return p.On(problem.ChannelsLater) && min(time.Since(r.began[p.Code]), awake) < problemDelay

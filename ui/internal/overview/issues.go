@@ -89,6 +89,9 @@ var severities = map[problem.Severity]shell.Severity{problem.Critical: shell.Cri
 // issueOf adds the buttons to a problem.
 func (h Health) issueOf(p problem.Problem) shell.Issue {
 	issue := shell.Issue{Severity: severities[p.Severity], Title: p.Title, Advice: p.Advice}
+	if p.Code == problem.BackupDiskAway {
+		issue.Severity = shell.Expected
+	}
 	if h.Device != nil && p.On(problem.Devices) { // the cure needs an administrator
 		return issue
 	}

@@ -29,7 +29,7 @@ func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
 	switch m.Severity {
 	case Warning:
 		color, icon = theme.ColorNameForeground, theme.NewWarningThemedResource(theme.WarningIcon())
-	case Info:
+	case Info, Expected:
 		color, icon = theme.ColorNameForeground, theme.NewColoredResource(theme.InfoIcon(), style.ColorMuted)
 	case Critical, Reminder:
 	}
@@ -51,6 +51,7 @@ const (
 	Warning                  // needs attention
 	Reminder                 // a risky setting that the user chose
 	Info                     // no data is at risk
+	Expected                 // needs no attention, so only Overview lists it
 )
 
 // Link points to the place where an issue can be fixed.
