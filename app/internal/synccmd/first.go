@@ -46,7 +46,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 		return folder, err
 	}
 
-	fmt.Fprintf(out, "Creating the stream %q. Keep its passphrase: only a recovery file can replace it.\n", s.Stream)
+	fmt.Fprintf(out, "Creating the stream %q. Keep its passphrase: without it, you need a recovery file or a computer that still syncs the folder.\n", s.Stream)
 	if relay, err := s.Relay(); err == nil {
 		streams, _ := client.BlobStreams(ctx, relay) // an earlier relay cannot list them
 		var names []string

@@ -41,7 +41,7 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 		return err
 	}
 
-	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: only a recovery file can replace it. Each computer asks for the passphrase once.\n", s.Stream)
+	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: without it, you need a recovery file or a computer that still syncs the folder. Each computer asks for the passphrase once.\n", s.Stream)
 	if errors.Is(syncErr, client.ErrForbidden) {
 		return nil // the old stream is already erased
 	}
