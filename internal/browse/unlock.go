@@ -16,9 +16,6 @@ var (
 	ErrWrongPassphrase = errors.New("wrong passphrase")
 )
 
-// maxLaterKeys is the number of changed passphrases that the entry format lets a reader try.
-const maxLaterKeys = 8
-
 // Encrypted reports whether the stream starts with a key entry.
 func (r *Reader) Encrypted(ctx context.Context) (bool, error) {
 	if r.events {
@@ -30,6 +27,9 @@ func (r *Reader) Encrypted(ctx context.Context) (bool, error) {
 
 // Unlocked reports whether r decrypts.
 func (r *Reader) Unlocked() bool { return r.key != nil }
+
+// Key returns the stream's key, or nil unless r is unlocked.
+func (r *Reader) Key() *seal.Key { return r.key }
 
 // Unlock returns a new reader that decrypts the stream. It accepts the first passphrase and
 // the latest changed ones, and writes nothing.
@@ -79,7 +79,7 @@ func (r *Reader) unlockLater(ctx context.Context, first seal.KeyEntry, passphras
 		}
 
 		tried = append(tried, entry)
-		if len(tried) > maxLaterKeys {
+		if len(tried) > seal.MaxLaterKeys {
 			break
 		}
 	}

@@ -27,8 +27,15 @@ const (
 	generationContext = "efema/key-entry/v1"
 )
 
+// MaxLaterKeys is the number of recent key entries on which a reader tries a passphrase. It limits
+// the Argon2id work that a relay can cause.
+const MaxLaterKeys = 8
+
 // KDF holds Argon2id parameters.
 type KDF struct{ MemoryKiB, Passes, Lanes uint32 }
+
+// DefaultKDF holds the parameters that docs/entries.md prescribes for writers.
+var DefaultKDF = KDF{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4}
 
 // Validate checks the bounds of the format. They prevent weak locks, and limit the work that
 // a forged lock can cause.

@@ -11,10 +11,6 @@ import (
 	"hearth/relay/protocol"
 )
 
-// maxLaterKeys is the number of recent key entries on which a passphrase is tried. It limits
-// the Argon2id work that a relay can cause.
-const maxLaterKeys = 8
-
 // join returns the key of the stream on the relay and the cursor of its first key entry.
 func (s *Stream) join(ctx context.Context, known streamKey, create, exclusive bool) (streamKey, Cursor, error) {
 	var first seal.KeyEntry
@@ -102,7 +98,7 @@ func (s *Stream) unlock(ctx context.Context, known streamKey, entry seal.KeyEntr
 		case next == entry:
 			later = nil // entry supersedes them
 		default:
-			later = append(later[max(0, len(later)+1-maxLaterKeys):], next)
+			later = append(later[max(0, len(later)+1-seal.MaxLaterKeys):], next)
 		}
 	}
 	for _, e := range slices.Backward(later) {

@@ -128,7 +128,7 @@ func Open(ctx context.Context, o Options) (*Stream, error) {
 		return nil, errors.New("the option SkipForeign requires FixedPassphrase")
 	}
 
-	o.KDF = cmp.Or(o.KDF, KDF{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4})
+	o.KDF = cmp.Or(o.KDF, KDF(seal.DefaultKDF))
 	if err := seal.KDF(o.KDF).Validate(); err != nil {
 		return nil, err
 	}

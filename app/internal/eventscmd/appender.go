@@ -17,9 +17,6 @@ import (
 // errUnconfirmed means that a batch may or may not be on the relay.
 var errUnconfirmed = errors.New("the relay did not confirm the write")
 
-// newStreamKDF holds the parameters that docs/entries.md prescribes for writers.
-var newStreamKDF = seal.KDF{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4}
-
 // appender appends batches to one stream. Each batch names the identity that open has checked, or
 // demands a new stream, so no batch lands in a stream that another client creates meanwhile.
 type appender struct {
@@ -62,9 +59,9 @@ func (a *appender) open(ctx context.Context) error {
 	return nil
 }
 
-// unlock prepares the sealer, unless the stream is a folder's.
+// unlock prepares the sealer, unless the stream is or may be a folder's.
 func (a *appender) unlock(ctx context.Context, start *streamStart) error {
-	key, err := a.stream.unlock(ctx, start, a.passphrase)
+	key, err := a.stream.unlock(ctx, a.passphrase)
 	if err != nil {
 		return err
 	}
@@ -79,29 +76,54 @@ func (a *appender) unlock(ctx context.Context, start *streamStart) error {
 		}
 	}
 
-	// Lines can mix secrets with the text of others, so they are not compressed.
+	// A folder of format 1 writes no item before its first file.
+	if start.Epoch == 0 && len(start.Entries) == 1 && a.epochFlag == nil {
+		return terminal.WithHint(
+			fmt.Errorf("stream %q holds only its key, so it may be an empty synced folder", a.stream.name),
+			"add --epoch 0 if the stream belongs to an app",
+		)
+	}
+
+	a.useKey(key)
+	return nil
+}
+
+// useKey sets the sealer. Lines can mix secrets with the text of others, so it does not compress.
+func (a *appender) useKey(key *seal.Key) {
 	a.sealer = &seal.Sealer{Key: key, Epoch: a.epoch}
 	rand.Read(a.sealer.Device[:])
-	return nil
 }
 
 // append stores items as one batch, and creates a missing stream.
 func (a *appender) append(ctx context.Context, items protocol.Entries) (protocol.Written, error) {
-	if a.passphrase == "" {
+	written, err := a.tryAppend(ctx, items)
+	if !a.createdMeanwhile(err) {
+		return written, err
+	}
+
+	if err := a.open(ctx); err != nil {
+		return protocol.Written{}, err
+	}
+	return a.tryAppend(ctx, items)
+}
+
+func (a *appender) tryAppend(ctx context.Context, items protocol.Entries) (protocol.Written, error) {
+	switch {
+	case a.passphrase == "":
 		return a.appendPlain(ctx, items)
+	case a.identity == nil:
+		return a.createEncrypted(ctx, items)
+	default:
+		return a.send(ctx, a.addSealed(protocol.NewEntries(), items))
 	}
+}
 
-	if a.sealer == nil {
-		if err := a.createEncrypted(ctx); err != nil {
-			return protocol.Written{}, err
-		}
-	}
-
-	var sealed protocol.Entries
+// addSealed encrypts items and adds them to batch.
+func (a *appender) addSealed(batch, items protocol.Entries) protocol.Entries {
 	for item := range items.All() {
-		sealed = sealed.Add(a.sealer.Seal(item))
+		batch = batch.Add(a.sealer.Seal(item))
 	}
-	return a.send(ctx, sealed)
+	return batch
 }
 
 func (a *appender) appendPlain(ctx context.Context, entries protocol.Entries) (protocol.Written, error) {
@@ -109,34 +131,26 @@ func (a *appender) appendPlain(ctx context.Context, entries protocol.Entries) (p
 	if _, err := a.stream.exists(ctx); err != nil {
 		return protocol.Written{}, err
 	}
-
-	written, err := a.send(ctx, entries)
-	if !a.createdMeanwhile(err) {
-		return written, err
-	}
-	if err := a.open(ctx); err != nil {
-		return protocol.Written{}, err
-	}
 	return a.send(ctx, entries)
 }
 
-// createEncrypted writes a key entry, and then opens the stream, because another client may have been first.
-func (a *appender) createEncrypted(ctx context.Context) error {
+// createEncrypted writes a key entry and the items in one batch, so that the stream never looks
+// like an empty folder. It returns the positions of the items.
+func (a *appender) createEncrypted(ctx context.Context, items protocol.Entries) (protocol.Written, error) {
 	if warning := input.PassphraseWarning(a.passphrase); warning != "" {
 		fmt.Fprintln(a.stream.relay.Stderr, "hearth: warning:", warning)
 	}
 
-	entry := seal.NewKeyEntry(seal.GenerateKey(), a.passphrase, newStreamKDF, 0)
-	_, err := a.send(ctx, protocol.NewEntries(entry[:]))
-	if err != nil && !a.createdMeanwhile(err) {
-		return err
-	}
+	key := seal.GenerateKey()
+	a.useKey(key)
+	entry := seal.NewKeyEntry(key, a.passphrase, seal.DefaultKDF, 0)
 
-	err = a.open(ctx)
-	if err == nil && a.sealer == nil {
-		return fmt.Errorf("stream %q disappeared after it was created", a.stream.name)
+	written, err := a.send(ctx, a.addSealed(protocol.NewEntries(entry[:]), items))
+	if err != nil {
+		return protocol.Written{}, err
 	}
-	return err
+	written.First++
+	return written, nil
 }
 
 // createdMeanwhile reports whether err refuses a first batch because the stream exists by now.

@@ -89,7 +89,7 @@ func TestPlainBatchIsNotRepeated(t *testing.T) {
 }
 
 func TestEncryptedItemsReachAnAppOnce(t *testing.T) {
-	r := newLossyRelay(t, 1, 3) // the key entry and the first item
+	r := newLossyRelay(t, 1, 3) // the first attempt of both batches
 	if err := r.append(r.open(appendPassphrase), "hearth-sync is a note", "two"); err != nil {
 		t.Fatal(err)
 	}
@@ -140,6 +140,30 @@ func TestStreamIsCreatedMeanwhile(t *testing.T) {
 		}
 		r.wantHead(test.head)
 	}
+}
+
+func TestStreamWithoutItemsNeedsAnEpoch(t *testing.T) {
+	r := newLossyRelay(t)
+	a := r.open(appendPassphrase)
+	folder, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: r.url}, Stream: "notes", Passphrase: appendPassphrase, Create: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer folder.Close()
+
+	if err := r.append(a, "one"); err == nil || !strings.Contains(terminal.Hint(err), "--epoch 0") {
+		t.Errorf("got %v, want advice to name the epoch", err)
+	}
+	r.wantHead(1)
+
+	a.epochFlag = new(uint32(0))
+	if err := a.open(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if err := r.append(a, "one"); err != nil {
+		t.Fatal(err)
+	}
+	r.wantHead(2)
 }
 
 func TestInterruptReportsTheConfirmedLines(t *testing.T) {

@@ -42,11 +42,11 @@ func (d *decrypter) unlock(ctx context.Context) error {
 		return nil
 	}
 
-	start, err := d.stream.start(ctx)
-	if err != nil || start == nil {
+	exists, err := d.stream.exists(ctx)
+	if err != nil || !exists {
 		return err
 	}
-	d.key, err = d.stream.unlock(ctx, start, d.passphrase)
+	d.key, err = d.stream.unlock(ctx, d.passphrase)
 	return err
 }
 

@@ -13,9 +13,9 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/app/internal/remote"
-	"hearth/app/internal/terminal"
+	"hearth/internal/browse"
 	"hearth/internal/seal"
-	"hearth/relay/client"
+	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex/reflexhttp"
 )
@@ -74,35 +74,19 @@ func (s entryStream) start(ctx context.Context) (*streamStart, error) {
 	return start, nil
 }
 
-// unlock returns the stream key. It also accepts a changed passphrase.
-func (s entryStream) unlock(ctx context.Context, start *streamStart, passphrase string) (*seal.Key, error) {
-	if !start.encrypted() {
-		return nil, terminal.WithHint(fmt.Errorf("stream %q is not encrypted", s.name), "leave out --passphrase-file, or choose another stream")
-	}
-
-	var opened *client.Stream
-	err := s.relay.Retry(ctx, func() error {
-		baseURL, header, err := s.endpoint()
-		if err != nil {
-			return err
-		}
-
-		relay := client.Relay{URL: baseURL, AccessKey: strings.TrimPrefix(header.Get("Authorization"), "Bearer ")}
-		opened, err = client.Open(ctx, client.Options{Relay: relay, Space: s.relay.Space, Stream: string(s.name), Epoch: start.Epoch, Passphrase: passphrase})
-		if errors.Is(err, client.ErrUnavailable) || errors.Is(err, client.ErrRevoked) { // a restart changes the token
-			return &remote.UnavailableError{Err: err}
-		}
-		return err
-	})
-	if errors.Is(err, client.ErrWrongPassphrase) {
-		return nil, terminal.WithHint(fmt.Errorf("wrong passphrase for stream %q", s.name), "check the first line of the passphrase file")
-	}
+// unlock returns the key of an existing stream. It reads through the events API, which waits out
+// an outage.
+func (s entryStream) unlock(ctx context.Context, passphrase string) (*seal.Key, error) {
+	source, err := openEventSource(ctx, s.relay, console.StreamRef{Space: s.relay.Space, Name: string(s.name)})
 	if err != nil {
 		return nil, err
 	}
 
-	defer opened.Close()
-	return seal.NewKey([seal.KeySize]byte(opened.Key())), nil
+	reader, err := unlockWith(ctx, browse.NewReader(source, source.stream), passphrase)
+	if err != nil {
+		return nil, err
+	}
+	return reader.Key(), nil
 }
 
 // post sends a batch once.

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -122,29 +121,15 @@ func (c Read) query(now time.Time) (browse.Query, error) {
 
 // unlock returns a reader that decrypts the stream if it is encrypted.
 func (c Read) unlock(ctx context.Context, r *browse.Reader) (*browse.Reader, error) {
-	encrypted, err := r.Encrypted(ctx)
-	switch {
-	case err != nil:
-		return nil, err
-	case !encrypted && c.PassphraseFile != "":
-		return nil, terminal.WithHint(browse.ErrNotEncrypted, "leave out --passphrase-file")
-	case !encrypted:
-		return r, nil
+	if c.PassphraseFile == "" {
+		return unlockByPrompt(ctx, r)
 	}
 
-	var passphrase string
-	if c.PassphraseFile != "" {
-		passphrase, err = terminal.ReadSecret(c.PassphraseFile)
-	} else {
-		passphrase, err = terminal.AskSecret(ctx, "Passphrase: ")
-	}
-	if errors.Is(err, terminal.ErrNoTerminal) {
-		return nil, terminal.WithHint(errors.New("the stream is encrypted"), "give its passphrase with --passphrase-file")
-	}
+	passphrase, err := terminal.ReadSecret(c.PassphraseFile)
 	if err != nil {
 		return nil, err
 	}
-	return r.Unlock(ctx, passphrase)
+	return unlockWith(ctx, r, passphrase)
 }
 
 // narrowToLast returns q with the range that holds its last n readable matches.
