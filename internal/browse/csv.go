@@ -14,9 +14,9 @@ import (
 	"hearth/internal/admin"
 )
 
-// MaxColumns limits the columns for fields in CSV. A record with further fields also has its
+// maxColumns limits the columns for fields in CSV. A record with further fields also has its
 // whole content in a last column.
-const MaxColumns = 100
+const maxColumns = 100
 
 // byteOrderMark tells a spreadsheet that the file is UTF-8.
 const byteOrderMark = "\uFEFF"
@@ -122,7 +122,7 @@ func (t *table) set(name, value []byte) bool {
 	i, ok := t.index[string(name)]
 	if !ok {
 		i = len(t.names)
-		if i == MaxColumns {
+		if i == maxColumns {
 			return false
 		}
 		t.index[string(name)] = i

@@ -31,8 +31,8 @@ type matcher struct {
 
 // newMatcher returns nil for a search without words.
 func newMatcher(text string) (*matcher, error) {
-	if utf8.RuneCountInString(text) > MaxText {
-		return nil, fmt.Errorf("the search is longer than %d characters", MaxText)
+	if utf8.RuneCountInString(text) > maxText {
+		return nil, fmt.Errorf("the search is longer than %d characters", maxText)
 	}
 	if strings.TrimSpace(text) == "" {
 		return nil, nil

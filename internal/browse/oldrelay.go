@@ -88,7 +88,8 @@ func (o oldRelay) candidates(ctx context.Context, s console.Stream, q admin.Scan
 func longestPart(text string) string {
 	longest := ""
 	for _, word := range splitWords(text) {
-		for part := range strings.SplitSeq(word, ".") {
+		word, _, _ = strings.Cut(word, `\`) // may be an escape, or stand for itself
+		for part := range strings.FieldsFuncSeq(word, mayDifferInSource) {
 			if len(part) > len(longest) {
 				longest = part
 			}

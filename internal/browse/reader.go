@@ -39,7 +39,7 @@ func NewReader(source Source, s console.Stream) *Reader {
 
 // Query selects records. Zero fields select everything.
 type Query struct {
-	Text          string    // words that must all occur; at most MaxText characters
+	Text          string    // words that must all occur; at most 1,000 characters
 	Types         []string  // of events
 	Actor         string    // a console.Actor.Participant value
 	Since, Until  time.Time // inclusive

@@ -94,9 +94,9 @@ func TestCSV(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 
-	for _, content := range []string{"[" + strings.Repeat("1,", 2*MaxColumns) + "2]", `{"a.b":1,"a":{"b":2}}`} {
+	for _, content := range []string{"[" + strings.Repeat("1,", 2*maxColumns) + "2]", `{"a.b":1,"a":{"b":2}}`} {
 		row := csvRows(t, entry(content))[1]
-		if len(row) > MaxColumns+1 || row[len(row)-1] != content {
+		if len(row) > maxColumns+1 || row[len(row)-1] != content {
 			t.Errorf("%s lost fields: %q", content, row)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"hearth/internal/lazyregexp"
 )
 
-// MaxText limits the text of a search, in characters. It fits a few rows.
-const MaxText = 1000
+// maxText limits the text of a search, in characters. It fits a few rows.
+const maxText = 1000
 
 // separators matches white space and the notation that a row or a pane puts around names and
 // values: quotes with their escapes, CBOR's indefinite lengths, and punctuation.
