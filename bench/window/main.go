@@ -17,8 +17,9 @@ import (
 
 func main() {
 	rounds := flag.Int("rounds", 5, "number of rounds; the median is reported")
+	only := flag.String("only", "", "run one measurement: startup, idle, scrolling or search")
 	flag.Usage = func() {
-		fmt.Fprintln(flag.CommandLine.Output(), "Usage: window [--rounds N] HEARTH")
+		fmt.Fprintln(flag.CommandLine.Output(), "Usage: window [--rounds N] [--only NAME] HEARTH")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
@@ -27,7 +28,7 @@ func main() {
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := run(ctx, flag.Arg(0), *rounds)
+	err := run(ctx, flag.Arg(0), *rounds, *only)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "window:", err)
@@ -35,8 +36,8 @@ func main() {
 	}
 }
 
-// run takes all measurements and prints them.
-func run(ctx context.Context, program string, rounds int) (err error) {
+// run takes the measurements and prints them.
+func run(ctx context.Context, program string, rounds int, only string) (err error) {
 	program, err = filepath.Abs(program)
 	if err != nil {
 		return err
@@ -47,7 +48,7 @@ func run(ctx context.Context, program string, rounds int) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	b := &bench{program: program, scratch: scratch, rounds: rounds}
-	rows, err := b.measure(ctx)
+	rows, err := b.measure(ctx, only)
 	if err != nil {
 		return err
 	}

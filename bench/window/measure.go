@@ -36,8 +36,18 @@ type bench struct {
 // row is a line of the table.
 type row struct{ label, value, target string }
 
-// measure runs all measurements.
-func (b *bench) measure(ctx context.Context) (rows []row, err error) {
+// measure runs the measurement with the name only, or all measurements if only is empty.
+func (b *bench) measure(ctx context.Context, only string) (rows []row, err error) {
+	type step struct {
+		name string
+		run  func(ctx context.Context, fixture string) ([]row, error)
+	}
+	steps := []step{{"startup", b.measureStartup}, {"idle", b.measureIdle}, {"scrolling", b.measureScrolling}, {"search", b.measureSearch}}
+	steps = slices.DeleteFunc(steps, func(s step) bool { return only != "" && s.name != only })
+	if len(steps) == 0 {
+		return nil, fmt.Errorf("unknown measurement %q", only)
+	}
+
 	if b.display, err = newDisplay(ctx, b.scratch); err != nil {
 		return nil, err
 	}
@@ -46,8 +56,8 @@ func (b *bench) measure(ctx context.Context) (rows []row, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, step := range []func(context.Context, string) ([]row, error){b.measureStartup, b.measureIdle, b.measureScrolling, b.measureSearch} {
-		more, err := step(ctx, fixture)
+	for _, step := range steps {
+		more, err := step.run(ctx, fixture)
 		if err != nil {
 			return nil, err
 		}

@@ -2,11 +2,15 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"time"
 )
 
 // searchWheel scrolls for a second. A search in which a million events match takes longer.
 const searchWheel = "click --repeat 100 --delay 10 5"
+
+// minSearchCPU is the share of a core that tells a running search from an idle window.
+const minSearchCPU = 0.4
 
 // measureSearch measures frame times while scrolling a million events, without a search and
 // during a search.
@@ -18,7 +22,7 @@ func (b *bench) measureSearch(ctx context.Context, _ string) ([]row, error) {
 	}
 
 	var plain, searching []time.Duration
-	err = b.runWindowed(ctx, folder, func(*program) error {
+	err = b.runWindowed(ctx, folder, func(p *program) error {
 		for range b.rounds {
 			frames, err := b.framesAfter(ctx, "key ctrl+2 sleep 1 key ctrl+g ctrl+f Escape sleep 2", inWindow(overEntries))
 			if err != nil {
@@ -31,6 +35,10 @@ func (b *bench) measureSearch(ctx context.Context, _ string) ([]row, error) {
 				return err
 			}
 			searching = append(searching, frames...)
+
+			if err := checkSearchContinues(ctx, p); err != nil {
+				return err
+			}
 		}
 		return nil
 	})
@@ -42,6 +50,16 @@ func (b *bench) measureSearch(ctx context.Context, _ string) ([]row, error) {
 		{"longest frame while scrolling events", formatFrames(plain), "≤ 50 ms"},
 		{"the same during a search", formatFrames(searching), "level"},
 	}, nil
+}
+
+// checkSearchContinues fails unless the search, which pauses for scrolling, has work left and resumes it.
+func checkSearchContinues(ctx context.Context, p *program) error {
+	time.Sleep(300 * time.Millisecond) // the last frames and the pause end
+	share, err := p.cpuShare(ctx, 500*time.Millisecond)
+	if err == nil && share < minSearchCPU {
+		return fmt.Errorf("no search ran after the scrolling: Hearth used %s", formatCPU(share))
+	}
+	return err
 }
 
 // framesAfter sends some lines of input, and then returns the frame times of searchWheel.
