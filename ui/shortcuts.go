@@ -58,7 +58,7 @@ func (v *mainWindow) bindKeys() {
 	c := v.window.Canvas()
 	for _, s := range v.shortcuts() {
 		if s.run != nil {
-			c.AddShortcut(s.binding(), widgets.GuardArg(func(fyne.Shortcut) { s.run() }))
+			c.AddShortcut(s.binding(), widgets.GuardArg(func(fyne.Shortcut) { v.runShortcut(s) }))
 		}
 	}
 	c.SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
@@ -74,6 +74,13 @@ func (v *mainWindow) bindKeys() {
 			v.showHelp()
 		}
 	}))
+}
+
+// runShortcut ignores all shortcuts but Quit while a dialog or menu is open.
+func (v *mainWindow) runShortcut(s shortcut) {
+	if s.key == fyne.KeyQ || v.window.Canvas().Overlays().Top() == nil {
+		s.run()
+	}
 }
 
 // unbindKeys removes the shortcuts before another window replaces this one.

@@ -108,3 +108,20 @@ func TestNumberKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestShortcutsDoNotActBehindADialog(t *testing.T) {
+	s := newFixture(t)
+	s.window.showHelp()
+	screen := s.window.currentScreen()
+	dialog := s.Dialog()
+	for _, key := range s.window.shortcuts() {
+		if key.run == nil || key.key == fyne.KeyQ {
+			continue
+		}
+
+		s.window.runShortcut(key)
+		if s.window.currentScreen() != screen || s.Dialog() != dialog {
+			t.Fatalf("%s acted", key.keys)
+		}
+	}
+}
