@@ -139,3 +139,14 @@ func TestVerifyCancelled(t *testing.T) {
 	}
 	uitest.WantText(t, s.View.Content(), "Verification cancelled.")
 }
+
+func TestIdleDeviceIsOnline(t *testing.T) {
+	s := openActivity(t)
+	s.Env.Keys = []console.Key{{ID: "a", Name: "laptop", Waiting: 1}, {ID: "b", Name: "desktop", LastSeen: s.Env.Now()}, {ID: "c", Name: "unused"}}
+	clients := s.View.activity.clients
+	clients.show(nil)
+
+	uitest.WantText(t, s.View.Content(), "laptop", "desktop", "2 online")
+	uitest.WantNoText(t, clients.content, "No device")
+	uitest.WantNoText(t, clients.content, "unused")
+}

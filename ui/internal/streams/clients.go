@@ -62,8 +62,33 @@ func newClientList(env *shell.Env) *clientList {
 }
 
 func (l *clientList) show(devices []console.Device) {
-	l.devices = devices
+	l.devices = slices.Clone(devices)
+	for _, key := range l.env.Keys {
+		l.addKey(key)
+	}
 	l.render()
+}
+
+// addKey adds what an access key says about its device. The relay's activity lacks a device that
+// is connected, but has not used a stream.
+func (l *clientList) addKey(key console.Key) {
+	now := l.env.Now()
+	seen := key.LastSeen
+	if key.Waiting > 0 {
+		seen = now
+	}
+	recent := now.Sub(seen) < OnlineWindow || seen.After(l.env.Started)
+	if !recent || !key.Active(now) {
+		return
+	}
+
+	i := slices.IndexFunc(l.devices, func(d console.Device) bool { return d.Key == key.ID })
+	switch {
+	case i < 0:
+		l.devices = append(l.devices, console.Device{Key: key.ID, Seen: seen})
+	case seen.After(l.devices[i].Seen):
+		l.devices[i].Seen = seen
+	}
 }
 
 func (l *clientList) render() {
