@@ -56,6 +56,10 @@ type Folders interface {
 	// For a while after each call, Changed signals when the result or a [FolderSummary] changes.
 	Joinable() []RelayFolder
 
+	// CommandDirs returns the folders that only "hearth sync" syncs with the local relay, by stream.
+	// It reads files.
+	CommandDirs() map[string]string
+
 	// Changes returns the changes as of the last sync, oldest first.
 	Changes(dir string) ([]Change, error)
 

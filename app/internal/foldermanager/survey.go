@@ -116,7 +116,7 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 	}
 	streams = slices.DeleteFunc(streams, func(s client.BlobStream) bool { return s.Name == recovery.Stream })
 
-	dirs := m.findCommandDirs()
+	dirs := m.CommandDirs()
 	oldDirs := m.commandDirs.Swap(&dirs)
 	old := m.listed.Swap(&streams)
 	if !slices.Equal(*old, streams) || !maps.Equal(*oldDirs, dirs) {
@@ -125,8 +125,8 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 	return streams, err
 }
 
-// findCommandDirs returns the folders that only "hearth sync" syncs with the local relay, by stream.
-func (m *Manager) findCommandDirs() map[string]string {
+// CommandDirs implements [admin.Folders].
+func (m *Manager) CommandDirs() map[string]string {
 	dirs := make(map[string]string)
 	synced, _ := foldersync.List(m.data) // the folders report the error
 	for _, f := range synced {

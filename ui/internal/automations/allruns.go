@@ -82,8 +82,8 @@ func newAllRuns(env *shell.Env, onDone func(error)) *allRuns {
 		names = append(names, c.name)
 	}
 	v.filter = widgets.NewDropDown(names, func(string) { v.applyFilter() })
-	v.list = widgets.NewContainer(
-		widgets.MasterDetail{},
+	v.list = widgets.MasterDetail(
+		widgets.DetailShare,
 		widgets.Card(widgets.HeaderBody(widgets.VBox(0, widgets.NewHeader(&allRunColumns), widget.NewSeparator()), v.runs.body)),
 		widgets.Card(detail),
 	)

@@ -89,8 +89,8 @@ func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
 	)
 	v.detail = container.NewStack(v.placeholder, v.event, v.pane.Content)
 	v.createFooter()
-	v.listView = widgets.NewContainer(
-		widgets.MasterDetail{},
+	v.listView = widgets.MasterDetail(
+		widgets.DetailShare,
 		widgets.Card(container.NewBorder(nil, v.footer, nil, nil, v.list.Content())),
 		widgets.Card(v.detail),
 	)

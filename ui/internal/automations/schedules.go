@@ -73,8 +73,8 @@ func newScheduleList(env *shell.Env, onDone func(error), edit func(console.Sched
 		widgets.NewParagraph("Select a schedule to see when it ticks.", style.ColorMuted),
 	)
 	v.detail = container.NewStack(v.placeholder)
-	v.listView = widgets.NewContainer(
-		widgets.MasterDetail{},
+	v.listView = widgets.MasterDetail(
+		widgets.DetailShare,
 		widgets.Card(v.list.WithHeader(widgets.NewHeader(&scheduleColumns))),
 		widgets.Card(v.detail),
 	)

@@ -71,7 +71,7 @@ func (v *Screen) openHistory(f console.Folder) {
 	title.Truncate = true
 	back := widgets.NewIconButton("Folders", theme.NavigateBackIcon(), v.CloseHistory)
 	header := widgets.HBoxGrow(12, 1, back, title, p.deleted, widgets.FixedWidth(180, p.search))
-	panes := widgets.NewContainer(widgets.MasterDetail{Share: 0.65}, widgets.Card(p.rows.Content()), p.versions.content)
+	panes := widgets.MasterDetail(0.65, widgets.Card(p.rows.Content()), p.versions.content)
 	p.content = widgets.HeaderBody(header, widgets.NewContainer(widgets.TopMargin(style.Gap), panes))
 
 	p.reload()

@@ -2,7 +2,10 @@ package shell
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -10,7 +13,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/escape"
 	"hearth/relay/console/render"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
@@ -76,8 +78,19 @@ func (v *SaveButton) writeFile(path string, target SaveTarget) {
 		}, err
 	}, func(err error) {
 		v.Enable()
-		v.report(escape.Sentence("cannot save the entry: "+err.Error()), theme.ColorNameError)
+		v.report(format.Error(WriteError(path, err)), theme.ColorNameError)
 	})
+}
+
+// WriteError names the file that err has left unwritten, in place of its temporary file.
+func WriteError(path string, err error) error {
+	if e, ok := errors.AsType[*fs.PathError](err); ok && strings.Contains(e.Path, filepath.Base(path)) {
+		err = e.Err
+	}
+	if e, ok := errors.AsType[*os.LinkError](err); ok {
+		err = e.Err
+	}
+	return fmt.Errorf("cannot write %s: %w", path, err)
 }
 
 var extensions = map[render.Kind]string{render.KindJSON: "json", render.KindCBOR: "cbor", render.KindText: "txt", KindHex: "bin"}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"hearth/internal/admin"
 	"hearth/internal/browse"
 	"hearth/internal/foldername"
 	"hearth/relay/console"
@@ -14,17 +15,29 @@ import (
 // folderProbe is the number of entries in which holdsFolder expects the first item.
 const folderProbe = 16
 
-// isSyncedHere reports whether this computer syncs a folder through the open stream. Blobs are no
-// evidence of a folder, because apps store blobs too.
-func (v *View) isSyncedHere() bool {
+// localFolders returns this computer's folders, or nil if none can be in the open stream's space.
+func (v *View) localFolders() console.Folders {
 	space := format.DefaultSpace
 	if v.env.Link != nil {
 		space = cmp.Or(v.env.Link.State().Space, space)
 	}
-	if v.env.Folders == nil || v.stream.Space != space {
-		return false
+	if v.stream.Space != space {
+		return nil
 	}
-	return slices.ContainsFunc(v.env.Folders.List(), func(f console.Folder) bool { return f.Stream == v.stream.Name })
+	return v.env.Folders
+}
+
+// isSyncedHere reports whether this window syncs a folder through the open stream. Blobs are no
+// evidence of a folder, because apps store blobs too.
+func (v *View) isSyncedHere() bool {
+	folders := v.localFolders()
+	return folders != nil && slices.ContainsFunc(folders.List(), func(f console.Folder) bool { return f.Stream == v.stream.Name })
+}
+
+// isSyncedByCommand reports whether "hearth sync" syncs a folder through a stream. It reads files.
+func isSyncedByCommand(folders console.Folders, stream string) bool {
+	manager, ok := folders.(admin.Folders)
+	return ok && manager.CommandDirs()[stream] != ""
 }
 
 // holdsFolder reports whether the first item of an unlocked stream belongs to a folder.

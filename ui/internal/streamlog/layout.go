@@ -10,52 +10,65 @@ import (
 )
 
 const (
-	// paneShare is the open entry's share of the height that it divides with the rows.
-	paneShare = 0.42
+	// defaultPaneShare is the open entry's share of the height that it divides with the rows.
+	defaultPaneShare = 0.42
 
-	// minPaneHeight fits the pane's title and three lines.
-	minPaneHeight = 120
+	// minPaneBody fits three lines below the pane's title.
+	minPaneBody = 64
 
 	// minRowsHeight fits three rows. The chart gives way to them.
 	minRowsHeight = 3 * (rowHeight + 1)
+
+	dividerHeight = 8
 )
 
 // viewLayout stacks the parts of a View.
 type viewLayout struct{ v *View }
 
-// MinSize fits the controls, the chart or the pane, and two rows.
+// MinSize fits the controls, the chart or the pane, and a row.
 func (viewLayout) MinSize([]fyne.CanvasObject) fyne.Size { return fyne.NewSize(360, 330) }
 
-func (l viewLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	v := l.v
-	header, rows := objects[3], objects[4]
-	widthChanged := rows.Size().Width != size.Width
+	width := size.Width
+	widthChanged := v.body.Size().Width != width
+	paneOpen := v.pane.content.Visible()
 
-	y := float32(0)
-	for _, c := range []*fyne.Container{v.toolbar, v.banner} { // their height depends on their width
-		c.Resize(fyne.NewSize(size.Width, c.Size().Height))
-		widgets.Relayout(c)
-		y = widgets.PlaceRow(c, y, size.Width, c.MinSize().Height)
-	}
+	y := widgets.PlaceRow(v.toolbar, 0, width, widgets.WrappedHeight(v.toolbar, width))
+	y = widgets.PlaceRow(v.banner, y, width, widgets.WrappedHeight(v.banner, width))
+	bottom := size.Height - widgets.WrappedHeight(v.footer.content, width)
+	widgets.PlaceRow(v.footer.content, bottom, width, size.Height-bottom)
 
-	bottom := size.Height - v.footer.content.MinSize().Height
-	needed := v.chart.content.MinSize().Height + header.MinSize().Height + minRowsHeight + minPaneHeight
-	v.chart.content.Hidden = v.chart.scan == nil || v.pane.content.Visible() && bottom-y < needed
-	y = widgets.PlaceRow(v.chart.content, y, size.Width, v.chart.content.MinSize().Height)
-	y = widgets.PlaceRow(header, y, size.Width, header.MinSize().Height)
+	chartHeight := v.chart.content.MinSize().Height
+	headingHeight := v.heading.MinSize().Height
+	minPane := widgets.WrappedHeight(v.pane.top, width) + minPaneBody
+	crowded := paneOpen && bottom-y < chartHeight+headingHeight+minRowsHeight+minPane
+	v.chart.content.Hidden = v.chart.scan == nil || crowded
+	y = widgets.PlaceRow(v.chart.content, y, width, chartHeight)
+	y = widgets.PlaceRow(v.heading, y, width, headingHeight)
 
 	height := max(0, bottom-y)
-	if v.pane.content.Visible() {
-		wholeRows := int(height-max(minPaneHeight, height*paneShare)) / (rowHeight + 1)
-		height = float32(max(0, wholeRows) * (rowHeight + 1))
+	if paneOpen {
+		pitch := v.list.Height + 1
+		wholeRows := int((height - max(minPane, height*v.paneShare)) / pitch)
+		height = float32(max(1, wholeRows)) * pitch
 	}
-	y = widgets.PlaceRow(rows, y, size.Width, height)
-	widgets.PlaceRow(v.pane.content, y, size.Width, bottom-y)
-	widgets.PlaceRow(v.footer.content, bottom, size.Width, size.Height-bottom)
+	y = widgets.PlaceRow(v.body, y, width, height)
+	widgets.PlaceRow(v.pane.content, y, width, max(0, bottom-y))
+	v.divider.Hidden = !paneOpen
+	widgets.PlaceRow(v.divider, y-dividerHeight/2, width, dividerHeight)
 
 	if widthChanged {
 		v.list.Refresh() // a narrow row shows the type with the content
 	}
+}
+
+// moveDivider lets the pane start at the edge of a row that is nearest to the pointer.
+func (v *View) moveDivider(to fyne.Position) {
+	top := v.body.Position().Y
+	bottom := v.footer.content.Position().Y
+	v.paneShare = (bottom - to.Y - v.list.Height/2) / (bottom - top)
+	widgets.Relayout(v.Content)
 }
 
 // Widths of the controls in the toolbar.

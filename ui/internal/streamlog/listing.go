@@ -29,6 +29,7 @@ type listing struct {
 	env      *shell.Env
 	reader   *browse.Reader
 	query    browse.Query
+	motion   *motion
 	onRows   func([]row) // receives each loaded row
 	onChange func()
 
@@ -50,7 +51,7 @@ func (l *listing) start(head uint64) {
 	l.rows = map[uint64]row{}
 	l.query.Preview = true
 	if isFiltered(l.query) {
-		l.search = &scan{env: l.env, reader: l.reader, query: l.query, newStep: l.newSearchStep, onChange: l.onChange}
+		l.search = &scan{env: l.env, reader: l.reader, query: l.query, motion: l.motion, newStep: l.newSearchStep, onChange: l.onChange}
 		l.search.start(head)
 	}
 }

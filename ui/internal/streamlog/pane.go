@@ -54,14 +54,14 @@ func newPane(env *shell.Env, goTo func(console.Event), onClose func()) *pane {
 		tabLine: widgets.HBox(2),
 		text:    newTextView(),
 	}
-	p.name.Truncate, p.info.Truncate = true, true
+	p.info.Truncate = true
 	p.chain = newChainView(env, goTo, p.setChainTitle)
 	p.save = shell.NewSaveButton(env, p.saveTarget, p.showMessage)
 	closeButton := widgets.NewIconButton("", theme.CancelIcon(), onClose)
 	closeButton.Importance = widget.LowImportance
 
-	title := widgets.HBoxGrow(0, 0, p.name, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
-	lines := widgets.VBox(0, title, widgets.HBoxGrow(0, 1, p.size, p.info), p.message)
+	tools := widgets.HBox(0, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
+	lines := widgets.VBox(0, widgets.Bar(tools, p.name), widgets.HBoxGrow(0, 1, p.size, p.info), p.message)
 	p.top = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(lines, style.Gap, 3))
 	body := container.NewStack(p.text.content(), widgets.Padded(p.chain.content, style.SmallGap, 0))
 	p.content = widgets.HeaderBody(p.top, body)

@@ -171,6 +171,7 @@ func (v *logRows) SelectedRow() int {
 }
 
 func (v *logRows) SelectRow(i int) {
+	v.motion.moved()
 	(*View)(v).cancelGoTo()
 	(*View)(v).openEntry(v.listing.position(i), v.list.ScrollTo)
 }

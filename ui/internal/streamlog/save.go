@@ -61,12 +61,15 @@ func (v *View) save(title, path string) {
 			count, err = reader.Save(ctx, f, fileFormat, query, progress)
 			return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
 		})
+		if err != nil {
+			return "", shell.WriteError(path, err)
+		}
 
 		result := fmt.Sprintf("Saved %s to\n%s", kind.count(count), path)
 		if kind == Encrypted && !reader.Unlocked() {
 			result += "\nThe entries are still encrypted. Unlock the stream to save their content."
 		}
-		return result, err
+		return result, nil
 	})
 }
 

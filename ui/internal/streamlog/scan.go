@@ -18,6 +18,7 @@ type scan struct {
 	env    *shell.Env
 	reader *browse.Reader
 	query  browse.Query
+	motion *motion
 
 	// newStep returns a function that receives the matches of a step in the background, and a
 	// function that then uses them on the UI thread.
@@ -75,7 +76,7 @@ func (s *scan) step() {
 	visit, apply := s.newStep(q.Backward)
 
 	s.job = s.env.StartJob(func(ctx context.Context) (func(), error) {
-		last, err := readStep(ctx, s.reader, q, first, visit)
+		last, err := s.readStep(ctx, q, first, visit)
 		return func() {
 			if q.Backward {
 				s.oldest = last
@@ -93,10 +94,14 @@ func (s *scan) step() {
 }
 
 // readStep visits matches for about stepTime, and returns the last scanned position. The first
-// step ends with the first matches, so that they appear at once.
-func readStep(ctx context.Context, r *browse.Reader, q browse.Query, first bool, visit func(browse.Record)) (uint64, error) {
+// step ends with the first matches, so that they appear at once. It runs in the background.
+func (s *scan) readStep(ctx context.Context, q browse.Query, first bool, visit func(browse.Record)) (uint64, error) {
+	if !first {
+		s.motion.wait(ctx)
+	}
+
 	start := time.Now()
-	for page, err := range r.Pages(ctx, q) {
+	for page, err := range s.reader.Pages(ctx, q) {
 		if err != nil {
 			return 0, err
 		}
@@ -104,10 +109,13 @@ func readStep(ctx context.Context, r *browse.Reader, q browse.Query, first bool,
 			visit(record)
 		}
 
-		due := time.Since(start) >= stepTime || first && len(page.Records) > 0
-		if due && page.Done < page.Total {
+		if page.Done == page.Total {
+			break
+		}
+		if time.Since(start) >= stepTime || first && len(page.Records) > 0 {
 			return page.Last, nil
 		}
+		s.motion.wait(ctx)
 	}
 
 	if q.Backward {

@@ -48,7 +48,7 @@ func TestEventsAreFiltered(t *testing.T) {
 	s.wantRows(3)
 	choose("c", "b")
 	s.wantRows(3, 2)
-	choose("All writers", "this computer (local)")
+	choose("All writers", "this computer (apps)")
 	s.wantRows(2)
 
 	s.search("celsius > 20")
@@ -86,7 +86,7 @@ func TestSearchModel(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		word := rapid.SampledFrom([]string{"", "note", "odd", "77", "nothing"}).Draw(t, "word")
-		l := &listing{env: h.Env, reader: reader, query: browse.Query{Text: word}, onRows: func([]row) {}, onChange: func() {}}
+		l := &listing{env: h.Env, reader: reader, query: browse.Query{Text: word}, motion: new(motion), onRows: func([]row) {}, onChange: func() {}}
 		l.start(rapid.Uint64Range(1, 2000).Draw(t, "head"))
 		for range 10 {
 			spy.err = rapid.SampledFrom([]error{nil, nil, errors.New("no answer")}).Draw(t, "error")
@@ -148,7 +148,7 @@ func TestSaveMatches(t *testing.T) {
 	start()
 	h.Submit(path)
 	h.TapDialog("Replace")
-	uitest.WantText(t, h.Dialog(), "Saving failed. No answer.")
+	uitest.WantText(t, h.Dialog(), "Saving failed. Cannot write", "old.csv", "no answer")
 	if data, err := os.ReadFile(path); string(data) != "old" {
 		t.Errorf("a failed save left %q, %v", data, err)
 	}

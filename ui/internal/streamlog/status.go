@@ -21,6 +21,7 @@ type footer struct {
 	paused             bool
 	summary            *widgets.Label
 	clear, save, pause *widgets.Button
+	buttons            *fyne.Container
 	line, content      *fyne.Container
 }
 
@@ -31,10 +32,10 @@ func newFooter(v *View) *footer {
 		save:    widgets.NewButton("", v.chooseFormat),
 		pause:   widgets.NewButton("", v.togglePause),
 	}
-	f.summary.Truncate = true
 	f.clear.Importance = widget.LowImportance
 
-	f.line = widgets.HBoxGrow(style.SmallGap, 0, f.summary, f.clear, f.save, f.pause)
+	f.buttons = widgets.HBox(style.SmallGap, f.clear, f.save, f.pause)
+	f.line = widgets.Bar(f.buttons, f.summary)
 	f.content = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(f.line, style.Gap, 5))
 	return f
 }
@@ -65,7 +66,8 @@ func (f *footer) render(v *View) {
 		f.save.Text = "Save all…"
 	}
 	f.line.Refresh()
-	widgets.Relayout(f.line) // a button knows its width only after its refresh
+	widgets.Relayout(f.buttons) // a button knows its width only after its refresh
+	widgets.Relayout(f.line)
 }
 
 func (v *View) clearFilter() {

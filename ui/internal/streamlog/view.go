@@ -40,9 +40,10 @@ type View struct {
 	reader   *browse.Reader
 	listing  *listing // nil unless a stream is open
 	held     bool     // the user chose Pause
+	motion   motion
 
 	unlocked     map[streamID]*browse.Reader
-	folders      map[streamID]bool    // the streams that unlocking has shown to be folders
+	folders      map[streamID]bool    // the known folders that this window does not sync
 	unlockDialog *widgets.PagedDialog // may be nil
 
 	goToJob *shell.Job
@@ -61,6 +62,10 @@ type View struct {
 	empty     *widgets.Paragraph
 	pane      *pane
 	footer    *footer
+
+	heading, body *fyne.Container // hold the header and the list
+	divider       *widgets.Divider
+	paneShare     float32
 }
 
 // New returns an empty view. It calls onChange when the result of Kind or Unlocked changes.
@@ -70,6 +75,7 @@ func New(env *shell.Env, onChange func()) *View {
 		onChange:  onChange,
 		unlocked:  map[streamID]*browse.Reader{},
 		folders:   map[streamID]bool{},
+		paneShare: defaultPaneShare,
 		goToField: widgets.NewEntry(),
 		message:   widgets.NewParagraph("", theme.ColorNameError),
 		empty:     widgets.NewParagraph("", style.ColorMuted),
@@ -90,10 +96,11 @@ func New(env *shell.Env, onChange func()) *View {
 	v.list = widgets.NewRowList(&v.columns, rowHeight, (*logRows)(v))
 	v.list.HideSeparators = true
 	v.list.OnScrolled = widgets.Guard(v.onScrolled)
-	rows := container.NewStack(v.list.Content(), widgets.Padded(v.empty, style.Gap, style.Gap))
+	v.body = container.NewStack(v.list.Content(), widgets.Padded(v.empty, style.Gap, style.Gap))
 
-	header := widgets.VBox(0, v.header, widget.NewSeparator())
-	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner, v.chart.content, header, rows, v.pane.content, v.footer.content)
+	v.divider = widgets.NewDivider(v.moveDivider)
+	v.heading = widgets.VBox(0, v.header, widget.NewSeparator())
+	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner, v.chart.content, v.heading, v.body, v.pane.content, v.footer.content, v.divider)
 	return v
 }
 
@@ -170,9 +177,15 @@ func (v *View) readKind() {
 	}
 
 	reader := v.reader
+	id := idOf(v.stream)
+	folders := v.localFolders()
 	v.kindJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
 		encrypted, err := reader.Encrypted(ctx)
+		isFolder := encrypted && isSyncedByCommand(folders, id.ref.Name)
 		return func() {
+			if isFolder {
+				v.folders[id] = true
+			}
 			if encrypted {
 				v.kind = Encrypted
 			}
@@ -207,7 +220,7 @@ func (v *View) restart() {
 	}
 	v.cancelGoTo()
 
-	v.listing = &listing{env: v.env, reader: v.reader, query: v.filter.query(), onRows: v.chart.offerFields, onChange: v.render}
+	v.listing = &listing{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onRows: v.chart.offerFields, onChange: v.render}
 	v.listing.start(v.stream.Head)
 	v.banner.Hidden = true
 	v.list.ScrollToTop()
@@ -219,7 +232,7 @@ func (v *View) restart() {
 }
 
 func (v *View) restartChart() {
-	v.chart.start(&scan{env: v.env, reader: v.reader, query: v.filter.query(), onChange: v.render}, v.stream.Head)
+	v.chart.start(&scan{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onChange: v.render}, v.stream.Head)
 	v.render()
 }
 
@@ -240,6 +253,7 @@ func (v *View) togglePause() {
 }
 
 func (v *View) onScrolled() {
+	v.motion.scrolledTo(v.list.GetScrollOffset())
 	if v.listing == nil || v.paused() == v.footer.paused {
 		return
 	}

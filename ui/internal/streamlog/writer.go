@@ -12,44 +12,61 @@ import (
 	"hearth/ui/internal/shell"
 )
 
+// The actors that stand for no device.
+const (
+	ownerActor   = "user:owner" // the window and the commands
+	keylessActor = "user:local"
+)
+
 // writerName names the writer of a record in a word or two.
 func writerName(env *shell.Env, r browse.Record) string {
-	if r.Actor.Kind != "" {
+	device := env.DeviceName(r.Writer)
+	switch {
+	case r.Actor.Participant() == ownerActor:
+		return cmp.Or(device, relayComputer(env))
+	case r.Actor.Kind == "" || r.Actor.Participant() == keylessActor:
+		return cmp.Or(device, keylessWriter(env))
+	default:
 		return actorName(env, r.Actor)
 	}
-	return cmp.Or(env.DeviceName(r.Writer), keylessWriter(env))
 }
 
-// keylessWriter names the writers without an access key.
-func keylessWriter(env *shell.Env) string {
-	switch {
-	case env.Open:
-		return "no key"
-	case env.Link != nil:
+// relayComputer names the computer that runs the relay.
+func relayComputer(env *shell.Env) string {
+	if env.Link != nil {
 		return "the relay"
-	default:
-		return "this computer"
 	}
+	return "this computer"
+}
+
+// keylessWriter names the writers without an access key. On an open relay, they can be anywhere.
+func keylessWriter(env *shell.Env) string {
+	if env.Open {
+		return "no key"
+	}
+	return relayComputer(env)
 }
 
 // actorName names an actor in a word or two. A device publishes under the ID of its access key.
 func actorName(env *shell.Env, a console.Actor) string {
-	isDevice := a.Kind == "source" && slices.ContainsFunc(env.Keys, func(k console.Key) bool { return k.ID == a.ID })
-	ownerIsLocal := !slices.ContainsFunc(env.Keys, func(k console.Key) bool { return k.Admin })
-	switch {
-	case isDevice:
+	if a.Kind == "source" && slices.ContainsFunc(env.Keys, func(k console.Key) bool { return k.ID == a.ID }) {
 		return env.DeviceName(a.ID)
-	case a.Participant() == "user:local":
-		return keylessWriter(env)
-	case a.Participant() == "user:owner" && ownerIsLocal:
-		return "this computer"
-	default:
-		return render.Line(cmp.Or(a.Name, a.ID, a.Kind), format.MaxLineLen)
 	}
+	return render.Line(cmp.Or(a.Name, a.ID, a.Kind), format.MaxLineLen)
 }
 
-// actorLabel is like actorName, but tells apart actors that have the same name.
+// actorLabel names an actor in the menu of writers. It tells apart actors that have the same name.
 func actorLabel(env *shell.Env, a console.Actor) string {
+	switch a.Participant() {
+	case keylessActor:
+		return keylessWriter(env) + " (apps)"
+	case ownerActor:
+		if slices.ContainsFunc(env.Keys, func(k console.Key) bool { return k.Admin }) {
+			return relayComputer(env) + " and administrators (Hearth)"
+		}
+		return relayComputer(env) + " (Hearth)"
+	}
+
 	name := actorName(env, a)
 	detail := a.ID
 	if name == a.ID {

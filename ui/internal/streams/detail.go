@@ -48,7 +48,6 @@ func newDetail(v *Screen) *detail {
 		corruption: widgets.NewMessage(theme.ColorNameError),
 		properties: newProperties(v.env),
 	}
-	d.name.Truncate, d.facts.Truncate, d.behind.Truncate = true, true, true
 	d.name.TruncateMiddle = true
 	d.name.SizeName = theme.SizeNameSubHeadingText
 
@@ -62,8 +61,7 @@ func newDetail(v *Screen) *detail {
 	})
 	d.fold = widgets.NewButton("Details", d.toggleProperties)
 	more := widgets.NewMenuButton(func() []*fyne.MenuItem { return d.actions(v) })
-	labels := widgets.NewContainer(titleLayout{}, d.name, d.facts, d.behind)
-	d.title = widgets.HBoxGrow(style.SmallGap, 0, labels, d.lock, d.history, d.fold, more)
+	d.title = widgets.Bar(widgets.HBox(style.SmallGap, d.lock, d.history, d.fold, more), d.name, d.facts, d.behind)
 
 	top := widgets.Padded(widgets.VBox(4, d.title, d.verify.ProgressRow, d.verify.Message, d.corruption), style.Gap, 6)
 	d.view = widgets.NewContainer(detailLayout{}, top, d.properties.content, d.log.Content)

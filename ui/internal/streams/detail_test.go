@@ -283,6 +283,18 @@ func TestFolderIsNotUnlocked(t *testing.T) {
 	}
 }
 
+func TestFolderOfTheCommandIsNotUnlocked(t *testing.T) {
+	s := newFixture(t)
+	folders := screentest.NewFakeHistory(console.Folder{Stream: "documents"})
+	folders.OnRelay = []admin.RelayFolder{{Stream: "photos", Dir: "Photos"}}
+	s.Env.Folders = folders
+	s.WriteEncrypted("photos", "secret", "hearth-sync\x02")
+
+	d := openDetail(s)
+	uitest.WantText(t, d.title, "photos folder")
+	uitest.WantNoText(t, d.title, "Unlock")
+}
+
 func TestAppWithBlobsIsUnlocked(t *testing.T) {
 	s := newFixture(t)
 	s.WriteEncrypted("notes", "secret", "buy milk")

@@ -99,7 +99,7 @@ func New(env *shell.Env) *Screen {
 	filterRow := widgets.HBoxGrow(style.SmallGap, 0, v.filter, widgets.NewMenuButton(v.listActions))
 	controls := widgets.Padded(widgets.VBox(4, filterRow, v.showHidden, v.summary), style.SmallGap, 0)
 	v.listPane = widgets.HeaderBody(widgets.VBox(0, tabs(0), controls), v.list.WithHeader(v.header))
-	v.listView = widgets.NewContainer(widgets.MasterDetail{Share: detailShare}, widgets.Card(v.listPane), widgets.Card(v.detail.content))
+	v.listView = widgets.MasterDetail(detailShare, widgets.Card(v.listPane), widgets.Card(v.detail.content))
 
 	v.urlLabel = widgets.Mono("")
 	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef, 0) })

@@ -1,8 +1,6 @@
 package widgets
 
 import (
-	"cmp"
-
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/layout"
@@ -92,9 +90,20 @@ func PlaceRow(o fyne.CanvasObject, y, width, height float32) float32 {
 		return y
 	}
 
-	o.Move(fyne.NewPos(0, y))
-	o.Resize(fyne.NewSize(width, height))
+	setBounds(o, fyne.NewPos(0, y), fyne.NewSize(width, height))
 	return y + height
+}
+
+// WrappedHeight gives c a width, and returns the height that its wrapped content then needs.
+func WrappedHeight(c *fyne.Container, width float32) float32 {
+	c.Resize(fyne.NewSize(width, c.Size().Height))
+	Relayout(c)
+	return c.MinSize().Height
+}
+
+func setBounds(o fyne.CanvasObject, at fyne.Position, size fyne.Size) {
+	o.Move(at)
+	o.Resize(size)
 }
 
 // HeaderBody puts top at its minimum height above rest, which fills the remaining space.
@@ -141,34 +150,6 @@ func (w MaxWidth) MinSize(objects []fyne.CanvasObject) fyne.Size { return object
 // Layout implements fyne.Layout.
 func (w MaxWidth) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	objects[0].Resize(fyne.NewSize(min(size.Width, float32(w)), size.Height))
-}
-
-// MasterDetail lays out a list next to a detail pane. The pane gets a fixed share of the
-// width, but at least enough for a hex dump line.
-type MasterDetail struct {
-	Share float32 // of the pane; 0 means detailShare
-}
-
-const (
-	detailShare    = 0.42
-	minDetailWidth = 320
-)
-
-// MinSize implements fyne.Layout.
-func (MasterDetail) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	a, b := objects[0].MinSize(), objects[1].MinSize()
-	return fyne.NewSize(a.Width+style.Gap+max(b.Width, minDetailWidth), max(a.Height, b.Height))
-}
-
-// Layout implements fyne.Layout.
-func (l MasterDetail) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	width := size.Width - style.Gap
-	share := min(width*cmp.Or(l.Share, detailShare), width-objects[0].MinSize().Width)
-	detail := max(minDetailWidth, objects[1].MinSize().Width, share)
-	list := max(0, width-detail)
-	objects[0].Resize(fyne.NewSize(list, size.Height))
-	objects[1].Move(fyne.NewPos(list+style.Gap, 0))
-	objects[1].Resize(fyne.NewSize(detail, size.Height))
 }
 
 // TwoColumns lays out two objects side by side at equal size.

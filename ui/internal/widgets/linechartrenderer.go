@@ -93,7 +93,9 @@ func (r *lineChartRenderer) refreshOverlay() {
 	}
 
 	r.mark.FillColor = color.Transparent
-	if at := c.marked.UnixMilli(); len(c.points) > 0 && c.points[0].at <= at && at <= c.points[len(c.points)-1].at {
+	at := c.marked.UnixMilli()
+	onAxis := len(c.points) > 0 && c.points[0].at <= at && at <= c.points[len(c.points)-1].at
+	if onAxis {
 		r.mark.FillColor = r.color(style.ColorMuted)
 		x := c.locate(point{at: at}, area).X
 		setBounds(r.mark, origin.AddXY(x-plotLineWidth/2, 0), fyne.NewSize(plotLineWidth, area.Height))
@@ -126,11 +128,11 @@ func (r *lineChartRenderer) refreshTimes() {
 	area := r.plot.Size()
 	room := (area.Width-r.times[1].MinSize().Width)/2 - style.SmallGap // beside the middle label
 	for i, label := range r.times {
-		label.Set(texts[i])
-		size := label.MinSize()
+		size := label.measure(texts[i])
 		if i != 1 && size.Width > room {
-			label.Set("")
+			texts[i] = ""
 		}
+		label.Set(texts[i])
 		setBounds(label, r.plot.Position().AddXY(float32(i)/2*(area.Width-size.Width), area.Height), size)
 	}
 }
@@ -179,11 +181,6 @@ func addStroke(path *vector.Rasterizer, from, to fyne.Position, width float32) {
 	path.LineTo(to.Subtract(side).Components())
 	path.LineTo(from.Subtract(side).Components())
 	path.ClosePath()
-}
-
-func setBounds(o fyne.CanvasObject, at fyne.Position, size fyne.Size) {
-	o.Move(at)
-	o.Resize(size)
 }
 
 // axisValue formats a value with up to seven significant digits, but does not round a counter.

@@ -67,6 +67,11 @@ func (l *Label) SetColored(text string, color fyne.ThemeColorName) {
 	l.Refresh()
 }
 
+// measure returns the size that a text needs in the label's font.
+func (l *Label) measure(text string) fyne.Size {
+	return fyne.MeasureText(text, l.Theme().Size(l.SizeName), l.Style)
+}
+
 // CreateRenderer implements fyne.Widget.
 func (l *Label) CreateRenderer() fyne.WidgetRenderer {
 	r := guardRenderer(&labelRenderer{label: l, line: canvas.NewText("", color.Transparent)})

@@ -40,6 +40,15 @@ func (f *FakeHistory) Joinable() []admin.RelayFolder {
 	return f.OnRelay
 }
 
+// CommandDirs returns the directories in OnRelay.
+func (f *FakeHistory) CommandDirs() map[string]string {
+	dirs := make(map[string]string)
+	for _, folder := range f.OnRelay {
+		dirs[folder.Stream] = folder.Dir
+	}
+	return dirs
+}
+
 // Join calls Add.
 func (f *FakeHistory) Join(ctx context.Context, r console.FolderRequest, _ admin.Chooser) error {
 	return f.Add(ctx, r)

@@ -1,0 +1,62 @@
+package streams
+
+import (
+	"testing"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
+)
+
+func TestDividersMove(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "milk")
+	list := logOf(openDetail(s))
+	s.Frame.Resize(fyne.NewSize(1366, 700))
+	list.Select(0)
+	s.Drain()
+	dragAll := func(by float32) {
+		for _, d := range uitest.FindAll[*widgets.Divider](s.View.content) {
+			to := fyne.NewPos(d.Size().Width/2+by, d.Size().Height/2+by)
+			d.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: to}})
+			d.DragEnd()
+		}
+		s.Reload()
+	}
+
+	twoRows := 2 * (list.Height + 1)
+	want := list.Size().AddWidthHeight(-twoRows, twoRows)
+	dragAll(twoRows)
+	if got := list.Size(); got.Height != want.Height || int(got.Width-want.Width) != 0 {
+		t.Errorf("the rows have the size %v, want %v", got, want)
+	}
+
+	for _, by := range []float32{5000, -5000} {
+		dragAll(by)
+		if got := list.Size(); got.Width < 360 || got.Height < list.Height {
+			t.Errorf("a drag by %v leaves the rows %v", by, got)
+		}
+	}
+}
+
+func TestLongHeaderWraps(t *testing.T) {
+	const name = "shopping-lists-of-the-family"
+	s := newFixture(t)
+	s.Key = s.AddKey("desktop").Secret
+	s.Write(name, "milk")
+	s.Fetch(name)
+	s.Write(name, "bread")
+	d := openDetail(s)
+
+	for _, width := range []float32{1180, 800} {
+		s.Frame.Resize(fyne.NewSize(width, 600))
+		for _, label := range []*widgets.Label{d.name, d.facts, d.behind} {
+			text := fyne.MeasureText(label.Text, label.Theme().Size(label.SizeName), label.Style)
+			end := label.Position().Add(text)
+			if label.Size().Width < text.Width || end.X > d.title.Size().Width || end.Y > d.title.Size().Height+1 {
+				t.Errorf("width %v: %q is cut", width, label.Text)
+			}
+		}
+	}
+}
