@@ -60,7 +60,7 @@ var routes = map[policy][]string{
 		"POST" + stream + "/claims", "POST" + stream + "/runs/{run_id}/heartbeat", "POST" + stream + "/runs/{run_id}/checkpoint",
 		"POST" + stream + "/runs/{run_id}/complete", "POST" + stream + "/runs/{run_id}/fail",
 	},
-	owner: {"PUT /reflex/v1/types/{name}", "DELETE /reflex/v1/types/{name}", "POST /reflex/v1/definitions"},
+	owner: {"PUT /reflex/v1/types/{name}", "DELETE /reflex/v1/types/{name}", "POST /reflex/v1/definitions", "DELETE /problems"},
 	adminOnly: slices.Concat(
 		operationRoutes(),
 		prefixed("GET /admin/", `overview streams stream entries entry epochs check activity refusals backups changes events chain
@@ -88,7 +88,7 @@ func prefixed(prefix, words string) (list []string) {
 // declaredRoutes returns the keys of all route tables in the source, and the endpoints
 // that have no router.
 func declaredRoutes(f fixture) []string {
-	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "POST /pair/short", "GET /device", "DELETE /device", "POST /problems", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
+	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "POST /pair/short", "GET /device", "DELETE /device", "POST /problems", "DELETE /problems", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
 	list = append(list, operationRoutes()...)
 	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "consolehttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)

@@ -86,6 +86,7 @@ func (r *reportedProblems) note(report problem.ComputerReport) error {
 		return nil
 	}
 
+	r.expire()
 	if _, known := r.sources[report.Source]; !known && len(r.sources) >= maxSources {
 		return fmt.Errorf("at most %d data folders can report problems; run hearth status --dismiss-stopped on the relay", maxSources)
 	}
