@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/phones"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
@@ -234,11 +235,18 @@ type phonesRevokeCommand struct {
 }
 
 // Run revokes the phone.
-func (c phonesRevokeCommand) Run(store *phones.Store, out io.Writer) error {
+func (c phonesRevokeCommand) Run(ctx context.Context, parent *phonesCommand, store *phones.Store, out io.Writer) error {
+	data, err := parent.Path()
+	if err != nil {
+		return err
+	}
+	stopReports := foldermanager.StartReports(ctx, data)
+	defer stopReports()
+
 	if err := store.RevokePhone(c.Name); err != nil {
 		return err
 	}
 
-	_, err := fmt.Fprintf(out, "Revoked %s. The files that it has downloaded stay on it.\n", terminal.Printable(c.Name))
+	_, err = fmt.Fprintf(out, "Revoked %s. The files that it has downloaded stay on it.\n", terminal.Printable(c.Name))
 	return err
 }

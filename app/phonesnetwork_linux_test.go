@@ -103,6 +103,7 @@ func TestPhoneNetworks(t *testing.T) {
 
 	laptop.Run(0, "also served on the network 192.168.7.0/24", "phones", "add", "anna")
 	wantAnswer("192.168.7.1")
+	awaitStatus(t, laptop, "phone_unserved", false)
 	laptop.Run(0, "https://192.168.7.1:2452/", "phones", "add", "anna", dir)
 
 	laptop.Run(0, "Revoked", "phones", "revoke", "anna")

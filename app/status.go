@@ -24,11 +24,15 @@ type statusCommand struct {
 	config.FolderFlag
 	JSON  bool `help:"Print JSON."`
 	Check bool `help:"Exit with 1 if a problem needs you, or if the relay is not running or not reachable."`
+
+	DismissStopped bool `help:"Stop warning about syncs that you have ended for good, also those of a deleted data folder."`
 }
 
 // Help returns the detailed help text.
 func (statusCommand) Help() string {
 	return `Shows whether a relay is running on the data folder, its addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. The data of a stopped relay is not modified.
+
+If the data folder has only synced folders and phones, as beside the system service, the command shows their problems.
 
 Examples:
 
@@ -74,6 +78,12 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
+	if c.DismissStopped {
+		if err := dismissStopped(ctx, folder); err != nil {
+			return err
+		}
+	}
+
 	list, err := c.print(ctx, out, folder)
 	if err != nil || !c.Check {
 		return err
@@ -86,6 +96,10 @@ func (c statusCommand) print(ctx context.Context, out io.Writer, folder string) 
 	own := foldermanager.Problems(folder)
 	if linked := findLink(ctx, folder); linked != nil {
 		return c.printLink(ctx, out, folder, linked, own)
+	}
+	if hasOnlyFolders(folder) {
+		list := own.With(nil) // sorts
+		return list, c.printFolders(out, folder, list)
 	}
 
 	state, err := c.read(ctx, folder)

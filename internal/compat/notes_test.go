@@ -26,6 +26,18 @@ func TestReleasedFolderProblems(t *testing.T) {
 	current.await(t, `has 1 conflict."`, 1, "status", "--json")
 }
 
+// The release's service accepts the report of a current sync with another data folder.
+func TestReleasedServiceGetsReports(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFourthRelease(t)
+	released.serve(t)
+
+	dir := t.TempDir()
+	writeFile(t, dir, "todo.md", "more than ten bytes")
+	current.join(t, dir, "--relay", released.url, "--max-file-size", "10B")
+	released.await(t, `"title": "Some files cannot be synced."`, 2, "status", "--json")
+}
+
 // The current program reads the note that the release has left in its former backup folder.
 func TestReleasedNoteOfMovedBackups(t *testing.T) {
 	t.Parallel()

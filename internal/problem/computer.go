@@ -31,7 +31,8 @@ func OfFolder(f console.Folder, d admin.FolderDetails) (l List) {
 	}
 	switch f.State {
 	case console.FolderLocked, console.FolderOtherRelay, console.FolderFailed:
-		l.add(FolderStopped, name+" is not syncing.", sentence(f.Message))
+		p := l.add(FolderStopped, name+" is not syncing.", sentence(f.Message))
+		p.Hint = "Try again with hearth sync DIR --once, or stop syncing it with hearth sync DIR --forget."
 		return l
 	}
 
@@ -58,6 +59,17 @@ func OfFolder(f console.Folder, d admin.FolderDetails) (l List) {
 	return l
 }
 
+// OfAbandonedFolder describes a folder that "hearth sync --all" ran, and that no process syncs now.
+func OfAbandonedFolder(dir string) Problem {
+	const advice = "Its sync has ended. Start hearth sync --all or its service again. If you ended it for good, run hearth status --dismiss-stopped."
+	return New(FolderStopped, quote(filepath.Base(dir))+" is not syncing.", advice)
+}
+
+// OfUnreadableFolders describes a failure to list the synced folders.
+func OfUnreadableFolders(err error) Problem {
+	return New(FolderStopped, "The list of synced folders cannot be read.", sentence(err.Error()))
+}
+
 // NeedsUser reports whether p lasts until the user acts, and keeps content from other computers.
 func NeedsUser(p console.FileProblem) bool { return !p.Skipped || p.TooLarge }
 
@@ -71,7 +83,7 @@ func OfMassChange(f console.Folder, m admin.MassChange) Problem {
 	}
 
 	p := New(MassChange, render.Line(m.Computer, maxNameLen)+" "+what+" in "+quote(filepath.Base(f.Dir))+".", "")
-	p.Hint = fmt.Sprintf("To undo it, run hearth history DIR --undo %d.", m.Number)
+	p.Hint = fmt.Sprintf("To undo it, run hearth history DIR --undo %d. That shows a preview; add --yes to apply it.", m.Number)
 	p.MassChangeID = HashID(f.Dir, m.Number, m.Time.Unix())
 	return p
 }

@@ -85,7 +85,7 @@ func (m *Manager) restart(f *folder, r request) {
 	f.endTransfer()
 	m.adoptStream(f)
 	if f.paused {
-		saveProblems(f.state, nil)
+		recordPause(f.state)
 		f.publish(*f.status.Load(), console.FolderPaused, "")
 		return
 	}
@@ -132,7 +132,7 @@ func (f *folder) run(ctx context.Context, r request) {
 	Retry(ctx, sync, func(err error) time.Duration {
 		RecordStatus(f.state, f.options.Dir, foldersync.Status{Phase: foldersync.Retrying, Err: err})
 		f.fail(err)
-		if isOffline(err) || errors.Is(err, foldersync.ErrMissing) || errors.Is(err, folderrelay.ErrOtherRelay) {
+		if IsOffline(err) || errors.Is(err, foldersync.ErrMissing) || errors.Is(err, folderrelay.ErrOtherRelay) {
 			return reopenInterval
 		}
 
@@ -172,6 +172,10 @@ func (f *folder) sync(ctx context.Context, r request) error {
 			f.key.Store(nil) // a corrupt key would also block the right passphrase
 		}
 		return err
+	}
+
+	if err := clearExpected(f.state); err != nil { // quitting the window is no problem
+		slog.Warn("cannot record that the window syncs a folder", "folder", o.Dir, "error", err)
 	}
 	return errors.Join(open.Run(ctx), open.Close())
 }
@@ -300,7 +304,7 @@ func (f *folder) fail(err error) {
 		f.movedTo.Store(&moved.Stream)
 	case errors.Is(err, client.ErrForbidden) && strings.Contains(err.Error(), cause.Erased):
 		message += ". If it has moved to a new passphrase, enter that under More > Move to a new passphrase, or remove it here and join it again"
-	case isOffline(err):
+	case IsOffline(err):
 		state = console.FolderOffline
 		if link.IsUnreachable(err) {
 			message = "" // the link's state has it
@@ -325,7 +329,8 @@ func (f *folder) publish(next console.Folder, state console.FolderState, message
 	wake.Signal(f.changed)
 }
 
-// isOffline includes a refused token, which means that the relay or link has restarted.
-func isOffline(err error) bool {
+// IsOffline reports whether the relay is out of reach. That includes a refused token, which means
+// that the relay or link has restarted.
+func IsOffline(err error) bool {
 	return errors.Is(err, client.ErrUnavailable) || errors.Is(err, client.ErrRevoked)
 }

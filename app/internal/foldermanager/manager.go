@@ -42,6 +42,8 @@ type Manager struct {
 	ctx     context.Context // of all workers
 	cancel  context.CancelFunc
 
+	stopReports func() // nil until Start; guarded by editing
+
 	traffic atomic.Pointer[admin.Traffic] // never nil
 	limiter *throttle.Limiter
 
@@ -110,6 +112,7 @@ func (m *Manager) Start() {
 		m.restart(f, request{})
 	}
 	m.surveyor.Go(m.survey)
+	m.stopReports = StartReports(m.ctx, m.data)
 }
 
 // Close stops all folders and waits for them.
@@ -122,6 +125,9 @@ func (m *Manager) Close() {
 		f.stop()
 	}
 	m.deleteCopies()
+	if m.stopReports != nil {
+		m.stopReports()
+	}
 }
 
 // List implements [console.Folders].

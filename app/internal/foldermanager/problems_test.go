@@ -3,6 +3,8 @@ package foldermanager
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
@@ -12,6 +14,7 @@ import (
 	"hearth/internal/appstate"
 	"hearth/internal/problem"
 	"hearth/relay/client"
+	"hearth/relay/console"
 )
 
 func TestStoppedFolderKeepsItsLosses(t *testing.T) {
@@ -37,9 +40,9 @@ func TestProblemsReachRelayOfAnotherDataFolder(t *testing.T) {
 	f := newFixture(t)
 	f.Close()
 
-	list := problem.List{problem.New(problem.PhoneRefused, "private.jpg", "")}
+	report := func() problem.ComputerReport { return problem.ComputerReport{Codes: []string{problem.PhoneRefused}} }
 	reaches := func(srv *server.Server) bool {
-		folderrelay.ReportProblems(t.Context(), f.data, list)
+		folderrelay.NewReporter(f.data, report).Send(t.Context())
 		o, err := srv.Overview(t.Context())
 		check(t, err)
 		return slices.Contains(o.Warnings, problem.Summary(problem.PhoneRefused).Warning())
@@ -55,4 +58,80 @@ func TestProblemsReachRelayOfAnotherDataFolder(t *testing.T) {
 	if !reaches(service) {
 		t.Error("the service got no report")
 	}
+
+	f.restart()
+	check(t, f.Remove(t.Context(), f.dir))
+	f.Close()
+	if reaches(service) {
+		t.Error("the service keeps the report after its last folder was removed")
+	}
+}
+
+func TestOnlyRepeatedOutageIsFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		state := t.TempDir()
+		failAfter := func(delay time.Duration, want bool) {
+			t.Helper()
+			time.Sleep(delay)
+			RecordOutage(state, "Photos", client.ErrUnavailable)
+			if got := savedProblems(state); got.Has(problem.FolderStopped) != want {
+				t.Errorf("got %v, want a failure: %t", got, want)
+			}
+		}
+
+		failAfter(0, false)
+		failAfter(time.Minute, false)
+		failAfter(time.Hour, true)
+		RecordStatus(state, "Photos", foldersync.Status{Phase: foldersync.Idle})
+		failAfter(24*time.Hour, false)
+	})
+}
+
+func TestExpiredMassChangeIsNotRevived(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		state := t.TempDir()
+		status := foldersync.Status{Phase: foldersync.Idle, MassChanges: []admin.MassChange{{Number: 1}}}
+		RecordStatus(state, "Photos", status)
+		time.Sleep(massChangeAge)
+
+		RecordFailure(state, "Photos", foldersync.Status{Err: foldersync.ErrMissing})
+		recordPause(state)
+		status.MassChanges = append(status.MassChanges, admin.MassChange{Number: 2})
+		RecordStatus(state, "Photos", status)
+
+		want := problem.List{problem.OfMassChange(console.Folder{Dir: "Photos"}, status.MassChanges[1])}
+		if got := savedProblems(state); !slices.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	})
+}
+
+func TestPausingOrQuittingWindowIsNoProblem(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	state := foldersync.StateDir(f.data, f.dir)
+	want := func(codes, ifSilent []string) {
+		t.Helper()
+		if got := newReport(f.data); !slices.Equal(got.Codes, codes) || !slices.Equal(slices.Compact(got.IfSilent), ifSilent) {
+			t.Errorf("got %+v, want %q, and %q if silent", got, codes, ifSilent)
+		}
+	}
+	stopped := []string{problem.FolderStopped}
+
+	ExpectSync(state) // the worker stands in for "hearth sync --all"
+	want(nil, stopped)
+	f.Close()
+	want(stopped, stopped)
+
+	f.restart()
+	f.waitFor(console.FolderUpToDate)
+	f.Close()
+	want(nil, nil)
+
+	// "hearth sync --all" notices a pause only after some seconds.
+	f.restart()
+	check(t, f.Pause(f.dir))
+	ExpectSync(state)
+	RecordFailure(state, f.dir, foldersync.Status{Err: foldersync.ErrMissing})
+	want(nil, nil)
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"hearth/app/internal/foldersync"
@@ -20,6 +21,12 @@ const problemsFile = "problems.json"
 // massChangeAge is how long a saved mass change counts. Without a window, nobody can dismiss it.
 const massChangeAge = 12 * time.Hour
 
+// outageFile, in a folder's state directory, holds the time of the first [RecordOutage] since the last sync.
+const outageFile = "outage.json"
+
+// outageGrace covers a restart of the relay, and a network that is not up after a sleep.
+const outageGrace = 15 * time.Minute
+
 // savedProblem is an element of problemsFile. Only a mass change has ID and Found.
 type savedProblem struct {
 	problem.Problem
@@ -30,13 +37,43 @@ type savedProblem struct {
 // RecordStatus saves what a status says about the folder at dir, for [Problems].
 func RecordStatus(state, dir string, s foldersync.Status) {
 	switch {
-	case s.Phase == foldersync.Syncing && !s.Downloaded, isOffline(s.Err), errors.Is(s.Err, foldersync.ErrInUse):
+	case s.Phase == foldersync.Syncing && !s.Downloaded, IsOffline(s.Err):
+	case errors.Is(s.Err, foldersync.ErrInUse) && foldersync.IsSyncing(state):
 	case s.Phase == foldersync.Retrying:
 		RecordFailure(state, dir, s)
 	default:
 		f := console.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: s.Conflicts}
 		saveProblems(state, problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped}))
+		clearOutage(state)
 	}
+}
+
+// RecordOutage saves that a sync has given up because the relay is out of reach. That becomes a failure
+// only if it happens again after outageGrace. A single outage would otherwise last until the next cron job.
+func RecordOutage(state, dir string, err error) {
+	first := appstate.ReadOptional[time.Time](state, outageFile, nil)
+	if first.IsZero() {
+		_ = appstate.WriteJSON(state, outageFile, time.Now()) // the next outage tries again
+	} else if time.Since(first).Abs() >= outageGrace {
+		RecordFailure(state, dir, foldersync.Status{Err: err})
+	}
+}
+
+func clearOutage(state string) {
+	_ = appstate.Remove(filepath.Join(state, outageFile)) // the next status tries again
+}
+
+// recordPause ends a folder's problems. Its mass changes stay saved, or they would be new after the pause.
+func recordPause(state string) {
+	var changes problem.List
+	for _, p := range readProblems(state) {
+		if p.Code == problem.MassChange {
+			changes = append(changes, p.Problem)
+		}
+	}
+	saveProblems(state, changes)
+	clearOutage(state)
+	_ = clearExpected(state) // the mark has no effect during the pause
 }
 
 // RecordFailure saves that s.Err has stopped the folder at dir, until a sync succeeds.
@@ -103,7 +140,7 @@ func firstFound(saved []savedProblem, change problem.Problem) int64 {
 	for _, p := range saved {
 		same := p.ID == change.MassChangeID
 		if p.ID == "" { // saved by release 0.5; the hint has the number of the change
-			same = p.Hint == change.Hint
+			same = p.Code == problem.MassChange && strings.HasPrefix(change.Hint, p.Hint)
 		}
 		if same {
 			return p.Found

@@ -147,7 +147,7 @@ func openState(state, dir string) (*index, marker, error) {
 	if _, err := os.Stat(name); err != nil {
 		return nil, m, fmt.Errorf("%w: %w", ErrState, err)
 	}
-	x, err := openSharedIndex(name, func() bool { return isSyncing(state) })
+	x, err := openSharedIndex(name, func() bool { return IsSyncing(state) })
 	return x, m, err
 }
 

@@ -142,6 +142,9 @@ func (r *rewind) logSteps(ctx context.Context, steps []*step) error {
 func (r *rewind) applyLocally(ctx context.Context, steps []*step, progress func(done, total int64)) error {
 	o := r.options
 	o.OnStatus = func(s Status) {
+		if r.options.OnStatus != nil {
+			r.options.OnStatus(s)
+		}
 		if s.Total > 0 {
 			progress(int64(s.Done), int64(s.Total))
 		}

@@ -140,16 +140,16 @@ func Locate(data, file string) (dir, name string, err error) {
 	}
 }
 
-// probeTime is how long lockState waits for isSyncing to release a lock, which takes microseconds.
+// probeTime is how long lockState waits for IsSyncing to release a lock, which takes microseconds.
 const probeTime = 50 * time.Millisecond
 
-// isSyncing reports whether a process may have the folder of a state directory open.
-func isSyncing(state string) bool {
-	lock := flock.New(filepath.Join(state, lockFile))
+// IsSyncing reports whether a process may have the folder of a state directory open.
+func IsSyncing(state string) bool {
+	lock := flock.New(filepath.Join(state, lockFile), flock.SetFlag(os.O_RDONLY))
 	defer lock.Close()
 
-	free, _ := lock.TryRLock() // false after an error
-	return !free
+	free, err := lock.TryRLock() // false after an error
+	return !free && !errors.Is(err, fs.ErrNotExist)
 }
 
 func lockState(state, name string) (*flock.Flock, error) {

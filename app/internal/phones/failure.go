@@ -61,7 +61,7 @@ func (f *failure) setCause(err error) bool {
 
 var failureCures = map[admin.PhoneProblem]string{
 	admin.PhoneNoSpace:           "Free some space on that disk.",
-	admin.PhoneFileTooLarge:      `Raise the limit with "hearth sync DIR --max-file-size".`,
+	admin.PhoneFileTooLarge:      `Stop or pause the sync, raise the limit with "hearth sync DIR --once --max-file-size SIZE", and start the sync again.`,
 	admin.PhoneFilesLeftOff:      "Most apps then upload nothing there. Bring those files back to this computer.",
 	admin.PhoneFolderUnavailable: "Check that the folder's disk is connected, and that the folder syncs.",
 }

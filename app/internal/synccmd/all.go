@@ -49,7 +49,7 @@ func (c *Sync) syncAll(ctx context.Context, data string, out io.Writer) error {
 	failed := len(unknown)
 	for _, dir := range dirs {
 		p := labeledPrinter(out, os.Stderr, dir)
-		err := (&Sync{Dir: dir, Traffic: c.Traffic, All: true, Once: true}).sync(ctx, data, p)
+		err := (&Sync{Dir: dir, Traffic: c.Traffic, All: true, Once: true}).syncAndRecord(ctx, data, p)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -87,7 +87,6 @@ func listFolders(data string) (dirs, unknown []string, err error) {
 func (c *Sync) supervise(ctx context.Context, data string, out, errs io.Writer) {
 	var group sync.WaitGroup
 	defer group.Wait()
-	group.Go(func() { foldermanager.ReportProblems(ctx, data) })
 
 	workers := make(map[string]context.CancelFunc)
 	for ctx.Err() == nil {
@@ -120,7 +119,7 @@ func (c *Sync) keepSyncing(ctx context.Context, data, dir string, p *printer) {
 	foldermanager.Retry(ctx, sync, func(err error) time.Duration {
 		p.recovered = time.Time{} // as in the next status
 		status := foldersync.Status{Phase: foldersync.Retrying, Err: err}
-		foldermanager.RecordStatus(foldersync.StateDir(data, dir), dir, status)
+		recordStatus(data, foldersync.StateDir(data, dir), dir, status)
 		p.printStatus(status)
 		if errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrInUse) {
 			return listInterval

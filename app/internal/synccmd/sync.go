@@ -95,6 +95,11 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
+	if !c.Directories {
+		stopReports := foldermanager.StartReports(ctx, data)
+		defer stopReports()
+	}
+
 	ctx = c.limited(ctx)
 	if c.All {
 		foldermanager.CollectEarly()
@@ -113,7 +118,7 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 	if err := c.createDir(ctx, data); err != nil {
 		return err
 	}
-	return withHint(c.sync(ctx, data, newPrinter(out, os.Stderr)))
+	return withHint(c.syncAndRecord(ctx, data, newPrinter(out, os.Stderr)))
 }
 
 func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
@@ -150,7 +155,10 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 		if status.Phase != foldersync.Retrying {
 			save()
 		}
-		foldermanager.RecordStatus(s.state, dir, status)
+		if c.All && !c.Once {
+			foldermanager.ExpectSync(s.state)
+		}
+		recordStatus(data, s.state, dir, status)
 		s.printer.printStatus(status)
 		if !s.moving && len(s.leaveOff) == 0 {
 			weekly.Start(ctx, s.Options, status)
@@ -294,14 +302,14 @@ func syncOnce(ctx context.Context, folder *foldersync.Folder) error {
 	var failed uint64
 	for _, p := range status.Problems {
 		if p.NoSpace {
-			return errors.New("the folder does not fit on this disk")
+			return incompleteError{errors.New("the folder does not fit on this disk")}
 		}
 		if !p.Skipped {
 			failed++
 		}
 	}
 	if failed > 0 {
-		return fmt.Errorf("%s could not be synced", terminal.Plural(failed, "file", "files"))
+		return incompleteError{fmt.Errorf("%s could not be synced", terminal.Plural(failed, "file", "files"))}
 	}
 	return nil
 }

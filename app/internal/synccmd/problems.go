@@ -1,0 +1,52 @@
+package synccmd
+
+import (
+	"context"
+	"errors"
+
+	"hearth/app/internal/foldermanager"
+	"hearth/app/internal/folderrelay"
+	"hearth/app/internal/foldersync"
+	"hearth/relay/client"
+)
+
+// incompleteError reports a sync that has left some files out. Their problems are saved already.
+type incompleteError struct{ error }
+
+// recordStatus is like [foldermanager.RecordStatus], and also saves that the relay refuses the access key.
+func recordStatus(data, state, dir string, s foldersync.Status) {
+	if isKeyRefused(data, state, s.Err) {
+		foldermanager.RecordFailure(state, dir, s)
+		return
+	}
+	foldermanager.RecordStatus(state, dir, s)
+}
+
+// isKeyRefused is false for the token of a relay or link, which changes with each restart.
+func isKeyRefused(data, state string, err error) bool {
+	return errors.Is(err, client.ErrRevoked) && !folderrelay.UsesToken(data, state)
+}
+
+// syncAndRecord syncs the folder. If that fails, it saves the problem, because nobody may read the
+// output of a cron job. The failure of a first sync or of a one-time change is only returned.
+func (c *Sync) syncAndRecord(ctx context.Context, data string, p *printer) error {
+	err := c.sync(ctx, data, p)
+	_, incomplete := errors.AsType[incompleteError](err)
+	if err == nil || incomplete || ctx.Err() != nil {
+		return err
+	}
+
+	state := foldersync.StateDir(data, c.Dir)
+	isChange := c.MoveTo != nil || len(c.LeaveOff)+len(c.BringBack)+len(c.UploadPurged) > 0
+	if isChange || foldersync.SavedStream(state) == "" || foldersync.IsSyncing(state) {
+		return err
+	}
+
+	dir := foldersync.Resolve(c.Dir)
+	if foldermanager.IsOffline(err) && !isKeyRefused(data, state, err) {
+		foldermanager.RecordOutage(state, dir, err)
+	} else {
+		foldermanager.RecordFailure(state, dir, foldersync.Status{Err: err})
+	}
+	return err
+}
