@@ -7,6 +7,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"hearth/internal/lazyregexp"
 )
 
 // maxAddresses limits the addresses announced per interface. More would not fit in one
@@ -18,7 +20,6 @@ const maxAddresses = 8
 var virtualPrefixes = []struct{ prefix, reason string }{
 	{"docker", reasonContainer},
 	{"veth", reasonContainer},
-	{"br-", reasonContainer},
 	{"podman", reasonContainer},
 	{"cni", reasonContainer},
 	{"lxc", reasonContainer},
@@ -46,10 +47,14 @@ var virtualPrefixes = []struct{ prefix, reason string }{
 	{"llw", reasonApple},
 }
 
+// dockerBridge matches the bridge of a Docker network. Other bridges, such as br-lan, can be the LAN.
+var dockerBridge = lazyregexp.New(`^br-[0-9a-f]{12}$`)
+
 const (
 	reasonContainer = "it is a container network"
 	reasonVM        = "it is a virtual machine network"
 	reasonVPN       = "it is a VPN"
+	reasonTunnel    = "it is a point-to-point link, such as a VPN"
 	reasonApple     = "it is an Apple peer-to-peer interface"
 )
 
@@ -111,9 +116,11 @@ func virtualReason(name string, flags net.Flags) string {
 	case flags&net.FlagLoopback != 0:
 		return "it is a loopback interface"
 	case flags&net.FlagPointToPoint != 0:
-		return "it is a point-to-point link, such as a VPN"
+		return reasonTunnel
 	case flags&net.FlagMulticast == 0:
 		return "it does not support multicast"
+	case dockerBridge().MatchString(name):
+		return reasonContainer
 	}
 	for _, m := range virtualPrefixes {
 		if strings.HasPrefix(name, m.prefix) {
@@ -168,8 +175,8 @@ func (o Options) listInterfaces() (all []iface, unused []Unused, err error) {
 	}
 }
 
-// Addresses returns this computer's addresses on the selected interfaces: that of the
-// default route, then IPv4, then IPv6. It omits link-local IPv6 addresses, whose zone
+// Addresses returns this computer's addresses on the selected interfaces: the address that
+// leads to the router, then IPv4, then IPv6. It omits link-local IPv6 addresses, whose zone
 // differs for each client.
 func Addresses(o Options) []netip.Addr {
 	var all []netip.Addr
@@ -182,22 +189,10 @@ func Addresses(o Options) []netip.Addr {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b netip.Addr) int { return cmp.Compare(rank(a), rank(b)) })
-	if i := slices.Index(all, defaultSource()); i > 0 {
+	if i := mainAddress(all, ifaces); i > 0 {
 		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
 	return all
-}
-
-// defaultSource returns the source address of the default IPv4 route, or the zero Addr.
-// Connecting a UDP socket only looks up the route; it sends nothing.
-func defaultSource() netip.Addr {
-	conn, err := net.DialUDP("udp4", nil, &net.UDPAddr{IP: net.IPv4(203, 0, 113, 1), Port: 9}) // unassigned (RFC 5737)
-	if err != nil {
-		return netip.Addr{}
-	}
-	defer conn.Close()
-	local, _ := conn.LocalAddr().(*net.UDPAddr)
-	return local.AddrPort().Addr().Unmap()
 }
 
 // Subnets returns the subnets of the selected interfaces, without duplicates.
