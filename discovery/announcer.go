@@ -105,6 +105,7 @@ type responder struct {
 	label         int   // index into service.labels()
 	zone          *zone // nil if the service is invalid
 	err           error // validation error
+	vpns          int   // VPN interfaces at the last poll
 	publish       func(Status)
 	claims        chan<- netip.AddrPort
 }
@@ -142,12 +143,16 @@ func (r *responder) run(updates <-chan Service, quit <-chan struct{}) error {
 
 // syncInterfaces adds and removes registrations as interfaces change. The remaining
 // interfaces announce again and withdraw lost addresses: if two interfaces share a
-// network, peers may have cached only the addresses of the one that went away.
+// network, peers may have cached only the addresses of the one that went away. They also
+// announce again when a VPN starts or stops, which reveals whether it blocks multicast.
 func (r *responder) syncInterfaces(now time.Time) {
 	changes := r.monitor.poll(now)
-	if len(changes) == 0 {
+	vpns := r.monitor.countVPNs()
+	if len(changes) == 0 && vpns == r.vpns {
 		return
 	}
+	r.vpns = vpns
+
 	var gone []netip.Addr
 	for _, c := range changes {
 		prev := r.registrations[c.before]
@@ -300,19 +305,19 @@ func (r *responder) status() Status {
 		return Status{Quiet: sentence(r.err)}
 	}
 	s := Status{Unused: slices.Clone(r.monitor.unused)}
-	var problem error
+	var problems []string
 	notListening := 0
 	for _, reg := range r.registrations {
-		problem = cmp.Or(problem, reg.err)
 		switch name := reg.conn.iface.name; {
 		case !r.hasAddresses(reg):
 			notListening++
 			s.Unused = append(s.Unused, Unused{name, "the service does not listen on it"})
-		case reg.announced():
+		case reg.announced() && reg.err == nil:
 			s.Announced = append(s.Announced, Announcement{
 				Interface: name, Addresses: r.zone.addresses(reg.conn.iface), Name: r.service.Name, Instance: r.zone.label,
 			})
 		case reg.err != nil:
+			problems = append(problems, sentence(reg.err))
 			s.Unused = append(s.Unused, Unused{name, reg.err.Error()})
 		}
 	}
@@ -322,8 +327,8 @@ func (r *responder) status() Status {
 	case len(s.Announced) > 0:
 	case len(r.registrations) == 0 && r.monitor.err != nil:
 		s.Quiet = sentence(r.monitor.err)
-	case problem != nil:
-		s.Quiet = sentence(problem)
+	case len(problems) > 0:
+		s.Quiet = slices.Min(problems) // the same in any order of the map
 	case notListening == len(r.registrations):
 		s.Quiet = "The listen address is not on any of this computer's networks."
 	default:

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -60,7 +62,7 @@ func open(ifc iface, in chan<- packet) (*conn, error) {
 		errs = append(errs, c.open6())
 	}
 	if c.v4 == nil && c.v6 == nil {
-		return nil, fmt.Errorf("multicast does not work on %s: %w", ifc.name, errors.Join(errs...))
+		return nil, fmt.Errorf("multicast does not work on %s: %w", ifc.name, errors.Join(slices.Compact(errs)...))
 	}
 	return c, nil
 }
@@ -194,10 +196,15 @@ func (c *conn) send(m *dns.Msg) error {
 		_, err := c.v6.WriteTo(b, nil, &to)
 		errs, sent = append(errs, err), sent || err == nil
 	}
-	if !sent {
-		return fmt.Errorf("sending on %s: %w", c.iface.name, errors.Join(errs...))
+	if sent {
+		return nil
 	}
-	return nil
+
+	err = errors.Join(errs...)
+	if call, ok := errors.AsType[*os.SyscallError](err); ok {
+		err = call.Err // the user reads this, and the addresses are always the same
+	}
+	return fmt.Errorf("sending on %s: %w", c.iface.name, err)
 }
 
 // reply sends m by unicast.

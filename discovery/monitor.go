@@ -87,6 +87,16 @@ func (m *interfaceMonitor) poll(now time.Time) (changes []change) {
 	return changes
 }
 
+// countVPNs returns the number of interfaces that the last poll skipped as VPNs.
+func (m *interfaceMonitor) countVPNs() (n int) {
+	for _, u := range m.unused {
+		if u.Reason == reasonVPN || u.Reason == reasonTunnel {
+			n++
+		}
+	}
+	return n
+}
+
 // conn returns the conn of the named interface, or nil.
 func (m *interfaceMonitor) conn(ifaceName string) *conn {
 	for _, c := range m.conns {

@@ -159,14 +159,12 @@ func (r *registration) probeOrAnnounce(z *zone, now time.Time) {
 	}
 }
 
-// multicast sends m and records the time. On failure it postpones the next probe or
-// announcement.
+// multicast sends m and records the time. On failure it schedules a probe or an
+// announcement, which repeats until sending works again.
 func (r *registration) multicast(m *dns.Msg, records recordSet, now time.Time) bool {
 	if r.err = r.conn.send(m); r.err != nil {
 		r.err = fmt.Errorf("multicast failed: %w", r.err)
-		if !r.next.IsZero() {
-			r.next = now.Add(retryDelay)
-		}
+		r.next = now.Add(retryDelay)
 		return false
 	}
 	for k := kindType; k <= kindHost; k <<= 1 {
