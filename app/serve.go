@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 
 	"github.com/alecthomas/kong"
@@ -48,7 +49,7 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 	if _, err := link.Load(s.Folder.Value); err == nil {
 		log.Warn("serving this computer's own data, although it is paired with another relay: run hearth link to use that relay")
 	}
-	if err := printListening(out, srv); err != nil {
+	if err := printListening(out, srv, log.Enabled(ctx, slog.LevelWarn)); err != nil {
 		return errors.Join(err, srv.Close())
 	}
 	select {
@@ -59,13 +60,13 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 }
 
 // printListening prints the relay's URLs, loopback first for scripts that read one line.
-// The notices about an open or unshared relay are printed at every log level.
-func printListening(out io.Writer, srv *server.Server) error {
+// It always warns of an open relay. withHint adds how to share a relay that is not shared.
+func printListening(out io.Writer, srv *server.Server, withHint bool) error {
 	run := srv.State()
 	switch {
 	case run.Open:
 		fmt.Fprintln(os.Stderr, "hearth: OPEN TO THE NETWORK: anyone on it can read and write every stream without a key")
-	case !run.Shared:
+	case !run.Shared && withHint:
 		fmt.Fprintln(os.Stderr, `hearth: the relay is not shared, so other devices cannot find it: start it with --share, then run "hearth pair"`)
 	}
 
