@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"strings"
 	"time"
 
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/macos"
 	"hearth/relay/console"
 )
 
@@ -72,7 +74,12 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 		f.hasCopy = r.ID != "" && ids[r.ID] > 1
 		list = append(list, f)
 	}
-	const empty = `No relays found. A relay is discoverable when it is shared: "hearth serve --share".`
+
+	empty := `No relays found. A relay is discoverable when it is shared: "hearth serve --share".
+The firewalls of this computer and of the relay's computer must allow mDNS (UDP port 5353).`
+	if runtime.GOOS == "darwin" {
+		empty += "\nAlso " + macos.LocalNetworkAdvice + "."
+	}
 	return terminal.PrintList(out, c.JSON, list, empty, "NAME\tADDRESS\tKEY\tID", printFound)
 }
 

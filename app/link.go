@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/escape"
 	"hearth/internal/locate"
 	"hearth/internal/pairing"
 	"hearth/internal/problem"
@@ -149,7 +150,11 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 	s := linked.State
 	connected := s.Status == console.LinkConnected
 	if !connected {
-		own = append(own, problem.New(problem.LinkDown, "", ""))
+		down := problem.New(problem.LinkDown, "", "")
+		if c.JSON { // the text has the reason in the line "state"
+			down.Advice = escape.Sentence(s.Message)
+		}
+		own = append(own, down)
 	}
 
 	var relay *statusJSON

@@ -20,3 +20,6 @@ func Advice(err error) string {
 	}
 	return "allow Hearth, or the terminal that runs it, in System Settings, Privacy & Security, Files and Folders"
 }
+
+// LocalNetworkAdvice says how to grant the permission without which a program cannot use the LAN.
+const LocalNetworkAdvice = "allow Hearth, or the terminal that runs it, in System Settings, Privacy & Security, Local Network"

@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/certs"
 	"hearth/internal/locate"
+	"hearth/internal/macos"
 	"hearth/internal/pairing"
 	"hearth/relay/protocol"
 )
@@ -69,17 +70,19 @@ func withPairingHint(goos string, err error) error {
 	op, isNetwork := errors.AsType[*net.OpError](err)
 	dialFailed := isNetwork && op.Op == "dial"
 	switch {
+	case divertedByVPN(err):
+		return terminal.WithHint(err, vpnAdvice)
 	case errors.Is(err, locate.ErrNotFound):
-		hint := "check that the relay is shared, that its firewall allows Hearth and that both computers are on the same network, or give the relay's address"
+		hint := "check that the relay is shared, that both computers are on the same network, and that its firewall and this computer's firewall allow mDNS (UDP port 5353); or give the relay's address"
 		if dialFailed { // the relay is announced
 			hint = "allow Hearth in the firewall of the relay's computer"
 		}
 		if goos == "darwin" { // without the permission, a search finds nothing
-			hint = localNetworkAdvice + "; otherwise " + hint
+			hint = macos.LocalNetworkAdvice + "; otherwise " + hint
 		}
 		return terminal.WithHint(err, hint)
 	case localNetworkDenied(goos, err):
-		return terminal.WithHint(err, localNetworkAdvice+"; otherwise check the address")
+		return terminal.WithHint(err, macos.LocalNetworkAdvice+"; otherwise check the address")
 	case errors.Is(err, certs.ErrWrongRelay):
 		return terminal.WithHint(err, "check the address")
 	case dialFailed:

@@ -5,18 +5,44 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 
+	"hearth/discovery"
 	"hearth/internal/cause"
 	"hearth/internal/certs"
 	"hearth/internal/escape"
 	"hearth/internal/locate"
+	"hearth/internal/macos"
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
 
-const localNetworkAdvice = "allow Hearth, or the terminal that runs it, in System Settings, Privacy & Security, Local Network"
+const (
+	vpnAdvice = "a VPN on this computer takes the route to the relay: allow the local network in that VPN, or turn it off"
+
+	movedAdvice = `if its address has changed, enter the new one in Settings > Connection or restart with "hearth link --relay HOST:PORT", and reserve it in your router`
+)
+
+// divertedByVPN reports whether err is a failure to dial an address in this computer's subnet,
+// whose route leaves through a VPN.
+func divertedByVPN(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	if !ok || op.Op != "dial" {
+		return false
+	}
+	tcp, _ := op.Addr.(*net.TCPAddr)
+	relay := tcp.AddrPort().Addr().Unmap()
+	if !discovery.Neighbour(relay, discovery.Options{}) {
+		return false
+	}
+
+	source := netkit.RouteSource(relay)
+	return slices.ContainsFunc(discovery.VPNAddresses(), func(vpn netip.Prefix) bool { return vpn.Addr() == source })
+}
 
 // localNetworkDenied reports whether err may mean that the Local Network permission is
 // missing. macOS reports that as "no route to host".
@@ -43,15 +69,17 @@ func unreachable(goos string, state console.LinkState, err error) string {
 		reason = e.Err.Error()
 	}
 
-	advice := "check that it is running and shared, and that this computer is on its network or VPN"
+	advice := "check that it is running and shared, and that this computer is on its network or VPN; " + movedAdvice
 	_, hasCopy := errors.AsType[*locate.CopyError](err)
 	switch {
 	case hasCopy:
 		advice = "start it again; if it has moved for good, stop Hearth on the old computer and restart it on the new one"
 	case errors.Is(err, certs.ErrWrongRelay):
 		advice = "if Hearth was reinstalled there, pair again with a new code; otherwise " + advice
+	case divertedByVPN(err):
+		advice = vpnAdvice + "; otherwise check that the relay is running and shared"
 	case localNetworkDenied(goos, err):
-		advice = localNetworkAdvice + "; otherwise " + advice
+		advice = macos.LocalNetworkAdvice + "; otherwise " + advice
 	}
 	return fmt.Sprintf("the relay %s"+cause.Unreachable+"%s (%s); %s", escape.Quote(state.Relay), state.Address, reason, advice)
 }
