@@ -9,12 +9,15 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"strings"
+	"sync"
 	"time"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/internal/escape"
+	"hearth/internal/problem"
 	"hearth/relay/console"
 )
 
@@ -31,6 +34,8 @@ type pairCommand struct {
 // Help returns the detailed help text.
 func (pairCommand) Help() string {
 	return `Shows eight digits and a long code, and waits until a device has used either. Earlier releases need the long code. The code works once and for ten minutes; interrupting the command cancels it. The relay must be running and shared.
+
+While it waits, it tests the network, and prints any failed check and the rule for the relay's firewall on standard error.
 
 Examples:
 
@@ -84,7 +89,42 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, escape.Quote(status.Name), shortest, connectionAdvice(info.PageURL)); err != nil {
 		return err
 	}
+
+	var test sync.WaitGroup
+	defer test.Wait()
+	testCtx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	test.Go(func() { reportObstacles(testCtx, client, status) })
+
 	return awaitPairing(ctx, out, client, p.ID)
+}
+
+// reportObstacles runs the network test, and prints on standard error why a device may fail to connect.
+func reportObstacles(ctx context.Context, network console.Network, status console.Overview) {
+	checks, err := network.SelfTest(ctx)
+	if ctx.Err() != nil {
+		return
+	}
+
+	for _, o := range problem.Obstacles(status, checks) {
+		fmt.Fprintf(os.Stderr, "\n%s\n%s", terminal.Printable(o.Text), commandBlock(o.Command))
+	}
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "\nCannot test the network: %s\n", terminal.Printable(err.Error()))
+	}
+}
+
+// commandBlock indents a firewall command below a blank line. It returns "" for an empty command.
+func commandBlock(command string) string {
+	if command == "" {
+		return ""
+	}
+
+	var block strings.Builder
+	for line := range strings.SplitSeq(command, "\r\n") {
+		fmt.Fprintf(&block, "  %s\n", terminal.Printable(line))
+	}
+	return "\n" + block.String()
 }
 
 // shortCodeEnds explains why the digits no longer work.

@@ -151,12 +151,7 @@ func describePhoneCode(code admin.PhoneCode) string {
 	if code.FirewallTodo != "" {
 		fmt.Fprintf(&text, "\n%s\n", code.FirewallTodo)
 	}
-	if code.FirewallCommand != "" {
-		text.WriteString("\n")
-		for line := range strings.SplitSeq(code.FirewallCommand, "\r\n") {
-			fmt.Fprintf(&text, "  %s\n", terminal.Printable(line))
-		}
-	}
+	text.WriteString(commandBlock(code.FirewallCommand))
 	return text.String()
 }
 

@@ -19,3 +19,10 @@ const (
 	BackupFailed   = "Backup failed: "
 	PublicClient   = "A client at the public address "
 )
+
+// Phrases of the network test, by which pairing selects its results.
+const (
+	AnnouncedCheck = "Announced on the network" // a title
+	FirewallCheck  = "Firewall"                 // a title
+	NoFirewall     = "No firewall was found"    // begins the detail
+)

@@ -26,6 +26,7 @@ const (
 	HeldRuns        = "held_runs"
 	ChannelBroken   = "channel_broken"
 	NoLANAddress    = "no_lan_address"
+	NotAnnounced    = "not_announced"
 	Open            = "open"
 	MassChange      = "mass_change"
 	FolderStopped   = "folder_stopped"
@@ -139,6 +140,7 @@ var Catalog = []Kind{
 
 	{BackupDiskAway, Notice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup."},
 	{NoLANAddress, Notice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens."},
+	{NotAnnounced, Notice, 0, "not announced", "The relay is not announced, so devices cannot find it.", ""},
 	{Open, Notice, 0, "open to this network", "Anyone on this network can read and write.", "No key is required. Use this only if you trust every device."},
 }
 

@@ -92,6 +92,10 @@ type Overview struct {
 	// Warnings lists other conditions that need the owner's attention.
 	Warnings []Warning
 
+	// Notices lists conditions that the owner may have chosen. They are separate from Warnings,
+	// because an earlier release takes each unknown code there for a warning.
+	Notices []Warning
+
 	Name    string // name announced on the network
 	ID      string // relay ID in lowercase hexadecimal
 	Version string // program version

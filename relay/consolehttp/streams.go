@@ -35,6 +35,7 @@ type Overview struct {
 	BackupFailed string    `json:"backup_failed,omitempty"`
 
 	Warnings []console.Warning `json:"warnings,omitempty"`
+	Notices  []console.Warning `json:"notices,omitempty"`
 }
 
 // OverviewOf converts o to its JSON form.
@@ -45,7 +46,7 @@ func OverviewOf(o console.Overview) Overview {
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSlice(o.Damaged, DamageOf), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings, Blobs: o.Blobs, BlobBytes: o.BlobBytes,
-		AdoptedBytes: o.AdoptedBytes,
+		AdoptedBytes: o.AdoptedBytes, Notices: o.Notices,
 	}
 }
 
@@ -56,7 +57,7 @@ func (o Overview) Console() console.Overview {
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSliceOrNil(o.Damaged, Damage.Console), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings, Blobs: o.Blobs, BlobBytes: o.BlobBytes,
-		AdoptedBytes: o.AdoptedBytes,
+		AdoptedBytes: o.AdoptedBytes, Notices: o.Notices,
 	}
 }
 

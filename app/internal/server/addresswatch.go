@@ -17,7 +17,7 @@ const addressPollInterval = 2 * time.Second
 // maxOwnAddresses limits the addresses of this computer that devices try at once.
 const maxOwnAddresses = 24
 
-// watchAddresses tracks changes to the computer's addresses until the server stops.
+// watchAddresses tracks changes to the computer's addresses and to the announcement until the server stops.
 func (srv *Server) watchAddresses() {
 	tick := time.NewTicker(addressPollInterval)
 	defer tick.Stop()
@@ -25,6 +25,7 @@ func (srv *Server) watchAddresses() {
 		select {
 		case <-tick.C:
 			srv.refreshState()
+			srv.pollAnnouncement()
 		case <-srv.quit:
 			return
 		}

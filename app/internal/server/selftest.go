@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/cause"
 	"hearth/internal/certs"
 	"hearth/internal/netkit"
 	"hearth/relay/console"
@@ -99,7 +100,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 			check.Todo = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
 		case t.Err != nil:
 			check.Detail = sentence(t.Err)
-			check.Todo = "A firewall or VPN on this computer may block multicast. Try turning it off. Until then, enter the relay's address in your apps."
+			check.Todo = multicastAdvice(runtime.GOOS) + " Until then, enter the relay's address in your apps."
 		default:
 			works, others = true, others+len(t.Others)
 			check.Detail = "Multicast works on this interface."
@@ -125,10 +126,10 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 
 // announcedCheck reports where the relay is announced.
 func announcedCheck(status console.Neighbourhood) console.Check {
-	check := console.Check{Title: "Announced on the network", Outcome: outcome(len(status.Announced) > 0)}
+	check := console.Check{Title: cause.AnnouncedCheck, Outcome: outcome(len(status.Announced) > 0)}
 	if len(status.Announced) == 0 {
 		check.Detail = status.Quiet
-		check.Todo = "Check the list of unused interfaces. Use --interface NAME to announce on one anyway."
+		check.Todo = "Check the unused interfaces in Settings > Network. Use --interface NAME to announce on one anyway."
 		return check
 	}
 	var where []string
@@ -205,7 +206,7 @@ func addressChangeCheck(before []string) console.Check {
 // privileges, so only a connection from a remote client proves that it does not. That proof
 // covers only the relay's port, so the rule is shown in either case.
 func firewallCheck(system string, in Inbound, client string) console.Check {
-	check := console.Check{Title: "Firewall", Outcome: console.OutcomeUnknown}
+	check := console.Check{Title: cause.FirewallCheck, Outcome: console.OutcomeUnknown}
 	f, ok := detectFirewall(system, os.DirFS("/"))
 	if ok {
 		check.Todo, check.Command = f.admit(in)
@@ -220,7 +221,7 @@ func firewallCheck(system string, in Inbound, client string) console.Check {
 	case ok:
 		check.Detail = "This computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
 	default:
-		check.Detail = "No firewall was found on this computer, but no other device has connected yet."
+		check.Detail = cause.NoFirewall + " on this computer, but no other device has connected yet."
 		check.Todo = "To check, connect another device, and test again. If it cannot connect, allow " + in.portList() + " in any firewall."
 	}
 	return check

@@ -50,6 +50,8 @@ type Server struct {
 	listeners []net.Listener
 	run       remote.RunFile
 	stopping  bool // rejects further changes
+
+	unannouncedPolls int // consecutive polls at which the announcement was missing
 }
 
 var _ admin.Owner = (*Server)(nil)
