@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/escape"
 	"hearth/internal/netkit"
+	"hearth/internal/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -97,12 +98,15 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 	b.showIssues(list)
 
 	lan := netkit.LANAddress(o.URLs)
+	notAnnounced := problem.Facts{Overview: o}.Problems().Has(problem.NotAnnounced)
 	access, color := "This computer only", style.ColorMuted
 	switch {
 	case o.Open:
 		access, color = "Open to this network", theme.ColorNameError
 	case o.Shared && lan == "":
 		access, color = "Shared, but without a LAN address", theme.ColorNameWarning
+	case o.Shared && notAnnounced:
+		access, color = "Shared, but not announced", theme.ColorNameWarning
 	case o.Shared:
 		access = "Shared on this network"
 	}

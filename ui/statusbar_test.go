@@ -42,6 +42,8 @@ func TestStatusBar(t *testing.T) {
 	uitest.WantText(t, h.content, "Shared, but without a LAN address")
 	show(console.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}})
 	uitest.WantText(t, h.content, "Running normally", "Shared on this network")
+	show(console.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}, Notices: []console.Warning{{Code: "not_announced"}}})
+	uitest.WantText(t, h.content, "1 issue needs attention", "Shared, but not announced")
 	h.showUnreachable(errors.New("it has stopped"))
 	uitest.WantText(t, h.content, "Not reachable", "it has stopped.")
 

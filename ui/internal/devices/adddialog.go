@@ -1,6 +1,8 @@
 package devices
 
 import (
+	"slices"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
@@ -12,10 +14,14 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// codeFrameHeight is the room for the title, the buttons and the margins around the code page.
+const codeFrameHeight = 130
+
 // AddDialog pairs another Hearth with a code, or creates a key for another app. Closing it
 // cancels the code.
 type AddDialog struct {
 	env         *shell.Env
+	window      fyne.Window
 	testNetwork func()
 	status      console.Overview
 
@@ -24,6 +30,8 @@ type AddDialog struct {
 	source      *codeSource
 	permissions *permissionForm
 	codePage    *codePage
+	codeFrame   fyne.CanvasObject // codePage above the buttons
+	obstacles   *obstacleList
 	phone       *phoneDialog // nil if the program serves no phones
 }
 
@@ -41,9 +49,10 @@ const (
 // NewAddDialog returns a closed dialog. testNetwork shows the network test above it, so that
 // the code stays valid.
 func NewAddDialog(env *shell.Env, w fyne.Window, testNetwork func()) *AddDialog {
-	d := &AddDialog{env: env, testNetwork: testNetwork, phone: newPhoneDialog(env, w)}
+	d := &AddDialog{env: env, window: w, testNetwork: testNetwork, phone: newPhoneDialog(env, w)}
 	d.dialog = widgets.NewPagedDialog(w, "Add device", 560, func() { d.setStep(stepClosed) })
 	d.source = newCodeSource(env, d.showPairing)
+	d.obstacles = newObstacleList(env, d.showPairing)
 	return d
 }
 
@@ -63,20 +72,27 @@ func (d *AddDialog) NeedsPolling() bool { return d.step == stepCode }
 
 // Update sets the relay's status and checks whether a device has paired.
 func (d *AddDialog) Update(o console.Overview) {
+	networkChanged := !slices.Equal(o.Notices, d.status.Notices) || !slices.Equal(o.URLs, d.status.URLs)
 	d.status = o
 	if d.step == stepShare && d.onNetwork() || d.step == stepCode && !d.onNetwork() {
 		d.start()
 		return
+	}
+
+	if d.step == stepCode && networkChanged {
+		d.obstacles.startTest()
+		d.showPairing()
 	}
 	d.source.poll()
 }
 
 func (d *AddDialog) onNetwork() bool { return d.status.Shared || d.status.Open }
 
-// setStep cancels the code of the previous step.
+// setStep cancels the code and the network test of the previous step.
 func (d *AddDialog) setStep(s step) {
 	d.step = s
 	d.source.request(nil)
+	d.obstacles.reset()
 }
 
 // start shows a new code, or asks to turn on sharing first.
@@ -86,12 +102,16 @@ func (d *AddDialog) start() {
 		return
 	}
 	d.step = stepCode
-	d.codePage = newCodePage(d.phoneHint(), d.permissions.content, widgets.ButtonRow(
+	d.codePage = newCodePage(d.phoneHint(), d.permissions.content, d.obstacles.content, d.renewCode, d.showPairing)
+	height := d.window.Canvas().Size().Height - codeFrameHeight
+	d.codeFrame = widgets.Page(widgets.ScrolledUpTo(height, d.codePage.content), widgets.ButtonRow(
 		widgets.NewButton("Test the network", d.testNetwork),
 		widgets.NewButton("Other apps…", d.showKeyForm),
 		widgets.NewButton("Close", d.Close),
-	), d.renewCode, d.showPairing)
+	))
+
 	d.renewCode()
+	d.obstacles.startTest()
 }
 
 // phoneHint leads to the dialog for phones, which need neither sharing nor this code.
@@ -146,7 +166,8 @@ func (d *AddDialog) showPairing() {
 	p := d.source.current()
 	if p.State != console.PairingDone {
 		d.codePage.show(d.source, d.status, d.env.Now())
-		d.dialog.Show(d.codePage.content, nil)
+		d.obstacles.show(d.status)
+		d.dialog.Show(d.codeFrame, nil)
 		return
 	}
 	d.showPaired(p)

@@ -36,7 +36,7 @@ type codePage struct {
 }
 
 // newCodePage returns a page that calls renew for a new code, and redraw for the same code in its other form.
-func newCodePage(phoneHint, permissions, buttons fyne.CanvasObject, renew, redraw func()) *codePage {
+func newCodePage(phoneHint, permissions, obstacles fyne.CanvasObject, renew, redraw func()) *codePage {
 	p := &codePage{
 		code:     widgets.Mono(""),
 		validity: widgets.NewLabel("", style.ColorMuted),
@@ -63,7 +63,7 @@ func newCodePage(phoneHint, permissions, buttons fyne.CanvasObject, renew, redra
 		widgets.HBoxGrow(style.SmallGap, 0, p.validity, p.toggle, p.copy, p.renew),
 		permissions,
 		widgets.VBox(0, widgets.HBoxLeft(p.admin), widgets.NewParagraph(adminNote, style.ColorMuted)),
-		p.keyless, p.failure, buttons,
+		p.keyless, p.failure, obstacles,
 	)
 	return p
 }

@@ -163,7 +163,7 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 		return "View devices", shell.Link{To: shell.ToDevices}
 	case console.WarningForwarded, problem.Open:
 		return "Settings", toTab(settings.AdvancedTab)
-	case console.WarningDuplicateID, problem.Exposed, problem.NoLANAddress:
+	case console.WarningDuplicateID, problem.Exposed, problem.NoLANAddress, problem.NotAnnounced:
 		return "View network", shell.Link{To: shell.ToNetwork}
 	default:
 		return "View log", shell.Link{To: shell.ToLog}

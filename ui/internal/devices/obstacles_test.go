@@ -1,0 +1,36 @@
+package devices
+
+import (
+	"testing"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/internal/cause"
+	"hearth/internal/problem"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+)
+
+func TestCodePageShowsObstacles(t *testing.T) {
+	h, d := openDialog(t, shared)
+	const command = "sudo ufw allow 2451"
+	firewall := console.Check{Title: cause.FirewallCheck, Todo: "Open the ports.", Command: command}
+	h.Checks = []console.Check{{Title: "Multicast on eth0", Outcome: console.OutcomeBad}, firewall}
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "Valid once", "Multicast on eth0", command)
+	h.TapDialog("Copy command")
+	if got := fyne.CurrentApp().Clipboard().Content(); got != command {
+		t.Errorf("copied %q", got)
+	}
+
+	d.Update(console.Overview{Shared: true, Notices: []console.Warning{problem.New(problem.NotAnnounced, "", "").Warning()}})
+	uitest.WantText(t, h.Dialog(), "Valid once", "not announced") // before the next test has finished
+	h.Drain()
+
+	h.Checks = nil
+	d.Update(shared)
+	h.Drain()
+	for _, text := range []string{"not announced", "Multicast", command} {
+		uitest.WantNoText(t, h.Dialog(), text)
+	}
+}
