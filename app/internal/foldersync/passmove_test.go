@@ -180,6 +180,23 @@ func TestRepeatedMoveWaitsForRoomAndForHome(t *testing.T) {
 	}
 }
 
+func TestAnotherComputerRepeatsMoveAsAdvised(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, nil)
+	a.apply(files{"Videos/v": randomText(20_000) + strings.Repeat("0", heldSize)})
+	a.leaveOff(nil, "Videos")
+	backup := w.backUp()
+	a.move(w, "moved")
+	b.follow(w, "moved")
+	syncAll(a, b)
+	w.restore(backup)
+
+	a.options.Metered = func() bool { return true }
+	_, err := a.Sync(t.Context())
+	wantMessage(t, err, "on another computer")
+	syncAll(b, a)
+}
+
 func TestRepeatedMoveNamesLostContent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
