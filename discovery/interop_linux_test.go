@@ -303,5 +303,5 @@ func TestCheckMulticast(t *testing.T) {
 	case <-time.After(testTimeout):
 		t.Fatal("timed out waiting for the port to be bound")
 	}
-	startRole(t, l.guest, "check", Options{}).waitFor(t, "taken", failing("multicast does not work on hearth0: "+ErrPortTaken.Error()+"\n"+ErrPortTaken.Error()))
+	startRole(t, l.guest, "check", Options{}).waitFor(t, "taken", failing("multicast does not work on hearth0: "+ErrPortTaken.Error()))
 }
