@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
 	"hearth/internal/macos"
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
 
@@ -75,8 +76,8 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 		list = append(list, f)
 	}
 
-	empty := `No relays found. A relay is discoverable when it is shared: "hearth serve --share".
-The firewalls of this computer and of the relay's computer must allow mDNS (UDP port 5353).`
+	empty := fmt.Sprintf(`No relays found. A relay is discoverable when it is shared: "hearth serve --share".
+The firewalls of this computer and of the relay's computer must allow mDNS (UDP port %d).`, netkit.MDNSPort)
 	if runtime.GOOS == "darwin" {
 		empty += "\nAlso " + macos.LocalNetworkAdvice + "."
 	}

@@ -13,6 +13,7 @@ import (
 	"hearth/internal/certs"
 	"hearth/internal/locate"
 	"hearth/internal/macos"
+	"hearth/internal/netkit"
 	"hearth/internal/pairing"
 	"hearth/relay/protocol"
 )
@@ -73,7 +74,8 @@ func withPairingHint(goos string, err error) error {
 	case divertedByVPN(err):
 		return terminal.WithHint(err, vpnAdvice)
 	case errors.Is(err, locate.ErrNotFound):
-		hint := "check that the relay is shared, that both computers are on the same network, and that its firewall and this computer's firewall allow mDNS (UDP port 5353); or give the relay's address"
+		hint := fmt.Sprintf("check that the relay is shared, that both computers are on the same network, "+
+			"and that its firewall and this computer's firewall allow mDNS (UDP port %d); or give the relay's address", netkit.MDNSPort)
 		if dialFailed { // the relay is announced
 			hint = "allow Hearth in the firewall of the relay's computer"
 		}
