@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/netkit"
+	"hearth/internal/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -29,6 +30,7 @@ type codePage struct {
 	toggle                *widgets.Button // switches between the two forms
 	wantLong              bool
 	admin                 *widget.Check
+	steps                 *widgets.Paragraph
 	note                  *widgets.Paragraph // why the long code is shown
 	keyless, failure      *widgets.Paragraph
 	panel                 *fyne.Container // holds code and relay
@@ -43,6 +45,7 @@ func newCodePage(phoneHint, permissions, obstacles fyne.CanvasObject, renew, red
 		relay:    widgets.NewLabel("", style.ColorMuted),
 		renew:    widgets.PrimaryButton("New code", renew),
 		admin:    widgets.NewCheck("Administrator", func(bool) { renew() }),
+		steps:    paragraph(""),
 		note:     widgets.NewMessage(style.ColorMuted),
 		keyless:  widgets.NewParagraph("Access without a key is on, so anyone on this network can also connect without a code.", theme.ColorNameError),
 		failure:  widgets.NewMessage(theme.ColorNameError),
@@ -57,7 +60,7 @@ func newCodePage(phoneHint, permissions, obstacles fyne.CanvasObject, renew, red
 
 	p.content = widgets.Page(
 		phoneHint,
-		paragraph("On the other computer, open Hearth, choose this relay and enter the code. Keep this dialog open."),
+		p.steps,
 		widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(p.panel, 0, 12)),
 		p.note,
 		widgets.HBoxGrow(style.SmallGap, 0, p.validity, p.toggle, p.copy, p.renew),
@@ -71,6 +74,7 @@ func newCodePage(phoneHint, permissions, obstacles fyne.CanvasObject, renew, red
 func (p *codePage) show(source *codeSource, status console.Overview, now time.Time) {
 	pairing := source.current()
 	p.showCode(pairing)
+	p.showSteps(status)
 
 	relay := AnnouncedRelay{Name: format.ShortenMiddle(status.Name, maxRelayNameLen), LAN: netkit.LANAddress(status.URLs)}
 	if relay.LAN == "" {
@@ -96,6 +100,16 @@ func (p *codePage) show(source *codeSource, status console.Overview, now time.Ti
 	p.renew.Hidden = !expired && pairing.ShortCodeEnd == ""
 	p.keyless.Hidden = !status.Open
 	p.failure.SetOrHide(format.Error(source.err))
+}
+
+// showSteps says what to do on the other computer, which lists only an announced relay.
+func (p *codePage) showSteps(status console.Overview) {
+	problems := problem.Facts{Overview: status}.Problems()
+	if problems.Has(problem.NotAnnounced) {
+		p.steps.SetColored("The other computer cannot find this relay. Choose “Connect to my Hearth” there, and enter the code and the address. Keep this dialog open.", theme.ColorNameWarning)
+		return
+	}
+	p.steps.SetColored("On the other computer, open Hearth, choose this relay and enter the code. Keep this dialog open.", theme.ColorNameForeground)
 }
 
 // showCode shows the digits if they work and the user has not asked for the long code.

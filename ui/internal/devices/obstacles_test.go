@@ -24,7 +24,7 @@ func TestCodePageShowsObstacles(t *testing.T) {
 	}
 
 	d.Update(console.Overview{Shared: true, Notices: []console.Warning{problem.New(problem.NotAnnounced, "", "").Warning()}})
-	uitest.WantText(t, h.Dialog(), "Valid once", "not announced") // before the next test has finished
+	uitest.WantText(t, h.Dialog(), "Valid once", "not announced", "the code and the address") // before the next test has finished
 	h.Drain()
 
 	h.Checks = nil
