@@ -207,11 +207,11 @@ func (di *desktopIntegration) onLinkState(s console.LinkState, list problem.List
 	di.sendAlerts(alerts)
 }
 
-// onIssues lists the issues in the tray. The user has chosen what a reminder is about.
+// onIssues lists the issues in the tray. It omits reminders and notices, whose causes the user may have chosen.
 func (di *desktopIntegration) onIssues(list []shell.Issue) {
 	var titles []string
 	for _, issue := range list {
-		if issue.Severity != shell.Reminder {
+		if issue.Severity != shell.Reminder && issue.Severity != shell.Notice {
 			titles = append(titles, issue.Title)
 		}
 	}

@@ -84,12 +84,15 @@ func (h Health) Issues() []shell.Issue {
 	return list
 }
 
-var severities = map[problem.Severity]shell.Severity{problem.Critical: shell.Critical, problem.Warning: shell.Warning, problem.Notice: shell.Reminder}
+var severities = map[problem.Severity]shell.Severity{problem.Critical: shell.Critical, problem.Warning: shell.Warning, problem.Notice: shell.Notice}
 
 // issueOf adds the buttons to a problem.
 func (h Health) issueOf(p problem.Problem) shell.Issue {
 	issue := shell.Issue{Severity: severities[p.Severity], Title: p.Title, Advice: p.Advice}
-	if p.Code == problem.BackupDiskAway {
+	switch p.Code {
+	case problem.Open:
+		issue.Severity = shell.Reminder
+	case problem.BackupDiskAway:
 		issue.Severity = shell.Expected
 	}
 	if h.Device != nil && p.On(problem.Devices) { // the cure needs an administrator

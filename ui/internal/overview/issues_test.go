@@ -163,3 +163,12 @@ func TestOwnProblemHidesOnlyItsSummary(t *testing.T) {
 		t.Errorf("on a linked computer: got %v", got)
 	}
 }
+
+func TestNetworkNoticesAreNotRed(t *testing.T) {
+	for _, code := range []string{problem.NoLANAddress, problem.NotAnnounced} {
+		issue := Health{}.issueOf(problem.New(code, "", ""))
+		if issue.Severity != shell.Notice || issue.Link.To != shell.ToNetwork {
+			t.Errorf("%s: got %+v", code, issue)
+		}
+	}
+}

@@ -27,7 +27,7 @@ type Issue struct {
 func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
 	color, icon := theme.ColorNameError, fyne.Resource(theme.NewErrorThemedResource(theme.ErrorIcon()))
 	switch m.Severity {
-	case Warning:
+	case Warning, Notice:
 		color, icon = theme.ColorNameForeground, theme.NewWarningThemedResource(theme.WarningIcon())
 	case Info, Expected:
 		color, icon = theme.ColorNameForeground, theme.NewColoredResource(theme.InfoIcon(), style.ColorMuted)
@@ -50,6 +50,7 @@ const (
 	Critical Severity = iota // needs action now
 	Warning                  // needs attention
 	Reminder                 // a risky setting that the user chose
+	Notice                   // a harmless limit that the user may have chosen
 	Info                     // no data is at risk
 	Expected                 // needs no attention, so only Overview lists it
 )
