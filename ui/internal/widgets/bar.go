@@ -46,7 +46,7 @@ func (l *barLayout) arrange(place func(fyne.CanvasObject, fyne.Position, fyne.Si
 
 	if first := labels[0].measure(labels[0].Text); first.Width > line.Width {
 		place(labels[0], at, fyne.NewSize(l.width, first.Height))
-		at.Y = first.Height
+		at.Y = first.Height + style.SmallGap/2
 		labels = labels[1:]
 	}
 	place(l.controls, fyne.NewPos(l.width-controls.Width, at.Y), controls)
