@@ -155,6 +155,9 @@ func (a *appender) createEncrypted(ctx context.Context, items protocol.Entries) 
 
 // createdMeanwhile reports whether err refuses a first batch because the stream exists by now.
 func (a *appender) createdMeanwhile(err error) bool {
+	if errors.Is(err, errUnconfirmed) { // this batch may have created it
+		return false
+	}
 	return a.identity == nil && hasCode(err, protocol.OutOfPlace, protocol.EpochBehind)
 }
 
