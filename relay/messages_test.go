@@ -174,6 +174,24 @@ func TestUnsentProblemWaits(t *testing.T) {
 	})
 }
 
+func TestEachIncidentOfAnOutageWaits(t *testing.T) {
+	withPhone(t, func(c *clockTest, p *phone) {
+		p.down.Store(true)
+		for _, rule := range []string{"freezer", "lamp"} {
+			c.breakRule(rule)
+			p.want(c)
+			c.acknowledgeAll()
+		}
+		c.breakRule("valve")
+		p.want(c)
+
+		p.down.Store(false)
+		c.sleep(5 * time.Minute)
+		p.want(c, "valve", "freezer", "lamp")
+		c.wantCode(console.WarningAlertsWaiting, false)
+	})
+}
+
 func TestTestOrRemovalOfChannelEndsWaiting(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
 		p.down.Store(true)

@@ -37,6 +37,7 @@ type messageLimit struct {
 	incidents map[string]time.Time // when each was last sent, by ID
 	sent      []time.Time          // oldest first
 	failed    time.Time            // the last failed delivery
+	failure   string               // its error
 }
 
 // within reports whether t is less than d from now. The clock may have been set back.
@@ -54,7 +55,10 @@ func (l *messageLimit) expire(retry bool) bool {
 }
 
 // pause notes a failed delivery.
-func (l *messageLimit) pause() { l.failed = clock.Now() }
+func (l *messageLimit) pause(err error) {
+	l.failed = clock.Now()
+	l.failure = err.Error()
+}
 
 // paused reports whether a recent failure postpones the next attempt.
 func (l *messageLimit) paused() bool { return !l.failed.IsZero() }
@@ -82,7 +86,7 @@ func (l *messageLimit) text(m Message) string {
 
 	if len(l.sent) == maxDaily-1 {
 		next := l.sent[0].Add(problemRepeat).Local().Format(timeLayout)
-		text += fmt.Sprintf("\nThis is the last message of this kind until %s, because the limit is %d a day. "+
+		text += fmt.Sprintf("\nThis is the last message of this kind until %s or a restart, because the limit is %d a day. "+
 			"Open Hearth or run hearth status to see further problems.", next, maxDaily)
 	}
 	return text

@@ -26,11 +26,22 @@ func (u Unsent) late() Message {
 	return m
 }
 
-// unsentQueue holds the newest unsent message for each channel and title, also across a restart.
+func (u Unsent) sameKind(other Unsent) bool {
+	return u.Channel == other.Channel && u.Title == other.Title
+}
+
+// covers reports whether u tells the same channel about every incident of other.
+func (u Unsent) covers(other Unsent) bool {
+	lacks := func(i Incident) bool { return !slices.Contains(u.Incidents, i) }
+	return u.sameKind(other) && !slices.ContainsFunc(other.Incidents, lacks)
+}
+
+// unsentQueue holds the newest unsent message for each channel and incident, also across a restart.
 // Only list may be called concurrently.
 type unsentQueue struct {
 	dir     string
 	changed bool // since the last save
+	unsaved bool // that save has failed
 
 	mu       sync.Mutex
 	messages []Unsent
@@ -46,41 +57,57 @@ func (q *unsentQueue) list() []Unsent {
 	return slices.Clone(q.messages)
 }
 
-func (q *unsentQueue) index(u Unsent) int {
-	return slices.IndexFunc(q.messages, func(m Unsent) bool { return m.Channel == u.Channel && m.Title == u.Title })
-}
-
+// put queues u in place of the messages that it covers. If the channel would not get that many
+// messages in a day, u also replaces the newest of them.
 func (q *unsentQueue) put(u Unsent) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
 	q.changed = true
-	if i := q.index(u); i >= 0 {
-		q.messages[i] = u
-		return
-	}
+	kept := 0
+	q.messages = slices.DeleteFunc(q.messages, func(old Unsent) bool {
+		if !u.sameKind(old) {
+			return false
+		}
+		if u.covers(old) {
+			return true
+		}
+		kept++
+		return kept >= maxDaily
+	})
 	q.messages = append(q.messages, u)
 }
 
+// has reports whether a queued message covers u.
+func (q *unsentQueue) has(u Unsent) bool {
+	return slices.ContainsFunc(q.messages, func(old Unsent) bool { return old.covers(u) })
+}
+
+// remove drops the messages that u covers.
 func (q *unsentQueue) remove(u Unsent) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	if i := q.index(u); i >= 0 {
-		q.messages = slices.Delete(q.messages, i, i+1)
+	if slices.ContainsFunc(q.messages, u.covers) {
+		q.messages = slices.DeleteFunc(q.messages, u.covers)
 		q.changed = true
 	}
 }
 
-// save writes the queue if it has changed, and reports whether it has.
+// save writes the queue if it has changed or the last write has failed. It reports whether it has changed.
 func (q *unsentQueue) save() (changed bool, err error) {
-	if !q.changed {
+	if !q.changed && !q.unsaved {
 		return false, nil
 	}
 
-	q.changed = false
 	if len(q.messages) == 0 {
-		return true, appstate.Remove(filepath.Join(q.dir, datadir.UnsentFile))
+		err = appstate.Remove(filepath.Join(q.dir, datadir.UnsentFile))
+	} else {
+		err = appstate.WriteJSON(q.dir, datadir.UnsentFile, q.messages)
 	}
-	return true, appstate.WriteJSON(q.dir, datadir.UnsentFile, q.messages)
+
+	changed = q.changed
+	q.changed = false
+	q.unsaved = err != nil
+	return changed, err
 }

@@ -168,7 +168,7 @@ func (r *ProblemReporter) check(ctx context.Context) {
 	r.sendLate(ctx, channels)
 
 	changed, err := r.unsent.save()
-	if err != nil {
+	if err != nil && changed {
 		r.options.Logger.Warn("cannot save the unsent messages", "error", err)
 	}
 	if changed {
@@ -209,10 +209,14 @@ func (r *ProblemReporter) sendLate(ctx context.Context, channels map[string]acti
 }
 
 // send makes one attempt to deliver m, unless an attempt has just failed, and reports whether the
-// channel accepted it. If the attempt fails, it queues u.
+// channel accepted it. Otherwise it queues u.
 func (r *ProblemReporter) send(ctx context.Context, channel actions.Channel, m Message, u Unsent) bool {
 	limit := r.limit(channel, m)
 	if limit.paused() {
+		if !r.unsent.has(u) {
+			u.Error = limit.failure
+			r.unsent.put(u)
+		}
 		return false
 	}
 
@@ -223,7 +227,7 @@ func (r *ProblemReporter) send(ctx context.Context, channel actions.Channel, m M
 		return true
 	}
 
-	limit.pause()
+	limit.pause(err)
 	if ctx.Err() == nil {
 		r.options.Logger.Warn("cannot report a problem", "channel", u.Channel, "problem", m.Title, "error", err)
 		u.Error = err.Error()
