@@ -132,6 +132,23 @@ func TestAbsentDiskWithoutBackups(t *testing.T) {
 	}
 }
 
+func TestFailureIsSavedOnceThereIsRoom(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		c.backUpElsewhere(7 * day)
+		obstacle := filepath.Join(c.dir, "backup-failure.json")
+		c.must(os.Mkdir(obstacle, 0o700))
+		c.unplugDisk()
+		if _, err := c.Relay.backups.BackUp(c.t.Context(), "", nil); err == nil {
+			c.t.Fatal("backed up to an absent disk")
+		}
+
+		c.sleep(time.Second)
+		c.must(os.Remove(obstacle))
+		c.reopen()
+		c.wantDiskStatus(problem.BackupFailed)
+	})
+}
+
 // A copy of the data folder does not own the backups that the original has listed.
 func TestAbsentDiskOfAnotherCopy(t *testing.T) {
 	withClock(t, func(c *clockTest) {

@@ -50,7 +50,12 @@ func (e *AccessError) Error() string {
 		// Without the "-", systemd does not start the service while the path is missing.
 		advice = "mount it read-write; for a systemd service, add ReadWritePaths=-" + e.Folder + " to its unit, naming the mount point if it is a share"
 	}
-	return fmt.Sprintf("cannot write to %s (%v): %s", e.Folder, e.Err, advice)
+
+	cause := e.Err
+	if errno, ok := errors.AsType[syscall.Errno](cause); ok { // omits the name of a temporary file
+		cause = errno
+	}
+	return fmt.Sprintf("cannot write to %s (%v): %s", e.Folder, cause, advice)
 }
 
 func (e *AccessError) Unwrap() error { return e.Err }

@@ -58,19 +58,40 @@ func (mgr *Manager) setFailure(r *run, err error) {
 		return
 	}
 
-	saved := savedFailure{
+	mgr.unsavedFailure = &savedFailure{
 		Destination: p.Folder, Endpoint: p.Bucket.Endpoint,
 		Error: escape.Abbreviate(err.Error(), maxFailureLen), UntilListed: mgr.failedUntilListed,
 	}
-	if err := appstate.WriteJSON(mgr.maker.Dir, p.failureFile(), saved); err != nil {
-		mgr.log.Warn("the failure of the backup is known only until a restart", "error", err)
+	if err := mgr.saveFailure(); err != nil {
+		mgr.log.Warn("cannot save the failure of the backup yet", "error", err)
 	}
+}
+
+// saveFailure writes the failure, unless it is saved already. mgr.mu must be held.
+func (mgr *Manager) saveFailure() error {
+	if mgr.unsavedFailure == nil {
+		return nil
+	}
+
+	err := appstate.WriteJSON(mgr.maker.Dir, mgr.plan.failureFile(), mgr.unsavedFailure)
+	if err == nil {
+		mgr.unsavedFailure = nil
+	}
+	return err
+}
+
+// retrySaveFailure saves a failure that occurred while the data folder's disk was full.
+func (mgr *Manager) retrySaveFailure() {
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	_ = mgr.saveFailure() // setFailure has logged the cause
 }
 
 // clearFailure ends the failure of the plan's destination, if any. mgr.mu must be held.
 func (mgr *Manager) clearFailure() {
 	mgr.failed = nil
 	mgr.failedUntilListed = false
+	mgr.unsavedFailure = nil
 	if mgr.maker.Dir == "" || mgr.plan.Folder == "" {
 		return
 	}

@@ -45,7 +45,8 @@ type Manager struct {
 	compared   comparison     // of the newest backup
 	abandoned  map[string]int // accesses that hang, by folder
 
-	failedUntilListed bool // a successful listing ends failed; otherwise only a backup does
+	failedUntilListed bool          // a successful listing ends failed; otherwise only a backup does
+	unsavedFailure    *savedFailure // nil once it is written
 
 	cache     listingCache // as it is saved
 	cacheOnce sync.Once

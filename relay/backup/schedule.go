@@ -41,7 +41,10 @@ func (mgr *Manager) Run(ctx context.Context) {
 		return
 	}
 	mgr.changed()
+
+	defer mgr.retrySaveFailure()
 	for {
+		mgr.retrySaveFailure()
 		wait := min(mgr.schedule(earliest), clockCheckInterval)
 		switch {
 		case wait == 0:
