@@ -61,6 +61,9 @@ func (c jobsAddCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 
 		fmt.Fprintf(os.Stderr, "Added job %s. It is late after %s without a success.\n", terminal.Printable(hook.Name), input.SpellDuration(spec.Limit))
+		if c.Channel == "" {
+			fmt.Fprintln(os.Stderr, "Without --channel, its alerts do not reach your phone.")
+		}
 		if hook.URL != hook.LocalURL {
 			info, _ := o.ShareInfo(ctx) // without it, the command needs the relay's CA
 			fmt.Fprintf(os.Stderr, "On another Linux computer, end the line with: %s\n", jobs.Curl("linux", jobs.NetworkTarget(hook, info)))

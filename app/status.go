@@ -194,7 +194,11 @@ func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
 		line("relay", "not running")
 	}
 	if p := state.Protection; p != nil {
-		line("protection", "%s", terminal.Printable(strings.TrimSpace(p.Summary+" "+p.Advice)))
+		text := p.Summary
+		if !p.OnlyAbsent() { // the problem of an absent disk has its own advice
+			text += " " + p.Advice
+		}
+		line("protection", "%s", terminal.Printable(strings.TrimSpace(text)))
 	}
 	slices.DeleteFunc(slices.Clone(list), state.hasLine).Print(t)
 	if state.readErr != nil { // zeros would look like an empty relay
