@@ -38,7 +38,7 @@ func TestWriteFile(t *testing.T) {
 	}
 
 	button.writeFile(path, SaveTarget{Read: func(context.Context) ([]byte, error) { return nil, console.ErrNotFound }})
-	uitest.WantText(t, status, "Cannot save")
+	uitest.WantText(t, status, "Cannot write", "notes-1.txt")
 	if got, err := os.ReadFile(path); string(got) != whole {
 		t.Errorf("a failed save left %d bytes, %v", len(got), err)
 	}
