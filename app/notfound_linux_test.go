@@ -113,6 +113,7 @@ func TestLANBesideVPN(t *testing.T) {
 	home, _ := newHomeAndLaptop(t)
 	ipOn(t, home, "link del lan0")
 	apptest.NewSwitch(t).Connect(home.Namespace, "hassio", "172.30.32.1")
+	apptest.NewSwitch(t).Connect(home.Namespace, "apps0", "172.30.40.1") // no name reveals this one
 	apptest.NewSwitch(t).Connect(home.Namespace, "br-lan", apptest.HomeAddr)
 	ipOn(t, home, "route add default via 10.78.0.254")
 	addVPN(t, home)

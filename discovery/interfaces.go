@@ -20,6 +20,7 @@ const maxAddresses = 8
 var virtualPrefixes = []struct{ prefix, reason string }{
 	{"docker", reasonContainer},
 	{"veth", reasonContainer},
+	{"hassio", reasonContainer},
 	{"podman", reasonContainer},
 	{"cni", reasonContainer},
 	{"lxc", reasonContainer},

@@ -197,7 +197,7 @@ func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.
 func addressChangeCheck(before []string) console.Check {
 	return console.Check{
 		Title: "Address unchanged", Outcome: console.OutcomeBad,
-		Detail: "This computer's address has changed. Previously: " + strings.Join(before, ", ") + ".",
+		Detail: "The relay's address has changed. Previously: " + strings.Join(before, ", ") + ".",
 		Todo:   "Update devices that use the old address. Reserve a fixed address for this computer in your router.",
 	}
 }
