@@ -32,7 +32,7 @@ func OfFolder(f console.Folder, d admin.FolderDetails) (l List) {
 	switch f.State {
 	case console.FolderLocked, console.FolderOtherRelay, console.FolderFailed:
 		p := l.add(FolderStopped, name+" is not syncing.", sentence(f.Message))
-		p.Hint = "Try again with hearth sync DIR --once, or stop syncing it with hearth sync DIR --forget."
+		p.Hint = "Try again with hearth sync DIR --once, at its new path if it has moved. To stop syncing it, run hearth sync DIR --forget."
 		return l
 	}
 
@@ -68,6 +68,12 @@ func OfAbandonedFolder(dir string) Problem {
 // OfUnreadableFolders describes a failure to list the synced folders.
 func OfUnreadableFolders(err error) Problem {
 	return New(FolderStopped, "The list of synced folders cannot be read.", sentence(err.Error()))
+}
+
+// OfUnwritableData describes a data folder in which no sync can save its state.
+func OfUnwritableData(data string) Problem {
+	const advice = "Make the disk writable, or free some space outside the synced folders."
+	return New(FolderStopped, "Folders cannot sync, because the disk with "+data+" is full or read-only.", advice)
 }
 
 // NeedsUser reports whether p lasts until the user acts, and keeps content from other computers.

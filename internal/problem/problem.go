@@ -36,7 +36,11 @@ func New(code, title, advice string) Problem {
 
 // Summary returns a problem of the relay's computer without its details.
 func Summary(code string) Problem {
-	return New(code, "", "For details, open Hearth or run hearth status on the relay's computer, as the user who syncs the folders.")
+	advice := "For details, open Hearth or run hearth status on the relay's computer, as the user who syncs the folders."
+	if code == FolderStopped {
+		advice += " If that shows no problem, a sync has stopped reporting. Restart it, or run hearth status --dismiss-stopped with the relay's --data."
+	}
+	return New(code, "", advice)
 }
 
 // On reports whether p appears on any of the surfaces.

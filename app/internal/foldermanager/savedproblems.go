@@ -48,7 +48,7 @@ func RecordStatus(state, dir string, s foldersync.Status) {
 	}
 }
 
-// RecordOutage saves that a sync has given up because the relay is out of reach. That becomes a failure
+// RecordOutage saves that a sync has found the relay out of reach. That becomes a failure
 // only if it happens again after outageGrace. A single outage would otherwise last until the next cron job.
 func RecordOutage(state, dir string, err error) {
 	first := appstate.ReadOptional[time.Time](state, outageFile, nil)

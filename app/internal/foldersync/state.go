@@ -140,6 +140,12 @@ func Locate(data, file string) (dir, name string, err error) {
 	}
 }
 
+// HasStates reports whether a data folder has or had the state of a folder.
+func HasStates(data string) bool {
+	_, err := os.Lstat(filepath.Join(data, statesDir))
+	return err == nil
+}
+
 // probeTime is how long lockState waits for IsSyncing to release a lock, which takes microseconds.
 const probeTime = 50 * time.Millisecond
 

@@ -92,14 +92,14 @@ var hints = []struct {
 	err  error
 	hint string
 }{
-	{foldersync.ErrMissing, `mount or create the folder, or sync it at its new path. Files that were removed before it went missing count as deleted: ` +
+	{foldersync.ErrMissing, `mount the folder, or sync it at its new path. Files that were removed before it went missing count as deleted: ` +
 		`see "hearth history DIR --changes". To start over, ` + startOver},
 	{foldersync.ErrNested, `choose another folder, or first run "hearth sync --forget DIR" for the other one`},
 	{foldersync.ErrInUse, `pause the folder in the window, or stop the other "hearth sync" or the service hearth-sync`},
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
 	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local". Left-off directories are not uploaded`},
 	{foldersync.ErrDataFull, "choose files outside the synced folders: deleting a synced file deletes it on all computers"},
-	{foldersync.ErrState, "make room on the data folder's disk, or for a clean-up in the system's temporary folder. If neither is full, " + startOver},
+	{foldersync.ErrState, "make room on the data folder's disk, or for a clean-up in the system's temporary folder. If neither is full or read-only, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder or if an app uses this one. If the stream was created again, " +
 		startOver + ".\n        " + forgotten},
 	{foldersync.ErrNotFolder, `to keep an app out of the list of folders, give it its own space and access key: "hearth keys add APP --space APP"`},

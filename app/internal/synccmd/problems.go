@@ -1,6 +1,7 @@
 package synccmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -13,18 +14,28 @@ import (
 // incompleteError reports a sync that has left some files out. Their problems are saved already.
 type incompleteError struct{ error }
 
-// recordStatus is like [foldermanager.RecordStatus], and also saves that the relay refuses the access key.
+// recordStatus is like [foldermanager.RecordStatus], and also saves that the relay refuses the access key
+// or stays out of reach. The data folder's own relay or link reports its outage itself.
 func recordStatus(data, state, dir string, s foldersync.Status) {
-	if isKeyRefused(data, state, s.Err) {
+	switch {
+	case isKeyRefused(data, state, s.Err):
 		foldermanager.RecordFailure(state, dir, s)
-		return
+	case foldermanager.IsOffline(s.Err) && !folderrelay.UsesToken(data, state):
+		foldermanager.RecordOutage(state, dir, s.Err)
+	default:
+		foldermanager.RecordStatus(state, dir, s)
 	}
-	foldermanager.RecordStatus(state, dir, s)
 }
 
 // isKeyRefused is false for the token of a relay or link, which changes with each restart.
 func isKeyRefused(data, state string, err error) bool {
 	return errors.Is(err, client.ErrRevoked) && !folderrelay.UsesToken(data, state)
+}
+
+// mayBeMistyped reports whether a flag may have caused err. At a terminal, the user sees that.
+func (c *Sync) mayBeMistyped(err error) bool {
+	hasFlag := cmp.Or(c.Stream, c.Relay, c.AccessKeyFile, c.PassphraseFile, c.Identity) != ""
+	return hasFlag && !errors.Is(err, foldersync.ErrMissing)
 }
 
 // syncAndRecord syncs the folder. If that fails, it saves the problem, because nobody may read the
@@ -39,6 +50,10 @@ func (c *Sync) syncAndRecord(ctx context.Context, data string, p *printer) error
 	state := foldersync.StateDir(data, c.Dir)
 	isChange := c.MoveTo != nil || len(c.LeaveOff)+len(c.BringBack)+len(c.UploadPurged) > 0
 	if isChange || foldersync.SavedStream(state) == "" || foldersync.IsSyncing(state) {
+		return err
+	}
+
+	if p.isTerminal && c.mayBeMistyped(err) {
 		return err
 	}
 
