@@ -56,11 +56,10 @@ func isFullOrReadOnly(state string) bool {
 	}
 
 	file, err := os.OpenFile(filepath.Join(state, folderrelay.RelayFile), os.O_WRONLY, 0)
-	if err != nil {
-		return errors.Is(err, syscall.EROFS)
+	if err == nil {
+		err = file.Close()
 	}
-	defer file.Close()
-	return false
+	return errors.Is(err, syscall.EROFS)
 }
 
 // watchedFolders omits the paused folders, unless a command syncs them now. Unlike [Paused], it
