@@ -48,6 +48,15 @@ func TestCommandsAndFlags(t *testing.T) {
 	}
 }
 
+// correctedAdvice corrects release 0.5, which called an event's dead letter a failed action, and
+// advised commands that do not end it.
+var correctedAdvice = strings.NewReplacer(
+	"1 action of “door” failed.", "1 event could not be evaluated by “door”.",
+	"Failed actions are kept as dead letters until you retry or skip them.",
+	"Correct the rule or the sender. Such events are kept as dead letters until you acknowledge them.",
+	"hearth runs retry --all or skip --all", "hearth rules acknowledge --all",
+)
+
 func TestJSONOutput(t *testing.T) {
 	t.Parallel()
 	released, current := programs(t)
@@ -57,7 +66,8 @@ func TestJSONOutput(t *testing.T) {
 		t.Helper()
 		for _, command := range commands {
 			args := append(strings.Fields(command), "--json")
-			compareJSON(t, command, released.run(t, args...), current.run(t, args...))
+			want := correctedAdvice.Replace(released.run(t, args...))
+			compareJSON(t, command, want, current.run(t, args...))
 		}
 	}
 	offline := []string{"streams", "streams notes", "streams house", "verify", "backup"}
