@@ -110,6 +110,26 @@ func TestUnwatchedDiskReturnsEarly(t *testing.T) {
 	})
 }
 
+// Release 0.5 has saved no list of the backups, so nothing says that one is due.
+func TestDiskIsAbsentAfterUpgrade(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		log := c.backUpElsewhere(time.Hour)
+		plugIn := c.unplugDisk()
+		c.must(os.Remove(filepath.Join(c.dir, "backup-listing.json")))
+		c.reopen()
+		c.sleep(50 * time.Minute)
+		c.wantDiskStatus(problem.Unprotected)
+		if n := log.Load(); n != 0 {
+			c.t.Errorf("%d failed or overdue backups were logged", n)
+		}
+
+		c.sleep(15 * time.Minute)
+		c.wantDiskStatus(problem.BackupFailed)
+		plugIn()
+		c.wantBackupSoon()
+	})
+}
+
 // Unplugging a disk does not hide what is wrong with its backups.
 func TestAbsentDiskWithoutBackups(t *testing.T) {
 	for name, spoil := range map[string]func(c *clockTest){

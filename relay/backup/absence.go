@@ -103,7 +103,8 @@ func (mgr *Manager) postpone() bool {
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
 
-	mayArrive := mgr.listing.Absent || mgr.unreachable()
+	unseen := !mgr.listing.Listed && len(mgr.kept) == 0 && mgr.plan.isAbsent(mgr.listing.Unlisted)
+	mayArrive := mgr.listing.Absent || unseen || mgr.unreachable()
 	if !mayArrive || mgr.failed != nil {
 		return false
 	}
@@ -113,9 +114,14 @@ func (mgr *Manager) postpone() bool {
 	}
 
 	tolerance := mgr.plan.tolerance()
+	maxWait := min(tolerance, retryDelay)
+	if unseen { // as after an upgrade; only a whole interval shows that a backup is due
+		maxWait = mgr.plan.Every
+	}
+
 	late := -mgr.untilDue(clock.Now()) // 0 if something other than the schedule made it due
 	tolerated := mgr.listing.Absent && late > 0 && late < tolerance
-	if !tolerated && time.Since(mgr.waitingSince) >= min(tolerance, retryDelay) {
+	if !tolerated && time.Since(mgr.waitingSince) >= maxWait {
 		return false
 	}
 
