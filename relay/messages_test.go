@@ -182,6 +182,7 @@ func TestEachIncidentOfAnOutageWaits(t *testing.T) {
 			p.want(c)
 			c.acknowledgeAll()
 		}
+		c.sleep(6 * time.Minute) // a failed retry keeps the order
 		c.breakRule("valve")
 		p.want(c)
 

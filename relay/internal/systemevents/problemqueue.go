@@ -36,8 +36,8 @@ func (u Unsent) covers(other Unsent) bool {
 	return u.sameKind(other) && !slices.ContainsFunc(other.Incidents, lacks)
 }
 
-// unsentQueue holds the newest unsent message for each channel and incident, also across a restart.
-// Only list may be called concurrently.
+// unsentQueue holds the newest unsent message for each channel and incident, oldest first, also
+// across a restart. Only list may be called concurrently.
 type unsentQueue struct {
 	dir     string
 	changed bool // since the last save
@@ -76,6 +76,7 @@ func (q *unsentQueue) put(u Unsent) {
 		return kept >= maxDaily
 	})
 	q.messages = append(q.messages, u)
+	slices.SortStableFunc(q.messages, func(a, b Unsent) int { return a.Seen.Compare(b.Seen) })
 }
 
 // has reports whether a queued message covers u.
