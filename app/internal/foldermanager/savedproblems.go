@@ -2,6 +2,7 @@ package foldermanager
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -55,6 +56,7 @@ func RecordOutage(state, dir string, err error) {
 	if first.IsZero() {
 		_ = appstate.WriteJSON(state, outageFile, time.Now()) // the next outage tries again
 	} else if time.Since(first).Abs() >= outageGrace {
+		err = fmt.Errorf("%w. Start the relay. If it has moved, run hearth sync DIR --relay URL", err)
 		RecordFailure(state, dir, foldersync.Status{Err: err})
 	}
 }
