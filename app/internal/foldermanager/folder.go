@@ -129,7 +129,7 @@ func (m *Manager) withOpen(ctx context.Context, f *folder, onStatus func(folders
 // run syncs until ctx is canceled or an error needs the user.
 func (f *folder) run(ctx context.Context, r request) {
 	sync := func() error { return f.sync(ctx, r) }
-	Retry(ctx, sync, func(err error) time.Duration {
+	Retry(ctx, f.state, sync, func(err error) time.Duration {
 		RecordStatus(f.state, f.options.Dir, foldersync.Status{Phase: foldersync.Retrying, Err: err})
 		f.fail(err)
 		if IsOffline(err) || errors.Is(err, foldersync.ErrMissing) || errors.Is(err, folderrelay.ErrOtherRelay) {

@@ -2,12 +2,9 @@ package foldermanager
 
 import (
 	"context"
-	"errors"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"hearth/app/internal/folderrelay"
@@ -15,15 +12,11 @@ import (
 	"hearth/app/internal/phones"
 	"hearth/internal/admin"
 	"hearth/internal/appstate"
-	"hearth/internal/diskspace"
 	"hearth/internal/problem"
 )
 
 // firstReportDelay lets the folders open. It doubles up to [admin.ProblemsInterval].
 const firstReportDelay = 500 * time.Millisecond
-
-// minStateSpace is the number of free bytes below which a disk counts as full. A failed write leaves a little.
-const minStateSpace = 1 << 20
 
 // Problems returns the problems of a data folder's synced folders and phones, whichever process runs them.
 func Problems(data string) (list problem.List) {
@@ -42,24 +35,10 @@ func Problems(data string) (list problem.List) {
 			list = append(list, problem.OfAbandonedFolder(f.Dir))
 		}
 	}
-	if len(folders) > 0 && isFullOrReadOnly(folders[0].StateDir()) {
+	if len(folders) > 0 && foldersync.IsFullOrReadOnly(folders[0].StateDir()) {
 		list = append(list, problem.OfUnwritableData(data))
 	}
 	return append(list, problem.OfPhones(phones.NewStore(data), folderrelay.Away(data))...)
-}
-
-// isFullOrReadOnly detects the failures that a sync cannot save in its state directory. It writes nothing.
-func isFullOrReadOnly(state string) bool {
-	free, total := diskspace.Of(state)
-	if total > 0 && free < minStateSpace {
-		return true
-	}
-
-	file, err := os.OpenFile(filepath.Join(state, folderrelay.RelayFile), os.O_WRONLY, 0)
-	if err == nil {
-		err = file.Close()
-	}
-	return errors.Is(err, syscall.EROFS)
 }
 
 // watchedFolders omits the paused folders, unless a command syncs them now. Unlike [Paused], it

@@ -3,15 +3,15 @@ package foldermanager
 import (
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 
-	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
-	"hearth/internal/appstate"
 	"hearth/internal/mounttest"
 	"hearth/internal/problem"
-	"hearth/relay/client"
 )
 
 // No sync can save these failures, so the check finds them by itself.
@@ -21,7 +21,6 @@ func TestFullDataFolder(t *testing.T) {
 	f := newFixture(t)
 	f.Close()
 	check(t, os.CopyFS(filepath.Join(data, "folders"), os.DirFS(filepath.Join(f.data, "folders"))))
-	check(t, appstate.WriteJSON(foldersync.StateDir(data, f.dir), folderrelay.RelayFile, client.Relay{}))
 	wantStopped := func(want bool) {
 		t.Helper()
 		if got := Problems(data); got.Has(problem.FolderStopped) != want {
@@ -37,4 +36,21 @@ func TestFullDataFolder(t *testing.T) {
 
 	check(t, syscall.Mount("", data, "", syscall.MS_REMOUNT|syscall.MS_RDONLY, ""))
 	wantStopped(true)
+
+	// The problem ends with the remount, so the sync must start then.
+	synctest.Test(t, func(t *testing.T) {
+		var attempts atomic.Int32
+		fail := func() error {
+			attempts.Add(1)
+			return foldersync.ErrState
+		}
+		go Retry(t.Context(), foldersync.StateDir(data, f.dir), fail, func(error) time.Duration { return 0 })
+
+		time.Sleep(time.Minute)
+		check(t, syscall.Mount("", data, "", syscall.MS_REMOUNT, ""))
+		time.Sleep(2 * reopenInterval)
+		if n := attempts.Load(); n != 2 {
+			t.Errorf("got %d attempts, want one before and one after the remount", n)
+		}
+	})
 }

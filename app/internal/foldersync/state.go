@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 	"unicode/utf8"
 
@@ -17,6 +18,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/internal/appstate"
+	"hearth/internal/diskspace"
 	"hearth/internal/escape"
 	"hearth/internal/lazyregexp"
 	"hearth/relay/protocol"
@@ -38,6 +40,9 @@ const (
 )
 
 const maxMarkerSize = 4096 // bytes
+
+// minStateSpace is the number of free bytes below which a disk counts as full. A failed write leaves a little.
+const minStateSpace = 1 << 20
 
 var notStreamName = lazyregexp.New(`[^a-z0-9_.]+`)
 
@@ -156,6 +161,20 @@ func IsSyncing(state string) bool {
 
 	free, err := lock.TryRLock() // false after an error
 	return !free && !errors.Is(err, fs.ErrNotExist)
+}
+
+// IsFullOrReadOnly detects the failures that a sync cannot save in its state directory. It writes nothing.
+func IsFullOrReadOnly(state string) bool {
+	free, total := diskspace.Of(state)
+	if total > 0 && free < minStateSpace {
+		return true
+	}
+
+	file, err := os.OpenFile(filepath.Join(state, lockFile), os.O_WRONLY, 0)
+	if err == nil {
+		err = file.Close()
+	}
+	return errors.Is(err, syscall.EROFS)
 }
 
 func lockState(state, name string) (*flock.Flock, error) {

@@ -116,7 +116,7 @@ func (c *Sync) supervise(ctx context.Context, data string, out, errs io.Writer) 
 // keepSyncing opens a folder again after each failure, until ctx is canceled.
 func (c *Sync) keepSyncing(ctx context.Context, data, dir string, p *printer) {
 	sync := func() error { return (&Sync{Dir: dir, Traffic: c.Traffic, All: true}).sync(ctx, data, p) }
-	foldermanager.Retry(ctx, sync, func(err error) time.Duration {
+	foldermanager.Retry(ctx, foldersync.StateDir(data, dir), sync, func(err error) time.Duration {
 		p.recovered = time.Time{} // as in the next status
 		status := foldersync.Status{Phase: foldersync.Retrying, Err: err}
 		recordStatus(data, foldersync.StateDir(data, dir), dir, status)
