@@ -22,7 +22,7 @@ import (
 func hasOnlyFolders(folder string) bool {
 	_, err := os.Lstat(filepath.Join(folder, remote.LinkFileName))
 	linked := !errors.Is(err, fs.ErrNotExist)
-	if linked || config.HasDatabase(folder) || folderrelay.HasRunRelay(folder) {
+	if linked || config.HasDatabase(folder) || config.HasRunRelay(folder) {
 		return false
 	}
 	return foldermanager.HasFoldersOrPhones(folder)

@@ -57,3 +57,9 @@ func HasDatabase(folder string) bool {
 	_, err := os.Lstat(filepath.Join(folder, "hearth.db"))
 	return !errors.Is(err, fs.ErrNotExist)
 }
+
+// HasRunRelay reports whether a relay or link has ever run on a data folder.
+func HasRunRelay(folder string) bool {
+	_, err := os.Stat(filepath.Join(folder, "hearth.lock"))
+	return err == nil
+}

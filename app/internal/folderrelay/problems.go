@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/app/internal/config"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/appstate"
@@ -98,7 +99,7 @@ func otherLocalRelays(data string) (relays []client.Relay, err error) {
 		relay.URL = strings.TrimRight(relay.URL, "/")
 		switch { // as in FindRelay, but without pinning
 		case relay.URL != "":
-		case HasRunRelay(RelayFolder(data)):
+		case config.HasRunRelay(RelayFolder(data)):
 			relay, _, _ = runningRelay(RelayFolder(data)) // a stopped relay has no URL
 		default:
 			relay.URL = fmt.Sprintf("http://127.0.0.1:%d", netkit.RelayPort)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -68,7 +67,7 @@ func runningRelay(data string) (relay client.Relay, upstream string, err error) 
 // [RelayFolder], else for the default port. It never falls back from a stopped relay to another one.
 func FindRelay(chosen client.Relay, data, state string) func() (client.Relay, error) {
 	folder := RelayFolder(data)
-	if chosen.URL != "" || !HasRunRelay(folder) {
+	if chosen.URL != "" || !config.HasRunRelay(folder) {
 		return func() (client.Relay, error) { return chosen, nil }
 	}
 	return func() (client.Relay, error) {
@@ -81,21 +80,15 @@ func FindRelay(chosen client.Relay, data, state string) func() (client.Relay, er
 // UsesToken reports whether [FindRelay] gives a folder the token of a running relay or link.
 func UsesToken(data, state string) bool {
 	chosen := appstate.ReadOptional[client.Relay](state, RelayFile, nil) // a sync reports the error
-	return chosen.URL == "" && chosen.AccessKey == "" && HasRunRelay(RelayFolder(data))
+	return chosen.URL == "" && chosen.AccessKey == "" && config.HasRunRelay(RelayFolder(data))
 }
 
 // RelayFolder returns data, unless a relay or link has run only on the default data folder.
 func RelayFolder(data string) string {
-	if !HasRunRelay(data) && HasRunRelay(config.DefaultFolder()) {
+	if !config.HasRunRelay(data) && config.HasRunRelay(config.DefaultFolder()) {
 		return config.DefaultFolder()
 	}
 	return data
-}
-
-// HasRunRelay reports whether a relay or link has ever run on a data folder.
-func HasRunRelay(folder string) bool {
-	_, err := os.Stat(filepath.Join(folder, "hearth.lock"))
-	return err == nil
 }
 
 // Coverage calls [foldersync.Coverage] with the relays of this computer.

@@ -107,11 +107,16 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 		ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 		ErrorLog: slog.NewLogLogger(o.Logger.Handler(), slog.LevelDebug), ConnContext: withConn,
 	}
+
+	const portHint = "choose another port with --listen 127.0.0.1:PORT"
+	if err := server.CheckFirstStart(ctx, l.folder, o.Listen); err != nil {
+		return nil, terminal.WithHint(err, portHint)
+	}
 	if l.lock, err = lockFolder(ctx, l.folder); err != nil {
 		return nil, err
 	}
 	if l.listener, err = server.ListenAt(ctx, o.Listen); err != nil {
-		return nil, errors.Join(terminal.WithHint(err, "choose another port with --listen 127.0.0.1:PORT"), l.lock.Close())
+		return nil, errors.Join(terminal.WithHint(err, portHint), l.lock.Close())
 	}
 	return l, nil
 }

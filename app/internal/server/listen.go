@@ -50,6 +50,19 @@ func ListenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
 	return l, nil
 }
 
+// CheckFirstStart fails if p is not available for the first relay or link of a data folder. Call it before
+// locking the folder. The lock file would make synced folders leave the relay that has the port, such
+// as the system service.
+func CheckFirstStart(ctx context.Context, folder string, p config.ListenAddr) error {
+	if config.HasRunRelay(folder) {
+		return nil
+	}
+
+	listeners, err := listen(ctx, p)
+	closeAll(listeners)
+	return err
+}
+
 // portInUseError reports that another process is listening on the port.
 type portInUseError struct {
 	addr  config.ListenAddr

@@ -71,6 +71,10 @@ type Options struct {
 // Start opens the relay, listens, writes the run file and announces the relay if it is
 // shared or open. The caller must close the server.
 func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
+	if err := CheckFirstStart(ctx, s.Folder.Value, s.ListenAddr()); err != nil {
+		return nil, err
+	}
+
 	// Keep running if the reader of the log exits.
 	signal.Ignore(syscall.SIGPIPE)
 	values := effectiveValues(s)
