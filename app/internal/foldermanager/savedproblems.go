@@ -56,7 +56,8 @@ func RecordOutage(state, dir string, err error) {
 	if first.IsZero() {
 		_ = appstate.WriteJSON(state, outageFile, time.Now()) // the next outage tries again
 	} else if time.Since(first).Abs() >= outageGrace {
-		err = fmt.Errorf("%w. Start the relay. If it has moved, run hearth sync DIR --relay URL", err)
+		const advice = "Start the relay. If its address has changed, stop the sync, run hearth sync DIR --once --relay URL, and start the sync again"
+		err = fmt.Errorf("%w. %s", err, advice)
 		RecordFailure(state, dir, foldersync.Status{Err: err})
 	}
 }
