@@ -18,6 +18,13 @@ func Of(dir string) (free, total uint64) {
 	return uint64(s.Bavail) * uint64(s.Bsize), uint64(s.Blocks) * uint64(s.Bsize)
 }
 
+// OutOfInodes reports whether dir's disk has reached its limit on the number of files.
+func OutOfInodes(dir string) bool {
+	var s unix.Statfs_t
+	err := unix.Statfs(dir, &s)
+	return err == nil && s.Files > 0 && s.Ffree == 0
+}
+
 // SameDisk reports whether two paths are on one file system.
 func SameDisk(a, b string) bool {
 	infoA, errA := os.Stat(a)

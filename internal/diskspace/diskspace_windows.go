@@ -21,6 +21,9 @@ func Of(dir string) (free, total uint64) {
 	return free, total
 }
 
+// OutOfInodes is false, because Windows reports no limit on the number of files.
+func OutOfInodes(string) bool { return false }
+
 // SameDisk reports whether two paths are on one drive.
 func SameDisk(a, b string) bool {
 	a, errA := input.EvalSymlinks(a)

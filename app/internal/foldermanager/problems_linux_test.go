@@ -3,6 +3,7 @@ package foldermanager
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -17,7 +18,7 @@ import (
 // No sync can save these failures, so the check finds them by itself.
 func TestFullDataFolder(t *testing.T) {
 	data := t.TempDir()
-	mounttest.Tmpfs(t, data, "8m")
+	mounttest.Tmpfs(t, data, "8m,nr_inodes=100")
 	f := newFixture(t)
 	f.Close()
 	check(t, os.CopyFS(filepath.Join(data, "folders"), os.DirFS(filepath.Join(f.data, "folders"))))
@@ -32,6 +33,13 @@ func TestFullDataFolder(t *testing.T) {
 	_ = os.WriteFile(filler, make([]byte, 8<<20), 0o600) // it does not fit
 	wantStopped(true)
 	check(t, os.Remove(filler))
+	wantStopped(false)
+
+	for i := range 100 {
+		_ = os.MkdirAll(filepath.Join(filler, strconv.Itoa(i)), 0o700) // the inodes run out
+	}
+	wantStopped(true)
+	check(t, os.RemoveAll(filler))
 	wantStopped(false)
 
 	check(t, syscall.Mount("", data, "", syscall.MS_REMOUNT|syscall.MS_RDONLY, ""))

@@ -166,7 +166,7 @@ func IsSyncing(state string) bool {
 // IsFullOrReadOnly detects the failures that a sync cannot save in its state directory. It writes nothing.
 func IsFullOrReadOnly(state string) bool {
 	free, total := diskspace.Of(state)
-	if total > 0 && free < minStateSpace {
+	if total > 0 && free < minStateSpace || diskspace.OutOfInodes(state) {
 		return true
 	}
 
