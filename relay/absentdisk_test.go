@@ -110,7 +110,7 @@ func TestUnwatchedDiskReturnsEarly(t *testing.T) {
 	})
 }
 
-// Release 0.5 has saved no list of the backups, so nothing says that one is due.
+// Release 0.5 has saved no list of the backups, so the due time is unknown.
 func TestDiskIsAbsentAfterUpgrade(t *testing.T) {
 	withClock(t, func(c *clockTest) {
 		log := c.backUpElsewhere(time.Hour)
