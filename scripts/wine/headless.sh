@@ -39,7 +39,7 @@ test_commands() {
 		hearth import stream-nul.hearth --data "$path" >/dev/null
 		prints nul hearth streams --data "$path"
 	done
-	not hearth serve --data '\\127.0.0.1\share\data' 2>"$folder/share.log"
+	not hearth serve --port 0 --data '\\127.0.0.1\share\data' 2>"$folder/share.log"
 	grep --quiet 'network share' "$folder/share.log"
 	ok "reserved names and unusual paths work; a share is refused"
 
