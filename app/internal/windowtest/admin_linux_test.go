@@ -38,6 +38,7 @@ func TestAdministerNAS(t *testing.T) {
 	laptop.waitForText("The first sync uploads")
 	laptop.submitText(passphrase + "\t" + passphrase)
 	laptop.waitForText("Up to date")
+	laptop.waitForDialogToClose()
 
 	laptop.click("Devices")
 	laptop.click("Add device")

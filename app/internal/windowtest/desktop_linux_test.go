@@ -91,6 +91,16 @@ func (d *desktop) waitForText(text string) {
 	d.screen.findText(d.t, text)
 }
 
+// waitForDialogToClose waits until the window shows no Cancel button. A dialog's result can reach the
+// tray, the files and the screen first, while the window still ignores shortcuts and clicks.
+func (d *desktop) waitForDialogToClose() {
+	d.t.Helper()
+	apptest.Eventually(d.t, "the dialog closes", func() bool {
+		lines := readLines(d.t, d.screen.settledFrame(d.t), 250)
+		return len(locate(lines, "cancel")) == 0
+	})
+}
+
 // click waits for text and clicks its topmost occurrence.
 func (d *desktop) click(text string) {
 	d.t.Helper()

@@ -27,6 +27,7 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	d.fill(passphrase, passphrase)
 	d.clickLast("Add")
 	d.waitForText("Up to date")
+	d.waitForDialogToClose()
 
 	d.click("More")
 	d.click("Free up space")

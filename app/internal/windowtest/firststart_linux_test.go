@@ -45,6 +45,7 @@ func TestTwoNewComputers(t *testing.T) {
 	home.fill(passphrase, passphrase)
 	home.clickLast("Add")
 	home.waitForText("Up to date")
+	home.waitForDialogToClose()
 	home.click("Add device")
 
 	guest.connect("Shelf", home.readCode())

@@ -44,6 +44,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	home.waitForText("The first sync uploads")
 	home.submitText(passphrase + "\t" + passphrase)
 	home.waitForTray("Folders: up to date")
+	home.waitForDialogToClose()
 	guest.waitForText("Not on this computer")
 	guest.click("Join")
 	guest.waitForText("The files are downloaded")

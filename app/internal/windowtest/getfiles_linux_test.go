@@ -33,6 +33,7 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 		d.waitForText("The first sync uploads")
 		d.submitText("soon forgotten\tsoon forgotten")
 		d.waitForTray("Folders: up to date")
+		d.waitForDialogToClose()
 	}
 	waitForLetter := func(dir string) {
 		apptest.Eventually(t, dir+" has the letter", func() bool {
@@ -93,6 +94,7 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 	laptop.waitForText("Created by")
 	laptop.press("Tab", "space") // from Back to Join
 	waitForLetter(filepath.Join(laptop.home, "Letters"))
+	laptop.waitForDialogToClose()
 
 	addFolder(laptop, "Diary")
 	laptop.waitForText("The recovery file does not cover")

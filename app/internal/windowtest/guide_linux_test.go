@@ -149,6 +149,7 @@ func TestHouseholdGuide(t *testing.T) {
 	home.picture("add-folder.png", "The first sync uploads")
 	home.choose("Add")
 	home.waitForText("Up to date")
+	home.waitForDialogToClose()
 
 	home.choose("Add device…")
 	home.picture("add-device.png", "Valid once")

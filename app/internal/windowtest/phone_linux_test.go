@@ -37,6 +37,7 @@ func TestPhoneGuide(t *testing.T) {
 	home.waitForText("The first sync uploads")
 	home.submitText(passphrase + "\t" + passphrase)
 	home.waitForText("Up to date")
+	home.waitForDialogToClose()
 
 	home.clicks = 0
 	home.choose("Devices", "Add phone…")
