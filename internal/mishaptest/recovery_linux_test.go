@@ -3,6 +3,9 @@ package mishaptest
 import (
 	"os"
 	"slices"
+	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // recoveryFile is the path of the recovery file within a household's root.
@@ -12,6 +15,18 @@ const recoveryFile = "recovery.txt"
 type state struct {
 	stream string
 	files  map[string]content
+}
+
+// An incremental backup rereads only some blobs, so a flipped bit can last until the fire. It
+// then costs at most one file.
+func TestFireAfterFlippedBit(t *testing.T) {
+	needtest.Env(t, "HEARTH_BIN")
+
+	h := newHousehold(t, 1)
+	h.settle()
+	h.flipOnBackupDisk()
+	h.recoverFromFire()
+	t.Logf("the flipped bit cost %v", h.forgiven)
 }
 
 // createRecoveryFile encrypts the later backups, and covers the folder.
@@ -87,6 +102,8 @@ func (h *household) recoverFromFire() {
 	h.try(slices.Concat([]string{"sync", c.dir, "--once", "--stream", h.stream}, c.flags(r), h.identity)...)
 	h.wantFiles(c.dir, h.current, "the new computer")
 
+	// Like every reader, it now ignores all files. A forgiven file would make its next sync fail.
+	h.writeFile(c.dir+"/.hearthignore.local", []byte("*\n"))
 	c.source = r
 	h.readers = map[string]*computer{h.stream: c}
 	owed := h.onRelay.without(h.named)
