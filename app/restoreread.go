@@ -69,6 +69,7 @@ func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, 
 
 	// This step does not use the data folder, and the files belong to the user.
 	var result checkResult
+	var extraction admin.Extraction
 	err = runas.Caller(func() (err error) {
 		b, err := restore.OpenBackup(ctx, source, job)
 		bar.Clear()
@@ -82,11 +83,16 @@ func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, 
 		}()
 
 		if c.To != nil {
-			return c.extract(ctx, out, b, passphrase, bar)
+			extraction, err = c.extract(ctx, b, passphrase, bar)
+			return finishExtraction(ctx, out, b.Describe(), extraction, err)
 		}
 		result, err = checkBackup(ctx, b, passphrase, bar)
 		return err
 	})
+	if extraction.FoundDamage() {
+		source.ReportExtraction(ctx, folder, &extraction)
+		return withDamageAdvice(err, extraction.Replacing)
+	}
 	if err != nil || c.To != nil {
 		return source.ReportFailure(ctx, folder, err)
 	}
@@ -121,7 +127,7 @@ func checkBackup(ctx context.Context, b *restore.Backup, passphrase string, bar 
 	return r, err
 }
 
-func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) error {
+func (c restoreCommand) extract(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (admin.Extraction, error) {
 	s := admin.BackupSelection{Passphrase: passphrase}
 	if c.Stream != nil {
 		s.Stream = console.StreamRef{Space: c.Space, Name: *c.Stream}
@@ -135,19 +141,24 @@ func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.B
 		locked := err
 		s.Passphrase, err = terminal.AskSecret(ctx, "Passphrase: ")
 		if errors.Is(err, terminal.ErrNoTerminal) {
-			return terminal.WithHint(locked, "pass it with --passphrase-file, or a recovery file that covers the folder with --identity")
+			return e, terminal.WithHint(locked, "pass it with --passphrase-file, or a recovery file that covers the folder with --identity")
 		}
 		if err != nil {
-			return err
+			return e, err
 		}
 		e, err = b.Extract(ctx, s, *c.To, bar.Show)
 	}
 	bar.Clear()
+	return e, err
+}
+
+// finishExtraction prints the results of extract, and returns the command's error.
+func finishExtraction(ctx context.Context, out io.Writer, c admin.BackupContents, e admin.Extraction, err error) error {
 	if err != nil && len(e.Folders)+len(e.Locked) == 0 {
 		return err
 	}
 
-	printErr := printExtraction(out, b.Describe(), e)
+	printErr := printExtraction(out, c, e)
 	switch {
 	case ctx.Err() != nil && err != nil:
 		return errInterrupted
@@ -161,6 +172,24 @@ func (c restoreCommand) extract(ctx context.Context, out io.Writer, b *restore.B
 		return errFilesLeftOut
 	}
 	return printErr
+}
+
+// withDamageAdvice adds advice to err, or prints a warning if err is not about the damage.
+func withDamageAdvice(err error, replacing bool) error {
+	advice := damageAdvice(replacing)
+	if errors.Is(err, restore.ErrDamaged) {
+		return terminal.WithHint(err, advice)
+	}
+
+	terminal.PrintWarning(os.Stderr, restore.ErrDamaged.Error()+": "+advice)
+	return err
+}
+
+func damageAdvice(replacing bool) string {
+	if replacing {
+		return admin.ReplacingAdvice
+	}
+	return `if the relay still has the data, run "hearth backup --reread" there, with this folder or bucket. It replaces damaged copies. Then check again`
 }
 
 // printSource starts a table with the backup that was read.
@@ -230,12 +259,8 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 	case b.LostBlobs > 0 && lacksBlobFolder:
 		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
 	case !checked.Sound():
-		advice := `if the relay still has the data, run "hearth backup --reread" there, with this folder or bucket. It replaces damaged copies. Then check again`
-		if b.Replacing {
-			advice = admin.ReplacingAdvice
-		}
 		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
-		fmt.Fprintf(t, "advice\t%s\n", advice)
+		fmt.Fprintf(t, "advice\t%s\n", damageAdvice(b.Replacing))
 	case !b.Sound():
 		fmt.Fprintln(t, "result\tthis backup is intact, but a newer one is damaged")
 	case b.MissingPlaces != "":

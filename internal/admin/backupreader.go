@@ -29,7 +29,8 @@ type BackupReader interface {
 
 	// GetFiles writes the files that s selects into dir, which it creates if necessary. Without a
 	// stream in s, each folder gets a directory of its name. It replaces no file, and skips those
-	// that dir already holds. A file that fails is part of the result, and no error.
+	// that dir already holds. A file that fails is part of the result, and no error. Like
+	// CheckBackup, it reports the damage that it finds.
 	GetFiles(ctx context.Context, r console.RestoreRequest, s BackupSelection, dir string, progress func(done, total uint64)) (Extraction, error)
 
 	// CloseBackup frees the temporary data of the open backup, once a running call has ended. Call
@@ -135,7 +136,15 @@ type Extraction struct {
 	Folders []ExtractedFolder
 	Locked  []BackupFolder // were left out, because they need a passphrase
 	Omitted []string       // see [BackupContents]; empty if a stream was selected
+
+	// See [BackupContents]. LostIDs is empty unless the damage has cost a selected file.
+	DamagedFile bool
+	LostIDs     []protocol.BlobID
+	Replacing   bool
 }
+
+// FoundDamage reports whether the backup's file or a needed blob is damaged.
+func (e Extraction) FoundDamage() bool { return e.DamagedFile || len(e.LostIDs) > 0 }
 
 // Complete reports whether every selected file is in place.
 func (e Extraction) Complete() bool {

@@ -144,6 +144,9 @@ func TestDamageCostsOnlyItsFiles(t *testing.T) {
 		}
 
 		c := h.check(r)
+		if !slices.Equal(e.LostIDs, c.LostIDs) || e.DamagedFile != c.DamagedFile {
+			t.Errorf("getting the files found %+v, but the check found %+v", e, c)
+		}
 		if c.Sound() || c.LostBlobs != 1 || c.DamagedFile != (r == full) || len(c.Folders[0].LostFiles) != len(failed) || !slices.Contains(c.Folders[0].LostFiles, "b") {
 			t.Errorf("got %+v", c)
 		}

@@ -139,6 +139,7 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 		return e, err
 	}
 
+	e.DamagedFile = b.view.DamagedFile
 	whole := s.Stream == console.StreamRef{}
 	if whole {
 		e.Omitted = b.view.Lacking
@@ -174,6 +175,10 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 		e.Folders = append(e.Folders, result)
 		if err != nil {
 			return e, b.explain(err)
+		}
+
+		if result.Damaged {
+			e.LostIDs, _ = b.view.LostBlobs(ctx) // the other folders matter more
 		}
 	}
 	return e, nil

@@ -97,7 +97,11 @@ func (r *Reader) ListBackupFiles(ctx context.Context, request console.RestoreReq
 
 // GetFiles implements [admin.BackupReader].
 func (r *Reader) GetFiles(ctx context.Context, request console.RestoreRequest, s admin.BackupSelection, dir string, progress func(done, total uint64)) (admin.Extraction, error) {
-	return with(ctx, r, request, progress, func(b *Backup) (admin.Extraction, error) { return b.Extract(ctx, s, dir, orIgnore(progress)) })
+	return with(ctx, r, request, progress, func(b *Backup) (admin.Extraction, error) {
+		e, err := b.Extract(ctx, s, dir, orIgnore(progress))
+		b.source.ReportExtraction(ctx, r.folder, &e)
+		return e, err
+	})
 }
 
 func orIgnore(progress func(done, total uint64)) func(done, total uint64) {

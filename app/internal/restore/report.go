@@ -26,6 +26,13 @@ func (s Source) ReportCheck(ctx context.Context, folder string, c *admin.BackupC
 	c.MissingPlaces = s.missingPlaces(ctx, folder)
 }
 
+// ReportExtraction is like ReportCheck for the result of [Backup.Extract]. It sets e.Replacing.
+func (s Source) ReportExtraction(ctx context.Context, folder string, e *admin.Extraction) {
+	if e.FoundDamage() {
+		e.Replacing = s.report(ctx, folder, e.LostIDs)
+	}
+}
+
 // ReportFailure is like ReportCheck for an error of [OpenBackup], which it returns with any advice.
 func (s Source) ReportFailure(ctx context.Context, folder string, err error) error {
 	if _, corrupt := errors.AsType[*archive.CorruptError](err); corrupt && s.report(ctx, folder, nil) {

@@ -149,7 +149,7 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 		return nil
 	}
 
-	paragraphs = append(paragraphs, "Keep your other backups. "+damageAdvice(c))
+	paragraphs = append(paragraphs, "Keep your other backups. "+damageAdvice(c.Replacing, c.LostBlobs))
 	if c.DamagedFile {
 		paragraphs = append(paragraphs, "The backup's file is damaged.")
 	}
@@ -171,11 +171,11 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 	return paragraphs
 }
 
-func damageAdvice(c admin.BackupContents) string {
+func damageAdvice(replacing bool, lostBlobs int) string {
 	switch {
-	case c.Replacing:
+	case replacing:
 		return admin.ReplacingAdvice
-	case c.LostBlobs > 0:
+	case lostBlobs > 0:
 		return "A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket."
 	}
 	return "Make a new one."

@@ -277,7 +277,12 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 	if sum.Written+sum.Present == 0 {
 		dir = "" // it may not exist
 	}
-	d.showEnd(widgets.Page(verdict, text(summary), warningText(describeMissing(e))), dir)
+
+	warnings := describeMissing(e)
+	if e.FoundDamage() {
+		warnings = append(warnings, "The backup is damaged. "+damageAdvice(e.Replacing, len(e.LostIDs)))
+	}
+	d.showEnd(widgets.Page(verdict, text(summary), warningText(warnings)), dir)
 }
 
 // describeMissing returns a paragraph for each reason why files were not written.

@@ -255,6 +255,16 @@ func TestGetFilesBrowses(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "All folders")
 }
 
+func TestGetFilesAdvisesOnDamage(t *testing.T) {
+	s := openReader(t)
+	s.reader.result.DamagedFile = true
+	s.reader.result.Replacing = true
+	s.start("Get files…")
+	s.TapDialog("Save to…")
+	s.Submit(t.TempDir())
+	uitest.WantText(t, s.Dialog(), "The files are saved.", "The backup is damaged. The relay's next backup")
+}
+
 func TestGetFilesOfUncoveredFolder(t *testing.T) {
 	s := openReader(t)
 	complete := s.reader.result
