@@ -13,11 +13,15 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 )
 
 // maxListedFiles limits the lost files that a check lists for each folder.
 const maxListedFiles = 20
+
+// rereadAdvice is what to do about damage that the relay has not learned of.
+const rereadAdvice = `if the relay still has the data, run "hearth backup --reread" there, with this folder or bucket. It replaces damaged copies. Then check again`
 
 var (
 	errFilesLeftOut = errors.New("some files were not written")
@@ -174,22 +178,18 @@ func finishExtraction(ctx context.Context, out io.Writer, c admin.BackupContents
 	return printErr
 }
 
-// withDamageAdvice adds advice to err, or prints a warning if err is not about the damage.
+// withDamageAdvice adds advice to an error about damage. If err is nil or another error, it prints a warning.
 func withDamageAdvice(err error, replacing bool) error {
-	advice := damageAdvice(replacing)
+	advice := rereadAdvice
+	if replacing {
+		advice = admin.ExtractionAdvice
+	}
 	if errors.Is(err, restore.ErrDamaged) {
 		return terminal.WithHint(err, advice)
 	}
 
-	terminal.PrintWarning(os.Stderr, restore.ErrDamaged.Error()+": "+advice)
+	terminal.PrintWarning(os.Stderr, "the written files are intact, but the backup is damaged. "+escape.Sentence(advice))
 	return err
-}
-
-func damageAdvice(replacing bool) string {
-	if replacing {
-		return admin.ReplacingAdvice
-	}
-	return `if the relay still has the data, run "hearth backup --reread" there, with this folder or bucket. It replaces damaged copies. Then check again`
 }
 
 // printSource starts a table with the backup that was read.
@@ -259,8 +259,12 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 	case b.LostBlobs > 0 && lacksBlobFolder:
 		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
 	case !checked.Sound():
+		advice := rereadAdvice
+		if b.Replacing {
+			advice = admin.ReplacingAdvice
+		}
 		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
-		fmt.Fprintf(t, "advice\t%s\n", damageAdvice(b.Replacing))
+		fmt.Fprintf(t, "advice\t%s\n", advice)
 	case !b.Sound():
 		fmt.Fprintln(t, "result\tthis backup is intact, but a newer one is damaged")
 	case b.MissingPlaces != "":

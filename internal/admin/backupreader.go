@@ -49,6 +49,11 @@ var (
 const ReplacingAdvice = "The relay's next backup there replaces the damaged copies of all data that the relay still has. " +
 	"With a schedule, it starts within minutes. Then check that backup."
 
+// ExtractionAdvice is what to do if [Extraction.Replacing] is set. Unlike a check, an extraction
+// reads only a part of the backup.
+const ExtractionAdvice = "The relay's next backup replaces the damaged content that was found, if the relay still has it. " +
+	"Other files may be damaged too, so check that backup."
+
 // BackupContents describes a backup.
 type BackupContents struct {
 	Source      string   // path or URL of the backup

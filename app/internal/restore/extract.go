@@ -176,12 +176,12 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 		if err != nil {
 			return e, b.explain(err)
 		}
-
-		if result.Damaged {
-			e.LostIDs, _ = b.view.LostBlobs(ctx) // the other folders matter more
-		}
 	}
-	return e, nil
+
+	if slices.ContainsFunc(e.Folders, func(f admin.ExtractedFolder) bool { return f.Damaged }) {
+		e.LostIDs, err = b.view.LostBlobs(ctx)
+	}
+	return e, err
 }
 
 func (b *Backup) selectFolders(ctx context.Context, s admin.BackupSelection) ([]*folder, error) {

@@ -149,7 +149,7 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 		return nil
 	}
 
-	paragraphs = append(paragraphs, "Keep your other backups. "+damageAdvice(c.Replacing, c.LostBlobs))
+	paragraphs = append(paragraphs, "Keep your other backups. "+damageAdvice(c))
 	if c.DamagedFile {
 		paragraphs = append(paragraphs, "The backup's file is damaged.")
 	}
@@ -171,11 +171,11 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 	return paragraphs
 }
 
-func damageAdvice(replacing bool, lostBlobs int) string {
+func damageAdvice(c admin.BackupContents) string {
 	switch {
-	case replacing:
+	case c.Replacing:
 		return admin.ReplacingAdvice
-	case lostBlobs > 0:
+	case c.LostBlobs > 0:
 		return "A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket."
 	}
 	return "Make a new one."

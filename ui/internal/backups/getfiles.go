@@ -279,8 +279,11 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 	}
 
 	warnings := describeMissing(e)
-	if e.FoundDamage() {
-		warnings = append(warnings, "The backup is damaged. "+damageAdvice(e.Replacing, len(e.LostIDs)))
+	switch {
+	case e.Replacing:
+		warnings = append(warnings, "The backup is damaged. "+admin.ExtractionAdvice)
+	case e.FoundDamage():
+		warnings = append(warnings, "The backup is damaged. Keep your other backups, and check this backup to see what it has lost.")
 	}
 	d.showEnd(widgets.Page(verdict, text(summary), warningText(warnings)), dir)
 }
