@@ -283,7 +283,7 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 	case e.Replacing:
 		warnings = append(warnings, "The backup is damaged. "+admin.ExtractionAdvice)
 	case e.FoundDamage():
-		warnings = append(warnings, "The backup is damaged. Keep your other backups, and check this backup to see what it has lost.")
+		warnings = append(warnings, "The backup is damaged. Keep your other backups. Check this backup to list its damaged files.")
 	}
 	d.showEnd(widgets.Page(verdict, text(summary), warningText(warnings)), dir)
 }
