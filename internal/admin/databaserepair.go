@@ -1,0 +1,103 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"hearth/relay/console"
+)
+
+// These errors mean that a repair has left the database as it is. Its report is still valid.
+var (
+	ErrRepairLoses  = errors.New("the repair would lose data")
+	ErrRestoreOnly  = errors.New("too little of the database is readable for a repair")
+	ErrOtherStreams = errors.New("the repair would also lose entries of other streams")
+)
+
+// DatabaseRepairRequest describes a repair of a stopped relay's database.
+type DatabaseRepairRequest struct {
+	// Backups lists the backups, newest first. The repair opens only those that it needs.
+	Backups []RepairSource
+
+	// AcceptLoss is called with the report if the repair would lose anything, just before the
+	// new database replaces the damaged one. If it is nil or returns false, the error is
+	// [ErrRepairLoses].
+	AcceptLoss func(DatabaseRepair) bool
+
+	// Only, if set, is the only stream that may lose entries. Otherwise the error is [ErrOtherStreams].
+	Only console.StreamRef
+
+	Progress func(done, total uint64) // may be nil
+}
+
+// RepairSource is a backup for a repair.
+type RepairSource struct {
+	Name string // for the report
+
+	// Open returns the backup's file, and the content of the recovery file if it is encrypted. The
+	// repair calls it at most once, and calls release when it has read the file.
+	Open func(ctx context.Context) (file *os.File, identities []byte, release func(), err error)
+}
+
+// DatabaseRepair reports what a repair has done, or would do.
+type DatabaseRepair struct {
+	Intact bool `json:"intact"` // the database needed no repair
+
+	Streams int    `json:"streams"` // in the new database
+	Entries uint64 `json:"entries"`
+
+	Filled []FilledGap    `json:"filled,omitempty"`
+	Unread []UnreadBackup `json:"unread_backups,omitempty"`
+
+	Cut          []CutStream `json:"cut,omitempty"`
+	RevokedKeys  []string    `json:"revoked_keys,omitempty"`  // names of the devices to pair again
+	RevokedHooks []string    `json:"revoked_hooks,omitempty"` // names of the webhooks to create again
+	LostRules    []string    `json:"lost_rules,omitempty"`    // names of rules and schedules
+	OtherLosses  []string    `json:"other_losses,omitempty"`  // one sentence each
+
+	// BetterBackup names a backup whose restore would save more entries than the repair.
+	BetterBackup string `json:"better_backup,omitempty"`
+
+	// NewLineage reports that the existing backups count as those of another database, so
+	// that they are not pruned.
+	NewLineage bool `json:"new_lineage,omitzero"`
+
+	// These paths are set once the new database is in place.
+	Aside       string `json:"aside,omitempty"`        // the folder with the damaged database
+	EntriesFile string `json:"entries_file,omitempty"` // the intact entries behind the cuts, as JSON lines
+	RulesFile   string `json:"rules_file,omitempty"`   // the lost rules and schedules, as JSON lines
+}
+
+// Loses reports whether the repair loses anything.
+func (r DatabaseRepair) Loses() bool {
+	return len(r.Cut) > 0 || len(slices.Concat(r.RevokedKeys, r.RevokedHooks, r.LostRules, r.OtherLosses)) > 0
+}
+
+// FilledGap is a range of entries that a repair takes from a backup.
+type FilledGap struct {
+	Space  string    `json:"space"`
+	Stream string    `json:"stream"`
+	First  uint64    `json:"first"`
+	Last   uint64    `json:"last"`
+	Backup string    `json:"backup"`
+	Made   time.Time `json:"made"`
+}
+
+// UnreadBackup is a backup that a repair needed, but could not read.
+type UnreadBackup struct {
+	Name   string `json:"name"`
+	Reason string `json:"reason"`
+	Err    error  `json:"-"`
+}
+
+// CutStream is a stream that loses its entries after Head. With a Head of 0, it is removed.
+type CutStream struct {
+	Space  string `json:"space"`
+	Stream string `json:"stream"` // empty if the name is lost too
+	Head   uint64 `json:"head"`
+	Before uint64 `json:"before"` // the earlier head; 0 if it is unknown
+	Saved  uint64 `json:"saved"`  // intact entries after Head, which go to the entries file
+}
