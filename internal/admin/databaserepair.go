@@ -1,9 +1,7 @@
 package admin
 
 import (
-	"context"
 	"errors"
-	"os"
 	"slices"
 	"time"
 
@@ -19,9 +17,6 @@ var (
 
 // DatabaseRepairRequest describes a repair of a stopped relay's database.
 type DatabaseRepairRequest struct {
-	// Backups lists the backups, newest first. The repair opens only those that it needs.
-	Backups []RepairSource
-
 	// AcceptLoss is called with the report if the repair would lose anything, just before the
 	// new database replaces the damaged one. If it is nil or returns false, the error is
 	// [ErrRepairLoses].
@@ -31,15 +26,6 @@ type DatabaseRepairRequest struct {
 	Only console.StreamRef
 
 	Progress func(done, total uint64) // may be nil
-}
-
-// RepairSource is a backup for a repair.
-type RepairSource struct {
-	Name string // for the report
-
-	// Open returns the backup's file, and the content of the recovery file if it is encrypted. The
-	// repair calls it at most once, and calls release when it has read the file.
-	Open func(ctx context.Context) (file *os.File, identities []byte, release func(), err error)
 }
 
 // DatabaseRepair reports what a repair has done, or would do.
