@@ -24,6 +24,7 @@ type Reader struct {
 	*archive.Reader
 	Encrypted bool
 	file      *os.File
+	download  *Download // owns file; nil unless a RepairSource has downloaded it
 }
 
 // Contents holds the metadata and files of a backup.
@@ -121,7 +122,13 @@ func newReader(file *os.File, identities []age.Identity) (*Reader, error) {
 }
 
 // Close closes the file.
-func (r *Reader) Close() error { return r.file.Close() }
+func (r *Reader) Close() error {
+	if r.download != nil {
+		r.download.Close()
+		return nil
+	}
+	return r.file.Close()
+}
 
 // Prove verifies the whole backup and returns its contents. If visit is not nil, it is
 // called for every record. The error is an [*archive.CorruptError], an I/O error, or

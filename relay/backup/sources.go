@@ -1,0 +1,156 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"hearth/internal/bucket"
+)
+
+// RepairSource is a backup that a repair may read.
+type RepairSource struct {
+	Location string // a path or an address
+
+	// Open returns a reader that the caller must close.
+	Open func(context.Context) (*Reader, error)
+}
+
+// Places says where a repair finds backups. Like a [Search], it ignores the lists of backups.
+type Places struct {
+	Paths    []string      // of backup folders and files
+	Bucket   bucket.Config // ignored without a URL
+	TempDirs []string      // for downloads, as in [NewDownload]
+
+	// Identities returns the content of the recovery file, or nil. It is called only for encrypted backups.
+	Identities func() []byte
+}
+
+// Sources yields the backups on disks, and then the backups in the bucket, each newest first. It
+// contacts the bucket only when it gets there. A place that cannot be listed is a source that fails to open.
+func (p Places) Sources(ctx context.Context) iter.Seq[RepairSource] {
+	return func(yield func(RepairSource) bool) {
+		for _, list := range []func(context.Context) []RepairSource{p.onDisks, p.inBucket} {
+			for _, s := range list(ctx) {
+				if !yield(s) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (p Places) onDisks(ctx context.Context) []RepairSource {
+	var found, failed []RepairSource
+	for _, path := range p.Paths {
+		w := &watchdog{mgr: &Manager{abandoned: make(map[string]int)}, plan: Plan{Folder: path}}
+		files, err := watch(ctx, w, func(context.Context) ([]string, error) { return backupFiles(path) })
+		if err != nil {
+			failed = append(failed, UnreadableSource(path, err))
+		}
+
+		for _, file := range files {
+			found = append(found, RepairSource{Location: file, Open: func(context.Context) (*Reader, error) { return p.openFile(file) }})
+		}
+	}
+
+	sortSources(found)
+	return append(found, failed...)
+}
+
+func (p Places) openFile(path string) (*Reader, error) {
+	r, err := Open(path, nil)
+	if _, encrypted := errors.AsType[*DecryptError](err); encrypted {
+		return Open(path, p.Identities())
+	}
+	return r, err
+}
+
+func (p Places) inBucket(ctx context.Context) (found []RepairSource) {
+	if p.Bucket.URL == "" {
+		return nil
+	}
+
+	urls, err := backupURLs(ctx, p.Bucket)
+	if err != nil {
+		return []RepairSource{UnreadableSource(p.Bucket.URL, err)}
+	}
+
+	for _, url := range urls {
+		found = append(found, RepairSource{Location: url, Open: func(ctx context.Context) (*Reader, error) { return p.download(ctx, url) }})
+	}
+	sortSources(found)
+	return found
+}
+
+// backupURLs is like backupFiles for a bucket.
+func backupURLs(ctx context.Context, c bucket.Config) (urls []string, err error) {
+	if HasBackupSuffix(c.URL) {
+		return []string{c.URL}, nil
+	}
+
+	client, err := bucket.Open(c, bucket.Owner{})
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+
+	sizes, err := client.List(ctx, "", false)
+	if err != nil {
+		return nil, err
+	}
+
+	for name := range sizes {
+		if HasBackupSuffix(name) {
+			urls = append(urls, client.String()+"/"+name)
+		}
+	}
+	if len(urls) == 0 {
+		return nil, errors.New("it has no backups: check the prefix")
+	}
+	return urls, nil
+}
+
+func (p Places) download(ctx context.Context, url string) (*Reader, error) {
+	var identities []byte
+	if strings.HasSuffix(url, encryptedSuffix) {
+		identities = p.Identities()
+		if len(identities) == 0 {
+			return nil, &DecryptError{Path: url}
+		}
+	}
+
+	c := p.Bucket
+	c.URL = url
+	d, err := NewDownload(ctx, c, p.TempDirs...)
+	if err != nil {
+		return nil, err
+	}
+
+	r, err := NewReader(d.File, identities)
+	if err != nil {
+		d.Explain(ctx, err)
+		d.Close()
+		return nil, err
+	}
+	r.download = d
+	return r, nil
+}
+
+// UnreadableSource returns a source that fails with err, so that a repair reports it.
+func UnreadableSource(location string, err error) RepairSource {
+	return RepairSource{Location: location, Open: func(context.Context) (*Reader, error) { return nil, err }}
+}
+
+// sortSources sorts by the times in the names, newest first. Files without such a name are last.
+func sortSources(sources []RepairSource) {
+	stamp := func(s RepairSource) string {
+		_, rest, _ := strings.Cut(filepath.Base(s.Location), namePrefix)
+		rest, _, _ = strings.Cut(rest, nameSuffix)
+		return rest
+	}
+	slices.SortStableFunc(sources, func(a, b RepairSource) int { return strings.Compare(stamp(b), stamp(a)) })
+}
