@@ -26,6 +26,7 @@ type statusCommand struct {
 	Check bool `help:"Exit with 1 if a problem needs you, or if the relay is not running or not reachable."`
 
 	DismissStopped bool `help:"Stop warning about syncs that you have ended for good, also those of a deleted data folder."`
+	AcceptIdentity bool `help:"Accept the relay's changed identity key. Devices must pair again, and the backups with the earlier key expire."`
 }
 
 // Help returns the detailed help text.
@@ -80,6 +81,13 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 
 	if c.DismissStopped {
 		if err := dismissStopped(ctx, folder); err != nil {
+			return err
+		}
+	}
+
+	if c.AcceptIdentity {
+		err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return o.AcceptIdentity(ctx) })
+		if err != nil {
 			return err
 		}
 	}

@@ -22,12 +22,13 @@ func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 // Only a running relay has changed and idle. Unless it is idle, its backups are throttled like
 // background verification.
 func newBackupManagers(dir string, source *sqlite.Reader, blobs *blobstore.Service, id string, o Options, changed func(), idle func() bool) (local, offsite *backup.Manager) {
+	ownFiles := datadir.BackupFiles(dir)
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
 		Dir: dir, FolderID: func() (string, error) { return datadir.FolderID(dir) },
 		Blobs: blobs.Store, HoldBlobs: blobs.Hold,
 		Files: func(encrypted bool) ([]archive.File, error) {
-			files, err := datadir.BackupFiles(dir, encrypted)
+			files, err := ownFiles(encrypted)
 			if err != nil {
 				return nil, err
 			}

@@ -195,6 +195,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if err != nil {
 		return nil, err
 	}
+	datadir.AdoptID(dir, r.ID(), o.Logger)
 	for _, w := range consoleservice.LossWarnings(ctx, dir, r.store.Reader) {
 		o.Logger.Warn("the database was missing, so the relay started empty", "advice", w.Advice)
 	}

@@ -57,6 +57,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		shell.ShowRepair(v.env, v.window)
 	case shell.DeclineRecovery:
 		v.declineRecovery()
+	case shell.AcceptIdentity:
+		v.acceptIdentity()
 	case shell.CopyRecoveryFile:
 		v.copyRecoveryFile()
 	case shell.ToLog:

@@ -206,3 +206,28 @@ func docsRow(k problem.Kind) string {
 	return fmt.Sprintf("| %#q | %s | %s | %s | %s |", k.Code, k.Title, k.Severity,
 		cmp.Or(channel[k.Surfaces&(problem.Channels|problem.ChannelsLater)], "no"), cmp.Or(devices[k.Surfaces&problem.Devices], "no"))
 }
+
+func (r *troubled) AcceptIdentity(ctx context.Context) error {
+	r.warnings = nil
+	return r.Owner.AcceptIdentity(ctx)
+}
+
+func TestAcceptChangedIdentity(t *testing.T) {
+	h := screentest.New(t)
+	changed := problem.New(problem.IdentityChanged, "", "")
+	h.Env.Console = &troubled{Owner: h.Env.Console, warnings: []console.Warning{changed.Warning()}}
+	s := openWindow(t, h, Options{})
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+
+	uitest.TapText(t, s.window.content, "Accept…")
+	s.Reload()
+	uitest.WantText(t, s.window.content, changed.Title, "Repair…")
+
+	s.TapDialog("Accept new key")
+	s.Drain()
+	s.Reload()
+	if s.window.facts.Problems().Has(problem.IdentityChanged) {
+		t.Error("the problem has not ended")
+	}
+}

@@ -60,3 +60,14 @@ func (v *mainWindow) copyRecoveryFile() {
 		backups.OpenCopyDialog(v.env, v.window, *v.facts.Protection.OnlyCopy)
 	}
 }
+
+// acceptIdentity asks whether the relay keeps its changed identity key.
+func (v *mainWindow) acceptIdentity() {
+	const text = "You must pair every device again. The backups with the earlier key will expire, and then that key cannot be brought back."
+	shell.Confirm(v.window, "Accept the new identity key?", text, "Accept new key", func() {
+		v.env.RunAsync(func(ctx context.Context) (func(), error) {
+			return v.reload, v.env.Console.AcceptIdentity(ctx)
+		},
+			func(err error) { widgets.ShowError(v.window, "Cannot accept the key", err) })
+	})
+}

@@ -24,6 +24,10 @@ type Protector interface {
 	// [Protection.OnlyCopy] for its key, and a later copy on the relay does not bring that back.
 	RecordRecoveryCopy(ctx context.Context, file RecoveryCopy) error
 
+	// AcceptIdentity accepts the relay's current identity key, which ends the problem of a changed
+	// identity. Backups with the earlier key then expire as usual.
+	AcceptIdentity(ctx context.Context) error
+
 	// RereadCopies makes the next incremental backup read every copy of a blob, and replace the
 	// damaged ones. The relay forgets it when it stops.
 	RereadCopies(ctx context.Context, r Reread) error
@@ -204,3 +208,9 @@ var requestBackup = declareCommand(Route{Pattern: "POST /protection/request", Ma
 
 // RequestBackup implements [Owner].
 func (c Client) RequestBackup(ctx context.Context) error { return requestBackup.do(ctx, c, none{}) }
+
+var acceptIdentity = declareCommand(Route{Pattern: "POST /protection/identity", MaxBody: maxSmallRequest},
+	func(o Owner, ctx context.Context, _ none) error { return o.AcceptIdentity(ctx) })
+
+// AcceptIdentity implements [Owner].
+func (c Client) AcceptIdentity(ctx context.Context) error { return acceptIdentity.do(ctx, c, none{}) }

@@ -12,6 +12,7 @@ const (
 	DatabaseFailing = "database_failing"
 	DiskFull        = "disk_full"
 	DiskLow         = "disk_low"
+	IdentityChanged = "identity_changed"
 	Exposed         = "exposed"
 	BackupFailed    = "backup_failed"
 	BackupDiskDue   = "backup_disk_due"
@@ -93,6 +94,7 @@ var Catalog = []Kind{
 	{DiskFull, Critical, everywhere, "disk full", "The relay's storage is full.", "Uploads are refused, and other writes can fail. Free some space; stored data is safe."},
 	{DatabaseFailing, Critical, everywhere, "database failing", "The relay's storage is failing.", "Check the disk and the log, then run hearth verify."},
 	{console.WarningDatabaseLost, Critical, everywhere, "database lost", "The relay has lost its database and started empty.", ""},
+	{IdentityChanged, Critical, everywhere, "identity changed", "The relay's identity key has changed.", "A repair takes the earlier key from an encrypted backup. If you meant to replace the key, or have no such backup, accept the new key and pair your devices again."},
 	{Exposed, Critical, everywhere, "open to the internet", "The relay can be used from the internet without a key.", ""},
 
 	{DiskLow, Warning, Devices | Channels, "low disk space", "The relay's disk is full or nearly full.", "Free up space on the relay. Uploads stop when about 270 MB are left."},

@@ -77,7 +77,10 @@ func hasData(ctx context.Context, owner admin.Owner, n int) bool {
 // Problems returns the relay's problems in display order.
 func (f Facts) Problems() (l List) {
 	for _, w := range f.Overview.Warnings {
-		l.add(w.Code, w.Title, w.Advice)
+		p := l.add(w.Code, w.Title, w.Advice)
+		if w.Code == IdentityChanged {
+			p.Hint = "To repair, stop the relay and run hearth verify --repair --restore-identity. To accept, run hearth status --accept-identity."
+		}
 	}
 	l.addStorage(f.Overview)
 	l.addNetwork(f.Overview)

@@ -67,8 +67,9 @@ type IdentityError struct {
 }
 
 func (e *IdentityError) Error() string {
-	return fmt.Sprintf("cannot load the relay's identity key from %s: %v; restore the file from a backup, "+
-		"or move it away to generate a new key (clients will then see a different relay)", e.Path, e.Err)
+	return fmt.Sprintf("cannot load the relay's identity key from %s: %v; "+
+		`run "hearth verify --repair --restore-identity" to take the key from an encrypted backup, `+
+		"or move the file away to generate a new key, and pair your devices again", e.Path, e.Err)
 }
 
 func (e *IdentityError) Unwrap() error { return e.Err }

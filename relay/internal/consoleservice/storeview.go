@@ -172,7 +172,7 @@ func (sv StoreView) Overview(ctx context.Context) (console.Overview, error) {
 	o := console.Overview{
 		ID: sv.id, Version: sv.version,
 		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: datadir.DatabaseFreeBytes(sv.dir),
-		Damaged: toDamage(sv.store.Damaged()),
+		Damaged: toDamage(sv.store.Damaged()), Warnings: sv.identityWarnings(),
 	}
 	list, err := sv.store.BlobStreams(ctx)
 	if err != nil {

@@ -21,15 +21,29 @@ import (
 // files are typically a few hundred bytes.
 const MaxFileSize = 64 << 10
 
-// BackupFiles returns the files to back up with the database. The identity key, the CA
-// and the secrets in the settings are included only in encrypted backups.
-func BackupFiles(dir string, encrypted bool) (list []archive.File, err error) {
+// BackupFiles returns a function that reads the files to back up with the database. The identity
+// key, the CA and the secrets in the settings are included only in encrypted backups.
+//
+// BackupFiles reads the identity key at once. Its file can be damaged while the relay runs, and a
+// restore refuses a backup whose key does not match the relay ID.
+func BackupFiles(dir string) func(encrypted bool) ([]archive.File, error) {
+	key, keyErr := readLimited(filepath.Join(dir, IdentityFile))
+	read := func(name string) ([]byte, error) {
+		if name == IdentityFile && keyErr == nil {
+			return key, nil
+		}
+		return readLimited(filepath.Join(dir, name))
+	}
+	return func(encrypted bool) ([]archive.File, error) { return backupFiles(read, encrypted) }
+}
+
+func backupFiles(read func(name string) ([]byte, error), encrypted bool) (list []archive.File, err error) {
 	names := []string{SettingsFile}
 	if encrypted {
 		names = append(names, IdentityFile, CAFile)
 	}
 	for _, name := range names {
-		data, err := readLimited(filepath.Join(dir, name))
+		data, err := read(name)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}

@@ -28,7 +28,8 @@ const (
 	SuspectsFile   = "corrupt.json" // what the next start verifies first
 	lockFile       = "hearth.lock"
 	IdentityFile   = "identity.pem"
-	CAFile         = "ca-key.pem" // the local CA with its private key; absent until first used
+	AcceptedFile   = "accepted-id.json" // see AcceptedID
+	CAFile         = "ca-key.pem"       // the local CA with its private key; absent until first used
 
 	// SettingsFile belongs to the program. The relay backs it up, restores it and reads blob_store.
 	SettingsFile = "settings.json"
@@ -40,7 +41,7 @@ const LowSpace = diskspace.Reserve
 
 // Files lists the files that a restore replaces. The database is last, so that everything
 // else is in place before it.
-var Files = []string{IdentityFile, CAFile, SettingsFile, AdoptedFile, DatabaseFile}
+var Files = []string{IdentityFile, AcceptedFile, CAFile, SettingsFile, AdoptedFile, DatabaseFile}
 
 // CheckLinks fails if dir or one of its [Files] is a dangling symbolic link.
 func CheckLinks(dir string) error {

@@ -113,7 +113,17 @@ func (c *Certificates) loadCA() (*certs.CA, error) {
 	if ca.Host() == c.host {
 		return ca, nil
 	}
+
 	previous := c.caPath + ".old"
+	earlier, _ := durable.ReadFile(previous) // most relays have none
+	if ca, err := certs.ParseCA(earlier); err == nil && ca.Host() == c.host {
+		// The earlier identity is back, and devices still trust its CA.
+		if err := durable.WriteFile(c.caPath, earlier); err != nil {
+			return nil, err
+		}
+		return ca, durable.WriteFile(previous, text)
+	}
+
 	if err := durable.WriteFile(previous, text); err != nil {
 		return nil, err
 	}

@@ -398,7 +398,22 @@ func (r *RestoreJob) stageFiles() error {
 	if err == nil && id != "" && id != r.Contents.Relay {
 		err = &archive.CorruptError{Reason: "its identity key belongs to a different relay"}
 	}
+	if err == nil {
+		err = r.stageAcceptedID(id)
+	}
 
 	syncErr := durable.SyncFolder(r.stagingDir())
 	return errors.Join(err, syncErr)
+}
+
+// stageAcceptedID accepts the identity that the relay has after the restore. id is the ID of the
+// staged key, or "" if the current key stays.
+func (r *RestoreJob) stageAcceptedID(id string) error {
+	if id == "" {
+		id, _ = datadir.RelayID(r.dir) // without a usable key, the next start adopts a new key
+	}
+	if id == datadir.AcceptedID(r.dir) {
+		return nil
+	}
+	return datadir.AcceptID(r.stagingDir(), id)
 }

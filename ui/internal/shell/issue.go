@@ -93,5 +93,6 @@ const (
 	RepairBlobs      // opens a dialog
 	DeclineRecovery  // opens a dialog
 	CopyRecoveryFile // opens a dialog
+	AcceptIdentity   // opens a dialog
 	AddFolder        // opens a dialog
 )
