@@ -16,6 +16,10 @@ import (
 // lists the stream. It equals no digest, so the rule is reset if it returns.
 const retiredDefinition = "out of use"
 
+// lostDefinition is stored by a repair of the database, for a rule whose state is lost. The rule
+// is replayed without firing up to its SilentThrough.
+const lostDefinition = ""
+
 // load reads the stored progress and reconciles it with new, changed, disabled and
 // retired rules. It loads nothing if the stream is missing or opaque.
 func (v *evaluator) load(ctx context.Context) error {
@@ -129,6 +133,17 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 		}
 		m.progress = rule.spec.Begin(start.Cursor)
 		m.progress.SilentThrough = start.SilentThrough
+		if update.States, err = l.arm(ctx, rule, 0); err != nil {
+			return err
+		}
+	case row.Definition == lostDefinition:
+		m.progress = rule.spec.Rebuild(m.progress, 0, row.SilentThrough)
+		update.DropStates = true
+		event, err := resetEvent(l.ref.Name, reactor, rule.Name, "replayed", m.progress)
+		if err != nil {
+			return err
+		}
+		l.reaction.Facts = append(l.reaction.Facts, event)
 		if update.States, err = l.arm(ctx, rule, 0); err != nil {
 			return err
 		}

@@ -1,0 +1,195 @@
+package sqlite
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"zombiezen.com/go/sqlite"
+	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/internal/admin"
+)
+
+// probeGrowth makes each seek past a bad page reach an eighth farther than the last. About 350
+// seeks cover all row IDs, and few readable rows can hide between two of them.
+const probeGrowth = 8
+
+// damagedFile reads what is left of a database, without changing it.
+type damagedFile struct {
+	conn   *sqlite.Conn
+	tables []string // of its schema version
+}
+
+// rowFunc receives a row of a damaged file. Its error ends the scan.
+type rowFunc func(row *sqlite.Stmt) error
+
+// openDamaged opens a database whose tables have their expected definitions. Otherwise the error
+// wraps [admin.ErrRestoreOnly].
+func openDamaged(path string) (*damagedFile, error) {
+	// With writable_schema, SQLite accepts a shortened file, and skips malformed triggers and indexes.
+	pragmas := append([]string{"PRAGMA writable_schema = ON"}, readerPragmas...)
+	conn, err := connect(readOnlyURI(path), sqlite.OpenReadOnly|sqlite.OpenURI, pragmas)
+	if isUnreadable(err) {
+		return nil, fmt.Errorf("%w: %w", admin.ErrRestoreOnly, err)
+	}
+	if err != nil {
+		return nil, openError(path, err)
+	}
+
+	f := &damagedFile{conn: conn}
+	if err := f.findTables(); err != nil {
+		_ = conn.Close() // nothing was written
+		return nil, fmt.Errorf("%w: %w", admin.ErrRestoreOnly, err)
+	}
+	return f, nil
+}
+
+func (f *damagedFile) findTables() error {
+	have, err := readSchema(f.conn)
+	if err != nil {
+		return err
+	}
+	version, err := schemaVersion(f.conn)
+	if err != nil {
+		return err
+	}
+	if version < 1 || version > len(migrations) {
+		return fmt.Errorf("its schema version is %d", version)
+	}
+	want, err := expectedSchema[version]()
+	if err != nil {
+		return err
+	}
+
+	for _, o := range want {
+		if o.kind != "table" {
+			continue
+		}
+		if !slices.Contains(have, o) {
+			return fmt.Errorf("the definition of table %q is damaged", o.name)
+		}
+		f.tables = append(f.tables, o.name)
+	}
+
+	// A table with the root page of an empty table would seem intact.
+	const sharedRoots = "SELECT min(name) FROM sqlite_schema WHERE type = 'table' GROUP BY rootpage HAVING count(*) > 1"
+	return sqlitex.ExecuteTransient(f.conn, sharedRoots, &sqlitex.ExecOptions{ResultFunc: func(row *sqlite.Stmt) error {
+		return fmt.Errorf("table %q shares its pages with another table", row.ColumnText(0))
+	}})
+}
+
+// isUnreadable reports whether a valid query has failed because of the file's content or a bad block.
+func isUnreadable(err error) bool {
+	switch sqlite.ErrCode(err).ToPrimary() {
+	case sqlite.ResultCorrupt, sqlite.ResultNotADB, sqlite.ResultIOErr, sqlite.ResultTooBig, sqlite.ResultError:
+		return true
+	default:
+		return false
+	}
+}
+
+// query visits the rows of a query up to the first damage, and reports whether there was none.
+func (f *damagedFile) query(query string, visit rowFunc, args ...any) (whole bool, err error) {
+	var visitErr error
+	err = sqlitex.Execute(f.conn, query, &sqlitex.ExecOptions{Args: args, ResultFunc: func(row *sqlite.Stmt) error {
+		visitErr = visit(row)
+		return visitErr
+	}})
+	if visitErr == nil && isUnreadable(err) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// scanEnds reads a table without row IDs from its start, and after damage from its end too.
+func (f *damagedFile) scanEnds(table string, key []string, visit rowFunc) (whole bool, err error) {
+	ordered := "SELECT * FROM " + table + " ORDER BY "
+	whole, err = f.query(ordered+strings.Join(key, ", "), visit)
+	if whole || err != nil {
+		return whole, err
+	}
+
+	_, err = f.query(ordered+strings.Join(key, " DESC, ")+" DESC", visit)
+	return false, err
+}
+
+// scan visits the readable rows of a table in order, and reports whether it met no damage. Each
+// row has its row ID as an extra last column. starts lists the IDs, ascending, at which rows
+// resume after a wide unused range.
+func (f *damagedFile) scan(table string, starts []int64, visit rowFunc) (whole bool, err error) {
+	var last int64
+	track := func(row *sqlite.Stmt) error {
+		last = rowID(row)
+		return visit(row)
+	}
+
+	rows := "SELECT *, rowid AS row_id FROM " + table + " NOT INDEXED"
+	whole, err = f.query(rows, track)
+	if whole || err != nil {
+		return whole, err
+	}
+
+	for {
+		next, found, err := f.seekPast(rows, last, starts)
+		if !found || err != nil {
+			return false, err
+		}
+
+		ended, err := f.query(rows+" WHERE rowid >= ? ORDER BY rowid", track, next)
+		if ended || err != nil {
+			return false, err
+		}
+		last = max(last, next) // a damaged ID must not lead back
+	}
+}
+
+// seekPast returns the first readable row ID behind the damage that follows last. It seeks ever
+// farther until it finds a readable page, and reads backward from there.
+func (f *damagedFile) seekPast(rows string, last int64, starts []int64) (next int64, found bool, err error) {
+	next = max(last, 0)
+	for origin := next; !found; {
+		step := 1 + (next-origin)/probeGrowth
+		if next > math.MaxInt64-step {
+			return 0, false, nil
+		}
+
+		i, _ := slices.BinarySearch(starts, next+1)
+		next += step
+		if i < len(starts) && starts[i] <= next {
+			next = starts[i]
+			origin = next
+		}
+
+		found, err = f.query(rows+" WHERE rowid >= ? ORDER BY rowid LIMIT 1", func(*sqlite.Stmt) error { return nil }, next)
+		if err != nil {
+			return 0, false, err
+		}
+	}
+
+	_, err = f.query(rows+" WHERE rowid > ? AND rowid < ? ORDER BY rowid DESC", func(row *sqlite.Stmt) error {
+		next = min(next, rowID(row))
+		return nil
+	}, last, next)
+	return next, true, err
+}
+
+func rowID(row *sqlite.Stmt) int64 { return row.ColumnInt64(row.ColumnCount() - 1) }
+
+// checkPages reports whether the pages of a table without indexes are sound. A damaged page can
+// hide rows without failing a scan.
+func (f *damagedFile) checkPages(table string) (sound bool, err error) {
+	sound = true
+	whole, err := f.query("PRAGMA integrity_check("+table+")", func(row *sqlite.Stmt) error {
+		for line := range strings.Lines(row.ColumnText(0)) {
+			heading := strings.HasPrefix(line, "***")
+			pointerMap := strings.Contains(line, "ptrmap") || strings.Contains(line, "ptr map") // it holds no rows
+			if line != "ok" && !heading && !pointerMap {
+				sound = false
+			}
+		}
+		return nil
+	})
+	return sound && whole, err
+}
