@@ -2,12 +2,40 @@ package relay
 
 import (
 	"context"
+	"errors"
+	"iter"
 
 	"hearth/internal/admin"
+	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/consoleservice"
+	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
 )
+
+// RepairDatabase replaces the damaged database of the stopped relay in dir with a verified one,
+// and keeps the damaged database in a subfolder. It copies what is readable, and fills the gaps
+// from backups, which are ordered newest first and may be nil. An intact database stays as it is.
+// A crash leaves either the old or the new database.
+//
+// Errors include [*InUseError], fs.ErrNotExist, and the three with which a repair refuses:
+// [admin.ErrRepairLoses], [admin.ErrOtherStreams] and [admin.ErrRestoreOnly].
+func RepairDatabase(ctx context.Context, dir string, backups iter.Seq[backup.RepairSource], r admin.DatabaseRepairRequest) (_ admin.DatabaseRepair, err error) {
+	if _, err := datadir.FindDatabase(dir); err != nil && !transfer.RestoreInterrupted(dir) {
+		return admin.DatabaseRepair{}, err
+	}
+
+	lock, err := datadir.Lock(ctx, dir)
+	if err != nil {
+		return admin.DatabaseRepair{}, lockError(ctx, dir, err)
+	}
+	defer func() { err = errors.Join(err, lock.Close()) }()
+
+	if _, err := transfer.FinishRestore(dir); err != nil {
+		return admin.DatabaseRepair{}, err
+	}
+	return transfer.Repair(ctx, dir, backups, r)
+}
 
 func (e stoppedEditor) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
 	live := transfer.OpenBlobs(e.dir, e.Store)

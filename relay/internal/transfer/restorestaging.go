@@ -88,6 +88,7 @@ func FinishRestore(dir string) (aside string, err error) {
 	list, err := dirsWithPrefix(dir, readyPrefix)
 	for _, ready := range list {
 		asideDir := filepath.Join(dir, asidePrefix+strings.TrimPrefix(filepath.Base(ready), readyPrefix))
+		asideDir = strings.TrimSuffix(asideDir, losslessSuffix)
 		readyErr := durable.SyncFolder(ready)
 		syncErr := durable.SyncFolder(dir)
 		if err := errors.Join(readyErr, syncErr); err != nil {
@@ -109,6 +110,9 @@ func FinishRestore(dir string) (aside string, err error) {
 			}
 		}
 
+		if err := moveSavedFiles(ready, asideDir); err != nil {
+			return "", err
+		}
 		if err := clearFetches(dir, ready); err != nil {
 			return "", err
 		}
@@ -130,9 +134,9 @@ func FinishRestore(dir string) (aside string, err error) {
 }
 
 // clearFetches forgets what the devices have fetched, because a restored stream can continue
-// differently. An erasure leaves the other streams as they are.
+// differently. An erasure leaves the other streams as they are, and a repair without loss all of them.
 func clearFetches(dir, ready string) error {
-	if strings.HasSuffix(ready, eraseSuffix) {
+	if strings.HasSuffix(ready, eraseSuffix) || strings.HasSuffix(ready, losslessSuffix) {
 		return nil
 	}
 	return appstate.Remove(filepath.Join(dir, datadir.FetchesFile))
