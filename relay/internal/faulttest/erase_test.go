@@ -33,7 +33,7 @@ const (
 	keptText   = "text that must stay"
 )
 
-func noError(t *testing.T, err error) {
+func noError(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

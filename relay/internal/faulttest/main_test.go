@@ -33,7 +33,7 @@ const (
 	envServeOrigins = "HEARTH_TEST_SERVE_ORIGINS"
 )
 
-// envJob makes the test binary run a backup, restore, erasure or import. Its three lines
+// envJob makes the test binary run a backup, restore, repair, erasure or import. Its three lines
 // are the operation, the source and the destination.
 const envJob = "HEARTH_TEST_VICTIM"
 
@@ -52,6 +52,9 @@ func runJob() (code int, ok bool) {
 	case "erase":
 		runtime.LockOSThread() // strace counts system calls per thread
 		err = erase(ctx, line[2], line[1])
+	case "repair":
+		runtime.LockOSThread()
+		_, err = repair(ctx, line[2], true, line[1])
 	case "import":
 		err = importFile(ctx, line[1], line[2])
 	case "back up":
@@ -74,6 +77,12 @@ func erase(ctx context.Context, dir, stream string) error {
 	return relay.EditKeys(ctx, dir, func(keys console.Devices) error {
 		return keys.(admin.StoppedEditor).EraseStream(ctx, relaytest.Ref(stream))
 	})
+}
+
+// repair repairs the database in dir from the backups at paths.
+func repair(ctx context.Context, dir string, acceptLoss bool, paths ...string) (admin.DatabaseRepair, error) {
+	request := admin.DatabaseRepairRequest{AcceptLoss: func(admin.DatabaseRepair) bool { return acceptLoss }}
+	return relay.RepairDatabase(ctx, dir, backup.Places{Paths: paths}.Sources(ctx), request)
 }
 
 // envServeChannel holds the URL of a channel for the problems of a served relay.
