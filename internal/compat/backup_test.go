@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -130,4 +131,30 @@ func testReleasedBackups(t *testing.T, d destination) {
 		t.Error("hearth recovery lists a deleted backup")
 	}
 	wantRestore(3)
+}
+
+// Both versions continue the other's list of backups, as after an upgrade that is taken back.
+func TestBackupListAcrossVersions(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFifthRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+
+	for i, p := range []*program{released, released, current, released, current, current} {
+		stop := p.serve(t)
+		p.run(t, "append", "list", "milk")
+		p.run(t, "backup", dir, "--every", "24h", "--keep", "2")
+		stop()
+
+		names := backupNames(folderSizes(t, dir))
+		if len(names) != min(i+1, 2) {
+			t.Fatalf("backup %d left %q, want the last two", i+1, names)
+		}
+		for _, reader := range []*program{released, current} {
+			restored := reader.on(t.TempDir())
+			restored.await(t, ".backup", len(names), "restore", dir, "--list")
+			restored.run(t, "restore", dir)
+			restored.await(t, fmt.Sprintf(`"head": %d,`, i+1), 1, "streams", "list", "--json")
+		}
+	}
 }

@@ -1,6 +1,8 @@
 package compat
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -54,5 +56,41 @@ func TestReleasedNoteOfMovedBackups(t *testing.T) {
 	out, err := restore.CombinedOutput()
 	if err != nil || !strings.Contains(string(out), later) {
 		t.Errorf("got %v: %s; want a note that names %s", err, out, later)
+	}
+}
+
+// A failed backup and a failed sync of the release stay problems until they succeed.
+func TestReleasedFailures(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFifthRelease(t)
+	current.data = released.data
+	disk := filepath.Join(t.TempDir(), "disk")
+	dir := filepath.Join(disk, "notes")
+	writeFile(t, dir, "todo.md", "first")
+	backups := filepath.Join(disk, "backups")
+	check(t, os.Mkdir(backups, 0o700))
+
+	stop := released.serve(t)
+	released.join(t, dir)
+	released.run(t, "backup", backups, "--every", "24h")
+
+	commands := map[string][]string{"backup_failed": {"backup"}, "folder_stopped": {"sync", dir, "--once"}}
+	check(t, os.Rename(disk, disk+"-away"))
+	for _, args := range commands {
+		if released.command(t, args...).Run() == nil {
+			t.Fatalf("%q succeeded without its disk", args)
+		}
+	}
+	stop()
+	check(t, os.Rename(disk+"-away", disk))
+
+	current.serve(t)
+	for code, args := range commands {
+		if status := current.run(t, "status", "--json"); !strings.Contains(status, code) {
+			t.Fatalf("the status lacks %s: %s", code, status)
+		}
+
+		current.run(t, args...)
+		current.await(t, code, 0, "status", "--json")
 	}
 }

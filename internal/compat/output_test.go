@@ -35,6 +35,9 @@ func TestCommandsAndFlags(t *testing.T) {
 	if released.isAfterFourthRelease() {
 		commands += ",recovery confirm"
 	}
+	if released.isAfterFifthRelease() {
+		commands += ",append,read"
+	}
 
 	options := regexp.MustCompile(`(?m)^ {6}--[a-z\[\]-]+|\$HEARTH_\w+`)
 	for command := range strings.SplitSeq(commands, ",") {

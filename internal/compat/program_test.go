@@ -32,6 +32,10 @@ const (
 
 	// fourthRelease has no short pairing codes, list of problems, notes of moved backups or JavaScript drafts.
 	fourthRelease = "b6e79b0"
+
+	// fifthRelease has no commands to append and read, and no scans, fetch records, saved backup
+	// failures or JavaScript epochs.
+	fifthRelease = "a303edc2"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -107,6 +111,16 @@ func programsAfterFourthRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterFifthRelease is like programs, but skips the test for the first five releases.
+func programsAfterFifthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterFifthRelease() {
+		t.Skip("the first five releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -136,6 +150,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterFifthRelease() bool {
+	return p.isAfterFourthRelease() && filepath.Base(p.build) != fifthRelease
+}
 
 func (p *program) isAfterFourthRelease() bool {
 	return p.isAfterThirdRelease() && filepath.Base(p.build) != fourthRelease

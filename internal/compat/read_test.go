@@ -1,0 +1,89 @@
+package compat
+
+import (
+	"net/http"
+	"os"
+	"testing"
+)
+
+// Each version of "hearth read" prints the same bytes with each version of the relay.
+func TestReadOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFifthRelease(t)
+	secret := secretFile(t, passphrase)
+	released.populate(t)
+	stop := released.serve(t)
+	released.run(t, "append", "list", "buy milk")
+	released.run(t, "append", "list", `{"room":"attic"}`)
+	released.run(t, "append", "diary", "dear diary", "--passphrase-file", secret)
+	stop()
+
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+	released.serve(t)
+	current.serve(t)
+
+	for _, args := range [][]string{
+		{"read", "notes"},
+		{"read", "list", "--json"},
+		{"read", "list", "--csv", "--since", "2h"},
+		{"read", "house", "--match", "door front", "--last", "1"},
+		{"read", "diary", "--passphrase-file", secret},
+		{"follow", "diary", "--once", "--passphrase-file", secret},
+	} {
+		want := released.run(t, args...)
+		for _, p := range []*program{current, current.on(released.data), released.on(current.data)} {
+			if got := p.run(t, args...); got != want || got == "" {
+				t.Errorf("%q printed %.200q, want %.200q", args, got, want)
+			}
+		}
+	}
+
+	const query = `{"stream": {"space": "default", "name": "house"}, "text": "door", "backward": true, "limit": 2}`
+	scan := func(p *program) string { return p.request(t, http.MethodPost, "/admin/scan", query) }
+	compareJSON(t, "/admin/scan", scan(released), scan(current))
+
+	const position = "/admin/position?space=default&name=list&time=2100-01-01T00:00:00Z"
+	compareJSON(t, position, released.get(t, position), current.get(t, position))
+}
+
+// A linked computer without the owner's rights appends and reads with a relay of the other version.
+func TestReadAcrossVersions(t *testing.T) {
+	t.Parallel()
+	programsAfterFifthRelease(t)
+	bothWays(t, func(t *testing.T, relay, laptop *program) {
+		secret := secretFile(t, passphrase)
+		relay.serve(t, "--share")
+		laptop.link(t, relay)
+
+		relay.run(t, "append", "diary", "first", "--passphrase-file", secret)
+		if got := laptop.run(t, "append", "diary", "second", "--passphrase-file", secret); got != "3\n" {
+			t.Errorf("got position %q, want 3", got)
+		}
+		relay.run(t, "publish", "house", `{"type":"door.opened"}`)
+
+		for _, p := range []*program{relay, laptop} {
+			p.await(t, "first\nsecond\n", 1, "read", "diary", "--passphrase-file", secret)
+			p.await(t, "door.opened", 1, "read", "house")
+		}
+	})
+}
+
+// The current relay knows how far a device has fetched from the release.
+func TestReleasedFetchRecords(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFifthRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	key := field(t, released.run(t, "keys", "add", "tablet", "--json"), "key")
+	released.run(t, "append", "list", "fetched")
+	released.send(t, key, http.MethodGet, "/v1/streams/list/entries", "")
+	released.run(t, "append", "list", "not fetched")
+	stream := released.await(t, `"tablet"`, 1, "streams", "list", "--json")
+	fetches := released.get(t, "/admin/fetches")
+	stop()
+
+	compareJSON(t, "streams list", stream, current.run(t, "streams", "list", "--json"))
+	current.serve(t)
+	compareJSON(t, "/admin/fetches", fetches, current.get(t, "/admin/fetches"))
+}
