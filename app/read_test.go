@@ -1,11 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -44,29 +46,12 @@ func TestRead(t *testing.T) {
 	check(os.WriteFile("right", []byte("\uFEFFchanged\r\n"), 0o600))
 	check(os.WriteFile("wrong", []byte("wrong"), 0o600))
 
-	hearth := func(folder, args string) (string, int) {
-		var out strings.Builder
-		code := run(append(strings.Fields(args), "--data", folder), &out, &out)
-		return out.String(), code
-	}
-	hearth(folder, `publish house {"type":"entry","room":"attic","c":-1.5}`)
+	runInFolder(folder, `publish house {"type":"entry","room":"attic","c":-1.5}`)
 	for range 2 {
-		hearth(folder, `publish house {"events":[`+strings.Repeat(`{"event":{"type":"a"}},`, 600)+`{"event":{"type":"b"}}]}`)
+		runInFolder(folder, `publish house {"events":[`+strings.Repeat(`{"event":{"type":"a"}},`, 600)+`{"event":{"type":"b"}}]}`)
 	}
 
-	// The run file of a second folder leads to the same relay, but without the scan.
-	target, err := url.Parse(runFile.URL)
-	check(err)
-	mux := http.NewServeMux()
-	mux.Handle("/", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }})
-	mux.HandleFunc("/admin/scan", func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, `{"code":"not_found"}`, http.StatusNotFound)
-	})
-	proxy := httptest.NewServer(mux)
-	defer proxy.Close()
-	oldFolder := t.TempDir()
-	runFile.URL = proxy.URL
-	check(runFile.Write(oldFolder))
+	oldFolder := withoutScan(t, folder)
 
 	const attic = `{"type":"entry","room":"attic","c":-1.5}` + "\n"
 	const unlocked = "notes --passphrase-file right "
@@ -96,14 +81,100 @@ func TestRead(t *testing.T) {
 		{"house --match " + strings.Repeat("a", 1001), exitError, "longer than 1000"},
 		{"house --json --csv", exitUsage, "together"},
 	} {
-		got, code := hearth(folder, "read "+test.args)
+		got, code := runInFolder(folder, "read "+test.args)
 		if code != test.code || !regexp.MustCompile(test.want).MatchString(got) {
 			t.Errorf("%s: exit code %d, output %.300q", test.args, code, got)
 		}
 
-		old, oldCode := hearth(oldFolder, "read "+test.args)
+		old, oldCode := runInFolder(oldFolder, "read "+test.args)
 		if oldCode != code || code == exitOK && old != got {
 			t.Errorf("%s without the scan: exit code %d, output %.300q", test.args, oldCode, old)
 		}
 	}
+}
+
+// An altered entry or event is not printed, although no verification has found it yet.
+func TestReadAltered(t *testing.T) {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	folder := t.TempDir()
+	settings := apptest.Settings(folder, config.File{Port: new(apptest.FreePort(t))})
+	options := server.Options{Logger: apptest.DiscardLogger()}
+
+	srv, err := server.Start(t.Context(), settings, options)
+	check(err)
+	for _, text := range []string{"first", "pay_100", "last"} {
+		runInFolder(folder, "append notes "+text)
+		runInFolder(folder, `publish house {"type":"`+text+`"}`)
+	}
+	check(srv.Close())
+
+	database := filepath.Join(folder, "hearth.db")
+	data, err := os.ReadFile(database)
+	check(err)
+	check(os.WriteFile(database, bytes.ReplaceAll(data, []byte("pay_100"), []byte("pay_900")), 0o600))
+
+	srv, err = server.Start(t.Context(), settings, options)
+	check(err)
+	defer srv.Close()
+	linked := withoutScan(t, folder)
+
+	for _, stream := range []string{"notes", "house"} {
+		for _, test := range []struct {
+			folder, args string
+			code         int
+			want         string
+		}{
+			{linked, "read --after 2", exitOK, "last"},
+			{linked, "read", exitError, "corrupt: positions 1 to 3"},
+			{linked, "read --after 1 --last 2 --csv", exitError, "corrupt: positions 2 to 3"},
+			{folder, "read --match last", exitOK, "last"},
+			{folder, "read --match pay", exitError, "corrupt at position 2"},
+			{folder, "follow --once", exitError, "corrupt"},
+		} {
+			got, code := runInFolder(test.folder, test.args+" "+stream)
+			if code != test.code || !strings.Contains(got, test.want) || strings.Contains(got, "pay_900") {
+				t.Errorf("%s %s: exit code %d, output %q; want %d and %q", test.args, stream, code, got, test.code, test.want)
+			}
+		}
+	}
+}
+
+// runInFolder runs a command on a data folder, and returns its output and exit code.
+func runInFolder(folder, args string) (string, int) {
+	var out strings.Builder
+	code := run(append(strings.Fields(args), "--data", folder), &out, &out)
+	return out.String(), code
+}
+
+// withoutScan returns a data folder whose run file leads to the relay of folder, but without the scan.
+func withoutScan(t *testing.T, folder string) string {
+	t.Helper()
+	runFile, err := remote.ReadRunFile(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	target, err := url.Parse(runFile.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	mux := http.NewServeMux()
+	mux.Handle("/", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }})
+	mux.HandleFunc("/admin/scan", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"code":"not_found"}`, http.StatusNotFound)
+	})
+	proxy := httptest.NewServer(mux)
+	t.Cleanup(proxy.Close)
+
+	other := t.TempDir()
+	runFile.URL = proxy.URL
+	if err := runFile.Write(other); err != nil {
+		t.Fatal(err)
+	}
+	return other
 }

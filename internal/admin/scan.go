@@ -9,6 +9,7 @@ import (
 // Both operations return console.ErrNotFound for a missing stream, and from a relay before 0.6.
 type Scanner interface {
 	// Scan examines a bounded part of the query's range, and reports where it stopped.
+	// It fails if a match does not fit the hash chain.
 	Scan(ctx context.Context, q ScanQuery) (ScanResult, error)
 
 	// PositionAt returns the first position at or after a time, or the head if all are older.

@@ -51,14 +51,15 @@ func NewCollector(s console.Stream, q admin.ScanQuery) (*Collector, error) {
 	}, nil
 }
 
-// Add examines the next entry in the order of the scan, and reports whether the scan should
-// continue. It does not retain r.
-func (c *Collector) Add(r *store.Record) bool {
+// Add examines the next entry in the order of the scan, and reports whether it matches and whether
+// the scan should continue. It does not retain r.
+func (c *Collector) Add(r *store.Record) (matched, more bool) {
 	c.result.Last = r.Seq
 	c.scanned++
 	c.scannedBytes += len(r.Data)
 
-	if c.match(r) {
+	matched = c.match(r)
+	if matched {
 		data := r.Data
 		if len(data) > maxInline {
 			data = data[:previewSize]
@@ -70,7 +71,7 @@ func (c *Collector) Add(r *store.Record) bool {
 		})
 	}
 
-	return c.wantsMore()
+	return matched, c.wantsMore()
 }
 
 // Skip passes over the next segment if its bytes show that it has no match. If it does, more

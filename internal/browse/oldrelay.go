@@ -50,8 +50,13 @@ func (o oldRelay) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult
 
 	for _, e := range entries {
 		record, err := o.fetch(ctx, s.StreamRef, e)
-		if err != nil || !c.Add(record) {
-			return c.Result(), err
+		if err != nil {
+			return admin.ScanResult{}, err
+		}
+
+		_, more := c.Add(record)
+		if !more {
+			return c.Result(), nil
 		}
 	}
 

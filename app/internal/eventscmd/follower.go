@@ -124,11 +124,11 @@ func (f *follower) handshake(ctx context.Context, conn *websocket.Conn) error {
 		return err
 	}
 	if err := conn.Write(ctx, websocket.MessageText, text); err != nil {
-		return closeError(err)
+		return f.closeError(err)
 	}
 	_, text, err = conn.Read(ctx)
 	if err != nil {
-		return closeError(err)
+		return f.closeError(err)
 	}
 	_, err = f.handleFrame(ctx, text)
 	return err
@@ -143,7 +143,7 @@ func (f *follower) readFrames(ctx context.Context, conn *websocket.Conn) (done b
 		_, text, readErr := conn.Read(context.WithoutCancel(ctx))
 		switch {
 		case readErr != nil:
-			return false, closeError(readErr)
+			return false, f.closeError(readErr)
 		case ctx.Err() == nil:
 			done, err = f.handleFrame(ctx, text)
 		}
@@ -152,15 +152,24 @@ func (f *follower) readFrames(ctx context.Context, conn *websocket.Conn) (done b
 }
 
 // closeError classifies a lost connection as permanent or retryable.
-func closeError(err error) error {
+func (f *follower) closeError(err error) error {
 	closed, ok := errors.AsType[websocket.CloseError](err)
-	if ok && (closed.Code == closedBadHello || closed.Code == closedForbidden) {
+	if ok && f.isPermanent(closed.Code) {
 		return fmt.Errorf("cannot follow the stream: %s", closed.Reason)
 	}
 	if ok && closed.Reason != "" {
 		err = errors.New(closed.Reason)
 	}
 	return &remote.UnavailableError{Err: err}
+}
+
+// isPermanent reports whether a close code ends the command. An internal error, such as a corrupt
+// stream, can last until the owner acts, so only a follower without an end waits for that.
+func (f *follower) isPermanent(code websocket.StatusCode) bool {
+	if code == websocket.StatusInternalError {
+		return f.once
+	}
+	return code == closedBadHello || code == closedForbidden
 }
 
 // frame holds the frame fields that the follower uses.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"hearth/app/internal/remote"
@@ -52,6 +53,9 @@ func openReader(ctx context.Context, relay *remote.Client, stream string) (r *br
 type eventSource struct {
 	relay  *remote.Client
 	stream console.Stream
+
+	// checked is the end of the last page that was checked. It saves the next page a request.
+	checked atomic.Pointer[protocol.Cursor]
 }
 
 func openEventSource(ctx context.Context, relay *remote.Client, ref console.StreamRef) (*eventSource, error) {
@@ -100,16 +104,59 @@ func (s *eventSource) get(ctx context.Context, query string) (page []json.RawMes
 }
 
 // getExisting is like get for positions that the stream is known to have.
-func (s *eventSource) getExisting(ctx context.Context, query string) ([]json.RawMessage, error) {
+func (s *eventSource) getExisting(ctx context.Context, query string) ([]json.RawMessage, protocol.Cursor, error) {
 	page, end, err := s.get(ctx, query)
 	if err == nil && (len(page) == 0 || end.Stream.String() != s.stream.Identity) {
-		return nil, browse.ErrReplaced
+		return nil, end, browse.ErrReplaced
 	}
-	return page, err
+	return page, end, err
+}
+
+// getRecords fetches consecutive entries, and checks that their chain ends at the page's cursor.
+func (s *eventSource) getRecords(ctx context.Context, query string) ([]store.Record, error) {
+	page, end, err := s.getExisting(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	start, err := s.cursorAt(ctx, end.Seq-uint64(len(page)))
+	if err != nil {
+		return nil, err
+	}
+
+	chain := protocol.NewChain(start.Seq, start.Link)
+	records := make([]store.Record, len(page))
+	for i, envelope := range page {
+		records[i], err = s.toRecord(envelope)
+		if err != nil {
+			return nil, s.corrupt(start, end)
+		}
+		chain.Next(records[i].Epoch, records[i].Data)
+	}
+	if chain.Link() != end.Link {
+		return nil, s.corrupt(start, end)
+	}
+
+	s.checked.Store(&end)
+	return records, nil
+}
+
+func (s *eventSource) cursorAt(ctx context.Context, position uint64) (protocol.Cursor, error) {
+	if c := s.checked.Load(); c != nil && c.Seq == position {
+		return *c, nil
+	}
+
+	_, c, err := s.get(ctx, fmt.Sprintf("after_seq=%d&limit=0", position))
+	return c, err
+}
+
+// corrupt returns the error for an altered entry after start and up to end.
+func (s *eventSource) corrupt(start, end protocol.Cursor) error {
+	err := fmt.Errorf("stream %s is corrupt: positions %d to %d do not match the hash chain", escape.Quote(s.stream.Name), start.Seq+1, end.Seq)
+	return terminal.WithHint(err, `run "hearth verify --repair" on the relay's computer`)
 }
 
 func (s *eventSource) envelopeAt(ctx context.Context, position uint64) (store.Envelope, error) {
-	page, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&limit=1&data=none", position-1))
+	page, _, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&limit=1&data=none", position-1))
 	if err != nil {
 		return store.Envelope{}, err
 	}
@@ -152,7 +199,7 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 	if q.Backward {
 		side = "last"
 	}
-	page, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&before_seq=%d&%s=%d", first-1, last+1, side, reflex.DefaultLimit))
+	page, err := s.getRecords(ctx, fmt.Sprintf("after_seq=%d&before_seq=%d&%s=%d", first-1, last+1, side, reflex.DefaultLimit))
 	if err != nil {
 		return admin.ScanResult{}, err
 	}
@@ -160,11 +207,7 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 		slices.Reverse(page)
 	}
 
-	for _, envelope := range page {
-		record, err := s.toRecord(envelope)
-		if err != nil {
-			return admin.ScanResult{}, err
-		}
+	for _, record := range page {
 		collector.Add(&record)
 	}
 	return collector.Result(), nil
@@ -180,10 +223,9 @@ func (s *eventSource) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64
 
 // EntryData implements [browse.Source].
 func (s *eventSource) EntryData(ctx context.Context, _ console.StreamRef, position uint64) ([]byte, error) {
-	page, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&limit=1", position-1))
+	page, err := s.getRecords(ctx, fmt.Sprintf("after_seq=%d&limit=1", position-1))
 	if err != nil {
 		return nil, err
 	}
-	record, err := s.toRecord(page[0])
-	return record.Data, err
+	return page[0].Data, nil
 }

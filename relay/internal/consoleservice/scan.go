@@ -28,8 +28,11 @@ func (sv StoreView) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResu
 		from, to = to, from
 	}
 
-	err = sv.store.Scan(ctx, s.Ref, from, to, collector.Skip, collector.Add)
-	return collector.Result(), mapNotFound(err)
+	err = sv.store.Search(ctx, s.Ref, from, to, collector.Skip, collector.Add)
+	if err != nil {
+		return admin.ScanResult{}, mapNotFound(err)
+	}
+	return collector.Result(), nil
 }
 
 // PositionAt implements [admin.Scanner].

@@ -24,17 +24,27 @@ const segmentsForward = `SELECT id, count, bytes, body, written_at, coalesce(wri
 // share one snapshot, so visit must not block, and should stop after about one page of work.
 func (r *Reader) Scan(ctx context.Context, ref store.Ref, from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) bool) error {
 	return r.read(ctx, func(conn *connection) error {
-		s, err := r.find(conn, ref)
+		s, err := r.findRange(conn, ref, from, to)
 		if err != nil {
 			return err
 		}
-		for _, seq := range []uint64{from, to} {
-			if seq == 0 || seq > s.Head {
-				return &store.NotFoundError{Ref: ref, Seq: seq}
-			}
-		}
 		return r.scan(conn, s, from, to, skip, visit)
 	})
+}
+
+// findRange returns a stream that has both positions.
+func (r *Reader) findRange(conn *connection, ref store.Ref, from, to uint64) (streamRow, error) {
+	s, err := r.find(conn, ref)
+	if err != nil {
+		return s, err
+	}
+
+	for _, seq := range []uint64{from, to} {
+		if seq == 0 || seq > s.Head {
+			return s, &store.NotFoundError{Ref: ref, Seq: seq}
+		}
+	}
+	return s, nil
 }
 
 func (r *Reader) scan(conn *connection, s streamRow, from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) bool) (err error) {

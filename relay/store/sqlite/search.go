@@ -1,0 +1,93 @@
+package sqlite
+
+import (
+	"cmp"
+	"context"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// Search is like [Reader.Scan], but checks the link of each entry that visit reports as a match.
+// An altered match marks the stream as corrupt, and the caller must then discard its matches.
+// Other entries are not hashed, which keeps a search for rare words fast.
+func (r *Reader) Search(ctx context.Context, ref store.Ref, from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) (matched, more bool)) error {
+	return r.read(ctx, func(conn *connection) error {
+		s, err := r.findRange(conn, ref, from, to)
+		if err != nil {
+			return err
+		}
+
+		links := linkChecker{reader: r, conn: conn, stream: s, chain: protocol.NewChain(0, protocol.Genesis(s.Identity))}
+		var linkErr error
+		err = r.scan(conn, s, from, to, skip, func(record *store.Record) bool {
+			matched, more := visit(record)
+			if matched {
+				linkErr = links.check(record.Entry)
+			}
+			links.chain.Move(record.Seq, record.Link)
+			return more && linkErr == nil
+		})
+		return cmp.Or(linkErr, err)
+	})
+}
+
+// linkChecker checks single entries of a stream against the stored links before them.
+type linkChecker struct {
+	reader *Reader
+	conn   *connection
+	stream streamRow
+
+	chain   *protocol.Chain  // at the entry that was visited last
+	entries []protocol.Entry // the start of the segment that was read last, for a backward search
+}
+
+func (c *linkChecker) check(e protocol.Entry) error {
+	if before := e.Seq - 1; c.chain.Seq() != before {
+		link, err := c.linkAt(before)
+		if err != nil {
+			return err
+		}
+		c.chain.Move(before, link)
+	}
+
+	if c.chain.Next(e.Epoch, e.Data) != e.Link {
+		return c.corrupt(e.Seq, "link does not match the hash chain")
+	}
+	return nil
+}
+
+// linkAt is like [Reader.linkAt], whose statement is busy during a backward search.
+func (c *linkChecker) linkAt(seq uint64) (protocol.Link, error) {
+	if seq == 0 {
+		return protocol.Genesis(c.stream.Identity), nil
+	}
+
+	if n := len(c.entries); n == 0 || seq < c.entries[0].Seq || seq > c.entries[n-1].Seq {
+		if err := c.load(seq); err != nil {
+			return protocol.Link{}, err
+		}
+	}
+	return c.entries[seq-c.entries[0].Seq].Link, nil
+}
+
+// load reads the segment that holds seq, up to that entry.
+func (c *linkChecker) load(seq uint64) error {
+	seg, found, err := readSegmentAt(c.conn.Prep(segmentAt), c.stream.key, seq)
+	if err != nil {
+		return c.reader.corruption.readError(c.stream.Ref, seq, err)
+	}
+	if !found || seq < seg.first || seq > seg.last() {
+		return c.corrupt(seq, "entries are missing")
+	}
+
+	c.entries, err = seg.appendEntries(c.entries[:0], seg.first, seq)
+	if err != nil {
+		return c.corrupt(seg.first, err.Error())
+	}
+	return nil
+}
+
+func (c *linkChecker) corrupt(seq uint64, reason string) error {
+	return c.reader.corruption.record(&store.CorruptError{Ref: c.stream.Ref, Seq: seq, Reason: reason})
+}
