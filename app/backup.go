@@ -32,7 +32,7 @@ type backupCommand struct {
 	bucketFlags
 	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE" type:"size"`
 	Forget       bool         `help:"Remove the bucket and its key from the settings. Its backups stay."`
-	Reread       bool         `help:"Read every copy in backup-blobs, and replace the damaged ones. From a bucket, this downloads them all."`
+	Reread       bool         `help:"Check all earlier backups, replace the damaged copies in backup-blobs, and delete no backup. From a bucket, this downloads everything."`
 	DeleteOthers bool         `help:"Make no backup. List the backups that hold data which this relay lacks, and delete them after confirmation."`
 	Yes          bool         `help:"Do not ask for confirmation."`
 	JSON         bool         `help:"Print JSON."`
@@ -264,6 +264,9 @@ func printBackup(t io.Writer, path string, b console.Backup) {
 	}
 	for _, stream := range b.Lacking {
 		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", terminal.Printable(stream.Name))
+	}
+	for _, finding := range b.Findings {
+		fmt.Fprintf(t, "FOUND\t%s\n", terminal.Printable(finding))
 	}
 	if b.Guest {
 		fmt.Fprintln(t, "NOT COUNTED\tanother copy of this relay owns the folder: a restore uses this backup only if you name it, no older backup is deleted, and the schedule waits for hearth takeover")

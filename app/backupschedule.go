@@ -41,6 +41,8 @@ func printSchedule(t io.Writer, all console.Backups) {
 		fmt.Fprintln(t, "schedule\tnone; use --every 24h or --at 03:00 with --incremental for daily backups")
 	}
 
+	printUncounted(t, all.Uncounted)
+
 	if !policy.Periodic() || len(all.Kept) == 0 {
 		return
 	}
@@ -48,6 +50,29 @@ func printSchedule(t io.Writer, all console.Backups) {
 		fmt.Fprintf(t, "keeping\t%v\n", policy)
 	}
 	fmt.Fprintf(t, "backups\t%s; the oldest is from %s\n", countReasons(all.Kept), terminal.FormatTime(all.Kept[len(all.Kept)-1].Made))
+}
+
+// printUncounted names the newest damaged backup and the newest unrecorded backup, and counts the others.
+func printUncounted(t io.Writer, backups []console.Backup) {
+	var damaged, unrecorded []string
+	for _, b := range backups {
+		if b.Damaged {
+			damaged = append(damaged, b.Name)
+		} else {
+			unrecorded = append(unrecorded, b.Name)
+		}
+	}
+
+	row := func(label string, names []string, meaning string) {
+		switch {
+		case len(names) == 1:
+			fmt.Fprintf(t, "%s\t%s; %s\n", label, terminal.Printable(names[0]), meaning)
+		case len(names) > 1:
+			fmt.Fprintf(t, "%s\t%s and %d more; %s\n", label, terminal.Printable(names[0]), len(names)-1, meaning)
+		}
+	}
+	row("damaged", damaged, "a damaged backup does not count toward the plan")
+	row("unrecorded", unrecorded, "Hearth cannot prove that such a file is this relay's backup, and never deletes it")
 }
 
 // printFullCost says what a saved plan costs, unless it is incremental. created is its first backup.

@@ -27,6 +27,7 @@ func newBackupManagers(dir string, source *sqlite.Reader, blobs *blobstore.Servi
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
 		Dir: dir, FolderID: func() (string, error) { return datadir.FolderID(dir) },
 		Blobs: blobs.Store, HoldBlobs: blobs.Hold,
+		AcceptedID: func() string { return datadir.AcceptedID(dir) },
 		Files: func(encrypted bool) ([]archive.File, error) {
 			files, err := ownFiles(encrypted)
 			if err != nil {

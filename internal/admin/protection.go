@@ -28,8 +28,8 @@ type Protector interface {
 	// identity. Backups with the earlier key then expire as usual.
 	AcceptIdentity(ctx context.Context) error
 
-	// RereadCopies makes the next incremental backup read every copy of a blob, and replace the
-	// damaged ones. The relay forgets it when it stops.
+	// RereadCopies makes the next backup check every earlier backup's file and every copy of a blob,
+	// and replace the damaged copies. The relay forgets it when it stops.
 	RereadCopies(ctx context.Context, r Reread) error
 
 	// RequestBackup makes the scheduled backups due at once, and does not wait for them.

@@ -70,7 +70,7 @@ func DescribeExpiry(folder, offsite console.Backups) string {
 	var sentences []string
 	var ages bool
 	add := func(subject string, b console.Backups) {
-		if len(b.Kept) == 0 && b.Failed == "" && !b.Running { // after a failure, the list may be missing
+		if len(b.Kept)+len(b.Uncounted) == 0 && b.Failed == "" && !b.Running { // after a failure, the list may be missing
 			return
 		}
 
@@ -90,6 +90,9 @@ func DescribeExpiry(folder, offsite console.Backups) string {
 	}
 	if len(folder.Others)+len(offsite.Others) > 0 {
 		sentences = append(sentences, "Backups from before a restore or a lost database stay until you delete them.")
+	}
+	if slices.ContainsFunc(slices.Concat(folder.Uncounted, offsite.Uncounted), func(b console.Backup) bool { return b.Unrecorded }) {
+		sentences = append(sentences, "Unrecorded backups stay until you delete their files.")
 	}
 	if len(sentences) == 0 {
 		return "The relay lists no backup that keeps the data."

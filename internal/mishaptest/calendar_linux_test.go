@@ -1,6 +1,9 @@
 package mishaptest
 
 import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"os"
 	"regexp"
@@ -17,6 +20,9 @@ const (
 
 // madePattern matches the date of a backup in the list on the backup disk.
 var madePattern = regexp.MustCompile(`"made": "([^"]+)"`)
+
+// checksumPattern matches the checksum of that list.
+var checksumPattern = regexp.MustCompile(`"checksum": "\w+"`)
 
 // calendar lets weeks or months pass. The program's clock cannot be set, so the dates in the list of
 // backups move back instead. They can keep their place in either their week or their month.
@@ -71,7 +77,7 @@ func (h *household) passPeriod() {
 	name := backupDisk + "/hearth-backups.json"
 	list, err := os.ReadFile(h.path(name))
 	h.check(err)
-	h.writeFile(name, madePattern.ReplaceAllFunc(list, func(member []byte) []byte {
+	list = madePattern.ReplaceAllFunc(list, func(member []byte) []byte {
 		made, err := time.Parse(time.RFC3339, string(madePattern.FindSubmatch(member)[1]))
 		h.check(err)
 
@@ -80,5 +86,9 @@ func (h *household) passPeriod() {
 			earlier = h.calendar.monthBefore(made)
 		}
 		return fmt.Appendf(nil, `"made": %q`, earlier.Format(time.RFC3339))
-	}))
+	})
+
+	var compact bytes.Buffer
+	h.check(json.Compact(&compact, checksumPattern.ReplaceAll(list, []byte(`"checksum": ""`))))
+	h.writeFile(name, checksumPattern.ReplaceAll(list, fmt.Appendf(nil, `"checksum": "%x"`, sha256.Sum256(compact.Bytes()))))
 }

@@ -22,10 +22,13 @@ const diskPollInterval = time.Minute
 // a backup is overdue.
 func (p Plan) tolerance() time.Duration { return min(p.Every/7, day) }
 
+// removable reports whether the destination may be on a disk or share that is not always connected.
+func (p Plan) removable() bool { return !p.remote() && !p.Own }
+
 // isAbsent reports whether the error of a listing shows that the folder's disk or share is not
 // connected. A folder that is missing from a connected disk is lost, not absent.
 func (p Plan) isAbsent(err error) bool {
-	if err == nil || p.remote() || p.Own {
+	if err == nil || !p.removable() {
 		return false
 	}
 

@@ -26,7 +26,7 @@ const (
 	sampleSize = 16
 )
 
-// Loss is what an incremental backup has lost since it was made.
+// Loss is what a backup has lost since it was made.
 type Loss string
 
 // The kinds of loss. Each completes "the backup has lost".
@@ -35,15 +35,20 @@ const (
 	lostList  Loss = "its list of blobs"
 
 	lostToDamage Loss = "data, as a check or a restore has found"
+	lostRecord   Loss = "its record, because the list of backups is damaged or missing"
 )
 
-// comparison is the result of comparing a backup's blob list with the copies that exist.
+func lostFile(name string) Loss { return Loss("data, because the file " + name + " is damaged") }
+
+// comparison is the result of comparing a backup's file with its hash, and its blob list with the copies that exist.
 type comparison struct {
 	backup  string
 	loss    Loss
 	missing *blobstore.Key  // one of the lost blobs
 	sample  []blobstore.Key // random blobs of the list
 	expires time.Time       // on the monotonic clock
+
+	damagedFile bool
 }
 
 // compareNewest updates the comparison of the newest backup. It skips one that is known to be
@@ -56,14 +61,14 @@ func (mgr *Manager) compareNewest(ctx context.Context) {
 	listed := mgr.listing.Unlisted == nil
 	mgr.mu.Unlock()
 
-	if !listed || !newest.Incremental || newest.LostBlobs > 0 || newest.Risk != "" {
+	if !listed || newest.Name == "" || newest.LostBlobs > 0 || newest.Risk != "" {
 		return
 	}
 
 	// Listing a large directory shows no progress, so the watchdog has to probe.
 	w := &watchdog{mgr: mgr, plan: p, writes: true}
 	result, err := watch(ctx, w, func(ctx context.Context) (comparison, error) {
-		return mgr.confirmedComparison(ctx, p, newest.Name, last)
+		return mgr.confirmedComparison(ctx, p, newest, last)
 	})
 
 	mgr.mu.Lock()
@@ -80,12 +85,27 @@ func (mgr *Manager) compareNewest(ctx context.Context) {
 
 // confirmedComparison reports a loss only if the backup is still the newest afterwards. An
 // unplugged disk and a pruned backup have no copies either.
-func (mgr *Manager) confirmedComparison(ctx context.Context, p Plan, name string, last comparison) (comparison, error) {
+func (mgr *Manager) confirmedComparison(ctx context.Context, p Plan, newest entry, last comparison) (comparison, error) {
 	d, err := mgr.open(p)
 	if err != nil {
 		return comparison{}, err
 	}
 	defer d.close()
+
+	name := newest.Name
+	cheap := !p.remote() && newest.Bytes <= scrubBytes
+	if cheap && newest.SHA256 != "" {
+		intact, err := matchesHash(ctx, d, newest)
+		if err == nil && !intact {
+			return comparison{backup: name, loss: lostFile(name), damagedFile: true}, nil
+		}
+		if err != nil && !isGone(err) {
+			return comparison{}, err
+		}
+	}
+	if !newest.Incremental {
+		return comparison{}, nil
+	}
 
 	wasRunning := mgr.State().Running
 	result, err := compare(ctx, d, name, last)
@@ -125,7 +145,7 @@ func compare(ctx context.Context, d destination, name string, last comparison) (
 
 	c.backup = name
 	data, err := d.readFile(ctx, name+listSuffix)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, bucket.ErrNotFound) {
+	if err != nil && !isGone(err) {
 		return c, err
 	}
 
@@ -206,6 +226,3 @@ func firstMissing(ctx context.Context, copies blobstore.Store, keys ...blobstore
 	}
 	return nil, nil //nolint:nilnil // none is missing
 }
-
-// Reread makes the next incremental backup read all older copies, and replace the damaged ones.
-func (mgr *Manager) Reread() { mgr.maker.reread.Store(true) }

@@ -59,8 +59,11 @@ func TestRecheckFindsLossInFolder(t *testing.T) {
 		}
 	}
 
-	// A truncated backup does not count, and the one before it has no list.
-	l.must(os.Truncate(strings.TrimSuffix(list(), ".blobs"), 100))
+	// A truncated backup is damaged. A deleted backup does not count, and the one before it has no list.
+	newest := strings.TrimSuffix(list(), ".blobs")
+	l.must(os.Truncate(newest, 100))
+	l.wantLoss("is damaged")
+	l.must(os.Remove(newest))
 	l.wantLoss("list")
 
 	// A blob that the relay had lost was never copied.
@@ -169,8 +172,15 @@ func TestReportedDamageIsReplacedWithoutPruning(t *testing.T) {
 	if s := l.mgr.State(); s.Loss != "" || len(s.Kept) != 2 {
 		t.Errorf("got %+v, want both backups and no loss", s)
 	}
-	if l.mgr.ReportDamage(l.folder, first.Name, nil) {
-		t.Error("the damaged file of an earlier backup counts")
+
+	accepted := l.mgr.ReportDamage(l.folder, first.Name, nil)
+	if s := l.mgr.State(); !accepted || s.Loss != "" || len(s.Reported) != 1 || len(s.Damaged) != 1 {
+		t.Errorf("got %+v, want damage to the earlier backup only", s)
+	}
+
+	l.backUp() // the hash refutes the report
+	if s := l.mgr.State(); len(s.Kept) != 3 || len(s.Reported) > 0 {
+		t.Errorf("got %+v, want all backups", s)
 	}
 
 	l.backUp()

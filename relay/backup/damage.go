@@ -1,6 +1,8 @@
 package backup
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -18,6 +20,10 @@ const MaxDamagedBlobs = 1000
 // folder keeps it across a restart.
 type damage struct {
 	Blobs []protocol.BlobID `json:"blobs"`
+
+	// Files names the backups whose own files are damaged. OnlyEarlier means that the newest backup is not affected.
+	Files       []string `json:"files,omitempty"`
+	OnlyEarlier bool     `json:"only_earlier,omitzero"`
 }
 
 func newDamage(blobs []protocol.BlobID) *damage {
@@ -38,36 +44,75 @@ func SaveDamage(dir string, offsite bool, blobs []protocol.BlobID) error {
 }
 
 // ReportDamage records that a check has found a backup damaged, with these blobs if any. The next
-// backup is due at once, replaces their copies and prunes nothing; [State.Loss] is set until then.
-// place is the backup's folder or bucket, or "" if the checking computer has another path for it.
-// It reports false for a backup that is not the plan's, and for the mere file of an earlier one.
+// backup is due at once, replaces their copies and prunes nothing; [State.Loss] or [State.Reported] is
+// set until then. place is the backup's folder or bucket, or "" if the checking computer has another
+// path for it. It reports false for a backup that is not the plan's.
 func (mgr *Manager) ReportDamage(place, name string, blobs []protocol.BlobID) bool {
-	if place != "" && !mgr.State().isPlace(place) {
+	s := mgr.State()
+	if place != "" && !s.isPlace(place) {
 		return false
 	}
 
+	listed := slices.Concat(s.Kept, s.Damaged, s.Others)
+	at := slices.IndexFunc(listed, func(k Kept) bool { return k.Name == name })
+	if at < 0 {
+		return false
+	}
 	defer mgr.reschedule()
+
+	k := listed[at]
+	inFile := len(blobs) == 0 || !k.Incremental && k.LostBlobs == 0
+	if !inFile {
+		mgr.addDamage(damage{Blobs: blobs})
+		return true
+	}
+
+	newest := at == 0 && len(s.Kept) > 0
+	mgr.addDamage(damage{Files: []string{name}, OnlyEarlier: !newest})
+
+	// The mark shows in listings at once. If it cannot be written now, the next scrub writes it.
+	_ = mgr.edit(context.Background(), chooseFolder(""), func(ctx context.Context, _ *run, d destination) error {
+		return recordConditions(ctx, d, map[string]condition{name: {damaged: true}})
+	})
+	return true
+}
+
+// addDamage merges a report into the known damage, and saves that.
+func (mgr *Manager) addDamage(report damage) {
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
 
-	named := func(k Kept) bool { return k.Name == name }
-	listed := slices.ContainsFunc(mgr.kept, named) || slices.ContainsFunc(mgr.others, named)
-	newest := len(mgr.kept) > 0 && named(mgr.kept[len(mgr.kept)-1])
-	if !listed || !newest && len(blobs) == 0 {
-		return false
+	known := cmp.Or(mgr.damage, &damage{OnlyEarlier: true})
+	files := slices.Concat(known.Files, report.Files)
+	slices.Sort(files)
+
+	mgr.damage = newDamage(slices.Concat(known.Blobs, report.Blobs))
+	mgr.damage.Files = slices.Compact(files)
+	mgr.damage.OnlyEarlier = known.OnlyEarlier && report.OnlyEarlier
+	if mgr.maker.Dir == "" {
+		return
+	}
+
+	if err := appstate.WriteJSON(mgr.maker.Dir, damageFile(mgr.plan.remote()), mgr.damage); err != nil {
+		mgr.log.Warn("the damage to the backups is known only until a restart", "error", err)
+	}
+}
+
+// reportedFiles names the files in the destination of r that a check or a recheck has found damaged.
+func (mgr *Manager) reportedFiles(r *run) (names []string) {
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	if !mgr.plan.sameDestination(r.plan) {
+		return nil
 	}
 
 	if mgr.damage != nil {
-		blobs = slices.Concat(mgr.damage.Blobs, blobs)
+		names = slices.Clone(mgr.damage.Files)
 	}
-	mgr.damage = newDamage(blobs)
-
-	if mgr.maker.Dir != "" {
-		if err := SaveDamage(mgr.maker.Dir, mgr.plan.remote(), blobs); err != nil {
-			mgr.log.Warn("the damage to the backups is known only until a restart", "error", err)
-		}
+	if mgr.compared.damagedFile {
+		names = append(names, mgr.compared.backup)
 	}
-	return true
+	return names
 }
 
 // isPlace reports whether a path or a bucket's address names the destination, and not a copy of it.
@@ -92,6 +137,8 @@ func (mgr *Manager) loadDamage() {
 	found, err := appstate.ReadRequired(mgr.maker.Dir, damageFile(mgr.plan.remote()), &saved)
 	if found || errors.Is(err, appstate.ErrCorrupt) { // a corrupt file still makes a backup due
 		mgr.damage = newDamage(saved.Blobs)
+		mgr.damage.Files = saved.Files
+		mgr.damage.OnlyEarlier = saved.OnlyEarlier
 	}
 }
 
@@ -112,8 +159,8 @@ func (mgr *Manager) settleDamage(r *run) {
 
 // loss returns what the newest backup is known to have lost. mgr.mu must be held.
 func (mgr *Manager) loss() Loss {
-	if mgr.damage != nil {
+	if mgr.damage != nil && !mgr.damage.OnlyEarlier {
 		return lostToDamage
 	}
-	return mgr.compared.loss
+	return cmp.Or(mgr.listing.loss, mgr.compared.loss)
 }

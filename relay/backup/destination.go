@@ -3,8 +3,8 @@ package backup
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"hearth/internal/bucket"
@@ -26,7 +26,7 @@ type destination interface {
 	// takeOver makes this data folder the owner.
 	takeOver(ctx context.Context) error
 
-	// readMarker returns the classified marker, without the backups that no longer exist. If
+	// readMarker returns the classified marker, reconciled with the files. If
 	// another data folder is the owner, it also returns an error that matches bucket.ErrOtherCopy.
 	readMarker(ctx context.Context) (marker, error)
 	writeMarker(ctx context.Context, m marker) error
@@ -35,6 +35,9 @@ type destination interface {
 	names(ctx context.Context) ([]string, error)
 	readFile(ctx context.Context, name string) ([]byte, error)
 	writeFile(ctx context.Context, name string, data []byte) error
+
+	// openFile opens a backup's file, and bypasses the page cache where it can.
+	openFile(ctx context.Context, name string) (io.ReadCloser, error)
 
 	// remove is for a [pruner] and for [removeMoved]. It ignores a file that does not exist.
 	remove(ctx context.Context, name string) error
@@ -78,12 +81,8 @@ type destination interface {
 // isBackupName reports whether name has the form of a backup file name. Such a name
 // cannot point outside the folder.
 func isBackupName(name string) bool {
-	middle, hasPrefix := strings.CutPrefix(name, namePrefix)
-	middle = strings.TrimSuffix(middle, encryptedSuffix)
-	middle, hasSuffix := strings.CutSuffix(middle, nameSuffix)
-	stamp, number, numbered := strings.Cut(middle, "-")
-	_, err := time.Parse(nameTimeLayout, stamp)
-	return hasPrefix && hasSuffix && err == nil && (!numbered || strings.Trim(number, "0123456789") == "")
+	_, ok := parseBackupName(name)
+	return ok
 }
 
 // unusedName returns a backup file name that does not exist yet. Only a guest has a prefix.

@@ -35,6 +35,9 @@ func NewDownload(ctx context.Context, c bucket.Config, dirs ...string) (_ *Downl
 		if err != nil {
 			return nil, err
 		}
+		if choice.Latest[0].Unrecorded { // the caller could not warn of that
+			return nil, fmt.Errorf("the list of backups is damaged or incomplete; add a name to %s, such as %s", choice.Place, choice.Name)
+		}
 		prefix = choice.Place
 		name = choice.Name
 	}

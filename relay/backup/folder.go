@@ -3,7 +3,6 @@ package backup
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -34,7 +33,7 @@ const (
 )
 
 // markerNote explains the marker to users who open it.
-const markerNote = "This file marks a Hearth backup folder. Do not delete it: without it, Hearth treats the folder as an unmounted share."
+const markerNote = "This file marks a Hearth backup folder. It lists the backups, and has a checksum. Do not change or delete it."
 
 // folder is one relay's backup folder.
 type folder struct {
@@ -85,15 +84,20 @@ func (f folder) mark(ctx context.Context) error {
 }
 
 // readMarker loads the marker. The error is a *MissingError, *ForeignFolderError, otherCopyError,
-// or an I/O or parse error.
+// or an I/O error.
 func (f folder) readMarker(ctx context.Context) (marker, error) {
-	m, err := readFolderMarker(f.path)
+	m, sizes, err := readFolderMarker(f.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return marker{Relay: f.maker.Relay}, cmp.Or[error](f.checkMounted(), &MissingError{f.path})
 	}
 	if err != nil {
 		return m, err
 	}
+
+	if m.damaged {
+		m = f.maker.cachedMarker(f.path)
+	}
+	m.reconcile(sizes)
 
 	related, err := f.maker.classify(ctx, &m)
 	if err != nil {
@@ -112,40 +116,46 @@ func (f folder) readMarker(ctx context.Context) (marker, error) {
 	return m, err
 }
 
-// readFolderMarker returns the marker of any relay.
-func readFolderMarker(dir string) (m marker, err error) {
-	path := filepath.Join(dir, markerName)
-	data, err := readLimited(path, maxMarkerSize+1)
-	if err != nil {
-		return m, err
+// readFolderMarker returns the marker of any relay, and the sizes of the files. A missing marker
+// counts as damaged if the other files show that the folder's disk is mounted.
+func readFolderMarker(dir string) (marker, map[string]int64, error) {
+	data, readErr := readLimited(filepath.Join(dir, markerName), maxMarkerSize+1)
+	if readErr != nil && !errors.Is(readErr, fs.ErrNotExist) {
+		return marker{}, nil, readErr
 	}
 
-	if len(data) > maxMarkerSize {
-		err = fmt.Errorf("larger than %d bytes", maxMarkerSize)
-	} else {
-		err = json.Unmarshal(data, &m)
-	}
+	sizes, err := fileSizes(dir, os.Lstat)
 	if err != nil {
-		return marker{}, fmt.Errorf("%s is corrupt: %w; move it away and choose the folder again", path, err)
+		return marker{}, nil, err
 	}
 
-	// Drop backups whose files were deleted or replaced.
-	m.Backups = slices.DeleteFunc(m.Backups, func(e entry) bool {
-		info, err := os.Lstat(filepath.Join(dir, e.Name))
-		return !isBackupName(e.Name) || err != nil || !info.Mode().IsRegular() || info.Size() != e.Bytes
-	})
-	return m, nil
+	_, hasOwner := sizes[ownerName]
+	mounted := hasOwner && hasBackups(sizes)
+	if readErr != nil && !mounted {
+		return marker{}, nil, readErr
+	}
+	return decodeMarker(data), sizes, nil
 }
 
-// Newest returns the path of the newest backup that the owner of a folder has made there. It is
-// empty if there is none, or if the backups are of several databases.
-func Newest(dir string) string {
-	m, _ := readFolderMarker(dir) // it lists none then
-	name, _ := m.newest()
-	if name == "" {
-		return ""
+// fileSizes returns the sizes of Hearth's regular files in dir, by name.
+func fileSizes(dir string, stat func(string) (fs.FileInfo, error)) (map[string]int64, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
 	}
-	return filepath.Join(dir, name)
+
+	sizes := make(map[string]int64)
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), namePrefix) && !HasBackupSuffix(e.Name()) {
+			continue
+		}
+
+		info, err := stat(filepath.Join(dir, e.Name()))
+		if err == nil && info.Mode().IsRegular() {
+			sizes[e.Name()] = info.Size()
+		}
+	}
+	return sizes, nil
 }
 
 // readLimited returns at most limit bytes of a file.
@@ -181,6 +191,16 @@ func (f folder) names(context.Context) (names []string, err error) {
 
 func (f folder) readFile(_ context.Context, name string) ([]byte, error) {
 	return os.ReadFile(filepath.Join(f.path, name))
+}
+
+func (f folder) openFile(_ context.Context, name string) (io.ReadCloser, error) {
+	file, err := os.Open(filepath.Join(f.path, name))
+	if err != nil {
+		return nil, err
+	}
+
+	dropPageCache(file)
+	return file, nil
 }
 
 func (f folder) writeFile(ctx context.Context, name string, data []byte) error {

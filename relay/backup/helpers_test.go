@@ -1,7 +1,6 @@
 package backup_test
 
 import (
-	"bytes"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"go.uber.org/goleak"
 
@@ -144,10 +142,4 @@ func copyFile(t testing.TB, from, to string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-// postdate moves the backup times in a marker one year ahead.
-func postdate(marker []byte) []byte {
-	year := time.Now().UTC().Year()
-	return bytes.ReplaceAll(marker, fmt.Appendf(nil, `"made": "%d-`, year), fmt.Appendf(nil, `"made": "%d-`, year+1))
 }

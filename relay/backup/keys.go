@@ -24,7 +24,7 @@ func (m marker) recipientOf(name string) string {
 
 // newDecryptError describes a backup file that no key opens, with the help of its folder's marker.
 func newDecryptError(file string, err error) *DecryptError {
-	m, _ := readFolderMarker(filepath.Dir(file)) // a copied file has none
+	m, _, _ := readFolderMarker(filepath.Dir(file)) // a copied file has none
 	return &DecryptError{Path: file, Recipient: m.recipientOf(filepath.Base(file)), Err: err}
 }
 
@@ -35,7 +35,7 @@ func (d *Download) Explain(ctx context.Context, err error) {
 		return
 	}
 
-	m, _ := readBucketMarker(ctx, d.client) // the error is of use without the key
+	m, _, _ := readBucketMarker(ctx, d.client) // the error is of use without the key
 	locked.Path = d.URL
 	locked.Recipient = m.recipientOf(path.Base(d.URL))
 }

@@ -50,6 +50,9 @@ func (m Maker) classify(ctx context.Context, mark *marker) (related bool, err er
 		e := &mark.Backups[i]
 		e.Timeline = cmp.Or(e.Timeline, mark.Relay)
 		e.Position = max(e.Position, e.Entries)
+		if e.Encrypted && e.SHA256 == "" { // earlier versions record no identity either
+			e.Identity = cmp.Or(e.Identity, mark.Relay)
+		}
 
 		at := slices.IndexFunc(lineage, func(t store.Timeline) bool { return t.ID == e.Timeline })
 		switch {

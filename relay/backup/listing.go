@@ -33,11 +33,22 @@ type Listing struct {
 	SameDisk   bool // it is on the file system of the database
 
 	periods periods // of the marker
-	newest  entry   // zero if there is no backup
+	newest  entry   // zero if there is no intact backup
+	loss    Loss    // that the listing itself shows
 	marker  *marker // nil once the folder has been found unusable
 }
 
-func listingOf(m marker) Listing { return Listing{periods: m.periods, newest: m.lastOwn(), marker: &m} }
+func listingOf(m marker) Listing {
+	l := Listing{periods: m.periods, newest: m.lastOwn(), marker: &m}
+	last := m.own().last()
+	switch {
+	case last.Damaged:
+		l.loss = lostFile(last.Name)
+	case m.damaged:
+		l.loss = lostRecord
+	}
+	return l
+}
 
 // snapshot is what a destination holds.
 type snapshot struct {
@@ -159,7 +170,7 @@ func contains(dir, path string) bool {
 	}
 }
 
-// Recheck lists the backups again, unless that is in progress, and looks for the blobs of the newest.
+// Recheck lists the backups again, unless that is in progress, and checks the file and the blobs of the newest.
 // The channel is closed at the end, or earlier if the blobs take long; see [State.Comparing].
 // A failure shows only in [Listing], because no backup has failed.
 func (mgr *Manager) Recheck(ctx context.Context) <-chan struct{} {

@@ -2,13 +2,14 @@ package backup
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"filippo.io/age"
@@ -61,6 +62,10 @@ type Maker struct {
 	// true, anyone with the backup can read them.
 	Files func(encrypted bool) ([]archive.File, error)
 
+	// AcceptedID, if not nil, returns the relay ID that the owner has accepted, or "". While Relay
+	// differs from it, one encrypted backup with the accepted identity key stays.
+	AcceptedID func() string
+
 	// Free, if not nil, returns the free bytes on the folder's disk, or 0 if unknown.
 	Free func(folder string) uint64
 
@@ -71,7 +76,7 @@ type Maker struct {
 	// Idle, if not nil, reports that no client needs the relay now. A backup then does not pause.
 	Idle func() bool
 
-	reread   *atomic.Bool      // see Manager.Reread
+	reread   bool              // see Manager.Reread
 	suspects []protocol.BlobID // see Manager.ReportDamage
 	interim  bool              // see Manager.BackUpInterim
 }
@@ -154,7 +159,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	// Each backup can postpone the schedule, so one backup in each interval must count as regular.
 	m.interim = m.interim && marker.hasRegularWithin(p.Every)
 
-	reread := m.reread.Swap(false) || len(m.suspects) == MaxDamagedBlobs
+	reread := m.reread || len(m.suspects) == MaxDamagedBlobs
 	recheck := slices.Concat(marker.last().DamagedCopies, m.suspects)
 	for {
 		j := &job{
@@ -173,6 +178,9 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 		}
 		k, err := j.attempt(ctx, copies)
 		switch {
+		case err == nil && marker.damaged && !guest:
+			k.Findings = []string{"the list of backups was damaged or missing, and is rebuilt; check its disk"}
+			return k, nil
 		case err == nil || ctx.Err() != nil:
 			return k, err
 		case errors.Is(err, archive.ErrNoBlobs): // the relay has just received its first blob
@@ -230,7 +238,8 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		return Kept{}, errors.Join(err, file.Close())
 	}
 
-	identity, err := j.write(ctx, &partFile{File: file, incremental: copies != nil})
+	part := &partFile{file: file, hash: sha256.New(), incremental: copies != nil}
+	identity, err := j.write(ctx, part)
 	closeErr := file.Close()
 	if err := errors.Join(err, closeErr); err != nil {
 		return Kept{}, err
@@ -275,12 +284,16 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 	j.release() // an upload can take hours
 	e := entry{
 		Kept:          k,
+		SHA256:        hex.EncodeToString(part.hash.Sum(nil)),
 		Timeline:      j.lineage[len(j.lineage)-1].ID,
 		Position:      max(totals.Entries, j.entries),
 		Empty:         !j.hasData && len(j.omitted) == 0,
 		Loss:          j.blobs.loss,
 		DamagedCopies: j.blobs.damaged,
 		Heads:         j.heads,
+	}
+	if k.Encrypted {
+		e.Identity = j.Relay
 	}
 	if j.compressed {
 		e.PlainSize = j.plainSize

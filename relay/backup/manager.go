@@ -24,6 +24,7 @@ type Manager struct {
 	log     *slog.Logger
 	changed func()        // called when State changes
 	replan  chan struct{} // wakes Run after a plan change or a backup
+	reread  atomic.Bool   // see Reread
 
 	mu         sync.Mutex
 	plan       Plan
@@ -73,7 +74,7 @@ type State struct {
 	Running     bool
 	Done, Total uint64    // progress of the running backup, in bytes
 	ProgressAt  time.Time // when it last made progress, on the monotonic clock
-	Kept        []Kept    // newest first
+	Kept        []Kept    // newest first, without the damaged backups
 	Note        string    // why the destination does not give space back, in sentences
 
 	// Loss is what a recheck or a check has found the newest backup to have lost. Comparing means that the
@@ -84,6 +85,12 @@ type State struct {
 	// Others lists the backups that hold data which the relay lacks, newest first: those of a lost
 	// database, and those made after a backup that was restored. They are never pruned.
 	Others []Kept
+
+	// Damaged and Unrecorded list the backups that do not count, newest first; see [Kept].
+	Damaged, Unrecorded []Kept
+
+	// Reported names the backups whose files a check has found damaged since the last backup.
+	Reported []string
 }
 
 // NewManager returns a manager for a valid plan, which may lack a destination. It does not read
@@ -92,7 +99,6 @@ func NewManager(m Maker, p Plan, log *slog.Logger, changed func()) *Manager {
 	if changed == nil {
 		changed = func() {}
 	}
-	m.reread = new(atomic.Bool)
 	mgr := &Manager{maker: m, plan: p, log: log, changed: changed, replan: make(chan struct{}, 1), abandoned: make(map[string]int)}
 	mgr.loadFailure()
 	return mgr
@@ -113,6 +119,16 @@ func (mgr *Manager) State() State {
 		s.Due = now.Add(mgr.untilDue(now))
 	}
 
+	if m := mgr.listing.marker; m != nil {
+		s.Damaged = m.ownDamaged()
+		s.Unrecorded = slices.Clone(m.unrecorded)
+	}
+	if mgr.damage != nil {
+		s.Reported = slices.Clone(mgr.damage.Files)
+	}
+
+	slices.Reverse(s.Damaged)
+	slices.Reverse(s.Unrecorded)
 	slices.Reverse(s.Kept)
 	slices.Reverse(s.Others)
 	return s

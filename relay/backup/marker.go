@@ -2,7 +2,6 @@ package backup
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +16,7 @@ const (
 	// distinguishes a mounted share from an empty mount point.
 	markerName = "hearth-backups.json"
 
-	// maxMarkerSize is the read limit in bytes. A thousand backups take about 300 kB.
+	// maxMarkerSize is the read limit in bytes. A thousand backups take about 700 kB.
 	maxMarkerSize = 8 << 20
 
 	// maxNamed limits the backups that an error lists.
@@ -34,13 +33,31 @@ type marker struct {
 	// Runs counts the incremental backups. It selects the copies that the next one rechecks.
 	Runs uint64 `json:"incremental_runs,omitzero"`
 
+	// Turn counts all backups. It selects the files that a scrub checks.
+	Turn uint64 `json:"turn,omitzero"`
+
 	periods // of the last pruning
+
+	// Checksum is the SHA-256 of the marker as compact JSON, with an empty value in this field.
+	Checksum string `json:"checksum"`
+
+	damaged    bool   // the file is corrupt or missing, and any entries are from the listingCache
+	unrecorded []Kept // see [Kept.Unrecorded]; oldest first
 }
 
 // entry is a backup in a marker. Earlier versions write only Kept, and drop the rest when they
 // rewrite the marker.
 type entry struct {
 	Kept
+
+	// SHA256 is the hash of the file. Unreadable means that the last scrub could not read the file.
+	SHA256     string `json:"sha256,omitempty"`
+	Unreadable bool   `json:"unreadable,omitzero"`
+
+	growth int64 // of the file since it was written, in bytes; negative if it is shorter
+
+	// Identity is the relay ID of the identity key in an encrypted backup.
+	Identity string `json:"identity,omitempty"`
 
 	// Timeline and Position are the state of the database: its current timeline, and the
 	// entries in all its streams, also the corrupt ones.
@@ -73,17 +90,12 @@ type entry struct {
 	Heads map[string]uint64 `json:"heads,omitzero"`
 }
 
-func (m marker) encode(note string) ([]byte, error) {
-	m.Note = note
-	data, err := json.MarshalIndent(m, "", "  ")
-	return append(data, '\n'), err
-}
-
-// split returns the backups that the relay's database continues, and the others. It leaves out
+// split returns the intact backups that the relay's database continues, and the others. It leaves out
 // the empty ones of another database, which are not worth a warning or a restore.
 func (m marker) split() (own, others []Kept) {
 	for _, e := range m.Backups {
 		switch {
+		case !e.Other && e.Damaged:
 		case !e.Other:
 			own = append(own, e.Kept)
 		case !e.Empty:
@@ -93,10 +105,29 @@ func (m marker) split() (own, others []Kept) {
 	return own, others
 }
 
-// lastOwn returns the newest backup that the relay's database continues, or a zero entry.
+// filter returns the marker with only the entries that keep accepts.
+func (m marker) filter(keep func(entry) bool) marker {
+	m.Backups = slices.DeleteFunc(slices.Clone(m.Backups), func(e entry) bool { return !keep(e) })
+	return m
+}
+
+// own returns the marker with only the backups that the relay's database continues.
+func (m marker) own() marker { return m.filter(func(e entry) bool { return !e.Other }) }
+
+// ownDamaged returns the damaged backups that the relay's database continues.
+func (m marker) ownDamaged() (list []Kept) {
+	for _, e := range m.Backups {
+		if !e.Other && e.Damaged {
+			list = append(list, e.Kept)
+		}
+	}
+	return list
+}
+
+// lastOwn returns the newest intact backup that the relay's database continues, or a zero entry.
 func (m marker) lastOwn() entry {
 	for _, e := range slices.Backward(m.Backups) {
-		if !e.Other {
+		if !e.Other && !e.Damaged {
 			return e
 		}
 	}
@@ -124,12 +155,15 @@ func (m marker) newest() (string, error) {
 		if k.Name == m.lastOwn().Name {
 			details += "; the database that the relay used last"
 		}
+		if k.Damaged {
+			details += "; damaged"
+		}
 		choices = append(choices, k.Name+" ("+details+")")
 	}
 	return "", fmt.Errorf("%w; add one of these names to the address: %s", ErrSeveralDatabases, strings.Join(choices, ", "))
 }
 
-// latest returns the newest backup of each lineage, newest first and at most maxNamed.
+// latest returns each lineage's backups back to its newest intact backup, newest first and at most maxNamed.
 func (m marker) latest() (list []Kept) {
 	seen := make(map[string]bool)
 	for _, e := range slices.Backward(m.Backups) {
@@ -137,7 +171,7 @@ func (m marker) latest() (list []Kept) {
 		if !seen[lineage] && len(list) < maxNamed {
 			list = append(list, e.Kept)
 		}
-		seen[lineage] = true
+		seen[lineage] = seen[lineage] || !e.Damaged
 	}
 	return list
 }
@@ -152,6 +186,7 @@ func addToMarker(ctx context.Context, d destination, e entry, runs uint64) error
 
 	e.Skew = retention.NextSkew(m.history(), e.Made)
 	m.Runs = runs
+	m.Turn++
 	m.Backups = append(m.Backups, e)
 	for i := range len(m.Backups) - backupsWithHeads {
 		m.Backups[i].Heads = nil

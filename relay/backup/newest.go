@@ -2,7 +2,6 @@ package backup
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"hearth/internal/bucket"
@@ -18,7 +18,8 @@ import (
 // ErrSeveralDatabases means that a restore needs the name of a backup.
 var ErrSeveralDatabases = errors.New("the backups are of several databases, as after a loss or a restore")
 
-// Choice is the backup that a backup folder or a bucket stands for: its newest.
+// Choice is the backup that a backup folder or a bucket stands for: the newest that is not known to
+// be damaged. An unrecorded or a damaged backup is the choice only if there is no better backup.
 type Choice struct {
 	Place   string // the folder, or the address of the prefix
 	Name    string
@@ -28,15 +29,18 @@ type Choice struct {
 	// Timeline differs between databases, and changes with a restore.
 	Timeline string
 
-	// Damaged lists the newer backups whose files no longer have the size that they were written with.
+	// Damaged lists the newer backups whose files are known to have changed since they were written.
 	Damaged []string
+
+	// ListDamaged means that the list of backups is corrupt, missing or unreadable. All backups are then unrecorded.
+	ListDamaged bool
 
 	// Guests names the newest backup of each guest, unless it is older than the choice; see [Kept.Guest].
 	// It is never the choice, because it may be of a trial copy. Guests is also set with an error.
 	Guests []string
 
-	// Listed has the place's backups, oldest first. Latest has those to choose from: this one, or
-	// the newest of each database. They and Place are also set with [ErrSeveralDatabases].
+	// Listed has the place's backups, also the damaged and unrecorded ones, oldest first. Latest has those to
+	// choose from: this one, or the newest of each database. They and Place are also set with [ErrSeveralDatabases].
 	Listed, Latest []Kept
 
 	// MovedTo is where a note in the place says that later backups go, or "". It is also set with an
@@ -47,16 +51,9 @@ type Choice struct {
 // ChooseInFolder returns the newest backup in a backup folder, or in a copy of a bucket's prefix.
 // It changes nothing. If there is no single choice, the error lists the backups.
 func ChooseInFolder(dir string) (Choice, error) {
-	entries, err := os.ReadDir(dir)
+	sizes, err := fileSizes(dir, os.Stat)
 	if err != nil {
 		return Choice{}, err
-	}
-
-	sizes := make(map[string]int64)
-	for _, e := range entries {
-		if info, err := os.Stat(filepath.Join(dir, e.Name())); err == nil && info.Mode().IsRegular() {
-			sizes[e.Name()] = info.Size()
-		}
 	}
 
 	markers := markerNames(sizes)
@@ -69,6 +66,16 @@ func ChooseInFolder(dir string) (Choice, error) {
 	choice.MovedTo = readMoved(sizes, read)
 	choice.Guests = newerGuests(sizes, choice.Latest)
 	return choice, err
+}
+
+// Newest returns the path of the newest intact backup that the owner of a folder has made there. It is
+// empty if there is none, or if the backups are of several databases.
+func Newest(dir string) string {
+	c, err := ChooseInFolder(dir)
+	if err != nil || c.Latest[0].Damaged || c.Latest[0].Unrecorded {
+		return ""
+	}
+	return filepath.Join(dir, c.Name)
 }
 
 // newerGuests returns the newest backup of each guest among files, unless one of latest is newer.
@@ -111,7 +118,7 @@ func ChooseInBucket(ctx context.Context, c bucket.Config) (Choice, error) {
 	read := func(name string) ([]byte, error) { return client.Read(ctx, name, maxMarkerSize) }
 	movedTo := readMoved(sizes, read)
 
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(sizes)), isBackupName) {
+	if !hasBackups(sizes) {
 		if c.URL, err = findPrefix(ctx, client); err != nil {
 			return Choice{MovedTo: movedTo}, err
 		}
@@ -125,52 +132,64 @@ func ChooseInBucket(ctx context.Context, c bucket.Config) (Choice, error) {
 
 // choose selects among the files of a place by the last of its markers.
 func choose(place string, sizes map[string]int64, markers []string, read func(name string) ([]byte, error)) (Choice, error) {
-	if len(markers) == 0 {
-		return Choice{}, needsName(place, sizes, "the list of backups is missing")
-	}
-
-	data, err := read(markers[len(markers)-1])
-	if err != nil {
-		return Choice{}, err
-	}
-
-	var all marker
-	if json.Unmarshal(data, &all) != nil {
-		return Choice{}, needsName(place, sizes, "the list of backups is corrupt")
-	}
-	all.Backups = slices.DeleteFunc(all.Backups, func(e entry) bool {
-		_, exists := sizes[e.Name]
-		return !exists || !isBackupName(e.Name)
-	})
-
-	var whole marker
-	whole.Backups = slices.DeleteFunc(slices.Clone(all.Backups), func(e entry) bool { return sizes[e.Name] != e.Bytes })
-	var listed []Kept
-	for _, e := range whole.Backups {
-		if !e.Other || !e.Empty {
-			listed = append(listed, e.Kept)
+	var data []byte
+	if len(markers) > 0 {
+		var err error
+		data, err = read(markers[len(markers)-1])
+		if err != nil && !errors.Is(err, syscall.EIO) { // a bad sector must not hide the backups
+			return Choice{}, err
 		}
 	}
 
+	m := decodeMarker(data)
+	m.reconcile(sizes)
+	c := Choice{Place: place, Listed: m.listed(), ListDamaged: m.damaged}
+
+	whole := m.filter(func(e entry) bool { return e.growth == 0 })
 	name, err := whole.newest()
 	if err != nil {
-		return Choice{Place: place, Listed: listed, Latest: whole.latest()}, fmt.Errorf("%s: %w", place, err)
+		c.Latest = whole.latest()
+		return c, fmt.Errorf("%s: %w", place, err)
 	}
-	if name == "" {
+
+	chosen := m.own().last()
+	switch {
+	case name != "":
+		chosen = m.lastOwn()
+	case len(m.unrecorded) > 0:
+		chosen = entry{Kept: m.unrecorded[len(m.unrecorded)-1]}
+	case chosen.Name == "":
 		return Choice{}, needsName(place, sizes, "no backup matches the list of backups")
 	}
 
-	at := slices.IndexFunc(all.Backups, func(e entry) bool { return e.Name == name })
-	chosen := all.Backups[at]
-	c := Choice{Place: place, Name: name, Made: chosen.Made, Entries: chosen.Entries, Timeline: chosen.Timeline}
-	c.Listed = listed
+	c.Name = chosen.Name
+	c.Made = chosen.Made
+	c.Entries = chosen.Entries
+	c.Timeline = chosen.Timeline
 	c.Latest = []Kept{chosen.Kept}
-	for _, e := range all.Backups[at+1:] {
-		if !whole.lists(e.Name) {
-			c.Damaged = append(c.Damaged, e.Name)
+
+	at := slices.IndexFunc(c.Listed, func(k Kept) bool { return k.Name == c.Name })
+	for _, k := range c.Listed[at+1:] {
+		if k.Damaged {
+			c.Damaged = append(c.Damaged, k.Name)
 		}
 	}
 	return c, nil
+}
+
+// listed returns [Choice.Listed]. The entries keep their order, because the clock may have been set back.
+func (m marker) listed() (list []Kept) {
+	unrecorded := m.unrecorded
+	for _, e := range m.Backups {
+		for len(unrecorded) > 0 && compareByName(unrecorded[0], e.Kept) < 0 {
+			list = append(list, unrecorded[0])
+			unrecorded = unrecorded[1:]
+		}
+		if !e.Other || !e.Empty {
+			list = append(list, e.Kept)
+		}
+	}
+	return append(list, unrecorded...)
 }
 
 // needsName returns an error that lists the last backups of a place.

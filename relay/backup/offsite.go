@@ -3,7 +3,6 @@ package backup
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -102,10 +101,15 @@ func (o *offsite) readMarker(ctx context.Context) (marker, error) {
 		return marker{}, ownerErr
 	}
 
-	m, err := readBucketMarker(ctx, o.client)
+	m, sizes, err := readBucketMarker(ctx, o.client)
 	if err != nil {
 		return m, err
 	}
+	if m.damaged && !otherRelay {
+		m = o.maker.cachedMarker(o.client.String())
+	}
+	m.reconcile(sizes)
+
 	if !otherRelay {
 		m.Relay = cmp.Or(m.Relay, o.maker.Relay)
 	}
@@ -124,32 +128,26 @@ func (o *offsite) readMarker(ctx context.Context) (marker, error) {
 	return m, ownerErr
 }
 
-// readBucketMarker returns the newest marker of any relay, or an empty one.
-func readBucketMarker(ctx context.Context, client *bucket.Client) (m marker, err error) {
+// readBucketMarker returns the newest marker of any relay, or an empty one, and the sizes of the files.
+func readBucketMarker(ctx context.Context, client *bucket.Client) (marker, map[string]int64, error) {
 	sizes, err := client.List(ctx, "", false)
 	if err != nil {
-		return m, err
+		return marker{}, nil, err
 	}
 	if _, found := sizes[blobstore.MarkerFile]; found {
-		return m, fmt.Errorf("%s holds a relay's content, not its backups: choose another prefix", client)
+		return marker{}, nil, fmt.Errorf("%s holds a relay's content, not its backups: choose another prefix", client)
 	}
 
 	markers := markerNames(sizes)
 	if len(markers) == 0 {
-		return m, nil
+		return marker{damaged: hasBackups(sizes)}, sizes, nil
 	}
 
-	name := markers[len(markers)-1]
-	data, err := client.Read(ctx, name, maxMarkerSize)
+	data, err := client.Read(ctx, markers[len(markers)-1], maxMarkerSize)
 	if err != nil {
-		return m, err
+		return marker{}, nil, err
 	}
-	if err := json.Unmarshal(data, &m); err != nil {
-		return m, fmt.Errorf("%s/%s is corrupt: %w; delete it", client, name, err)
-	}
-
-	m.Backups = slices.DeleteFunc(m.Backups, func(e entry) bool { return !isBackupName(e.Name) || sizes[e.Name] != e.Bytes })
-	return m, nil
+	return decodeMarker(data), sizes, nil
 }
 
 // markerNames returns the markers of a listing, oldest first.
@@ -194,6 +192,10 @@ func (o *offsite) names(ctx context.Context) ([]string, error) {
 
 func (o *offsite) readFile(ctx context.Context, name string) ([]byte, error) {
 	return o.client.Read(ctx, name, maxListSize)
+}
+
+func (o *offsite) openFile(ctx context.Context, name string) (io.ReadCloser, error) {
+	return o.client.Get(ctx, name, 0, -1)
 }
 
 func (o *offsite) writeFile(ctx context.Context, name string, data []byte) error {

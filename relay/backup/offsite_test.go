@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -46,7 +45,7 @@ func TestOffsiteInterrupted(t *testing.T) {
 		var uploads int
 		s.locked(func() { uploads = s.uploads[s.key(old)] })
 		// The owner, the marker, the backup, its list, the blob and the marker of the blobs.
-		if objects := s.names(""); uploads != 1 || len(objects) != 6 || len(names(t, s.dir)) != 0 {
+		if objects := s.names(""); uploads != 1 || len(objects) != 6 || !s.hasOnlyListing() {
 			t.Fatalf("request %d: %d uploads of the blob, objects %q, files %q", stopAt, uploads, objects, names(t, s.dir))
 		}
 		if requests.Load() < stopAt {
@@ -459,7 +458,7 @@ func TestDownload(t *testing.T) {
 	s.Put(prefix+"hearth-backups.9.json", []byte("{"))
 	wantError("", first.Name)
 	s.wantRestorable(first.Name)
-	if left, err := os.ReadDir(s.dir); err != nil || len(left) > 0 {
-		t.Errorf("files = %v, %v", left, err)
+	if !s.hasOnlyListing() {
+		t.Errorf("files = %v", names(t, s.dir))
 	}
 }

@@ -212,3 +212,8 @@ func (s *site) wantFailure(mgr *backup.Manager, text string) {
 		s.Fatalf("got %v, want an error with %q", err, text)
 	}
 }
+
+// hasOnlyListing reports whether the data folder has the copy of the list of backups, and no other file.
+func (s *site) hasOnlyListing() bool {
+	return slices.Equal(names(s, s.dir), []string{"offsite-listing.json"})
+}

@@ -35,11 +35,18 @@ func (mgr *Manager) ListOthers(ctx context.Context, place Plan) ([]Kept, error) 
 // DeleteOthers deletes some of the backups that [Manager.ListOthers] returns, and the copies of
 // blobs that only they need. It returns [ErrRunning] during a backup.
 func (mgr *Manager) DeleteOthers(ctx context.Context, place Plan, names []string) error {
+	return mgr.edit(ctx, choosePlace(place), func(ctx context.Context, r *run, d destination) error {
+		return mgr.deleteOthers(ctx, r, d, names)
+	})
+}
+
+// edit calls do with a destination under a watchdog, and then reloads the list. No backup runs meanwhile.
+func (mgr *Manager) edit(ctx context.Context, choose func(*Plan) error, do func(context.Context, *run, destination) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
 	r := &run{cancel: cancel}
-	if err := mgr.begin(r, choosePlace(place)); err != nil {
+	if err := mgr.begin(r, choose); err != nil {
 		return err
 	}
 	defer func() {
@@ -50,18 +57,20 @@ func (mgr *Manager) DeleteOthers(ctx context.Context, place Plan, names []string
 	}()
 
 	w := &watchdog{mgr: mgr, plan: r.plan, writes: true}
-	return w.run(ctx, func(ctx context.Context) error { return mgr.deleteOthers(ctx, r, names) })
+	return w.run(ctx, func(ctx context.Context) error {
+		d, err := mgr.open(r.plan)
+		if err != nil {
+			return err
+		}
+		defer d.close()
+		defer mgr.reload(ctx, r.plan, d)
+
+		return do(ctx, r, d)
+	})
 }
 
-func (mgr *Manager) deleteOthers(ctx context.Context, r *run, names []string) error {
-	d, err := mgr.open(r.plan)
-	if err != nil {
-		return err
-	}
-	defer d.close()
-	defer mgr.reload(ctx, r.plan, d)
-
-	p := pruner{dest: d}
+func (mgr *Manager) deleteOthers(ctx context.Context, r *run, d destination, names []string) error {
+	p := mgr.newPruner(d)
 	if err := p.deleteOthers(ctx, names); err != nil {
 		return err
 	}

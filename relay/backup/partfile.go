@@ -3,6 +3,7 @@ package backup
 import (
 	"errors"
 	"fmt"
+	"hash"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -27,14 +28,16 @@ const (
 // partFile is the file of a backup in progress. It syncs incrementally and keeps its data out of
 // the page cache, which other files need more.
 type partFile struct {
-	*os.File
+	file        *os.File
+	hash        hash.Hash // of the written bytes
 	incremental bool
 	size        uint64
 	dirty       int // bytes since the last sync
 }
 
 func (f *partFile) Write(p []byte) (int, error) {
-	n, err := f.File.Write(p)
+	n, err := f.file.Write(p)
+	f.hash.Write(p[:n])
 	f.size += uint64(n)
 	f.dirty += n
 	if err != nil {
@@ -50,10 +53,10 @@ func (f *partFile) Write(p []byte) (int, error) {
 // flush syncs the file and evicts it from the page cache.
 func (f *partFile) flush() error {
 	f.dirty = 0
-	if err := f.Sync(); err != nil {
+	if err := f.file.Sync(); err != nil {
 		return err
 	}
-	dropPageCache(f.File)
+	dropPageCache(f.file)
 	return nil
 }
 
@@ -77,7 +80,7 @@ func (f *partFile) explain(err error, unwritten int) error {
 	if f.incremental {
 		advice = "even with --incremental, this one needs a disk without that limit"
 	}
-	return fileSizeError(fmt.Sprintf("the backup is too large for %s, where a file can have at most %s: %s", filepath.Dir(f.Name()), limit, advice))
+	return fileSizeError(fmt.Sprintf("the backup is too large for %s, where a file can have at most %s: %s", filepath.Dir(f.file.Name()), limit, advice))
 }
 
 // fileSizeError reports that a backup exceeds a limit on the size of files. It matches EFBIG on

@@ -23,7 +23,7 @@ func TestLimitOfFAT32(t *testing.T) {
 		{maxFAT32 + 1, syscall.ENOSPC, syscall.ENOSPC},
 		{maxFAT32, syscall.EIO, syscall.EIO},
 	} {
-		f := partFile{File: os.Stdin, size: c.size}
+		f := partFile{file: os.Stdin, size: c.size}
 		err := f.explain(c.cause, 100)
 		named := strings.Contains(err.Error(), "4 GiB, as on FAT32") && !durable.DiskFull(err)
 		if !errors.Is(err, c.want) || named != errors.Is(c.want, syscall.EFBIG) {

@@ -135,6 +135,16 @@ type Kept struct {
 	// Guest means that another data folder owns the backup folder. Such a backup is not
 	// listed, replaces no other, and is never pruned.
 	Guest bool `json:"-"`
+
+	// Damaged means that the file has changed since it was written.
+	Damaged bool `json:"damaged,omitzero"`
+
+	// Unrecorded means that the list of backups lacks the file, which may therefore be another
+	// relay's. Its content is unknown, and it is never pruned.
+	Unrecorded bool `json:"-"`
+
+	// Findings describes the faults that a new backup has found in its destination.
+	Findings []string `json:"-"`
 }
 
 // Lacking identifies a stream that is missing from a backup.

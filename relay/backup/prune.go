@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -27,6 +28,21 @@ import (
 type pruner struct {
 	dest    destination
 	deleted int // backups and copies so far
+
+	identity string // the accepted relay ID if the relay has another ID, or ""
+}
+
+func (mgr *Manager) newPruner(d destination) *pruner {
+	p := &pruner{dest: d}
+	if mgr.maker.AcceptedID == nil {
+		return p
+	}
+
+	accepted := mgr.maker.AcceptedID()
+	if accepted != mgr.maker.Relay {
+		p.identity = accepted
+	}
+	return p
 }
 
 // pruneBackups deletes the backups of the relay's lineage that a plan does not keep. The marker
@@ -38,7 +54,15 @@ func (p *pruner) pruneBackups(ctx context.Context, plan Plan) error {
 	}
 
 	plan = plan.inherit(m.periods)
-	err = p.deleteBackups(ctx, superseded(m, plan.retention()))
+	names := p.superseded(m, plan)
+	var replaced []string
+	for _, e := range m.Backups {
+		if e.growth != 0 && slices.Contains(names, e.Name) && !p.isRemnant(ctx, e) {
+			replaced = append(replaced, e.Name)
+		}
+	}
+
+	err = p.deleteBackups(ctx, names, replaced)
 	if m.periods == plan.periods() {
 		return err
 	}
@@ -51,10 +75,60 @@ func (p *pruner) pruneBackups(ctx context.Context, plan Plan) error {
 	return cmp.Or(err, recordErr)
 }
 
-// superseded returns the names of the backups that may go, oldest first. While the newest lacks
-// streams, there are none. While it lacks blobs, the last backup before each loss stays.
-func superseded(m marker, policy retention.Policy) (names []string) {
-	own := slices.DeleteFunc(slices.Clone(m.Backups), func(e entry) bool { return e.Other })
+// isRemnant reports whether a resized file is the start of a backup, and not a file that the owner
+// has put in its place. Without a hash, the entry had no checksum either, and its size may be wrong.
+func (p *pruner) isRemnant(ctx context.Context, e entry) bool {
+	if e.growth > 0 || e.SHA256 == "" {
+		return false
+	}
+
+	file, err := p.dest.openFile(ctx, e.Name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+
+	magic := archiveMagic
+	if e.Encrypted {
+		magic = ageMagic
+	}
+	start, err := io.ReadAll(io.LimitReader(file, int64(len(magic))))
+	return err == nil && strings.HasPrefix(magic, string(start))
+}
+
+// superseded returns the names of the backups that may go, oldest first. It applies the plan to all
+// backups, to those that are not damaged, and to those that were also readable. A backup stays if any
+// result keeps it. So a faulty backup takes no place of a better backup, and expires with its period.
+func (p *pruner) superseded(m marker, plan Plan) (names []string) {
+	all := m.own()
+	intact := all.filter(func(e entry) bool { return !e.Damaged })
+	readable := intact.filter(func(e entry) bool { return !e.Unreadable })
+
+	stays := make(map[string]bool)
+	for _, view := range []marker{all, intact, readable} {
+		gone := expired(view, plan.inherit(m.periods).retention())
+		for _, e := range view.Backups {
+			stays[e.Name] = stays[e.Name] || !slices.Contains(gone, e.Name)
+		}
+
+		if p.identity != "" {
+			withKey := view.filter(func(e entry) bool { return e.Identity == p.identity })
+			stays[withKey.last().Name] = true
+		}
+	}
+
+	for _, e := range all.Backups {
+		if !stays[e.Name] {
+			names = append(names, e.Name)
+		}
+	}
+	return names
+}
+
+// expired returns the names of the backups of one lineage that a policy does not keep. While the newest
+// lacks streams, there are none. While it lacks blobs, the last backup before each loss stays.
+func expired(m marker, policy retention.Policy) (names []string) {
+	own := m.Backups
 	if len(own) == 0 || len(own[len(own)-1].Lacking) > 0 {
 		return nil
 	}
@@ -89,15 +163,20 @@ func (p *pruner) deleteOthers(ctx context.Context, names []string) error {
 			return fmt.Errorf("nothing was deleted: %q is not a backup of another database", name)
 		}
 	}
-	return p.deleteBackups(ctx, names)
+	return p.deleteBackups(ctx, names, nil)
 }
 
-func (p *pruner) deleteBackups(ctx context.Context, names []string) (err error) {
+// deleteBackups removes the named backups from the marker, and deletes their files, except those in spare.
+func (p *pruner) deleteBackups(ctx context.Context, names, spare []string) (err error) {
 	if len(names) == 0 {
 		return nil
 	}
 
 	for _, name := range names {
+		if slices.Contains(spare, name) {
+			continue
+		}
+
 		// The list goes first, because one without a backup would keep its blobs for ever.
 		removeErr := p.dest.remove(ctx, name+listSuffix)
 		if removeErr == nil {

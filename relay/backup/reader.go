@@ -16,8 +16,11 @@ import (
 	"hearth/relay/store"
 )
 
-// ageMagic starts a file encrypted with age.
-const ageMagic = "age-encryption.org/"
+// The starts of a file that is encrypted with age, and of an archive of any version.
+const (
+	ageMagic     = "age-encryption.org/"
+	archiveMagic = "HEARTH-ARCHIVE"
+)
 
 // Reader reads a backup.
 type Reader struct {

@@ -26,6 +26,7 @@ type run struct {
 	damage *damage // of dest when the run began; may be nil
 
 	requests  int  // that were open when the run began
+	reread    bool // see [Manager.Reread]
 	interim   bool // see [Manager.BackUpInterim]
 	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
 	cancel    context.CancelCauseFunc
@@ -175,6 +176,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	mgr.adjustUpload(mgr.plan) // sets the limit
 	mgr.mu.Unlock()
 
+	r.reread = mgr.reread.Swap(false)
 	created, err := mgr.create(ctx, r, progress)
 	if d.isFull(err) && mgr.makeRoom(ctx, r) {
 		created, err = mgr.create(ctx, r, progress)
@@ -183,11 +185,20 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	switch {
 	case durable.DiskFull(err) && d.isFull(err):
 		err = fullError{err}
-	case err != nil || r.chosen:
+	case err != nil || r.chosen && created.Guest:
 	case created.Guest:
 		mgr.refresh(ctx)
 	default:
-		mgr.finish(ctx, r, created)
+		findings, scrubErr := mgr.scrub(ctx, r, created.Name)
+		if scrubErr != nil {
+			findings = append(findings, "no earlier backup was deleted, because their check did not finish: "+scrubErr.Error())
+		}
+		if !r.chosen {
+			mgr.finish(ctx, r, created, scrubErr == nil)
+		}
+
+		created.Findings = append(created.Findings, findings...)
+		mgr.logFindings(r, created.Findings)
 	}
 	return created, mgr.explainFull(r, err)
 }
@@ -211,6 +222,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 
 	startedAt := time.Now()
 	maker := mgr.maker
+	maker.reread = r.reread
 	maker.interim = r.interim || r.scheduled && r.requests > 0
 	if r.damage != nil {
 		maker.suspects = r.damage.Blobs
@@ -244,6 +256,12 @@ func (mgr *Manager) setProgress(done, total uint64) {
 // makeRoom prunes a full destination, and reports whether that deleted anything. The owner may
 // keep fewer backups now, or have deleted some. Blobs that await this backup stay.
 func (mgr *Manager) makeRoom(ctx context.Context, r *run) bool {
+	findings, err := mgr.scrub(ctx, r, "")
+	mgr.logFindings(r, findings)
+	if err != nil {
+		return false
+	}
+
 	deleted, _ := mgr.prune(ctx, r, "", mgr.maker.inventory())
 	if deleted > 0 {
 		mgr.reload(ctx, r.plan, r.dest)
@@ -251,13 +269,19 @@ func (mgr *Manager) makeRoom(ctx context.Context, r *run) bool {
 	return deleted > 0
 }
 
+func (mgr *Manager) logFindings(r *run, findings []string) {
+	for _, finding := range findings {
+		mgr.log.Warn("a backup has found a fault in its destination", "folder", r.plan.Folder, "fault", finding)
+	}
+}
+
 // prune deletes unused copies, except those of the blobs in spare, which may be nil. In the plan's
 // destination, it first deletes old backups. made names the new backup, if any. The note says why
 // some data stays, as a sentence.
 func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobstore.Inventory) (deleted int, note string) {
-	p := pruner{dest: r.dest}
+	p := mgr.newPruner(r.dest)
 	var backupsErr error
-	if !r.chosen {
+	if !r.chosen && !r.reread {
 		backupsErr = p.pruneBackups(ctx, mgr.prunePlan(r))
 	}
 	if backupsErr != nil {
@@ -279,15 +303,19 @@ func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobst
 }
 
 // finish prunes after a backup and reloads the list. A failure does not fail the backup.
-func (mgr *Manager) finish(ctx context.Context, r *run, created Kept) {
+func (mgr *Manager) finish(ctx context.Context, r *run, created Kept, scrubbed bool) {
 	var spare blobstore.Inventory
 	if created.LostBlobs > 0 { // a copy may be the last one, even if no list names it
 		spare = mgr.maker.inventory()
 	}
 
+	mgr.mu.Lock()
+	reported := mgr.damage != nil
+	mgr.mu.Unlock()
+
 	// Older backups contain the streams that this one lacks. After a report of damage, the owner may be reading one.
 	var note string
-	if len(created.Lacking) == 0 && r.damage == nil {
+	if len(created.Lacking) == 0 && scrubbed && !reported {
 		_, note = mgr.prune(ctx, r, created.Name, spare)
 	}
 	note = strings.TrimSpace(note + " " + r.dest.note(ctx))
@@ -300,6 +328,8 @@ func (mgr *Manager) finish(ctx context.Context, r *run, created Kept) {
 	if mgr.plan.sameDestination(r.plan) {
 		mgr.note = note
 		mgr.kept = append(mgr.kept, created)
+		mgr.listing.loss = ""
+		mgr.compared = comparison{}
 	}
 	mgr.mu.Unlock()
 

@@ -103,7 +103,8 @@ func (mgr *Manager) untilDue(now time.Time) time.Duration {
 	}
 
 	last := mgr.kept[len(mgr.kept)-1]
-	if mgr.plan.hasNewKey(last) || mgr.damage != nil || mgr.requests > 0 {
+	damaged := mgr.damage != nil || mgr.listing.loss != "" || mgr.compared.damagedFile
+	if mgr.plan.hasNewKey(last) || damaged || mgr.requests > 0 {
 		return 0
 	}
 	if mgr.plan.At != "" {

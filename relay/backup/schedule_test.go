@@ -149,7 +149,7 @@ func TestClockSetBack(t *testing.T) {
 		marker := filepath.Join(plan.Folder, "hearth-backups.json")
 		data, err := os.ReadFile(marker)
 		if err == nil {
-			err = os.WriteFile(marker, postdate(data), 0o600)
+			err = os.WriteFile(marker, backup.Postdate(data), 0o600)
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -33,6 +33,9 @@ type Backups struct {
 	// Others lists the backups there that hold data which the relay lacks, newest first: those of
 	// a lost database, and those that are newer than the data that was restored. They are never pruned.
 	Others []Backup
+
+	// Uncounted lists the backups there that are damaged or unrecorded, and in neither of the other lists.
+	Uncounted []Backup
 }
 
 // Backup is a backup that was read back and verified after it was written.
@@ -76,6 +79,16 @@ type Backup struct {
 
 	// Recipient is the public key of an encrypted backup. Earlier versions record none.
 	Recipient string
+
+	// Damaged means that the file has changed since it was written.
+	Damaged bool
+
+	// Unrecorded means that the list of backups lacks the file, which may therefore be another
+	// relay's. Its content is unknown, and it is never pruned.
+	Unrecorded bool
+
+	// Findings describes the faults that a new backup has found in its destination.
+	Findings []string
 }
 
 // BackupValues holds the backup settings.

@@ -27,13 +27,15 @@ type Backups struct {
 	At          string `json:"at,omitzero"`
 	KeepWeekly  int    `json:"keep_weekly,omitzero"`
 	KeepMonthly int    `json:"keep_monthly,omitzero"`
+
+	Uncounted []Backup `json:"uncounted,omitempty"`
 }
 
 // BackupsOf converts b to its JSON form.
 func BackupsOf(b console.Backups) Backups {
 	return Backups{
 		b.Folder, b.Every, b.Keep, b.Recipient, b.Next, b.Last, b.Failed, b.Running, b.Done, b.Total, mapSlice(b.Kept, BackupOf),
-		mapSliceOrNil(b.Others, BackupOf), b.At, b.KeepWeekly, b.KeepMonthly,
+		mapSliceOrNil(b.Others, BackupOf), b.At, b.KeepWeekly, b.KeepMonthly, mapSliceOrNil(b.Uncounted, BackupOf),
 	}
 }
 
@@ -43,6 +45,7 @@ func (b Backups) Console() console.Backups {
 		Folder: b.Folder, Every: b.Every, Keep: b.Keep, Recipient: b.Recipient, Next: b.Next, Last: b.Last, Failed: b.Failed,
 		Running: b.Running, Done: b.Done, Total: b.Total, Kept: mapSliceOrNil(b.Kept, Backup.Console),
 		Others: mapSliceOrNil(b.Others, Backup.Console), At: b.At, KeepWeekly: b.KeepWeekly, KeepMonthly: b.KeepMonthly,
+		Uncounted: mapSliceOrNil(b.Uncounted, Backup.Console),
 	}
 }
 
@@ -66,6 +69,10 @@ type Backup struct {
 	Skew        int64  `json:"skew,omitzero"`
 	Recipient   string `json:"recipient,omitzero"`
 	Interim     bool   `json:"interim,omitzero"`
+
+	Damaged    bool     `json:"damaged,omitzero"`
+	Unrecorded bool     `json:"unrecorded,omitzero"`
+	Findings   []string `json:"findings,omitempty"`
 }
 
 // BackupOf converts b to its JSON form.
@@ -74,6 +81,7 @@ func BackupOf(b console.Backup) Backup {
 		b.Name, b.Made, b.Bytes, b.Streams, b.Entries, b.Encrypted,
 		mapSliceOrNil(b.Lacking, func(ref console.StreamRef) StreamRef { return StreamRef(ref) }),
 		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs, b.Risk, b.Guest, b.Reason, b.Skew, b.Recipient, b.Interim,
+		b.Damaged, b.Unrecorded, b.Findings,
 	}
 }
 
@@ -84,6 +92,7 @@ func (b Backup) Console() console.Backup {
 		Lacking:   mapSliceOrNil(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
 		BlobBytes: b.BlobBytes, CopiedBytes: b.CopiedBytes, Incremental: b.Incremental, LostBlobs: b.LostBlobs, Risk: b.Risk,
 		Guest: b.Guest, Reason: b.Reason, Skew: b.Skew, Recipient: b.Recipient, Interim: b.Interim,
+		Damaged: b.Damaged, Unrecorded: b.Unrecorded, Findings: b.Findings,
 	}
 }
 

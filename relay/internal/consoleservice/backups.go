@@ -32,7 +32,7 @@ func toBackups(s backup.State) console.Backups {
 	b := console.Backups{
 		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupProblem(s),
 		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
-		At: s.At, KeepWeekly: s.KeepWeekly, KeepMonthly: s.KeepMonthly,
+		At: s.At, KeepWeekly: s.KeepWeekly, KeepMonthly: s.KeepMonthly, Uncounted: toBackupList(slices.Concat(s.Damaged, s.Unrecorded)),
 	}
 	for i, reason := range admin.SelectBackups(admin.RetentionOf(b), b.Kept) {
 		b.Kept[i].Reason = string(reason)
@@ -70,6 +70,7 @@ func toBackup(k backup.Kept) console.Backup {
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
 		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs,
 		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest, Skew: k.Skew, Recipient: k.Recipient, Interim: k.Interim,
+		Damaged: k.Damaged, Unrecorded: k.Unrecorded, Findings: k.Findings,
 	}
 	for _, l := range k.Lacking {
 		b.Lacking = append(b.Lacking, console.StreamRef(l))

@@ -52,7 +52,7 @@ func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamName) (
 	}
 
 	holding := func(state backup.State) (names []string) {
-		for _, b := range state.Kept {
+		for _, b := range slices.Concat(state.Kept, state.Damaged, state.Unrecorded) {
 			if b.Made.Unix() >= s.CreatedAt.Unix() && !slices.Contains(b.Lacking, backup.Lacking(ref)) {
 				names = append(names, b.Name)
 			}

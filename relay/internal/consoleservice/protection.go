@@ -134,6 +134,13 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 	best.ProtectedBy = places
 	best.AbsentDisk = absentDisk(states[0], awake, covered)
 
+	for _, s := range states {
+		if len(s.Reported) > 0 && s.Loss == "" {
+			best.Gap = "The earlier backup " + s.Reported[0] + " in " + s.Folder + " is damaged."
+			best.GapAdvice = "Check its disk, and back up there now."
+		}
+	}
+
 	for i, p := range all {
 		covers := p.State == best.State
 		if best.AbsentDisk != nil { // it explains the folder, and hides nothing about the bucket
@@ -197,6 +204,8 @@ func judge(s backup.State, awake time.Duration) admin.Protection {
 		return no(admin.ProtectionUnavailable, "the backups in "+s.Folder+" are not available", sentence(s.Unlisted))
 	case !s.Listed:
 		return admin.Protection{State: admin.ProtectionPending, Summary: "Checking the backups in " + s.Folder + "."}
+	case s.Loss != "" && len(s.Damaged)+len(s.Unrecorded) > 0: // the last backup may not be in Kept
+		return judgeLoss(s)
 	case len(s.Kept) == 0 && progressing(s):
 		return no(admin.ProtectionFirstBackup, "the first backup to "+s.Folder+" is "+describeProgress(s), "Keep the relay running. It counts once it is complete.")
 	case len(s.Kept) == 0 && s.Failed != nil:
@@ -214,9 +223,7 @@ func judge(s backup.State, awake time.Duration) admin.Protection {
 	last := s.Kept[0]
 	switch {
 	case s.Loss != "":
-		p := no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" has lost "+string(s.Loss), "Back up now, which copies what is missing.")
-		p.Loss = true
-		return p
+		return judgeLoss(s)
 	case len(last.Lacking) > 0 || last.LostBlobs > 0 || last.Risk != "":
 		s.Failed = nil // describe the backup, not a later attempt
 		return no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" is incomplete or at risk", backupProblem(s))
@@ -233,6 +240,16 @@ func judge(s backup.State, awake time.Duration) admin.Protection {
 		}
 	}
 	return admin.Protection{Protected: true, State: admin.ProtectionOK, Summary: summary + "."}
+}
+
+// judgeLoss returns the verdict on a destination whose last backup has lost something.
+func judgeLoss(s backup.State) admin.Protection {
+	return admin.Protection{
+		State:   admin.ProtectionIncomplete,
+		Summary: "Not protected: the last backup in " + s.Folder + " has lost " + string(s.Loss) + ".",
+		Advice:  "Back up now, which copies what is missing.",
+		Loss:    true,
+	}
 }
 
 // age returns the age of the newest backup, which must exist.

@@ -44,8 +44,9 @@ func (b listedBackup) destination() string {
 // listBackups returns the backups of both destinations, newest first.
 func listBackups(home console.Backups, offsite admin.Offsite, recipient string) (list []listedBackup) {
 	add := func(state console.Backups, source func(name string) console.RestoreRequest) {
-		for i, b := range slices.Concat(state.Kept, state.Others) {
-			list = append(list, listedBackup{Backup: b, source: source(b.Name), warnings: backupWarnings(b, i >= len(state.Kept), recipient)})
+		for i, b := range slices.Concat(state.Kept, state.Uncounted, state.Others) {
+			other := i >= len(state.Kept)+len(state.Uncounted)
+			list = append(list, listedBackup{Backup: b, source: source(b.Name), warnings: backupWarnings(b, other, recipient)})
 		}
 	}
 	add(home, func(name string) console.RestoreRequest {
@@ -63,6 +64,12 @@ func listBackups(home console.Backups, offsite admin.Offsite, recipient string) 
 
 // backupWarnings lists what sets a backup apart. other means that the relay's data does not continue it.
 func backupWarnings(b console.Backup, other bool, recipient string) (list []string) {
+	if b.Unrecorded {
+		return []string{"unrecorded: may be another relay's, and is never deleted"}
+	}
+	if b.Damaged {
+		list = append(list, "damaged")
+	}
 	if other {
 		list = append(list, "has data that this relay lacks")
 	}

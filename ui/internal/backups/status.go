@@ -71,6 +71,8 @@ func (r *statusRow) setSaved(b console.Backup, place string) {
 		r.setResult("The backup is incomplete. "+place, theme.ColorNameWarning)
 	case b.Guest:
 		r.setResult(place+" It is not listed or counted, and a restore does not choose it. Take over, and back up again.", theme.ColorNameWarning)
+	case len(b.Findings) > 0:
+		r.setResult("Backed up and verified. "+escape.Sentence(oneLine(b.Findings[0])), theme.ColorNameWarning)
 	default:
 		r.setResult("Backed up and verified. "+place, theme.ColorNameSuccess)
 	}
