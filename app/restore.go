@@ -40,7 +40,7 @@ type restoreCommand struct {
 func (restoreCommand) Help() string {
 	return `Verifies a backup and restores it. The relay must be stopped.
 
-A backup folder or a bucket means its newest backup. If the backups there are of several databases, the command lists them and needs a name. Without a source, it takes the newest backup that it can reach in the places that the recovery file names. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
+A backup folder or a bucket means its newest backup. If that backup is damaged or omits a stream, the command names the best other backup. If the backups there are of several databases, the command lists them and needs a name. Without a source, it takes the newest backup that it can reach in the places that the recovery file names. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
 
 --list, --dry-run and --to restore nothing, so they work beside a running relay and on a linked computer. --dry-run reads the whole backup, lists the folders that would open, and exits with 1 if anything is damaged or missing, or if this computer's relay backs up to a place that the recovery file lacks. --to writes each folder's current files into a directory of its name. It replaces no file, can be repeated, and exits with 1 if it leaves out a file or a folder.
 
@@ -122,6 +122,7 @@ func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
 		return printBackups(out, source.WithList(ctx, folder))
 	}
 
+	c.printPassedOver(folder, source)
 	if c.readOnly() {
 		err = c.read(ctx, out, folder, source, bar)
 	} else {
@@ -131,6 +132,10 @@ func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
 }
 
 func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) error {
+	if err := c.checkOmitted(ctx, folder, source); err != nil {
+		return err
+	}
+
 	r, err := restore.Open(folder, source, bar.ShowPercent) // it counts several passes over the data
 	if err != nil {
 		return err
@@ -140,7 +145,7 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	result, err := restore.Run(ctx, r, folder)
 	bar.Clear()
 	if err != nil {
-		return c.explainError(out, folder, err)
+		return c.explainError(out, folder, source.NameDamage(err))
 	}
 
 	name := source.Location()
@@ -224,7 +229,14 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	return printStreamChanges(out, result.Streams)
+	if err := printStreamChanges(out, result.Streams); err != nil {
+		return err
+	}
+
+	if result.DamagedFile || len(result.LackingBlobs) > 0 {
+		c.offerAlternative(ctx, folder, source)
+	}
+	return nil
 }
 
 // request returns what the arguments select.

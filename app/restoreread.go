@@ -25,6 +25,7 @@ const rereadAdvice = `if the relay still has the data, run "hearth backup --rere
 
 var (
 	errFilesLeftOut = errors.New("some files were not written")
+	errNewerDamaged = errors.New("a newer backup is damaged")
 	errFileOutdated = errors.New("the recovery file is outdated")
 )
 
@@ -255,9 +256,14 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 	locked := slices.ContainsFunc(b.Folders, func(f admin.BackupFolder) bool { return !f.Open && !f.Unlisted })
 	checked := b
 	checked.NewerDamaged = nil
+	present := checked
+	present.Omitted = nil
 	switch {
 	case b.LostBlobs > 0 && lacksBlobFolder:
 		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
+	case present.Sound() && len(b.Omitted) > 0:
+		fmt.Fprintln(t, "result\tincomplete: the other streams are intact")
+		fmt.Fprintln(t, "advice\trun \"hearth verify --repair\" on the relay, and back up again")
 	case !checked.Sound():
 		advice := rereadAdvice
 		if b.Replacing {
@@ -287,8 +293,10 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 	}
 
 	switch {
-	case !b.Sound():
+	case !checked.Sound():
 		return &terminal.PrintedError{Err: restore.ErrDamaged}
+	case !b.Sound():
+		return &terminal.PrintedError{Err: errNewerDamaged}
 	case b.MissingPlaces != "":
 		return &terminal.PrintedError{Err: errFileOutdated}
 	}
@@ -297,7 +305,7 @@ func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksB
 
 func printDamage(t io.Writer, b admin.BackupContents) {
 	for _, name := range b.NewerDamaged {
-		fmt.Fprintf(t, "DAMAGED\tthe newer backup %s no longer has its size\n", name)
+		fmt.Fprintf(t, "DAMAGED\tthe newer backup %s has changed since it was written\n", name)
 	}
 	printOmitted(t, b.Omitted)
 	if b.DamagedFile {

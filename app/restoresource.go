@@ -61,7 +61,9 @@ func (c restoreCommand) explainSource(ctx context.Context, folder string, source
 		err = terminal.WithHint(err, "repeat the command when the bucket is back; it keeps what it has downloaded, and resumes")
 	}
 
-	if older, found := source.NewestOpenable(ctx, folder, err); found {
+	if restore.IsDamage(err) {
+		c.offerAlternative(ctx, folder, source)
+	} else if older, found := source.NewestOpenable(ctx, folder, err); found {
 		fmt.Fprintf(os.Stderr, "The newest backup that this recovery file opens was created %s. To use it:\n    %s\n",
 			terminal.FormatTime(older.Made), terminal.Printable(c.commandFor(folder, older.Request)))
 	} else if source.OtherMayHelp(err) {
@@ -70,6 +72,53 @@ func (c restoreCommand) explainSource(ctx context.Context, folder string, source
 			terminal.FormatTime(other.Made()), terminal.Printable(c.commandFor(folder, other.Request)))
 	}
 	return err
+}
+
+// offerAlternative prints the command for the best other backup, and reports whether there is one.
+func (c restoreCommand) offerAlternative(ctx context.Context, folder string, source restore.Source) bool {
+	var searched bool
+	best := source.Alternative(ctx, folder, func() {
+		searched = true
+		fmt.Fprintf(os.Stderr, "%s is damaged or incomplete. Looking for a better backup.\n", terminal.Printable(source.Location()))
+	})
+	if best == nil && searched && ctx.Err() == nil {
+		fmt.Fprintln(os.Stderr, "No better backup was found.")
+	}
+	if best == nil {
+		return false
+	}
+
+	details := terminal.Plural(best.Entries, "entry", "entries")
+	if best.Flaw != "" {
+		details += "; " + best.Flaw
+	}
+	fmt.Fprintf(os.Stderr, "The best other backup was created %s (%s). To use it:\n    %s\n",
+		terminal.FormatTime(best.Made), details, terminal.Printable(c.commandFor(folder, best.Request)))
+	return true
+}
+
+// checkOmitted leaves the choice to the owner if the newest backup omits a stream that another backup has.
+func (c restoreCommand) checkOmitted(ctx context.Context, folder string, source restore.Source) error {
+	omitted := source.Omitted(ctx, folder)
+	if len(omitted) == 0 {
+		return nil
+	}
+
+	offered := c.offerAlternative(ctx, folder, source)
+	if !offered || source.Named() {
+		return ctx.Err()
+	}
+
+	fmt.Fprintf(os.Stderr, "To use the newest backup anyway, which has the later changes of the other streams:\n    %s\n", terminal.Printable(c.commandFor(folder, source.Request)))
+	return fmt.Errorf("nothing was restored: the newest backup omits the corrupt data of %q; run one of the commands above", omitted)
+}
+
+// printPassedOver names the backup that stands in for a damaged newer backup.
+func (c restoreCommand) printPassedOver(folder string, source restore.Source) {
+	if damaged, found := source.PassedOver(); found {
+		fmt.Fprintf(os.Stderr, "Using %s instead. To try the damaged backup:\n    %s\n",
+			terminal.Printable(source.Location()), terminal.Printable(c.commandFor(folder, damaged.Request)))
+	}
 }
 
 // printBackups lists the backups in the places of a source.
@@ -85,7 +134,15 @@ func printBackups(out io.Writer, source restore.Source) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintln(t, "CREATED\tENTRIES\tBACKUP")
 	for _, c := range choices {
-		fmt.Fprintf(t, "%s\t%d\t%s\n", terminal.FormatTime(c.Made), c.Entries, terminal.Printable(cmp.Or(c.Request.Bucket.URL, c.Request.File)))
+		entries := fmt.Sprint(c.Entries)
+		name := terminal.Printable(cmp.Or(c.Request.Bucket.URL, c.Request.File))
+		if c.Flaw != "" {
+			name += "  (" + c.Flaw + ")"
+		}
+		if c.Flaw != "" && c.Entries == 0 {
+			entries = "-"
+		}
+		fmt.Fprintf(t, "%s\t%s\t%s\n", terminal.FormatTime(c.Made), entries, name)
 	}
 	return t.Flush()
 }

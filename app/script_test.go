@@ -382,6 +382,9 @@ func cmdNewest(ts *testscript.TestScript, neg bool, args []string) {
 	if len(list) == 0 {
 		ts.Fatalf("no backup in %s", args[0])
 	}
-	slices.SortFunc(list, func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b)) })
+	stamp := func(path string) string { return filepath.Base(path)[:len("hearth-20060102T150405Z")] }
+	slices.SortFunc(list, func(a, b string) int {
+		return cmp.Or(strings.Compare(stamp(a), stamp(b)), cmp.Compare(len(a), len(b)), strings.Compare(a, b))
+	})
 	ts.Setenv(args[1], list[len(list)-1])
 }

@@ -75,7 +75,7 @@ type BackupContents struct {
 	// Replacing reports that the relay has learned of the damage; see [Protector.ReportDamage].
 	Replacing bool
 
-	// NewerDamaged names the newer backups that were passed over, because their size has changed.
+	// NewerDamaged names the newer backups that were passed over, because they are known to be damaged.
 	NewerDamaged []string
 
 	// Moved has an untrusted sentence for each place whose note says that later backups go elsewhere.

@@ -98,6 +98,9 @@ type RestorePreview struct {
 	// OtherBackup says how to use the backup in the recovery file's other place, if this one is damaged.
 	OtherBackup string
 
+	// Alternative is the best other backup, if this backup is damaged or incomplete. It may be nil.
+	Alternative *BackupChoice
+
 	Newer NewerBackups // in the same place
 
 	// Choices lists the backups in the same place, newest first. It may also be set with an error.

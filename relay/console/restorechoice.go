@@ -6,13 +6,18 @@ import "time"
 type BackupChoice struct {
 	Request RestoreRequest // names the backup
 	Made    time.Time
-	Entries uint64
+	Entries uint64 // 0 if the backup is unrecorded
+
+	// Flaw says in a few words that the backup is damaged, incomplete or unrecorded. It is empty if no flaw is known.
+	Flaw string
 }
 
 // NewerBackups describes the backups that follow a chosen one in its folder or bucket.
 type NewerBackups struct {
 	Count  int
 	Newest time.Time
+
+	Damaged int // how many of them are known to be damaged
 
 	// OldKey reports that the newest has another key, and that a restore returns to the earlier one.
 	OldKey bool

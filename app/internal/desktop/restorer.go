@@ -47,6 +47,7 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 	defer job.Source.Close()
 
 	result, err := r.preview(ctx, job)
+	err = source.NameDamage(err)
 	if !errors.Is(err, bucket.ErrUnreachable) {
 		source = source.WithList(ctx, r.folder)
 	}
@@ -56,8 +57,9 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 	preview.Request = source.Request
 	preview.Request.Bucket.URL = result.URL
 	preview.SourceNotes = source.Notes()
-	if err == nil && (result.DamagedFile || len(result.LackingBlobs) > 0) {
-		preview.OtherBackup = describeOther(source)
+	flawed := result.DamagedFile || len(result.LackingBlobs)+len(result.Lacking) > 0
+	if flawed || restore.IsDamage(err) {
+		preview.Alternative = source.Alternative(ctx, r.folder, nil)
 	}
 
 	if err == nil {
@@ -74,13 +76,9 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 	return preview, explained
 }
 
-// describeOther says how to choose the backup in the recovery file's other place, if there is one.
+// describeOther says how to choose the backup in the recovery file's other place.
 func describeOther(source restore.Source) string {
 	other := source.Other
-	if other == nil {
-		return ""
-	}
-
 	made := other.Made().Local().Format(time.DateTime)
 	if other.Request.Bucket.URL != "" {
 		return "the bucket has a backup from " + made + ": choose “Other backup…”, then “Bucket…”"

@@ -31,10 +31,13 @@ func (s Source) Newer(ctx context.Context, folder string, omitted []string) cons
 	if own.Recipient == "" { // earlier versions record none
 		keyChanged = keyChanged && !s.opens(newest)
 	}
+
+	damaged := slices.DeleteFunc(slices.Clone(listed[at+1:]), func(k backup.Kept) bool { return !k.Damaged })
 	return console.NewerBackups{
-		Count:  len(listed) - 1 - at,
-		Newest: newest.Made,
-		OldKey: keyChanged && !slices.Contains(omitted, "backup_recipient"),
+		Damaged: len(damaged),
+		Count:   len(listed) - 1 - at,
+		Newest:  newest.Made,
+		OldKey:  keyChanged && !slices.Contains(omitted, "backup_recipient"),
 	}
 }
 
@@ -61,14 +64,9 @@ func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (n
 		return newest, false
 	}
 
-	places := []Source{s.place(ctx, folder)}
-	if s.Other != nil {
-		places = append(places, *s.Other)
-	}
-
-	for _, place := range places {
+	for _, place := range s.places(ctx, folder) {
 		for _, k := range place.choice.Listed {
-			if s.opens(k) && !k.Made.Before(newest.Made) {
+			if s.opens(k) && !k.Damaged && !k.Made.Before(newest.Made) {
 				newest = place.choose(k)
 				found = true
 			}
@@ -81,6 +79,15 @@ func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (n
 func (s Source) opens(k backup.Kept) bool {
 	file, err := recovery.Parse(s.identities)
 	return err == nil && file.Has(k.Recipient)
+}
+
+// places is like place, and adds the recovery file's other place.
+func (s Source) places(ctx context.Context, folder string) []Source {
+	places := []Source{s.place(ctx, folder)}
+	if s.Other != nil {
+		places = append(places, *s.Other)
+	}
+	return places
 }
 
 // place returns a source with the list of backups in the folder or bucket of s, if it has one.
@@ -111,7 +118,33 @@ func (s Source) choose(k backup.Kept) console.BackupChoice {
 	} else {
 		r.File = filepath.Join(s.choice.Place, k.Name)
 	}
-	return console.BackupChoice{Request: r, Made: k.Made, Entries: k.Entries}
+	return console.BackupChoice{Request: r, Made: k.Made, Entries: k.Entries, Flaw: describeFlaw(k)}
+}
+
+// describeFlaw returns [console.BackupChoice.Flaw].
+func describeFlaw(k backup.Kept) string {
+	switch {
+	case k.Damaged:
+		return "damaged"
+	case len(k.Lacking) > 0:
+		return "incomplete: omits corrupt data"
+	case k.LostBlobs > 0:
+		return "incomplete: lacks some files"
+	case k.Unrecorded:
+		return "unrecorded"
+	}
+	return ""
+}
+
+// PassedOver returns the newest backup in s.Damaged, if there is one.
+func (s Source) PassedOver() (c console.BackupChoice, found bool) {
+	switch {
+	case len(s.choice.Damaged) > 0:
+		return s.choose(backup.Kept{Name: s.choice.Damaged[len(s.choice.Damaged)-1]}), true
+	case len(s.Damaged) > 0 && s.Other != nil:
+		return s.Other.PassedOver()
+	}
+	return c, false
 }
 
 // offerDatabases adds the newest backup of each database in the places to err, if that is

@@ -69,7 +69,7 @@ func (b *Backup) openOne(ctx context.Context, s admin.BackupSelection) (f *folde
 func (b *Backup) findByName(ctx context.Context, s admin.BackupSelection) (*folder, error) {
 	name := s.Stream.Name
 	if slices.Contains(b.view.Lacking, name) {
-		return nil, fmt.Errorf("the stream %q was corrupt when this backup was made: choose an earlier backup", name)
+		return nil, omittedError{fmt.Errorf("the stream %q was corrupt when this backup was made: choose an earlier backup", name)}
 	}
 
 	if err := b.openEach(ctx, s.Passphrase); err != nil { // only the logs tell of moves
@@ -85,7 +85,7 @@ func (b *Backup) findByName(ctx context.Context, s admin.BackupSelection) (*fold
 	})
 	switch len(named) {
 	case 0:
-		return nil, fmt.Errorf("the backup has no folder or stream %q; it has: %s", name, listStreams(folders, s.Stream.Space))
+		return nil, b.explainAbsence(fmt.Errorf("the backup has no folder or stream %q; it has: %s", name, listStreams(folders, s.Stream.Space)))
 	case 1:
 		return named[0], nil
 	}
@@ -152,7 +152,7 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 
 	folders, total, err := withPaths(all, paths)
 	if err != nil {
-		return e, err
+		return e, b.explainAbsence(err)
 	}
 
 	var done uint64
@@ -192,7 +192,7 @@ func (b *Backup) selectFolders(ctx context.Context, s admin.BackupSelection) ([]
 
 	folders, err := b.openAll(ctx, s.Passphrase)
 	if err == nil && len(folders) == 0 {
-		err = errors.New("the backup has no synced folders")
+		err = b.explainAbsence(errors.New("the backup has no synced folders"))
 	}
 	return folders, err
 }

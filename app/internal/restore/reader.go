@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -58,7 +59,15 @@ func (r *Reader) open(ctx context.Context, request console.RestoreRequest, progr
 	}
 
 	b, err := OpenBackup(ctx, source, job)
-	return b, source.ReportFailure(ctx, r.folder, err)
+	err = source.ReportFailure(ctx, r.folder, err)
+	if !IsDamage(err) {
+		return b, err
+	}
+
+	if c := source.Alternative(ctx, r.folder, nil); c != nil {
+		err = fmt.Errorf("%w\nThe best other backup is %s, from %s", err, Source{Request: c.Request}.Location(), c.Made.Local().Format(time.DateTime))
+	}
+	return nil, err
 }
 
 // ExplainKey rewords an error about the key of an encrypted backup for the window.

@@ -35,8 +35,16 @@ func (s Source) ReportExtraction(ctx context.Context, folder string, e *admin.Ex
 
 // ReportFailure is like ReportCheck for an error of [OpenBackup], which it returns with any advice.
 func (s Source) ReportFailure(ctx context.Context, folder string, err error) error {
-	if _, corrupt := errors.AsType[*archive.CorruptError](err); corrupt && s.report(ctx, folder, nil) {
+	if _, corrupt := errors.AsType[*archive.CorruptError](err); !corrupt {
+		return err
+	}
+
+	replacing := s.report(ctx, folder, nil)
+	if replacing {
 		return fmt.Errorf("%w. %s", err, admin.ReplacingAdvice)
+	}
+	if s.record.Name != "" && !s.record.Unrecorded {
+		return fmt.Errorf(`%w. If the relay still exists, run "hearth backup --reread" there`, err)
 	}
 	return err
 }

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/runas"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
@@ -32,8 +34,11 @@ type Source struct {
 	// Unreachable has a sentence for each other place of the recovery file that could not be read.
 	Unreachable []string
 
-	// Damaged lists the newer backups that were passed over, because their size has changed.
+	// Damaged lists the newer backups that were passed over, because they are known to be damaged.
 	Damaged []string
+
+	// Unrecorded has a sentence for each place with backups that its list lacks.
+	Unrecorded []string
 
 	// Moved has a sentence for each place whose note says that later backups go elsewhere.
 	Moved []string
@@ -44,6 +49,7 @@ type Source struct {
 	// Other is the newest backup in the recovery file's other place, or nil.
 	Other *Source
 
+	record     backup.Kept   // zero if the place does not list the backup
 	choice     backup.Choice // zero if the request has named the backup
 	identities []byte        // the content of the recovery file
 }
@@ -56,9 +62,9 @@ func (s Source) Made() time.Time { return s.choice.Made }
 
 // Notes returns a sentence for each reason why a newer backup may exist.
 func (s Source) Notes() []string {
-	notes := slices.Concat(s.Guests, s.Moved, s.Unreachable)
+	notes := slices.Concat(s.Guests, s.Moved, s.Unreachable, s.Unrecorded)
 	for _, name := range s.Damaged {
-		notes = append(notes, fmt.Sprintf("the newer backup %s is damaged: its size has changed", name))
+		notes = append(notes, fmt.Sprintf("the newer backup %s is damaged: its file has changed", name))
 	}
 	return notes
 }
@@ -75,6 +81,7 @@ func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Sourc
 	s, err := locate(ctx, folder, r, places)
 	if err == nil && s.choice.Name == "" {
 		place := s.place(ctx, folder)
+		s.record = findRecord(place.choice, filepath.Base(s.Location()))
 		s.Moved = place.Moved
 		s.Guests = describeGuests(filepath.Dir(s.Location()), place.choice.Guests, filepath.Base(s.Location()))
 	}
@@ -197,7 +204,8 @@ func newer(a, b Source) (Source, error) {
 		a, b = b, a
 	}
 
-	if a.choice.Timeline != b.choice.Timeline && a.choice.Entries < b.choice.Entries {
+	known := !a.record.Unrecorded && !b.record.Unrecorded
+	if known && a.choice.Timeline != b.choice.Timeline && a.choice.Entries < b.choice.Entries {
 		describe := func(s Source) string {
 			return fmt.Sprintf("%s (%s, %d entries)", s.Location(), s.choice.Made.Local().Format(time.DateTime), s.choice.Entries)
 		}
@@ -205,7 +213,13 @@ func newer(a, b Source) (Source, error) {
 		return Source{}, offerDatabases(err, a, b)
 	}
 
+	if a.record.Damaged && !b.record.Damaged {
+		a, b = b, a
+		a.Damaged = append(a.Damaged, b.record.Name)
+	}
+
 	a.Damaged = append(a.Damaged, b.Damaged...)
+	a.Unrecorded = append(a.Unrecorded, b.Unrecorded...)
 	a.Moved = append(a.Moved, b.Moved...)
 	a.Guests = append(a.Guests, b.Guests...)
 	a.Other = &b
@@ -254,6 +268,8 @@ func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest
 // text here, and never a request: a forged one would receive the bucket's credentials.
 func newSource(r console.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
 	s := Source{Request: r, Damaged: choice.Damaged, choice: choice}
+	s.record = findRecord(choice, choice.Name)
+	s.Unrecorded = describeUnrecorded(place, choice)
 	s.Guests = describeGuests(place, choice.Guests, "")
 	if err != nil && len(s.Guests) > 0 {
 		err = fmt.Errorf("%w; %s", err, strings.Join(s.Guests, "; "))
@@ -269,6 +285,35 @@ func newSource(r console.RestoreRequest, place string, choice backup.Choice, err
 		err = fmt.Errorf("%w; %s", err, note)
 	}
 	return s, err
+}
+
+// findRecord returns what a place lists about a backup, or a zero value.
+func findRecord(c backup.Choice, name string) backup.Kept {
+	for _, k := range c.Listed {
+		if k.Name == name {
+			return k
+		}
+	}
+	return backup.Kept{}
+}
+
+// describeUnrecorded returns a sentence about the unrecorded backups in a place, if it has any. Even
+// an earlier file may hold later data, if the relay has lost its database since.
+func describeUnrecorded(place string, c backup.Choice) []string {
+	if c.ListDamaged {
+		return []string{"the list of backups in " + place + " is damaged or missing, so Hearth goes by the dates in the files' names"}
+	}
+
+	files := slices.DeleteFunc(slices.Clone(c.Listed), func(k backup.Kept) bool { return !k.Unrecorded })
+	if len(files) == 0 {
+		return nil
+	}
+
+	names := files[len(files)-1].Name
+	if len(files) > 1 {
+		names += " and " + english.Plural(len(files)-1, "earlier file", "")
+	}
+	return []string{"the list of backups in " + place + " does not record " + names + ", whose content is therefore unknown"}
 }
 
 // describeGuests returns a sentence for each of the guests' backups in dir, except the chosen backup.

@@ -50,8 +50,9 @@ func TestFolderMeansItsNewestBackup(t *testing.T) {
 	}
 
 	h.must(os.Remove(filepath.Join(r.File, "hearth-backups.json")))
-	_, err := h.locate(r)
-	h.wantError(err, filepath.Base(first))
+	h.wantSource(r, second, "is damaged or missing")
+	_, err := h.reader.CheckBackup(t.Context(), r, nil)
+	h.wantError(err, "The best other backup is "+first)
 
 	_, err = h.locate(console.RestoreRequest{File: t.TempDir()})
 	h.wantError(err, "has no backups")

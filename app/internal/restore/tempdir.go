@@ -31,14 +31,17 @@ type tempDir struct {
 	lock *flock.Flock
 }
 
-// newTempDir creates the directory, and removes those that killed processes have left. It prefers
-// /var/tmp, because /tmp is often in memory.
-func newTempDir() (*tempDir, error) {
-	parent := os.TempDir()
-	if runtime.GOOS != "windows" {
-		parent = cmp.Or(os.Getenv("TMPDIR"), "/var/tmp")
+// tempRoot returns the folder for temporary data. It prefers /var/tmp, because /tmp is often in memory.
+func tempRoot() string {
+	if runtime.GOOS == "windows" {
+		return os.TempDir()
 	}
+	return cmp.Or(os.Getenv("TMPDIR"), "/var/tmp")
+}
 
+// newTempDir creates the directory, and removes those that killed processes have left.
+func newTempDir() (*tempDir, error) {
+	parent := tempRoot()
 	path, err := os.MkdirTemp(parent, tempPrefix)
 	if err != nil && parent != os.TempDir() {
 		path, err = os.MkdirTemp("", tempPrefix)

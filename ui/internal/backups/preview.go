@@ -41,9 +41,10 @@ func (p *preview) load(ctx context.Context, r console.Restorer, request console.
 	return ctx.Err()
 }
 
-func (p preview) incomplete() bool { return len(p.LackingBlobs) > 0 || p.DamagedFile }
+func (p preview) incomplete() bool { return len(p.LackingBlobs)+len(p.Lacking) > 0 || p.DamagedFile }
 
-func (p preview) content() fyne.CanvasObject {
+// content returns the page. offer follows the verdict, and may be nil.
+func (p preview) content(offer fyne.CanvasObject) fyne.CanvasObject {
 	color := theme.ColorNameWarning
 	if p.incomplete() || !p.Unused() {
 		color = theme.ColorNameError
@@ -55,6 +56,9 @@ func (p preview) content() fyne.CanvasObject {
 	newer.SetOrHide(p.newerNote())
 
 	page := widgets.Page(text(p.verdict()), sourceWarning(p.SourceNotes), newer)
+	if offer != nil {
+		page.Add(offer)
+	}
 	if !p.Unused() {
 		page.Add(newChangeTable(p))
 		page.Add(warning)
@@ -97,6 +101,8 @@ func (p preview) verdict() string {
 			"and everything else. Check the settings, devices and rules afterwards."
 	case len(p.LackingBlobs) > 0:
 		verdict = "The backup from " + made + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
+	case len(p.Lacking) > 0:
+		verdict = "The backup from " + made + " is incomplete: it lacks " + nameList(p.Lacking) + "."
 	case p.UnreadBlobs:
 		verdict = "The history in the backup from " + made + " is verified, and no file is missing. " +
 			"The content of the files is not checked yet: the restore verifies it while it copies them."
@@ -118,6 +124,9 @@ func (p preview) newerNote() string {
 	}
 
 	note := "This place has " + format.Plural(p.Newer.Count, "newer backup", "newer backups") + ", up to " + format.DateTime(p.Newer.Newest) + "."
+	if p.Newer.Damaged > 0 {
+		note += " " + format.Plural(p.Newer.Damaged, "newer backup is", "newer backups are") + " damaged."
+	}
 	if p.Newer.OldKey {
 		note += " The recovery key has changed since, and after this restore new backups use the old key again. " +
 			"If the old recovery file may have leaked, then choose Backup settings > Recovery file… > New file… on the Backups screen."

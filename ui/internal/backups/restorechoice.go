@@ -28,17 +28,32 @@ func (d *RestoreDialog) offerBackups(offer *console.ChoiceError) {
 	}
 
 	for _, c := range offer.Choices {
-		name := widgets.Mono(format.ShortenMiddle(oneLine(cmp.Or(c.Request.Bucket.URL, c.Request.File)), format.MaxLineLen))
-		name.Truncate, name.TruncateMiddle = true, true
-		title := widgets.Bold(format.DateTime(c.Made) + ", " + format.Plural(c.Entries, "entry", "entries"))
-		use := widgets.NewButton("Use this backup", func() { d.useChoice(c) })
-		page.Add(widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, title, name), use))
+		page.Add(d.choiceRow(c))
 	}
 	d.showPage(d.request, page, action)
 }
 
+// alternative offers the best backup beside a damaged or incomplete backup.
+func (d *RestoreDialog) alternative(c console.BackupChoice) fyne.CanvasObject {
+	return widgets.VBox(style.SmallGap, text("This is the best other backup. Its file is verified."), d.choiceRow(c))
+}
+
+func (d *RestoreDialog) choiceRow(c console.BackupChoice) fyne.CanvasObject {
+	name := widgets.Mono(format.ShortenMiddle(oneLine(cmp.Or(c.Request.Bucket.URL, c.Request.File)), format.MaxLineLen))
+	name.Truncate, name.TruncateMiddle = true, true
+
+	title := format.DateTime(c.Made) + ", " + format.Plural(c.Entries, "entry", "entries")
+	if c.Flaw != "" {
+		title += ", " + c.Flaw
+	}
+
+	use := widgets.NewButton("Use this backup", func() { d.useChoice(c) })
+	return widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, widgets.Bold(title), name), use)
+}
+
 var dateColumns = &widgets.Columns{List: []widgets.Column{
-	{Title: "Created", Color: theme.ColorNameForeground},
+	{Title: "Created", Width: 150, Color: theme.ColorNameForeground},
+	{Title: "Note", Color: theme.ColorNameWarning},
 	{Title: "Entries", Width: 110, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
 }}
 
@@ -48,7 +63,11 @@ func (d *RestoreDialog) askDate() {
 	choices := d.choices
 	rows := new(previewRows)
 	for _, c := range choices {
-		rows.rows = append(rows.rows, widgets.RowState{Cells: []string{format.DateTime(c.Made), format.Number(c.Entries)}})
+		entries := format.Number(c.Entries)
+		if c.Flaw != "" && c.Entries == 0 {
+			entries = ""
+		}
+		rows.rows = append(rows.rows, widgets.RowState{Cells: []string{format.DateTime(c.Made), c.Flaw, entries}})
 	}
 
 	list, table := newRowTable(dateColumns, rows, maxRows)

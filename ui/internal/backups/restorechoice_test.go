@@ -110,3 +110,37 @@ func TestWrongRecoveryFileOffersAnother(t *testing.T) {
 		t.Errorf("request = %#v, want the second file with the typed key", f.request)
 	}
 }
+
+// flawedRestorer has one good backup. Every other backup omits a stream, or fails with err.
+type flawedRestorer struct {
+	fakeRestorer
+	good console.BackupChoice
+	err  error
+}
+
+func (r flawedRestorer) PreviewRestore(_ context.Context, request console.RestoreRequest, _ func(done, total uint64)) (console.RestorePreview, error) {
+	p := console.RestorePreview{Request: request}
+	if request.File == r.good.Request.File {
+		return p, nil
+	}
+	p.Lacking = []string{"photos"}
+	p.Alternative = &r.good
+	return p, r.err
+}
+
+func TestUseAlternative(t *testing.T) {
+	good := console.BackupChoice{Request: console.RestoreRequest{File: "older.backup"}, Entries: 7}
+	for want, err := range map[string]error{"it lacks “photos”": nil, "is corrupt": errors.New("the file is corrupt")} {
+		f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return flawedRestorer{r, good, err} })
+		f.dialog.Open("newest.backup")
+		f.Drain()
+		uitest.WantText(t, f.Dialog(), want, "best other backup", "older.backup")
+		uitest.WantNoText(t, f.Dialog(), "is intact")
+
+		f.TapDialog("Use this backup")
+		f.TapDialog("Restore")
+		if f.request.File != good.Request.File {
+			t.Errorf("request = %#v, want the alternative", f.request)
+		}
+	}
+}

@@ -128,6 +128,8 @@ func (d *RestoreDialog) preview() {
 		switch {
 		case errors.Is(err, context.Canceled):
 			d.dialog.Close()
+		case err != nil && p.Alternative != nil:
+			d.showPage(request, widgets.Page(errorText(err), d.alternative(*p.Alternative)), widgets.NewButton("Try again", d.check))
 		case err != nil:
 			d.showProblem(err)
 		default:
@@ -148,7 +150,12 @@ func (d *RestoreDialog) confirm(p preview) {
 		button.Text = "Restore and restart"
 		button.Importance = widget.DangerImportance
 	}
-	d.showPage(request, p.content(), button)
+
+	var offer fyne.CanvasObject
+	if p.Alternative != nil {
+		offer = d.alternative(*p.Alternative)
+	}
+	d.showPage(request, p.content(offer), button)
 }
 
 func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
