@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -69,4 +70,28 @@ var repairBlobs = declare(Route{Pattern: "POST /blobs/repair", Slow: true}, Owne
 // RepairBlobs implements [Owner].
 func (c Client) RepairBlobs(ctx context.Context, r RepairRequest) (Repair, error) {
 	return repairBlobs.call(ctx, c, r)
+}
+
+// ErrNoIdentityKey means that the identity key could not be restored.
+var ErrNoIdentityKey = errors.New("no readable backup has the relay's identity key; only encrypted backups hold it")
+
+// IdentityRepair reports on taking the identity key from a backup.
+type IdentityRepair struct {
+	Intact   bool           `json:"intact"`             // the key needed no repair
+	ID       string         `json:"id,omitempty"`       // the accepted relay ID, if known
+	Backup   string         `json:"backup,omitempty"`   // the source of the key
+	Replaced string         `json:"replaced,omitempty"` // the new path of the earlier file
+	Unread   []UnreadBackup `json:"unread_backups,omitempty"`
+}
+
+// DatabaseRepairer makes the window's repairs that need a stopped relay. It stops a running relay,
+// and starts it again. The path of the recovery file may be empty. A backup that needs another
+// recovery file is unread with [console.ErrRecoveryFileNeeded].
+type DatabaseRepairer interface {
+	RepairDatabase(ctx context.Context, recoveryFile string, r DatabaseRepairRequest) (DatabaseRepair, error)
+	RestoreIdentity(ctx context.Context, recoveryFile string) (IdentityRepair, error)
+
+	// RepairCommand returns the command to run instead if the relay is a service or on another
+	// computer, and otherwise "".
+	RepairCommand(restoreIdentity bool) (string, error)
 }

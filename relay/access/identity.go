@@ -50,6 +50,12 @@ func OpenIdentity(path string) (Identity, error) {
 	return Identity{key}, nil
 }
 
+// ParseIdentity parses the content of an identity file.
+func ParseIdentity(text []byte) (Identity, error) {
+	key, err := decodeKey(text)
+	return Identity{key}, err
+}
+
 func decodeKey(text []byte) (ed25519.PrivateKey, error) {
 	block, rest := pem.Decode(text)
 	if block == nil || block.Type != pemType || len(bytes.TrimSpace(rest)) > 0 {
