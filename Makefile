@@ -295,7 +295,7 @@ test-js: $(JS_MODULES) $(if $(HEARTH_BIN),,build) ## Test the JavaScript client 
 	@scripts/apt-install.sh chromium iproute2
 	go build -trimpath -buildvcs=false -o .cache/js/reader $(INTEROP_PACKAGE)/reader
 	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) test
-	go test $(TEST_FLAGS) $(EXEC) -count 1 -run JavaScript $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
+	go test $(TEST_FLAGS) $(EXEC) -count 1 -run 'JavaScript|GoContinues' $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
 	$(if $(CONFINE),scripts/confine.sh) npm --prefix $(JS) run test:browser
 
 .PHONY: compat

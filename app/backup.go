@@ -183,7 +183,7 @@ func (c backupCommand) requestReread(ctx context.Context, o admin.Owner) error {
 func checkComplete(b console.Backup) error {
 	switch {
 	case len(b.Lacking) > 0:
-		return terminal.WithHint(errors.New("the backup is incomplete: it omits corrupt streams"), `run "hearth verify", and restore an earlier backup`)
+		return terminal.WithHint(errors.New("the backup is incomplete: it omits corrupt streams"), `stop the relay, run "hearth verify --repair", and back up again`)
 	case b.LostBlobs > 0:
 		return terminal.WithHint(errors.New("the backup is incomplete: it lacks missing or corrupt blobs"), `run "hearth verify --repair", and back up again`)
 	case b.Risk != "":
@@ -263,7 +263,7 @@ func printBackup(t io.Writer, path string, b console.Backup) {
 		fmt.Fprintf(t, "MISSING\t%s missing or corrupt on the relay; run hearth verify --repair\n", terminal.Plural(uint64(b.LostBlobs), "blob is", "blobs are"))
 	}
 	for _, stream := range b.Lacking {
-		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", terminal.Printable(stream.Name))
+		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept; run hearth verify --repair\n", terminal.Printable(stream.Name))
 	}
 	for _, finding := range b.Findings {
 		fmt.Fprintf(t, "FOUND\t%s\n", terminal.Printable(finding))

@@ -1,20 +1,22 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 
+	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -23,9 +25,12 @@ import (
 type repairResult struct {
 	consolehttp.Verification
 	Repair admin.Repair `json:"repair"`
+
+	Database *admin.DatabaseRepair `json:"database_repair,omitempty"` // nil if the relay runs or its database was intact
+	Identity *admin.IdentityRepair `json:"identity_repair,omitempty"`
 }
 
-// runRepair verifies the data, and replaces the lost blobs.
+// runRepair repairs a stopped relay's database, verifies the data, and replaces the lost blobs.
 func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
 	if err := c.check(c.From); err != nil {
 		return err
@@ -34,7 +39,11 @@ func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	identities, err := c.readIdentity(ctx, folder)
+	running, err := c.checkRunning(ctx, folder)
+	if err != nil {
+		return err
+	}
+	identities, err := restore.ReadKeys(c.Identity)
 	if err != nil {
 		return err
 	}
@@ -45,52 +54,86 @@ func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
 		}
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error {
-		request, err := c.repairRequest(ctx, o)
-		if err != nil {
-			return err
-		}
-		request.Identities = identities
+	var result repairResult
+	var stoppedErr error
+	if !running {
+		identities, stoppedErr = c.repairStopped(ctx, out, folder, identities, &result)
+	}
 
-		v, err := c.verify(ctx, o)
-		if err != nil {
-			return err
-		}
-
-		var repair admin.Repair
-		if slices.ContainsFunc(v.Faults, admin.IsBlobFault) {
-			repair, err = o.RepairBlobs(ctx, request)
-			if err != nil {
-				return c.explainRepairError(err)
-			}
-			v.Faults = slices.DeleteFunc(v.Faults, admin.IsBlobFault)
-		}
-
-		if c.GiveUp && !repair.Complete() {
-			if err := c.giveUp(ctx, out, o, repair); err != nil {
-				return err
-			}
-			repair = admin.Repair{} // giveUp has printed it
-		}
-
-		result := repairResult{Verification: consolehttp.VerificationOf(v), Repair: repair}
-		result.Sound = v.Sound() && repair.Complete()
-		if c.JSON {
-			err = terminal.PrintJSON(out, result)
-		} else {
-			err = c.printVerification(out, v, repair)
-		}
-		return verdict(result.Sound, err)
+	// Blobs are repaired even if the database is not.
+	var v console.Verification
+	err = server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) (err error) {
+		v, result.Repair, err = c.repairBlobs(ctx, out, o, identities)
+		return err
 	})
+
+	if !running && !config.HasDatabase(folder) {
+		return err // it has the better advice
+	}
+
+	failure := cmp.Or(stoppedErr, err)
+	result.Verification = consolehttp.VerificationOf(v)
+	result.Sound = failure == nil && v.Sound() && result.Repair.Complete()
+
+	var printErr error
+	hasReport := err == nil || result.Database != nil || result.Identity != nil
+	switch {
+	case c.JSON && hasReport:
+		printErr = terminal.PrintJSON(out, result)
+	case err == nil:
+		printErr = c.printVerification(out, v, result.Repair, stoppedErr != nil)
+	}
+	return verdict(result.Sound, cmp.Or(failure, printErr))
+}
+
+// repairStopped runs a [stoppedRepair]. It returns the content of the recovery file, for which it may have asked.
+func (c verifyCommand) repairStopped(ctx context.Context, out io.Writer, folder string, identities []byte, result *repairResult) ([]byte, error) {
+	saved := restore.SavedBucket(folder)
+	request, err := c.repairRequest(admin.Offsite{Bucket: saved, HasKey: bucket.Config(saved).HasKey()})
+	if err != nil {
+		return identities, err
+	}
+	request.Identities = identities
+
+	if c.JSON {
+		out = io.Discard
+	}
+	s := stoppedRepair{verifyCommand: c, folder: folder, request: request, out: out, bar: terminal.NewProgressBar(os.Stderr)}
+	err = s.run(ctx, result)
+	return s.request.Identities, err
+}
+
+// repairBlobs verifies the data, and replaces or gives up the lost blobs.
+func (c verifyCommand) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, identities []byte) (v console.Verification, repair admin.Repair, err error) {
+	saved, err := o.Offsite(ctx)
+	if err != nil {
+		return v, repair, err
+	}
+	request, err := c.repairRequest(saved)
+	if err != nil {
+		return v, repair, err
+	}
+	request.Identities = identities
+
+	v, err = c.verify(ctx, o)
+	if err != nil || !slices.ContainsFunc(v.Faults, admin.IsBlobFault) {
+		return v, repair, err
+	}
+
+	repair, err = o.RepairBlobs(ctx, request)
+	if err != nil {
+		return v, repair, explainRepairError(err)
+	}
+	v.Faults = slices.DeleteFunc(v.Faults, admin.IsBlobFault)
+
+	if c.GiveUp && !repair.Complete() {
+		return v, admin.Repair{}, c.giveUp(ctx, out, o, repair) // it prints the repair
+	}
+	return v, repair, nil
 }
 
 // repairRequest returns what the arguments select.
-func (c verifyCommand) repairRequest(ctx context.Context, o admin.Owner) (r admin.RepairRequest, err error) {
-	saved, err := o.Offsite(ctx)
-	if err != nil {
-		return r, err
-	}
-
+func (c verifyCommand) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err error) {
 	r.Stream = admin.StreamName(c.only())
 	if bucket.IsURL(c.From) {
 		r.Bucket, err = c.resolve(c.From, saved.Bucket)
@@ -106,33 +149,27 @@ func (c verifyCommand) repairRequest(ctx context.Context, o admin.Owner) (r admi
 	return r, nil
 }
 
-// readIdentity returns the content of the recovery file, if one is given.
-func (c verifyCommand) readIdentity(ctx context.Context, folder string) ([]byte, error) {
-	if c.Identity == "" {
-		return nil, nil
-	}
-
+// checkRunning reports whether a relay or a link runs on the folder, and then refuses the flags
+// that need a stopped relay.
+func (c verifyCommand) checkRunning(ctx context.Context, folder string) (bool, error) {
 	client, _, err := remote.AttachOwner(ctx, folder)
-	if err != nil {
-		return nil, err
+	if client == nil {
+		return false, err
 	}
-	if client != nil {
-		_ = client.Close()
-		return nil, terminal.WithHint(errors.New("a running relay never gets the recovery file"), "stop the relay, and run this command on its computer")
-	}
+	defer client.Close()
 
-	identities, err := restore.ReadIdentity(c.Identity)
-	if err == nil && len(identities) == 0 {
-		err = fmt.Errorf("%s: %w: it is empty", c.Identity, backup.ErrKeyFile)
+	const hint = "stop the relay, and run this command on its computer"
+	switch {
+	case c.AcceptLoss || c.RestoreIdentity:
+		return true, terminal.WithHint(errors.New("--accept-loss and --restore-identity need a stopped relay"), hint+", or choose Repair in its window")
+	case c.Identity != "":
+		return true, terminal.WithHint(errors.New("a running relay never gets the recovery file"), hint)
 	}
-	return identities, err
+	return true, nil
 }
 
-func (c verifyCommand) explainRepairError(err error) error {
-	switch {
-	case errors.Is(err, backup.ErrKeyFile):
-		return fmt.Errorf("%s: %w", c.Identity, err)
-	case errors.Is(err, console.ErrNotFound):
+func explainRepairError(err error) error {
+	if errors.Is(err, console.ErrNotFound) {
 		return terminal.WithHint(errors.New("the relay cannot repair blobs"), "upgrade it")
 	}
 	return fmt.Errorf("cannot finish the repair: %w", err)

@@ -27,6 +27,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/needtest"
+	"hearth/internal/rottest"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
@@ -46,6 +47,8 @@ import (
 //	stall URL STREAM         start a write and never send its body
 //	poke FILE OFFSET HEX     overwrite bytes
 //	replace FILE OLD NEW     replace every OLD with NEW, which has the same length
+//	rot DB STREAM POSITION   flip a bit in an entry's segment
+//	rot DB NAME              zero the root page of a table or an index
 //	findblob STORE TEXT NAME set $NAME to the path of a blob
 //	newest FOLDER NAME       set $NAME to the newest backup in a folder
 //	pushserver NAME          serve as ntfy and Gotify; set $NAME and $NAME_port; write NAME.log
@@ -90,7 +93,7 @@ func TestScripts(t *testing.T) {
 			"need": cmdNeed, "serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
 			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"findblob": cmdFindBlob, "newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
-			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
+			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt, "rot": cmdRot,
 		},
 	})
 }
@@ -330,6 +333,20 @@ func cmdReplace(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("%s does not contain %q", args[0], args[1])
 	}
 	ts.Check(os.WriteFile(path, bytes.ReplaceAll(data, []byte(args[1]), []byte(args[2])), 0o600))
+}
+
+func cmdRot(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: rot DB NAME [POSITION]")
+	}
+	if len(args) == 2 {
+		ts.Check(rottest.ZeroRoot(ts.MkAbs(args[0]), args[1]))
+		return
+	}
+
+	position, err := strconv.Atoi(args[2])
+	ts.Check(err)
+	ts.Check(rottest.FlipSegment(ts.MkAbs(args[0]), args[1], position))
 }
 
 // cmdFindBlob sets a variable to the path of a blob in a store.

@@ -28,10 +28,13 @@ type verifyCommand struct {
 	Space  string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
 	JSON   bool   `help:"Print JSON."`
 
-	Repair   bool   `help:"Replace missing and corrupt blobs by sound copies from the backups."`
+	Repair   bool   `help:"Repair the blobs, and a stopped relay's database, from the backups."`
 	From     string `help:"Also search this backup folder or file on the relay's computer, or s3://BUCKET/PREFIX instead of the off-site bucket." placeholder:"BACKUP" type:"path"`
-	Identity string `help:"Recovery file for encrypted backups that are not incremental. The relay must be stopped." placeholder:"FILE" type:"path"`
+	Identity string `help:"Recovery file for encrypted backups. The relay must be stopped." placeholder:"FILE" type:"path"`
 	bucketFlags
+
+	AcceptLoss      bool `help:"Repair the database even if that loses data that no readable backup holds."`
+	RestoreIdentity bool `help:"Take a changed or damaged identity key back from an encrypted backup."`
 
 	GiveUp     bool `help:"After the repair, delete the blobs of an app's stream that are still lost."`
 	NotAFolder bool `name:"not-a-folder" help:"Allow --give-up in a space that may hold synced folders."`
@@ -42,11 +45,13 @@ type verifyCommand struct {
 func (verifyCommand) Help() string {
 	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Without --repair, nothing is changed.
 
-With --repair, it then searches the backup folder and the off-site bucket for the missing and corrupt blobs. It replaces a blob only by a copy that has the right hash, and changes no backup. Corrupt entries need a restore. To verify a backup, use hearth restore --dry-run.
+With --repair, it takes damaged entries and blobs from the backup folder and the off-site bucket. It uses only copies with the right hash, and changes no backup. To verify a backup, use hearth restore --dry-run.
+
+To repair the database, stop the relay first. The repair builds a new database, and keeps the damaged file. If it would lose anything, it lists the loss, and goes on only after a confirmation or with --accept-loss. With a stream's name, no other stream loses entries. At a terminal, it asks for the recovery file if it needs an encrypted backup.
 
 No app need upload a lost blob again, so --give-up deletes those of one app's stream, after asking. The relay must run. For a synced folder, use hearth cleanup DIR --give-up instead.
 
-The exit code is 0 if all data is intact, or has been repaired, and 1 if any is corrupt. Each corrupt stream is listed with its first bad position.
+The exit code is 0 if all data is intact, or has been repaired, also with an accepted loss. It is 1 if any data is still corrupt or a repair has failed, and 2 for invalid arguments. Each corrupt stream is listed with its first bad position.
 
 A running relay verifies while it serves. It stops serving corrupt streams; the others keep working. The data of a stopped relay is read directly.
 
@@ -56,6 +61,7 @@ Examples:
   hearth verify notes
   hearth verify --repair
   hearth verify --repair --from /media/stick/hearth
+  hearth verify --repair --identity recovery.txt --restore-identity
   hearth verify notes --space notes --repair --give-up
   hearth verify --json --data /srv/hearth`
 }
@@ -67,6 +73,9 @@ var errCorrupt = errors.New("the data is corrupt")
 func (c verifyCommand) Validate() error {
 	if !c.Repair && (c.From != "" || c.Identity != "" || c.bucketFlags != bucketFlags{}) {
 		return errors.New("--from, --identity, --endpoint and --region need --repair")
+	}
+	if !c.Repair && (c.AcceptLoss || c.RestoreIdentity) {
+		return errors.New("--accept-loss and --restore-identity need --repair")
 	}
 	if !c.GiveUp && (c.NotAFolder || c.Yes) {
 		return errors.New("--not-a-folder and --yes need --give-up")
@@ -95,7 +104,7 @@ func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
 		if c.JSON {
 			err = terminal.PrintJSON(out, consolehttp.VerificationOf(v))
 		} else {
-			err = c.printVerification(out, v, admin.Repair{})
+			err = c.printVerification(out, v, admin.Repair{}, false)
 		}
 		return verdict(v.Sound(), err)
 	})
@@ -137,7 +146,8 @@ func verdict(sound bool, printErr error) error {
 	return printErr
 }
 
-func (c verifyCommand) printVerification(out io.Writer, v console.Verification, repair admin.Repair) error {
+// printVerification prints the result. unfinished means that an error follows, which has the advice.
+func (c verifyCommand) printVerification(out io.Writer, v console.Verification, repair admin.Repair, unfinished bool) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "checked\t%s\n", verifyStats(v))
 	switch {
@@ -160,10 +170,12 @@ func (c verifyCommand) printVerification(out io.Writer, v console.Verification, 
 	lostBlobs := slices.ContainsFunc(v.Faults, admin.IsBlobFault)
 	v.Faults = slices.DeleteFunc(slices.Clone(v.Faults), admin.IsBlobFault)
 	switch {
-	case !v.Sound() && len(repair.Streams) > 0:
-		fmt.Fprintln(t, "result\tcorrupt: a repair only replaces blobs; restore an earlier backup, or export the intact streams")
+	case unfinished:
+		fmt.Fprintln(t, "result\tcorrupt: the repair is not complete")
+	case !v.Sound() && c.Repair:
+		fmt.Fprintln(t, "result\tcorrupt: to repair the database, stop the relay and run this command on its computer, or choose Repair in its window")
 	case !v.Sound():
-		fmt.Fprintln(t, "result\tcorrupt: nothing was changed; restore an earlier backup, or export the intact streams")
+		fmt.Fprintln(t, "result\tcorrupt: nothing was changed; stop the relay, and run hearth verify --repair")
 	case lostBlobs:
 		fmt.Fprintln(t, "result\tcorrupt: nothing was changed; run hearth verify --repair to take sound copies from the backups")
 	case !repair.Complete():

@@ -74,11 +74,11 @@ func (r *Relay) recordBlobVerification(result blobstore.Result, err error) {
 func (r *Relay) recordVerification(only console.StreamRef, v console.Verification) {
 	log := r.options.Logger
 	for _, d := range v.Damaged {
-		log.Error("stream is corrupt: restore it from a backup",
+		log.Error("stream is corrupt: stop the relay and run hearth verify --repair",
 			"space", d.Space, "stream", d.Name, "position", d.Position, "reason", d.Reason)
 	}
 	for _, f := range v.Faults {
-		log.Error("database is corrupt: restore it from a backup", "fault", f)
+		log.Error("database is corrupt: stop the relay and run hearth verify --repair", "fault", f)
 	}
 	level := slog.LevelInfo
 	if !v.Sound() {

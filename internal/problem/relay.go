@@ -53,7 +53,7 @@ func Read(ctx context.Context, owner admin.Owner, o console.Overview, q admin.Pr
 	held, err := owner.RuleRuns(ctx, HeldQuery(maxHeld))
 	f.HeldRuns = len(held.Runs)
 	if slices.ContainsFunc(o.Warnings, func(w console.Warning) bool { return w.Title == cause.Unreadable }) {
-		f.ReadErr = errors.New("the relay cannot read its database: check the disk and the log")
+		f.ReadErr = errors.New("the relay cannot read its database: check the disk and the log, then run hearth verify --repair")
 	} else if !o.Started.IsZero() {
 		f.ReadErr = err
 	}

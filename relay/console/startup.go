@@ -34,6 +34,7 @@ const (
 	CauseSettings
 	CauseCorruptDatabase
 	CauseMissingDatabase
+	CauseCorruptIdentity
 )
 
 // Remedy is a change to make before starting again. The zero value changes nothing.

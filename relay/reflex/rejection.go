@@ -171,7 +171,7 @@ var errorMappings = []func(error) (Rejection, bool){
 	mapError(func(*store.CorruptError) Rejection {
 		return Rejection{
 			Type:    Internal,
-			Message: "the stream is corrupt and the relay's owner must restore it; see the relay's log",
+			Message: "the stream is corrupt and the relay's owner must run hearth verify --repair; see the relay's log",
 		}
 	}),
 	mapError(func(*store.FullError) Rejection {

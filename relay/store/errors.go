@@ -107,7 +107,7 @@ type DamagedError struct {
 }
 
 func (e *DamagedError) Error() string {
-	return fmt.Sprintf("stream %q is corrupt at position %d: %s; it accepts no more writes, restore it from a backup",
+	return fmt.Sprintf("stream %q is corrupt at position %d: %s; it accepts no more writes until you run hearth verify --repair",
 		e.Name, e.Seq, e.Reason)
 }
 

@@ -95,7 +95,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 	mapType(func(*store.CorruptError) protocol.Problem {
 		return protocol.Problem{
 			Code:    protocol.Internal,
-			Message: "the stream is corrupt and must be restored from a backup; see the relay's log",
+			Message: "the stream is corrupt and the relay's owner must run hearth verify --repair; see the relay's log",
 		}
 	}),
 	mapType(func(*store.FullError) protocol.Problem {

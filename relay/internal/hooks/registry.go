@@ -77,7 +77,7 @@ func Describe(stored []store.Hook) ([]console.Hook, error) {
 		}
 		var state console.Hook
 		if err := json.Unmarshal(h.State, &state); err != nil {
-			return nil, fmt.Errorf("a stored hook is corrupt: %w", err)
+			return nil, fmt.Errorf("a stored hook is corrupt (%w): run hearth verify --repair", err)
 		}
 		list = append(list, state)
 	}

@@ -183,7 +183,7 @@ func verifyCopy(ctx context.Context, path string, entries uint64) error {
 	case err != nil:
 		return err
 	case len(v.Damaged) > 0:
-		return fmt.Errorf("%w; restore a backup first", v.Damaged[0])
+		return v.Damaged[0]
 	case !v.Sound() || v.Entries != entries:
 		return fmt.Errorf(`the copy at %s is corrupt: run "hearth verify" and check the disk`, path)
 	}

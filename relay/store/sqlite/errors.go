@@ -15,7 +15,7 @@ type NotOursError struct {
 }
 
 func (e *NotOursError) Error() string {
-	return fmt.Sprintf("%s is not a Hearth database and was not modified: move it or choose another data folder", e.Path)
+	return fmt.Sprintf("%s is not a Hearth database and was not modified: if it is damaged, run hearth verify --repair; otherwise move it or choose another data folder", e.Path)
 }
 
 // NewerError reports that a newer version of Hearth wrote the database.
@@ -38,7 +38,7 @@ type SchemaError struct {
 }
 
 func (e *SchemaError) Error() string {
-	return fmt.Sprintf("%s has an unexpected schema (%s) and was not modified: restore it from a backup", e.Path, e.Reason)
+	return fmt.Sprintf("%s has an unexpected schema (%s) and was not modified: run hearth verify --repair", e.Path, e.Reason)
 }
 
 // CorruptFileError is the preferred name of [DamagedFileError].
@@ -51,10 +51,24 @@ type DamagedFileError struct {
 }
 
 func (e *DamagedFileError) Error() string {
-	return fmt.Sprintf("%s is corrupt (%v) and was not modified: restore it from a backup", e.Path, e.Err)
+	return fmt.Sprintf("%s is corrupt (%v) and was not modified: run hearth verify --repair", e.Path, e.Err)
 }
 
 func (e *DamagedFileError) Unwrap() error { return e.Err }
+
+// badPageError reports that a statement has read a corrupt page.
+type badPageError struct{ error }
+
+func (e badPageError) Unwrap() error { return e.error }
+
+// Hint returns the advice that a command prints below the error.
+func (badPageError) Hint() string { return "stop the relay and run hearth verify --repair" }
+
+// NeedsRepair reports whether err, from opening or reading a relay's database, means that its file
+// is damaged. A destroyed header looks like another program's file.
+func NeedsRepair(err error) bool {
+	return isCorrupt(err) || isA[*CorruptFileError](err) || isA[*NotOursError](err) || isA[*SchemaError](err)
+}
 
 // AccessError reports that a database cannot be opened or is not writable.
 type AccessError struct {
@@ -85,6 +99,8 @@ func wrapError(action string, err error) error {
 	switch sqlite.ErrCode(err).ToPrimary() {
 	case sqlite.ResultFull:
 		return &store.FullError{Err: err}
+	case sqlite.ResultCorrupt:
+		return badPageError{fmt.Errorf("%s: %w", action, err)}
 	default:
 		return fmt.Errorf("%s: %w", action, err)
 	}

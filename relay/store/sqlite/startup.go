@@ -135,7 +135,7 @@ func (s *Store) checkHeads(ctx context.Context, streams []streamRow) error {
 			}
 			switch {
 			case isA[*store.CorruptError](err):
-				s.logger.Error("stream is corrupt", "space", f.Space, "stream", f.Name, "error", err)
+				s.logger.Error("stream is corrupt: stop the relay and run hearth verify --repair", "space", f.Space, "stream", f.Name, "error", err)
 			case err != nil:
 				return err
 			}

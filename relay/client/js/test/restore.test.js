@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { rm } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { concat, utf8 } from '../dist/bytes.js'
@@ -40,6 +41,32 @@ async function wipe(relay) {
   await rm(relay.data, { recursive: true })
   await relay.start()
 }
+
+test('after a repair, a device continues from its cursor', async (t) => {
+  const { relay, remote, a } = await setup(t, manual)
+  await a.send('old')
+  const saved = (await remote.read(undefined, signal)).entries.at(-1).data
+  const backup = await relay.backup()
+  await a.send('newer than the backup')
+  await a.stream.close()
+  await relay.stop()
+
+  const path = join(relay.data, 'hearth.db')
+  const file = await readFile(path)
+  for (let at = file.indexOf(saved); at >= 0; at = file.indexOf(saved)) {
+    file[at] ^= 1
+  }
+  await writeFile(path, file)
+  await assert.rejects(relay.run('verify'))
+  await relay.run('verify', '--repair', '--from', backup)
+  await relay.start()
+
+  // Without Handler.missing, a refused cursor would end the sync.
+  const again = await device(relay, 'notes', { dir: a.dir, ...manual })
+  await again.synced
+  await again.send('after')
+  assert.deepEqual(await readLog(relay, 'notes'), ['old', 'newer than the backup', 'after'])
+})
 
 test('after a restore, devices push what the relay lacks', async (t) => {
   const { relay, a } = await setup(t)
