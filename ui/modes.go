@@ -25,6 +25,7 @@ type modeSwitcher struct {
 	connect *devices.ConnectDialog                // nil without Options.Link
 	restore *backups.RestoreDialog                // nil without Options.Restorer
 	erase   func(admin.Reader, console.StreamRef) // nil unless Options.Restorer is an admin.Eraser
+	repair  func(identity bool)                   // nil unless Options.Restorer is an admin.DatabaseRepairer
 
 	link admin.Link // nil without Options.Link
 
@@ -63,6 +64,12 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 	}
 	if eraser, ok := o.Restorer.(admin.Eraser); ok {
 		m.erase = streams.EraseDialog{Env: env, Window: w, Eraser: eraser, OnStart: m.suspend, OnFinish: resume}.Open
+	}
+	if repairer, ok := o.Restorer.(admin.DatabaseRepairer); ok {
+		m.repair = backups.RepairDialog{
+			Env: env, Window: w, Repairer: repairer, Restore: func() { m.restore.Open("") },
+			OnStart: m.suspend, OnFinish: func(bool) { resume() },
+		}.Open
 	}
 	return m
 }
@@ -144,6 +151,7 @@ func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 	env := newEnv(mode.console, runner)
 	env.State, env.Folders = m.state, m.options.Folders
 	env.Erase = m.erase
+	env.Repair = m.repair
 	if m.connect != nil {
 		env.ConnectToRelay = func() { m.openConnect(nil) }
 	}

@@ -55,6 +55,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.folders.Follow(l)
 	case shell.RepairBlobs:
 		shell.ShowRepair(v.env, v.window)
+	case shell.RepairDatabase, shell.RepairIdentity:
+		v.repair(l.To == shell.RepairIdentity)
 	case shell.DeclineRecovery:
 		v.declineRecovery()
 	case shell.AcceptIdentity:

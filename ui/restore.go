@@ -35,3 +35,12 @@ func newOfflinePage(env *shell.Env) fyne.CanvasObject {
 	return widgets.EmptyState("This screen needs the relay",
 		widgets.NewParagraph("It returns as soon as the relay can be reached.", style.ColorMuted), shell.NewRelayLostButton(env).Content)
 }
+
+// repair opens the dialog that repairs the identity key or the database.
+func (v *mainWindow) repair(identity bool) {
+	if v.env.Repair == nil {
+		widgets.ShowMessage(v.window, "This program cannot repair", "Stop the relay, and use hearth verify --repair.", widgets.CloseButton())
+		return
+	}
+	v.env.Repair(identity)
+}

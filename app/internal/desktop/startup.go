@@ -20,6 +20,7 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/store/sqlite"
@@ -138,8 +139,13 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 	switch {
 	case errors.Is(s.err, errDatabaseMissing):
 		p.Cause, p.Hint = console.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
-	case isA[*sqlite.CorruptFileError](s.err), isA[*sqlite.NotOursError](s.err), isA[*sqlite.SchemaError](s.err):
-		p.Cause, p.Hint = console.CauseCorruptDatabase, "Restoring keeps the corrupt file. If you have no backup, move all files whose names begin with hearth.db out of the data folder and try again."
+	case isA[*access.IdentityError](s.err):
+		p.Cause = console.CauseCorruptIdentity
+		p.Hint = "A repair takes only the key from an encrypted backup."
+	case sqlite.NeedsRepair(s.err):
+		p.Cause = console.CauseCorruptDatabase
+		p.Hint = "Try a repair first, because a restore loses the changes since the backup. Both keep the corrupt file. " +
+			"If neither helps, move all files whose names begin with hearth.db out of the data folder and try again."
 	}
 	return p
 }

@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -117,13 +118,27 @@ func (p *startupPage) remedies(problem console.StartupProblem) (fyne.CanvasObjec
 	case console.CauseMissingDatabase:
 		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(console.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
 			"Hearth starts without data, rules or devices. The earlier backups stay until you restore or delete them."))), restore
-	case console.CauseCorruptDatabase:
-		return widgets.HBoxLeft(restore), restore
+	case console.CauseCorruptDatabase, console.CauseCorruptIdentity:
+		repairer, ok := p.startup.(admin.DatabaseRepairer)
+		if !ok {
+			return widgets.HBoxLeft(restore), restore
+		}
+
+		dialog := RepairDialog{Env: p.env, Window: p.window, Repairer: repairer, Restore: openRestore, OnStart: func() {}, OnFinish: p.finishRepair}
+		repair := widgets.PrimaryButton("Repair…", func() { dialog.Open(problem.Cause == console.CauseCorruptIdentity) })
+		return widgets.HBoxLeft(repair, widgets.NewButton(restore.Text, openRestore)), repair
 	default:
 		if problem.Folder == "" {
 			return layout.NewSpacer(), nil
 		}
 		return widgets.HBoxLeft(widgets.NewButton(restore.Text, openRestore)), nil
+	}
+}
+
+// finishRepair starts a repaired relay behind the dialog with the report.
+func (p *startupPage) finishRepair(repaired bool) {
+	if repaired {
+		p.retry(console.Remedy{}, "The repair is finished, but Hearth still cannot start.")
 	}
 }
 

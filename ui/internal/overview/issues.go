@@ -103,6 +103,12 @@ func (h Health) issueOf(p problem.Problem) shell.Issue {
 	}
 
 	issue.Button, issue.Link = h.fix(p)
+	if p.Code == problem.Corrupt || p.Code == problem.DatabaseFailing {
+		issue.OtherButton = issue.Button
+		issue.OtherLink = issue.Link
+		issue.Button = "Repair…"
+		issue.Link = shell.Link{To: shell.RepairDatabase}
+	}
 	if p.Code == problem.IdentityChanged {
 		issue.OtherButton = "Accept…"
 		issue.OtherLink.To = shell.AcceptIdentity
@@ -162,7 +168,9 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 	case console.WarningOffsiteFailed, console.WarningBackupOverdue, console.WarningTakeover, console.WarningOtherBackups, console.WarningDatabaseLost,
 		problem.BackupFailed, problem.BackupDiskDue, problem.BackupDiskAway, problem.Unprotected, problem.Uncovered:
 		return "Open Backups", shell.Link{To: shell.ToBackups}
-	case console.WarningBlobsLost, problem.IdentityChanged:
+	case problem.IdentityChanged:
+		return "Repair…", shell.Link{To: shell.RepairIdentity}
+	case console.WarningBlobsLost:
 		return "Repair…", shell.Link{To: shell.RepairBlobs}
 	case problem.PhoneRefused, problem.PhoneUnserved:
 		return "View phones", shell.Link{To: shell.ToPhones}

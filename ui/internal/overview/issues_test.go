@@ -55,16 +55,16 @@ func TestIssues(t *testing.T) {
 		{
 			"corrupt stream",
 			Health{Facts: problem.Facts{Overview: broken(1)}},
-			[]summary{{"The data of “stream-0” is corrupt.", shell.Critical, shell.ToStream}},
+			[]summary{{"The data of “stream-0” is corrupt.", shell.Critical, shell.RepairDatabase}},
 		},
 		{
 			"many corrupt streams",
 			Health{Facts: problem.Facts{Overview: broken(5)}},
 			[]summary{
-				{"The data of “stream-0” is corrupt.", shell.Critical, shell.ToStream},
-				{"The data of “stream-1” is corrupt.", shell.Critical, shell.ToStream},
-				{"The data of “stream-2” is corrupt.", shell.Critical, shell.ToStream},
-				{"The data of 2 more folders or apps is corrupt.", shell.Critical, shell.ToStreams},
+				{"The data of “stream-0” is corrupt.", shell.Critical, shell.RepairDatabase},
+				{"The data of “stream-1” is corrupt.", shell.Critical, shell.RepairDatabase},
+				{"The data of “stream-2” is corrupt.", shell.Critical, shell.RepairDatabase},
+				{"The data of 2 more folders or apps is corrupt.", shell.Critical, shell.RepairDatabase},
 			},
 		},
 		{

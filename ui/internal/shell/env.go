@@ -82,6 +82,10 @@ type Env struct {
 	// Erase opens the dialog that erases a stream. It is nil if the program cannot erase.
 	Erase func(admin.Reader, console.StreamRef)
 
+	// Repair opens the dialog that repairs the identity key or the database. It is nil if the
+	// program cannot repair.
+	Repair func(identity bool)
+
 	// Folders is nil if the program syncs no folders.
 	Folders console.Folders
 

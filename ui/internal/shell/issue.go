@@ -91,6 +91,8 @@ const (
 	UndoMassChange  // opens a dialog
 	DismissMassChanges
 	RepairBlobs      // opens a dialog
+	RepairDatabase   // opens a dialog
+	RepairIdentity   // opens a dialog
 	DeclineRecovery  // opens a dialog
 	CopyRecoveryFile // opens a dialog
 	AcceptIdentity   // opens a dialog

@@ -82,7 +82,7 @@ func verifySummary(v console.Verification, stream console.StreamRef) (text strin
 		return fmt.Sprintf("Verified %s in %s%s. No errors found.", format.Plural(v.Entries, "entry", "entries"),
 			format.Plural(v.Streams, "stream", "streams"), elapsedSuffix(v.Took)), theme.ColorNameSuccess
 	case one && len(v.Damaged) > 0:
-		return fmt.Sprintf("Corrupt at position %s: %s.",
+		return fmt.Sprintf("Corrupt at position %s: %s. Choose Repair on Overview.",
 			format.Number(v.Damaged[0].Position),
 			v.Damaged[0].Reason,
 		), theme.ColorNameError
@@ -99,7 +99,7 @@ func verifySummary(v console.Verification, stream console.StreamRef) (text strin
 		parts = append(parts, escape.Sentence(f))
 	}
 
-	advice := "Nothing was changed. Copy the data folder, then restore a backup."
+	advice := "Nothing was changed. Choose Repair on Overview."
 	if len(v.Damaged) == 0 && !slices.ContainsFunc(v.Faults, func(f string) bool { return !admin.IsBlobFault(f) }) {
 		advice = "Nothing was changed. Choose Repair on Overview to take sound copies from the backups."
 	}

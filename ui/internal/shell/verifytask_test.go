@@ -15,14 +15,14 @@ func TestVerifySummary(t *testing.T) {
 		v    console.Verification
 		only console.StreamRef
 	}{
-		"Corrupt at position 7: link mismatch.": {console.Verification{Damaged: corrupt}, notes},
-		"1 stream is corrupt and marked in the stream list. Nothing was changed. Copy the data folder, then restore a backup.": {
+		"Corrupt at position 7: link mismatch. Choose Repair on Overview.": {console.Verification{Damaged: corrupt}, notes},
+		"1 stream is corrupt and marked in the stream list. Nothing was changed. Choose Repair on Overview.": {
 			v: console.Verification{Damaged: corrupt},
 		},
 		`Stream "a" has missing or corrupt blobs: 1. Nothing was changed. Choose Repair on Overview to take sound copies from the backups.`: {
 			v: console.Verification{Faults: []string{`Stream "a" has missing or corrupt blobs: 1.`}},
 		},
-		"The index is wrong. Nothing was changed. Copy the data folder, then restore a backup.": {
+		"The index is wrong. Nothing was changed. Choose Repair on Overview.": {
 			v: console.Verification{Faults: []string{"The index is wrong."}},
 		},
 	} {
