@@ -28,6 +28,12 @@ func Problems(data string) (list problem.List) {
 		return problem.List{problem.OfUnreadableFolders(err)}
 	}
 
+	// Neither the window nor "sync --all" starts with a damaged list.
+	_, err = appstate.ReadRequired(data, listFile, new([]savedFolder))
+	if err != nil {
+		list = append(list, problem.OfUnreadableFolders(err))
+	}
+
 	for _, f := range folders {
 		saved := savedProblems(f.StateDir())
 		list = append(list, saved...)

@@ -34,12 +34,17 @@ func List(data string) (list []Remembered, err error) {
 		return nil, nil
 	}
 	for _, e := range entries {
-		if r := readRemembered(filepath.Join(data, statesDir, e.Name())); r.Dir != "" || r.Stream != "" {
+		if r := readRemembered(filepath.Join(data, statesDir, e.Name())); r.exists() {
 			list = append(list, r)
 		}
 	}
 	return list, err
 }
+
+// IsRemembered reports whether [List] has the folder of a state directory. The state may be damaged.
+func IsRemembered(state string) bool { return readRemembered(state).exists() }
+
+func (r Remembered) exists() bool { return r.Dir != "" || r.Stream != "" }
 
 // readRemembered leaves out what it cannot read. [Open] reports the errors.
 func readRemembered(state string) Remembered {

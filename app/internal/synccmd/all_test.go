@@ -15,10 +15,12 @@ import (
 	"time"
 
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/internal/appstate"
+	"hearth/internal/problem"
 	"hearth/internal/waittest"
 	"hearth/relay/client"
 )
@@ -71,6 +73,20 @@ func TestAllListsFoldersOfCommandAndWindow(t *testing.T) {
 	waittest.Eventually(t, 10*time.Millisecond, "both results", func() bool {
 		return strings.Contains(out.String(), released+": Synced") && strings.Contains(errs.String(), window+": cannot read the folder's key")
 	})
+}
+
+func TestDamagedStateIsAProblem(t *testing.T) {
+	for _, name := range []string{"folder.json", "../../folders.json"} {
+		data := startRelay(t, "{}")
+		state := foldersync.StateDir(data, addFolder(t, data))
+		check(t, os.WriteFile(filepath.Join(state, name), nil, 0o600))
+
+		err := (&Sync{All: true, Once: true}).syncAll(t.Context(), data, io.Discard)
+		problems := foldermanager.Problems(data)
+		if err == nil || !problems.Has(problem.FolderStopped) {
+			t.Errorf("empty %s: got error %v and problems %v, want a stopped folder", name, err, problems)
+		}
+	}
 }
 
 func TestAllRetriesAndFollowsTheList(t *testing.T) {

@@ -49,7 +49,7 @@ func (c *Sync) syncAndRecord(ctx context.Context, data string, p *printer) error
 
 	state := foldersync.StateDir(data, c.Dir)
 	isChange := c.MoveTo != nil || len(c.LeaveOff)+len(c.BringBack)+len(c.UploadPurged) > 0
-	if isChange || foldersync.SavedStream(state) == "" || foldersync.IsSyncing(state) {
+	if isChange || !foldersync.IsRemembered(state) || foldersync.IsSyncing(state) {
 		return err
 	}
 

@@ -252,7 +252,7 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 // open opens the folder. A first sync that fails or is declined leaves no state.
 func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) (*foldersync.Folder, error) {
 	if !known && s.unattended {
-		return nil, terminal.WithHint(errors.New("the folder has to join its stream again"), enterPassphrase)
+		return nil, terminal.WithHint(errors.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced"), enterPassphrase)
 	}
 	if !known || c.Relay == localRelay {
 		if err := folderrelay.UnpinRelay(s.state); err != nil {
