@@ -246,7 +246,7 @@ func create(path string) error {
 		return openError(path, err)
 	}
 
-	if err := conn.Close(); err != nil { // checkpoints the WAL
+	if err := conn.Close(); err != nil {
 		return openError(path, err)
 	}
 
@@ -282,7 +282,12 @@ func initialize(conn *sqlite.Conn) error {
 		return err
 	}
 
-	return migrate(conn, 0)
+	if err := migrate(conn, 0); err != nil {
+		return err
+	}
+
+	// Closing checkpoints too, but does not report a full disk.
+	return sqlitex.ExecuteTransient(conn, truncateWAL, nil)
 }
 
 // enableWAL switches to WAL mode. The mode is persistent, but copies such as those from
