@@ -52,6 +52,8 @@ type faultDisk struct {
 	hits   atomic.Int64 // faults triggered since the last call to fail
 
 	hanging atomic.Int64 // requests that are blocked
+
+	badBlock atomic.Int64 // offset at which files that were created as hearth.db are unreadable; 0 for none
 }
 
 // mountFaultDisk mounts a faultDisk for the duration of the test.
@@ -173,6 +175,9 @@ type diskFile struct {
 func (*diskFile) PassthroughFd() (int, bool) { return 0, false }
 
 func (f *diskFile) Read(ctx context.Context, buf []byte, off int64) (fuse.ReadResult, syscall.Errno) {
+	if f.name == "hearth.db" && off > 0 && off == f.disk.badBlock.Load() {
+		return nil, syscall.EIO
+	}
 	if errno := f.disk.inject(opRead, f.name); errno != 0 {
 		return nil, errno
 	}

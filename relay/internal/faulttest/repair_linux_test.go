@@ -1,6 +1,7 @@
 package faulttest_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -39,7 +40,7 @@ func (h *household) checkOldOrRepaired(t *testing.T, dir string, damaged []byte)
 }
 
 // The process is killed, or finds the disk full from then on, at each call that changes a folder
-// or syncs, and at a sample of the writes to the database.
+// or syncs, and at a sample of the writes to the database. Outside a soak, only the renames are complete.
 func TestRepairInterruptedAtEachStep(t *testing.T) {
 	needtest.Long(t, "slow")
 	needtest.Program(t, "strace")
@@ -48,10 +49,15 @@ func TestRepairInterruptedAtEachStep(t *testing.T) {
 	h := newHousehold(t)
 	damaged := h.altered(note(33), note(150))
 
+	steps := map[string]int{"mkdirat": 1, "renameat,renameat2": 1, "unlinkat": 1, "fsync": 1, "pwrite64": 60}
+	if os.Getenv(envPageFlips) == "" {
+		steps = map[string]int{"renameat,renameat2": 1, "fsync": 6, "pwrite64": 150}
+	}
+
 	for name, fault := range map[string]string{"kill": "signal=KILL", "full disk": "error=ENOSPC"} {
 		t.Run(name, func(t *testing.T) {
 			outcomes := make(map[bool]int)
-			for call, step := range map[string]int{"mkdirat": 1, "renameat,renameat2": 1, "unlinkat": 1, "fsync": 1, "pwrite64": 60} {
+			for call, step := range steps {
 				for n, hit := 1, true; hit; n += step {
 					dir := h.with(t, damaged)
 					inject := fmt.Sprintf("inject=%s:%s:when=%d+", call, fault, n)
@@ -76,6 +82,21 @@ func TestRepairInterruptedAtEachStep(t *testing.T) {
 			t.Logf("%d faults before the commit point, %d after it", outcomes[false], outcomes[true])
 		})
 	}
+}
+
+// A worn disk refuses to read a block, instead of returning wrong bytes.
+func TestRepairUnreadableBlock(t *testing.T) {
+	disk := mountFaultDisk(t)
+	h := newHousehold(t)
+	h.copyTo(t, disk.dir, h.database)
+	disk.badBlock.Store(int64(bytes.LastIndex(h.database, []byte(note(60))) / pageSize * pageSize))
+
+	report, err := repair(t.Context(), disk.dir, false, h.backups)
+	noError(t, err)
+	if len(report.Filled) == 0 {
+		t.Errorf("report = %+v, want entries from a backup", report)
+	}
+	h.wantAllEntries(t, disk.dir)
 }
 
 // The free space grows until the repair succeeds.

@@ -18,6 +18,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/needtest"
+	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 	sqlitestore "hearth/relay/store/sqlite"
 )
@@ -157,6 +158,8 @@ func (s pageSweep) try(t *testing.T, number int, database []byte) string {
 	relaytest.Start(t, dir).Stop(t)
 
 	switch {
+	case len(report.Cut) > 0 && use.interior:
+		return "loses entries that no backup holds, below an interior page"
 	case len(report.Cut) > 0:
 		return "loses entries that no backup holds"
 	case report.Loses():
@@ -173,7 +176,15 @@ func (s pageSweep) classifyMissed(t *testing.T, dir string, use pageUse) string 
 	}
 
 	all := "SELECT * FROM " + use.tree
-	if use.index || use.tree == "" || slices.Equal(rows(t, dir, all), rows(t, s.dir, all)) {
+	same := use.index || use.tree == "" || slices.Equal(rows(t, dir, all), rows(t, s.dir, all))
+
+	r, err := relay.Open(t.Context(), dir, relay.Options{})
+	if err != nil {
+		return "missed, and prevents the start: " + use.tree
+	}
+	noError(t, r.Shutdown(t.Context()))
+
+	if same {
 		return "missed, and changes no value"
 	}
 	return "missed, and changes a value in " + use.tree

@@ -15,10 +15,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"zombiezen.com/go/sqlite"
+	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/admin"
 	"hearth/relay"
 	"hearth/relay/backup"
+	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/internal/transfer"
 )
@@ -36,8 +39,24 @@ func TestRepairDatabase(t *testing.T) {
 	t.Run("rule state", h.testRuleState)
 	t.Run("cut events", h.testCutEvents)
 	t.Run("heads and inventory", h.testHeadsAndInventory)
+	t.Run("large batch", h.testLargeBatch)
+	t.Run("unfinished runs", h.testUnfinishedRuns)
+	t.Run("invalid hook", h.testInvalidHook)
 	t.Run("shortened file", h.testShortenedFile)
 	t.Run("damaged WAL", h.testDamagedWAL)
+}
+
+func TestRepairEarlierSchema(t *testing.T) {
+	database, err := os.ReadFile("../../store/sqlite/testdata/first.db")
+	noError(t, err)
+	h := &household{dir: t.TempDir(), database: database}
+	noError(t, os.WriteFile(filepath.Join(h.dir, "hearth.db"), database, 0o600))
+
+	dir := h.with(t, h.without(t, "sqlite_autoindex_space_1"))
+	report, err := repair(t.Context(), dir, false)
+	noError(t, err)
+	wantEqual(t, "intact", report.Intact, false)
+	h.wantAllEntries(t, dir)
 }
 
 func wantEqual[T any](t *testing.T, what string, got, want T) {
@@ -249,6 +268,58 @@ func (h *household) testHeadsAndInventory(t *testing.T) {
 	if report.Streams != 0 || report.BetterBackup == "" || !report.NewLineage {
 		t.Errorf("report = %+v, want no streams and the advice to restore", report)
 	}
+}
+
+// A batch that spans several segments is filled in the middle, or cut off as a whole.
+func (h *household) testLargeBatch(t *testing.T) {
+	dir := h.with(t, h.database)
+	srv := relaytest.Start(t, dir)
+	large := func(text string) []byte { return []byte("S\x01" + strings.Repeat(text, 20_000)) }
+	srv.Append(t, "sealed", 2, large("first part"), large("other part"), large("third part"))
+	file := srv.BackUp(t)
+	srv.Stop(t)
+	database, err := os.ReadFile(filepath.Join(dir, "hearth.db"))
+	noError(t, err)
+	database = bytes.ReplaceAll(database, []byte("other part"), []byte("OTHER PART"))
+
+	report, err := repair(t.Context(), h.with(t, database), false, file)
+	noError(t, err)
+	wantEqual(t, "filled gaps", len(report.Filled), 1)
+
+	report, err = repair(t.Context(), h.with(t, database), true)
+	noError(t, err)
+	wantEqual(t, "cut", report.Cut, []admin.CutStream{{Space: "default", Stream: "sealed", Head: 80, Before: 83, Saved: 2}})
+}
+
+// The last run loses its event, and the first run only its attempt.
+func (h *household) testUnfinishedRuns(t *testing.T) {
+	dir := h.with(t, h.altered(`{"type":"opened"}`))
+	path := filepath.Join(dir, "hearth.db")
+	conn, err := sqlite.OpenConn(path)
+	noError(t, err)
+	noError(t, sqlitex.ExecuteScript(conn, `UPDATE firing SET status = 1, ordered = 0 WHERE number IN (1, 6);
+		DROP TRIGGER attempt_goes_with_its_run;
+		DELETE FROM attempt;`, nil))
+	noError(t, conn.Close())
+
+	_, err = repair(t.Context(), dir, true, h.backups)
+	noError(t, err)
+	wantEqual(t, "statuses", rows(t, dir, "SELECT status FROM firing WHERE number IN (1, 6)"), []string{"1", "6"})
+
+	srv := relaytest.Start(t, dir)
+	relaytest.Eventually(t, "the first run has ended", func() bool {
+		list, err := srv.Automations().RuleRuns(t.Context(), console.RunQuery{Status: []console.RunStatus{console.RunRunning}, Limit: 1})
+		return err == nil && len(list.Runs) == 0
+	})
+}
+
+// Verification accepts the hook, but the relay does not start with it.
+func (h *household) testInvalidHook(t *testing.T) {
+	dir := h.with(t, bytes.ReplaceAll(h.database, []byte(`"created":"2`), []byte(`"created":"r`)))
+	report, err := repair(t.Context(), dir, true, h.backups)
+	noError(t, err)
+	wantEqual(t, "revoked hooks", report.RevokedHooks, []string{"laptop"})
+	relaytest.Start(t, dir)
 }
 
 func (h *household) testShortenedFile(t *testing.T) {

@@ -20,6 +20,7 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/hooks"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -62,7 +63,7 @@ func Repair(ctx context.Context, dir string, backups iter.Seq[backup.RepairSourc
 	}
 
 	err = r.stageRepair(ctx)
-	if isError[*store.FullError](err) || errors.Is(err, syscall.ENOSPC) {
+	if isDiskFull(err) {
 		err = fmt.Errorf("nothing was changed, because the disk needs room for a copy of the database: %w", err)
 	}
 	if err == nil {
@@ -74,6 +75,11 @@ func Repair(ctx context.Context, dir string, backups iter.Seq[backup.RepairSourc
 
 	err = r.commitRepair()
 	return r.report, err
+}
+
+// isDiskFull reports whether SQLite or a file operation has run out of space.
+func isDiskFull(err error) bool {
+	return isError[*store.FullError](err) || errors.Is(err, syscall.ENOSPC)
 }
 
 func isError[E error](err error) bool {
@@ -105,8 +111,17 @@ func (r *repairJob) verifyFile(ctx context.Context, path string) (store.Verified
 	if _, err := db.AccessKeys(ctx); err != nil {
 		return v, err
 	}
-	_, err = db.Hooks(ctx)
+	stored, err := db.Hooks(ctx)
+	if err != nil {
+		return v, err
+	}
+	_, err = hooks.Describe(stored)
 	return v, err
+}
+
+func validHook(h store.Hook) bool {
+	_, err := hooks.Describe([]store.Hook{h})
+	return err == nil
 }
 
 // stageRepair builds and verifies the new database in the staging folder.
@@ -131,6 +146,7 @@ func (r *repairJob) stageRepair(ctx context.Context) error {
 		To:        staged,
 		Backups:   r.readers(ctx),
 		BlobSizes: r.blobLister(ctx),
+		ValidHook: validHook,
 		Entries:   entries,
 		Rules:     rules,
 		Progress:  r.reportProgress,

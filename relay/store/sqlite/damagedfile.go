@@ -16,6 +16,9 @@ import (
 // seeks cover all row IDs, and few readable rows can hide between two of them.
 const probeGrowth = 8
 
+// resultBadBlock is SQLITE_IOERR_CORRUPTFS, the result of a read that fails with EIO.
+const resultBadBlock = sqlite.ResultIOErr | 33<<8
+
 // damagedFile reads what is left of a database, without changing it.
 type damagedFile struct {
 	conn   *sqlite.Conn
@@ -31,19 +34,24 @@ func openDamaged(path string) (*damagedFile, error) {
 	// With writable_schema, SQLite accepts a shortened file, and skips malformed triggers and indexes.
 	pragmas := append([]string{"PRAGMA writable_schema = ON"}, readerPragmas...)
 	conn, err := connect(readOnlyURI(path), sqlite.OpenReadOnly|sqlite.OpenURI, pragmas)
-	if isUnreadable(err) {
-		return nil, fmt.Errorf("%w: %w", admin.ErrRestoreOnly, err)
-	}
 	if err != nil {
-		return nil, openError(path, err)
+		return nil, unreadableSchema(path, err)
 	}
 
 	f := &damagedFile{conn: conn}
 	if err := f.findTables(); err != nil {
 		_ = conn.Close() // nothing was written
-		return nil, fmt.Errorf("%w: %w", admin.ErrRestoreOnly, err)
+		return nil, unreadableSchema(path, err)
 	}
 	return f, nil
+}
+
+// unreadableSchema advises a restore, unless the cause lies outside the file, as a full disk or a lock does.
+func unreadableSchema(path string, err error) error {
+	if isUnreadable(err) {
+		return fmt.Errorf("%w: %w", admin.ErrRestoreOnly, err)
+	}
+	return openError(path, err)
 }
 
 func (f *damagedFile) findTables() error {
@@ -81,10 +89,13 @@ func (f *damagedFile) findTables() error {
 }
 
 // isUnreadable reports whether a valid query has failed because of the file's content or a bad block.
+// An error without an SQLite code counts too.
 func isUnreadable(err error) bool {
 	switch sqlite.ErrCode(err).ToPrimary() {
-	case sqlite.ResultCorrupt, sqlite.ResultNotADB, sqlite.ResultIOErr, sqlite.ResultTooBig, sqlite.ResultError:
+	case sqlite.ResultCorrupt, sqlite.ResultNotADB, sqlite.ResultTooBig, sqlite.ResultError:
 		return true
+	case sqlite.ResultIOErr:
+		return sqlite.ErrCode(err) == sqlite.ResultIOErrRead || sqlite.ErrCode(err) == resultBadBlock
 	default:
 		return false
 	}

@@ -32,6 +32,9 @@ type Repair struct {
 	// expected reports that the stream is known to have blobs.
 	BlobSizes func(s blobstore.Stream, expected bool) (map[protocol.BlobID]int64, error)
 
+	// ValidHook reports whether a relay can start with a hook.
+	ValidHook func(store.Hook) bool
+
 	// Entries receives the entries behind each cut, and Rules the lost definitions, as JSON lines.
 	Entries, Rules io.Writer
 
@@ -92,7 +95,11 @@ func (r Repair) Run(ctx context.Context) (_ admin.DatabaseRepair, err error) {
 	}
 	defer func() { err = errors.Join(err, j.old.conn.Close()) }()
 
-	if err := create(r.To); err != nil {
+	err = create(r.To)
+	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMSize { // the index of the WAL could not grow
+		return admin.DatabaseRepair{}, &store.FullError{Err: err}
+	}
+	if err != nil {
 		return admin.DatabaseRepair{}, wrapError("creating the new database", err)
 	}
 	conn, err := connect(r.To, sqlite.OpenReadWrite, repairPragmas)

@@ -98,7 +98,13 @@ func (j *repairJob) copyTables() error {
 	if err := j.dropRows("access_key", "admin = 1 AND admin_digest = x''"); err != nil {
 		return err
 	}
-	return j.dropRows("hook", "state <> '' AND NOT json_valid(state)")
+	return j.each("SELECT digest, state FROM hook", func(c *columns) error {
+		hook := store.Hook{Digest: c.blob(), State: c.blob()}
+		if j.ValidHook(hook) {
+			return nil
+		}
+		return j.dropRows("hook", "digest = ?", hook.Digest)
+	})
 }
 
 // copyTable copies the readable rows that meet the table's constraints, and reports whether it saw no others.
