@@ -40,7 +40,7 @@ RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d
 
 # These tests run without the race detector. Most do heavy work in one goroutine.
 # TestIdleFollowerMemory relies on sync.Pool, which drops items at random under the detector.
-NO_RACE := ^(TestIdleFollowerMemory|TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser|TestYearsOfBackups)$$
+NO_RACE := ^(TestIdleFollowerMemory|TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser|TestYearsOfBackups|TestRepairEachPage|TestRepairInterruptedAtEachStep)$$
 
 # The race detector triples the time of these large packages. It checks their -short form,
 # and their full form runs without it. make release-check empties this list.
@@ -273,7 +273,7 @@ EXEC = $(if $(CONFINE),-exec "'$(CURDIR)/scripts/confine.sh'")
 
 .PHONY: $(TEST_STEPS)
 $(CONFINED:./%=test/%): test/%:
-	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(ALONE)' ./$*
+	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(NO_RACE)|$(ALONE)' ./$*
 $(MULTICAST:./%=test/%): test/%:
 	scripts/rerun.sh go test $(RACE) $(TEST_FLAGS) $(EXEC) ./$*
 $(WINDOW:./%=test/%): test/%:
@@ -306,6 +306,7 @@ compat: ## Check the Go API, stored data and JSON output against the releases
 .PHONY: soak
 soak: ## Check for data loss after SOAK_KILLS kills, and in SOAK_SEEDS series of SOAK_STEPS mishaps
 	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
+	HEARTH_PAGE_FLIPS=5 go test $(TEST_FLAGS) -run '^TestRepair(EachPage|InterruptedAtEachStep)$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
 	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/soak/hearth ./app
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_MISHAP_SEEDS=$(SOAK_SEEDS) HEARTH_MISHAP_STEPS=$(SOAK_STEPS) \
 		go test $(TEST_FLAGS) -run '^TestMishaps$$' -count 1 -timeout 3h -v $(MISHAPS)

@@ -1,8 +1,8 @@
 package store
 
 // Lineage says which earlier states of a relay a database continues. It lists timelines, oldest
-// first, and the last is the current one. A new database has a random one. Each restore and each
-// erasure adds another, so within a timeline the number of entries only grows.
+// first, and the last is the current one. A new database has a random one. Each restore, erasure
+// and repair with a loss adds another, so within a timeline the number of entries only grows.
 type Lineage []Timeline
 
 // Timeline is a part of a [Lineage].
