@@ -15,7 +15,7 @@ func Of(dir string) (free, total uint64) {
 	if unix.Statfs(dir, &s) != nil {
 		return 0, 0
 	}
-	return uint64(s.Bavail) * uint64(s.Bsize), uint64(s.Blocks) * uint64(s.Bsize)
+	return uint64(s.Bavail) * blockSize(&s), uint64(s.Blocks) * blockSize(&s)
 }
 
 // OutOfInodes reports whether dir's disk has reached its limit on the number of files.
