@@ -114,3 +114,20 @@ func TestCorruptionAtEveryAlignment(t *testing.T) {
 		}
 	}
 }
+
+func TestZeroedWALHeader(t *testing.T) {
+	check := walChecker(t)
+	wal := walImage{}.after(t, "CREATE TABLE t (v)").after(t, smallCommits...).wal
+	for _, size := range []int{walHeaderSize, sectorSize, 4096, len(wal)} {
+		clear(wal[:size])
+		if err := check(wal); !isA[*CorruptFileError](err) {
+			t.Errorf("%d zeroed bytes before commits: got %v, want corruption", size, err)
+		}
+	}
+
+	for _, size := range []int{0, walHeaderSize, 4096} {
+		if err := check(make([]byte, size)); err != nil {
+			t.Errorf("an unwritten header of %d bytes: %v", size, err)
+		}
+	}
+}

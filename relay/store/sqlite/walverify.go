@@ -21,7 +21,8 @@ const (
 	frameCommit       = 4 // nonzero in the last frame of a commit
 	frameSalt         = 8
 	frameChecksum     = 16
-	summedFrameHeader = 8 // header bytes that the checksum covers
+	summedFrameHeader = 8                      // header bytes that the checksum covers
+	frameSize         = frameHeaderSize + 4096 // with the page size of [initialize]
 	maxPageSize       = 64 << 10
 )
 
@@ -44,8 +45,13 @@ func verifyWAL(path string) error {
 
 	in := bufio.NewReaderSize(f, 1<<20)
 	var header [walHeaderSize]byte
-	if _, err := io.ReadFull(in, header[:]); err != nil || header == [walHeaderSize]byte{} {
+	if _, err := io.ReadFull(in, header[:]); err != nil {
 		return nil // the header is synced before the first commit
+	}
+	if header == [walHeaderSize]byte{} {
+		if _, err := in.Discard(frameSize); errors.Is(err, io.EOF) {
+			return nil // a power cut came before that sync
+		}
 	}
 
 	l := walScanner{order: binary.LittleEndian, salt: [8]byte(header[walSalt:]), offset: walHeaderSize}
