@@ -58,6 +58,7 @@ var (
 	errOccupied  = errors.New("the deletion waits for a file within")  // which is reported instead
 
 	errInvalidVersion = errors.New("the relay holds an invalid version")
+	errSplitWriter    = errors.New("a computer with an emptied index has sent an invalid version; update Hearth there, and follow the advice that it shows")
 	errForeign        = errors.New("a program without the passphrase wrote them; no file is affected. Make that program use another name, or revoke its access key")
 )
 
@@ -107,7 +108,7 @@ func isDataLoss(err error) bool {
 // because a local relay changes its token when it restarts.
 func isPermanent(err error) bool {
 	_, moved := errors.AsType[*MovedError](err)
-	return moved || isAny(err, ErrMissing, ErrInUse, ErrNotFolder, ErrNewerFormat, client.ErrWrongPassphrase, client.ErrCorrupt)
+	return moved || isAny(err, ErrMissing, ErrInUse, ErrNotFolder, ErrNewerFormat, errSplit, client.ErrWrongPassphrase, client.ErrCorrupt)
 }
 
 func isAny(err error, targets ...error) bool {

@@ -31,8 +31,9 @@ type Folder struct {
 	relay   client.Relay
 	client  *client.Stream // nil until the relay's address is known
 
-	keysSaved bool       // see saveEarlierKeys
-	startKeys streamKeys // for the start entry, if a reset recreates the stream
+	indexChecked bool       // see checkIndex
+	keysSaved    bool       // see saveEarlierKeys
+	startKeys    streamKeys // for the start entry, if a reset recreates the stream
 
 	previewed *replica // has read the log for Confirm; the first pass takes it
 
@@ -110,8 +111,7 @@ func Check(o Options) (stream string, known bool, err error) {
 		}
 	}
 
-	_, err = os.Stat(filepath.Join(state, indexFile))
-	return saved.Stream, found == saved && !errors.Is(err, fs.ErrNotExist), nil
+	return saved.Stream, found == saved && !isLost(state, indexFile), nil
 }
 
 // Open locks a folder for syncing. The first time, it joins or creates the stream and
@@ -168,6 +168,11 @@ func (f *Folder) resume(ctx context.Context) (err error) {
 	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
 		return err
 	}
+	if isLost(f.state, streamFile) { // the index and the relay have all that it held
+		if err := removeDatabases(f.state, streamFile); err != nil {
+			return err
+		}
+	}
 	if err := f.completeMove(); err != nil {
 		return err
 	}
@@ -208,6 +213,7 @@ func (f *Folder) join(ctx context.Context) (err error) {
 	if err := f.db.setStart(first.Start); err != nil {
 		return err
 	}
+	f.indexChecked = true
 
 	if err := f.adoptSealed(ctx); err != nil {
 		return err
@@ -241,14 +247,19 @@ func (f *Folder) checkMarker() error { return f.marker.check(f.options.Dir) }
 // connect opens the stream, or reopens it if the relay's address or access key has changed.
 func (f *Folder) connect(ctx context.Context) error {
 	relay, err := f.options.Relay()
-	if err != nil || f.client != nil && relay == f.relay {
+	if err != nil {
 		return err
 	}
 
-	if err := f.disconnect(); err != nil {
-		return err
+	if f.client == nil || relay != f.relay {
+		if err := f.disconnect(); err != nil {
+			return err
+		}
+		if err := f.dial(ctx, relay, f.db.start); err != nil {
+			return err
+		}
 	}
-	return f.dial(ctx, relay, f.db.start)
+	return f.checkIndex(ctx)
 }
 
 func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err error) {

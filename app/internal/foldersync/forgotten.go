@@ -28,6 +28,10 @@ func noteForgotten(data, dir string) {
 	}
 	defer x.Close()
 
+	if skipped, err := x.skippedEntries(); err != nil || skipped > 0 {
+		return // its outdated files must not count as edits; see errSplit
+	}
+
 	behind := false
 	pendingErr := x.pending(func(_ string, f fileState) { behind = behind || !f.hasApplied() })
 	cursor, err := x.cursor()

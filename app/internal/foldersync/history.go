@@ -144,8 +144,8 @@ func openState(state, dir string) (*index, marker, error) {
 
 	// An empty index in place of a lost one would keep the next sync from joining anew.
 	name := filepath.Join(state, indexFile)
-	if _, err := os.Stat(name); err != nil {
-		return nil, m, fmt.Errorf("%w: %w", ErrState, err)
+	if isLost(state, indexFile) {
+		return nil, m, fmt.Errorf("%w: %s is empty, or the %w", ErrState, name, os.ErrNotExist)
 	}
 	x, err := openSharedIndex(name, func() bool { return IsSyncing(state) })
 	return x, m, err

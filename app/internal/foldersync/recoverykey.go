@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -32,7 +33,12 @@ func ChosenKey(data string) (string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
-	return strings.TrimSpace(string(text)), err
+
+	key := strings.TrimSpace(string(text))
+	if err == nil && strings.Trim(key, "\x00") == "" {
+		return "", fmt.Errorf(`%s has been emptied: delete it, and choose the recovery file again in Folders or with "hearth recovery add FILE"`, filepath.Join(data, chosenFile))
+	}
+	return key, err
 }
 
 // choose stores the user's choice.

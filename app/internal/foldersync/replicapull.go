@@ -112,6 +112,10 @@ func (r *replica) indexEntry(e client.Entry, first bool) error {
 	switch {
 	case e.Foreign || moved:
 		r.onForeign()
+	case err == nil && decoded.format < r.index.format():
+		if r.index.hasJoined { // these entries stay in the log after their writer is cured
+			r.invalid[entryLabel(e)] = errSplitWriter
+		}
 	case err != nil || decoded.format != r.index.format():
 		r.invalid[entryLabel(e)] = errInvalidVersion
 	default:

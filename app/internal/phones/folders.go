@@ -54,7 +54,7 @@ func (reg *registry) register(data, dir string) (string, error) {
 	foldersync.Follow(data, dir) // records the path of an earlier release's folder
 
 	id, err := durable.ReadFile(filepath.Join(state, idFile))
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || err == nil && len(id) == 0 {
 		id = []byte(rand.Text())
 		err = durable.WriteFile(filepath.Join(state, idFile), id)
 	}
