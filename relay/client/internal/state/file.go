@@ -103,11 +103,13 @@ func (f *File) open(onDisk bool) (err error) {
 		}
 	}
 
-	if objects > 0 {
-		return nil
+	if objects == 0 {
+		err = sqlitex.ExecuteScript(f.conn, fmt.Sprintf("%sPRAGMA application_id = %d; PRAGMA user_version = %d;", schema, applicationID, version), nil)
 	}
-
-	return sqlitex.ExecuteScript(f.conn, fmt.Sprintf("%sPRAGMA application_id = %d; PRAGMA user_version = %d;", schema, applicationID, version), nil)
+	if err == nil && onDisk {
+		markCreated(path)
+	}
+	return err
 }
 
 // createLocked takes the lock, creates the file if needed and returns its resolved path.
@@ -126,9 +128,13 @@ func (f *File) createLocked() (string, error) {
 		return "", err
 	}
 
-	f.lock = flock.New(path+".lock", flock.SetPermissions(0o600))
+	f.lock = flock.New(path+lockSuffix, flock.SetPermissions(0o600))
 	if locked, err := f.lock.TryLock(); !locked {
 		return "", cmp.Or(err, ErrInUse)
+	}
+
+	if err := checkEmptied(path); err != nil {
+		return "", err
 	}
 
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)

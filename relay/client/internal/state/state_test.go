@@ -101,3 +101,24 @@ func TestFileShrinks(t *testing.T) {
 		t.Errorf("Stat = %+v, %v", info, err)
 	}
 }
+
+func TestEmptiedFile(t *testing.T) {
+	f := create(t)
+	check(t, f.Close())
+	for _, size := range []int64{1, 0} {
+		check(t, os.Truncate(f.path, size))
+		if _, err := Open(f.path); !errors.Is(err, errEmptied) {
+			t.Fatalf("%d bytes: got %v, want %v", size, err, errEmptied)
+		}
+	}
+
+	// The advice cures, even if the next creation is interrupted.
+	check(t, os.Remove(f.path))
+	interrupted := &File{path: f.path}
+	_, err := interrupted.createLocked()
+	check(t, errors.Join(err, interrupted.Close()))
+
+	f, err = Open(f.path)
+	check(t, err)
+	check(t, f.Close())
+}

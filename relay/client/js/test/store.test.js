@@ -135,8 +135,10 @@ test('close stores an earlier push, and a damaged store is refused', async () =>
   await again.stream.close()
   assert.ok(again.lines.has('last words'))
 
-  await truncate(join(a.dir, 'damaged', '2'), 20)
-  await assert.rejects(device(relay, 'damaged', { dir: a.dir }), { code: 'corrupt', message: /local store/ })
+  for (const size of [20, 0]) {
+    await truncate(join(a.dir, 'damaged', '2'), size)
+    await assert.rejects(device(relay, 'damaged', { dir: a.dir }), { code: 'corrupt', message: /local store/ })
+  }
 })
 
 test('a handler that takes over during a write misses nothing', async (t) => {
