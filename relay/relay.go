@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
@@ -176,6 +177,8 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if err := transfer.RemoveSpool(dir); err != nil {
 		return nil, &FolderError{Dir: dir, Err: err}
 	}
+	_, err = datadir.FindDatabase(dir)
+	created := errors.Is(err, fs.ErrNotExist)
 	databaseMissing := DatabaseMissing(dir) // a new relay has no identity yet
 	if r.identity, err = access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile)); err != nil {
 		return nil, err
@@ -194,6 +197,9 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.store, err = openDatabase(ctx, dir, databaseMissing, sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas})
 	if err != nil {
 		return nil, err
+	}
+	if created && !databaseMissing {
+		o.Logger.Info("created a new relay", "data", dir, "id", r.ID())
 	}
 	datadir.AdoptID(dir, r.ID(), o.Logger)
 	for _, w := range consoleservice.LossWarnings(ctx, dir, r.store.Reader) {

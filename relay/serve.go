@@ -79,6 +79,10 @@ func (r *Relay) untrackServer(l net.Listener) {
 	r.serversMu.Unlock()
 }
 
+// CheckPath fails if the data folder's path no longer leads to the relay's database, as after a disk
+// was mounted there. The caller should then shut the relay down, because a restart would hide its writes.
+func (r *Relay) CheckPath() error { return r.store.CheckPath() }
+
 // Shutdown answers long polls, drains active requests, checkpoints the WAL and unlocks
 // the data folder. It waits for requests for three seconds or until ctx is done, and then
 // for the store's last commit.
@@ -106,9 +110,11 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 	stopping.Wait()
 	r.systemEvents.Stop()
 	r.background.Wait()
-	r.observer.SaveRefusals()
-	r.fetches.Save()
-	r.saveSuspects()
+	if r.CheckPath() == nil { // or these files belong to another relay
+		r.observer.SaveRefusals()
+		r.fetches.Save()
+		r.saveSuspects()
+	}
 	r.liveBlobs.Close()
 	return errors.Join(r.store.Close(), r.lock.Unlock())
 }

@@ -7,6 +7,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/discovery"
 )
 
@@ -18,12 +19,17 @@ const addressPollInterval = 2 * time.Second
 const maxOwnAddresses = 24
 
 // watchAddresses tracks changes to the computer's addresses and to the announcement until the server stops.
+// It fails the server if the path of the database has changed its target, so that a service restarts on the real data.
 func (srv *Server) watchAddresses() {
 	tick := time.NewTicker(addressPollInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
+			if err := srv.relay.CheckPath(); err != nil {
+				srv.fail(terminal.WithHint(err, "start Hearth again once its data is in place; what this relay has stored stays in the database that it had opened"))
+				return
+			}
 			srv.refreshState()
 			srv.pollAnnouncement()
 		case <-srv.quit:

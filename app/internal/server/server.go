@@ -149,7 +149,10 @@ func (srv *Server) stop() error {
 	srv.watchGroup.Wait()
 	srv.mu.Lock()
 	srv.stopping = true
-	err := remote.RemoveRunFile(srv.settings.Folder.Value)
+	var err error
+	if srv.relay.CheckPath() == nil { // or the run file may belong to another relay
+		err = remote.RemoveRunFile(srv.settings.Folder.Value)
+	}
 	srv.mu.Unlock() // active requests need the lock to finish
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()

@@ -63,6 +63,7 @@ var readerPragmas = []string{
 //
 // The caller must hold a lock that excludes other writers.
 func Open(ctx context.Context, path string, o Options) (*Store, error) {
+	given := path
 	path, err := durable.Resolve(path) // SQLite keeps the WAL beside a link's target
 	if err != nil {
 		return nil, err
@@ -108,6 +109,8 @@ func Open(ctx context.Context, path string, o Options) (*Store, error) {
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(openError(path, err), s.abandon())
 	}
+
+	s.file = pinFile(given)
 	return s, nil
 }
 

@@ -38,6 +38,7 @@ type Store struct {
 	writer *writer
 	totals *totals
 	logger *slog.Logger
+	file   pinnedFile
 
 	close   func() error
 	cleanup sync.WaitGroup
@@ -92,12 +93,24 @@ func (s *Store) shutdown() error {
 	close(s.writer.closing)
 	s.cleanup.Wait()
 	<-s.writer.done
+
+	if s.file.moved() {
+		// As the last connection, the writer could delete the WAL of the database that is now at the path.
+		s.finalCheckpoint()
+		writerErr := s.writer.conn.Close()
+		return errors.Join(writerErr, s.Reader.Close())
+	}
+
 	readerErr := s.Reader.Close() // the write connection must close last
+	s.finalCheckpoint()
+	return errors.Join(readerErr, s.writer.conn.Close())
+}
+
+func (s *Store) finalCheckpoint() {
 	if err := sqlitex.ExecuteTransient(s.writer.conn, truncateWAL, nil); err != nil {
 		// No data is lost: acknowledged writes are synced to the WAL.
 		s.logger.Warn("final WAL checkpoint failed; keep the WAL file together with the database", "error", err)
 	}
-	return errors.Join(readerErr, s.writer.conn.Close())
 }
 
 // abandon closes a store after Open failed. It closes the write connection first, because
