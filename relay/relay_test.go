@@ -105,8 +105,8 @@ func TestOpenReadOnly(t *testing.T) {
 			}
 		}()
 		synctest.Wait() // Open is now waiting for the lock
-		if list, err := os.ReadDir(dir); err != nil || len(list) != 3 {
-			t.Errorf("folder has %v, %v; want 3 files", list, err)
+		if list, err := os.ReadDir(dir); err != nil || len(list) != 4 {
+			t.Errorf("folder has %v, %v; want 4 files", list, err)
 		}
 		o, err := s.Overview(t.Context())
 		if err != nil || o.ID != srv.ID() || o.Entries != 1 {
