@@ -47,14 +47,14 @@ func lockError(ctx context.Context, dir string, err error) error {
 	}
 }
 
-// UnfinishedError reports that a restore or erasure was interrupted after staging its
+// UnfinishedError reports that a restore, repair or erasure was interrupted after staging its
 // data. [Open] completes it.
 type UnfinishedError struct {
 	Dir string
 }
 
 func (e *UnfinishedError) Error() string {
-	return fmt.Sprintf("a restore or erasure in %s was interrupted: start the relay to complete it", e.Dir)
+	return fmt.Sprintf("a restore, repair or erasure in %s was interrupted: start the relay to complete it", e.Dir)
 }
 
 // NewerError reports that a restore would discard data that is not in the backup.

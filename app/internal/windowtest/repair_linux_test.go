@@ -2,6 +2,7 @@ package windowtest
 
 import (
 	"image"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,6 +39,19 @@ func TestRepair(t *testing.T) {
 		chooseRecoveryFile("Your backups are encrypted")
 	}
 
+	passphrase := filepath.Join(d.home, "passphrase")
+	check(os.WriteFile(passphrase, []byte("correct horse"), 0o600))
+	newLaptop := func() (dir string, sync func()) {
+		dir = t.TempDir()
+		c := apptest.NewComputer(t, guiBinary(t), network)
+		return dir, func() {
+			c.Run(0, "", "sync", dir, "--once", "--stream", "docs", "--relay", "http://127.0.0.1:2451", "--passphrase-file", passphrase)
+		}
+	}
+	first, syncFirst := newLaptop()
+	second, syncSecond := newLaptop()
+	syncFirst()
+
 	d.Run(0, "", "publish", "diary", `{"type":"saved"}`)
 	d.Run(0, "", "recovery", "create", filepath.Join(d.home, "recovery.txt"))
 	d.Run(0, "", "backup")
@@ -45,6 +59,7 @@ func TestRepair(t *testing.T) {
 	d.stop()
 
 	check(rottest.FlipSegment(database, "diary", 1))
+	check(rottest.FlipSegment(database, "docs", 1))
 	check(rottest.ZeroRoot(database, "sqlite_autoindex_space_1"))
 	d.open()
 	d.waitForText("Hearth cannot start")
@@ -52,11 +67,15 @@ func TestRepair(t *testing.T) {
 	startRepair()
 	d.waitForText("nothing is lost")
 	d.clickLast("Close")
-	d.waitForText("Last backup")
+	d.waitForText("Address for apps")
 	d.Run(0, "2 entries", "verify", "diary")
+	syncSecond()
+	check(os.WriteFile(filepath.Join(first, "letter"), []byte("in no backup"), 0o600))
+	syncFirst()
 	d.stop()
 
 	check(rottest.FlipSegment(database, "diary", 2))
+	check(rottest.FlipSegment(database, "docs", math.MaxInt32))
 	d.open()
 	d.Run(1, "CORRUPT", "verify")
 	d.waitForText("is corrupt")
@@ -67,6 +86,10 @@ func TestRepair(t *testing.T) {
 	d.clickLast("Repair with this loss")
 	d.waitForText("The database is rebuilt")
 	d.Run(0, "1 entry", "verify", "diary")
+	syncFirst()
+	syncSecond()
+	_, err := os.Stat(filepath.Join(second, "letter"))
+	check(err)
 	d.stop()
 
 	check(os.Remove(filepath.Join(d.Folder, "identity.pem")))
@@ -84,5 +107,5 @@ func TestRepair(t *testing.T) {
 	chooseRecoveryFile("because it was stolen")
 	d.waitForText("is back from")
 	d.clickLast("Close")
-	d.waitForText("Last backup")
+	d.waitForText("Address for apps")
 }

@@ -87,36 +87,32 @@ func (r *repair) recoveryButton() *widgets.Button {
 
 func (r *repair) start() { r.run(nil) }
 
-// run makes an attempt that may lose only what the user has accepted. It waits for the outcome
-// after Cancel, because the repair may already be committed.
+// run makes an attempt that may lose only what the user has accepted.
 func (r *repair) run(accepted admin.Report) {
-	request := admin.DatabaseRepairRequest{AcceptLoss: func(found admin.DatabaseRepair) bool {
+	acceptLoss := func(found admin.DatabaseRepair) bool {
 		return accepted != nil && slices.Equal(found.Losses(quoteStream), accepted)
-	}}
-	finish := func(show func(), err error) {
-		r.OnFinish(err == nil)
-		show()
+	}
+
+	var key admin.IdentityRepair
+	var database admin.DatabaseRepair
+	work := func(ctx context.Context, progress func(done, total uint64)) (err error) {
+		if r.identity {
+			key, err = r.Repairer.RestoreIdentity(ctx, r.recoveryFile)
+			return err
+		}
+		database, err = r.Repairer.RepairDatabase(ctx, r.recoveryFile, admin.DatabaseRepairRequest{AcceptLoss: acceptLoss, Progress: progress})
+		return err
 	}
 
 	r.OnStart()
-	cancel := r.Env.RunCancellable(func(ctx context.Context) (func(), error) {
-		show, err := r.attempt(ctx, request)
-		return func() { finish(show, err) }, nil
-	}, func(err error) {
-		finish(func() { r.showResult(nil, err) }, err)
+	runInDialog(r.Env, r.dialog, "Repairing… Devices cannot sync until this is finished.", work, func(err error) {
+		r.OnFinish(err == nil)
+		if r.identity {
+			r.showResult(key.Report(), err)
+			return
+		}
+		r.showDatabase(database, err)
 	})
-	r.dialog.ShowCancellable(widgets.Page(text("Repairing… Devices cannot sync until this is finished."), widget.NewProgressBarInfinite()), cancel)
-}
-
-// attempt runs in the background. show is also valid with an error.
-func (r *repair) attempt(ctx context.Context, request admin.DatabaseRepairRequest) (show func(), err error) {
-	if r.identity {
-		key, err := r.Repairer.RestoreIdentity(ctx, r.recoveryFile)
-		return func() { r.showResult(key.Report(), err) }, err
-	}
-
-	result, err := r.Repairer.RepairDatabase(ctx, r.recoveryFile, request)
-	return func() { r.showDatabase(result, err) }, err
 }
 
 func (r *repair) showDatabase(result admin.DatabaseRepair, err error) {

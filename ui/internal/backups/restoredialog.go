@@ -121,7 +121,7 @@ func (d *RestoreDialog) check() {
 func (d *RestoreDialog) preview() {
 	request := d.request
 	p := preview{replaces: d.replaces, hasRecoveryFile: request.RecoveryFile != ""}
-	d.run("Verifying the backup…", func(ctx context.Context, progress func(done, total uint64)) error {
+	runInDialog(d.env, d.dialog, "Verifying the backup…", func(ctx context.Context, progress func(done, total uint64)) error {
 		return p.load(ctx, d.env.Restorer, request, progress)
 	}, func(err error) {
 		d.choices = p.Choices
@@ -165,7 +165,7 @@ func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
 	}
 
 	d.onStart()
-	d.run(status, func(ctx context.Context, progress func(done, total uint64)) error {
+	runInDialog(d.env, d.dialog, status, func(ctx context.Context, progress func(done, total uint64)) error {
 		return d.env.Restorer.Restore(ctx, request, progress)
 	}, func(err error) {
 		if err == nil {
@@ -183,9 +183,9 @@ func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
 	})
 }
 
-// run shows the progress of work, and any outage of its bucket. Unlike a shell.ProgressTask, it waits
-// for the outcome after Cancel, because a restore may already be committed.
-func (d *RestoreDialog) run(status string, work func(context.Context, func(done, total uint64)) error, onDone func(error)) {
+// runInDialog shows the progress of work, and any outage of its bucket. Unlike a shell.ProgressTask, it waits
+// for the outcome after Cancel, because a restore or repair may already be committed.
+func runInDialog(env *shell.Env, dialog *widgets.PagedDialog, status string, work func(context.Context, func(done, total uint64)) error, onDone func(error)) {
 	bar := widget.NewProgressBar()
 	bar.TextFormatter = func() string { return "" }
 	waiting := widgets.NewMessage(theme.ColorNameWarning)
@@ -203,11 +203,11 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 		if note := outage.Load(); note != shown && !ended {
 			shown = note
 			waiting.SetOrHide(*cmp.Or(note, new("")))
-			d.dialog.ShowCancellable(page, cancel) // fits the height
+			dialog.ShowCancellable(page, cancel) // fits the height
 		}
 	}
 	update := func() {
-		d.env.RunAsync(func(context.Context) (func(), error) { return show, nil }, func(error) {}) // a lost update is harmless
+		env.RunAsync(func(context.Context) (func(), error) { return show, nil }, func(error) {}) // a lost update is harmless
 	}
 	progress := func(done, total uint64) {
 		now := 100 * done / max(total, 1)
@@ -228,10 +228,10 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 		onDone(err)
 	}
 
-	cancel = d.env.RunCancellable(func(ctx context.Context) (func(), error) {
+	cancel = env.RunCancellable(func(ctx context.Context) (func(), error) {
 		return func() { end(nil) }, work(bucket.OnOutage(ctx, onOutage), progress)
 	}, end)
-	d.dialog.ShowCancellable(page, cancel)
+	dialog.ShowCancellable(page, cancel)
 }
 
 // showProblem explains why the chosen files cannot be used.

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
 	"hearth/internal/escape"
@@ -104,6 +105,12 @@ func (p *startupPage) setContent(o fyne.CanvasObject) {
 func (p *startupPage) remedies(problem console.StartupProblem) (fyne.CanvasObject, fyne.Focusable) {
 	openRestore := func() { p.restore.Open(problem.LatestBackup) }
 	restore := widgets.PrimaryButton("Restore a backup…", openRestore)
+
+	repairer, canRepair := p.startup.(admin.DatabaseRepairer)
+	dialog := RepairDialog{Env: p.env, Window: p.window, Repairer: repairer, Restore: openRestore, OnStart: func() {}, OnFinish: p.finishRepair}
+	repair := widgets.NewButton("Repair…", func() { dialog.Open(problem.Cause == console.CauseCorruptIdentity) })
+	repair.Hidden = !canRepair
+
 	switch problem.Cause {
 	case console.CausePort:
 		port := widgets.NewEntry()
@@ -119,19 +126,16 @@ func (p *startupPage) remedies(problem console.StartupProblem) (fyne.CanvasObjec
 		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(console.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
 			"Hearth starts without data, rules or devices. The earlier backups stay until you restore or delete them."))), restore
 	case console.CauseCorruptDatabase, console.CauseCorruptIdentity:
-		repairer, ok := p.startup.(admin.DatabaseRepairer)
-		if !ok {
+		if !canRepair {
 			return widgets.HBoxLeft(restore), restore
 		}
-
-		dialog := RepairDialog{Env: p.env, Window: p.window, Repairer: repairer, Restore: openRestore, OnStart: func() {}, OnFinish: p.finishRepair}
-		repair := widgets.PrimaryButton("Repair…", func() { dialog.Open(problem.Cause == console.CauseCorruptIdentity) })
+		repair.Importance = widget.HighImportance
 		return widgets.HBoxLeft(repair, widgets.NewButton(restore.Text, openRestore)), repair
 	default:
 		if problem.Folder == "" {
 			return layout.NewSpacer(), nil
 		}
-		return widgets.HBoxLeft(widgets.NewButton(restore.Text, openRestore)), nil
+		return widgets.HBoxLeft(repair, widgets.NewButton(restore.Text, openRestore)), nil // the cause may be a read error
 	}
 }
 

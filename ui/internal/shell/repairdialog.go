@@ -35,7 +35,8 @@ func ShowRepair(env *Env, w fyne.Window) {
 
 	cancel := widgets.NewButton("Cancel", d.Close)
 	status := widgets.NewParagraph("Searching the backups for sound copies…", theme.ColorNameForeground)
-	d.Show(widgets.Page(status, widget.NewProgressBarInfinite(), widgets.ButtonRow(cancel)), nil)
+	bar := widget.NewProgressBarInfinite()
+	d.Show(widgets.Page(status, bar, widgets.ButtonRow(cancel)), nil)
 
 	finish := func(text string) {
 		closeButton := widgets.PrimaryButton("Close", d.Close)
@@ -48,7 +49,7 @@ func ShowRepair(env *Env, w fyne.Window) {
 			err = errors.New("the relay needs a newer version of Hearth")
 		}
 		return func() { finish(repairSummary(r)) }, err
-	}, func(err error) { finish(escape.Sentence("cannot repair: " + err.Error())) }, func() {})
+	}, func(err error) { finish(escape.Sentence("cannot repair: " + err.Error())) }, bar.Stop)
 }
 
 // repairSummary describes the result of a repair.
