@@ -99,6 +99,19 @@ func TestRepairUnreadableBlock(t *testing.T) {
 	h.wantAllEntries(t, disk.dir)
 }
 
+func TestRepairUnreadableInteriorPage(t *testing.T) {
+	disk := mountFaultDisk(t)
+	h := newHousehold(t)
+	h.copyTo(t, disk.dir, h.database)
+	root := h.pagesOf(t, "name = 'run'")[0]
+	disk.badBlock.Store(int64(root-1) * pageSize)
+
+	report, err := repair(t.Context(), disk.dir, false)
+	noError(t, err)
+	wantEqual(t, "intact", report.Intact, false)
+	h.wantAllEntries(t, disk.dir)
+}
+
 // The free space grows until the repair succeeds.
 func TestRepairOnFullDisk(t *testing.T) {
 	dir := t.TempDir()

@@ -76,7 +76,11 @@ func TestRepairEachPage(t *testing.T) {
 	}
 
 	counts := make(map[string]int)
-	for number := 1; number <= len(h.database)/pageSize; number += step {
+	for number := 1; number <= len(h.database)/pageSize; number++ {
+		if (number-1)%step != 0 && !s.pages[number].interior {
+			continue
+		}
+
 		name := fmt.Sprint(number, "-", s.pages[number].tree)
 		t.Run(name+"-zeroed", func(t *testing.T) {
 			database := bytes.Clone(h.database)
@@ -116,7 +120,7 @@ func (s pageSweep) try(t *testing.T, number int, database []byte) string {
 	use := s.pages[number]
 	dir := s.with(t, database)
 	backups := []string{s.backups}
-	if use.index || use.tree == "" {
+	if use.index || use.tree == "" || use.interior {
 		backups = nil
 	}
 
@@ -158,8 +162,6 @@ func (s pageSweep) try(t *testing.T, number int, database []byte) string {
 	relaytest.Start(t, dir).Stop(t)
 
 	switch {
-	case len(report.Cut) > 0 && use.interior:
-		return "loses entries that no backup holds, below an interior page"
 	case len(report.Cut) > 0:
 		return "loses entries that no backup holds"
 	case report.Loses():
@@ -207,15 +209,16 @@ func (s pageSweep) checkEntries(t *testing.T, dir string, number int, report adm
 			content := page(s.database, number)
 			return bytes.Contains(content, []byte(entry[:30])) || strings.Contains(entry, strings.TrimRight(string(content[4:]), "\x00"))
 		}
-		shared := use.tree == "stream" || use.tree == "run" && use.interior
 		switch {
+		case use.interior:
+			t.Errorf("%s ends at %d, although an interior page holds no entries", name, head)
 		case len(got) > len(want) || !slices.Equal(got, want[:head]):
 			t.Errorf("%s has wrong entries", name)
 		case !slices.ContainsFunc(report.Cut, func(c admin.CutStream) bool { return c.Stream == name && c.Head == head }):
 			t.Errorf("%s ends at %d, but the report has %+v", name, head, report.Cut)
 		case head < s.backedUp[name]:
 			t.Errorf("%s ends at %d, although a backup has %d entries", name, head, s.backedUp[name])
-		case !shared && (use.tree != "run" || !slices.ContainsFunc(want[head:], onPage)):
+		case use.tree != "stream" && (use.tree != "run" || !slices.ContainsFunc(want[head:], onPage)):
 			t.Errorf("%s ends at %d, although the page has none of its later entries", name, head)
 		}
 	}

@@ -39,6 +39,9 @@ func TestRepairDatabase(t *testing.T) {
 	t.Run("rule state", h.testRuleState)
 	t.Run("cut events", h.testCutEvents)
 	t.Run("heads and inventory", h.testHeadsAndInventory)
+	t.Run("altered kind", h.testAlteredKind)
+	t.Run("orphans and WAL", h.testOrphansAndWAL)
+	t.Run("free pages", h.testFreePages)
 	t.Run("large batch", h.testLargeBatch)
 	t.Run("unfinished runs", h.testUnfinishedRuns)
 	t.Run("invalid hook", h.testInvalidHook)
@@ -264,10 +267,21 @@ func (h *household) testHeadsAndInventory(t *testing.T) {
 	wantEqual(t, "blobs", srv.Stream(t, "photos").Blobs, 1)
 
 	// No stream returns without rows of its own.
-	report, _ = repair(t.Context(), h.with(t, h.without(t, "stream", "run")), false, h.backups)
+	database = h.without(t, "stream")
+	for _, number := range h.pagesOf(t, "name = 'run'") {
+		clear(page(database, number))
+	}
+	report, _ = repair(t.Context(), h.with(t, database), false, h.backups)
 	if report.Streams != 0 || report.BetterBackup == "" || !report.NewLineage {
 		t.Errorf("report = %+v, want no streams and the advice to restore", report)
 	}
+}
+
+func (h *household) testAlteredKind(t *testing.T) {
+	dir := h.edited(t, "UPDATE stream SET kind = 1 WHERE name = 'recent'").dir
+	_, err := repair(t.Context(), dir, false)
+	noError(t, err)
+	wantEqual(t, "rows", rows(t, dir, kept), rows(t, h.dir, kept))
 }
 
 // A batch that spans several segments is filled in the middle, or cut off as a whole.

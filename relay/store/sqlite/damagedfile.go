@@ -22,7 +22,9 @@ const resultBadBlock = sqlite.ResultIOErr | 33<<8
 // damagedFile reads what is left of a database, without changing it.
 type damagedFile struct {
 	conn   *sqlite.Conn
-	tables []string // of its schema version
+	path   string
+	done   <-chan struct{} // interrupts the queries
+	tables []string        // of its schema version
 }
 
 // rowFunc receives a row of a damaged file. Its error ends the scan.
@@ -38,7 +40,7 @@ func openDamaged(path string) (*damagedFile, error) {
 		return nil, unreadableSchema(path, err)
 	}
 
-	f := &damagedFile{conn: conn}
+	f := &damagedFile{conn: conn, path: path}
 	if err := f.findTables(); err != nil {
 		_ = conn.Close() // nothing was written
 		return nil, unreadableSchema(path, err)
@@ -143,8 +145,8 @@ func (f *damagedFile) scan(table string, starts []int64, visit rowFunc) (whole b
 	}
 
 	for {
-		next, found, err := f.seekPast(rows, last, starts)
-		if !found || err != nil {
+		next, probe, err := f.seekPast(rows, last, starts)
+		if probe == 0 || err != nil {
 			return false, err
 		}
 
@@ -152,18 +154,28 @@ func (f *damagedFile) scan(table string, starts []int64, visit rowFunc) (whole b
 		if ended || err != nil {
 			return false, err
 		}
+
+		// A damaged interior page can misdirect the seek, although the rows are readable backward.
+		if last < next && next < probe {
+			if _, err := f.query(rows+" WHERE rowid >= ? AND rowid < ? ORDER BY rowid DESC", visit, next, probe); err != nil {
+				return false, err
+			}
+			next = probe - 1
+		}
 		last = max(last, next) // a damaged ID must not lead back
 	}
 }
 
 // seekPast returns the first readable row ID behind the damage that follows last. It seeks ever
-// farther until it finds a readable page, and reads backward from there.
-func (f *damagedFile) seekPast(rows string, last int64, starts []int64) (next int64, found bool, err error) {
+// farther until it finds a readable page at the ID probe, and reads backward from there. probe is
+// 0 if no seek succeeds.
+func (f *damagedFile) seekPast(rows string, last int64, starts []int64) (next, probe int64, err error) {
+	found := false
 	next = max(last, 0)
 	for origin := next; !found; {
 		step := 1 + (next-origin)/probeGrowth
 		if next > math.MaxInt64-step {
-			return 0, false, nil
+			return 0, 0, nil
 		}
 
 		i, _ := slices.BinarySearch(starts, next+1)
@@ -175,20 +187,21 @@ func (f *damagedFile) seekPast(rows string, last int64, starts []int64) (next in
 
 		found, err = f.query(rows+" WHERE rowid >= ? ORDER BY rowid LIMIT 1", func(*sqlite.Stmt) error { return nil }, next)
 		if err != nil {
-			return 0, false, err
+			return 0, 0, err
 		}
 	}
 
+	probe = next
 	_, err = f.query(rows+" WHERE rowid > ? AND rowid < ? ORDER BY rowid DESC", func(row *sqlite.Stmt) error {
 		next = min(next, rowID(row))
 		return nil
-	}, last, next)
-	return next, true, err
+	}, last, probe)
+	return next, probe, err
 }
 
 func rowID(row *sqlite.Stmt) int64 { return row.ColumnInt64(row.ColumnCount() - 1) }
 
-// checkPages reports whether the pages of a table without indexes are sound. A damaged page can
+// checkPages reports whether the pages of a table and its indexes are sound. A damaged page can
 // hide rows without failing a scan.
 func (f *damagedFile) checkPages(table string) (sound bool, err error) {
 	sound = true

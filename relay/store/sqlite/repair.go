@@ -110,6 +110,7 @@ func (r Repair) Run(ctx context.Context) (_ admin.DatabaseRepair, err error) {
 
 	j.conn = newConnection(conn, len(migrations))
 	j.conn.SetInterrupt(ctx.Done())
+	j.old.done = ctx.Done()
 	j.old.conn.SetInterrupt(ctx.Done())
 	err = j.run()
 	if ctx.Err() != nil {

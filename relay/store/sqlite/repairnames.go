@@ -26,15 +26,10 @@ type streamName struct {
 
 // readStreams lists the streams of the damaged database, and copies the spaces.
 func (j *repairJob) readStreams() error {
-	var rows []*salvagedStream
-	whole, err := j.old.scan("stream", nil, func(row *sqlite.Stmt) error {
-		rows = append(rows, scanSalvagedStream(&columns{stmt: row}))
-		return nil
-	})
+	rows, err := j.readStreamRows()
 	if err != nil {
 		return err
 	}
-	j.damaged["stream"] = !whole
 
 	indexed := make(map[streamName]int64)
 	_, err = j.old.query("SELECT space, name, key FROM stream INDEXED BY sqlite_autoindex_stream_1", func(row *sqlite.Stmt) error {
@@ -68,6 +63,33 @@ func (j *repairJob) readStreams() error {
 
 	j.addIndexedNames(indexed)
 	return nil
+}
+
+// readStreamRows returns the readable rows of the table of streams. A row can repeat.
+func (j *repairJob) readStreamRows() (rows []*salvagedStream, err error) {
+	// A damaged page can lead to rows of other tables, which have neither an identity nor a link.
+	add := func(row *sqlite.Stmt) error {
+		hasIdentity := row.ColumnType(4) == sqlite.TypeBlob && row.ColumnLen(4) == len(store.Stream{}.Identity)
+		hasLink := row.ColumnType(8) == sqlite.TypeBlob && row.ColumnLen(8) == len(protocol.Link{})
+		if hasIdentity || hasLink {
+			rows = append(rows, scanSalvagedStream(&columns{stmt: row}))
+		}
+		return nil
+	}
+
+	whole, err := j.old.scan("stream", nil, add)
+	if err != nil {
+		return nil, err
+	}
+	j.damaged["stream"] = !whole
+
+	sound, err := j.old.checkPages("stream")
+	if whole && sound || err != nil {
+		return rows, err
+	}
+
+	err = j.old.scanOrphans("stream", "space, name, kind, id, epoch, head, tail, link, bytes, created_at, written_at", add)
+	return rows, err
 }
 
 func scanSalvagedStream(c *columns) *salvagedStream {

@@ -19,6 +19,7 @@ type salvagedStream struct {
 	hasRow       bool          // its row in the table of streams was readable
 	otherRef     store.Ref     // its name in the index, if that differs
 	firstLink    protocol.Link // stored with entry 1; it proves the identity in a backup
+	copied       uint64        // number of entries in its readable segments
 
 	verified store.ChainVerifier // after the last segment of the intact beginning
 	whole    store.ChainVerifier // after the last of those segments that ends a batch
@@ -86,10 +87,34 @@ func (j *repairJob) copySegments() error {
 	}
 
 	whole, err := j.old.scan("run", c.starts, c.copyRow)
+	if err != nil {
+		return err
+	}
 	if !whole {
 		j.damaged["run"] = true
 	}
-	return err
+
+	// A damaged page can hide rows without failing the scan.
+	hidden := slices.ContainsFunc(j.sortedStreams(), func(s *salvagedStream) bool { return !s.hasRow || s.copied < s.Head })
+	if !hidden && !j.damaged["run"] {
+		return nil
+	}
+	return j.old.scanOrphans("run", "count, bytes, written_at, writer, body", c.copyOrphan)
+}
+
+// copyOrphan copies a row of an orphaned page, unless it is a repetition or no segment. Only the
+// IDs of segments are large enough to hold a stream's key.
+func (c *segmentCopier) copyOrphan(row *sqlite.Stmt) error {
+	id := row.ColumnInt64(0)
+	if !validKey(id >> positionBits) {
+		return nil
+	}
+
+	repeated, err := c.exists("SELECT 1 FROM run WHERE id = ?", id)
+	if repeated || err != nil {
+		return err
+	}
+	return c.copyRow(row)
 }
 
 func (c *segmentCopier) copyRow(row *sqlite.Stmt) error {
@@ -120,13 +145,20 @@ func (c *segmentCopier) copyRow(row *sqlite.Stmt) error {
 		c.damaged["run"] = true
 		return nil
 	}
+	if err != nil {
+		return err
+	}
 
 	s := c.stream(key)
+	s.copied += uint64(seg.Count)
 	if seg.First == 1 {
 		_, first := trimSegment(seg, 1, 1)
 		s.firstLink = first.Link
+		if _, err := store.ReadEnvelope(first.Data); err != nil && c.startsStream(id, wire) {
+			s.Kind = store.Entries // whatever its row says
+		}
 	}
-	return err
+	return nil
 }
 
 // correctID returns the ID that the hash chain proves for the next row, or else its stored ID. A
