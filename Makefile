@@ -304,12 +304,14 @@ compat: ## Check the Go API, stored data and JSON output against the releases
 	scripts/compat.sh .cache/bin/apidiff $(TEST_TAGS) $(RELEASES)
 
 .PHONY: soak
-soak: ## Check for data loss after SOAK_KILLS kills, and in SOAK_SEEDS series of SOAK_STEPS mishaps
+soak: ## Check for data loss after SOAK_KILLS kills, SOAK_SEEDS series of SOAK_STEPS mishaps, and each kind of damage
 	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
 	HEARTH_PAGE_FLIPS=5 go test $(TEST_FLAGS) -run '^TestRepair(EachPage|InterruptedAtEachStep)$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
 	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/soak/hearth ./app
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_MISHAP_SEEDS=$(SOAK_SEEDS) HEARTH_MISHAP_STEPS=$(SOAK_STEPS) \
 		go test $(TEST_FLAGS) -run '^TestMishaps$$' -count 1 -timeout 3h -v $(MISHAPS)
+	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_DAMAGE_ALL=1 \
+		go test $(TEST_FLAGS) -run '^TestDamage$$' -count 1 -timeout 3h -v $(MISHAPS)
 
 .PHONY: fuzz
 fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME

@@ -20,10 +20,18 @@ import (
 // commandTimeout ends a command that hangs.
 const commandTimeout = 5 * time.Minute
 
-// TestMain runs the tests in a mount namespace of their own, where they can plug disks in.
+// TestMain runs the tests in namespaces of their own, where they can plug disks in, and where
+// a damaged address reaches no other computer.
 func TestMain(m *testing.M) {
 	const inside = "HEARTH_MISHAP_NAMESPACE"
-	if os.Getenv(inside) != "" || os.Getenv("HEARTH_BIN") == "" {
+	if os.Getenv("HEARTH_BIN") == "" {
+		os.Exit(m.Run())
+	}
+	if os.Getenv(inside) != "" {
+		if err := enableLoopback(); err != nil {
+			fmt.Fprintln(os.Stderr, "enabling the loopback interface:", err)
+			os.Exit(1)
+		}
 		os.Exit(m.Run())
 	}
 
@@ -31,7 +39,7 @@ func TestMain(m *testing.M) {
 	cmd.Env = append(os.Environ(), inside+"=1")
 	cmd.Stdout = os.Stdout
 	cmd.Stderr = os.Stderr
-	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGKILL}
 	if os.Getuid() != 0 {
 		cmd.SysProcAttr.Cloneflags = syscall.CLONE_NEWUSER
 		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}
@@ -39,9 +47,24 @@ func TestMain(m *testing.M) {
 	}
 
 	if err := cmd.Run(); err != nil {
-		fmt.Fprintln(os.Stderr, "testing in a mount namespace:", err)
+		fmt.Fprintln(os.Stderr, "testing in namespaces:", err)
 		os.Exit(1)
 	}
+}
+
+func enableLoopback() error {
+	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
+	if err != nil {
+		return err
+	}
+	defer unix.Close(socket)
+
+	request, err := unix.NewIfreq("lo")
+	if err != nil {
+		return err
+	}
+	request.SetUint16(unix.IFF_UP)
+	return unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, request)
 }
 
 func (h *household) check(err error) {
@@ -159,26 +182,35 @@ func (h *household) openTerminal() (keyboard, terminal *os.File) {
 type relay struct {
 	data, url string
 	cmd       *exec.Cmd
+	log       strings.Builder // may be read once it has stopped
 	ended     map[string]bool // the streams that a move is known to have ended
 }
 
 // serve runs a relay on loopback until it is stopped or the test ends.
 func (h *household) serve(data string) *relay {
 	h.t.Helper()
-	var stderr strings.Builder
-	cmd := h.command(context.Background(), "serve", "--data", data, "--listen", "127.0.0.1:0", "--log-level", "error")
-	cmd.Stderr = &stderr
+	r := h.listen(data, "serve", "--listen", "127.0.0.1:0", "--log-level", "error")
+	if r.url == "" {
+		h.t.Fatalf("the relay on %s did not start:\n%s", data, &r.log)
+	}
+	return r
+}
+
+// listen starts a relay or a link. Its URL is empty if it has refused to start.
+func (h *household) listen(data string, args ...string) *relay {
+	h.t.Helper()
+	cmd := h.command(context.Background(), append(args, "--data", data)...)
+	r := &relay{data: data, cmd: cmd, ended: make(map[string]bool)}
+	cmd.Stderr = &r.log
 	stdout, err := cmd.StdoutPipe()
 	h.check(err)
 	h.check(cmd.Start())
-
-	r := &relay{data: data, cmd: cmd, ended: make(map[string]bool)}
 	h.t.Cleanup(r.stop)
 
 	line, err := bufio.NewReader(stdout).ReadString('\n')
 	if err != nil {
 		r.stop()
-		h.t.Fatalf("the relay on %s did not start:\n%s", data, &stderr)
+		return r
 	}
 	r.url = strings.TrimSpace(strings.TrimPrefix(line, "listening on "))
 	return r

@@ -1,0 +1,164 @@
+package mishaptest
+
+import (
+	"bytes"
+	"encoding/hex"
+	"hash/crc32"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"hearth/internal/needtest"
+)
+
+// sampleShare is the number of cases for each one in the random part of the sample.
+const sampleShare = 40
+
+// alwaysSampled are cases that an earlier release got wrong.
+var alwaysSampled = []string{
+	"flip disk/NEWEST",
+	"flip a name in disk/hearth-backups.json",
+	"flip a note in relay/hearth.db",
+	"flip the key in relay/identity.pem",
+	"empty laptop-data/folders/ID/index.db",
+	"zero relay/hearth.db-wal",
+}
+
+// TestDamage damages one file at a time in the data folder, the backup folder and a laptop's state.
+// The damage must be harmless or named, and all good copies must stay.
+func TestDamage(t *testing.T) {
+	needtest.Env(t, "HEARTH_BIN")
+
+	t.Run("incremental", func(t *testing.T) {
+		t.Parallel()
+		s := newSpecimen(t, "127.0.0.1:7001", true)
+		s.sweep(`^relay/([^/]+$|blobs/|.*/phone-id)|^disk/|^laptop-data/|^laptop/\.`)
+	})
+	t.Run("full after a crash", func(t *testing.T) {
+		t.Parallel()
+		s := newSpecimen(t, "127.0.0.1:7002", false)
+		s.crash()
+		s.sweep(`^disk/|^relay/(hearth\.db|run\.json|blobs/)`)
+	})
+}
+
+// damage is one change of one file.
+type damage struct {
+	verb string
+	file string
+	kind string // the file's name without its random parts
+	data []byte // nil deletes the file
+}
+
+func (d damage) String() string { return d.verb + " " + d.kind }
+
+// sweep runs the trials of the files that match a pattern.
+func (s *specimen) sweep(pattern string) {
+	if !s.runTrial(damage{verb: "change", kind: "nothing"}) {
+		return
+	}
+
+	all := os.Getenv("HEARTH_DAMAGE_ALL") != ""
+	files := s.kinds(regexp.MustCompile(pattern))
+	for _, kind := range slices.Sorted(maps.Keys(files)) {
+		// Each kind has its own source, so that a new kind of file changes no other case.
+		random := rand.New(rand.NewPCG(1, uint64(crc32.ChecksumIEEE([]byte(kind)))))
+		variants := s.variants(files[kind], random.Float64())
+
+		for _, verb := range slices.Sorted(maps.Keys(variants)) {
+			d := damage{verb: verb, file: files[kind], kind: kind, data: variants[verb]}
+			drawn := random.IntN(sampleShare) == 0
+			if all || drawn || slices.Contains(alwaysSampled, d.String()) {
+				s.runTrial(d)
+			}
+		}
+	}
+}
+
+// randomName matches the ID of a folder, or the path of a blob in its store.
+var randomName = regexp.MustCompile(`[0-9a-f]{16,}(/[0-9a-f]{2}/[0-9a-f]{64})?`)
+
+// kinds returns the oldest file of each kind. The oldest blob is in every backup.
+func (s *specimen) kinds(pattern *regexp.Regexp) map[string]string {
+	backups := strings.NewReplacer(s.older, "OLDER", s.newest, "NEWEST")
+	files := make(map[string]string)
+	for name, f := range s.files {
+		if f.Mode.IsDir() || !pattern.MatchString(name) {
+			continue
+		}
+
+		kind := randomName.ReplaceAllString(backups.Replace(name), "ID")
+		if other, ok := files[kind]; !ok || f.ModTime.Before(s.files[other].ModTime) {
+			files[kind] = name
+		}
+	}
+	return files
+}
+
+// variants returns the damaged forms of a file by their verbs. place, from 0 to 1, selects the
+// byte to flip among those that are not zero, because most of a small database is unused.
+func (s *specimen) variants(file string, place float64) map[string][]byte {
+	const blockSize = 4096
+
+	data := s.files[file].Data
+	var used []int
+	for i, b := range data {
+		if b != 0 {
+			used = append(used, i)
+		}
+	}
+
+	if strings.HasSuffix(file, "-wal") {
+		used = used[:len(used)/2] // a damaged last commit looks like a power cut
+	}
+
+	variants := map[string][]byte{"delete": nil}
+	if len(used) == 0 {
+		return variants
+	}
+	variants["empty"] = data[:0]
+	variants["shorten"] = data[:len(data)/2]
+	variants["flip"] = flipped(data, used[int(place*float64(len(used)))])
+	variants["zero"] = bytes.Clone(data)
+	clear(variants["zero"][:min(len(data), blockSize)])
+
+	for name, text := range s.targets(file) {
+		if len(text) == 0 || !bytes.Contains(data, text) {
+			s.t.Fatalf("cannot find %s in %s", name, file)
+		}
+		variants["flip "+name+" in"] = bytes.ReplaceAll(data, text, flipped(text, len(text)-1))
+	}
+	return variants
+}
+
+// targets returns the parts of a file whose last byte can change while the file stays well-formed.
+func (s *specimen) targets(file string) map[string][]byte {
+	find := func(pattern string) []byte { return regexp.MustCompile(pattern).Find(s.files[file].Data) }
+
+	switch path.Base(file) {
+	case "hearth.db":
+		link, err := hex.DecodeString(s.folderLink)
+		s.check(err)
+		return map[string][]byte{"a note": []byte("pay 100"), "the folder": link}
+	case "identity.pem":
+		return map[string][]byte{"the key": find(`\n.{24}.*?[B-Yb-y0-9]`)}
+	case "hearth-backups.json":
+		name, _, _ := strings.Cut(s.newest, ".")
+		return map[string][]byte{"a name": []byte(name), "the timeline": find(`"timeline": "[a-f]*\d`)}
+	case "index.db":
+		return map[string][]byte{"a name": []byte("photo of the laptop")}
+	default:
+		return nil
+	}
+}
+
+func flipped(data []byte, offset int) []byte {
+	data = bytes.Clone(data)
+	data[offset] ^= 1
+	return data
+}
