@@ -3,6 +3,7 @@ package backup
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"testing"
@@ -71,13 +72,38 @@ func TestTurnsCoverAllFilesAtBoundedCost(t *testing.T) {
 			seen := make(map[string]bool)
 			var files int64
 			for turn := range uint64(turns) {
-				for _, e := range takeTurn(entries, turn, metered) {
+				for _, e := range takeTurn(entries, turn, metered, false) {
 					seen[e.Name] = true
 					files++
 				}
 			}
 			if len(seen) != len(entries) || files > turns*scrubFiles || files*size > turns*limit {
 				t.Errorf("size %d, metered %v: %d reads of %d files", size, metered, files, len(seen))
+			}
+		}
+	}
+}
+
+func TestLargeFilesAreCheckedBeforeTheyExpire(t *testing.T) {
+	for keep := 2; keep <= 7; keep++ {
+		plan := Plan{Folder: "nas", Keep: keep}
+		mgr := NewManager(Maker{}, plan, nil, nil)
+		r := &run{plan: plan, dest: folder{}}
+		checked := make(map[string]bool)
+
+		var m marker
+		for i := range 40 {
+			k := Kept{Name: fmt.Sprint(i), Made: time.Unix(0, 0).AddDate(0, 0, i), Bytes: 2 * scrubBytes}
+			m.Backups = append(m.Backups, entry{Kept: k, SHA256: "ab12"})
+			m.Turn++
+			maps.Copy(checked, mgr.dueFiles(r, m, k.Name))
+			if len(m.Backups) <= keep {
+				continue
+			}
+
+			m.Backups = m.Backups[1:]
+			if oldest := m.Backups[0].Name; !checked[oldest] {
+				t.Fatalf("keep %d: the unchecked backup %s has replaced its predecessor", keep, oldest)
 			}
 		}
 	}

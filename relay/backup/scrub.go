@@ -83,7 +83,8 @@ func (mgr *Manager) dueFiles(r *run, m marker, made string) map[string]bool {
 	case r.dest.risk() != "": // the bucket may have archived the files
 		return nil
 	default:
-		entries = takeTurn(entries, m.Turn, r.plan.remote())
+		sliding := len(expired) > 0 && expired[0] == m.own().Backups[0].Name
+		entries = takeTurn(entries, m.Turn, r.plan.remote(), sliding)
 	}
 
 	due := make(map[string]bool)
@@ -95,11 +96,19 @@ func (mgr *Manager) dueFiles(r *run, m marker, made string) map[string]bool {
 
 // takeTurn returns the entries that fit into the limits, starting one entry later with each turn. The first
 // entry may have any size. If reads are metered, a large entry skips rounds, so that the average keeps the limit.
-func takeTurn(entries []entry, turn uint64, metered bool) (due []entry) {
+//
+// sliding means that the oldest backup expires. The entries then advance by themselves, and a
+// start that advanced too would skip some files for their whole life.
+func takeTurn(entries []entry, turn uint64, metered, sliding bool) (due []entry) {
+	start := turn
+	if sliding {
+		start = 0
+	}
+
 	count := uint64(len(entries))
 	var size int64
 	for i := range min(count, scrubFiles) {
-		e := entries[(turn+i)%count]
+		e := entries[(start+i)%count]
 		size += e.Bytes
 
 		rounds := uint64(max(0, e.Bytes))/scrubBytes + 1
