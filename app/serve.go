@@ -46,7 +46,7 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 	if err != nil {
 		return remote.AlreadyRunning(s.Folder.Value, err)
 	}
-	if _, err := link.Load(s.Folder.Value); err == nil {
+	if _, err := link.Load(s.Folder.Value); !errors.Is(err, link.ErrNotLinked) {
 		log.Warn("serving this computer's own data, although it is paired with another relay: run hearth link to use that relay")
 	}
 	if err := printListening(out, srv, log.Enabled(ctx, slog.LevelWarn)); err != nil {

@@ -17,6 +17,15 @@ func LossWarnings(ctx context.Context, dir string, db *sqlite.Reader) []console.
 		return nil
 	}
 
+	if loss.Timeline == "" {
+		return []console.Warning{{
+			Code:  console.WarningDatabaseLost,
+			Title: "The relay once started without its database, and the record of that is damaged.",
+			Advice: "If data is still missing, stop the relay, and put " + datadir.DatabaseFile + " back or restore a backup. " +
+				"To end this warning, delete " + datadir.LossFile + " in the data folder.",
+		}}
+	}
+
 	lineage, err := db.Lineage(ctx)
 	if err == nil && lineage[0].ID != loss.Timeline {
 		return nil

@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"errors"
 	"path/filepath"
 	"time"
 
@@ -21,13 +22,13 @@ func RecordLoss(dir string, l Loss) error {
 	return appstate.WriteJSON(dir, LossFile, l)
 }
 
-// ReadLoss returns the recorded loss, if it is readable.
+// ReadLoss returns the recorded loss. A damaged file still proves a loss, whose fields are then zero.
 func ReadLoss(dir string) (l Loss, found bool) {
-	saved := appstate.ReadOptional[*Loss](dir, LossFile, nil)
-	if saved == nil {
-		return Loss{}, false
+	found, err := appstate.ReadRequired(dir, LossFile, &l)
+	if err != nil {
+		return Loss{}, errors.Is(err, appstate.ErrCorrupt)
 	}
-	return *saved, true
+	return l, found
 }
 
 // ForgetLoss removes the recorded loss, if any.
