@@ -58,6 +58,7 @@ func (p preview) content(offer fyne.CanvasObject) fyne.CanvasObject {
 	page := widgets.Page(text(p.verdict()), sourceWarning(p.SourceNotes), newer)
 	if offer != nil {
 		page.Add(offer)
+		page.Add(widgets.Bold("If you restore the incomplete backup anyway:"))
 	}
 	if !p.Unused() {
 		page.Add(newChangeTable(p))

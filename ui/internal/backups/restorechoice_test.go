@@ -136,6 +136,9 @@ func TestUseAlternative(t *testing.T) {
 		f.Drain()
 		uitest.WantText(t, f.Dialog(), want, "best other backup", "older.backup")
 		uitest.WantNoText(t, f.Dialog(), "is intact")
+		if err == nil {
+			uitest.WantText(t, f.Dialog(), "the incomplete backup anyway")
+		}
 
 		f.TapDialog("Use this backup")
 		f.TapDialog("Restore")
