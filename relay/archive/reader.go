@@ -31,6 +31,9 @@ func (e *DamagedError) Error() string {
 		text += fmt.Sprintf(", at byte %d", e.Offset)
 	}
 	text += ": " + e.Reason
+	if stream, ok := errors.AsType[*store.DamagedError](e.Err); ok { // its advice is for a relay's database
+		return text + fmt.Sprintf(": stream %q is corrupt at position %d: %s", stream.Name, stream.Seq, stream.Reason)
+	}
 	if e.Err != nil {
 		text += ": " + e.Err.Error()
 	}

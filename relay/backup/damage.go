@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"hearth/internal/appstate"
+	"hearth/internal/bucket"
 	"hearth/relay/protocol"
 )
 
@@ -30,6 +31,27 @@ func newDamage(blobs []protocol.BlobID) *damage {
 	return &damage{Blobs: blobs[:min(len(blobs), MaxDamagedBlobs)]}
 }
 
+// newReport describes damage to the backup k, with these blobs if any.
+func newReport(k Kept, newest bool, blobs []protocol.BlobID) damage {
+	inFile := len(blobs) == 0 || !k.Incremental && k.LostBlobs == 0
+	if !inFile {
+		return damage{Blobs: blobs}
+	}
+	return damage{Files: []string{k.Name}, OnlyEarlier: !newest}
+}
+
+// mergeDamage returns a new value with the known damage, which may be nil, and a report.
+func mergeDamage(known *damage, report damage) *damage {
+	known = cmp.Or(known, &damage{OnlyEarlier: true})
+	files := slices.Concat(known.Files, report.Files)
+	slices.Sort(files)
+
+	merged := newDamage(slices.Concat(known.Blobs, report.Blobs))
+	merged.Files = slices.Compact(files)
+	merged.OnlyEarlier = known.OnlyEarlier && report.OnlyEarlier
+	return merged
+}
+
 func damageFile(offsite bool) string {
 	if offsite {
 		return "offsite-damage.json"
@@ -41,6 +63,26 @@ func damageFile(offsite bool) string {
 // the data folder dir. It replaces an earlier report.
 func SaveDamage(dir string, offsite bool, blobs []protocol.BlobID) error {
 	return appstate.WriteJSON(dir, damageFile(offsite), newDamage(blobs))
+}
+
+// ReportToStopped is like [Manager.ReportDamage] for a stopped relay with the data folder dir. It
+// ignores a backup that the relay's last listing of its destination lacks.
+func ReportToStopped(dir, place, name string, blobs []protocol.BlobID) error {
+	cache := appstate.ReadOptional[listingCache](dir, listingCacheName(place), nil)
+	if cache.Folder != place && !sameFolder(cache.Folder, place) {
+		return nil
+	}
+
+	m := decodeMarker(cache.Marker)
+	at := slices.IndexFunc(m.Backups, func(e entry) bool { return e.Name == name })
+	if at < 0 {
+		return nil
+	}
+
+	file := damageFile(bucket.IsURL(place))
+	known := appstate.ReadOptional[*damage](dir, file, nil)
+	report := newReport(m.Backups[at].Kept, name == m.lastOwn().Name, blobs)
+	return appstate.WriteJSON(dir, file, mergeDamage(known, report))
 }
 
 // ReportDamage records that a check has found a backup damaged, with these blobs if any. The next
@@ -60,15 +102,11 @@ func (mgr *Manager) ReportDamage(place, name string, blobs []protocol.BlobID) bo
 	}
 	defer mgr.reschedule()
 
-	k := listed[at]
-	inFile := len(blobs) == 0 || !k.Incremental && k.LostBlobs == 0
-	if !inFile {
-		mgr.addDamage(damage{Blobs: blobs})
+	report := newReport(listed[at], name == s.newest.Name, blobs)
+	mgr.addDamage(report)
+	if len(report.Files) == 0 {
 		return true
 	}
-
-	newest := at == 0 && len(s.Kept) > 0
-	mgr.addDamage(damage{Files: []string{name}, OnlyEarlier: !newest})
 
 	// The mark shows in listings at once. If it cannot be written now, the next scrub writes it.
 	_ = mgr.edit(context.Background(), chooseFolder(""), func(ctx context.Context, _ *run, d destination) error {
@@ -82,13 +120,7 @@ func (mgr *Manager) addDamage(report damage) {
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
 
-	known := cmp.Or(mgr.damage, &damage{OnlyEarlier: true})
-	files := slices.Concat(known.Files, report.Files)
-	slices.Sort(files)
-
-	mgr.damage = newDamage(slices.Concat(known.Blobs, report.Blobs))
-	mgr.damage.Files = slices.Compact(files)
-	mgr.damage.OnlyEarlier = known.OnlyEarlier && report.OnlyEarlier
+	mgr.damage = mergeDamage(mgr.damage, report)
 	if mgr.maker.Dir == "" {
 		return
 	}
@@ -120,10 +152,13 @@ func (p Plan) isPlace(place string) bool {
 	if p.remote() {
 		return place == p.Bucket.URL
 	}
+	return sameFolder(p.Folder, place)
+}
 
-	own, ownErr := os.Stat(p.Folder)
-	other, otherErr := os.Stat(place)
-	return ownErr == nil && otherErr == nil && os.SameFile(own, other)
+func sameFolder(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
 // loadDamage reads the saved damage once the plan has a destination. mgr.mu must be held.

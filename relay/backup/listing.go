@@ -36,10 +36,11 @@ type Listing struct {
 	newest  entry   // zero if there is no intact backup
 	loss    Loss    // that the listing itself shows
 	marker  *marker // nil once the folder has been found unusable
+	shown   *marker // like marker, but it stays as long as Manager.kept
 }
 
 func listingOf(m marker) Listing {
-	l := Listing{periods: m.periods, newest: m.lastOwn(), marker: &m}
+	l := Listing{periods: m.periods, newest: m.lastOwn(), marker: &m, shown: &m}
 	last := m.own().last()
 	switch {
 	case last.Damaged:
@@ -123,6 +124,7 @@ func (mgr *Manager) setUnlisted(err error) {
 	if mgr.listing.marker == nil && !mgr.listing.Listed {
 		mgr.kept = nil
 		mgr.others = nil
+		mgr.listing.shown = nil
 	}
 
 	mgr.listing.Unlisted = err

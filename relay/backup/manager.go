@@ -119,12 +119,19 @@ func (mgr *Manager) State() State {
 		s.Due = now.Add(mgr.untilDue(now))
 	}
 
-	if m := mgr.listing.marker; m != nil {
+	if m := mgr.listing.shown; m != nil {
 		s.Damaged = m.ownDamaged()
 		s.Unrecorded = slices.Clone(m.unrecorded)
 	}
 	if mgr.damage != nil {
 		s.Reported = slices.Clone(mgr.damage.Files)
+	}
+
+	if mgr.compared.damagedFile { // only the next backup marks it in the list
+		k := mgr.listing.newest.Kept
+		k.Damaged = true
+		s.Kept = slices.DeleteFunc(s.Kept, func(other Kept) bool { return other.Name == k.Name })
+		s.Damaged = append(s.Damaged, k)
 	}
 
 	slices.Reverse(s.Damaged)

@@ -32,6 +32,9 @@ type Choice struct {
 	// Damaged lists the newer backups whose files are known to have changed since they were written.
 	Damaged []string
 
+	// Missing names the newest backup in the list if its file is gone, as in an interrupted copy of the place.
+	Missing string
+
 	// ListDamaged means that the list of backups is corrupt, missing or unreadable. All backups are then unrecorded.
 	ListDamaged bool
 
@@ -142,8 +145,12 @@ func choose(place string, sizes map[string]int64, markers []string, read func(na
 	}
 
 	m := decodeMarker(data)
+	last := m.lastOwn().Name
 	m.reconcile(sizes)
 	c := Choice{Place: place, Listed: m.listed(), ListDamaged: m.damaged}
+	if isBackupName(last) && !m.lists(last) {
+		c.Missing = last
+	}
 
 	whole := m.filter(func(e entry) bool { return e.growth == 0 })
 	name, err := whole.newest()

@@ -92,13 +92,54 @@ func TestDamagedBackupTakesNoPlace(t *testing.T) {
 func TestRecheckFindsDamagedFile(t *testing.T) {
 	for fault := range faults {
 		l := newLibrary(t, backup.Plan{Keep: 2, Every: 24 * time.Hour})
-		l.backUp()
+		first := l.backUp()
 		newest := l.backUp()
 		l.spoilFile(newest.Name, fault)
 
 		<-l.mgr.Recheck(t.Context())
 		if s := l.mgr.State(); !strings.Contains(string(s.Loss), newest.Name) || s.Due.After(time.Now()) {
 			t.Errorf("%s: loss = %q, due at %v", fault, s.Loss, s.Due)
+		}
+		wantBackups(t, l.mgr.State().Kept, first)
+		wantBackups(t, l.mgr.State().Damaged, newest)
+	}
+}
+
+func TestCopyOfRelayListsUncountedBackups(t *testing.T) {
+	s := newWornSite(t, "folder", 2)
+	made := s.backUp()
+	s.spoil(made.Name, "shortened")
+	s.mgr = s.manager("copy")
+	s.mgr.Look()
+	wantBackups(t, s.mgr.State().Damaged, made)
+
+	s.spoil(s.markerName(), "zeroed")
+	s.mgr = s.manager("copy")
+	s.mgr.Look()
+	wantBackups(t, s.mgr.State().Unrecorded, backup.Kept{Name: made.Name})
+}
+
+func TestReportToStoppedRelay(t *testing.T) {
+	for _, place := range []string{"folder", "bucket"} {
+		s := newWornSite(t, place, 2)
+		first := s.backUp()
+		second := s.backUp()
+		own := s.mgr.State().Folder
+		report := func(place string, k backup.Kept) backup.State {
+			s.must(backup.ReportToStopped(s.dir, place, k.Name, nil))
+			s.mgr = s.manager("original")
+			s.mgr.Look()
+			return s.mgr.State()
+		}
+
+		if got := report(own+"-copy", second); len(got.Reported) != 0 {
+			t.Errorf("%s, a copy: reported = %q", place, got.Reported)
+		}
+		if got := report(own, first); len(got.Reported) != 1 || got.Loss != "" {
+			t.Errorf("%s, earlier backup: reported = %q, loss = %q", place, got.Reported, got.Loss)
+		}
+		if got := report(own, second); len(got.Reported) != 2 || got.Loss == "" {
+			t.Errorf("%s, newest backup: reported = %q, loss = %q", place, got.Reported, got.Loss)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
 	"hearth/relay/archive"
+	"hearth/relay/backup"
 	"hearth/relay/protocol"
 )
 
@@ -44,28 +45,33 @@ func (s Source) ReportFailure(ctx context.Context, folder string, err error) err
 		return fmt.Errorf("%w. %s", err, admin.ReplacingAdvice)
 	}
 	if s.record.Name != "" && !s.record.Unrecorded {
-		return fmt.Errorf(`%w. If the relay still exists, run "hearth backup --reread" there`, err)
+		return fmt.Errorf(`%w. If the relay still exists, run "hearth backup --reread" there, with this folder or bucket`, err)
 	}
 	return err
 }
 
-// report is best effort: the relay may be stopped or too old, or this computer no administrator.
+// report reports whether a running relay has taken the damage. It is best effort: the relay may be
+// too old, or this computer no administrator. A stopped relay finds the report in its data folder.
 func (s Source) report(ctx context.Context, folder string, blobs []protocol.BlobID) bool {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
+	damage := admin.BackupDamage{Offsite: s.Request.Bucket.URL != "", Backup: filepath.Base(s.Location()), Blobs: blobs}
+	if damage.Offsite {
+		damage.Place = strings.TrimSuffix(s.Location(), "/"+damage.Backup)
+	} else {
+		damage.Place, _ = filepath.Abs(filepath.Dir(s.Location())) // it fails only without a working folder
+	}
+
 	client, run, _ := remote.AttachOwner(ctx, folder)
 	if client == nil {
+		_ = backup.ReportToStopped(folder, damage.Place, damage.Backup, blobs) // the caller advises --reread
 		return false
 	}
 	defer client.Close()
 
-	damage := admin.BackupDamage{Offsite: s.Request.Bucket.URL != "", Backup: filepath.Base(s.Location()), Blobs: blobs}
-	switch {
-	case damage.Offsite:
-		damage.Place = strings.TrimSuffix(s.Location(), "/"+damage.Backup)
-	case !run.Link:
-		damage.Place, _ = filepath.Abs(filepath.Dir(s.Location())) // it fails only without a working folder
+	if run.Link && !damage.Offsite {
+		damage.Place = ""
 	}
 
 	owner, _ := admin.Adapt(client)

@@ -37,8 +37,8 @@ type Source struct {
 	// Damaged lists the newer backups that were passed over, because they are known to be damaged.
 	Damaged []string
 
-	// Unrecorded has a sentence for each place with backups that its list lacks.
-	Unrecorded []string
+	// Mismatches has a sentence for each difference between a place's files and its list.
+	Mismatches []string
 
 	// Moved has a sentence for each place whose note says that later backups go elsewhere.
 	Moved []string
@@ -62,7 +62,7 @@ func (s Source) Made() time.Time { return s.choice.Made }
 
 // Notes returns a sentence for each reason why a newer backup may exist.
 func (s Source) Notes() []string {
-	notes := slices.Concat(s.Guests, s.Moved, s.Unreachable, s.Unrecorded)
+	notes := slices.Concat(s.Guests, s.Moved, s.Unreachable, s.Mismatches)
 	for _, name := range s.Damaged {
 		notes = append(notes, fmt.Sprintf("the newer backup %s is damaged: its file has changed", name))
 	}
@@ -219,7 +219,7 @@ func newer(a, b Source) (Source, error) {
 	}
 
 	a.Damaged = append(a.Damaged, b.Damaged...)
-	a.Unrecorded = append(a.Unrecorded, b.Unrecorded...)
+	a.Mismatches = append(a.Mismatches, b.Mismatches...)
 	a.Moved = append(a.Moved, b.Moved...)
 	a.Guests = append(a.Guests, b.Guests...)
 	a.Other = &b
@@ -269,7 +269,11 @@ func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest
 func newSource(r console.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
 	s := Source{Request: r, Damaged: choice.Damaged, choice: choice}
 	s.record = findRecord(choice, choice.Name)
-	s.Unrecorded = describeUnrecorded(place, choice)
+	s.Mismatches = describeUnrecorded(place, choice)
+	if choice.Missing != "" {
+		s.Mismatches = append(s.Mismatches, "the list of backups in "+place+" ends with "+choice.Missing+", but that file is not there")
+	}
+
 	s.Guests = describeGuests(place, choice.Guests, "")
 	if err != nil && len(s.Guests) > 0 {
 		err = fmt.Errorf("%w; %s", err, strings.Join(s.Guests, "; "))
