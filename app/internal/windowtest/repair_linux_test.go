@@ -12,8 +12,8 @@ import (
 	"hearth/internal/rottest"
 )
 
-// The window repairs a relay that cannot start, a running relay with a loss, and an identity key.
-func TestRepair(t *testing.T) {
+// The window repairs a relay that cannot start, and then a running relay with a loss.
+func TestRepairDatabase(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
@@ -24,19 +24,10 @@ func TestRepair(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	chooseRecoveryFile := func(after string) {
-		d.waitForText(after)
-		d.press("space")
-		d.waitForText("Open the recovery file")
-		d.submitText("recovery.txt")
-	}
-	clickRepair := func() { // the advice to the left of the button has that word too
-		d.clickAt(slices.MaxFunc(d.screen.findText(t, "Repair"), func(a, b image.Point) int { return a.X - b.X }))
-	}
 	startRepair := func() {
 		d.waitForText("Connect the backup disk")
 		d.press("space")
-		chooseRecoveryFile("Your backups are encrypted")
+		d.giveRecoveryFile("Your backups are encrypted")
 	}
 
 	passphrase := filepath.Join(d.home, "passphrase")
@@ -79,7 +70,7 @@ func TestRepair(t *testing.T) {
 	d.open()
 	d.Run(1, "CORRUPT", "verify")
 	d.waitForText("is corrupt")
-	clickRepair()
+	d.clickRepair()
 	startRepair()
 	d.waitForText("loses entry 2")
 	d.Run(1, "CORRUPT", "verify")
@@ -91,21 +82,52 @@ func TestRepair(t *testing.T) {
 	_, err := os.Stat(filepath.Join(second, "letter"))
 	check(err)
 	d.stop()
+}
 
-	check(os.Remove(filepath.Join(d.Folder, "identity.pem")))
+// The window brings back a changed identity key, and a key that keeps the relay from starting.
+func TestRepairIdentity(t *testing.T) {
+	t.Parallel()
+	network, _ := apptest.NewNamespaces(t)
+	d := startDesktop(t, network, "Shelf")
+	d.Run(0, "", "publish", "diary", `{"type":"saved"}`)
+	d.Run(0, "", "recovery", "create", filepath.Join(d.home, "recovery.txt"))
+	d.Run(0, "", "backup")
+	d.stop()
+
+	key := filepath.Join(d.Folder, "identity.pem")
+	if err := os.Remove(key); err != nil {
+		t.Fatal(err)
+	}
 	d.open()
-	d.waitForText("key has changed")
-	clickRepair()
-	chooseRecoveryFile("because it was stolen")
+	d.waitForText("identity has changed")
+	d.clickRepair()
+	d.giveRecoveryFile("because it was stolen")
 	d.waitForText("is back from")
 	d.stop()
 
-	check(os.WriteFile(filepath.Join(d.Folder, "identity.pem"), make([]byte, 119), 0o600))
+	if err := os.WriteFile(key, make([]byte, 119), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	d.open()
 	d.waitForText("Hearth cannot start")
 	d.press("space")
-	chooseRecoveryFile("because it was stolen")
+	d.giveRecoveryFile("because it was stolen")
 	d.waitForText("is back from")
 	d.clickLast("Close")
 	d.waitForText("Address for apps")
+}
+
+// giveRecoveryFile chooses recovery.txt on the page that shows text.
+func (d *desktop) giveRecoveryFile(text string) {
+	d.t.Helper()
+	d.waitForText(text)
+	d.press("space")
+	d.waitForText("Open the recovery file")
+	d.submitText("recovery.txt")
+}
+
+// clickRepair clicks that button on Overview. The advice to its left has the word too.
+func (d *desktop) clickRepair() {
+	d.t.Helper()
+	d.clickAt(slices.MaxFunc(d.screen.findText(d.t, "Repair"), func(a, b image.Point) int { return a.X - b.X }))
 }
