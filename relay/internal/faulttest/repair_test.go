@@ -47,6 +47,7 @@ func TestRepairDatabase(t *testing.T) {
 	t.Run("invalid hook", h.testInvalidHook)
 	t.Run("shortened file", h.testShortenedFile)
 	t.Run("damaged WAL", h.testDamagedWAL)
+	t.Run("outdated WAL", h.testOutdatedWAL)
 }
 
 func TestRepairEarlierSchema(t *testing.T) {
@@ -353,29 +354,4 @@ func (h *household) testShortenedFile(t *testing.T) {
 		t.Errorf("empty file: got %v, want ErrRestoreOnly", err)
 	}
 	wantUnchanged(t, dir, nil)
-}
-
-// SQLite drops the commits behind a damaged frame in silence.
-func (h *household) testDamagedWAL(t *testing.T) {
-	running := h.with(t, h.database)
-	srv := relaytest.Start(t, running)
-	for position := 161; position <= 165; position++ {
-		srv.Append(t, "notes", 2, []byte(note(position)))
-	}
-	wal, err := os.ReadFile(filepath.Join(running, "hearth.db-wal"))
-	noError(t, err)
-	wal = bytes.Replace(wal, []byte(note(162)), []byte(note(999)), 1)
-
-	dir := h.with(t, h.database)
-	noError(t, os.WriteFile(filepath.Join(dir, "hearth.db-wal"), wal, 0o600))
-	if _, err := repair(t.Context(), dir, false, h.backups); !errors.Is(err, admin.ErrRepairLoses) {
-		t.Errorf("got %v, want ErrRepairLoses", err)
-	}
-
-	report, err := repair(t.Context(), dir, true, h.backups)
-	noError(t, err)
-	wantEqual(t, "entries", len(entriesIn(t, dir)["notes"]), 161)
-	if aside, err := os.ReadFile(filepath.Join(report.Aside, "hearth.db-wal")); err != nil || !bytes.Equal(aside, wal) {
-		t.Errorf("the WAL was not kept: %v", err)
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"iter"
+	"os"
 	"strings"
 
 	"zombiezen.com/go/sqlite"
@@ -65,6 +66,7 @@ type repairJob struct {
 
 	damaged     map[string]bool // the tables that may have lost rows
 	lostCommits bool            // the WAL is corrupt
+	hasWAL      bool            // the WAL is not empty, so it may hide newer pages of the file
 	spaces      map[int64]string
 	streams     map[int64]*salvagedStream
 	lostRules   []definition
@@ -81,11 +83,13 @@ func (r Repair) Run(ctx context.Context) (_ admin.DatabaseRepair, err error) {
 		return admin.DatabaseRepair{}, err
 	}
 
+	wal, walErr := os.Stat(from + "-wal")
 	j := &repairJob{
 		Repair:      r,
 		buffer:      make([]byte, 0, readChunkSize+maxSegment),
 		damaged:     make(map[string]bool),
 		lostCommits: verifyWAL(from) != nil,
+		hasWAL:      walErr == nil && wal.Size() > 0,
 		spaces:      make(map[int64]string),
 		streams:     make(map[int64]*salvagedStream),
 	}
@@ -138,6 +142,7 @@ func (j *repairJob) run() (err error) {
 	}
 
 	j.reportDamagedTables()
+	j.reportRollback()
 	j.compareWithBackups()
 	if err := j.writeLineage(); err != nil {
 		return err

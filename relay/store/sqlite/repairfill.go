@@ -51,7 +51,8 @@ func (j *repairJob) needsBackup() bool {
 
 	inBackups := []string{"access_key", "hook", "version", "schedule", "event_type"}
 	lostRows := slices.ContainsFunc(inBackups, func(table string) bool { return j.damaged[table] })
-	return len(j.lineage) == 0 || len(j.backups) == 0 && (lostRows || j.lostCommits)
+	mayLackData := lostRows || j.lostCommits || j.hasWAL
+	return len(j.lineage) == 0 || len(j.backups) == 0 && mayLackData
 }
 
 func (j *repairJob) fillFromBackups() error {

@@ -38,6 +38,25 @@ func (j *repairJob) inLineage(b RepairBackup) bool {
 	})
 }
 
+// reportRollback reports a loss if a backup of the current timeline has entries past the head of a
+// complete stream. SQLite applies an outdated WAL to a newer file, and the chains of the earlier
+// state are valid.
+func (j *repairJob) reportRollback() {
+	if j.damaged["timeline"] {
+		return
+	}
+
+	ahead := func(b *backupStream) bool { return b.local != nil && b.local.complete && b.Head > b.local.Head }
+	for _, p := range j.backups {
+		current := len(p.Lineage) == len(j.lineage)
+		if current && slices.ContainsFunc(p.streams, ahead) {
+			j.reportLoss("The database has returned to an earlier state, and lacks entries that " + p.name + " holds. " +
+				"Keys, webhooks and rules that you removed since then may be active again.")
+			return
+		}
+	}
+}
+
 // compareWithBackups decides whether a restore would save more, and whether the backups must be
 // kept from pruning, because they may hold something that the new database lacks.
 func (j *repairJob) compareWithBackups() {
