@@ -92,6 +92,10 @@ func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 				terminal.PrintWarning(os.Stderr, w.Title+" "+w.Advice)
 			}
 		}
+
+		if slices.ContainsFunc(overview.Damaged, func(d console.Damage) bool { return d.Name == console.RelayStream }) {
+			terminal.PrintWarning(os.Stderr, "Alerts may be missing, because their stream is corrupt. Stop the relay and run hearth verify --repair.")
+		}
 		return err
 	})
 }

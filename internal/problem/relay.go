@@ -46,7 +46,7 @@ func Read(ctx context.Context, owner admin.Owner, o console.Overview, q admin.Pr
 	case err == nil:
 		f.Protection = &p
 	case !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, console.ErrNotFound):
-		f.Protection = &admin.Protection{State: admin.ProtectionUnavailable, Summary: fmt.Sprintf("Not known: %v.", err)}
+		f.Protection = &admin.Protection{State: admin.ProtectionUnavailable, Summary: unknownProtection(err)}
 	}
 
 	f.DeadLetters, _ = owner.DeadLetters(ctx, 0, maxCounted)
@@ -62,6 +62,15 @@ func Read(ctx context.Context, owner admin.Owner, o console.Overview, q admin.Pr
 	f.Channels = resources.Channels
 	f.Jobs = readJobs(ctx, owner)
 	return f
+}
+
+// unknownProtection describes a failure to read the protection, with the error's advice if it has any.
+func unknownProtection(err error) string {
+	var advice interface{ Hint() string }
+	if errors.As(err, &advice) {
+		return fmt.Sprintf("Not known: %v; %s.", err, advice.Hint())
+	}
+	return fmt.Sprintf("Not known: %v.", err)
 }
 
 // hasData reports whether any of the relay's n streams is not a system stream. If in doubt, it reports true.

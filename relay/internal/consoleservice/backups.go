@@ -88,13 +88,13 @@ func backupProblem(s backup.State) string {
 		text := s.Failed.Error()
 		return cause.BackupFailed + strings.TrimSuffix(text, ".") + "."
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0 && s.Bucket.URL != "": // a bucket has no names
-		return "The latest backup omits corrupt data. All older backups are being kept. Run hearth verify --repair."
+		return "The latest backup omits corrupt data. All older backups are being kept. Run hearth verify --repair, and then back up again."
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0:
-		return fmt.Sprintf("The latest backup omits the corrupt data of %q and possibly more. All older backups are being kept. Run hearth verify --repair.",
+		return fmt.Sprintf("The latest backup omits the corrupt data of %q and possibly more. All older backups are being kept. Run hearth verify --repair, and then back up again.",
 			s.Kept[0].Lacking[0].Name)
 	case len(s.Kept) > 0 && s.Kept[0].LostBlobs > 0:
 		return fmt.Sprintf("The latest backup lacks stored files that are missing or corrupt on the relay (blobs affected: %d). "+
-			"Any backup from just before the loss is being kept. Run hearth verify --repair.", s.Kept[0].LostBlobs)
+			"Any backup from just before the loss is being kept. Run hearth verify --repair, and then back up again.", s.Kept[0].LostBlobs)
 	case len(s.Kept) > 0:
 		return bucket.Risk(s.Kept[0].Risk).Advice()
 	default:
