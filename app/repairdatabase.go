@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/app/internal/config"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
@@ -148,9 +149,16 @@ func searchAdvice(unread []admin.UnreadBackup) string {
 // restoreCommand returns the command that restores the backup at location, which may be empty.
 func (s *stoppedRepair) restoreCommand(location string) string {
 	r := console.RestoreRequest{File: location}
+	encrypted := strings.HasSuffix(location, ".age")
 	switch {
 	case location == "":
 		r.File = "BACKUP"
+		settings, _ := config.Load(config.ForFolder(s.folder)) // the placeholder stays
+		plan := settings.BackupPlan()
+		encrypted = plan.Recipient != ""
+		if backup.Newest(plan.Folder) != "" {
+			r.File = plan.Folder
+		}
 	case bucket.IsURL(location):
 		r.Bucket = s.request.Bucket
 		if r.Bucket.URL == "" {
@@ -159,7 +167,7 @@ func (s *stoppedRepair) restoreCommand(location string) string {
 		r.Bucket.URL = location
 	}
 
-	if strings.HasSuffix(location, ".age") {
+	if encrypted {
 		r.RecoveryFile = recoveryFileWord
 	}
 	return restore.Service{GOOS: runtime.GOOS, Program: "hearth", Folder: s.folder}.Command(r) + " --force"
