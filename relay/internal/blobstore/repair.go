@@ -41,7 +41,7 @@ func (svc *Service) NewRepair(ctx context.Context, only store.Ref) (*Repair, err
 		}
 
 		blobs, err := All(ctx, svc.Database, u.Stream)
-		if _, corrupt := errors.AsType[*store.CorruptError](err); err != nil && !corrupt { // only a restore helps that stream
+		if _, corrupt := errors.AsType[*store.CorruptError](err); err != nil && !corrupt { // the database needs a repair first
 			return nil, err
 		}
 
