@@ -23,8 +23,9 @@ var faults = map[string]func(data []byte) []byte{
 	"emptied":   func([]byte) []byte { return nil },
 }
 
-// newWornSite returns a site with encrypted backups in a bucket or a folder.
-func newWornSite(t *testing.T, place string, keep int) *site {
+// newWornSite returns a site that keeps two encrypted backups in a bucket or a folder.
+func newWornSite(t *testing.T, place string) *site {
+	const keep = 2
 	s := newSite(t, newProvider(t), keep)
 	if place == "folder" {
 		s.plan = backup.Plan{Folder: s.folder, Keep: keep, Incremental: true, Recipient: s.plan.Recipient}
@@ -70,7 +71,7 @@ func forEachFault(t *testing.T, test func(t *testing.T, place, fault string)) {
 
 func TestDamagedBackupTakesNoPlace(t *testing.T) {
 	forEachFault(t, func(t *testing.T, place, fault string) {
-		s := newWornSite(t, place, 2)
+		s := newWornSite(t, place)
 		first := s.backUp()
 		second := s.backUp()
 		s.spoil(second.Name, fault)
@@ -106,7 +107,7 @@ func TestRecheckFindsDamagedFile(t *testing.T) {
 }
 
 func TestCopyOfRelayListsUncountedBackups(t *testing.T) {
-	s := newWornSite(t, "folder", 2)
+	s := newWornSite(t, "folder")
 	made := s.backUp()
 	s.spoil(made.Name, "shortened")
 	s.mgr = s.manager("copy")
@@ -121,7 +122,7 @@ func TestCopyOfRelayListsUncountedBackups(t *testing.T) {
 
 func TestReportToStoppedRelay(t *testing.T) {
 	for _, place := range []string{"folder", "bucket"} {
-		s := newWornSite(t, place, 2)
+		s := newWornSite(t, place)
 		first := s.backUp()
 		second := s.backUp()
 		own := s.mgr.State().Folder
@@ -164,7 +165,7 @@ func TestRereadChecksFilesAndPrunesNothing(t *testing.T) {
 }
 
 func TestReadErrorIsNoDamage(t *testing.T) {
-	s := newWornSite(t, "bucket", 2)
+	s := newWornSite(t, "bucket")
 	first := s.backUp()
 	second := s.backUp()
 	s.setFault(func(w http.ResponseWriter, r *http.Request) bool {
@@ -233,7 +234,7 @@ func TestDamagedMonthlyBackupExpires(t *testing.T) {
 
 func TestDamagedListIsRebuilt(t *testing.T) {
 	forEachFault(t, func(t *testing.T, place, fault string) {
-		s := newWornSite(t, place, 2)
+		s := newWornSite(t, place)
 		first := s.backUp()
 		second := s.backUp()
 		s.spoil(s.markerName(), fault)
@@ -269,7 +270,7 @@ func TestUnprovenBackupStays(t *testing.T) {
 }
 
 func TestBackupWithAcceptedIdentityStays(t *testing.T) {
-	s := newWornSite(t, "folder", 2)
+	s := newWornSite(t, "folder")
 	accepted := relayID
 	maker := s.maker(relayID, "original")
 	maker.AcceptedID = func() string { return accepted }

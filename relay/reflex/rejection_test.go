@@ -32,7 +32,7 @@ func TestReject(t *testing.T) {
 		{&store.NotFirstError{Ref: ref, ID: "b", Chain: "a"}, 422, `{"type":"validation_failed","errors":[{"loc":["correlation_id"],"type":"value_error"}]}`, `"a"`},
 		{&store.WrongKindError{Ref: ref}, 409, `{"type":"invalid_state"}`, "opaque"},
 		{&store.TooManyTypesError{}, 409, `{"type":"invalid_state"}`, "1000"},
-		{&store.CorruptError{Ref: ref, Seq: 9, Reason: "rust"}, 500, `{"type":"internal"}`, "restore"},
+		{&store.CorruptError{Ref: ref, Seq: 9, Reason: "rust"}, 500, `{"type":"internal"}`, "verify --repair"},
 		{&store.FullError{Err: fs.ErrClosed}, 507, `{"type":"storage_full"}`, "disk"},
 		{store.ErrClosed, 503, `{"type":"busy","retry":5}`, "stopping"},
 		{guard.ErrBusy, 503, `{"type":"busy","retry":5}`, "again"},

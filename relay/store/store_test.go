@@ -95,7 +95,7 @@ func TestErrors(t *testing.T) {
 		{&store.OutOfPlaceError{Ref: ref, First: 9, Head: 3}, []string{"notes", "9", "3"}},
 		{&store.WrongKindError{Ref: ref, Kind: store.Events}, []string{"notes", "holds events", "reflexr.v1"}},
 		{&store.WrongKindError{Ref: ref, Kind: store.Entries}, []string{"notes", "holds opaque entries", "v1"}},
-		{&store.CorruptError{Ref: ref, Seq: 9, Reason: "why"}, []string{"notes", "9", "why", "backup"}},
+		{&store.CorruptError{Ref: ref, Seq: 9, Reason: "why"}, []string{"notes", "9", "why", "verify --repair"}},
 		{&store.FullError{Err: fs.ErrClosed}, []string{"storage is full", fs.ErrClosed.Error()}},
 	} {
 		for _, want := range c.want {

@@ -185,8 +185,11 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 
 	request := console.RestoreRequest{RecoveryFile: path, Bucket: console.Bucket{KeyID: b.KeyID, Secret: b.Secret}}
 	p, err := r.PreviewRestore(t.Context(), request, nil)
-	if err == nil || !strings.Contains(err.Error(), "the bucket has a backup from") {
-		t.Errorf("got %v, want the bucket's backup", err)
+	if err == nil || !strings.Contains(err.Error(), file) {
+		t.Errorf("got %v, want the damaged file's name", err)
+	}
+	if p.Alternative == nil || !strings.HasPrefix(p.Alternative.Request.Bucket.URL, b.URL+"/hearth-") {
+		t.Errorf("alternative = %+v, want the bucket's backup", p.Alternative)
 	}
 	if len(p.Choices) != 1 || p.Choices[0].Request.File != file {
 		t.Errorf("choices = %+v, want the folder's backup", p.Choices)
