@@ -154,9 +154,17 @@ func (h *household) clearIndex(reader *computer) {
 	names, _ := filepath.Glob(h.path(reader.data, "folders", "*", "*.db*"))
 	for _, name := range names {
 		if filepath.Base(name) == "index.db" {
-			h.check(os.Truncate(name, 0))
+			h.check(os.WriteFile(name, blankDatabase(), 0o600))
 		} else {
 			h.check(os.Remove(name))
 		}
 	}
+}
+
+// blankDatabase returns a SQLite file without tables. An emptied file would make the reader join again.
+func blankDatabase() []byte {
+	page := make([]byte, 4096)
+	copy(page, "SQLite format 3\x00\x10\x00\x01\x01\x00\x40\x20\x20") // with the page size, versions and payload fractions
+	copy(page[100:], "\x0d\x00\x00\x00\x00\x10\x00")                  // an empty leaf for the schema
+	return page
 }
