@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
-	"syscall"
 
 	"github.com/alecthomas/kong"
 
@@ -23,6 +20,9 @@ const (
 	exitOK    = 0
 	exitError = 1 // the command failed
 	exitUsage = 2 // invalid arguments
+
+	// exitSignal plus the number of a signal means that the program must end by that signal.
+	exitSignal = 128
 )
 
 // commandLine is the command-line grammar, with one field per command. A heading tag starts
@@ -109,16 +109,8 @@ func run(args []string, out, errs io.Writer) int {
 		return exitUsage
 	}
 
-	// The first signal starts a graceful shutdown and resets all handlers, including the
-	// GUI toolkit's, so that a second signal kills the process.
-	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // respect nohup
-		signals = append(signals, syscall.SIGHUP) // the terminal or session closed
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), signals...)
+	ctx, stop := notifyContext()
 	defer stop()
-	// SIGHUP stays handled, because an exiting shell and its terminal each send one.
-	context.AfterFunc(ctx, func() { signal.Reset(os.Interrupt, syscall.SIGTERM) })
 
 	command.BindTo(ctx, (*context.Context)(nil))
 	err = runAsOwner(command)
@@ -126,6 +118,9 @@ func run(args []string, out, errs io.Writer) int {
 	switch {
 	case err == nil:
 		return exitOK
+	case errors.Is(err, terminal.ErrInterrupted):
+		terminal.PrintError(errs, err)
+		return interruptCode(ctx)
 	case printed:
 		return exitError
 	case ctx.Err() != nil && errors.Is(err, context.Canceled):

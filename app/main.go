@@ -1,7 +1,10 @@
 // Hearth is a home relay that apps sync through. This package defines its command line.
 package main
 
-import "os"
+import (
+	"os"
+	"syscall"
+)
 
 // Set at build time with -ldflags -X.
 var (
@@ -11,5 +14,9 @@ var (
 )
 
 func main() {
-	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
+	code := run(os.Args[1:], os.Stdout, os.Stderr)
+	if code > exitSignal {
+		raise(syscall.Signal(code - exitSignal))
+	}
+	os.Exit(code)
 }

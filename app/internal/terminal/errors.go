@@ -10,6 +10,11 @@ import (
 	"hearth/internal/macos"
 )
 
+// ErrInterrupted means that a signal has stopped a command before its work was done. The command
+// says how far it got with [WithHint]. The program prints both, and then ends by the same signal,
+// or with exit code 1 on Windows.
+var ErrInterrupted = errors.New("interrupted")
+
 // hintError is an error with a suggested fix.
 type hintError struct {
 	err  error
