@@ -31,7 +31,7 @@ func (f field) name() []byte {
 func (r Record) NumericFields() []string {
 	var names []string
 	r.preview().walkIndexed(func(f field) bool {
-		if _, ok := parseNumber(f.value); !ok || len(f.path) > maxPathLen {
+		if _, ok := chartValue(f.value); !ok || len(f.path) > maxPathLen {
 			return true
 		}
 
@@ -45,15 +45,46 @@ func (r Record) NumericFields() []string {
 }
 
 // Number returns the finite number in a field. Text such as "21.5" counts, because forms and
-// many sensors send numbers that way.
+// many sensors send numbers that way. False and true are 0 and 1.
 func (r Record) Number(name string) (n float64, ok bool) {
 	r.walkIndexed(func(f field) bool {
 		if string(f.name()) == name {
-			n, ok = parseNumber(f.value)
+			n, ok = chartValue(f.value)
 		}
 		return !ok
 	})
 	return n, ok
+}
+
+// IsBoolean reports whether the result of [Record.Number] stands for false or true.
+func (r Record) IsBoolean(name string) (boolean bool) {
+	r.walkIndexed(func(f field) bool {
+		if string(f.name()) != name {
+			return true
+		}
+		_, boolean = parseBoolean(f.value)
+		_, found := chartValue(f.value)
+		return !found
+	})
+	return boolean
+}
+
+func chartValue(text []byte) (float64, bool) {
+	if n, ok := parseBoolean(text); ok {
+		return n, true
+	}
+	return parseNumber(text)
+}
+
+func parseBoolean(text []byte) (float64, bool) {
+	switch string(bytes.TrimSpace(text)) {
+	case "false":
+		return 0, true
+	case "true":
+		return 1, true
+	default:
+		return 0, false
+	}
 }
 
 func (r Record) walkIndexed(visit func(field) bool) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -43,7 +44,7 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(), KeyEntries: q.keyEntries,
 	}
 
-	if err := p.setText(ctx, q.Text); err != nil {
+	if err := p.setText(ctx, strings.TrimSpace(q.Text+" "+q.Search)); err != nil {
 		return nil, err
 	}
 	if !r.events { // the times of entries can decrease, so the scan tests them all

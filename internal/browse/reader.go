@@ -39,6 +39,7 @@ func NewReader(source Source, s console.Stream) *Reader {
 
 // Query selects records. Zero fields select everything.
 type Query struct {
+	Search        string    // terms that must all hold, as in `room=attic celsius>30`; at most 1,000 characters
 	Text          string    // words that must all occur; at most 1,000 characters
 	Types         []string  // of events
 	Actor         string    // a console.Actor.Participant value

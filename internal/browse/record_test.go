@@ -15,7 +15,7 @@ import (
 func TestRow(t *testing.T) {
 	for want, record := range map[string]Record{
 		"Lunch at noon":                        entry("Lunch at\r\nnoon\n"),
-		`\u001b[31mred`:                        entry("\x1b[31mred"),
+		`red\u001b[2J`:                         entry("\x1b[31mred\x1b[2J"),
 		"empty":                                entry(""),
 		"white space":                          entry("\n "),
 		"{}":                                   entry("{}"),

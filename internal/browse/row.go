@@ -164,6 +164,7 @@ func joinFields(fields []rowField) Row {
 func line(text []byte, limit int) string {
 	start := string(text[:min(len(text), previewSize+1)])
 	start = escape.Abbreviate(start, previewSize)
-	composed := compose([]byte(start)) // the limit must not cut off an accent
+	plain := escape.StripColors([]byte(start))
+	composed := compose(plain) // the limit must not cut off an accent
 	return render.Line(string(composed), limit)
 }
