@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -31,7 +32,17 @@ type ScanQuery struct {
 	Since      time.Time `json:"since,omitzero"`        // inclusive
 	Until      time.Time `json:"until,omitzero"`        // inclusive
 	KeyEntries bool      `json:"key_entries,omitempty"` // only the entries that hold a stream key
+
+	// A relay of 0.6 refuses these fields.
+	Search     string `json:"search,omitempty"`      // terms that must all hold
+	NewColumns bool   `json:"new_columns,omitempty"` // only the matches that add a column to the CSV of this scan
 }
+
+// ErrOldScan means that the relay has refused a query for which HasNewFields is true.
+var ErrOldScan = errors.New("the relay is too old for this scan")
+
+// HasNewFields reports whether a relay of 0.6 refuses the query.
+func (q ScanQuery) HasNewFields() bool { return q.Search != "" || q.NewColumns }
 
 // Range returns the first and last position of the query in a stream with the given head.
 // The range is empty if first exceeds last.

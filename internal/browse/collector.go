@@ -30,6 +30,7 @@ type Collector struct {
 	events  bool
 	matcher *matcher
 	actors  actorCache
+	columns *table // of the matches so far, if the query asks for new columns
 
 	result                             admin.ScanResult
 	scanned, scannedBytes, resultBytes int
@@ -37,7 +38,7 @@ type Collector struct {
 
 // NewCollector returns a collector for a query of s, or an error if the query is invalid.
 func NewCollector(s console.Stream, q admin.ScanQuery) (*Collector, error) {
-	m, err := newMatcher(q.Text)
+	m, err := newMatcher(q.Text, q.Search)
 	if err != nil {
 		return nil, err
 	}
@@ -45,10 +46,14 @@ func NewCollector(s console.Stream, q admin.ScanQuery) (*Collector, error) {
 	if q.Limit <= 0 || q.Limit > maxMatches {
 		q.Limit = maxMatches
 	}
-	return &Collector{
+	c := &Collector{
 		query: q, events: s.Kind == console.KindEvents, matcher: m, actors: make(actorCache),
 		result: admin.ScanResult{Identity: s.Identity, Head: s.Head},
-	}, nil
+	}
+	if q.NewColumns {
+		c.columns = newTable(c.events, nil)
+	}
+	return c, nil
 }
 
 // Add examines the next entry in the order of the scan, and reports whether it matches and whether
@@ -58,7 +63,7 @@ func (c *Collector) Add(r *store.Record) (matched, more bool) {
 	c.scanned++
 	c.scannedBytes += len(r.Data)
 
-	matched = c.match(r)
+	matched = c.match(r) && (c.columns == nil || c.addsColumn(r))
 	if matched {
 		data := r.Data
 		if len(data) > maxInline {
@@ -135,6 +140,14 @@ func (c *Collector) matchEvent(r *store.Record) bool {
 	default:
 		return c.matcher == nil || c.matcher.matchEvent(e, r.Data)
 	}
+}
+
+func (c *Collector) addsColumn(r *store.Record) bool {
+	m := admin.ScanMatch{Data: r.Data}
+	if c.events {
+		return c.columns.extend(eventRecord(m, c.actors))
+	}
+	return c.columns.extend(entryRecord(m, nil))
 }
 
 func (c *Collector) filtersEnvelopes() bool { return len(c.query.Types) > 0 || c.query.Actor != "" }

@@ -22,16 +22,20 @@ const maxColumns = 100
 const byteOrderMark = "\uFEFF"
 
 // saveCSV reads the matches twice: for the header, and for the rows. Keeping the rows instead
-// would take unbounded memory, or put decrypted entries into a temporary file.
+// would take unbounded memory, or put decrypted entries into a temporary file. For the header,
+// the relay sends only the matches that add a column.
 func (r *Reader) saveCSV(ctx context.Context, out io.Writer, q Query, progress func(done, total uint64)) (uint64, error) {
 	devices, err := r.deviceNames(ctx)
 	if err != nil {
 		return 0, err
 	}
 
-	t := &table{events: r.events, devices: devices, walker: walker{indexes: true}, index: make(map[string]int)}
+	samples := q
+	samples.newColumns = !r.Unlocked() && q.Limit <= 0
+
+	t := newTable(r.events, devices)
 	last := uint64(0)
-	for page, err := range r.Pages(ctx, q) {
+	for page, err := range r.Pages(ctx, samples) {
 		if err != nil {
 			return 0, err
 		}
@@ -80,6 +84,18 @@ type table struct {
 	index    map[string]int // of names
 	cells    [][]byte       // of the current row, encoded
 	overflow bool           // some record does not fit the columns
+}
+
+func newTable(events bool, devices map[string]string) *table {
+	return &table{events: events, devices: devices, walker: walker{indexes: true}, index: make(map[string]int)}
+}
+
+// extend adds the columns that a record needs, and reports whether that changes the header.
+func (t *table) extend(r Record) bool {
+	columns := len(t.names)
+	overflow := t.overflow
+	t.fill(r)
+	return len(t.names) > columns || t.overflow != overflow
 }
 
 // fill sets the cells for a record, and adds the columns that it needs. It reports whether every

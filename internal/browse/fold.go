@@ -4,10 +4,13 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"hearth/internal/escape"
 )
 
 // These masks treat a uint64 as eight bytes.
@@ -96,4 +99,31 @@ func appendLower(dst, text []byte) (lower []byte, highest rune) {
 		text = text[size:]
 	}
 	return dst, highest
+}
+
+// normalizer folds the names and values of entries into a buffer that it reuses.
+type normalizer struct {
+	colors bool // color codes can be searched too
+	buffer []byte
+}
+
+// newNormalizer returns a normalizer that skips color codes, unless the search has some, as JSON that is
+// copied from the pane may.
+func newNormalizer(search string) normalizer {
+	return normalizer{colors: strings.Contains(search, "\x1b") || strings.Contains(strings.ToLower(search), `\u001b`)}
+}
+
+// test reports whether accept is true for the folded text, which accept may overwrite.
+func (f *normalizer) test(text []byte, accept func(folded []byte) bool) bool {
+	plain := escape.StripColors(text)
+	f.buffer = appendFolded(f.buffer[:0], plain)
+	if accept(f.buffer) {
+		return true
+	}
+	if !f.colors || len(plain) == len(text) {
+		return false
+	}
+
+	f.buffer = appendFolded(f.buffer[:0], text)
+	return accept(f.buffer)
 }

@@ -32,7 +32,7 @@ func FuzzEvent(f *testing.F) {
 		record.NumericFields()
 
 		envelope, err := store.ReadEnvelope(data)
-		if m, _ := newMatcher(search); m != nil && err == nil {
+		if m, _ := newMatcher(search, ""); m != nil && err == nil {
 			m.matchEvent(envelope, data)
 		}
 	})

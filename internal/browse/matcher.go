@@ -7,110 +7,121 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"hearth/relay/store"
 )
 
-// minIDPart is the length in bytes from which a word finds a part of an event's ID. Shorter
-// words, such as "bed" or "17", occur in random IDs by chance.
-const minIDPart = 8
+// candidate is an entry or event that has passed the prefilter.
+type candidate struct {
+	content document
+	data    []byte // the content as it is stored
 
-// matcher tests whether all words of a search occur in the paths or values of a document.
+	// Only events have these fields.
+	id       string
+	envelope []byte
+}
+
+// matcher tests entries and events against [Query.Text] and [Query.Search].
 // It is not safe for concurrent use.
 type matcher struct {
 	prefilter
-	words   []word
-	overlap int    // the most bytes that a word can take before folding
-	members []byte // the search as compact JSON, if it looks like members of an object
-
-	walker  walker
-	scratch []byte
-	missing []word
+	text       *wordMatcher
+	words      *wordMatcher
+	conditions []*condition
+	copied     *copyMatcher // nil if the search cannot be mistaken
 }
 
-// newMatcher returns nil for a search without words.
-func newMatcher(text string) (*matcher, error) {
-	if utf8.RuneCountInString(text) > maxText {
+// newMatcher returns nil if both text and search are blank.
+func newMatcher(text, search string) (*matcher, error) {
+	if max(utf8.RuneCountInString(text), utf8.RuneCountInString(search)) > maxText {
 		return nil, fmt.Errorf("the search is longer than %d characters", maxText)
 	}
-	if strings.TrimSpace(text) == "" {
+	if strings.TrimSpace(text+search) == "" {
 		return nil, nil
 	}
 
-	m := &matcher{words: parseWords(text)}
-	for _, reading := range slices.Concat(m.words...) {
-		m.overlap = max(m.overlap, utf8.UTFMax*len(reading))
-	}
-	m.prefilter = newPrefilter(m.words)
+	s := parseSearch(search)
+	m := &matcher{text: newWordMatcher(splitWords(text), text), words: newWordMatcher(s.words, search)}
+	m.text.normalizer.colors = true // scripts may select lines by their color
+	m.prefilter = newPrefilter(slices.Concat(m.text.words, newWords(s.required())))
 
-	if strings.Contains(text, `":`) {
-		m.members = compact([]byte(text))
+	for _, t := range s.terms {
+		m.conditions = append(m.conditions, newCondition(t, s.fragment))
+	}
+	if len(s.terms) > 0 && len(strings.Fields(search)) > 1 {
+		m.copied = newCopyMatcher(strings.TrimSpace(search), len(s.words) > 0)
 	}
 	return m, nil
 }
 
-// compact removes the white space between the tokens of a JSON fragment.
-func compact(fragment []byte) []byte {
-	var out []byte
-	for rest := trimSpace(fragment); len(rest) > 0; {
-		n := tokenLen(rest)
-		out = append(out, rest[:n]...)
-		rest = trimSpace(rest[n:])
-	}
-	return out
-}
-
 // matchEntry tests the content of an entry.
 func (m *matcher) matchEntry(content []byte) bool {
-	// CBOR does not hold its numbers as text, so only text can be ruled out.
-	if isText(content) && !m.mayMatch(content) {
+	// CBOR does not hold its numbers as text, and a color code can split a word.
+	isPlainText := isText(content) && bytes.IndexByte(content, '\x1b') < 0
+	if isPlainText && !m.mayMatch(content) {
+		return false
+	}
+	return m.match(&candidate{content: parse(content), data: content})
+}
+
+// matchEvent tests an event, whose envelope is data.
+func (m *matcher) matchEvent(e store.Envelope, data []byte) bool {
+	return m.match(&candidate{content: document{syntaxJSON, e.Event}, data: e.Event, id: e.ID, envelope: data})
+}
+
+func (m *matcher) match(e *candidate) bool {
+	if !m.text.match(e) {
 		return false
 	}
 
-	m.missing = append(m.missing[:0], m.words...)
-	return m.findMissing(parse(content))
+	for _, c := range m.conditions {
+		if !c.holds(e) {
+			return m.copied != nil && m.copied.match(e)
+		}
+	}
+	return m.words.match(e)
 }
 
-// matchEvent tests an event and its ID. The rest of the envelope, which is data, counts only
-// for copied JSON, or the stream's name and most numbers would match every event.
-func (m *matcher) matchEvent(e store.Envelope, data []byte) bool {
-	if m.members != nil && bytes.Contains(data, m.members) {
+// copyMatcher finds the entry from which a search was copied, if the copy only looks like terms.
+// The row "level info · message set level=debug" contradicts its own entry.
+type copyMatcher struct {
+	signs    string  // the search's quotes and operators
+	fields   string  // the search as whole fields of a row
+	sentence *phrase // the search as a part of one value; nil if it has only terms
+}
+
+func newCopyMatcher(search string, hasWords bool) *copyMatcher {
+	m := &copyMatcher{fields: fieldSeparator + search + fieldSeparator}
+	for _, sign := range `"=<>` {
+		if strings.ContainsRune(search, sign) {
+			m.signs += string(sign)
+		}
+	}
+	if hasWords {
+		m.sentence = newPhrase(true, search)
+	}
+	return m
+}
+
+func (m *copyMatcher) match(e *candidate) bool {
+	if !m.hasSign(e.content) {
+		return false
+	}
+	if m.sentence != nil && m.sentence.occursIn(e.content) {
 		return true
 	}
 
-	m.scratch = appendFolded(m.scratch[:0], []byte(e.ID))
-	m.missing = m.missing[:0]
-	for _, word := range m.words {
-		inID := len(word[0]) >= min(minIDPart, len(m.scratch)) && word.occursIn(m.scratch)
-		if !inID {
-			m.missing = append(m.missing, word)
+	row := Record{ID: e.id, Content: e.data}.Row()
+	return strings.Contains(fieldSeparator+row.String()+fieldSeparator, m.fields)
+}
+
+// hasSign reports whether a name or value of d may have one of the signs. That spares most
+// entries the formatting of their row.
+func (m *copyMatcher) hasSign(d document) bool {
+	for _, sign := range []byte(m.signs) {
+		isSyntax := sign == '"' && d.syntax != syntaxText
+		if !isSyntax && bytes.IndexByte(d.source, sign) >= 0 {
+			return true
 		}
 	}
-	return m.findMissing(document{syntaxJSON, e.Event})
-}
-
-// findMissing reports whether d has all missing words.
-func (m *matcher) findMissing(d document) bool {
-	m.walker.walk(d, func(f field) bool {
-		if f.shared < len(f.path) { // searching each whole path would take quadratic time
-			m.removeFound(tail(f.path, f.shared-m.overlap))
-		}
-		m.removeFound(f.value)
-		return len(m.missing) > 0
-	})
-	return len(m.missing) == 0
-}
-
-// tail returns text from an offset, or from a little earlier if an accent would lose its letter.
-func tail(text []byte, offset int) []byte {
-	if offset > 0 && text[offset] >= utf8.RuneSelf {
-		offset = norm.NFC.LastBoundary(text[:offset])
-	}
-	return text[max(0, offset):]
-}
-
-func (m *matcher) removeFound(text []byte) {
-	m.scratch = appendFolded(m.scratch[:0], text)
-	m.missing = slices.DeleteFunc(m.missing, func(w word) bool { return w.occursIn(m.scratch) })
+	return bytes.IndexByte(d.source, '\\') >= 0
 }

@@ -36,11 +36,15 @@ func event(object string) Record {
 
 // finds reports whether a relay's scan for text returns r.
 func finds(t rapid.TB, r Record, text string) bool {
+	return scanFinds(t, r, admin.ScanQuery{Text: text})
+}
+
+func scanFinds(t rapid.TB, r Record, q admin.ScanQuery) bool {
 	var s console.Stream
 	if r.isEvent() {
 		s.Kind = console.KindEvents
 	}
-	c, err := NewCollector(s, admin.ScanQuery{Text: text})
+	c, err := NewCollector(s, q)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,6 +78,9 @@ func TestMatch(t *testing.T) {
 		{entry("Cafe\u0301 \u1112\u1161\u11ab"), []string{"CAFÉ", "cafe\u0301", "한"}, []string{"cafe", "cafè"}},
 		{event(`{"type":"café"}`), []string{"CAFE\u0301", `cafe\u0301`}, []string{"cafe"}},
 		{event(`{"type":"cafe\u0301"}`), []string{"café"}, []string{"cafe"}},
+		{entry("port 8443"), nil, []string{"56(84)"}},
+		{entry("\x1b[36mport\x1b[0m=8080"), []string{"port=80", "[36m"}, []string{"[31m"}},
+		{entry(`{"contact":true,"low":false}`), []string{`"contact": false`}, []string{"contact=true"}},
 		{entry("410(not found)"), []string{"410(not found)"}, []string{"404(not found)"}},
 		{entry("\x00\xffBuy milk\x00"), []string{"milk buy"}, []string{"tea"}},
 		{entry("S\x01" + strings.Repeat("a", 60)), nil, []string{"a"}},
@@ -88,7 +95,7 @@ func TestMatch(t *testing.T) {
 }
 
 func drawText(t *rapid.T) string {
-	return rapid.StringOfN(rapid.RuneFrom([]rune("aAzZ@`kK\u212aüÜσςΣİi1n./\\\"<\n :😀\u200b\u0301\u0308uá")), 1, 10, -1).Draw(t, "text")
+	return rapid.StringOfN(rapid.RuneFrom([]rune("aAzZ@`kK\u212aüÜσςΣİi1n./\\\"<=,[\n :😀\u200b\u0301\u0308uá")), 1, 10, -1).Draw(t, "text")
 }
 
 func drawValue(t *rapid.T, depth int) any {
@@ -109,6 +116,11 @@ func drawValue(t *rapid.T, depth int) any {
 // drawRecord returns a value, and a record that holds it in one of its encodings.
 func drawRecord(t *rapid.T) (any, Record) {
 	value := map[string]any{"type": "t", "v": drawValue(t, 2)}
+	return value, drawEncoding(t, value)
+}
+
+// drawEncoding returns a JSON entry, an event or a CBOR entry. The value must have the type "t".
+func drawEncoding(t *rapid.T, value map[string]any) Record {
 	data, _ := json.Marshal(value)
 	text := string(data)
 	if rapid.Bool().Draw(t, "escaped") {
@@ -124,8 +136,9 @@ func drawRecord(t *rapid.T) (any, Record) {
 
 	mode, _ := cbor.CanonicalEncOptions().EncMode()
 	data, _ = mode.Marshal(value)
-	records := []Record{entry(text), event(text), entry(string(data))}
-	return value, records[rapid.IntRange(0, 2).Draw(t, "encoding")]
+	typeFirst := `{"type":"t",` + strings.NewReplacer(`"type":"t",`, "", `,"type":"t"`, "").Replace(text[1:])
+	records := []Record{entry(text), event(typeFirst), entry(string(data))}
+	return records[rapid.IntRange(0, 2).Draw(t, "encoding")]
 }
 
 // plainTexts lists the paths and values in a decoded value.
@@ -164,7 +177,7 @@ func TestMatcherAgreesWithPlainMatcher(t *testing.T) {
 			}
 
 			want := true
-			for _, word := range parseWords(search) {
+			for _, word := range newWords(splitWords(search)) {
 				want = want && slices.ContainsFunc(texts, func(text string) bool { return word.occursIn([]byte(fold(text))) })
 			}
 			if got := finds(t, record, search); got != want {
@@ -196,9 +209,14 @@ func TestOnlyIHasCasesOutsideASCII(t *testing.T) {
 }
 
 func TestHighlights(t *testing.T) {
-	got := Highlights("İÜche attic", `"iüc": che TT`)
+	got := Highlights("İÜche attic", `"iüc", che TT`)
 	if want := [][2]int{{0, 7}, {9, 11}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+
+	got = Highlights("a true, b true, c 31, Jul 10 10", `b=true c>3 "jul 10"`)
+	if want := [][2]int{{8, 14}, {16, 17}, {22, 28}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("terms: got %v, want %v", got, want)
 	}
 }
 

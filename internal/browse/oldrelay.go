@@ -69,10 +69,11 @@ func (o oldRelay) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult
 func (o oldRelay) candidates(ctx context.Context, s console.Stream, q admin.ScanQuery, last uint64, count int) ([]console.Entry, error) {
 	excluded := func(e console.Entry) bool { return q.KeyEntries && e.Size != len(seal.KeyEntry{}) }
 
-	filtered := q.Text != "" || q.Actor != "" || len(q.Types) > 0
+	text := q.Text + " " + strings.Join(parseSearch(q.Search).required(), " ")
+	filtered := q.Text+q.Search != "" || q.Actor != "" || len(q.Types) > 0
 	if filtered && s.Kind == console.KindEvents {
 		list, err := o.Events(ctx, s.StreamRef, console.EventQuery{
-			Before: last + 1, Limit: count, Scan: count, Types: q.Types, Actor: q.Actor, Text: longestPart(q.Text),
+			Before: last + 1, Limit: count, Scan: count, Types: q.Types, Actor: q.Actor, Text: longestPart(text),
 		})
 		complete := list.Down+uint64(count) <= last+1 // large events end a list early
 		if err != nil || complete && len(list.Events) == 0 {

@@ -4,21 +4,15 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
-	"strings"
-	"sync"
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/relay/console"
 )
 
 // maxPageBytes limits the content of a page, which large or compressed entries make larger than
 // the result of a scan. The last record may exceed it.
 const maxPageBytes = 1 << 20
-
-// minParallelSpan is the length of a scan from which matches count as rare, so that the relay's
-// CPU is the limit, and not the line.
-const minParallelSpan = 10 * maxMatches
 
 // pager holds the state of one iteration.
 type pager struct {
@@ -30,21 +24,24 @@ type pager struct {
 	remaining int // matches
 
 	first, last uint64           // the whole range; 0 before the first scan
-	span        uint64           // positions that the latest forward scan examined
+	ahead       *readAhead       // nil before the second scan, and unless parallel is set
 	pending     admin.ScanResult // the latest scan, with the matches that are not yet in a page
 }
 
 func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
-	p := &pager{reader: r, preview: q.Preview, parallel: q.Parallel && !q.Backward, remaining: q.Limit}
+	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit}
 	if q.Limit <= 0 {
 		p.remaining = math.MaxInt
+		_, isRelay := r.source.(console.Relay) // other sources match in this process, page by page
+		p.parallel = q.Parallel && !q.Backward && isRelay
 	}
 	p.query = admin.ScanQuery{
 		Stream: admin.StreamName(r.ref), After: q.After, Before: q.Before, Backward: q.Backward,
-		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(), KeyEntries: q.keyEntries,
+		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(),
+		KeyEntries: q.keyEntries, NewColumns: q.newColumns,
 	}
 
-	if err := p.setText(ctx, strings.TrimSpace(q.Text+" "+q.Search)); err != nil {
+	if err := p.setText(ctx, q.Text, q.Search); err != nil {
 		return nil, err
 	}
 	if !r.events { // the times of entries can decrease, so the scan tests them all
@@ -55,8 +52,8 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 }
 
 // setText decides where the words are matched. Those for an encrypted stream are never sent.
-func (p *pager) setText(ctx context.Context, text string) error {
-	m, err := newMatcher(text)
+func (p *pager) setText(ctx context.Context, text, search string) error {
+	m, err := newMatcher(text, search)
 	if err != nil || m == nil {
 		return err
 	}
@@ -73,6 +70,7 @@ func (p *pager) setText(ctx context.Context, text string) error {
 		return ErrLocked
 	}
 	p.query.Text = text
+	p.query.Search = search
 	return nil
 }
 
@@ -128,15 +126,10 @@ func (p *pager) scan(ctx context.Context) error {
 		p.query.Limit = min(p.remaining, maxMatches)
 	}
 
-	scan := p.scanOnce
-	if p.parallel && p.span >= minParallelSpan && p.query.After+p.span < p.last {
-		scan = p.scanTwice
-	}
-	result, span, err := scan(ctx, p.query)
+	result, err := p.nextResult(ctx)
 	if err != nil {
 		return err
 	}
-	p.span = span
 
 	if p.first == 0 {
 		p.first, p.last = p.query.Range(result.Head)
@@ -151,44 +144,48 @@ func (p *pager) scan(ctx context.Context) error {
 	return nil
 }
 
-// scanOnce runs a scan and checks its result. span is the length of a forward scan.
-func (p *pager) scanOnce(ctx context.Context, q admin.ScanQuery) (result admin.ScanResult, span uint64, err error) {
-	result, err = withScanner(p.reader, func(s admin.Scanner) (admin.ScanResult, error) { return s.Scan(ctx, q) })
+func (p *pager) nextResult(ctx context.Context) (admin.ScanResult, error) {
+	q := p.query
+	if !p.parallel || p.reader.OldRelay() {
+		return p.scanOnce(ctx, q)
+	}
+
+	if p.first == 0 { // a short scan finds the head, so that the range can be divided
+		if first, last := q.Range(math.MaxInt64); first+maxMatches <= last {
+			q.Before = first + maxMatches
+		}
+		return p.scanOnce(ctx, q)
+	}
+
+	if p.ahead == nil {
+		p.ahead = &readAhead{scan: p.scanOnce, query: q, span: maxSpan / 4}
+	}
+	return p.ahead.next(ctx)
+}
+
+// scanOnce runs a scan and checks its result.
+func (p *pager) scanOnce(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
+	result, err := p.reader.scan(ctx, q)
 	first, last := q.Range(result.Head)
 	switch {
 	case err != nil:
-		return result, 0, err
+		return result, err
 	case result.Identity != p.reader.identity || result.Head < p.last:
-		return result, 0, ErrReplaced
+		return result, ErrReplaced
 	case first > last:
-		return result, 0, nil
+		return result, nil
 	case result.Last < first || result.Last > last:
-		return result, 0, fmt.Errorf("invalid response from the relay: a scan of %d to %d ended at %d", first, last, result.Last)
+		return result, fmt.Errorf("invalid response from the relay: a scan of %d to %d ended at %d", first, last, result.Last)
 	default:
-		return result, result.Last - first + 1, nil
+		return result, nil
 	}
 }
 
-// scanTwice scans two adjacent ranges at the same time. The near range is a little shorter than
-// the previous scan, so it usually completes. Otherwise the far result is dropped.
-func (p *pager) scanTwice(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, uint64, error) {
-	farQuery := q
-	farQuery.After += p.span * 9 / 10
-	q.Before = farQuery.After + 1
-
-	var far admin.ScanResult
-	var farSpan uint64
-	var farErr error
-	var wg sync.WaitGroup
-	wg.Go(func() { far, farSpan, farErr = p.scanOnce(ctx, farQuery) })
-	near, span, err := p.scanOnce(ctx, q)
-	wg.Wait()
-
-	if err != nil || near.Last != farQuery.After {
-		return near, span, err
+// wait returns when no scan runs ahead.
+func (p *pager) wait() {
+	if p.ahead != nil {
+		p.ahead.wait()
 	}
-	far.Matches = slices.Concat(near.Matches, far.Matches)
-	return far, farSpan, farErr
 }
 
 // decodePending moves pending matches into a page until it is full.

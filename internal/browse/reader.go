@@ -24,17 +24,21 @@ type Source interface {
 
 // Reader reads one stream. It is safe for concurrent use.
 type Reader struct {
-	source   Source
-	ref      console.StreamRef
-	identity string
-	events   bool
-	key      *seal.Key    // nil unless the reader is unlocked
-	old      *atomic.Bool // the relay has no scan operations
+	source    Source
+	ref       console.StreamRef
+	identity  string
+	events    bool
+	key       *seal.Key    // nil unless the reader is unlocked
+	old       *atomic.Bool // the relay has no scan operations
+	wordsOnly *atomic.Bool // the relay's scan knows no terms
 }
 
 // NewReader returns a reader for the stream with the name, kind and identity of s.
 func NewReader(source Source, s console.Stream) *Reader {
-	return &Reader{source: source, ref: s.StreamRef, identity: s.Identity, events: s.Kind == console.KindEvents, old: new(atomic.Bool)}
+	return &Reader{
+		source: source, ref: s.StreamRef, identity: s.Identity, events: s.Kind == console.KindEvents,
+		old: new(atomic.Bool), wordsOnly: new(atomic.Bool),
+	}
 }
 
 // Query selects records. Zero fields select everything.
@@ -48,9 +52,10 @@ type Query struct {
 	Backward      bool      // newest first
 	Limit         int       // matches
 	Preview       bool      // the start of a large entry is enough, as for a row
-	Parallel      bool      // a search for rare matches may use two of the relay's cores
+	Parallel      bool      // scans may run ahead, on two of the relay's cores
 
 	keyEntries bool
+	newColumns bool
 }
 
 // Page is one step of an iteration.
@@ -69,6 +74,10 @@ func (r *Reader) Pages(ctx context.Context, q Query) iter.Seq2[Page, error] {
 			yield(Page{}, err)
 			return
 		}
+
+		ctx, cancel := context.WithCancel(ctx)
+		defer p.wait()
+		defer cancel()
 
 		for {
 			page, err := p.next(ctx)

@@ -59,10 +59,24 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
+func TestBooleans(t *testing.T) {
+	for _, record := range []Record{entry(`{"a":false,"b":"true","n":2}`), entry("\xa3\x61a\xf4\x61b\xf5\x61n\x02")} {
+		names := record.NumericFields()
+		if !slices.Equal(names, []string{"a", "b", "n"}) {
+			t.Errorf("%s has the fields %q", record.Text(), names)
+		}
+		for i, name := range names {
+			if n, _ := record.Number(name); n != float64(i) || record.IsBoolean(name) != (name != "n") {
+				t.Errorf("%s of %s is %v, and IsBoolean is %v", name, record.Text(), n, record.IsBoolean(name))
+			}
+		}
+	}
+}
+
 // csvRows returns the header and rows for records, without the four fixed columns.
 func csvRows(t *testing.T, records ...Record) [][]string {
 	t.Helper()
-	table := &table{walker: walker{indexes: true}, index: make(map[string]int)}
+	table := newTable(false, nil)
 	for _, r := range records {
 		table.fill(r)
 	}
@@ -133,7 +147,7 @@ func FuzzEntry(f *testing.F) {
 			t.Errorf("saved as %q: %v", line, err)
 		}
 
-		if m, _ := newMatcher(search); m != nil {
+		if m, _ := newMatcher(search, ""); m != nil {
 			filtered := m.matchEntry(record.Content)
 			m.prefilter = prefilter{}
 			if m.matchEntry(record.Content) != filtered {

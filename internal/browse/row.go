@@ -23,6 +23,8 @@ const (
 	maxRowFields = 64
 )
 
+const fieldSeparator = " · "
+
 // headlines are the fields that describe an event best, and so come first in its row.
 var headlines = []string{"message", "title", "summary", "text", "subject", "description", "name", "error", "reason"}
 
@@ -145,7 +147,7 @@ func joinFields(fields []rowField) Row {
 		case i > 0 && f.name == fields[i-1].name:
 			label = ", "
 		case i > 0:
-			label = " · " + label
+			label = fieldSeparator + label
 		}
 
 		if length >= maxRowLen {

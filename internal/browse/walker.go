@@ -12,7 +12,17 @@ type field struct {
 	path   []byte // the names that lead to it, as in "container.id"; empty for a bare value
 	shared int    // bytes at the start of path that the previous field had too
 	value  []byte // without quotes and escapes; empty for an empty object or array
+	quoted bool   // the value is a string
 	null   bool
+}
+
+// recentPath returns the path. Of a long path, it returns only the names that the previous field
+// lacked, because searching each whole path would take quadratic time.
+func (f field) recentPath() []byte {
+	if len(f.path) > maxPathLen {
+		return f.path[f.shared:]
+	}
+	return f.path
 }
 
 // walker visits the fields of documents. It reads JSON and CBOR's diagnostic notation alike,
@@ -85,7 +95,7 @@ func (w *walker) consume(token, rest []byte) (f field, ok bool) {
 		w.path = append(w.path, w.unquote(token)...)
 	default:
 		w.beginValue()
-		return field{value: w.unquote(token), null: string(token) == "null"}, true
+		return field{value: w.unquote(token), quoted: c == '"', null: string(token) == "null"}, true
 	}
 	return field{}, false
 }

@@ -14,9 +14,16 @@ import (
 // maxText limits the text of a search, in characters. It fits a few rows.
 const maxText = 1000
 
+// minIDPart is the length in bytes from which a word finds a part of an event's ID. Shorter
+// words, such as "bed" or "17", occur in random IDs by chance.
+const minIDPart = 8
+
+// punctuation lists the characters that end a word, for a class of a regular expression.
+const punctuation = `\pZ\p{Cc}{}\[\](),·…\x{FFFD}`
+
 // separators matches white space and the notation that a row or a pane puts around names and
 // values: quotes with their escapes, CBOR's indefinite lengths, and punctuation.
-var separators = lazyregexp.New(`\\*"|[\[{(]_|[\pZ\p{Cc}{}\[\](),·…\x{FFFD}]`)
+var separators = lazyregexp.New(`\\*"|[\[{(]_|[` + punctuation + `]`)
 
 // A row escapes only invisible characters. JSON also escapes white space and backslashes.
 var (
@@ -24,22 +31,21 @@ var (
 	jsonEscapes = lazyregexp.New(`(\\u[[:xdigit:]]{4}|\\["\\/bfnrt])+`)
 )
 
-// tags matches CBOR's tags, and captures the start of their value. It spares "404(not found)".
-var tags = lazyregexp.New(`(?:\b\d+\()+(\PL|$|h'|(?:true|false|null|undefined|NaN|Infinity)\)|simple\()`)
-
 // splitWords returns the words of a search. Text that has only punctuation is taken literally.
 func splitWords(text string) []string {
+	if words := splitAtSeparators(text); len(words) > 0 {
+		return words
+	}
+	return strings.Fields(text)
+}
+
+func splitAtSeparators(text string) []string {
 	var words []string
-	untagged := tags().ReplaceAllString(text, "($1")
-	for _, word := range separators().Split(untagged, -1) {
+	for _, word := range separators().Split(text, -1) {
 		word = strings.Trim(word, ":")
 		if word != "" {
 			words = append(words, word)
 		}
-	}
-
-	if len(words) == 0 {
-		return strings.Fields(text)
 	}
 	return words
 }
@@ -48,19 +54,22 @@ func splitWords(text string) []string {
 // backslash has several: `C:\temp` can be a path, or JSON with a tab.
 type word [][]byte
 
-// parseWords returns the words of a search. It reads each as it is typed, as a row shows text, and
-// as the pane shows JSON.
-func parseWords(text string) []word {
-	var words []word
-	for _, typed := range splitWords(text) {
-		fromRow := rowEscapes().ReplaceAllStringFunc(typed, unescape)
-		fromJSON := jsonEscapes().ReplaceAllStringFunc(typed, unescape)
+// newWord reads text as it is typed, as a row shows text, and as the pane shows JSON.
+func newWord(typed string) word {
+	fromRow := rowEscapes().ReplaceAllStringFunc(typed, unescape)
+	fromJSON := jsonEscapes().ReplaceAllStringFunc(typed, unescape)
 
-		var w word
-		for _, reading := range slices.Compact([]string{typed, fromRow, fromJSON}) {
-			w = append(w, appendFolded(nil, []byte(reading)))
-		}
-		words = append(words, w)
+	var w word
+	for _, reading := range slices.Compact([]string{typed, fromRow, fromJSON}) {
+		w = append(w, appendFolded(nil, []byte(reading)))
+	}
+	return w
+}
+
+func newWords(typed []string) []word {
+	var words []word
+	for _, text := range typed {
+		words = append(words, newWord(text))
 	}
 	return words
 }
@@ -76,14 +85,35 @@ func (w word) occursIn(text []byte) bool {
 	return slices.ContainsFunc(w, func(reading []byte) bool { return bytes.Contains(text, reading) })
 }
 
+// equals reports whether folded text is the word.
+func (w word) equals(text []byte) bool {
+	return slices.ContainsFunc(w, func(reading []byte) bool { return bytes.Equal(text, reading) })
+}
+
+// findsID reports whether the word is an event's folded ID, or a long part of it.
+func (w word) findsID(id []byte) bool { return len(w[0]) >= min(minIDPart, len(id)) && w.occursIn(id) }
+
 // alwaysContains reports whether every reading of the word contains part.
 func (w word) alwaysContains(part []byte) bool {
 	return !slices.ContainsFunc(w, func(reading []byte) bool { return !bytes.Contains(reading, part) })
 }
 
-// Highlights returns the byte ranges of a [Row]'s text that hold words of a search, sorted and merged.
+// Highlights returns the byte ranges of a [Row]'s text that hold the words, phrases, names and
+// wanted values of a [Query.Search], sorted and merged.
 func Highlights(text, search string) [][2]int {
-	words := slices.Concat(parseWords(search)...)
+	s := parseSearch(search)
+	wanted := s.words
+	for _, t := range s.terms {
+		switch t.operator {
+		case "":
+			wanted = append(wanted, t.value)
+		case "=": // as a text has it, and as a row shows a field
+			wanted = append(wanted, t.typed, t.unspaced, t.name, t.name+" "+t.value)
+		default:
+			wanted = append(wanted, t.typed, t.unspaced, t.name)
+		}
+	}
+	words := slices.Concat(newWords(wanted)...)
 
 	// A row is already composed. Its lower case has the same number of characters, but not their sizes.
 	var ranges [][2]int

@@ -38,6 +38,12 @@ func TestReadOutput(t *testing.T) {
 		}
 	}
 
+	for search, want := range map[string]string{"room=attic": `{"room":"attic"}` + "\n", `"room": "att"`: ""} {
+		if got := current.on(released.data).run(t, "read", "list", "--search", search); got != want {
+			t.Errorf("%s printed %q with the released relay, want %q", search, got, want)
+		}
+	}
+
 	const query = `{"stream": {"space": "default", "name": "house"}, "text": "door", "backward": true, "limit": 2}`
 	scan := func(p *program) string { return p.request(t, http.MethodPost, "/admin/scan", query) }
 	compareJSON(t, "/admin/scan", scan(released), scan(current))

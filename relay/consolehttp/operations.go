@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	jsonv2 "github.com/go-json-experiment/json"
-
 	"hearth/internal/admin"
 	"hearth/relay/console"
 )
@@ -40,6 +38,9 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 
 	switch {
 	case err == nil:
+		if result, ok := response.(admin.ScanResult); ok && r.Header.Get("Accept") == packedScanType {
+			return packedScan(result), nil
+		}
 		return response, nil
 	case invalid != nil:
 		return nil, invalid
@@ -62,6 +63,11 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 func (c *Client) Call(ctx context.Context, route string, request, response any) error {
 	method, path, _ := strings.Cut(route, " /")
 
+	query, isScan := request.(admin.ScanQuery)
+	if result, ok := response.(*admin.ScanResult); ok && isScan {
+		return c.scan(ctx, path, query, result)
+	}
+
 	var body []byte
 	var err error
 	switch method {
@@ -82,11 +88,6 @@ func (c *Client) Call(ctx context.Context, route string, request, response any) 
 	}
 	if err != nil {
 		return restoreTextError(err)
-	}
-
-	// A save transfers a whole stream in scans, which this decoder reads several times as fast.
-	if _, isScan := response.(*admin.ScanResult); isScan && jsonv2.Unmarshal(body, response) == nil {
-		return nil
 	}
 	return decodeResponse(body, response)
 }

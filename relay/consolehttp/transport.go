@@ -108,6 +108,15 @@ func (c *Client) sendJSON(ctx context.Context, method, path string, payload io.R
 // send sends a request and returns refusals as errors. The caller must close the response
 // body.
 func (c *Client) send(ctx context.Context, method, path string, payload io.Reader, mediaType string) (*http.Response, error) {
+	header := make(http.Header)
+	if payload != nil {
+		header.Set("Content-Type", mediaType)
+	}
+	return c.sendWithHeader(ctx, method, path, payload, header)
+}
+
+// sendWithHeader is like send. It adds the token to header.
+func (c *Client) sendWithHeader(ctx context.Context, method, path string, payload io.Reader, header http.Header) (*http.Response, error) {
 	baseURL, token, err := c.find()
 	if err != nil {
 		return nil, err
@@ -116,10 +125,8 @@ func (c *Client) send(ctx context.Context, method, path string, payload io.Reade
 	if err != nil {
 		return nil, err
 	}
+	request.Header = header
 	request.Header.Set("Authorization", "Bearer "+token)
-	if payload != nil {
-		request.Header.Set("Content-Type", mediaType)
-	}
 	response, err := c.http.Do(request)
 	if err != nil {
 		if ctx.Err() != nil && !errors.Is(ctx.Err(), context.DeadlineExceeded) {

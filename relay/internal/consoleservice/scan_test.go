@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -23,10 +24,25 @@ import (
 	"hearth/relay/internal/relaytest"
 )
 
-// eachReader runs test in process, over HTTP, and over HTTP without the scan operations.
+// asSixthRelease makes a handler scan as 0.6 does: it refuses new fields, and responds with JSON.
+func asSixthRelease(h http.Handler) http.Handler {
+	unknown := strings.NewReplacer(`"search":`, `"unknown":`, `"new_columns":`, `"unknown":`)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		r = r.Clone(r.Context())
+		r.Body = io.NopCloser(strings.NewReader(unknown.Replace(string(body))))
+		r.Header.Del("Accept")
+		h.ServeHTTP(w, r)
+	})
+}
+
+// eachReader runs test in process, and over HTTP with today's scan, that of 0.6, and none.
 func eachReader(t *testing.T, c console.Relay, name string, test func(*testing.T, *browse.Reader)) {
-	serve := func(c console.Relay) console.Relay {
-		server := httptest.NewServer(consolehttp.Handler(c, func(*http.Request) error { return nil }))
+	handler := func(c console.Relay) http.Handler {
+		return consolehttp.Handler(c, func(*http.Request) error { return nil })
+	}
+	serve := func(h http.Handler) console.Relay {
+		server := httptest.NewServer(h)
 		t.Cleanup(server.Close)
 		return consolehttp.NewClient(consolehttp.At(server.URL, ""))
 	}
@@ -35,7 +51,12 @@ func eachReader(t *testing.T, c console.Relay, name string, test func(*testing.T
 		t.Fatal(err)
 	}
 
-	for way, c := range map[string]console.Relay{"direct": c, "http": serve(c), "old": serve(struct{ console.Relay }{c})} {
+	for way, c := range map[string]console.Relay{
+		"direct": c,
+		"http":   serve(handler(c)),
+		"0.6":    serve(asSixthRelease(handler(c))),
+		"old":    serve(handler(struct{ console.Relay }{c})),
+	} {
 		t.Run(way, func(t *testing.T) {
 			owner, _ := admin.Adapt(c)
 			r := browse.NewReader(owner, s)
@@ -87,7 +108,7 @@ func TestScanEvents(t *testing.T) {
 		events = append(events, rawEvent{
 			id:    fmt.Sprint("e", i),
 			actor: fmt.Sprintf(`{"kind":"user","id":"u%d"}`, i%2),
-			event: fmt.Sprintf(`{"type":"t%d","in":{"room":"r%d"}}`, i%3, i/7),
+			event: fmt.Sprintf(`{"type":"t%d","in":{"room":"r%d"},"n":%d}`, i%3, i/7, i),
 		})
 	}
 	storeEvents(t, dir, events...)
@@ -98,6 +119,8 @@ func TestScanEvents(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
 			q := browse.Query{
 				Text:     rapid.SampledFrom([]string{"", "R1 in.room"}).Draw(t, "text"),
+				Search:   rapid.SampledFrom([]string{"", "n>=2 n!=8.0"}).Draw(t, "search"),
+				Parallel: rapid.Bool().Draw(t, "parallel"),
 				Types:    rapid.SampledFrom([][]string{nil, {"t1", "t2"}}).Draw(t, "types"),
 				Actor:    rapid.SampledFrom([]string{"", "user:u1"}).Draw(t, "actor"),
 				Since:    rapid.SampledFrom(times).Draw(t, "since"),
@@ -112,6 +135,7 @@ func TestScanEvents(t *testing.T) {
 			for i, e := range all {
 				switch {
 				case q.Text != "" && i < 7, q.Types != nil && i%3 == 0, q.Actor != "" && i%2 == 0:
+				case q.Search != "" && (i < 2 || i == 8):
 				case e.Time.Before(q.Since), !q.Until.IsZero() && e.Time.After(q.Until):
 				case e.Position > q.After && (q.Before == 0 || e.Position < q.Before):
 					want = append(want, e.Position)
@@ -140,7 +164,7 @@ func TestScanContinuesAcrossPages(t *testing.T) {
 	}
 
 	eachReader(t, srv.Console(), "notes", func(t *testing.T, r *browse.Reader) {
-		wantRecords(t, r, browse.Query{}, want...)
+		wantRecords(t, r, browse.Query{Parallel: true}, want...)
 		wantRecords(t, r, browse.Query{Text: "<3>", Backward: true}, 3)
 		if got, err := r.PositionAt(t.Context(), time.Now().Add(time.Hour)); got != 1100 {
 			t.Errorf("the future is at %d, %v", got, err)
@@ -171,6 +195,7 @@ func TestParallelScanMissesNothing(t *testing.T) {
 
 	r := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "notes"))
 	wantRecords(t, r, browse.Query{Text: "pin", Parallel: true}, want...)
+	wantRecords(t, r, browse.Query{Search: "pin", Parallel: true, After: want[9], Before: want[4000]}, want[10:4000]...)
 }
 
 func TestScanSkipsSegmentsBeyondItsRange(t *testing.T) {
@@ -198,6 +223,7 @@ func TestScanLargeEntries(t *testing.T) {
 		if got := readRecords(t, r, browse.Query{Text: "end"}); len(got) != 1 || !bytes.Equal(got[0].Content, large) {
 			t.Error("the match is not the whole entry")
 		}
+		wantRecords(t, r, browse.Query{Search: "end", Preview: true}, 1)
 		got := readRecords(t, r, browse.Query{Preview: true})
 		if len(got) != 2 || !got[0].Partial || !strings.HasPrefix(got[0].Row().String(), "a 1 · b xxx") {
 			t.Errorf("%d previews, starting with %s", len(got), got[0].Row())
@@ -209,7 +235,7 @@ func TestScanLargeEntries(t *testing.T) {
 type wordlessSource struct{ browse.Source }
 
 func (s wordlessSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
-	if q.Text != "" {
+	if q.Text+q.Search != "" {
 		return admin.ScanResult{}, errors.New("the words reached the relay")
 	}
 	return s.Source.Scan(ctx, q)
@@ -235,6 +261,7 @@ func TestUnlock(t *testing.T) {
 				t.Fatal(err)
 			}
 			wantRecords(t, r, browse.Query{Text: "MILK"}, 2, 7)
+			wantRecords(t, r, browse.Query{Search: `"y milk"`}, 2)
 			wantRecords(t, r, browse.Query{Text: "milk", Backward: true, Before: 7, Limit: 1}, 2)
 
 			var rows []browse.Row
@@ -251,6 +278,20 @@ func TestUnlock(t *testing.T) {
 	}
 	eachReader(t, srv.Console(), "notes", test)
 	test(t, browse.NewReader(wordlessSource{srv.Console().(browse.Source)}, srv.Stream(t, "notes")))
+}
+
+// The header has the columns of all matches, and no others.
+func TestCSVHeader(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	srv.Append(t, "notes", 1, bytes.Fields([]byte(`{"a":1} {"a":2} {"a":0,"x":1} {"b":4,"a":3} {"a":5,"a":6}`))...)
+
+	eachReader(t, srv.Console(), "notes", func(t *testing.T, r *browse.Reader) {
+		var out strings.Builder
+		count, err := r.Save(t.Context(), &out, browse.CSV, browse.Query{Search: "a>0"}, nil)
+		if count != 4 || err != nil || !strings.Contains(out.String(), `writer,"a","b","whole content"`) {
+			t.Errorf("%d rows, %v: %q", count, err, &out)
+		}
+	})
 }
 
 func TestCSVNamesDevices(t *testing.T) {

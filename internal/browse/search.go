@@ -1,0 +1,229 @@
+package browse
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"hearth/internal/lazyregexp"
+)
+
+// search is a parsed [Query.Search]. All of its words and terms must hold.
+type search struct {
+	words    []string
+	terms    []term
+	fragment bool // it has commas or brackets between its terms, as copied JSON does
+}
+
+// term is a phrase, or a test of a field. Its strings keep their escapes.
+type term struct {
+	name     string // empty for a phrase
+	operator string // =, !=, <, <=, > or >=; empty for a phrase
+	value    string // without quotes
+	quoted   bool   // the value had quotes
+	member   bool   // it is written as JSON
+
+	// typed is the whole test of a field, and unspaced lacks the spaces around the operator.
+	typed, unspaced string
+}
+
+// number returns the number with which the term compares a field.
+func (t term) number() (decimal, bool) {
+	if t.quoted && !t.orders() {
+		return decimal{}, false
+	}
+	return parseDecimal([]byte(t.value))
+}
+
+func (t term) orders() bool { return strings.ContainsAny(t.operator, "<>") }
+
+// Parts of the grammar. A comma between digits stays in a value, or celsius>21,5 would mean
+// celsius>21 and the word 5.
+const (
+	spacePattern  = `[\s\pZ]*`
+	quotedPattern = `"(?:[^"\\]|\\.)*"`
+	namePattern   = `(?:\[\d+\]|[^"=!<>` + punctuation + `])+`
+	valuePattern  = `(?:\d+(?:,\d+)+|[^"` + punctuation + `])+`
+	barePattern   = `[^"` + punctuation + `]+`
+	tagsPattern   = `(?:\d+\()*` // of CBOR
+)
+
+var (
+	comparisonSyntax = lazyregexp.New(`^(` + quotedPattern + `|` + namePattern + `)` + spacePattern +
+		`(!=|[=<>]=?)` + spacePattern + `(` + quotedPattern + `|` + valuePattern + `)?`)
+	memberSyntax = lazyregexp.New(`^(` + quotedPattern + `)` + spacePattern + `:` + spacePattern +
+		tagsPattern + `(` + quotedPattern + `|[{\[]_?|` + barePattern + `)?`)
+	elementSyntax = lazyregexp.New(`^` + tagsPattern + `(` + quotedPattern + `|` + barePattern + `)`)
+	phraseSyntax  = lazyregexp.New(`^` + quotedPattern)
+
+	// A quote at the end of a word closes a string whose start was not copied.
+	otherSyntax = lazyregexp.New(`(?s)^(?:` + tagsPattern + `[{\[(]_?|` + barePattern + `"?|.)`)
+)
+
+// parser splits a search into terms. Text that is no term counts as words, so no search is invalid.
+type parser struct {
+	search
+	rest  string
+	open  []bracket
+	other []byte // the text between the terms
+}
+
+// bracket is an open object or list of a search.
+type bracket struct {
+	path string // empty if it is unknown
+	list bool
+}
+
+// parseSearch returns no terms for a text beyond maxText, which newMatcher refuses.
+func parseSearch(text string) search {
+	if utf8.RuneCountInString(text) > maxText {
+		return search{}
+	}
+
+	p := parser{rest: text, open: []bracket{{}}}
+	for p.rest != "" {
+		p.rest = p.rest[p.next():]
+	}
+
+	p.words = splitAtSeparators(string(p.other))
+	if len(p.words) == 0 && len(p.terms) == 0 {
+		p.words = splitWords(text)
+	}
+	return p.search
+}
+
+// next parses the start of the remaining text, and returns its length. The methods for each kind
+// of term return 0 if the text starts with something else.
+func (p *parser) next() int {
+	for _, parse := range []func() int{p.member, p.comparison, p.element, p.phrase} {
+		if n := parse(); n > 0 {
+			p.other = append(p.other, ' ')
+			return n
+		}
+	}
+
+	text := otherSyntax().FindString(p.rest)
+	switch {
+	case strings.ContainsAny(text, "{["):
+		p.open = append(p.open, bracket{})
+	case text == "}" || text == "]":
+		p.open = p.open[:max(1, len(p.open)-1)]
+	}
+	p.fragment = p.fragment || strings.ContainsAny(text, "{}[],")
+	p.other = append(p.other, text...)
+	return len(text)
+}
+
+// member parses a member of a JSON object, as in `"room": "attic"`.
+func (p *parser) member() int {
+	match := memberSyntax().FindStringSubmatch(p.rest)
+	if match == nil || match[1] == `""` {
+		return 0
+	}
+
+	name, _ := cutQuotes(match[1])
+	path := name
+	if parent := p.top().path; parent != "" {
+		path = parent + "." + name
+	}
+
+	value := match[2]
+	opens := strings.IndexAny(value, "{[") == 0
+	if opens {
+		p.open = append(p.open, bracket{path: path, list: value[0] == '['})
+		p.fragment = true
+	}
+
+	t := term{value: name, member: true}
+	if value != "" && !opens {
+		t = term{name: path, operator: "=", member: true, typed: match[0], unspaced: match[1] + ":" + value}
+		t.value, t.quoted = cutQuotes(value)
+	}
+	p.terms = append(p.terms, t)
+	return len(match[0])
+}
+
+// element parses a value in a member's list, as in `"tags": ["a", "b"]`.
+func (p *parser) element() int {
+	if !p.top().list {
+		return 0
+	}
+	match := elementSyntax().FindStringSubmatch(p.rest)
+	if match == nil || strings.HasPrefix(p.rest[len(match[0]):], "(") {
+		return 0
+	}
+
+	t := term{name: p.top().path, operator: "=", member: true, typed: match[0], unspaced: match[0]}
+	t.value, t.quoted = cutQuotes(match[1])
+	p.terms = append(p.terms, t)
+	return len(match[0])
+}
+
+// comparison parses a name, an operator and a value, as in `battery <= 10`.
+func (p *parser) comparison() int {
+	match := comparisonSyntax().FindStringSubmatch(p.rest)
+	if match == nil {
+		return 0
+	}
+	name, _ := cutQuotes(match[1])
+	operator := match[2]
+	value := match[3]
+
+	isArrow := operator == ">" && strings.HasSuffix(name, "-")
+	isMarkup := operator == "<" && strings.Contains(value, ">")
+	if name == "" || isArrow || isMarkup {
+		return 0
+	}
+
+	// The value is not typed yet, a row has cut it, or it starts with an escaped quote.
+	if value == "" || value == `\` || strings.HasPrefix(p.rest[len(match[0]):], "…") {
+		p.other = append(p.other, name+" "+strings.TrimSuffix(value, `\`)...)
+		return len(match[0])
+	}
+
+	t := term{name: name, operator: operator, typed: match[0], unspaced: match[1] + operator + value}
+	t.value, t.quoted = cutQuotes(value)
+	if operator == "==" {
+		t.operator = "="
+	}
+	p.terms = append(p.terms, t)
+	return len(match[0])
+}
+
+// phrase parses text in quotes.
+func (p *parser) phrase() int {
+	text := phraseSyntax().FindString(p.rest)
+	if next, _ := utf8.DecodeRuneInString(p.rest[len(text):]); isWordRune(next) {
+		return 0 // the second quote opens a string
+	}
+
+	if value, _ := cutQuotes(text); value != "" {
+		p.terms = append(p.terms, term{value: value})
+	}
+	return len(text)
+}
+
+func (p *parser) top() bracket { return p.open[len(p.open)-1] }
+
+func cutQuotes(token string) (text string, quoted bool) {
+	if strings.HasPrefix(token, `"`) {
+		return token[1 : len(token)-1], true
+	}
+	return token, false
+}
+
+// required returns words that the source of every match has.
+func (s search) required() []string {
+	var texts []string
+	for _, t := range s.terms {
+		name, _, _ := strings.Cut(t.name, "[")
+		if !newWord(name).equals(bareName) {
+			texts = append(texts, name)
+		}
+
+		_, isNumber := t.number()
+		if t.operator == "" || t.operator == "=" && !isNumber {
+			texts = append(texts, t.value)
+		}
+	}
+	return append(splitAtSeparators(strings.Join(texts, " ")), s.words...)
+}

@@ -1,0 +1,282 @@
+package browse
+
+import (
+	"fmt"
+	"math/big"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"hearth/internal/admin"
+	"hearth/internal/escape"
+	"hearth/relay/console/render"
+	"hearth/relay/store"
+)
+
+func searchFinds(t rapid.TB, r Record, search string) bool {
+	return scanFinds(t, r, admin.ScanQuery{Search: search})
+}
+
+var searchTests = []struct {
+	record         Record
+	found, missing []string
+}{
+	{
+		event(`{"type":"door","contact":true,"battery_low":false,"room":"bedroom 12","state":"unlocked"}`),
+		[]string{
+			`"contact": true`, "CONTACT == TRUE", `room="Bedroom 12"`, `"room 1"`, "state!=locked door", "type=door,contact=true",
+			"room=", "room !=", `room="bed`, `"room":`, `"room": "bed`, `"bed`, `oor", "contact": true`, `", "contact": true`,
+			`"seq": 190`, `"actor": {`, `"name": "hall"`, `seq": 190,`, `"evt_0bed17c0ffee"`, "17c0ffee contact=true",
+		},
+		[]string{
+			`"contact": false`, `{"contact":false}`, `"state": "locked"`, `"room": "bedroom 1"`, "low=false", "color!=red",
+			`"door contact"`, `"seq": 19`, "seq=190", `"house"`, "contact>0", `door "contact": false`, "contact=true attic",
+		},
+	},
+	{
+		entry(`{"n":9007199254740993,"c":21.50,"version":"1.1","hook":" 7 ","big":1e400,"zero":-0,"CO2 (ppm)":900}`),
+		[]string{"n>9007199254740992", "c=2.15e1", "c <= 21.5", "c>21.", "version=1.1", "hook <10", "big>1e399", "zero=0", `"co2 (ppm)">"800"`},
+		[]string{"n=9007199254740992", "c<21.5", "c>21,5", "c>2x", "c>-", "version=1.10", "zero<0", "c!=21.5"},
+	},
+	{
+		entry(`{"id":1,"box":{"id":2,"load":[3,4]},"tags":["ab","c"],"none":[],"text":"","error":{"code":5}}`),
+		[]string{
+			"id=1", "box.id=2", "id!=2", `"id": 2,`, `"box": {"id": 2}`, "load=4", "load[1]>3", "tags=c", `"tags": ["c", "ab"]`,
+			"none!=a", `text=""`, "error!=null",
+		},
+		[]string{"id=2", `"id": 2`, `"box": {"id": 1}`, "ox.id=2", "load[0]>3", "tags!=c", `"tags": ["a"]`, `none=""`, "error=5"},
+	},
+	{
+		event(`{"type":"plug","POWER":"ON","ENERGY":{"Power":2100},"c":null,"old":{"c":35}}`),
+		[]string{"power>2000", "power=on", `"Power": 2100`, "c=null"},
+		[]string{"power<2000", "power!=on", "power!=2100", "c>30"},
+	},
+	{
+		entry(`Jul  1 10:00 src_port=22 port=8080 t=21.5 ip=10.0.0.1. user="a b" <x> got {"ok":true} a->b 端口id=7`),
+		[]string{`"Jul 1 "`, "port=8080", "port = 8080", "ip=10.0.0.1", `user="a b"`, `"ok": true`, "jul <x>", "a->b", "id=7"},
+		[]string{`"Jul 10"`, "port=80", "port=22", "t=21", "port!=80", "port>80", `"ok": false`, "value!=1"},
+	},
+	{
+		event(`{"type":"log","level":"info","message":"now set level=debug","ping":"<1ms"}`),
+		[]string{"message now set level=debug · level info", "set level=debug", "ping <1ms", `"level=debug"`, "lev=…"},
+		[]string{"level=debug", "level = debug", "log level=debug"},
+	},
+	{entry("\x1b[36mport\x1b[0m=80\x1b[1m80"), []string{"port=8080", "8080", `"t=8"`}, []string{"36m", "port=80"}},
+	{event(`{"type":"t","m":"\u001b[31mre\u001b[0md"}`), []string{"red", "m=red", `"m": "\u001b[31mre\u001b[0md"`}, []string{"31m"}},
+	{entry("port 8443"), nil, []string{"56(84)"}},
+	{entry("PING a 56(84) bytes"), []string{"56(84)", "("}, []string{"["}},
+	{entry("\xbf\x61t\xc1\x18\x63\x01\x9f\x41\xff\xff\xff"), []string{"t>98", `{_ "t": 1(99), 1: [_ h'ff']}`, "1=h'ff'"}, []string{"t=1", "7(99)"}},
+	{entry("21.5\n"), []string{"value>21", "VALUE=21.50"}, []string{"value>22", "celsius>21"}},
+	{entry(strings.Repeat(`{"a":`, 9000) + "1" + strings.Repeat("}", 9000)), []string{"a.a=1"}, []string{"a=2"}},
+}
+
+func TestSearch(t *testing.T) {
+	for _, test := range searchTests {
+		for _, search := range slices.Concat(test.found, test.missing) {
+			if got := searchFinds(t, test.record, search); got != slices.Contains(test.found, search) {
+				t.Errorf("%q in %.80q: found is %v", search, test.record.Content, got)
+			}
+		}
+	}
+}
+
+func TestHints(t *testing.T) {
+	for search, want := range map[string]bool{
+		"celsius>21,5": true, "a battery <= 10%": true, "celsius>21.5, a": false, "celsius>": false, "a=b": false, `"a>b"`: false, "a -> b <c>": false,
+	} {
+		if got := SearchHint(search); (got != "") != want {
+			t.Errorf("the hint for %q is %q", search, got)
+		}
+	}
+	for text, want := range map[string]bool{`{"a" : 1}`: true, `"a" b: 1`: false, "a=1": false} {
+		if HasQuotedName(text) != want {
+			t.Errorf("HasQuotedName(%q) is %v", text, !want)
+		}
+	}
+}
+
+// plainField is a decoded value that is no object or list.
+type plainField struct {
+	path  string
+	value any
+}
+
+func plainFields(path string, value any) (fields []plainField) {
+	switch value := value.(type) {
+	case map[string]any:
+		for name, member := range value {
+			fields = append(fields, plainFields(path+"."+strings.ToLower(name), member)...)
+		}
+	case []any:
+		for _, element := range value {
+			fields = append(fields, plainFields(path, element)...)
+		}
+	default:
+		fields = append(fields, plainField{path, value})
+	}
+	return fields
+}
+
+// plainTerm evaluates a term by the rules of the manual.
+func plainTerm(fields []plainField, name, operator, value string) bool {
+	operand, numeric := new(big.Rat).SetString(value)
+	phrase := regexp.MustCompile(`(?i)(^| )` + regexp.QuoteMeta(name+operator+value) + `( |$)`)
+
+	var whole, all []bool
+	var hasPhrase, isObject bool
+	for _, f := range fields {
+		text := strings.Replace(fmt.Sprint(f.value), "<nil>", "null", 1)
+		hasPhrase = hasPhrase || phrase.MatchString(text)
+		isObject = isObject || strings.Contains(f.path, "."+name+".")
+
+		n, isNumber := new(big.Rat).SetString(text)
+		_, isString := f.value.(string)
+		passes := strings.EqualFold(text, strings.Trim(value, `"`))
+		if strings.ContainsAny(operator, "<>") || numeric && !isString {
+			passes = numeric && isNumber && strings.Contains(operator, []string{"<", "=", ">"}[n.Cmp(operand)+1])
+		}
+
+		if strings.HasSuffix(f.path, "."+name) {
+			all = append(all, passes)
+		}
+		if f.path == "."+name && (!numeric || isNumber || f.value == nil) {
+			whole = append(whole, passes)
+		}
+	}
+
+	switch {
+	case whole != nil:
+		all = whole
+	case all == nil:
+		return hasPhrase || isObject && operator == "!="
+	}
+	return slices.Contains(all, true) != (operator == "!=")
+}
+
+// drawObject draws from few names and values, so that terms often meet them.
+func drawObject(t *rapid.T, depth int) map[string]any {
+	scalar := rapid.SampledFrom([]any{1, 10, -1.5, int64(1<<53 + 1), "1", "1.0", "Ü", "z z", "z v=1", "z=10", true, nil})
+	object := make(map[string]any)
+	for range 3 {
+		name := rapid.SampledFrom([]string{"v", "Z", "z", "zÜ", "Ü"}).Draw(t, "name")
+		switch rapid.IntRange(0, 1+2*min(depth, 1)).Draw(t, "kind") {
+		case 0, 1:
+			object[name] = scalar.Draw(t, "value")
+		case 2:
+			object[name] = drawObject(t, depth-1)
+		default:
+			object[name] = []any{scalar.Draw(t, "first"), drawObject(t, depth-1), scalar.Draw(t, "last")}
+		}
+	}
+	return object
+}
+
+func TestTermsAgreeWithPlainMatcher(t *testing.T) {
+	names := rapid.SampledFrom([]string{"v", "z", "ü", "zü", "v.z", "z.ü"})
+	operators := rapid.SampledFrom([]string{"=", "!=", "<", "<=", ">", ">="})
+	values := rapid.SampledFrom([]string{"1", "1.0", "10", "-15e-1", "9007199254740992", "ü", `"Z Z"`, "z", "true", "null"})
+	rapid.Check(t, func(t *rapid.T) {
+		object := drawObject(t, 2)
+		object["type"] = "t"
+		fields := plainFields("", object)
+		record := drawEncoding(t, object)
+
+		for range 30 {
+			search := ""
+			want := true
+			for range rapid.IntRange(1, 2).Draw(t, "terms") {
+				name := names.Draw(t, "name")
+				operator := operators.Draw(t, "operator")
+				value := values.Draw(t, "value")
+				space := rapid.SampledFrom([]string{"", " "}).Draw(t, "space")
+				search += " " + strings.ToUpper(name) + space + operator + space + value
+				want = want && plainTerm(fields, name, operator, value)
+			}
+			if got := searchFinds(t, record, search); got != want {
+				t.Fatalf("%q in %s: got %v", search, record.Text(), got)
+			}
+		}
+	})
+}
+
+func TestCopiedSearchFindsItsRecord(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		_, record := drawRecord(t)
+		if rapid.Bool().Draw(t, "text") {
+			record = entry("a " + drawText(t) + drawText(t))
+		}
+
+		copies := []string{record.Row().String(), record.Text()}
+		for _, data := range [][]byte{record.Content, record.Data} {
+			pane := render.Views(data)[0].Text
+			lines := strings.Split(pane, "\n")
+			first := rapid.IntRange(0, len(lines)-1).Draw(t, "first")
+			last := rapid.IntRange(first, len(lines)-1).Draw(t, "last")
+			copies = append(copies, pane, strings.Join(lines[first:last+1], "\n"))
+		}
+
+		for _, text := range copies {
+			hasWords := len(splitAtSeparators(text)) > 0
+			if hasWords && len(text) <= maxText && !searchFinds(t, record, text) {
+				t.Fatalf("%q does not find %q", text, record.Content)
+			}
+		}
+	})
+}
+
+func TestDecimalAgreesWithRat(t *testing.T) {
+	numbers := rapid.StringMatching(`-?[019]{0,3}(\.[019]{0,3})?([eE][+-]?[012])?`)
+	rapid.Check(t, func(t *rapid.T) {
+		texts := rapid.SliceOfN(numbers, 10, 10).Draw(t, "numbers")
+		for _, a := range texts {
+			x, ok := parseDecimal([]byte(a))
+			ratX, valid := new(big.Rat).SetString(a)
+			if ok != valid {
+				t.Fatalf("%q: valid is %v", a, ok)
+			}
+
+			for _, b := range texts {
+				y, _ := parseDecimal([]byte(b))
+				ratY, ok := new(big.Rat).SetString(b)
+				if valid && ok && x.compare(y) != ratX.Cmp(ratY) {
+					t.Fatalf("%s compared with %s is %d", a, b, x.compare(y))
+				}
+			}
+		}
+	})
+}
+
+// Any search is valid and has a safe hint, and the prefilter never changes its result.
+func FuzzSearch(f *testing.F) {
+	for _, test := range searchTests {
+		data := string(test.record.Data[:min(len(test.record.Data), 400)])
+		f.Add(strings.Join(test.found, " "), data)
+		f.Add(test.missing[0], data)
+	}
+	f.Fuzz(func(t *testing.T, search, data string) {
+		if hint := SearchHint(search); hint != escape.TerminalLine(hint) {
+			t.Errorf("unsafe hint %q", hint)
+		}
+		Highlights(data, search)
+
+		m, err := newMatcher("", search)
+		if err != nil && len(search) <= maxText {
+			t.Fatal(err)
+		}
+		if m == nil {
+			return
+		}
+		if e, err := store.ReadEnvelope([]byte(data)); err == nil {
+			m.matchEvent(e, []byte(data))
+		}
+
+		filtered := m.matchEntry([]byte(data))
+		m.prefilter = prefilter{}
+		if m.matchEntry([]byte(data)) != filtered {
+			t.Error("the prefilter changed the result")
+		}
+	})
+}

@@ -1,0 +1,30 @@
+package consolehttp
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"hearth/internal/admin"
+)
+
+func TestPackedScan(t *testing.T) {
+	want := admin.ScanResult{Identity: "id", Head: 1 << 37, Last: 300, Matches: []admin.ScanMatch{
+		{Position: 1, WrittenAt: time.UnixMilli(1798603335123).UTC(), Link: "ab", EndsBatch: true, Size: 900, Data: []byte("start")},
+		{Position: 2, WrittenAt: time.UnixMilli(-1).UTC(), Epoch: 1<<32 - 1, Writer: "key", Data: []byte{}},
+	}}
+	body := packScan(want)
+	if got, err := unpackScan(body); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+
+	invalid := [][]byte{append(body, 0), {0, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x7f}}
+	for n := range body {
+		invalid = append(invalid, body[:n])
+	}
+	for _, body := range invalid {
+		if _, err := unpackScan(body); err == nil {
+			t.Errorf("accepted %x", body)
+		}
+	}
+}
