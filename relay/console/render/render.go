@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"hearth/internal/escape"
 )
 
 const (
@@ -27,7 +29,7 @@ type Kind string
 const (
 	KindJSON Kind = "JSON" // RFC 8259, indented
 	KindCBOR Kind = "CBOR" // the diagnostic notation of RFC 8949, section 8, indented
-	KindText Kind = "Text" // plain UTF-8
+	KindText Kind = "Text" // UTF-8, without a terminal's color codes
 )
 
 // View is data rendered in one format.
@@ -68,6 +70,7 @@ func isJSON(data []byte) bool {
 
 // asText renders the start of data as text. ok is false for binary data.
 func asText(data []byte) (shown string, cut, ok bool) {
+	data = escape.StripColors(data)
 	if len(data) > maxViewSize {
 		data, cut = data[:maxViewSize], true
 		data = data[:len(data)-partialRuneLen(data)]
@@ -81,6 +84,8 @@ func asText(data []byte) (shown string, cut, ok bool) {
 		case r == '\r': // normalize line endings
 		case r == '\n' || r == '\t':
 			out = append(out, byte(r))
+		case r == '\x1b': // a log also moves the cursor
+			out = appendVisible(out, r)
 		case r < ' ' || r == 0x7f:
 			return "", false, false
 		default:
