@@ -42,7 +42,8 @@ func TestFindFilter(t *testing.T) {
 
 	s.window.showScreen(s.window.overview)
 	s.Reload()
-	for _, want := range []string{"Search", "Filter streams", "Search"} {
+	const search = "Search, as in room=attic"
+	for _, want := range []string{search, "Filter streams", search} {
 		s.window.focusFilter()
 		s.Reload()
 		if got := s.Canvas.Focused().(*widgets.Entry).PlaceHolder; got != want {

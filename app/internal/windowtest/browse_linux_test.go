@@ -63,7 +63,7 @@ func TestBrowseEncryptedStream(t *testing.T) {
 	d.waitForText("Unlock")
 }
 
-// The search, the chart and "Go to" of docs/browsing.md work by keyboard. The test sets the
+// The search, the period, the chart and "Go to" of docs/browsing.md work by keyboard. The test sets the
 // clock, so it does not run in parallel.
 func TestBrowsingGuide(t *testing.T) {
 	network, _ := apptest.NewNamespaces(t)
@@ -82,8 +82,10 @@ func TestBrowsingGuide(t *testing.T) {
 	r.press("ctrl+2")
 	r.waitForText("cellar")
 	r.press("ctrl+f")
-	r.typeText("attic")
+	r.typeText("room=attic celsius>10")
 	r.waitForText("Save matches")
+	r.press("Tab", "Tab", "space", "Down", "Down", "Down", "Down", "Return")
+	r.waitForText("Since")
 	r.press("Tab", "Tab", "Tab", "Tab", "space", "Down", "Down", "Return", "ctrl+g")
 	r.typeText("yesterday 15:00")
 	r.press("Return")

@@ -20,12 +20,11 @@ const (
 	noChart = "No chart"
 )
 
-// chart draws one numeric field of the matches over time.
+// chart draws one numeric or boolean field of the matches.
 type chart struct {
 	fields []string // of the loaded rows, latest last
-	field  string
-	on     bool
-	scan   *scan // nil unless on
+	field  string   // empty while the chart is off
+	scan   *scan    // nil while the chart is off
 	series widgets.Series
 
 	menu    *widgets.DropDown
@@ -34,13 +33,16 @@ type chart struct {
 }
 
 // newChart returns a chart that is off. It calls onField when the user chooses a field or none,
-// and onSelect for a click.
-func newChart(onField func(), onSelect func(position uint64)) *chart {
+// onSelect for a click, and onPeriod for a drag.
+func newChart(onField func(), onSelect func(position uint64), onPeriod func(period)) *chart {
 	c := &chart{line: widgets.NewLineChart(onSelect)}
+	c.line.OnPeriod = func(since, until time.Time) { onPeriod(roundedPeriod(since, until)) }
+	c.line.OnPositions = func(first, last uint64) { onPeriod(period{first: first, last: last}) }
+
 	c.menu = widgets.NewDropDown(nil, func(label string) {
 		i := slices.IndexFunc(c.fields, func(field string) bool { return fieldLabel(field) == label })
-		c.on = i >= 0
-		if c.on {
+		c.field = ""
+		if i >= 0 {
 			c.field = c.fields[i]
 		}
 		onField()
@@ -52,17 +54,28 @@ func newChart(onField func(), onSelect func(position uint64)) *chart {
 
 func fieldLabel(field string) string { return render.Line(field, format.MaxNoticeLen) }
 
-// reset turns the chart off, and empties its menu.
+// reset turns the chart off, and closes and empties its menu, which can list decrypted names.
 func (c *chart) reset() {
 	c.stop()
-	c.on = false
 	c.field = ""
 	c.fields = nil
-	c.line.Mark(time.Time{})
+	c.line.Mark(0, time.Time{})
 
+	c.menu.CloseMenu()
 	c.menu.Selected = ""
 	c.menu.SetOptions(nil)
 	c.menu.Hide()
+}
+
+// restore chooses a field after a reset, without calling onField.
+func (c *chart) restore(field string) {
+	if field == "" {
+		return
+	}
+
+	c.field = field
+	c.menu.Selected = fieldLabel(field)
+	c.offerFields([]row{{numbers: []string{field}}})
 }
 
 // offerFields adds the numeric fields of rows to the menu.
@@ -92,7 +105,7 @@ func (c *chart) offerFields(rows []row) {
 // start draws the matches of s, if the chart is on.
 func (c *chart) start(s *scan, head uint64) {
 	c.stop()
-	if c.on {
+	if c.field != "" {
 		c.scan = s
 		s.newStep = c.newStep
 		s.start(head)
@@ -105,7 +118,11 @@ func (c *chart) newStep(bool) (visit func(browse.Record), apply func()) {
 	field := c.field
 
 	visit = func(r browse.Record) {
-		if value, ok := r.Number(field); ok {
+		switch value, ok := r.Number(field); {
+		case !ok:
+		case (value == 0 || value == 1) && r.IsBoolean(field):
+			series.AddBoolean(r.Position, r.Time, value)
+		default:
 			series.Add(r.Position, r.Time, value)
 		}
 	}

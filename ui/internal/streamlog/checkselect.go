@@ -104,9 +104,12 @@ func (s *checkSelect) toggle(value string) {
 	s.onChange()
 }
 
-// clear selects all without calling onChange.
-func (s *checkSelect) clear() {
+// set checks only the given options, without calling onChange.
+func (s *checkSelect) set(values []string) {
 	clear(s.checked)
+	for _, value := range values {
+		s.checked[value] = true
+	}
 	s.render()
 }
 

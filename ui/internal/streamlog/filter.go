@@ -11,20 +11,21 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// filter holds the controls that select entries by words, and events also by type and writer.
+// filter holds the controls that select entries by terms and period, and events also by type and writer.
 type filter struct {
 	env            *shell.Env
 	facets         *facets
-	clearing       bool // suppresses the callback of text
+	setting        bool // suppresses the callback of text
 	text           *widgets.Entry
 	types, writers *checkSelect
+	period         *periodSelect
 }
 
 func newFilter(env *shell.Env, onChange func()) *filter {
 	f := &filter{env: env, facets: new(facets), text: widgets.NewEntry()}
-	f.text.SetPlaceHolder("Search")
+	f.text.SetPlaceHolder("Search, as in room=attic")
 	f.text.OnChanged = widgets.GuardArg(func(string) {
-		if !f.clearing {
+		if !f.setting {
 			onChange()
 		}
 	})
@@ -33,11 +34,16 @@ func newFilter(env *shell.Env, onChange func()) *filter {
 	f.types = newCheckSelect("types", onOpen, onChange)
 	f.writers = newCheckSelect("writers", onOpen, onChange)
 	f.writers.single = true
+	f.period = newPeriodSelect(env, onChange)
 	return f
 }
 
 func (f *filter) query() browse.Query {
-	q := browse.Query{Text: strings.TrimSpace(f.text.Text), Types: f.types.selection()}
+	p := f.period.value
+	q := browse.Query{Search: strings.TrimSpace(f.text.Text), Types: f.types.selection(), Since: p.since, Until: p.until}
+	if p.last != 0 {
+		q.After, q.Before = p.first-1, p.last+1
+	}
 	if writers := f.writers.selection(); len(writers) > 0 {
 		q.Actor = writers[0]
 	}
@@ -45,13 +51,23 @@ func (f *filter) query() browse.Query {
 }
 
 // clear removes all conditions without calling onChange.
-func (f *filter) clear() {
-	f.clearing = true
-	f.text.SetText("")
-	f.clearing = false
+func (f *filter) clear() { f.set(keptSearch{}) }
 
-	f.types.clear()
-	f.writers.clear()
+// restore returns a reset filter to an earlier search, without calling onChange.
+func (f *filter) restore(kept keptSearch) {
+	f.facets = kept.facets
+	f.showFacets()
+	f.set(kept)
+}
+
+func (f *filter) set(kept keptSearch) {
+	f.setting = true
+	f.text.SetText(kept.text)
+	f.setting = false
+
+	f.types.set(kept.types)
+	f.writers.set(kept.writers)
+	f.period.set(kept.period)
 }
 
 // reset is like clear, but also empties the menus for another stream.
@@ -69,6 +85,7 @@ func (f *filter) reset(s console.Stream) {
 func (f *filter) closeMenus() {
 	f.types.closeMenu()
 	f.writers.closeMenu()
+	f.period.close()
 }
 
 func (f *filter) showFacets() {

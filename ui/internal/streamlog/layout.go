@@ -59,7 +59,8 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	widgets.PlaceRow(v.divider, y-dividerHeight/2, width, dividerHeight)
 
 	if widthChanged {
-		v.list.Refresh() // a narrow row shows the type with the content
+		v.fitColumns(width)
+		v.list.Refresh()
 	}
 }
 
@@ -73,53 +74,74 @@ func (v *View) moveDivider(to fyne.Position) {
 
 // Widths of the controls in the toolbar.
 const (
-	minSearchWidth = 160
+	minSearchWidth = 200 // beside the menus; fits two terms
 	goToWidth      = 156
-	menuWidth      = 102
-	maxMenuWidth   = 150
+	menuWidth      = 102 // beside the search field
+	minMenuWidth   = 96  // below it
 )
 
-// toolbarLayout arranges the search field, the "Go to" field and the menus. In a narrow window,
-// the menus get a second line.
-type toolbarLayout struct{ wrapped bool }
+// toolbarLayout arranges the search field, the "Go to" field and the menus, of which the first is
+// the period. If the search field would be too short, the menus get their own lines.
+type toolbarLayout struct {
+	period     *periodSelect
+	extraLines int
+}
 
 func (l *toolbarLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	height := objects[0].MinSize().Height
-	if l.wrapped {
-		height += style.SmallGap + height
-	}
-	return fyne.NewSize(0, height)
+	return fyne.NewSize(0, height+float32(l.extraLines)*(style.SmallGap+height))
 }
 
 func (l *toolbarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	search, goTo := objects[0], objects[1]
 	menus := slices.DeleteFunc(slices.Clone(objects[2:]), func(o fyne.CanvasObject) bool { return !o.Visible() })
-	count := float32(len(menus))
 	height := search.MinSize().Height
 	line := size.Width - 2*style.Gap
 
+	others := float32(len(menus) - 1)
+	otherWidth := float32(menuWidth)
+	periodWidth := max(menuWidth, l.period.width())
+	menusWidth := periodWidth + others*(style.SmallGap+otherWidth)
 	searchWidth := line - style.SmallGap - goToWidth
-	spare := searchWidth - minSearchWidth - count*(menuWidth+style.SmallGap)
-	l.wrapped = spare < 0 && count > 0
-	width := min(menuWidth+spare/(count+5), maxMenuWidth)
-	if l.wrapped {
-		width = (line+style.SmallGap)/count - style.SmallGap
+	if rest := searchWidth - style.SmallGap - menusWidth; rest >= minSearchWidth {
+		searchWidth = rest
 	} else {
-		searchWidth -= count * (width + style.SmallGap)
+		periodWidth, otherWidth = l.shareLine(line, others)
 	}
 
-	at := fyne.NewPos(style.Gap, 0)
+	l.extraLines = 0
+	var x float32
 	place := func(o fyne.CanvasObject, width float32) {
-		o.Move(at)
+		if x > line {
+			x = 0
+			l.extraLines++
+		}
+		o.Move(fyne.NewPos(style.Gap+x, float32(l.extraLines)*(style.SmallGap+height)))
 		o.Resize(fyne.NewSize(width, height))
-		at.X += width + style.SmallGap
+		x += width + style.SmallGap
 	}
 	place(search, searchWidth)
 	place(goTo, goToWidth)
-	if l.wrapped {
-		at = fyne.NewPos(style.Gap, height+style.SmallGap)
+	place(menus[0], periodWidth)
+	for _, menu := range menus[1:] {
+		place(menu, otherWidth)
 	}
-	for _, menu := range menus {
-		place(menu, width)
+}
+
+// shareLine divides a line between the period and the other menus. If the period leaves them too
+// little room, it takes the whole line, and they share the next.
+func (l *toolbarLayout) shareLine(line, others float32) (periodWidth, otherWidth float32) {
+	share := func(width, count float32) float32 { return (width+style.SmallGap)/count - style.SmallGap }
+
+	equal := share(line, others+1)
+	periodWidth = l.period.width()
+	if periodWidth <= equal || others == 0 {
+		return equal, equal
 	}
+
+	otherWidth = share(line-periodWidth-style.SmallGap, others)
+	if otherWidth < minMenuWidth {
+		return line, share(line, others)
+	}
+	return periodWidth, otherWidth
 }

@@ -56,7 +56,11 @@ func (l *listing) start(head uint64) {
 	}
 }
 
-func isFiltered(q browse.Query) bool { return q.Text != "" || q.Actor != "" || len(q.Types) > 0 }
+func isFiltered(q browse.Query) bool {
+	hasPeriod := !q.Since.IsZero() || !q.Until.IsZero() || q.Before != 0
+	hasFacets := q.Actor != "" || len(q.Types) > 0
+	return q.Search != "" || hasPeriod || hasFacets
+}
 
 // newSearchStep collects the positions of matches. It also keeps the first rows, because loading
 // rare matches would repeat the search.
@@ -68,7 +72,7 @@ func (l *listing) newSearchStep(backward bool) (visit func(browse.Record), apply
 	visit = func(r browse.Record) {
 		positions = append(positions, r.Position)
 		if len(rows) < keep {
-			rows = append(rows, newRow(r, l.query.Text))
+			rows = append(rows, newRow(r, l.query.Search))
 		}
 	}
 	return visit, func() {
@@ -230,7 +234,7 @@ func readRows(ctx context.Context, reader *browse.Reader, q browse.Query, want i
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, newRow(r, q.Text))
+		rows = append(rows, newRow(r, q.Search))
 	}
 
 	if len(rows) < want {

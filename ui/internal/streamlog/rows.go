@@ -21,9 +21,6 @@ const (
 	rowHeight      = 27
 	maxCompactRows = 1 << 21
 
-	// typeColumn is the index of the column with an event's type or an entry's epoch.
-	typeColumn = 2
-
 	// A match that starts after visibleLen characters may be outside its column. Its row then starts
 	// at most contextLen characters before it.
 	visibleLen = 32
@@ -83,37 +80,6 @@ func startNearMatch(text browse.Row, search string) browse.Row {
 
 	text[0].Text = text[0].Text[skip:]
 	return slices.Insert(text, 0, browse.Span{Text: "… ", Dim: true})
-}
-
-// fitColumns sizes the columns for the stream's longest position and time.
-func (v *View) fitColumns() {
-	width := func(text string) float32 {
-		return fyne.MeasureText(text, theme.TextSize(), fyne.TextStyle{}).Width
-	}
-	timeWidth := width("28 May 00:00:00")
-	if v.stream.CreatedAt.Local().Year() != v.env.Now().Year() {
-		timeWidth += width(" 2000")
-	}
-
-	columns := []widgets.Column{
-		{Title: "Position", Width: max(46, width(format.Number(v.stream.Head))+1), Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
-		{Title: "Time", Width: timeWidth + 1, Color: style.ColorMuted},
-		{Title: "Epoch", Width: 36, Color: style.ColorMuted, HidePriority: 1},
-		{Title: "Content", Color: theme.ColorNameForeground},
-		{Title: "Writer", Width: 88, Grow: 0.06, Color: style.ColorMuted, HidePriority: 2},
-	}
-	if v.kind == Events {
-		columns[typeColumn] = widgets.Column{Title: "Type", Width: 108, Grow: 0.1, Color: style.ColorMuted, HidePriority: 1}
-	}
-	if slices.Equal(columns, v.columns.List) {
-		return
-	}
-
-	v.columns = widgets.Columns{List: columns, MinFlexWidth: 200}
-	if v.header != nil {
-		v.header.State.Cells[typeColumn] = columns[typeColumn].Title
-		v.header.Refresh()
-	}
 }
 
 // logRows implements widgets.RowModel.

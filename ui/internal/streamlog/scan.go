@@ -68,7 +68,7 @@ func (s *scan) step() {
 
 	q := s.query
 	q.Backward = !s.complete()
-	q.Before = s.oldest
+	q.After, q.Before = 0, s.oldest
 	if !q.Backward {
 		q.After, q.Before = s.newest, s.head+1
 	}
@@ -93,6 +93,15 @@ func (s *scan) step() {
 	})
 }
 
+// clamp limits a step to the positions that the scan's query allows.
+func (s *scan) clamp(step browse.Query) browse.Query {
+	step.After = max(step.After, s.query.After)
+	if s.query.Before != 0 {
+		step.Before = min(step.Before, s.query.Before)
+	}
+	return step
+}
+
 // readStep visits matches for about stepTime, and returns the last scanned position. The first
 // step ends with the first matches, so that they appear at once. It runs in the background.
 func (s *scan) readStep(ctx context.Context, q browse.Query, first bool, visit func(browse.Record)) (uint64, error) {
@@ -101,7 +110,7 @@ func (s *scan) readStep(ctx context.Context, q browse.Query, first bool, visit f
 	}
 
 	start := time.Now()
-	for page, err := range s.reader.Pages(ctx, q) {
+	for page, err := range s.reader.Pages(ctx, s.clamp(q)) {
 		if err != nil {
 			return 0, err
 		}

@@ -52,7 +52,7 @@ func TestEventsAreFiltered(t *testing.T) {
 	s.wantRows(2)
 
 	s.search("celsius > 20")
-	uitest.WantText(t, s.Content, "Nothing matches", "no operators")
+	uitest.WantText(t, s.Content, "Nothing matches", "state!=ok")
 	s.tap("Clear")
 	s.wantRows(4, 3, 2, 1)
 }
@@ -86,7 +86,7 @@ func TestSearchModel(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		word := rapid.SampledFrom([]string{"", "note", "odd", "77", "nothing"}).Draw(t, "word")
-		l := &listing{env: h.Env, reader: reader, query: browse.Query{Text: word}, motion: new(motion), onRows: func([]row) {}, onChange: func() {}}
+		l := &listing{env: h.Env, reader: reader, query: browse.Query{Search: word}, motion: new(motion), onRows: func([]row) {}, onChange: func() {}}
 		l.start(rapid.Uint64Range(1, 2000).Draw(t, "head"))
 		for range 10 {
 			spy.err = rapid.SampledFrom([]error{nil, nil, errors.New("no answer")}).Draw(t, "error")
@@ -232,6 +232,8 @@ func TestUnlock(t *testing.T) {
 
 	s.Open(s.latest()) // as after a look at another stream
 	h.Drain()
+	s.wantRows(2)
+	s.search("")
 	s.wantRows(4, 3, 2, 1)
 	uitest.WantText(t, s.list, "pay the rent")
 

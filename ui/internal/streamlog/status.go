@@ -99,26 +99,6 @@ func (v *View) summary() string {
 	}
 }
 
-// emptyText explains a search without matches.
-func (v *View) emptyText() string {
-	search := v.listing.search
-	switch {
-	case search == nil || v.listing.total() > 0:
-		return ""
-	case errors.Is(search.err, browse.ErrLocked) && v.Kind() == Folder:
-		return "A folder's entries are encrypted. Find its files in the folder's history."
-	case errors.Is(search.err, browse.ErrLocked):
-		return "This stream is encrypted. Unlock it to search it."
-	case !search.complete():
-		return ""
-	case search.query.Text == "":
-		return "Nothing matches."
-	default:
-		return "Nothing matches. The search finds entries that contain all of the words. It has no operators or wildcards. " +
-			"For a position or a time, use “Go to”."
-	}
-}
-
 // renderBanner shows the most important error or note above the rows.
 func (v *View) renderBanner() {
 	busy, err := v.listing.status()
@@ -126,6 +106,7 @@ func (v *View) renderBanner() {
 		err = v.chart.scan.err
 	}
 	search := v.listing.search
+	hint := browse.SearchHint(v.listing.query.Search)
 	showsError := v.banner.Visible() && v.message.Style.ColorName == theme.ColorNameError
 
 	switch {
@@ -134,8 +115,10 @@ func (v *View) renderBanner() {
 	case showsError && busy: // the error stays while the retry runs
 	case v.note != "":
 		v.message.SetColored(v.note, theme.ColorNameWarning)
+	case hint != "":
+		v.message.SetColored(hint, theme.ColorNameWarning)
 	case search != nil && search.stopped:
-		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a word to see the others.", theme.ColorNameWarning)
+		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
 	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
 		v.message.SetColored(oldRelayNote, style.ColorMuted)
 	default:

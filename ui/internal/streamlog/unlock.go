@@ -38,20 +38,24 @@ func (v *View) ToggleLock() {
 	}
 }
 
-// LockAll forgets the keys of all streams, and a passphrase that is being typed.
+// LockAll forgets the keys of all streams, the kept searches, and a passphrase that is being typed.
 func (v *View) LockAll() {
 	if v.unlockDialog != nil {
 		v.unlockDialog.Close()
 	}
 	clear(v.unlocked)
+	clear(v.searches)
 	if v.Unlocked() {
 		v.lock()
 	}
 }
 
-// lock opens the stream again, which drops the search words and all plaintext.
+// lock opens the stream again, which drops the search and all plaintext.
 func (v *View) lock() {
+	v.Close()
 	delete(v.unlocked, idOf(v.stream))
+	delete(v.searches, idOf(v.stream))
+
 	v.Open(v.stream)
 	v.kind = Encrypted
 	v.onChange()

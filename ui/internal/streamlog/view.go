@@ -41,6 +41,8 @@ type View struct {
 	listing  *listing // nil unless a stream is open
 	held     bool     // the user chose Pause
 	motion   motion
+	sample   rowSample
+	searches map[streamID]keptSearch
 
 	unlocked     map[streamID]*browse.Reader
 	folders      map[streamID]bool    // the known folders that this window does not sync
@@ -59,7 +61,7 @@ type View struct {
 	columns   widgets.Columns
 	header    *widgets.Row
 	list      *widgets.RowList
-	empty     *widgets.Paragraph
+	empty     *emptyResult
 	pane      *pane
 	footer    *footer
 
@@ -73,30 +75,32 @@ func New(env *shell.Env, onChange func()) *View {
 	v := &View{
 		env:       env,
 		onChange:  onChange,
+		searches:  map[streamID]keptSearch{},
 		unlocked:  map[streamID]*browse.Reader{},
 		folders:   map[streamID]bool{},
 		paneShare: defaultPaneShare,
 		goToField: widgets.NewEntry(),
 		message:   widgets.NewParagraph("", theme.ColorNameError),
-		empty:     widgets.NewParagraph("", style.ColorMuted),
+		empty:     newEmptyResult(),
 	}
 	v.pane = newPane(env, v.openRelated, v.closeEntry)
-	v.chart = newChart(v.restartChart, v.goToPosition)
 	v.footer = newFooter(v)
 
 	v.filter = newFilter(env, v.restart)
+	v.chart = newChart(v.restartChart, v.goToPosition, v.filter.period.choose)
 	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
 	v.goToField.SetPlaceHolder("Go to position or time")
 	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
-	v.toolbar = widgets.NewContainer(&toolbarLayout{}, v.filter.text, v.goToField, v.filter.types, v.filter.writers, v.chart.menu)
+	v.toolbar = widgets.NewContainer(&toolbarLayout{period: v.filter.period},
+		v.filter.text, v.goToField, v.filter.period.content, v.filter.types, v.filter.writers, v.chart.menu)
 	v.banner = widgets.Padded(v.message, style.Gap, 6)
 
-	v.fitColumns()
+	v.fitColumns(0)
 	v.header = widgets.NewHeader(&v.columns)
 	v.list = widgets.NewRowList(&v.columns, rowHeight, (*logRows)(v))
 	v.list.HideSeparators = true
 	v.list.OnScrolled = widgets.Guard(v.onScrolled)
-	v.body = container.NewStack(v.list.Content(), widgets.Padded(v.empty, style.Gap, style.Gap))
+	v.body = container.NewStack(v.list.Content(), v.empty.content)
 
 	v.divider = widgets.NewDivider(v.moveDivider)
 	v.heading = widgets.VBox(0, v.header, widget.NewSeparator())
@@ -104,7 +108,7 @@ func New(env *shell.Env, onChange func()) *View {
 	return v
 }
 
-// Open shows a stream from its head.
+// Open shows a stream from its head, with the search that it had before.
 func (v *View) Open(s console.Stream) {
 	v.Close()
 	v.stream = s
@@ -124,17 +128,20 @@ func (v *View) Open(s console.Stream) {
 		v.list.Height = style.DenseRowHeight
 	}
 	v.filter.reset(s)
+	v.restoreSearch()
 	v.restart()
 }
 
-// Close stops all work, and drops all content. An unlocked stream stays unlocked.
+// Close stops all work, and drops all content. The stream keeps its search, and stays unlocked.
 func (v *View) Close() {
 	if v.listing != nil {
+		v.keepSearch()
 		v.listing.stop()
 	}
 	v.listing = nil
 	v.reader = nil
 	v.held = false
+	v.sample = rowSample{}
 	v.kindJob.Cancel()
 	v.kindJob = nil
 
@@ -195,7 +202,7 @@ func (v *View) readKind() {
 	}, func(error) { v.kindJob = nil }) // loading the rows reports the error
 }
 
-// SearchField returns the field for the words of a search.
+// SearchField returns the field for the terms of a search.
 func (v *View) SearchField() fyne.Focusable { return v.filter.text }
 
 // Escape closes the open menu, or else clears the focused search, or else closes the open entry.
@@ -220,7 +227,7 @@ func (v *View) restart() {
 	}
 	v.cancelGoTo()
 
-	v.listing = &listing{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onRows: v.chart.offerFields, onChange: v.render}
+	v.listing = &listing{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onRows: v.onRows, onChange: v.render}
 	v.listing.start(v.stream.Head)
 	v.banner.Hidden = true
 	v.list.ScrollToTop()
@@ -228,6 +235,14 @@ func (v *View) restart() {
 
 	if i := v.listing.index(v.pane.position); i >= 0 {
 		v.list.Center(i)
+	}
+}
+
+// onRows receives loaded rows. Rows that scrolling loads do not change the columns.
+func (v *View) onRows(rows []row) {
+	v.chart.offerFields(rows)
+	if v.list.GetScrollOffset() == 0 || v.sample == (rowSample{}) {
+		v.sample.add(v.env, rows)
 	}
 }
 
@@ -268,7 +283,7 @@ func (v *View) onScrolled() {
 // openEntry selects a position. Once the pane has taken its room, scroll brings the row into view.
 func (v *View) openEntry(position uint64, scroll func(row int)) {
 	v.pane.open(v.reader, v.stream, position, func() {
-		v.chart.line.Mark(v.pane.entry.Time)
+		v.chart.line.Mark(v.pane.entry.Position, v.pane.entry.Time)
 		v.render()
 		if i := v.listing.index(position); i >= 0 {
 			scroll(i)
@@ -285,7 +300,7 @@ func (v *View) openRelated(e console.Event) {
 func (v *View) closeEntry() {
 	v.note = ""
 	v.pane.close()
-	v.chart.line.Mark(v.pane.entry.Time)
+	v.chart.line.Mark(v.pane.entry.Position, v.pane.entry.Time)
 	v.render()
 }
 
@@ -296,9 +311,9 @@ func (v *View) render() {
 		v.listing.follow()
 	}
 
-	v.fitColumns()
+	v.fitColumns(v.Content.Size().Width)
 	v.list.Refresh()
-	v.empty.Set(v.emptyText())
+	v.empty.render(v)
 	v.pane.describe(v.listing)
 	v.renderBanner()
 	v.footer.render(v)

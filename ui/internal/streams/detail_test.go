@@ -53,8 +53,9 @@ func TestEventsAreListed(t *testing.T) {
 	s.Write("notes", "one")
 	d := openDetail(s)
 	test.Tap(d.fold)
-	uitest.WantText(t, d.content, "house", "events", "service.error", "service auth", "this computer", "door front")
+	uitest.WantText(t, d.content, "house", "events", "service.error", "service auth", "door front")
 	uitest.WantNoText(t, d.content, "Epoch")
+	uitest.WantNoText(t, d.content, "Writer") // both events have the same writer
 	s.View.list.Select(1)
 	s.Drain()
 	uitest.WantText(t, d.content, "notes", "entries", "Epoch 1 for all entries", "3 B")

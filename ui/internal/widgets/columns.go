@@ -19,11 +19,14 @@ type Column struct {
 
 	// HidePriority orders the columns to hide in a narrow row: highest first, 0 never.
 	HidePriority int
+	Hidden       bool // at any width
 
 	TruncateMiddle bool // truncate in the middle instead of at the end
 	Spill          bool // also use the room that the next, right-aligned cell leaves
 	Chart          bool // show the row's values as a bar chart
 }
+
+func (c Column) shown(maxPriority int) bool { return !c.Hidden && c.HidePriority <= maxPriority }
 
 // Columns is the layout shared by a list's header and rows.
 type Columns struct {
@@ -56,14 +59,14 @@ func (c Columns) spans(width float32) []span {
 	}
 	spare := max(0, flex-c.MinFlexWidth)
 	for _, col := range c.List {
-		if col.HidePriority <= maxPriority {
+		if col.shown(maxPriority) {
 			flex -= col.Grow * spare
 		}
 	}
 	spans := make([]span, len(c.List))
 	x := float32(style.Gap)
 	for i, col := range c.List {
-		if col.HidePriority > maxPriority {
+		if !col.shown(maxPriority) {
 			continue
 		}
 		w := col.Width + col.Grow*spare
@@ -87,7 +90,7 @@ func (c Columns) Shows(i int, width float32) bool { return c.spans(width)[i].wid
 func (c Columns) flexWidth(width float32, maxPriority int) float32 {
 	rest := width - style.Gap
 	for _, col := range c.List {
-		if col.HidePriority <= maxPriority {
+		if col.shown(maxPriority) {
 			rest -= col.Width + style.Gap
 		}
 	}

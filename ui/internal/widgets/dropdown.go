@@ -15,6 +15,7 @@ import (
 type DropDown struct {
 	widget.Select
 	focused bool
+	menu    *widget.PopUp // nil until opened
 }
 
 // NewDropDown returns a drop-down list with a guarded callback.
@@ -44,7 +45,15 @@ func (d *DropDown) Tapped(*fyne.PointEvent) {
 		items = append(items, item)
 	}
 	WindowOf(d).Canvas().Focus(d)
-	ShowMenu(d, items...)
+	d.menu = ShowMenu(d, items...)
+}
+
+// CloseMenu closes the list if it is open.
+func (d *DropDown) CloseMenu() {
+	if d.menu != nil && d.menu.Visible() {
+		d.menu.Hide()
+	}
+	d.menu = nil
 }
 
 // TypedKey implements fyne.Focusable.

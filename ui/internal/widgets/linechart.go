@@ -13,19 +13,28 @@ import (
 // chartKeySteps is the largest number of arrow keys that cross a chart.
 const chartKeySteps = 50
 
-// LineChart draws a [Series], and lets the user choose one of its points.
+// LineChart draws a [Series], and lets the user choose one of its points or drag across a range.
 //
 // Left, Right, Home and End move the cursor, Up and Down move it to the maximum and minimum, and
-// Enter or Space chooses its point.
+// Enter or Space chooses its point. Esc cancels a drag.
 type LineChart struct {
 	widget.BaseWidget
+
+	// A drag calls one of these with inclusive bounds, depending on the axis. Both must be set.
+	OnPeriod    func(since, until time.Time)
+	OnPositions func(first, last uint64)
+
 	onSelect func(position uint64)
 
-	points    []point
-	low, high point
-	cursor    int       // index of the point under the pointer or the keyboard; -1 for none
-	marked    time.Time // zero for none
-	focused   bool
+	points     []point
+	low, high  point
+	byPosition bool // the axis shows positions instead of times
+	boolean    bool
+
+	cursor  int        // index of the point under the pointer or the keyboard; -1 for none
+	marked  point      // has position 0 for none
+	drag    *chartDrag // nil for none
+	focused bool
 
 	view *lineChartRenderer
 }
@@ -41,15 +50,17 @@ func NewLineChart(onSelect func(position uint64)) *LineChart {
 // Set shows the current values of s.
 func (c *LineChart) Set(s *Series) {
 	points := s.points()
-	if slices.Equal(points, c.points) {
+	if slices.Equal(points, c.points) && c.boolean == s.isBoolean() {
 		return
 	}
 
 	if c.cursor >= 0 {
-		at := c.points[c.cursor].at
-		c.cursor = slices.IndexFunc(points, func(p point) bool { return p.at >= at })
+		position := c.points[c.cursor].position
+		c.cursor = slices.IndexFunc(points, func(p point) bool { return p.position >= position })
 	}
 	c.points = points
+	c.byPosition = s.byPosition()
+	c.boolean = s.isBoolean()
 	for i, p := range points {
 		if i == 0 || p.value < c.low.value {
 			c.low = p
@@ -61,16 +72,59 @@ func (c *LineChart) Set(s *Series) {
 	c.Refresh()
 }
 
-// Mark draws a vertical line at t. The zero time removes it.
-func (c *LineChart) Mark(t time.Time) {
-	c.marked = t
+// Mark draws a vertical line at the entry with a position and time. Position 0 removes the line.
+func (c *LineChart) Mark(position uint64, t time.Time) {
+	c.marked = point{at: t.UnixMilli(), position: position}
 	c.view.refreshOverlay()
+}
+
+// markedX returns the place of the mark on the axis, if it has one.
+func (c *LineChart) markedX() (x int64, ok bool) {
+	if c.marked.position == 0 || len(c.points) == 0 {
+		return 0, false
+	}
+
+	x = c.marked.at
+	if c.byPosition {
+		x = int64(c.marked.position)
+	}
+	first, last := c.axis()
+	return x, first <= x && x <= last
+}
+
+// axis returns the ends of the horizontal axis. The chart must have points.
+func (c *LineChart) axis() (first, last int64) { return c.points[0].x, c.points[len(c.points)-1].x }
+
+// valueRange returns the ends of the vertical axis.
+func (c *LineChart) valueRange() (low, high float64) {
+	if c.boolean {
+		return 0, 1
+	}
+	return c.low.value, c.high.value
+}
+
+// vertices returns the corners of the line. A boolean keeps its value until the next point.
+func (c *LineChart) vertices() []point {
+	if !c.boolean {
+		return c.points
+	}
+
+	var steps []point
+	for i, p := range c.points {
+		if i > 0 && p.value != c.points[i-1].value {
+			steps = append(steps, point{x: p.x, value: c.points[i-1].value})
+		}
+		steps = append(steps, p)
+	}
+	return steps
 }
 
 // locate returns the position of p in a plot of the given size. The chart must have points.
 func (c *LineChart) locate(p point, size fyne.Size) fyne.Position {
-	x := fraction(float64(p.at), float64(c.points[0].at), float64(c.points[len(c.points)-1].at))
-	y := 1 - fraction(p.value, c.low.value, c.high.value)
+	first, last := c.axis()
+	low, high := c.valueRange()
+	x := fraction(float64(p.x), float64(first), float64(last))
+	y := 1 - fraction(p.value, low, high)
 	return fyne.NewPos(plotInset+x*(size.Width-2*plotInset), plotInset+y*(size.Height-2*plotInset))
 }
 
@@ -118,11 +172,11 @@ func (c *LineChart) keyCursor() int {
 		return c.cursor
 	}
 
-	i := slices.IndexFunc(c.points, func(p point) bool { return p.at >= c.marked.UnixMilli() })
-	if i < 0 || c.marked.IsZero() {
+	x, ok := c.markedX()
+	if !ok {
 		return len(c.points) - 1
 	}
-	return i
+	return slices.IndexFunc(c.points, func(p point) bool { return p.x >= x })
 }
 
 // Tapped implements fyne.Tappable.
@@ -158,6 +212,11 @@ func (c *LineChart) FocusLost() {
 
 // TypedKey implements fyne.Focusable.
 func (c *LineChart) TypedKey(e *fyne.KeyEvent) {
+	if c.drag != nil && e.Name == fyne.KeyEscape {
+		c.drag.canceled = true
+		c.view.refreshOverlay()
+		return
+	}
 	if len(c.points) == 0 {
 		ForwardKey(c, e)
 		return

@@ -2,6 +2,7 @@ package widgets
 
 import (
 	"cmp"
+	"fmt"
 	"image"
 	"math"
 	"slices"
@@ -20,12 +21,12 @@ func TestSeriesKeepsTheExtremesOfEachInterval(t *testing.T) {
 		var s Series
 		var added []point
 		for _, at := range rapid.SliceOf(rapid.Int64Range(-1e13, 1e13)).Draw(t, "times") {
-			p := point{at: at, value: rapid.Float64Range(-1e6, 1e6).Draw(t, "value")}
+			p := point{x: at, at: at, value: rapid.Float64Range(-1e6, 1e6).Draw(t, "value")}
 			added = append(added, p)
 			s.Add(0, time.UnixMilli(p.at), p.value)
 		}
 
-		kept := s.points()
+		kept := s.overTime.points()
 		if !slices.IsSortedFunc(kept, func(a, b point) int { return cmp.Compare(a.at, b.at) }) {
 			t.Fatalf("not in order of time: %v", kept)
 		}
@@ -35,13 +36,95 @@ func TestSeriesKeepsTheExtremesOfEachInterval(t *testing.T) {
 			}
 		}
 		for _, p := range added {
-			below := func(k point) bool { return k.at>>s.shift == p.at>>s.shift && k.value <= p.value }
-			above := func(k point) bool { return k.at>>s.shift == p.at>>s.shift && k.value >= p.value }
+			below := func(k point) bool { return k.at>>s.overTime.shift == p.at>>s.overTime.shift && k.value <= p.value }
+			above := func(k point) bool { return k.at>>s.overTime.shift == p.at>>s.overTime.shift && k.value >= p.value }
 			if !slices.ContainsFunc(kept, below) || !slices.ContainsFunc(kept, above) {
 				t.Fatalf("%v is outside its interval in %v", p, kept)
 			}
 		}
 	})
+}
+
+func TestFallingSeriesNeverRises(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var added []point
+		var at int64
+		for _, size := range rapid.SliceOfN(rapid.IntRange(1, 30), 1, 100).Draw(t, "batches") {
+			at += rapid.Int64Range(0, 1e7).Draw(t, "pause")
+			for range size {
+				added = append(added, point{at: at, value: -float64(len(added) / 2), position: uint64(len(added) + 1)})
+			}
+		}
+		slices.Reverse(added[:rapid.IntRange(0, len(added)).Draw(t, "head")]) // as a scan visits them
+
+		var s Series
+		for _, p := range added {
+			s.Add(p.position, time.UnixMilli(p.at), p.value)
+		}
+		for _, kept := range [][]point{s.overTime.points(), s.overPosition.points()} {
+			if !slices.IsSortedFunc(kept, func(a, b point) int { return cmp.Compare(b.value, a.value) }) {
+				t.Fatalf("the line rises: %v", kept)
+			}
+		}
+	})
+}
+
+func TestOnlyFewLargeBatchesAreSpreadByPosition(t *testing.T) {
+	for shape, want := range map[[2]int]bool{{0, 0}: false, {1, 1}: false, {1, 2}: true, {3, 10}: true, {4, 700}: true, {30, 2}: false, {500, 10}: false} {
+		batches, size := shape[0], shape[1]
+		var s Series
+		for i := range batches * size {
+			s.Add(uint64(i+1), time.Unix(int64(i/size), 0), 1)
+		}
+		if got := s.byPosition(); got != want {
+			t.Errorf("%d batches of %d: by position is %v", batches, size, got)
+		}
+	}
+}
+
+// A door that opens for a second in a month is drawn as closed for the rest of the month.
+func TestBooleansAreSteps(t *testing.T) {
+	var s Series
+	for i, second := range []int64{0, 1, 2, 3e6} {
+		s.AddBoolean(uint64(i+1), time.Unix(second, 0), float64(i%2))
+	}
+	c := showChart(t, &s, func(time.Time) {})
+	uitest.WantText(t, c, "true false")
+
+	var got [][2]int64
+	for _, p := range c.vertices() {
+		got = append(got, [2]int64{p.x / 1000, int64(p.value)})
+	}
+	if want := [][2]int64{{0, 0}, {1, 0}, {1, 1}, {2, 1}, {2, 0}, {3e6, 0}, {3e6, 1}}; !slices.Equal(got, want) {
+		t.Errorf("the line is %v, want %v", got, want)
+	}
+}
+
+func TestLineChartDrag(t *testing.T) {
+	var s Series
+	s.Add(1, chartStart, 1)
+	s.Add(2, chartStart.Add(100*time.Hour), 2)
+	var got string
+	c := showChart(t, &s, func(time.Time) { got = "click" })
+	c.OnPeriod = func(since, until time.Time) {
+		got = fmt.Sprintf("%.0f to %.0f", since.Sub(chartStart).Hours(), until.Sub(chartStart).Hours())
+	}
+	x := func(hour float32) float32 {
+		return c.view.plot.Position().X + plotInset + hour/100*(c.view.plot.Size().Width-2*plotInset)
+	}
+
+	for want, hours := range map[string][2]float32{"20 to 30": {20, 30}, "40 to 70": {70, 40}, "90 to 100": {90, 400}, "0 to 5": {5, -50}, "click": {50, 50.4}, "": {10, 60}} {
+		got = ""
+		from, to := x(hours[0]), x(hours[1])
+		c.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(to, 9)}, Dragged: fyne.NewDelta(to-from, 0)})
+		if want == "" {
+			c.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
+		}
+		c.DragEnd()
+		if got != want {
+			t.Errorf("a drag across the hours %v chose %q, want %q", hours, got, want)
+		}
+	}
 }
 
 var chartStart = time.Date(2026, 12, 19, 12, 0, 0, 0, time.Local)

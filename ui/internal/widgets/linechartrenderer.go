@@ -30,26 +30,28 @@ type lineChartRenderer struct {
 
 	plot             fyne.CanvasObject
 	frame, mark, dot *canvas.Rectangle
+	selection        *canvas.Rectangle // of a drag
 	high, low        *Label
-	times            [3]*Label // start, middle and end; the middle describes the cursor, if any
+	axis             [3]*Label // start, middle and end; the middle describes the cursor, if any
 }
 
 func newLineChartRenderer(c *LineChart) *lineChartRenderer {
 	r := &lineChartRenderer{
-		chart: c,
-		frame: &canvas.Rectangle{FillColor: color.Transparent, StrokeWidth: 1, CornerRadius: 4},
-		mark:  new(canvas.Rectangle),
-		dot:   &canvas.Rectangle{CornerRadius: plotDotSize / 2.0},
-		high:  Caption(""),
-		low:   Caption(""),
-		times: [3]*Label{Caption(""), Caption(""), Caption("")},
+		chart:     c,
+		frame:     &canvas.Rectangle{FillColor: color.Transparent, StrokeWidth: 1, CornerRadius: 4},
+		selection: new(canvas.Rectangle),
+		mark:      new(canvas.Rectangle),
+		dot:       &canvas.Rectangle{CornerRadius: plotDotSize / 2.0},
+		high:      Caption(""),
+		low:       Caption(""),
+		axis:      [3]*Label{Caption(""), Caption(""), Caption("")},
 	}
 	r.plot = newRasterRenderer(fyne.Size{}, r.draw).Objects()[0]
 	return r
 }
 
 func (r *lineChartRenderer) Objects() []fyne.CanvasObject {
-	return []fyne.CanvasObject{r.frame, r.mark, r.plot, r.dot, r.high, r.low, r.times[0], r.times[1], r.times[2]}
+	return []fyne.CanvasObject{r.selection, r.frame, r.mark, r.plot, r.dot, r.high, r.low, r.axis[0], r.axis[1], r.axis[2]}
 }
 
 func (r *lineChartRenderer) MinSize() fyne.Size { return fyne.NewSize(240, 104) }
@@ -65,8 +67,9 @@ func (r *lineChartRenderer) Refresh() {
 func (r *lineChartRenderer) Layout(size fyne.Size) {
 	var low, high string
 	if len(r.chart.points) > 0 {
-		low = axisValue(r.chart.low.value)
-		high = axisValue(r.chart.high.value)
+		bottom, top := r.chart.valueRange()
+		low = r.valueLabel(bottom)
+		high = r.valueLabel(top)
 	}
 	r.low.Set(low)
 	r.high.Set(high)
@@ -81,7 +84,7 @@ func (r *lineChartRenderer) Layout(size fyne.Size) {
 	r.refreshOverlay()
 }
 
-// refreshOverlay updates the focus frame, the mark, the cursor and the time axis.
+// refreshOverlay updates the focus frame, the selection, the mark, the cursor and the horizontal axis.
 func (r *lineChartRenderer) refreshOverlay() {
 	c := r.chart
 	origin := r.plot.Position()
@@ -92,12 +95,18 @@ func (r *lineChartRenderer) refreshOverlay() {
 		r.frame.StrokeColor = r.color(theme.ColorNamePrimary)
 	}
 
+	r.selection.FillColor = color.Transparent
+	if first, last, ok := c.draggedRange(); ok {
+		r.selection.FillColor = r.color(theme.ColorNameSelection)
+		left := c.locate(point{x: first}, area).X
+		right := c.locate(point{x: last}, area).X
+		setBounds(r.selection, origin.AddXY(left, 0), fyne.NewSize(right-left, area.Height))
+	}
+
 	r.mark.FillColor = color.Transparent
-	at := c.marked.UnixMilli()
-	onAxis := len(c.points) > 0 && c.points[0].at <= at && at <= c.points[len(c.points)-1].at
-	if onAxis {
+	if marked, ok := c.markedX(); ok {
 		r.mark.FillColor = r.color(style.ColorMuted)
-		x := c.locate(point{at: at}, area).X
+		x := c.locate(point{x: marked}, area).X
 		setBounds(r.mark, origin.AddXY(x-plotLineWidth/2, 0), fyne.NewSize(plotLineWidth, area.Height))
 	}
 
@@ -109,25 +118,24 @@ func (r *lineChartRenderer) refreshOverlay() {
 	}
 
 	r.frame.Refresh()
+	r.selection.Refresh()
 	r.mark.Refresh()
 	r.dot.Refresh()
-	r.refreshTimes()
+	r.refreshAxis()
 }
 
-func (r *lineChartRenderer) refreshTimes() {
-	c := r.chart
-	texts := axisTimes(c.points)
+func (r *lineChartRenderer) refreshAxis() {
+	texts := r.axisLabels()
 	middleColor := style.ColorMuted
-	if c.cursor >= 0 {
-		p := c.points[c.cursor]
-		texts[1] = axisValue(p.value) + " on " + format.LogTime(time.UnixMilli(p.at), time.Now())
+	if text := r.pointerLabel(); text != "" {
+		texts[1] = text
 		middleColor = theme.ColorNameForeground
 	}
-	r.times[1].SetColored(texts[1], middleColor)
+	r.axis[1].SetColored(texts[1], middleColor)
 
 	area := r.plot.Size()
-	room := (area.Width-r.times[1].MinSize().Width)/2 - style.SmallGap // beside the middle label
-	for i, label := range r.times {
+	room := (area.Width-r.axis[1].MinSize().Width)/2 - style.SmallGap // beside the middle label
+	for i, label := range r.axis {
 		size := label.measure(texts[i])
 		if i != 1 && size.Width > room {
 			texts[i] = ""
@@ -137,6 +145,47 @@ func (r *lineChartRenderer) refreshTimes() {
 	}
 }
 
+// axisLabels returns the labels for the start, middle and end of the horizontal axis.
+func (r *lineChartRenderer) axisLabels() [3]string {
+	if !r.chart.byPosition {
+		return axisTimes(r.chart.points)
+	}
+
+	first, last := r.chart.axis()
+	return [3]string{r.xLabel(first), "By position: a batch has only one time", r.xLabel(last)}
+}
+
+// pointerLabel describes the dragged range or the point under the cursor, or returns "".
+func (r *lineChartRenderer) pointerLabel() string {
+	c := r.chart
+	if first, last, ok := c.draggedRange(); ok {
+		return r.xLabel(first) + " – " + r.xLabel(last)
+	}
+	if c.cursor < 0 {
+		return ""
+	}
+
+	p := c.points[c.cursor]
+	if c.byPosition {
+		return r.valueLabel(p.value) + " at position " + r.xLabel(p.x)
+	}
+	return r.valueLabel(p.value) + " on " + r.xLabel(p.x)
+}
+
+func (r *lineChartRenderer) xLabel(x int64) string {
+	if r.chart.byPosition {
+		return format.Number(uint64(x))
+	}
+	return format.LogTime(time.UnixMilli(x), time.Now())
+}
+
+func (r *lineChartRenderer) valueLabel(value float64) string {
+	if r.chart.boolean {
+		return strconv.FormatBool(value != 0)
+	}
+	return axisValue(value)
+}
+
 func (r *lineChartRenderer) color(name fyne.ThemeColorName) color.Color {
 	return r.chart.Theme().Color(name, fyne.CurrentApp().Settings().ThemeVariant())
 }
@@ -144,7 +193,7 @@ func (r *lineChartRenderer) color(name fyne.ThemeColorName) color.Color {
 // draw renders the line at a size in pixels.
 func (r *lineChartRenderer) draw(width, height int) image.Image {
 	img := image.NewRGBA(image.Rect(0, 0, width, height))
-	points := r.chart.points
+	points := r.chart.vertices()
 	area := r.plot.Size()
 	if len(points) == 0 || min(area.Width, area.Height) <= 2*plotInset {
 		return img

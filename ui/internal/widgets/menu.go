@@ -22,7 +22,7 @@ type menu struct {
 }
 
 // ShowMenu opens a menu below anchor. A checked item is highlighted first.
-func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) {
+func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) *widget.PopUp {
 	c := WindowOf(anchor).Canvas()
 	list := VBox(0)
 	m := &menu{active: -1, scroll: container.NewVScroll(list)}
@@ -47,6 +47,7 @@ func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) {
 	m.popup.ShowAtPosition(fyne.NewPos(max(1, min(at.X, limit.Width)), max(1, min(at.Y, limit.Height))))
 	m.activate(m.active)
 	c.Focus(m)
+	return m.popup
 }
 
 // NewMenuButton returns a button with three dots that opens a menu.

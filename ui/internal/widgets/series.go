@@ -1,108 +1,157 @@
 package widgets
 
 import (
+	"cmp"
 	"math"
+	"slices"
 	"time"
 )
 
-// maxIntervals is about the width of a chart in pixels. It is a power of two.
-const maxIntervals = 1024
+const (
+	// maxIntervals is about the width of a chart in pixels. It is a power of two.
+	maxIntervals = 1024
 
-// A Series summarizes any number of values over time in constant memory. It keeps the minimum and
-// maximum of each interval, so that a spike stays visible. The intervals double in length whenever
-// the times no longer fit. The zero value is empty, and an assignment copies a Series.
+	// Up to fewBatches batches that average largeBatch values would be only a few vertical lines
+	// on a time axis.
+	fewBatches = 64
+	largeBatch = 5
+)
+
+// A Series summarizes any number of values in constant memory, both over time and over their
+// positions. The zero value is empty, and an assignment copies a Series.
 type Series struct {
-	intervals   [maxIntervals]interval // a ring
-	shift       uint                   // an interval lasts 1<<shift milliseconds
-	first, last point
-	count       int
-}
+	overTime, overPosition downsampler
 
-type point struct {
-	at       int64 // Unix milliseconds
-	value    float64
-	position uint64 // tells apart the entries of a batch, which share their time
-}
-
-type interval struct {
-	low, high point
-	used      bool
+	count, booleans int
+	batches         int   // groups of consecutive values that share their time
+	latest          int64 // the time of the value added last
 }
 
 // Len returns the number of values added.
 func (s *Series) Len() int { return s.count }
 
-// Add adds the value of the entry at a position, unless it is NaN or infinite. Times may come in any order.
+// Add adds the value of the entry at a position, unless it is NaN or infinite. Batches may come in any order.
 func (s *Series) Add(position uint64, t time.Time, value float64) {
 	if math.IsNaN(value) || math.IsInf(value, 0) {
 		return
 	}
 
-	p := point{at: t.UnixMilli(), value: value, position: position}
-	if s.count == 0 || p.at < s.first.at {
-		s.first = p
+	at := t.UnixMilli()
+	if s.count == 0 || at != s.latest {
+		s.batches++
 	}
-	if s.count == 0 || p.at > s.last.at {
-		s.last = p
-	}
+	s.latest = at
 	s.count++
 
-	for s.last.at>>s.shift-s.first.at>>s.shift >= maxIntervals {
-		s.widen()
-	}
-	s.insert(p)
+	s.overTime.add(point{x: at, at: at, value: value, position: position})
+	s.overPosition.add(point{x: int64(position), at: at, value: value, position: position})
 }
 
-// widen doubles the length of the intervals.
-func (s *Series) widen() {
-	old := s.intervals
-	clear(s.intervals[:])
-	s.shift++
-
-	for _, in := range &old {
-		if in.used {
-			s.insert(in.low)
-			s.insert(in.high)
-		}
-	}
+// AddBoolean is like Add for a 0 or 1 that stands for false or true.
+func (s *Series) AddBoolean(position uint64, t time.Time, value float64) {
+	s.booleans++
+	s.Add(position, t, value)
 }
 
-func (s *Series) insert(p point) {
-	switch in := s.interval(p.at >> s.shift); {
-	case !in.used:
-		*in = interval{low: p, high: p, used: true}
-	case p.value < in.low.value:
+// byPosition reports whether the values share so few times that only their positions tell them apart.
+func (s *Series) byPosition() bool {
+	if s.batches <= 1 {
+		return s.count > 1
+	}
+	return s.batches <= fewBatches && s.count >= largeBatch*s.batches
+}
+
+func (s *Series) isBoolean() bool { return s.booleans == s.count }
+
+// points returns the points to draw, from left to right.
+func (s *Series) points() []point {
+	if s.byPosition() {
+		return s.overPosition.points()
+	}
+	return s.overTime.points()
+}
+
+type point struct {
+	x        int64 // at or position, depending on the axis
+	at       int64 // Unix milliseconds
+	value    float64
+	position uint64
+}
+
+// compare orders points along the axis, and the points of a batch by position.
+func (p point) compare(q point) int {
+	return cmp.Or(cmp.Compare(p.x, q.x), cmp.Compare(p.position, q.position))
+}
+
+// An interval keeps four of its points (M4 aggregation). The extremes keep a spike visible, and
+// the ends make the lines to the neighboring intervals exact.
+type interval struct {
+	first, low, high, last point
+	used                   bool
+}
+
+func (in *interval) add(p point) {
+	if !in.used {
+		*in = interval{first: p, low: p, high: p, last: p, used: true}
+		return
+	}
+
+	if p.compare(in.first) < 0 {
+		in.first = p
+	}
+	if p.compare(in.last) > 0 {
+		in.last = p
+	}
+	if p.value < in.low.value {
 		in.low = p
-	case p.value > in.high.value:
+	}
+	if p.value > in.high.value {
 		in.high = p
 	}
 }
 
-func (s *Series) interval(number int64) *interval { return &s.intervals[number&(maxIntervals-1)] }
+// A downsampler divides an axis into intervals, which double in length whenever the points no longer fit.
+type downsampler struct {
+	intervals [maxIntervals]interval // a ring
+	shift     uint                   // an interval has the length 1<<shift
+	all       interval
+}
 
-// points returns the first point, the extremes of each interval and the last point, in order of time.
-func (s *Series) points() []point {
-	if s.count == 0 {
-		return nil
+func (d *downsampler) add(p point) {
+	d.all.add(p)
+	if !d.fits() {
+		d.widen()
+	}
+	d.insert(p)
+}
+
+func (d *downsampler) fits() bool {
+	return d.all.last.x>>d.shift-d.all.first.x>>d.shift < maxIntervals
+}
+
+func (d *downsampler) widen() {
+	for !d.fits() {
+		d.shift++
 	}
 
-	points := []point{s.first}
-	add := func(p point) {
-		if p != points[len(points)-1] {
-			points = append(points, p)
+	kept := d.points()
+	clear(d.intervals[:])
+	for _, p := range kept {
+		d.insert(p)
+	}
+}
+
+func (d *downsampler) insert(p point) { d.intervals[p.x>>d.shift&(maxIntervals-1)].add(p) }
+
+// points returns the kept points in order.
+func (d *downsampler) points() []point {
+	var points []point
+	for i := range d.intervals {
+		if in := &d.intervals[i]; in.used {
+			points = append(points, in.first, in.low, in.high, in.last)
 		}
 	}
-	for number := s.first.at >> s.shift; number <= s.last.at>>s.shift; number++ {
-		switch in := s.interval(number); {
-		case !in.used:
-		case in.low.at <= in.high.at:
-			add(in.low)
-			add(in.high)
-		default:
-			add(in.high)
-			add(in.low)
-		}
-	}
-	add(s.last)
-	return points
+
+	slices.SortFunc(points, point.compare)
+	return slices.Compact(points)
 }

@@ -1,0 +1,145 @@
+package streamlog
+
+import (
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// Options of the menu of periods.
+const (
+	allTime     = "All time"
+	lastHour    = "Last hour"
+	today       = "Today"
+	yesterday   = "Yesterday"
+	lastWeek    = "Last 7 days"
+	typedPeriod = "From and to…"
+)
+
+const (
+	periodDialogWidth = 460
+
+	// dropDownMargin is the width of a drop-down list's arrow and padding.
+	dropDownMargin = 48
+)
+
+// periodSelect is the menu of periods, with a button that removes the chosen period.
+type periodSelect struct {
+	env      *shell.Env
+	onChange func()
+	value    period
+
+	menu    *widgets.DropDown
+	remove  *widgets.Button
+	content *fyne.Container
+	dialog  *widgets.PagedDialog // nil until first opened
+}
+
+func newPeriodSelect(env *shell.Env, onChange func()) *periodSelect {
+	s := &periodSelect{env: env, onChange: onChange}
+	s.menu = widgets.NewDropDown([]string{allTime, lastHour, today, yesterday, lastWeek, typedPeriod}, s.onOption)
+	s.menu.PlaceHolder = allTime
+	s.remove = widgets.NewIconButton("", theme.CancelIcon(), func() {
+		widgets.WindowOf(s.menu).Canvas().Focus(s.menu)
+		s.choose(period{})
+	})
+	s.content = widgets.HBoxGrow(2, 0, s.menu, s.remove)
+	return s
+}
+
+func (s *periodSelect) onOption(option string) {
+	if option == typedPeriod {
+		s.set(s.value) // restores the label
+		s.askTimes()
+		return
+	}
+	s.choose(presetPeriod(option, s.env.Now()))
+}
+
+// presetPeriod returns the period that an option of the menu means now.
+func presetPeriod(option string, now time.Time) period {
+	switch option {
+	case lastHour:
+		return period{since: now.Add(-time.Hour).Truncate(time.Second)}
+	case lastWeek:
+		return period{since: now.Add(-7 * format.Day).Truncate(time.Second)}
+	case today, yesterday:
+		day, _ := parsePeriod(option, option, now) // both words are valid
+		return day
+	default:
+		return period{}
+	}
+}
+
+func (s *periodSelect) choose(p period) {
+	s.set(p)
+	s.onChange()
+}
+
+// set is like choose, but does not call onChange.
+func (s *periodSelect) set(p period) {
+	s.value = p
+	s.menu.Selected = p.label(s.env.Now())
+	s.remove.Hidden = p == period{}
+	s.content.Refresh()
+}
+
+// width returns the width that shows the whole period, or 0 if there is no period.
+func (s *periodSelect) width() float32 {
+	if s.remove.Hidden {
+		return 0
+	}
+	return labelWidth(s.menu.Selected) + dropDownMargin + s.remove.MinSize().Width
+}
+
+func (s *periodSelect) askTimes() {
+	d := widgets.NewPagedDialog(widgets.WindowOf(s.menu), "Choose a period", periodDialogWidth, func() {})
+	if !d.Open() {
+		return
+	}
+	s.dialog = d
+
+	from := widgets.NewEntry()
+	from.SetPlaceHolder("the first entry")
+	to := widgets.NewEntry()
+	to.SetPlaceHolder("no end")
+	from.Text, to.Text = s.value.texts(s.env.Now())
+	message := widgets.NewMessage(theme.ColorNameError)
+
+	var page fyne.CanvasObject
+	submit := func() {
+		p, err := parsePeriod(from.Text, to.Text, s.env.Now())
+		if err != nil {
+			message.SetOrHide(format.Error(err))
+			d.Show(page, nil)
+			return
+		}
+
+		d.Close()
+		s.choose(p)
+	}
+
+	from.OnSubmitted = widgets.GuardArg(func(string) { submit() })
+	to.OnSubmitted = from.OnSubmitted
+	page = widgets.Page(
+		widgets.NewParagraph("Type times such as “yesterday 22:00”, “06:00”, “14 Mar” or “2h”.", style.ColorMuted),
+		widgets.Field("From", from), widgets.Field("To", to), message,
+		widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), widgets.PrimaryButton("Apply", submit)),
+	)
+	d.Show(page, from)
+	from.TypedShortcut(&fyne.ShortcutSelectAll{})
+}
+
+// close closes the menu and the dialog.
+func (s *periodSelect) close() {
+	s.menu.CloseMenu()
+	if s.dialog != nil {
+		s.dialog.Close()
+	}
+}
