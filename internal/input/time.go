@@ -11,6 +11,7 @@ import (
 
 var (
 	errTime            = errors.New(`use a time such as 2026-03-14, "2026-03-14 09:30", 2026-03-14T09:30:00Z, 09:30, yesterday or 2h`)
+	errUnixTime        = errors.New("use seconds since 1970 after the @, as in @1798603335")
 	errMonthsOrMinutes = errors.New(`the M may be months or minutes: write them out, as in "6 months" or "30 minutes"`)
 )
 
@@ -22,7 +23,16 @@ var (
 	monthsOrMinutesRegexp = lazyregexp.New(`^[^PpHh]*\d\s*M([^\pL][^Ss]*)?$`)
 
 	// timeOfDayRegexp splits uppercase text into an optional date, a time of day and an optional zone.
-	timeOfDayRegexp = lazyregexp.New(`^(?:(.+?)(?:,? AT |,? |T))?(\d[\d:]* ?[AP]M|\d+:[\d:.,]+) ?(Z|UTC|[+-][\d:]+)?$`)
+	timeOfDayRegexp = lazyregexp.New(`^(?:(.+?)(?:,? AT |,? |T))?(\d[\d:]* ?[AP]M|\d+:[\d:.,]+) ?(Z|[A-Z]{3,5}|[+-][\d:]+)?$`)
+
+	// weekdayRegexp matches the day of the week before a date.
+	weekdayRegexp = lazyregexp.New(`^(?:MON|TUE|WED|THU|FRI|SAT|SUN),? ([A-Z]{3} \d|\d+ [A-Z]{3}|\d{4}-)`)
+
+	// lateYearRegexp splits text with the year after the time of day, as date(1) prints it.
+	lateYearRegexp = lazyregexp.New(`^(.+?) (\d+:.+) (\d{4})$`)
+
+	// unixTimeRegexp matches seconds since 1970. Today's milliseconds have too many digits.
+	unixTimeRegexp = lazyregexp.New(`^@\d{1,10}(\.\d+)?$`)
 
 	// yearLastRegexp matches a numeric date that may begin with the day or the month.
 	yearLastRegexp = lazyregexp.New(`^(\d\d?)[./-] ?(\d\d?)[./-] ?(\d{4})$`)
@@ -31,7 +41,7 @@ var (
 var (
 	dateLayouts  = []string{"2006-1-2", "2006/1/2", "2 Jan 2006", "2 January 2006", "Jan 2 2006", "January 2 2006"}
 	clockLayouts = []string{"15:04", "15:04:05", "3PM", "3:04PM", "3:04:05PM"}
-	zoneLayouts  = []string{"Z07:00", "Z0700", "Z07", "MST"}
+	zoneLayouts  = []string{"Z07:00", "Z0700", "Z07"}
 )
 
 // A Period is a typed time. A day without a time of day spans that day, and End is its last
@@ -42,9 +52,11 @@ type Period struct{ Start, End time.Time }
 //
 //   - a day: today, yesterday, 2026-12-28, 28 Dec, "Dec 28, 2026", or 28/12/2026 if day and month cannot be confused
 //   - a time of day, alone for today or after a day: 15:00, 15:00:05, 3pm, and RFC 3339
-//   - now, or an age as in [Duration]: 2h, 3 days ago
+//   - now, or an age as in [Duration]: 2h, -2h, 3 days ago
+//   - the English output of date and date -R, or seconds since 1970: @1798603335
 //
-// The zone is that of now, unless the text has one. The result may be in the future, and is never zero.
+// The zone is that of now, unless the text has an offset, UTC or GMT. Any other abbreviation must
+// belong to the zone of now. The result may be in the future, and is never zero.
 func Time(text string, now time.Time) (Period, error) {
 	text = strings.Join(strings.Fields(text), " ")
 	if len(text) > maxTimeLen {
@@ -52,6 +64,10 @@ func Time(text string, now time.Time) (Period, error) {
 	}
 	if monthsOrMinutesRegexp().MatchString(text) {
 		return Period{}, errMonthsOrMinutes
+	}
+
+	if strings.HasPrefix(text, "@") {
+		return parseUnixTime(text, now.Location())
 	}
 
 	text = strings.ToUpper(text)
@@ -67,6 +83,17 @@ func Time(text string, now time.Time) (Period, error) {
 	return period, err
 }
 
+// parseUnixTime parses an @ and the seconds since 1970.
+func parseUnixTime(text string, zone *time.Location) (Period, error) {
+	elapsed, err := time.ParseDuration(text[1:] + "s")
+	if err != nil || !unixTimeRegexp().MatchString(text) {
+		return Period{}, errUnixTime
+	}
+
+	t := time.Unix(0, 0).Add(elapsed).In(zone)
+	return Period{t, t}, nil
+}
+
 // parseAge parses uppercase text as a time before now.
 func parseAge(text string) (time.Duration, bool) {
 	if text == "NOW" {
@@ -76,12 +103,19 @@ func parseAge(text string) (time.Duration, bool) {
 		return 0, false
 	}
 
-	age, err := Duration(strings.ToLower(strings.TrimSuffix(text, " AGO")))
+	text, hasAgo := strings.CutSuffix(text, " AGO")
+	if !hasAgo {
+		text = strings.TrimPrefix(text, "-")
+	}
+	age, err := Duration(strings.ToLower(text))
 	return age, err == nil && age >= 0
 }
 
 // parseCalendarTime parses uppercase text as a day, a time of day or both.
 func parseCalendarTime(text string, now time.Time) (Period, error) {
+	text = weekdayRegexp().ReplaceAllString(text, "$1")
+	text = lateYearRegexp().ReplaceAllString(text, "$1 $3 $2")
+
 	m := timeOfDayRegexp().FindStringSubmatch(text)
 	if m == nil {
 		return parseDay(text, now)
@@ -100,17 +134,38 @@ func parseCalendarTime(text string, now time.Time) (Period, error) {
 		return Period{}, errTime
 	}
 
-	zone := now.Location()
-	if m[3] != "" {
-		zoned, ok := parseLayouts(zoneLayouts, m[3])
-		if !ok {
-			return Period{}, errTime
-		}
-		zone = zoned.Location()
+	zone, err := parseZone(m[3], date, now.Location())
+	if err != nil {
+		return Period{}, err
 	}
 
 	t := time.Date(date.Year(), date.Month(), date.Day(), clock.Hour(), clock.Minute(), clock.Second(), clock.Nanosecond(), zone)
 	return Period{t, t}, nil
+}
+
+// parseZone parses the optional zone of a time on date. It accepts only the abbreviations of the
+// local zone, because others such as CST have several meanings.
+func parseZone(text string, date time.Time, local *time.Location) (*time.Location, error) {
+	switch text {
+	case "":
+		return local, nil
+	case "UTC", "GMT":
+		return time.UTC, nil
+	}
+	if t, ok := parseLayouts(zoneLayouts, text); ok {
+		return t.Location(), nil
+	}
+
+	midnight, err := time.ParseInLocation("2006-01-02 MST", date.Format("2006-01-02 ")+text, local)
+	if err != nil {
+		return nil, errTime
+	}
+	if midnight.Location() != local {
+		return nil, fmt.Errorf("%s is not this computer's time zone: use a time with an offset, such as 09:30+01:00", text)
+	}
+
+	offset := startOfDay(date, time.UTC).Sub(midnight)
+	return time.FixedZone(text, int(offset.Seconds())), nil
 }
 
 // parseDay parses uppercase text as a whole day.
