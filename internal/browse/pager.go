@@ -22,6 +22,7 @@ type pager struct {
 	preview   bool
 	parallel  bool
 	remaining int // matches
+	skipped   func(position uint64)
 
 	first, last uint64           // the whole range; 0 before the first scan
 	ahead       *readAhead       // nil before the second scan, and unless parallel is set
@@ -29,7 +30,7 @@ type pager struct {
 }
 
 func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
-	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit}
+	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit, skipped: q.Skipped}
 	if q.Limit <= 0 {
 		p.remaining = math.MaxInt
 		_, isRelay := r.source.(console.Relay) // other sources match in this process, page by page
@@ -209,6 +210,9 @@ func (p *pager) decodePending(ctx context.Context) (Page, error) {
 		page.Last = record.Position
 		size += len(record.Content)
 
+		if p.matcher != nil && record.State == Unreadable && p.skipped != nil {
+			p.skipped(record.Position)
+		}
 		if p.matcher != nil && (record.State != Decrypted || !p.matcher.matchEntry(record.Content)) {
 			continue
 		}

@@ -54,6 +54,9 @@ type Query struct {
 	Preview       bool      // the start of a large entry is enough, as for a row
 	Parallel      bool      // scans may run ahead, on two of the relay's cores
 
+	// Skipped, if set, receives the entries that a search passes over because the key does not open them.
+	Skipped func(position uint64)
+
 	keyEntries bool
 	newColumns bool
 }

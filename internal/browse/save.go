@@ -93,6 +93,9 @@ func appendJSON(line []byte, r Record) []byte {
 	return append(line, "}\n"...)
 }
 
+// AppendJSON appends the record as a line of [JSONLines].
+func (r Record) AppendJSON(line []byte) []byte { return appendJSON(line, r) }
+
 // isJSONLine reports whether text is an object or array that a line can hold unchanged.
 func isJSONLine(text []byte) bool {
 	oneLine := len(bytes.TrimSpace(text)) == len(text) && !bytes.ContainsAny(text, "\r\n")
