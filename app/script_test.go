@@ -58,7 +58,7 @@ import (
 //	send NAME TEXT           write a line to a job's standard input
 //	lines FILE COUNT         wait until a file has COUNT lines
 //	await REGEXP ARG...      repeat a hearth command until its output matches
-//	eof NAME                 close a job's standard input; expect success
+//	eof NAME                 close a job's standard input; expect success, or 1 after !
 //	interrupt NAME           interrupt a job; expect success
 func TestScripts(t *testing.T) {
 	t.Parallel()

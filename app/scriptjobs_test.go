@@ -119,12 +119,18 @@ func cmdAwait(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 func cmdEOF(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
+	if len(args) != 1 {
 		ts.Fatalf("usage: eof NAME")
 	}
 	r := findJob(ts, args[0])
 	ts.Check(r.in.Close())
-	ts.Check(r.wait())
+
+	err := r.wait()
+	if !neg {
+		ts.Check(err)
+	} else if r.cmd.ProcessState.ExitCode() != exitError {
+		ts.Fatalf("got %v, want exit code 1", r.cmd.ProcessState)
+	}
 }
 
 func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {

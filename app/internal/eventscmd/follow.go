@@ -6,11 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
-	"os/signal"
 	"strconv"
-	"syscall"
-	"time"
 
 	"hearth/app/internal/remote"
 	"hearth/relay/protocol"
@@ -36,7 +32,9 @@ func (Follow) Help() string {
 
 If the relay becomes unreachable, the command waits and resumes without gaps or duplicates. If the stream's history has changed, such as after a restore, it reports this on standard error and starts from the beginning.
 
-The command exits when it is interrupted or its output is closed.
+The command exits when it is interrupted, its output is closed, or --once has printed all events. The exit code is then 0. It is 1 after an error, and 2 for invalid arguments. An interrupted --once is no success: it says how far it got, and ends by the signal, or with 1 on Windows.
+
+To print entries as text, or to resume in a later run, see "hearth read --help".
 
 System events are published to the stream _relay.
 
@@ -51,47 +49,38 @@ Examples:
 
 // Run follows a stream until ctx is canceled or standard output is closed.
 func (c Follow) Run(ctx context.Context, out io.Writer) error {
-	relay, err := c.Connect(ctx)
+	f := &follower{
+		stream: c.Stream, types: c.Type, once: c.Once, withoutData: c.NoData, after: c.After,
+		out: bufio.NewWriterSize(out, 2*outputBuffer), // has room for the event that causes a flush
+	}
+
+	err := c.follow(ctx, out, f)
+	switch {
+	case err == nil || ctx.Err() == nil:
+		return remote.UserError(err)
+	case c.Once:
+		return interruptedAt(f.printed.Load())
+	default:
+		return nil
+	}
+}
+
+// follow connects f to the relay, and runs it.
+func (c Follow) follow(ctx context.Context, out io.Writer, f *follower) (err error) {
+	f.relay, err = c.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	defer relay.Close()
-	// A closed output pipe is a normal way to exit.
-	signal.Ignore(syscall.SIGPIPE)
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer onReaderClosed(os.Stdout, cancel)()
+	defer f.relay.Close()
 
-	f := &follower{
-		relay: relay, stream: c.Stream, types: c.Type, once: c.Once, withoutData: c.NoData, after: c.After,
-		out: bufio.NewWriterSize(out, 64<<10), // about 100 replayed events per write
-	}
 	if c.PassphraseFile != nil {
-		if f.decrypter, err = newDecrypter(relay, c.Stream, *c.PassphraseFile); err != nil {
+		f.decrypter, err = newDecrypter(f.relay, c.Stream, *c.PassphraseFile)
+		if err != nil {
 			return err
 		}
 	}
-
-	ended := make(chan error, 1)
-	go func() { ended <- f.run(ctx, c.Last) }()
-	select {
-	case err = <-ended:
-	case <-ctx.Done():
-		// The follower may be blocked writing to a stalled reader.
-		select {
-		case err = <-ended:
-		case <-time.After(closeTimeout):
-		}
-	}
-	if ctx.Err() != nil || isBrokenPipe(err) {
-		return nil
-	}
-	return remote.UserError(err)
+	return printUntilClosed(ctx, out, !c.Once, func(ctx context.Context) error { return f.run(ctx, c.Last) })
 }
-
-// closeTimeout limits the wait for the close handshake and pending output after an
-// interrupt.
-const closeTimeout = 2 * time.Second
 
 // run follows the stream. If last is not nil, it starts with the last *last events.
 func (f *follower) run(ctx context.Context, last *uint) error {

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/coder/websocket"
@@ -38,6 +39,7 @@ type follower struct {
 	types       []string // empty means all
 	once        bool     // stop after the existing events
 	withoutData bool
+	fromHead    bool       // skip the existing events
 	decrypter   *decrypter // nil without a passphrase
 	out         *bufio.Writer
 
@@ -45,23 +47,21 @@ type follower struct {
 	cursor   string // identifies the history seen so far; empty if unknown
 	welcomed bool   // the first welcome has arrived
 	live     bool   // the replay is complete
+
+	printed atomic.Uint64 // the value of after at the latest flush
 }
 
 // follow prints events and reconnects until ctx is canceled or, if f.once is set, the
 // replay is complete.
 func (f *follower) follow(ctx context.Context) error {
 	for {
-		var conn *websocket.Conn
-		err := f.relay.Retry(ctx, func() (err error) {
-			conn, err = f.connect(ctx)
-			return err
-		})
+		conn, err := f.reconnect(ctx)
 		if err != nil {
 			return err
 		}
 		done, err := f.readFrames(ctx, conn)
 		_ = conn.Close(websocket.StatusNormalClosure, "") // the peer may have disconnected
-		flushErr := f.out.Flush()
+		flushErr := f.flush()
 		err = cmp.Or(flushErr, err)
 		if done || (err != nil && !remote.IsRetryable(err)) {
 			return err
@@ -72,6 +72,24 @@ func (f *follower) follow(ctx context.Context) error {
 		case <-time.After(remote.MinBackoff):
 		}
 	}
+}
+
+// flush writes the buffered events.
+func (f *follower) flush() error {
+	if err := f.out.Flush(); err != nil {
+		return err
+	}
+	f.printed.Store(f.after)
+	return nil
+}
+
+// reconnect is like connect, but waits out an outage.
+func (f *follower) reconnect(ctx context.Context) (conn *websocket.Conn, err error) {
+	err = f.relay.Retry(ctx, func() (err error) {
+		conn, err = f.connect(ctx)
+		return err
+	})
+	return conn, err
 }
 
 // connect opens a WebSocket and completes the handshake.
@@ -116,6 +134,10 @@ func dialError(response *http.Response, err error) error {
 // handshake sends hello and handles the welcome.
 func (f *follower) handshake(ctx context.Context, conn *websocket.Conn) error {
 	hello := reflex.Hello{Type: "hello", Protocol: reflex.Protocol, ResumeAfterSeq: &f.after, ResumeCursor: f.cursor}
+	if f.fromHead {
+		hello.FromHead = true
+		hello.ResumeAfterSeq = nil
+	}
 	if len(f.types) > 0 {
 		hello.Types = &f.types
 	}
@@ -207,8 +229,8 @@ func (f *follower) handleFrame(ctx context.Context, text []byte) (done bool, err
 	if msg.Cursor != "" {
 		f.cursor = msg.Cursor
 	}
-	if f.live {
-		err = f.out.Flush()
+	if f.live || msg.Type == "event" && f.out.Buffered() >= outputBuffer {
+		err = f.flush()
 	}
 	return f.live && f.once, err
 }

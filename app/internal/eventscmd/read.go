@@ -1,18 +1,14 @@
 package eventscmd
 
 import (
-	"bufio"
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
 	"strings"
-	"syscall"
 	"time"
 
-	"golang.org/x/term"
+	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
@@ -24,43 +20,98 @@ import (
 // Read is the "hearth read" command.
 type Read struct {
 	remote.Flags
-	Stream         string   `arg:"" name:"stream" help:"Stream to read."`
-	Match          []string `help:"Print only entries with all these words, in any order and letter case." placeholder:"WORDS" sep:"none"`
-	Since          *string  `help:"Start at this time, such as 15:00, yesterday, 2026-12-28 or 2h." placeholder:"TIME"`
-	Until          *string  `help:"End at this time. A day includes all of it." placeholder:"TIME"`
-	After          *string  `help:"Start after this position." placeholder:"N"`
-	Last           *uint    `help:"Print only the last N matches." placeholder:"N"`
-	PassphraseFile string   `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
-	JSON           bool     `help:"Print JSON lines with position, time and writer." xor:"format"`
-	CSV            bool     `help:"Print CSV with one column for each field." xor:"format"`
+	Stream         string    `arg:"" name:"stream" help:"Stream to read."`
+	Search         []string  `help:"Print only entries that match all these terms: words, quoted phrases, or fields as in 'room=attic celsius>30'." placeholder:"TERMS" sep:"none" xor:"filter"`
+	Match          []string  `help:"Like --search, but with words only." placeholder:"WORDS" sep:"none" xor:"filter"`
+	Since          *timeFlag `help:"Start at this time, such as 15:00, yesterday, 2026-12-28 or 2h." placeholder:"TIME"`
+	Until          *timeFlag `help:"End at this time. A day includes all of it." placeholder:"TIME" xor:"endless,resumed"`
+	After          *string   `help:"Start after this position." placeholder:"N"`
+	Last           *uint     `help:"Print only the last N of the existing matches." placeholder:"N"`
+	Follow         bool      `help:"Wait for new entries, and print them as they arrive." xor:"endless,columns"`
+	CursorFile     *string   `help:"Start after the cursor in this file, and save the new cursor there." type:"path" placeholder:"FILE" xor:"resumed"`
+	PassphraseFile string    `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
+	JSON           bool      `help:"Print JSON lines with position, time and writer." xor:"format"`
+	CSV            bool      `help:"Print CSV with one column for each field." xor:"format,columns"`
+
+	passphrase string // from PassphraseFile
+}
+
+// timeFlag is text for [input.Time].
+type timeFlag string
+
+// Decode implements [kong.MapperValue]. It accepts a value such as -1h, which looks like a flag.
+func (f *timeFlag) Decode(ctx *kong.DecodeContext) error {
+	token := ctx.Scan.Pop()
+	if token.IsEOL() || strings.HasPrefix(token.String(), "--") {
+		return errors.New("missing value")
+	}
+
+	*f = timeFlag(token.String())
+	return nil
 }
 
 // Help returns the detailed help text.
 func (Read) Help() string {
-	return `Prints the content of each entry or event on a line, oldest first, and exits. In a pipe or file the bytes are exact, so use --json if entries can contain line breaks. At a terminal, control characters are escaped.
+	return `Prints the content of each entry or event on a line, oldest first. In a pipe or file the bytes are exact, so use --json if entries can contain line breaks. At a terminal, control characters are escaped.
 
 An encrypted stream is decrypted and searched on this computer.
+
+With --cursor-file, each run continues where the previous run ended. --last, --since and --after apply only if the file is missing. A kill can repeat entries, but skips none.
+
+The exit code is 0 also if nothing matches or the output is closed. It is 1 after an error, such as a missing or corrupt stream, an invalid cursor file, or a history that a restore has changed. It is 2 for unknown or conflicting flags. An interrupted command says how far it got, and ends by the signal, or with 1 on Windows.
 
 Examples:
 
   hearth read notes --passphrase-file passphrase.txt
-  hearth read house --match "attic temperature" --last 10
-  hearth read house --since yesterday --until yesterday --csv > house.csv`
+  hearth read house --search 'room=attic celsius>30' --last 10
+  hearth read house --since yesterday --until yesterday --csv > house.csv
+  hearth read log --follow --last 10
+  hearth read log --cursor-file log.cursor >> log.txt`
 }
 
 // Run prints the selected entries.
-func (c Read) Run(ctx context.Context, out io.Writer) error {
+func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
+	if c.CursorFile != nil && (*c.CursorFile == "" || *c.CursorFile == "-") {
+		return errors.New("--cursor-file needs the name of a file")
+	}
 	q, err := c.query(time.Now())
 	if err != nil {
 		return err
 	}
 
-	relay, err := c.Connect(ctx)
-	if err != nil {
-		return err
+	p := c.newPrinter(out, cli.Stderr)
+	q.Skipped = p.warnSkipped
+	if hint := browse.SearchHint(q.Search); hint != "" {
+		p.warnf("%s", hint)
 	}
-	defer relay.Close()
-	reader, release, err := openReader(ctx, relay, c.Stream)
+	if browse.HasQuotedName(q.Text) {
+		p.warnf("--match finds each word anywhere in an entry; use --search for a field with exactly that value")
+	}
+
+	relay, err := c.Connect(ctx)
+	if err == nil {
+		defer relay.Close()
+		err = printUntilClosed(ctx, out, c.Follow, func(ctx context.Context) error { return c.read(ctx, relay, p, q) })
+	}
+	if err != nil && ctx.Err() != nil {
+		return p.interrupted()
+	}
+	return err
+}
+
+func (c Read) read(ctx context.Context, relay *remote.Client, p *printer, q browse.Query) (err error) {
+	if c.PassphraseFile != "" {
+		c.passphrase, err = terminal.ReadSecret(c.PassphraseFile)
+		if err != nil {
+			return err
+		}
+	}
+	if c.Follow || c.CursorFile != nil {
+		t := &tail{command: c, relay: relay, printer: p, query: q}
+		return t.run(ctx)
+	}
+
+	reader, head, release, err := openReader(ctx, relay, c.Stream)
 	if err != nil {
 		return err
 	}
@@ -70,23 +121,15 @@ func (c Read) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if c.Last != nil {
-		q, err = narrowToLast(ctx, reader, q, *c.Last)
-		if err != nil {
-			return err
-		}
+	q, err = c.selectRange(ctx, p, reader, q, head)
+	if err != nil {
+		return err
 	}
-
-	signal.Ignore(syscall.SIGPIPE) // a closed output pipe is a normal way to exit
-	err = c.print(ctx, out, reader, q)
-	if isBrokenPipe(err) {
-		return nil
-	}
-	return err
+	return p.printAll(ctx, reader, q)
 }
 
 func (c Read) query(now time.Time) (browse.Query, error) {
-	q := browse.Query{Text: strings.Join(c.Match, " "), Parallel: true}
+	q := browse.Query{Search: strings.Join(c.Search, " "), Text: strings.Join(c.Match, " "), Parallel: true}
 	if c.After != nil {
 		position, err := input.Position(*c.After)
 		if err != nil {
@@ -96,7 +139,7 @@ func (c Read) query(now time.Time) (browse.Query, error) {
 	}
 
 	if c.Since != nil {
-		period, err := input.Time(*c.Since, now)
+		period, err := input.Time(string(*c.Since), now)
 		if err != nil {
 			return q, fmt.Errorf("--since: %w", err)
 		}
@@ -104,7 +147,7 @@ func (c Read) query(now time.Time) (browse.Query, error) {
 	}
 
 	if c.Until != nil {
-		period, err := input.Time(*c.Until, now)
+		period, err := input.Time(string(*c.Until), now)
 		if err != nil {
 			return q, fmt.Errorf("--until: %w", err)
 		}
@@ -124,12 +167,22 @@ func (c Read) unlock(ctx context.Context, r *browse.Reader) (*browse.Reader, err
 	if c.PassphraseFile == "" {
 		return unlockByPrompt(ctx, r)
 	}
+	return unlockWith(ctx, r, c.passphrase)
+}
 
-	passphrase, err := terminal.ReadSecret(c.PassphraseFile)
-	if err != nil {
-		return nil, err
+// selectRange applies --last to q, and warns of a start that no entry can have reached.
+func (c Read) selectRange(ctx context.Context, p *printer, r *browse.Reader, q browse.Query, head uint64) (browse.Query, error) {
+	if q.After > head {
+		p.warnf("stream %s ends at %d, before position %d; a restore may have changed its history", escape.Quote(c.Stream), head, q.After)
 	}
-	return unlockWith(ctx, r, passphrase)
+	if q.Since.After(time.Now()) {
+		p.warnf("--since (%s) is in the future", terminal.FormatTime(q.Since))
+	}
+
+	if c.Last == nil {
+		return q, nil
+	}
+	return narrowToLast(ctx, r, q, *c.Last)
 }
 
 // narrowToLast returns q with the range that holds its last n readable matches.
@@ -159,64 +212,4 @@ func narrowToLast(ctx context.Context, r *browse.Reader, q browse.Query, n uint)
 		}
 	}
 	return q, nil
-}
-
-func (c Read) print(ctx context.Context, out io.Writer, r *browse.Reader, q browse.Query) error {
-	file, isFile := out.(*os.File)
-	isTerminal := isFile && term.IsTerminal(int(file.Fd()))
-	if !c.JSON && !c.CSV {
-		return printContents(ctx, out, r, q, isTerminal)
-	}
-
-	format := browse.JSONLines
-	if c.CSV {
-		format = browse.CSV
-	}
-	if isTerminal {
-		out = &escapingWriter{out: out}
-	}
-	_, err := r.Save(ctx, out, format, q, nil)
-	return err
-}
-
-// printContents prints each match on a line, and warns of entries that the key does not open.
-func printContents(ctx context.Context, out io.Writer, r *browse.Reader, q browse.Query, escaped bool) error {
-	w := bufio.NewWriterSize(out, 64<<10)
-	for page, err := range r.Pages(ctx, q) {
-		if err != nil {
-			return err
-		}
-
-		for _, record := range page.Records {
-			switch {
-			case r.Unlocked() && record.State == browse.StreamKey:
-			case r.Unlocked() && record.State == browse.Unreadable:
-				terminal.PrintWarning(os.Stderr, fmt.Sprintf("skipped entry %d, which the stream's key does not open", record.Position))
-			case escaped:
-				fmt.Fprintln(w, terminal.Printable(record.Text()))
-			default:
-				fmt.Fprintf(w, "%s\n", record.Content)
-			}
-		}
-		if err := w.Flush(); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// escapingWriter writes whole lines that cannot control a terminal.
-type escapingWriter struct {
-	out     io.Writer
-	pending []byte // an incomplete line
-}
-
-func (w *escapingWriter) Write(p []byte) (int, error) {
-	w.pending = append(w.pending, p...)
-	end := bytes.LastIndexByte(w.pending, '\n') + 1
-	lines := strings.ReplaceAll(string(w.pending[:end]), "\r\n", "\n")
-	w.pending = w.pending[end:]
-
-	_, err := io.WriteString(w.out, escape.TerminalText(strings.TrimPrefix(lines, "\uFEFF")))
-	return len(p), err
 }

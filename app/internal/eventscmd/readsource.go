@@ -20,10 +20,10 @@ import (
 	"hearth/relay/store"
 )
 
-// openReader returns a reader for a stream. It uses the relay's scan if the relay has one and
-// this computer has the owner's rights, and otherwise the events API. The caller must call
-// release. The error for a missing stream wraps [console.ErrNotFound].
-func openReader(ctx context.Context, relay *remote.Client, stream string) (r *browse.Reader, release func(), err error) {
+// openReader returns a reader for a stream, and its head. It uses the relay's scan if the relay has
+// one and this computer has the owner's rights, and otherwise the events API. The caller must
+// call release. The error for a missing stream wraps [console.ErrNotFound].
+func openReader(ctx context.Context, relay *remote.Client, stream string) (r *browse.Reader, head uint64, release func(), err error) {
 	ref := console.StreamRef{Space: relay.Space, Name: stream}
 	if client, _ := remote.AttachIfOwner(ctx, relay.Folder); client != nil {
 		release = func() { _ = client.Close() }
@@ -33,7 +33,7 @@ func openReader(ctx context.Context, relay *remote.Client, stream string) (r *br
 			_, err = owner.Scan(ctx, admin.ScanQuery{Stream: admin.StreamName(ref), Before: 1})
 		}
 		if err == nil {
-			return browse.NewReader(owner, s), release, nil
+			return browse.NewReader(owner, s), s.Head, release, nil
 		}
 
 		release()
@@ -42,44 +42,90 @@ func openReader(ctx context.Context, relay *remote.Client, stream string) (r *br
 	// This also serves a link that has just lost its rights, and explains a missing stream.
 	source, err := openEventSource(ctx, relay, ref)
 	if err != nil {
-		return nil, nil, err
+		return nil, 0, nil, err
 	}
-	return browse.NewReader(source, source.stream), func() {}, nil
+	return browse.NewReader(source, source.stream), source.stream.Head, func() {}, nil
 }
 
 // eventSource is a [browse.Source] that fetches one stream through the events API, and matches
-// in this process. It ends at the head that the stream had when it was opened. Its entries have
-// no chain links or batch ends.
+// in this process. It ends at the head that the stream had when it was opened or refreshed, and
+// fails with a [*historyError] once the stream lacks that head. Its entries have no chain links or
+// batch ends.
 type eventSource struct {
 	relay  *remote.Client
 	stream console.Stream
+	head   *protocol.Cursor
 
 	// checked is the end of the last page that was checked. It saves the next page a request.
 	checked atomic.Pointer[protocol.Cursor]
 }
 
-func openEventSource(ctx context.Context, relay *remote.Client, ref console.StreamRef) (*eventSource, error) {
-	s := &eventSource{relay: relay, stream: console.Stream{StreamRef: ref, Kind: console.KindEvents}}
-	_, head, err := s.get(ctx, "last=0")
-	if err != nil {
-		return nil, err
-	}
-	s.stream.Identity = head.Stream.String()
-	s.stream.Head = head.Seq
+// newEventSource returns a source that is not yet open. If known is not nil, the stream's history
+// must contain that cursor.
+func newEventSource(relay *remote.Client, stream string, known *protocol.Cursor) *eventSource {
+	ref := console.StreamRef{Space: relay.Space, Name: stream}
+	return &eventSource{relay: relay, stream: console.Stream{StreamRef: ref, Kind: console.KindEvents}, head: known}
+}
 
-	// An entry's ID holds the stream's identity, which the publisher of a first event cannot know.
-	first, err := s.envelopeAt(ctx, 1)
-	if err != nil {
+func openEventSource(ctx context.Context, relay *remote.Client, ref console.StreamRef) (*eventSource, error) {
+	s := newEventSource(relay, ref.Name, nil)
+	if err := s.open(ctx); err != nil {
 		return nil, err
-	}
-	if first.ID == s.stream.Identity+".1" {
-		s.stream.Kind = console.KindEntries
 	}
 	return s, nil
 }
 
-// get fetches a page of envelopes, and the cursor at its end.
-func (s *eventSource) get(ctx context.Context, query string) (page []json.RawMessage, end protocol.Cursor, err error) {
+// open fetches the stream's head and kind.
+func (s *eventSource) open(ctx context.Context) error {
+	if err := s.refresh(ctx); err != nil {
+		return err
+	}
+
+	// An entry's ID holds the stream's identity, which the publisher of a first event cannot know.
+	first, err := s.envelopeAt(ctx, 1)
+	if err != nil {
+		return err
+	}
+	if first.ID == s.stream.Identity+".1" {
+		s.stream.Kind = console.KindEntries
+	}
+	return nil
+}
+
+// refresh moves the end of the source to the stream's current head. No scan may run meanwhile.
+func (s *eventSource) refresh(ctx context.Context) error {
+	_, head, err := s.request(ctx, "last=0", s.head)
+	if err != nil {
+		return err
+	}
+
+	s.head = &head
+	s.stream.Identity = head.Stream.String()
+	s.stream.Head = head.Seq
+	return nil
+}
+
+// get fetches a page of envelopes after a position, and the cursor at its end.
+func (s *eventSource) get(ctx context.Context, after uint64, query string) ([]json.RawMessage, protocol.Cursor, error) {
+	if after > 0 {
+		return s.request(ctx, fmt.Sprintf("after_seq=%d&%s", after, query), s.head)
+	}
+
+	// A request with a cursor cannot start at position 0, so a second request checks the history.
+	page, end, err := s.request(ctx, query, nil)
+	if err != nil {
+		return nil, end, err
+	}
+	_, _, err = s.request(ctx, "limit=0", s.head)
+	return page, end, err
+}
+
+// request fetches a page. If known is not nil, the stream's history must contain that cursor.
+func (s *eventSource) request(ctx context.Context, query string, known *protocol.Cursor) (page []json.RawMessage, end protocol.Cursor, err error) {
+	if known != nil {
+		query += "&resume_cursor=" + known.String()
+	}
+
 	var data []byte
 	var header http.Header
 	err = s.relay.Retry(ctx, func() (err error) {
@@ -90,12 +136,13 @@ func (s *eventSource) get(ctx context.Context, query string) (page []json.RawMes
 		return nil, end, remote.UserError(err)
 	}
 
-	if header.Get(cursorHeader) == "" {
-		err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), console.ErrNotFound, escape.Quote(s.stream.Space))
-		return nil, end, terminal.WithHint(err, `"hearth streams" lists the streams`)
-	}
 	end, err = protocol.ParseCursor(header.Get(cursorHeader))
-	if err != nil {
+	switch {
+	case known != nil && header.Get(resetHeader) != "":
+		return nil, end, &historyError{stream: s.stream.Name, reason: header.Get(resetHeader), cursor: *known, found: end}
+	case header.Get(cursorHeader) == "":
+		return nil, end, s.notFound(ctx)
+	case err != nil:
 		return nil, end, err
 	}
 
@@ -103,18 +150,30 @@ func (s *eventSource) get(ctx context.Context, query string) (page []json.RawMes
 	return page, end, err
 }
 
+// notFound returns the error for a missing stream, with a hint that works on this computer.
+func (s *eventSource) notFound(ctx context.Context) error {
+	err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), console.ErrNotFound, escape.Quote(s.stream.Space))
+	owner, _ := remote.AttachIfOwner(ctx, s.relay.Folder)
+	if owner == nil {
+		return terminal.WithHint(err, `to list the streams, run "hearth streams" on the relay's computer`)
+	}
+
+	defer owner.Close()
+	return terminal.WithHint(err, `"hearth streams" lists the streams`)
+}
+
 // getExisting is like get for positions that the stream is known to have.
-func (s *eventSource) getExisting(ctx context.Context, query string) ([]json.RawMessage, protocol.Cursor, error) {
-	page, end, err := s.get(ctx, query)
-	if err == nil && (len(page) == 0 || end.Stream.String() != s.stream.Identity) {
+func (s *eventSource) getExisting(ctx context.Context, after uint64, query string) ([]json.RawMessage, protocol.Cursor, error) {
+	page, end, err := s.get(ctx, after, query)
+	if err == nil && len(page) == 0 {
 		return nil, end, browse.ErrReplaced
 	}
 	return page, end, err
 }
 
 // getRecords fetches consecutive entries, and checks that their chain ends at the page's cursor.
-func (s *eventSource) getRecords(ctx context.Context, query string) ([]store.Record, error) {
-	page, end, err := s.getExisting(ctx, query)
+func (s *eventSource) getRecords(ctx context.Context, after uint64, query string) ([]store.Record, error) {
+	page, end, err := s.getExisting(ctx, after, query)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +204,7 @@ func (s *eventSource) cursorAt(ctx context.Context, position uint64) (protocol.C
 		return *c, nil
 	}
 
-	_, c, err := s.get(ctx, fmt.Sprintf("after_seq=%d&limit=0", position))
+	_, c, err := s.get(ctx, position, "limit=0")
 	return c, err
 }
 
@@ -156,7 +215,7 @@ func (s *eventSource) corrupt(start, end protocol.Cursor) error {
 }
 
 func (s *eventSource) envelopeAt(ctx context.Context, position uint64) (store.Envelope, error) {
-	page, _, err := s.getExisting(ctx, fmt.Sprintf("after_seq=%d&limit=1&data=none", position-1))
+	page, _, err := s.getExisting(ctx, position-1, "limit=1&data=none")
 	if err != nil {
 		return store.Envelope{}, err
 	}
@@ -199,7 +258,7 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 	if q.Backward {
 		side = "last"
 	}
-	page, err := s.getRecords(ctx, fmt.Sprintf("after_seq=%d&before_seq=%d&%s=%d", first-1, last+1, side, reflex.DefaultLimit))
+	page, err := s.getRecords(ctx, first-1, fmt.Sprintf("before_seq=%d&%s=%d", last+1, side, reflex.DefaultLimit))
 	if err != nil {
 		return admin.ScanResult{}, err
 	}
@@ -223,7 +282,7 @@ func (s *eventSource) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64
 
 // EntryData implements [browse.Source].
 func (s *eventSource) EntryData(ctx context.Context, _ console.StreamRef, position uint64) ([]byte, error) {
-	page, err := s.getRecords(ctx, fmt.Sprintf("after_seq=%d&limit=1", position-1))
+	page, err := s.getRecords(ctx, position-1, "limit=1")
 	if err != nil {
 		return nil, err
 	}

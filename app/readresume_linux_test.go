@@ -1,0 +1,216 @@
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"hearth/internal/needtest"
+)
+
+// readerHome is a relay, and the working directory of the scripts that read from it.
+type readerHome struct {
+	t         *testing.T
+	dir, data string
+	killRelay func()
+}
+
+func newReaderHome(t *testing.T) *readerHome {
+	t.Helper()
+	needtest.Program(t, "sh")
+
+	h := &readerHome{t: t, dir: t.TempDir(), data: t.TempDir()}
+	h.killRelay = startRelay(t, h.data)
+	t.Cleanup(func() { h.killRelay() })
+	return h
+}
+
+func (h *readerHome) command(script string) *exec.Cmd {
+	cmd := exec.CommandContext(h.t.Context(), "sh", "-c", script)
+	cmd.Dir = h.dir
+	cmd.Env = []string{"PATH=" + binDir + ":" + os.Getenv("PATH"), "HOME=" + h.dir, "HEARTH_DATA=" + h.data, "HEARTH_KEYRING=off"}
+	return cmd
+}
+
+// run checks the exit code of a script, which is -1 after a signal, and returns its output.
+func (h *readerHome) run(code int, script string) string {
+	h.t.Helper()
+	cmd := h.command(script)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code {
+		h.t.Fatalf("%s: %v, want exit code %d\n%.1000s", script, err, code, out)
+	}
+	return string(out)
+}
+
+// pause starts a command and reads 1,500 lines, after which the pipe fills. finish reads the rest.
+func (h *readerHome) pause(command string) (cmd *exec.Cmd, finish func() (out, errs string)) {
+	h.t.Helper()
+	r, w, err := os.Pipe()
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.t.Cleanup(func() { r.Close() })
+
+	var out, errs strings.Builder
+	cmd = h.command("exec " + command)
+	cmd.Stdout = w
+	cmd.Stderr = &errs
+	err = cmd.Start()
+	w.Close()
+	if err != nil {
+		h.t.Fatal(err)
+	}
+
+	lines := bufio.NewScanner(io.TeeReader(r, &out))
+	for range 1500 {
+		lines.Scan()
+	}
+	return cmd, func() (string, string) {
+		io.Copy(&out, r)
+		cmd.Wait()
+		return out.String(), errs.String()
+	}
+}
+
+// appendLong appends 3,000 entries, of which a pipe holds less than a page.
+const appendLong = "printf '%0400d\\n' $(seq 3000) | hearth append notes -"
+
+// The manual's job sees every entry, or stops and says why.
+func TestResumingJob(t *testing.T) {
+	needtest.Long(t)
+	t.Parallel()
+	page, err := os.ReadFile(filepath.Join("..", "docs", "scripting.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	job := regexp.MustCompile("#!/bin/sh\n[^`]*--cursor-file[^`]*").FindString(string(page))
+	if job == "" {
+		t.Fatal("the manual has no job")
+	}
+
+	h := newReaderHome(t)
+	head := 0
+	add := func(n int) {
+		h.run(0, fmt.Sprintf("seq %d %d | hearth append notes -", head+1, head+n))
+		head += n
+	}
+	wantAll := func() {
+		t.Helper()
+		h.run(0, job)
+		h.run(0, fmt.Sprintf("seq %d >want; sort -nu notes.txt | cmp - want", head))
+	}
+	wantStop := func(reason string) {
+		t.Helper()
+		before := h.run(0, "cat notes.cursor notes.txt")
+		if out := h.run(1, job); !strings.Contains(out, reason) {
+			t.Errorf("got %q, want %q", out, reason)
+		}
+		if h.run(0, "cat notes.cursor notes.txt") != before {
+			t.Errorf("%s: the job has changed its files", reason)
+		}
+	}
+
+	lines := strings.SplitAfter(job, "\n")
+	for i := range lines {
+		add(2)
+		h.run(-1, strings.Join(slices.Insert(slices.Clone(lines), i, "kill -KILL $$\n"), ""))
+		wantAll()
+	}
+
+	add(5000)
+	h.run(1, "ulimit -f 16\n"+job) // the output fails after the first page
+	wantAll()
+
+	add(2)
+	h.killRelay()
+	wantStop("no relay is running")
+	h.killRelay = startRelay(t, h.data)
+	wantAll()
+
+	h.run(0, "hearth backup")
+	add(2)
+	wantAll()
+	h.killRelay()
+	h.run(0, `hearth restore "$HEARTH_DATA"/backups/*.backup --force`)
+	h.killRelay = startRelay(t, h.data)
+	for _, reason := range []string{"it now ends before", "it differs", "delete the cursor file"} {
+		add(1)
+		wantStop(reason)
+	}
+
+	h.run(0, "rm notes.cursor")
+	wantAll()
+}
+
+func TestKilledReadSkipsNothing(t *testing.T) {
+	t.Parallel()
+	h := newReaderHome(t)
+	h.run(0, appendLong)
+	all := h.run(0, "hearth read notes")
+
+	cmd, finish := h.pause("hearth read notes --cursor-file cursor")
+	cmd.Process.Kill()
+	first, _ := finish()
+	second := h.run(0, "hearth read notes --cursor-file cursor")
+
+	covered := strings.HasPrefix(all, first) && strings.HasSuffix(all, second) && len(first)+len(second) >= len(all)
+	if !covered || second == all {
+		t.Errorf("got %d and then %d of %d bytes", len(first), len(second), len(all))
+	}
+}
+
+func TestRestoreBetweenPages(t *testing.T) {
+	needtest.Long(t)
+	t.Parallel()
+	h := newReaderHome(t)
+	h.run(0, "hearth append notes first && hearth backup && "+appendLong)
+
+	cmd, finish := h.pause("hearth read notes --cursor-file cursor")
+	h.killRelay()
+	h.run(0, `hearth restore "$HEARTH_DATA"/backups/*.backup --force`)
+	h.killRelay = startRelay(t, h.data)
+	h.run(0, "seq -f other%g 4000 | hearth append notes -")
+
+	out, errs := finish()
+	if cmd.ProcessState.ExitCode() != 1 || strings.Contains(out, "other") || !strings.Contains(errs, "has changed") {
+		t.Errorf("%v: %s", cmd.ProcessState, errs)
+	}
+	h.run(1, "hearth read notes --cursor-file cursor")
+}
+
+// An interrupted export ends by the signal, although its reader has stalled.
+func TestInterruptedRead(t *testing.T) {
+	t.Parallel()
+	h := newReaderHome(t)
+	h.run(0, appendLong)
+
+	var checks []func()
+	for _, args := range []string{"read", "read --json", "read --csv", "read --follow", "follow --once"} {
+		cmd, finish := h.pause("hearth " + args + " notes")
+		cmd.Process.Signal(syscall.SIGTERM)
+		checks = append(checks, func() {
+			cmd.Wait()
+			out, errs := finish()
+
+			reported, _ := strconv.Atoi(regexp.MustCompile(`\d+`).FindString(errs))
+			printed := strings.Count(out, "\n")
+			signal := cmd.ProcessState.Sys().(syscall.WaitStatus).Signal()
+			if signal != syscall.SIGTERM || reported == 0 || reported > printed {
+				t.Errorf("%s: %v after %d lines: %s", args, cmd.ProcessState, printed, errs)
+			}
+		})
+	}
+	for _, check := range checks {
+		check()
+	}
+}
