@@ -17,7 +17,7 @@ import (
 	"hearth/internal/escape"
 )
 
-// printer writes the output and the warnings of "hearth read", and notes how far it has got.
+// printer writes the output and the warnings of "hearth read", and tracks its progress.
 type printer struct {
 	out       *bufio.Writer
 	file      *os.File // behind out, if any

@@ -58,6 +58,9 @@ type eventSource struct {
 
 	// checked is the end of the last page that was checked. It saves the next page a request.
 	checked atomic.Pointer[protocol.Cursor]
+
+	// first caches position 1, which each search reads to learn whether the stream is encrypted.
+	first atomic.Pointer[store.Record]
 }
 
 // newEventSource returns a source that is not yet open. If known is not nil, the stream's history
@@ -254,6 +257,11 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 		return collector.Result(), nil
 	}
 
+	if record := s.first.Load(); record != nil && last == 1 {
+		collector.Add(record)
+		return collector.Result(), nil
+	}
+
 	side := "limit"
 	if q.Backward {
 		side = "last"
@@ -261,6 +269,9 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 	page, err := s.getRecords(ctx, first-1, fmt.Sprintf("before_seq=%d&%s=%d", last+1, side, reflex.DefaultLimit))
 	if err != nil {
 		return admin.ScanResult{}, err
+	}
+	if last == 1 {
+		s.first.Store(&page[0])
 	}
 	if q.Backward {
 		slices.Reverse(page)
