@@ -87,7 +87,6 @@ const appendLong = "printf '%0400d\\n' $(seq 3000) | hearth append notes -"
 
 // The manual's job sees every entry, or stops and says why.
 func TestResumingJob(t *testing.T) {
-	needtest.Long(t, "restarts and restores a relay")
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "docs", "scripting.md"))
 	if err != nil {
@@ -170,7 +169,6 @@ func TestKilledReadSkipsNothing(t *testing.T) {
 }
 
 func TestRestoreBetweenPages(t *testing.T) {
-	needtest.Long(t, "restarts and restores a relay")
 	t.Parallel()
 	h := newReaderHome(t)
 	h.run(0, "hearth append notes first && hearth backup && "+appendLong)
