@@ -15,6 +15,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/relay"
+	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/relaytest"
@@ -124,6 +125,46 @@ func TestFetchesOfReadsAndPolls(t *testing.T) {
 	f.want("revoking", ":notes 44/44")
 }
 
+func TestKeyLookupIsNoFetch(t *testing.T) {
+	f := newFetchTest(t)
+	server := httptest.NewServer(f)
+	defer server.Close()
+
+	for _, passphrase := range []string{"first", "first!"} {
+		app, err := client.Open(t.Context(), client.Options{
+			Relay: client.Relay{URL: server.URL, AccessKey: f.key.Secret}, Stream: "diary", Passphrase: passphrase, Create: true,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer app.Close()
+		if err := app.ChangePassphrase(t.Context(), passphrase+"!"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	server.Close() // waits for the handlers
+	f.want("joining with a changed passphrase", "")
+
+	const events = "/reflex/v1/streams/diary/events"
+	f.get(f.header(), events+"?after_seq=0&before_seq=2&limit=1000")
+	f.get(f.header(), events+"?after_seq=1&before_seq=4&last=1000")
+	f.want("the reads of hearth append 0.6", "")
+
+	f.get(f.header(), events+"?after_seq=1&before_seq=3&limit=1000")
+	f.want("reading forward", "desktop:diary 2/3")
+	f.get(f.header(), events+"?after_seq=0&before_seq=4&last=1000")
+	f.want("reading backward", "desktop:diary 3/3")
+}
+
+func TestFetchOfAPlainFirstEntryIsKept(t *testing.T) {
+	f := newFetchTest(t)
+	f.get(f.header(), "/reflex/v1/streams/notes/events?before_seq=2")
+	f.Stop(t)
+
+	f.Server = relaytest.Start(t, f.dir)
+	f.want("a restart", "desktop:notes 1/4")
+}
+
 // The stream does not exist at first, and its second event is filtered out.
 func TestFetchesOfASocket(t *testing.T) {
 	f := newFetchTest(t)
@@ -171,7 +212,7 @@ func TestFetchesSurviveARestartButNoRestore(t *testing.T) {
 }
 
 func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
-	for old, changed := range map[string]string{`"position":4`: `"position":5`, `"identity":"`: `"identity":"0`, "]": ""} {
+	for old, changed := range map[string]string{`"position":4`: `"position":5`, `:4,`: `:1,`, `"identity":"`: `"identity":"0`, "]": ""} {
 		f := newFetchTest(t)
 		f.get(f.header(), "/v1/streams/notes/entries")
 		f.Stop(t)

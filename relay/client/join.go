@@ -89,7 +89,7 @@ func (s *Stream) unlock(ctx context.Context, known streamKey, entry seal.KeyEntr
 		return streamKey{}, ErrWrongPassphrase
 	}
 	var later []seal.KeyEntry
-	for e, err := range s.remote.entries(ctx, after, noLimit, nil) {
+	for e, err := range s.remote.forKeyLookup().entries(ctx, after, noLimit, nil) {
 		if err != nil {
 			return streamKey{}, err
 		}

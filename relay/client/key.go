@@ -105,7 +105,7 @@ func (s *Stream) writeKeyEntry(ctx context.Context, e seal.KeyEntry, id protocol
 
 // adoptAfter adopts the key entries after a cursor and returns the cursor of the head.
 func (s *Stream) adoptAfter(ctx context.Context, cursor Cursor) (Cursor, error) {
-	for e, err := range s.remote.entries(ctx, cursor, noLimit, nil) {
+	for e, err := range s.remote.forKeyLookup().entries(ctx, cursor, noLimit, nil) {
 		if err == nil && seal.IsKeyEntry(e.Data) {
 			err = s.adopt(e)
 		}

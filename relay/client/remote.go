@@ -20,6 +20,7 @@ import (
 	"hearth/internal/certs"
 	"hearth/internal/lazyregexp"
 	"hearth/internal/locate"
+	"hearth/internal/seal"
 	"hearth/internal/throttle"
 	"hearth/relay/protocol"
 )
@@ -53,6 +54,7 @@ type remote struct {
 	space     string
 	transport *http.Transport   // used directly, so that no redirect is followed
 	limiter   *throttle.Limiter // may be nil
+	keyLookup bool              // reads only look for key entries
 
 	ctx    context.Context // ends the requests in flight
 	cancel context.CancelFunc
@@ -94,6 +96,13 @@ func newRemote(relay Relay, stream string) (*remote, error) {
 func (r *remote) close() {
 	r.cancel()
 	r.transport.CloseIdleConnections()
+}
+
+// forKeyLookup returns a remote whose reads do not make the device a reader of the stream.
+func (r *remote) forKeyLookup() *remote {
+	lookup := *r
+	lookup.keyLookup = true
+	return &lookup
 }
 
 func (r *remote) entriesPath() string { return "/v1/streams/" + string(r.stream) + "/entries" }
@@ -201,6 +210,9 @@ func (r *remote) roundTrip(ctx context.Context, method, path string, header http
 	}
 	if r.space != "" {
 		header.Set("Hearth-Space", r.space)
+	}
+	if r.keyLookup {
+		header.Set(seal.LookupHeader, "1")
 	}
 	if r.userAgent != "" {
 		header.Set("User-Agent", r.userAgent)

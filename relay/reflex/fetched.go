@@ -3,6 +3,7 @@ package reflex
 import (
 	"context"
 
+	"hearth/internal/seal"
 	"hearth/relay/store"
 )
 
@@ -18,6 +19,24 @@ func (q Query) cursorOnly() bool {
 		return *q.Last == 0
 	}
 	return q.Limit != nil && *q.Limit == 0
+}
+
+// isKeyLookup reports whether q is a read by which a command unlocks an encrypted stream, perhaps
+// only to write. It reads the first entry, and for a changed passphrase searches backward to that
+// entry. Released commands do not mark these reads, so the range identifies them.
+func (s *Service) isKeyLookup(ctx context.Context, ref store.Ref, q Query) bool {
+	onlyFirst := q.Before == 2
+	backToFirst := q.After == 1 && q.Before > 0 && q.Last != nil
+	if !onlyFirst && !backToFirst {
+		return false
+	}
+
+	first, err := s.store.Back(ctx, ref, 2, 1)
+	if err != nil || len(first) == 0 {
+		return false
+	}
+	_, err = seal.ParseKeyEntry(first[0].Data)
+	return err == nil
 }
 
 // fetchReporter returns the function that receives a subscription's position. stream is zero if

@@ -40,7 +40,7 @@ func (s *Service) Read(ctx context.Context, c Caller, stream string, q Query) (P
 	if err != nil {
 		page.Release()
 		page, err = s.emptyPage(ctx, ref, err)
-	} else if s.isFetch(c, q.WithoutData) && !q.cursorOnly() {
+	} else if s.isFetch(c, q.WithoutData) && !q.cursorOnly() && !s.isKeyLookup(ctx, ref, q) {
 		s.fetched(c.Key, ref, page.Cursor.Stream, page.Cursor.Seq)
 	}
 	page.Reset = reset

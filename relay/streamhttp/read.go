@@ -3,6 +3,7 @@ package streamhttp
 import (
 	"net/http"
 
+	"hearth/internal/seal"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -46,7 +47,8 @@ func (x *request) read() error {
 	o.Observer.Read(ctx, x.client, ref, page.Value, page.Size, page.Took, err)
 
 	joining := after == nil && limit <= joinEntries
-	if err == nil && !joining {
+	keyLookup := x.r.Header.Get(seal.LookupHeader) != ""
+	if err == nil && !joining && !keyLookup {
 		x.noteFetch(ref, page.Value.Stream, page.Value.Last)
 	}
 	if after != nil && o.Synced != nil && x.isFolderSync() {

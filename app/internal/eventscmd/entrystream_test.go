@@ -1,0 +1,38 @@
+package eventscmd
+
+import (
+	"testing"
+
+	"hearth/app/internal/remote"
+	"hearth/internal/admin"
+	"hearth/relay/client"
+	"hearth/relay/console"
+)
+
+func TestWriterIsNotListedAsReader(t *testing.T) {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	r := newLossyRelay(t)
+	key, err := r.Devices().AddKey(t.Context(), console.KeyRequest{Name: "laptop"})
+	check(err)
+	check(remote.RunFile{URL: r.url, Token: key.Secret}.Write(r.dir))
+	check(r.append(r.open(appendPassphrase), "one"))
+
+	app, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: r.url}, Stream: "notes", Passphrase: appendPassphrase})
+	check(err)
+	defer app.Close()
+	check(app.ChangePassphrase(t.Context(), "changed"))
+	check(r.append(r.open("changed"), "two"))
+
+	owner, _ := admin.Adapt(r.Console())
+	list, err := owner.Fetches(t.Context(), admin.StreamName{})
+	check(err)
+	if len(list) > 0 {
+		t.Errorf("the relay lists the readers %+v", list)
+	}
+}
