@@ -2,9 +2,13 @@ package platform
 
 import (
 	"bytes"
+	"image/png"
+	"runtime"
 	"strings"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/driver/software"
 
 	"hearth/assets"
 	"hearth/relay/console"
@@ -65,7 +69,28 @@ var iconOverlays = map[trayStatus]string{
 	statusError: warningOverlay, statusUnreachable: warningOverlay, statusRevoked: warningOverlay,
 }
 
+// iconSize is the side of the tray icon in pixels, as in Fyne.
+const iconSize = 64
+
+// icon returns the icon in a format that the tray takes as it is. Call it on the UI thread.
+// Fyne would draw an SVG on the goroutine that starts the tray, which races with the window.
 func (s trayStatus) icon() fyne.Resource {
+	svg := s.svg()
+	if runtime.GOOS == "darwin" { // the system draws it
+		return svg
+	}
+
+	c := software.NewTransparentCanvas()
+	c.SetPadded(false)
+	c.SetContent(canvas.NewImageFromResource(svg))
+	c.Resize(fyne.NewSquareSize(iconSize))
+
+	var data bytes.Buffer
+	_ = png.Encode(&data, c.Capture()) // fails only for an empty image
+	return fyne.NewStaticResource(svg.Name()+".png", data.Bytes())
+}
+
+func (s trayStatus) svg() fyne.Resource {
 	if iconOverlays[s] == "" {
 		return style.AppIcon
 	}
