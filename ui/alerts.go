@@ -7,13 +7,14 @@ type alert struct {
 	key   string // identifies the problem
 	title string
 	text  string
+	issue string // title of the issue that a click opens
 }
 
 // alertsOf returns the alerts for the problems.
 func alertsOf(list problem.List) (found []alert) {
 	for _, p := range list {
 		if p.On(problem.Desktop) {
-			found = append(found, alert{p.Code + p.Stream.Name, "Hearth: " + problem.KindOf(p.Code).Title, p.String()})
+			found = append(found, alert{key: p.Code + p.Stream.Name, title: "Hearth: " + problem.KindOf(p.Code).Title, text: p.String(), issue: p.Title})
 		}
 	}
 	return found

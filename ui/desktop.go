@@ -3,6 +3,7 @@ package ui
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -42,7 +43,7 @@ type desktopIntegration struct {
 	tray   *platform.Tray // nil if no tray is possible
 	alerts alertFilter
 
-	sendNotification func(a fyne.App, title, text string) error
+	sendNotification func(a fyne.App, title, text string, onClick func()) error
 	notifyFailed     bool // the last notification was not shown
 
 	isService bool  // the relay outlives the window
@@ -50,13 +51,16 @@ type desktopIntegration struct {
 	hasTray   bool
 	canRaise  bool // a second start shows the window
 	hidden    atomic.Bool
+	maximized bool // when it was hidden
 	values    console.Values
+	issues    []shell.Issue
 
 	question *widgets.Dialog // the last one about closing; may be nil
 
 	quit          func()
 	onThemeChange func()
 	onHide        func()
+	onShowIssue   func(shell.Link)
 }
 
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
@@ -64,7 +68,7 @@ func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values con
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
 		di.tray = platform.NewTray(desk, platform.TrayActions{
-			Show: di.show, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
+			Show: di.show, ShowIssue: di.showIssue, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
 		}, isService)
 		platform.OnTrayClick(widgets.Guard(di.show))
 	}
@@ -125,13 +129,29 @@ func (di *desktopIntegration) show() {
 	di.hidden.Store(false)
 	platform.Unminimize(di.window)
 	di.window.Show()
+	if di.maximized { // a window manager forgets the state of a hidden window
+		di.maximized = false
+		platform.Maximize(di.window)
+	}
 	di.window.RequestFocus()
 	di.env.Reload()
+}
+
+// showIssue shows the screen of the issue with a title, or Overview if there is no such issue.
+func (di *desktopIntegration) showIssue(title string) {
+	link := shell.Link{To: shell.ToOverview}
+	if i := slices.IndexFunc(di.issues, func(issue shell.Issue) bool { return issue.Title == title }); i >= 0 {
+		link = di.issues[i].Screen()
+	}
+
+	di.show()
+	di.onShowIssue(link)
 }
 
 // hide hides the window. Hearth keeps running.
 func (di *desktopIntegration) hide() {
 	di.hidden.Store(true)
+	di.maximized = platform.IsMaximized(di.window)
 	di.window.Hide()
 	di.onHide()
 }
@@ -202,13 +222,15 @@ func (di *desktopIntegration) onLinkState(s console.LinkState, list problem.List
 	}
 	alerts := alertsOf(list)
 	if s.Status == console.LinkRevoked {
-		alerts = []alert{{"revoked", "Hearth has stopped syncing", escape.Sentence(s.Message)}}
+		alerts = []alert{{key: "revoked", title: "Hearth has stopped syncing", text: escape.Sentence(s.Message)}}
 	}
 	di.sendAlerts(alerts)
 }
 
 // onIssues lists the issues in the tray. It omits reminders and notices, whose causes the user may have chosen.
 func (di *desktopIntegration) onIssues(list []shell.Issue) {
+	di.issues = list
+
 	var titles []string
 	for _, issue := range list {
 		if issue.Severity != shell.Reminder && issue.Severity != shell.Notice {
@@ -222,7 +244,7 @@ func (di *desktopIntegration) onIssues(list []shell.Issue) {
 
 func (di *desktopIntegration) sendAlerts(current []alert) {
 	for _, a := range di.alerts.unsent(current) {
-		di.notify(a.title, a.text)
+		di.notifyOfIssue(a.issue, a.title, a.text)
 	}
 }
 
@@ -255,10 +277,16 @@ func (di *desktopIntegration) showFailureDialog() {
 	d.OnEscape = func() {}
 }
 
-func (di *desktopIntegration) notify(title, text string) {
+// notify sends a notification that opens Overview.
+func (di *desktopIntegration) notify(title, text string) { di.notifyOfIssue("", title, text) }
+
+// notifyOfIssue sends a notification that opens the issue with the title issue.
+func (di *desktopIntegration) notifyOfIssue(issue, title, text string) {
+	onClick := widgets.Guard(func() { di.showIssue(issue) })
+
 	// Sending can block, so keep it off the UI thread.
 	di.env.RunAsync(func(context.Context) (func(), error) {
-		err := di.sendNotification(di.app, title, text)
+		err := di.sendNotification(di.app, title, text, onClick)
 		if err != nil {
 			slog.Warn("cannot show a notification", "error", err)
 		}
@@ -278,6 +306,12 @@ func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	v.env.OnSettingsChanged = l.applySettings
 	v.settings.ReopenHint = l.reopenHint
 	l.onThemeChange = func() { v.staleThemes.mark(v.screens, int(v.current.Load())) }
+	l.onShowIssue = func(link shell.Link) {
+		// A dialog belongs to its screen, and the welcome would never return.
+		if v.window.Canvas().Overlays().Top() == nil && v.welcome == nil {
+			v.navigate(link)
+		}
+	}
 	l.onHide = func() {
 		if v.streams != nil {
 			v.streams.Lock()

@@ -12,6 +12,7 @@ import (
 
 	"hearth/internal/problem"
 	"hearth/relay/console"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -187,6 +188,48 @@ func TestNotification(t *testing.T) {
 		l.onOverview(console.Overview{}, list)
 		s.Drain()
 	})
+}
+
+func TestIssueOpensItsScreen(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	issues := []shell.Issue{
+		{Title: "screen", Button: "View", Link: shell.Link{To: shell.ToRefusals}},
+		{Title: "action", Button: "Accept…", Link: shell.Link{To: shell.AcceptIdentity}},
+		{Title: "no button"},
+	}
+	wantScreen := func(title, want string) {
+		t.Helper()
+		s.window.showTitle(settingsTitle)
+		l.hide()
+		l.onIssues(issues)
+		l.showIssue(title)
+		if got := s.window.currentScreen().Title(); got != want || l.hidden.Load() {
+			t.Errorf("%q opens %s (hidden: %t), want %s", title, got, l.hidden.Load(), want)
+		}
+	}
+
+	wantScreen("screen", refusalsTitle)
+	wantScreen("action", overviewTitle)
+	wantScreen("no button", overviewTitle)
+	wantScreen("ended", overviewTitle)
+	s.window.showHelp()
+	wantScreen("screen", settingsTitle)
+}
+
+func TestNotificationOpensItsIssue(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	click := func() { t.Fatal("no notification was sent") }
+	l.sendNotification = func(_ fyne.App, _, _ string, onClick func()) error {
+		click = onClick
+		return nil
+	}
+	s.Env.Console = &troubled{Owner: s.Env.Console, warnings: []console.Warning{{Code: problem.BackupFailed}}}
+	s.Reload()
+
+	click()
+	if got := s.window.currentScreen().Title(); got != backupsTitle {
+		t.Errorf("the click opens %s", got)
+	}
 }
 
 func TestRelayFailure(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
@@ -64,6 +65,10 @@ func TestSystemEventsAreNotUserData(t *testing.T) {
 	s.Write("tasks", "one")
 	s.Reload()
 	uitest.WantNoText(t, s.window.content, "No streams yet")
+	uitest.WantText(t, s.window.content, "Set up backups")
+
+	s.Now = time.Now().Add(25 * time.Hour)
+	s.Reload()
 	uitest.WantText(t, s.window.content, "Your data has no backup.")
 }
 

@@ -13,7 +13,7 @@ import (
 
 func TestAlertsStayOnOverview(t *testing.T) {
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
-	desktop.sendNotification = func(fyne.App, string, string) error { return errors.New("no service") }
+	desktop.sendNotification = func(fyne.App, string, string, func()) error { return errors.New("no service") }
 	types := []string{"a", "b", "c", "d", "e", "f", "bell"}
 	for _, name := range types {
 		if _, err := s.Relay.Automations().PutRule(t.Context(), console.StreamRef{}, `{name: `+name+`, streams: [house], start: beginning,

@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 
+	"hearth/internal/manual"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
 )
@@ -17,6 +18,10 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showScreen(v.streams)
 	case shell.DismissAlerts:
 		v.dismissAlerts(l.Rule)
+	case shell.ToOverview:
+		v.showScreen(v.overview)
+	case shell.ToAppGuide:
+		v.openManual(manual.FindPage("app-guide"))
 	case shell.ToStreams:
 		v.showTitle(streamsTitle)
 	case shell.ToRefusals:

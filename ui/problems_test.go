@@ -145,7 +145,7 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 	tray := new(trayHost)
 	desktop.tray = platform.NewTray(tray, platform.TrayActions{}, false)
 	var notified transcript
-	desktop.sendNotification = func(_ fyne.App, _, text string) error {
+	desktop.sendNotification = func(_ fyne.App, _, text string, _ func()) error {
 		_, err := io.WriteString(&notified, text)
 		return err
 	}

@@ -33,6 +33,10 @@ type Options struct {
 	// respond. It is empty if the relay runs in this process.
 	Service string
 
+	// SampleCommand is a shell command that writes an entry to the relay. If it is set, Streams
+	// offers it while there are no streams.
+	SampleCommand string
+
 	// Lost is called when the display connection is lost. The process exits as soon as it
 	// returns.
 	Lost func()

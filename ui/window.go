@@ -43,6 +43,7 @@ type mainWindow struct {
 
 	facts     problem.Facts
 	reachable bool          // facts is up to date
+	trialEnd  time.Time     // see [overview.TrialEnd]
 	unused    bool          // the relay is on this computer and holds nothing
 	welcome   *welcome.Page // nil unless it replaces the screens
 	statusBar *statusBar
@@ -83,6 +84,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v := &mainWindow{env: env, runner: a, window: w, reloadRequests: make(chan struct{}, 1), version: o.Version}
 	env.Reload = v.reload
 	env.Navigate = v.navigate
+	env.SampleCommand = o.SampleCommand
 	env.OnSettingsChanged = func(console.Values) {}
 	if env.Console != nil {
 		env.AddDevice = v.addDevice
@@ -263,6 +265,10 @@ func (v *mainWindow) loadRelay(ctx context.Context, withRefusals bool) func() {
 		unused := v.env.Link == nil && !facts.HasData && !v.hasSetup(ctx, keys)
 		return func() { v.env.Keys, v.unused = keys, unused }, err
 	})
+	add(func(ctx context.Context) (func(), error) {
+		end := overview.TrialEnd(ctx, v.env.Console, facts, v.env.Now())
+		return func() { v.trialEnd = end }, nil
+	})
 	if withRefusals {
 		add(v.refusals.Load)
 	}
@@ -333,6 +339,10 @@ func (v *mainWindow) showError(message string) {
 
 // refreshTimes updates relative times and reloads a screen that needs polling.
 func (v *mainWindow) refreshTimes() {
+	if !v.trialEnd.IsZero() && v.env.Now().After(v.trialEnd) { // the relay does not signal this
+		v.trialEnd = time.Time{}
+		v.updateIssues()
+	}
 	if v.hidden() {
 		return
 	}
@@ -360,6 +370,7 @@ func (v *mainWindow) updateIssues() {
 	switch {
 	case v.reachable:
 		health.Facts = v.facts
+		health.OnTrial = !v.trialEnd.IsZero()
 		health.UnseenRefusals = v.refusals.Unseen()
 		health.NewestRefusal = v.refusals.NewestUnseen()
 		health.Refusals = v.refusals.All

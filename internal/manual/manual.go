@@ -28,6 +28,15 @@ func Find() string {
 	return findNear(program)
 }
 
+// FindPage is like [Find] for the page that is rendered from docs/NAME.md.
+func FindPage(name string) string {
+	index := Find()
+	if index == "" {
+		return ""
+	}
+	return filepath.Join(filepath.Dir(index), "docs", name+".html")
+}
+
 func findNear(program string) string {
 	if target, err := filepath.EvalSymlinks(program); err == nil {
 		program = target

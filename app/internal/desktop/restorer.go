@@ -191,12 +191,9 @@ func (r restorer) service() (*restore.Service, error) {
 	if _, attached := r.console().(*remoteConsole); !attached {
 		return nil, nil
 	}
-	program, err := os.Executable()
+	program, err := commandProgram()
 	if err != nil {
 		return nil, err
-	}
-	if runtime.GOOS == "windows" { // the window's program cannot print
-		program = filepath.Join(filepath.Dir(program), "hearth.exe")
 	}
 	service := restore.Service{GOOS: runtime.GOOS, Program: program, Folder: r.folder}
 	if run, _ := remote.ReadRunFile(r.folder); run != nil { // a stopped service has none

@@ -72,6 +72,7 @@ func (s *startup) windowOptions() (console.Console, ui.Options) {
 		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,
 		Restorer: restorer{s.Reader, sess.folder, sess.backend}, Folders: foldersAndPhones{sess.synced, sess.phones.Store},
 		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
+		SampleCommand: sampleCommand(sess.folder),
 		Lost: func() {
 			sess.log.Warn("display connection lost; exiting")
 			if err := sess.Close(); err != nil {

@@ -26,6 +26,21 @@ func TestFirstStart(t *testing.T) {
 	d.waitForText("the backups are inside the data folder")
 }
 
+// The command on the empty Streams screen works as it is copied, and raises no issue.
+func TestSampleCommand(t *testing.T) {
+	t.Parallel()
+	network, _ := apptest.NewNamespaces(t)
+	d := startDesktop(t, network, "Shelf")
+	d.click("Connect an app")
+	d.click("Copy command")
+
+	apptest.IP(t, "netns", "exec", network, "sh", "-c", d.waitForClipboard("append"))
+	d.Run(0, "buy milk", "read", "demo")
+	d.press("ctrl+1")
+	d.waitForText("Set up backups")
+	d.waitForText("Running normally")
+}
+
 // Two new computers share a folder within ten clicks and four typed fields.
 func TestTwoNewComputers(t *testing.T) {
 	t.Parallel()

@@ -27,7 +27,7 @@ func TestPairTwoWindows(t *testing.T) {
 	code := home.readCode()
 
 	guest.Run(0, "", "publish", "diary", `{"type":"kept"}`)
-	guest.waitForText("has no backup")
+	guest.waitForText("Set up backups")
 	guest.press("ctrl+8")
 	guest.click("Connect to my Hearth")
 	guest.waitForText("Enter the code")
@@ -72,7 +72,7 @@ func TestPairTwoWindows(t *testing.T) {
 	guest.tray.click("Disconnect…")
 	guest.waitForText("Disconnect from the relay?")
 	guest.press("Tab", "Tab", "space")
-	guest.waitForText("Your data has no backup")
+	guest.waitForText("Set up backups")
 	guest.waitForTray("Laptop: this computer only")
 	guest.Run(0, "kept", "follow", "diary", "--once")
 }

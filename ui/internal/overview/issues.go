@@ -30,6 +30,7 @@ type Health struct {
 	Folders        console.Folders // may be nil
 	Network        console.Neighbourhood
 
+	OnTrial bool // see [TrialEnd]
 	Linked  bool // the relay is on another computer
 	Offline bool // the link is down
 
@@ -47,6 +48,9 @@ type Inbox struct {
 // Problems returns the problems of the relay and of this computer.
 func (h Health) Problems() problem.List {
 	list := h.Facts.Problems()
+	if h.OnTrial {
+		list = slices.DeleteFunc(list, func(p problem.Problem) bool { return p.Code == problem.NoBackup })
+	}
 	if h.Device != nil {
 		list = problem.OfReport(h.Device.Problems, !h.Offline)
 	}

@@ -12,20 +12,42 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// newNextSteps returns the card that a relay without streams shows.
-func newNextSteps(env *shell.Env) *fyne.Container {
+// nextSteps is the card that a relay shows while it has no streams or is on trial.
+type nextSteps struct {
+	content         *fyne.Container
+	last            *fyne.Container // holds connect or backUp
+	connect, backUp fyne.CanvasObject
+}
+
+func newNextSteps(env *shell.Env) *nextSteps {
+	n := new(nextSteps)
+	n.connect = newStep(theme.ListIcon(), "Connect an app", "Give an app the address of this relay.",
+		func() { env.Navigate(shell.Link{To: shell.ToStreams}) })
+	n.backUp = newStep(theme.StorageIcon(), "Set up backups", "Do this before you store real data.",
+		func() { env.Navigate(shell.Link{To: shell.ToBackups}) })
+	n.last = container.NewStack(n.connect)
+
 	steps := widgets.NewContainer(layout.NewGridLayoutWithRows(1))
 	steps.Add(newStep(theme.ComputerIcon(), "Add a device", "Pair another computer or a phone with this relay.", func() { env.AddDevice() }))
 	if env.Folders != nil {
 		steps.Add(newStep(theme.FolderIcon(), "Sync a folder", "Keep its files equal on your computers, encrypted.",
 			func() { env.Navigate(shell.Link{To: shell.AddFolder}) }))
 	}
-	steps.Add(newStep(theme.ListIcon(), "Connect an app", "Give an app the address of this relay.",
-		func() { env.Navigate(shell.Link{To: shell.ToStreams}) }))
+	steps.Add(n.last)
 
 	heading := widgets.Padded(widgets.Bold("Next steps"), style.Gap, 10)
 	body := widgets.Padded(steps, style.SmallGap, style.SmallGap)
-	return widgets.VBox(0, widgets.Card(widgets.VBox(0, heading, widget.NewSeparator(), body)))
+	n.content = widgets.VBox(0, widgets.Card(widgets.VBox(0, heading, widget.NewSeparator(), body)))
+	return n
+}
+
+func (n *nextSteps) show(empty, onTrial bool) {
+	n.content.Hidden = !empty && !onTrial
+	if onTrial {
+		widgets.Swap(n.last, n.backUp)
+	} else {
+		widgets.Swap(n.last, n.connect)
+	}
 }
 
 func newStep(icon fyne.Resource, title, text string, onTap func()) fyne.CanvasObject {

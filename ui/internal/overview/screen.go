@@ -44,7 +44,7 @@ type Screen struct {
 
 	issues                            *issueList
 	restored                          *backups.RestoreNote
-	nextSteps                         *fyne.Container
+	nextSteps                         *nextSteps
 	heads, refusals                   *card
 	relayRow                          *fyne.Container // holds heads and refusals
 	folders, devices, storage, backup *card
@@ -88,7 +88,7 @@ func New(env *shell.Env, st *streams.Screen) *Screen {
 		v.storage = newCard(env.Navigate, "Storage and other devices", toConnection, nil)
 		v.storage.show(nil, "These need an administrator. An administrator can make this computer one in Devices.")
 	}
-	v.cards = widgets.VBox(style.Gap, v.restored.Content, v.issues.content, v.nextSteps, v.relayRow, household, newPair(v.storage, v.backup))
+	v.cards = widgets.VBox(style.Gap, v.restored.Content, v.issues.content, v.nextSteps.content, v.relayRow, household, newPair(v.storage, v.backup))
 	v.body = widgets.Scrolled(v.cards)
 	return v
 }
@@ -182,7 +182,8 @@ func (v *Screen) render() {
 		v.showRefusals()
 	}
 	v.relayRow.Hidden = !v.loaded
-	v.nextSteps.Hidden = !v.loaded || !v.env.Connected() || v.listing.Load().count > 0
+	current := v.loaded && v.env.Connected()
+	v.nextSteps.show(current && v.listing.Load().count == 0, current && v.health.OnTrial)
 
 	for _, c := range []*card{v.heads, v.refusals, v.folders, v.devices, v.storage, v.backup} {
 		c.layOut()

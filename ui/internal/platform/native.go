@@ -75,3 +75,19 @@ func handlePageKey(c fyne.Canvas, key glfw.Key) (handled bool) {
 
 // OnTrayClick calls f on the UI thread when the tray icon is clicked.
 func OnTrayClick(f func()) { systray.SetOnTapped(func() { fyne.Do(f) }) }
+
+// IsMaximized reports whether w is maximized.
+func IsMaximized(w fyne.Window) (maximized bool) {
+	withView(w, func(view *glfw.Window) { maximized = view.GetAttrib(glfw.Maximized) == glfw.True })
+	return maximized
+}
+
+// Maximize maximizes w.
+func Maximize(w fyne.Window) { withView(w, func(view *glfw.Window) { view.Maximize() }) }
+
+// withView calls f with the native window, unless w has none yet.
+func withView(w fyne.Window, f func(*glfw.Window)) {
+	if native, ok := w.(interface{ RunWithContext(f func()) }); ok {
+		native.RunWithContext(func() { f(glfw.GetCurrentContext()) })
+	}
+}

@@ -9,3 +9,9 @@ func HandleDialogKeys(fyne.Window) {}
 
 // OnTrayClick does nothing, because Fyne's test driver has no tray.
 func OnTrayClick(func()) {}
+
+// IsMaximized returns false, because Fyne's test driver has no native window.
+func IsMaximized(fyne.Window) bool { return false }
+
+// Maximize does nothing, because Fyne's test driver has no native window.
+func Maximize(fyne.Window) {}

@@ -11,11 +11,13 @@ import (
 	"hearth/internal/escape"
 )
 
-// Notify shows a desktop notification with untrusted text. It can block.
-func Notify(a fyne.App, title, body string) error {
-	a.SendNotification(fyne.NewNotification(escape.Notification(runtime.GOOS, title, body)))
+// Notify shows a desktop notification with untrusted text. It can block. On Linux, a click on the
+// notification calls onClick on the UI thread.
+func Notify(a fyne.App, title, body string, onClick func()) error {
+	n := fyne.NewNotification(escape.Notification(runtime.GOOS, title, body))
 	if _, onDesktop := a.(desktop.App); !onDesktop {
+		a.SendNotification(n)
 		return nil
 	}
-	return checkNotifyService() // Fyne only logs a failure
+	return notifyDesktop(a, n, onClick)
 }

@@ -33,8 +33,9 @@ const (
 	toastTimeout = 30 * time.Second
 )
 
-// Notify shows a desktop notification with untrusted text. It can block.
-func Notify(a fyne.App, title, body string) error {
+// Notify shows a desktop notification with untrusted text. It can block. A click on it is not
+// reported.
+func Notify(a fyne.App, title, body string, _ func()) error {
 	// A toast shows a few lines, and its XML may have at most 5 kB.
 	title, body = escape.Notification(runtime.GOOS, fmt.Sprintf("%.100s", title), fmt.Sprintf("%.400s", body))
 	name := a.Metadata().Name

@@ -25,8 +25,9 @@ type Tray struct {
 // TrayActions holds the callbacks of the tray menu.
 type TrayActions struct {
 	Show       func()
-	Share      func(on bool) // turns sharing on, or all network access off
-	Disconnect func()        // ends the link
+	ShowIssue  func(title string) // title may also be the line that counts further issues
+	Share      func(on bool)      // turns sharing on, or all network access off
+	Disconnect func()             // ends the link
 	Quit       func()
 }
 
@@ -163,7 +164,7 @@ func (t *Tray) items() []*fyne.MenuItem {
 	}
 	for _, title := range s.issues {
 		if title != "" {
-			items = append(items, widgets.NewMenuItem(render.Line(title, format.MaxLineLen), t.actions.Show))
+			items = append(items, widgets.NewMenuItem(render.Line(title, format.MaxLineLen), func() { t.actions.ShowIssue(title) }))
 		}
 	}
 	items = append(items, fyne.NewMenuItemSeparator(), window)

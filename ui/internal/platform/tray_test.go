@@ -26,9 +26,10 @@ func TestTrayMenu(t *testing.T) {
 	host := &fakeTray{}
 	var calls []string
 	tr := NewTray(host, TrayActions{
-		Show:  func() { calls = append(calls, "show") },
-		Share: func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
-		Quit:  func() { calls = append(calls, "quit") },
+		Show:      func() { calls = append(calls, "show") },
+		ShowIssue: func(title string) { calls = append(calls, title) },
+		Share:     func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
+		Quit:      func() { calls = append(calls, "quit") },
 	}, false)
 	o := console.Overview{Name: "Shelf", URLs: []string{"http://127.0.0.1:2451"}}
 	const copyLAN, copyLocal = "Copy 192.168.1.20:2451 (for other devices)", "Copy 127.0.0.1:2451 (for apps on this computer)"
@@ -82,7 +83,7 @@ func TestTrayMenu(t *testing.T) {
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
 	}
-	if want := []string{"show", "open", "quit", "show", "close", "quit", "show", "quit", "show", "quit", "show", "open", "quit"}; !slices.Equal(slices.Compact(calls), want) {
+	if want := []string{"show", "open", "quit", "show", "close", "quit", "a", "show", "quit", "a", "b", "c", "2 more issues", "show", "quit", "show", "open", "quit"}; !slices.Equal(slices.Compact(calls), want) {
 		t.Errorf("actions = %q", calls)
 	}
 	tr.ShowUnreachable()

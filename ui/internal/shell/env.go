@@ -89,6 +89,9 @@ type Env struct {
 	// Folders is nil if the program syncs no folders.
 	Folders console.Folders
 
+	// SampleCommand is a shell command that writes an entry to the relay. It may be empty.
+	SampleCommand string
+
 	// State is saved with SaveState.
 	State *State
 

@@ -42,6 +42,18 @@ func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
 	return container.NewBorder(nil, nil, left, nil, widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Notice(m.Title, color, m.Advice, other, button)))
 }
 
+// Screen returns the link to the screen that shows the issue. Unlike m.Link, it starts no action.
+func (m Issue) Screen() Link {
+	switch m.Link.To {
+	case ToStream, ToStreams, ToRefusals, ToAutomations, ToDeadLetters, ToHeldRuns,
+		ToDevices, ToPhones, ToNetwork, ToSettings, ToBackups, ToSyncedFolders:
+		if m.Button != "" {
+			return m.Link
+		}
+	}
+	return Link{To: ToOverview}
+}
+
 // Severity ranks issues.
 type Severity int
 
@@ -72,6 +84,8 @@ type Destination int
 // Destinations of a Link.
 const (
 	ToStream Destination = iota
+	ToOverview
+	ToAppGuide // opens the browser
 	ToStreams
 	ToRefusals
 	ToAutomations

@@ -111,6 +111,7 @@ func New(env *shell.Env) *Screen {
 		),
 		widgets.HBox(style.SmallGap, v.urlLabel, widgets.NewCopyButton("Copy address", func() string { return v.url }).Button),
 		widgets.NewParagraph("An app on another device needs an access key, which “Add device…” creates. The stream appears here after the first write.", style.ColorMuted),
+		newSampleCommand(env.SampleCommand),
 		widgets.HBox(style.SmallGap, v.newButtons(), v.systemButton),
 	)))
 	v.body = container.NewStack(widgets.VBox(0, tabs(1), widgets.NewLabel("Loading streams…", style.ColorMuted)))
@@ -145,7 +146,8 @@ func (v *Screen) newButtons() fyne.CanvasObject {
 	send, load := widgets.NewButton("Send test event…", v.sendTestEvent), widgets.NewButton("Import…", v.importStreams)
 	send.Hidden = v.env.Missing.Publisher
 	load.Hidden = v.env.Missing.Archives
-	return widgets.HBox(style.SmallGap, send, load)
+	guide := widgets.NewButton("Guide for apps", func() { v.env.Navigate(shell.Link{To: shell.ToAppGuide}) })
+	return widgets.HBox(style.SmallGap, guide, send, load)
 }
 
 // listActions returns the menu of the list. It can sort by the columns that a narrow list hides.

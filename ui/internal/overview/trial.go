@@ -1,0 +1,55 @@
+package overview
+
+import (
+	"context"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/internal/problem"
+	"hearth/relay/console"
+)
+
+// A relay is on trial while it holds no more than a person types on the first day to try it.
+const (
+	trialPeriod     = 24 * time.Hour
+	maxTrialStreams = 16
+	maxTrialEntries = 100
+	maxTrialBytes   = 64 << 10
+)
+
+// TrialEnd returns the time until which a missing backup is a next step instead of an issue. It
+// returns zero for a relay with a backup or with real data, such as a folder, and if in doubt.
+func TrialEnd(ctx context.Context, owner admin.Owner, f problem.Facts, now time.Time) time.Time {
+	if !f.Problems().Has(problem.NoBackup) {
+		return time.Time{}
+	}
+
+	list, err := owner.Streams(ctx, console.StreamRef{}, maxTrialStreams+1)
+	if err != nil {
+		return time.Time{}
+	}
+	return trialEndOf(list, now)
+}
+
+func trialEndOf(list []console.Stream, now time.Time) (end time.Time) {
+	var entries, size uint64
+	for _, s := range list {
+		if isOwn(&s) {
+			continue
+		}
+		if s.Blobs > 0 || now.Sub(s.CreatedAt).Abs() >= trialPeriod { // the clock may have been wrong
+			return time.Time{}
+		}
+
+		entries += s.Head
+		size += s.Bytes
+		if streamEnd := s.CreatedAt.Add(trialPeriod); end.IsZero() || streamEnd.Before(end) {
+			end = streamEnd
+		}
+	}
+
+	if len(list) > maxTrialStreams || entries > maxTrialEntries || size > maxTrialBytes {
+		return time.Time{}
+	}
+	return end
+}
