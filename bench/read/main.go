@@ -1,6 +1,6 @@
 //go:build linux
 
-// Read measures searching and saving with "hearth read", beside LIKE in sqlite3.
+// Read measures searching and saving with "hearth read", beside sqlite3.
 //
 // Usage:
 //
@@ -8,13 +8,11 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"log"
-	"math"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -23,10 +21,10 @@ import (
 )
 
 const (
-	largeEvents = 1_000_000
+	largeEvents = 300_000
 	smallEvents = 10_000
 	notes       = 100_000
-	rareEvery   = 50_000 // lines
+	rareEvery   = 20_000 // lines
 	rounds      = 7
 )
 
@@ -53,7 +51,7 @@ func run(program string) error {
 	defer func() { _ = os.RemoveAll(dir) }()
 
 	r := &relay{program: program, dir: dir}
-	for _, step := range []func(context.Context, *relay) error{fill, search, goToTime, memory, searchUnlocked} {
+	for _, step := range []func(context.Context, *relay) error{fill, memory, search, searchBound, goToTime, searchUnlocked} {
 		if err := r.start(ctx); err != nil {
 			return err
 		}
@@ -64,44 +62,6 @@ func run(program string) error {
 		}
 	}
 	return nil
-}
-
-// writeReadings writes a file of events, of which a few are from the garage.
-func writeReadings(path string, count int) error {
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-
-	w := bufio.NewWriter(f)
-	rooms := []string{"attic", "Kitchen", "living room", "Büro", "guest room"}
-	for i := range count {
-		room := rooms[i%len(rooms)]
-		if i%rareEvery == 0 {
-			room = "Garage"
-		}
-		celsius := 17 + 4*math.Sin(float64(i)/3000)
-		fmt.Fprintf(w, `{"type":"temperature","room":%q,"celsius":%.1f,"sensor":{"battery":%d}}`+"\n", room, celsius, i%100)
-	}
-	return w.Flush()
-}
-
-func fill(ctx context.Context, r *relay) error {
-	for name, count := range map[string]int{"large": largeEvents, "small": smallEvents, "notes": notes} {
-		if err := writeReadings(filepath.Join(r.dir, name), count); err != nil {
-			return err
-		}
-	}
-
-	return r.command(ctx, "sh", "-ec", `
-		"$0" publish large - <large
-		"$0" publish small - <small
-		echo correct horse battery >passphrase
-		"$0" append notes - --passphrase-file passphrase <notes
-		"$0" follow large --once >lines
-		sqlite3 lines.db 'CREATE TABLE lines(line TEXT)' '.mode ascii' '.separator \t \n' '.import lines lines'
-		rm lines large`, r.program).Run()
 }
 
 // medians runs the tasks in turn, and returns the median seconds of each.
@@ -136,25 +96,12 @@ func printing(ctx context.Context, r *relay, lines int, program string, args ...
 	}
 }
 
-func search(ctx context.Context, r *relay) error {
-	const matches = largeEvents / rareEvery
-	s, err := medians(rounds,
-		printing(ctx, r, matches, r.program, "read", "large", "--match", "garage"),
-		printing(ctx, r, matches, "sqlite3", "lines.db", "SELECT line FROM lines WHERE line LIKE '%garage%'"),
-	)
-	if err != nil {
-		return err
-	}
-	fmt.Printf("rare word: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: 1.0)\n", s[0], s[1], s[1]/s[0])
-	return nil
-}
-
 // goToTime times the window's request for the times of events throughout each stream.
 func goToTime(ctx context.Context, r *relay) error {
 	const targets = 101
 	var tasks []func() error
 	for i, count := range []int{largeEvents, smallEvents} {
-		stream := []string{"large", "small"}[i]
+		stream := []string{"batches", "small"}[i]
 		var paths []string
 		for target := range targets {
 			var page []struct{ TS string }
@@ -180,7 +127,8 @@ func goToTime(ctx context.Context, r *relay) error {
 	return nil
 }
 
-// memory reports the growth of both processes' peaks over those of reading one event.
+// memory reports the growth of both processes' peaks over those of reading one event. It runs
+// before this process grows, because a child inherits its peak.
 func memory(ctx context.Context, r *relay) error {
 	commandBase, relayBase, err := r.peaks(ctx, "read", "small", "--last", "1")
 	if err != nil {
@@ -189,7 +137,7 @@ func memory(ctx context.Context, r *relay) error {
 
 	for _, format := range []string{"--json", "--csv"} {
 		start := time.Now()
-		commandPeak, relayPeak, err := r.peaks(ctx, "read", "large", "--match", "temperature", format)
+		commandPeak, relayPeak, err := r.peaks(ctx, "read", "singles", "--search", "temperature", format)
 		if err != nil {
 			return err
 		}
@@ -201,7 +149,7 @@ func memory(ctx context.Context, r *relay) error {
 
 func searchUnlocked(ctx context.Context, r *relay) error {
 	s, err := medians(rounds,
-		printing(ctx, r, notes/rareEvery, r.program, "read", "notes", "--passphrase-file", "passphrase", "--match", "garage"),
+		printing(ctx, r, notes/rareEvery, r.program, "read", "notes", "--passphrase-file", "passphrase", "--search", "garage"),
 		printing(ctx, r, 0, r.program, "read", "notes", "--passphrase-file", "passphrase", "--last", "0"),
 	)
 	if err != nil {

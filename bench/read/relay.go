@@ -57,18 +57,26 @@ func (r *relay) stop() {
 
 // get decodes the response to a request of the owner.
 func (r *relay) get(ctx context.Context, path string, result any) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.run.URL+path, http.NoBody)
+	return r.request(ctx, r.run.Token, http.MethodGet, path, "", result)
+}
+
+var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: sensors}}
+
+// request sends and receives JSON.
+func (r *relay) request(ctx context.Context, token, method, path, body string, result any) error {
+	request, err := http.NewRequestWithContext(ctx, method, r.run.URL+path, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
-	request.Header.Set("Authorization", "Bearer "+r.run.Token)
+	request.Header.Set("Authorization", "Bearer "+token)
+	request.Header.Set("Content-Type", "application/json")
 
-	response, err := http.DefaultClient.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
+	if response.StatusCode >= http.StatusMultipleChoices {
 		return fmt.Errorf("%s: %s", path, response.Status)
 	}
 	return json.NewDecoder(response.Body).Decode(result)

@@ -1,0 +1,94 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"zombiezen.com/go/sqlite"
+	"zombiezen.com/go/sqlite/sqlitex"
+)
+
+// csvColumns selects the columns of "hearth read --csv". It leaves the time and the writer unconverted.
+const csvColumns = `json_extract(line, '$.seq'), json_extract(line, '$.ts'), json_extract(line, '$.event.type'),
+	json_extract(line, '$.actor.name'), json_extract(line, '$.event.room'), json_extract(line, '$.event.celsius'),
+	json_extract(line, '$.event.sensor.battery')`
+
+func search(ctx context.Context, r *relay) error {
+	// A relay verifies all streams from ten seconds after its start, which would slow the later rounds.
+	restart := func() error {
+		r.stop()
+		return r.start(ctx)
+	}
+
+	const matches = largeEvents / rareEvery
+	for _, stream := range []string{"singles", "batches"} {
+		for _, work := range []struct {
+			flag   string
+			lines  int
+			rounds int
+			sqlite []string
+		}{
+			{"--search=garage", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%garage%'"}},
+			{"--search=celsius>59.9", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.celsius') > 59.9"}},
+			{"--csv", largeEvents + 1, 3, []string{"-csv", "SELECT 'header'", "SELECT " + csvColumns + " FROM " + stream}},
+		} {
+			s, err := medians(work.rounds,
+				printing(ctx, r, work.lines, r.program, "read", stream, work.flag),
+				printing(ctx, r, work.lines, "sqlite3", append([]string{"lines.db"}, work.sqlite...)...),
+				restart,
+			)
+			if err != nil {
+				return err
+			}
+			fmt.Printf("%s, %s: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: 1.0)\n", stream, work.flag, s[0], s[1], s[1]/s[0])
+		}
+	}
+	return nil
+}
+
+// searchBound times the work that no search of single events can avoid: starting the command, and
+// stepping through the relay's rows with its SQLite library.
+func searchBound(ctx context.Context, r *relay) error {
+	const half = largeEvents / 2
+	step := func() error {
+		other := make(chan error)
+		go func() { other <- stepRows(r, half, half) }()
+		err := stepRows(r, 0, half)
+		return errors.Join(err, <-other)
+	}
+
+	s, err := medians(rounds, printing(ctx, r, 0, r.program, "read", "singles", "--last", "0"), step)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("singles, bound: starting the command %.3f s, stepping through the rows on two cores %.3f s\n", s[0], s[1])
+	return nil
+}
+
+// stepRows visits the rows of count single events after a position, and does not look at them.
+func stepRows(r *relay, after, count int) error {
+	conn, err := sqlite.OpenConn(filepath.Join(r.dir, "data", "hearth.db"), sqlite.OpenReadOnly)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+
+	const query = `SELECT body FROM run, (SELECT (key << 38) + ? AS start FROM stream WHERE name = 'singles')
+		WHERE id > start AND id <= start + ?`
+	rows := 0
+	err = sqlitex.ExecuteTransient(conn, query, &sqlitex.ExecOptions{
+		Args: []any{after, count},
+		ResultFunc: func(*sqlite.Stmt) error {
+			rows++
+			return nil
+		},
+	})
+	if err == nil && rows != count {
+		return fmt.Errorf("%d single events take %d rows", count, rows)
+	}
+	return err
+}
