@@ -26,23 +26,17 @@ type ScanQuery struct {
 	Backward bool       `json:"backward,omitempty"`
 	Limit    int        `json:"limit,omitempty"` // matches
 
-	Text       string    `json:"text,omitempty"` // words that must all occur
+	Search     string    `json:"search,omitempty"` // terms that must all hold
+	Text       string    `json:"text,omitempty"`   // words that must all occur
 	Types      []string  `json:"types,omitempty"`
 	Actor      string    `json:"actor,omitempty"`       // a console.Actor.Participant value
 	Since      time.Time `json:"since,omitzero"`        // inclusive
 	Until      time.Time `json:"until,omitzero"`        // inclusive
 	KeyEntries bool      `json:"key_entries,omitempty"` // only the entries that hold a stream key
-
-	// A relay of 0.6 refuses these fields.
-	Search     string `json:"search,omitempty"`      // terms that must all hold
-	NewColumns bool   `json:"new_columns,omitempty"` // only the matches that add a column to the CSV of this scan
 }
 
-// ErrOldScan means that the relay has refused a query for which HasNewFields is true.
-var ErrOldScan = errors.New("the relay is too old for this scan")
-
-// HasNewFields reports whether a relay of 0.6 refuses the query.
-func (q ScanQuery) HasNewFields() bool { return q.Search != "" || q.NewColumns }
+// ErrOldScan means that a relay of 0.6 has refused a query because of its Search.
+var ErrOldScan = errors.New("the relay is too old for this search")
 
 // Range returns the first and last position of the query in a stream with the given head.
 // The range is empty if first exceeds last.

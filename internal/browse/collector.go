@@ -19,6 +19,9 @@ const (
 	maxMatches     = 1000
 	maxResultBytes = 512 << 10
 
+	// manyMatches is the number from which a result is allocated at its full size.
+	manyMatches = 32
+
 	// A result has only the first previewSize bytes of an entry that is larger than maxInline.
 	maxInline   = 256 << 10
 	previewSize = 8 << 10
@@ -30,7 +33,6 @@ type Collector struct {
 	events  bool
 	matcher *matcher
 	actors  actorCache
-	columns *table // of the matches so far, if the query asks for new columns
 
 	result                             admin.ScanResult
 	scanned, scannedBytes, resultBytes int
@@ -46,14 +48,10 @@ func NewCollector(s console.Stream, q admin.ScanQuery) (*Collector, error) {
 	if q.Limit <= 0 || q.Limit > maxMatches {
 		q.Limit = maxMatches
 	}
-	c := &Collector{
+	return &Collector{
 		query: q, events: s.Kind == console.KindEvents, matcher: m, actors: make(actorCache),
 		result: admin.ScanResult{Identity: s.Identity, Head: s.Head},
-	}
-	if q.NewColumns {
-		c.columns = newTable(c.events, nil)
-	}
-	return c, nil
+	}, nil
 }
 
 // Add examines the next entry in the order of the scan, and reports whether it matches and whether
@@ -63,11 +61,14 @@ func (c *Collector) Add(r *store.Record) (matched, more bool) {
 	c.scanned++
 	c.scannedBytes += len(r.Data)
 
-	matched = c.match(r) && (c.columns == nil || c.addsColumn(r))
+	matched = c.match(r)
 	if matched {
 		data := r.Data
 		if len(data) > maxInline {
 			data = data[:previewSize]
+		}
+		if len(c.result.Matches) == manyMatches {
+			c.result.Matches = slices.Grow(c.result.Matches, max(0, c.query.Limit-manyMatches))
 		}
 		c.resultBytes += len(data)
 		c.result.Matches = append(c.result.Matches, admin.ScanMatch{
@@ -82,7 +83,10 @@ func (c *Collector) Add(r *store.Record) (matched, more bool) {
 // Skip passes over the next segment if its bytes show that it has no match. If it does, more
 // reports whether the scan should continue. Only events are skipped, because entries can be CBOR.
 func (c *Collector) Skip(s store.Segment) (skipped, more bool) {
-	if !c.events || c.matcher == nil || c.matcher.mayContain(s.Wire) {
+	if !c.events || c.matcher == nil {
+		return false, true
+	}
+	if c.matcher.mayHaveNumbers(s.Wire) && c.matcher.mayContain(s.Wire) {
 		return false, true
 	}
 
@@ -118,7 +122,7 @@ func (c *Collector) match(r *store.Record) bool {
 }
 
 func (c *Collector) matchEvent(r *store.Record) bool {
-	if c.matcher != nil && !c.matcher.mayMatch(r.Data) {
+	if c.matcher != nil && (!c.matcher.mayHaveNumbers(r.Data) || !c.matcher.mayMatch(r.Data)) {
 		return false
 	}
 
@@ -140,14 +144,6 @@ func (c *Collector) matchEvent(r *store.Record) bool {
 	default:
 		return c.matcher == nil || c.matcher.matchEvent(e, r.Data)
 	}
-}
-
-func (c *Collector) addsColumn(r *store.Record) bool {
-	m := admin.ScanMatch{Data: r.Data}
-	if c.events {
-		return c.columns.extend(eventRecord(m, c.actors))
-	}
-	return c.columns.extend(entryRecord(m, nil))
 }
 
 func (c *Collector) filtersEnvelopes() bool { return len(c.query.Types) > 0 || c.query.Actor != "" }

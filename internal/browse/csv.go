@@ -21,40 +21,45 @@ const maxColumns = 100
 // byteOrderMark tells a spreadsheet that the file is UTF-8.
 const byteOrderMark = "\uFEFF"
 
-// saveCSV reads the matches twice: for the header, and for the rows. Keeping the rows instead
-// would take unbounded memory, or put decrypted entries into a temporary file. For the header,
-// the relay sends only the matches that add a column.
+// saveCSV reads all matches for the header, and keeps their rows. If the buffer fills, it reads
+// the remaining matches again, because a temporary file would hold decrypted entries.
 func (r *Reader) saveCSV(ctx context.Context, out io.Writer, q Query, progress func(done, total uint64)) (uint64, error) {
 	devices, err := r.deviceNames(ctx)
 	if err != nil {
 		return 0, err
 	}
 
-	samples := q
-	samples.newColumns = !r.Unlocked() && q.Limit <= 0
-
 	t := newTable(r.events, devices)
-	last := uint64(0)
-	for page, err := range r.Pages(ctx, samples) {
+	var buffer rowBuffer
+	var count, total uint64
+	rest := q
+	rest.Skipped = nil // the first pass reports them
+	for page, err := range r.Pages(ctx, q) {
 		if err != nil {
 			return 0, err
 		}
 		for _, record := range page.Records {
-			if !r.omits(record) {
-				t.fill(record)
+			if !r.omits(record) && buffer.add(t.encode(record)) {
+				rest.After = record.Position
+				count++
 			}
 		}
-		last = page.Last
-		progress(page.Done/2, page.Total)
+		rest.Before = page.Last + 1 // newer entries may have other fields
+		total = page.Total
+		progress(page.Done/2, total)
 	}
 
-	if _, err := out.Write(t.header()); err != nil {
+	if err := t.writeStart(out, &buffer); err != nil {
 		return 0, err
 	}
+	if !buffer.isFull() {
+		progress(total, total)
+		return count, nil
+	}
 
-	q.Before = last + 1 // newer entries may have other fields
-	secondHalf := func(done, total uint64) { progress((total+done)/2, total) }
-	return r.writeLines(ctx, out, q, secondHalf, t.appendRow)
+	secondHalf := func(done, remaining uint64) { progress(total-(remaining-done)/2, total) }
+	more, err := r.writeLines(ctx, out, rest, secondHalf, t.appendRow)
+	return count + more, err
 }
 
 // deviceNames returns the names of the access keys by their IDs, if the source lists them.
@@ -83,19 +88,12 @@ type table struct {
 	names    []string
 	index    map[string]int // of names
 	cells    [][]byte       // of the current row, encoded
+	line     []byte         // the buffer of encode
 	overflow bool           // some record does not fit the columns
 }
 
 func newTable(events bool, devices map[string]string) *table {
 	return &table{events: events, devices: devices, walker: walker{indexes: true}, index: make(map[string]int)}
-}
-
-// extend adds the columns that a record needs, and reports whether that changes the header.
-func (t *table) extend(r Record) bool {
-	columns := len(t.names)
-	overflow := t.overflow
-	t.fill(r)
-	return len(t.names) > columns || t.overflow != overflow
 }
 
 // fill sets the cells for a record, and adds the columns that it needs. It reports whether every
@@ -174,9 +172,27 @@ func (t *table) header() []byte {
 	return append(line, "\r\n"...)
 }
 
-func (t *table) appendRow(line []byte, r Record) []byte {
-	line = strconv.AppendUint(line, r.Position, 10)
-	line = r.Time.Local().AppendFormat(append(line, ','), time.DateTime)
+// writeStart writes the header and the buffered rows.
+func (t *table) writeStart(out io.Writer, buffer *rowBuffer) error {
+	line := t.header()
+	if _, err := out.Write(line); err != nil {
+		return err
+	}
+
+	return buffer.each(func(row csvRow) error {
+		line = t.appendPadded(line[:0], row)
+		_, err := out.Write(line)
+		return err
+	})
+}
+
+func (t *table) appendRow(line []byte, r Record) []byte { return t.appendPadded(line, t.encode(r)) }
+
+// encode returns the row of a record, which is valid until the next call. It adds the columns that
+// the record needs.
+func (t *table) encode(r Record) csvRow {
+	line := strconv.AppendUint(t.line[:0], r.Position, 10)
+	line = appendLocalTime(append(line, ','), r.Time)
 	if t.events {
 		line = appendCell(append(line, ','), []byte(r.Type))
 	} else {
@@ -189,18 +205,37 @@ func (t *table) appendRow(line []byte, r Record) []byte {
 	for _, cell := range t.cells {
 		line = append(append(line, ','), cell...)
 	}
+	t.line = line
 
-	if t.overflow {
-		line = append(line, ',')
-	}
+	row := csvRow{columns: len(t.cells), cells: line}
 	if !fits {
 		d := r.document()
 		if d.syntax == syntaxBinary {
 			d.source = base64.StdEncoding.AppendEncode(nil, d.source)
 		}
-		line = appendCell(line, d.source)
+		row.whole = appendCell(nil, d.source)
+	}
+	return row
+}
+
+// appendPadded appends a row with all columns of the header.
+func (t *table) appendPadded(line []byte, row csvRow) []byte {
+	line = append(line, row.cells...)
+	for range len(t.names) - row.columns {
+		line = append(line, ',')
+	}
+	if t.overflow {
+		line = append(append(line, ','), row.whole...)
 	}
 	return append(line, "\r\n"...)
+}
+
+// appendLocalTime appends t as time.DateTime does. Package time has a fast path only for RFC 3339.
+func appendLocalTime(line []byte, t time.Time) []byte {
+	line = t.Local().AppendFormat(line, time.RFC3339)
+	i := bytes.LastIndexByte(line, 'T')
+	line[i] = ' '
+	return line[:i+1+len(time.TimeOnly)]
 }
 
 // appendCell appends a number as it is, and text in quotes. An apostrophe precedes text that
@@ -217,11 +252,9 @@ func appendCell(line, value []byte) []byte {
 	if len(start) > 0 && strings.IndexByte("=+-@", start[0]) >= 0 {
 		line = append(line, '\'')
 	}
-	for _, c := range value {
-		if c == '"' {
-			line = append(line, '"')
-		}
-		line = append(line, c)
+	if bytes.IndexByte(value, '"') >= 0 {
+		value = bytes.ReplaceAll(value, []byte(`"`), []byte(`""`))
 	}
+	line = append(line, value...)
 	return append(line, '"')
 }

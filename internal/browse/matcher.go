@@ -24,6 +24,8 @@ type candidate struct {
 // It is not safe for concurrent use.
 type matcher struct {
 	prefilter
+	numbers []numberFilter
+
 	text       *wordMatcher
 	words      *wordMatcher
 	conditions []*condition
@@ -45,12 +47,21 @@ func newMatcher(text, search string) (*matcher, error) {
 	m.prefilter = newPrefilter(slices.Concat(m.text.words, newWords(s.required())))
 
 	for _, t := range s.terms {
-		m.conditions = append(m.conditions, newCondition(t, s.fragment))
+		c := newCondition(t, s.fragment)
+		m.conditions = append(m.conditions, c)
+		if f, ok := newNumberFilter(c); ok {
+			m.numbers = append(m.numbers, f)
+		}
 	}
 	if len(s.terms) > 0 && len(strings.Fields(search)) > 1 {
 		m.copied = newCopyMatcher(strings.TrimSpace(search), len(s.words) > 0)
 	}
 	return m, nil
+}
+
+// mayHaveNumbers applies the number filters to bytes that hold any number of envelopes.
+func (m *matcher) mayHaveNumbers(data []byte) bool {
+	return !slices.ContainsFunc(m.numbers, func(f numberFilter) bool { return !f.mayContain(data) })
 }
 
 // matchEntry tests the content of an entry.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"strings"
 
 	"hearth/internal/escape"
 )
@@ -97,8 +98,13 @@ func (r Record) walkIndexed(visit func(field) bool) {
 // parseNumber parses a decimal number. A leading plus sign marks a phone number instead.
 func parseNumber(text []byte) (float64, bool) {
 	text = bytes.TrimSpace(text)
-	if len(text) == 0 || text[0] == '+' || len(bytes.TrimLeft(text, "0123456789+-.eE")) > 0 {
+	if len(text) == 0 || text[0] == '+' {
 		return 0, false
+	}
+	for _, c := range text {
+		if !isDigit(c) && strings.IndexByte("+-.eE", c) < 0 {
+			return 0, false
+		}
 	}
 
 	n, err := strconv.ParseFloat(string(text), 64)

@@ -22,6 +22,7 @@ type pager struct {
 	preview   bool
 	parallel  bool
 	remaining int // matches
+	actors    actorCache
 	skipped   func(position uint64)
 
 	first, last uint64           // the whole range; 0 before the first scan
@@ -38,8 +39,7 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 	}
 	p.query = admin.ScanQuery{
 		Stream: admin.StreamName(r.ref), After: q.After, Before: q.Before, Backward: q.Backward,
-		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(),
-		KeyEntries: q.keyEntries, NewColumns: q.newColumns,
+		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(), KeyEntries: q.keyEntries,
 	}
 
 	if err := p.setText(ctx, q.Text, q.Search); err != nil {
@@ -196,13 +196,15 @@ func (p *pager) decodePending(ctx context.Context) (Page, error) {
 		page.Records = make([]Record, 0, len(p.pending.Matches))
 	}
 
-	actors := make(actorCache)
+	if p.actors == nil || len(p.actors) > maxMatches {
+		p.actors = make(actorCache)
+	}
 	for size := 0; len(p.pending.Matches) > 0; {
 		if size >= maxPageBytes || p.remaining == 0 {
 			return page, nil
 		}
 
-		record, err := p.decode(ctx, p.pending.Matches[0], actors)
+		record, err := p.decode(ctx, p.pending.Matches[0])
 		if err != nil {
 			return Page{}, err
 		}
@@ -228,7 +230,7 @@ func (p *pager) decodePending(ctx context.Context) (Page, error) {
 }
 
 // decode converts a match to a record. It fetches the rest of a large entry if that is needed.
-func (p *pager) decode(ctx context.Context, m admin.ScanMatch, actors actorCache) (Record, error) {
+func (p *pager) decode(ctx context.Context, m admin.ScanMatch) (Record, error) {
 	r := p.reader
 	if len(m.Data) < m.Size && (!p.preview || r.Unlocked()) {
 		data, err := r.source.EntryData(ctx, r.ref, m.Position)
@@ -239,7 +241,7 @@ func (p *pager) decode(ctx context.Context, m admin.ScanMatch, actors actorCache
 	}
 
 	if r.events {
-		return eventRecord(m, actors), nil
+		return eventRecord(m, p.actors), nil
 	}
 	return entryRecord(m, r.key), nil
 }

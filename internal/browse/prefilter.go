@@ -49,7 +49,7 @@ func splitAll(words [][]byte, isSeparator func(rune) bool) [][]byte {
 // mayContain tests bytes that hold any number of sources, such as a segment. It copies nothing.
 func (p *prefilter) mayContain(data []byte) bool {
 	for _, anchor := range p.anchors {
-		if !containsASCII(data, anchor) {
+		if indexASCII(data, anchor) < 0 {
 			return bytes.Contains(data, []byte(`\u00`)) // may be an escape of ASCII
 		}
 	}
@@ -71,18 +71,18 @@ func (p *prefilter) mayMatch(source []byte) bool {
 	return true
 }
 
-// containsASCII reports whether data contains an ASCII word in any letter case.
-func containsASCII(data, word []byte) bool {
-	for len(data) >= len(word) {
-		data = data[skipBlocks(data, word):]
-		for i := 0; i < 8 && len(data) >= len(word); i++ {
-			if data[0]|caseBit == word[0]|caseBit && bytes.EqualFold(data[:len(word)], word) {
-				return true
+// indexASCII returns the offset of an ASCII word in any letter case in data, or -1.
+func indexASCII(data, word []byte) int {
+	for rest := data; len(rest) >= len(word); {
+		rest = rest[skipBlocks(rest, word):]
+		for i := 0; i < 8 && len(rest) >= len(word); i++ {
+			if rest[0]|caseBit == word[0]|caseBit && bytes.EqualFold(rest[:len(word)], word) {
+				return len(data) - len(rest)
 			}
-			data = data[1:]
+			rest = rest[1:]
 		}
 	}
-	return false
+	return -1
 }
 
 // skipBlocks returns an offset before which word does not start in data. It compares the word's

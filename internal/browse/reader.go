@@ -58,7 +58,6 @@ type Query struct {
 	Skipped func(position uint64)
 
 	keyEntries bool
-	newColumns bool
 }
 
 // Page is one step of an iteration.

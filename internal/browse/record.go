@@ -128,7 +128,7 @@ func eventType(e store.Envelope) string {
 	return name
 }
 
-// actorCache holds the actors of one scan by their JSON.
+// actorCache holds actors by their JSON.
 type actorCache map[string]console.Actor
 
 func (c actorCache) parse(data []byte) console.Actor {

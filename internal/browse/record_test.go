@@ -2,6 +2,7 @@ package browse
 
 import (
 	"bytes"
+	"crypto/rand"
 	"encoding/csv"
 	"encoding/json"
 	"slices"
@@ -112,6 +113,17 @@ func TestCSV(t *testing.T) {
 		row := csvRows(t, entry(content))[1]
 		if len(row) > maxColumns+1 || row[len(row)-1] != content {
 			t.Errorf("%s lost fields: %q", content, row)
+		}
+	}
+}
+
+func TestRowBufferIsBounded(t *testing.T) {
+	var buffer rowBuffer
+	noise := make([]byte, blockSize)
+	rand.Read(noise)
+	for size := 0; buffer.add(csvRow{cells: noise}); size += len(noise) {
+		if size > maxBuffered {
+			t.Fatalf("the buffer holds %d bytes", size)
 		}
 	}
 }

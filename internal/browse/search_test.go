@@ -66,6 +66,12 @@ var searchTests = []struct {
 	},
 	{entry("\x1b[36mport\x1b[0m=80\x1b[1m80"), []string{"port=8080", "8080", `"t=8"`}, []string{"36m", "port=80"}},
 	{event(`{"type":"t","m":"\u001b[31mre\u001b[0md"}`), []string{"red", "m=red", `"m": "\u001b[31mre\u001b[0md"`}, []string{"31m"}},
+	{
+		event(`{"type":"min","MİN":-5,"at":"15:30","url":"/a?b=c","log.target":"x","note":"if max>9","tmax":1}`),
+		[]string{"min<-4", "at=15:30", "url=/a?b=c", "log.target=x", `note!=""`, "max>9"},
+		[]string{"min>-5", "at=15", "max>0"},
+	},
+	{event(`{"type":"t","n":1,"\u004e":7}`), []string{"n>6"}, []string{"n>7"}},
 	{entry("port 8443"), nil, []string{"56(84)"}},
 	{entry("PING a 56(84) bytes"), []string{"56(84)", "("}, []string{"["}},
 	{entry("\xbf\x61t\xc1\x18\x63\x01\x9f\x41\xff\xff\xff"), []string{"t>98", `{_ "t": 1(99), 1: [_ h'ff']}`, "1=h'ff'"}, []string{"t=1", "7(99)"}},
@@ -270,6 +276,7 @@ func FuzzSearch(f *testing.F) {
 			return
 		}
 		if e, err := store.ReadEnvelope([]byte(data)); err == nil {
+			m.mayHaveNumbers([]byte(data))
 			m.matchEvent(e, []byte(data))
 		}
 

@@ -56,12 +56,19 @@ func (w *walker) walk(d document, visit func(field) bool) {
 		token := rest[:tokenLen(rest)]
 		rest = trimSpace(rest[len(token):])
 
-		f, ok := w.consume(token, rest)
+		var next byte
+		if len(rest) > 0 {
+			next = rest[0]
+		}
+		if next == ':' || next == ',' {
+			rest = rest[1:]
+		}
+
+		value, ok := w.consume(token, next)
 		if !ok {
 			continue
 		}
-		f.path = w.path
-		f.shared = w.shared
+		f := field{path: w.path, shared: w.shared, value: value, quoted: token[0] == '"', null: string(token) == "null"}
 		w.shared = len(w.path)
 		if !visit(f) {
 			return
@@ -69,13 +76,8 @@ func (w *walker) walk(d document, visit func(field) bool) {
 	}
 }
 
-// consume processes a token that precedes rest, and reports whether it completes a field.
-func (w *walker) consume(token, rest []byte) (f field, ok bool) {
-	var next byte
-	if len(rest) > 0 {
-		next = rest[0]
-	}
-
+// consume processes a token that precedes the byte next, and reports whether it completes a field.
+func (w *walker) consume(token []byte, next byte) (value []byte, ok bool) {
 	switch c := token[0]; {
 	case c == '{' || c == '[':
 		w.beginValue()
@@ -84,7 +86,7 @@ func (w *walker) consume(token, rest []byte) (f field, ok bool) {
 		empty := w.top().count == 0
 		w.cutPath()
 		w.levels = w.levels[:max(1, len(w.levels)-1)]
-		return field{}, empty
+		return nil, empty
 	case isDelimiter[c]:
 	case next == '(' && isDigit(c): // a CBOR tag
 	case next == ':':
@@ -95,9 +97,9 @@ func (w *walker) consume(token, rest []byte) (f field, ok bool) {
 		w.path = append(w.path, w.unquote(token)...)
 	default:
 		w.beginValue()
-		return field{value: w.unquote(token), quoted: c == '"', null: string(token) == "null"}, true
+		return w.unquote(token), true
 	}
-	return field{}, false
+	return nil, false
 }
 
 func (w *walker) top() *level { return &w.levels[len(w.levels)-1] }

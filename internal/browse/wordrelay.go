@@ -31,7 +31,6 @@ func (r *Reader) scanWordRelay(ctx context.Context, q admin.ScanQuery) (admin.Sc
 	}
 
 	q.Search = ""
-	q.NewColumns = false
 	if m == nil {
 		return r.source.Scan(ctx, q)
 	}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"sync"
 
 	jsonv2 "github.com/go-json-experiment/json"
 
@@ -19,11 +20,17 @@ import (
 // in scans, and would spend most of its time on JSON. A relay of 0.6 responds with JSON anyway.
 const packedScanType = "application/vnd.hearth.scan"
 
+var packBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
 // packedScan responds with a packed result.
 type packedScan admin.ScanResult
 
 func (p packedScan) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
-	body := packScan(admin.ScanResult(p))
+	buffer := packBuffers.Get().(*[]byte)
+	defer packBuffers.Put(buffer)
+	body := packScan((*buffer)[:0], admin.ScanResult(p))
+	*buffer = body
+
 	w.Header().Set("Content-Type", packedScanType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
 	_, _ = w.Write(body)
@@ -40,7 +47,7 @@ func (c *Client) scan(ctx context.Context, path string, q admin.ScanQuery, resul
 
 	header := http.Header{"Content-Type": {"application/json"}, "Accept": {packedScanType}}
 	response, err := c.sendWithHeader(ctx, http.MethodPost, path, bytes.NewReader(payload), header)
-	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == "bad_request" && q.HasNewFields() {
+	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == "bad_request" && q.Search != "" {
 		return fmt.Errorf("%w: %w", admin.ErrOldScan, err)
 	}
 	if err != nil {

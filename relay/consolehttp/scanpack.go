@@ -13,16 +13,10 @@ const maxPackedMatches = 100_000
 
 var errPackedScan = errors.New("invalid response from the relay: the result of a scan is malformed")
 
-// packScan encodes the fields of a result in their order: numbers as varints, and strings and
+// packScan appends the fields of a result in their order: numbers as varints, and strings and
 // lists with their length first. Another layout needs another media type.
-func packScan(r admin.ScanResult) []byte {
-	const overhead = 128 // typical bytes beside the data
-	size := overhead
-	for _, m := range r.Matches {
-		size += overhead + len(m.Data)
-	}
-
-	b := appendSized(make([]byte, 0, size), r.Identity)
+func packScan(b []byte, r admin.ScanResult) []byte {
+	b = appendSized(b, r.Identity)
 	b = binary.AppendUvarint(b, r.Head)
 	b = binary.AppendUvarint(b, r.Last)
 	b = binary.AppendUvarint(b, uint64(len(r.Matches)))

@@ -2,6 +2,7 @@ package consolehttp
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,12 +14,12 @@ func TestPackedScan(t *testing.T) {
 		{Position: 1, WrittenAt: time.UnixMilli(1798603335123).UTC(), Link: "ab", EndsBatch: true, Size: 900, Data: []byte("start")},
 		{Position: 2, WrittenAt: time.UnixMilli(-1).UTC(), Epoch: 1<<32 - 1, Writer: "key", Data: []byte{}},
 	}}
-	body := packScan(want)
+	body := packScan(nil, want)
 	if got, err := unpackScan(body); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v", got, err)
 	}
 
-	invalid := [][]byte{append(body, 0), {0, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x7f}}
+	invalid := [][]byte{slices.Concat(body, []byte{0}), {0, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x7f}}
 	for n := range body {
 		invalid = append(invalid, body[:n])
 	}

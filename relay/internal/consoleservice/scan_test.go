@@ -3,6 +3,7 @@ package consoleservice_test
 import (
 	"bytes"
 	"context"
+	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -24,13 +25,12 @@ import (
 	"hearth/relay/internal/relaytest"
 )
 
-// asSixthRelease makes a handler scan as 0.6 does: it refuses new fields, and responds with JSON.
+// asSixthRelease makes a handler scan as 0.6 does: it refuses a search, and responds with JSON.
 func asSixthRelease(h http.Handler) http.Handler {
-	unknown := strings.NewReplacer(`"search":`, `"unknown":`, `"new_columns":`, `"unknown":`)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		r = r.Clone(r.Context())
-		r.Body = io.NopCloser(strings.NewReader(unknown.Replace(string(body))))
+		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"search":`), []byte(`"unknown":`))))
 		r.Header.Del("Accept")
 		h.ServeHTTP(w, r)
 	})
@@ -280,18 +280,33 @@ func TestUnlock(t *testing.T) {
 	test(t, browse.NewReader(wordlessSource{srv.Console().(browse.Source)}, srv.Stream(t, "notes")))
 }
 
-// The header has the columns of all matches, and no others.
-func TestCSVHeader(t *testing.T) {
+// Every row has the columns of all matches, also if it is too large to wait in memory for the header.
+func TestCSVColumns(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
-	srv.Append(t, "notes", 1, bytes.Fields([]byte(`{"a":1} {"a":2} {"a":0,"x":1} {"b":4,"a":3} {"a":5,"a":6}`))...)
+	for _, size := range []int{1, 100_000, 300_000} {
+		name := fmt.Sprint("notes", size)
+		long := strings.Repeat("x", size)
+		entries := `{"a":1} {"a":2,"a":3} {"a":0,"x":1} {"b":"` + long + `","a":4} {"a":5,"c":6}`
+		srv.Append(t, name, 1, bytes.Fields([]byte(entries))...)
 
-	eachReader(t, srv.Console(), "notes", func(t *testing.T, r *browse.Reader) {
-		var out strings.Builder
-		count, err := r.Save(t.Context(), &out, browse.CSV, browse.Query{Search: "a>0"}, nil)
-		if count != 4 || err != nil || !strings.Contains(out.String(), `writer,"a","b","whole content"`) {
-			t.Errorf("%d rows, %v: %q", count, err, &out)
-		}
-	})
+		eachReader(t, srv.Console(), name, func(t *testing.T, r *browse.Reader) {
+			var out bytes.Buffer
+			count, err := r.Save(t.Context(), &out, browse.CSV, browse.Query{Search: "a>0"}, nil)
+			if count != 4 || err != nil {
+				t.Fatalf("%d rows, %v", count, err)
+			}
+
+			rows, err := csv.NewReader(&out).ReadAll()
+			var got []string
+			for _, row := range rows {
+				got = append(got, strings.Join(row[4:], "|"))
+			}
+			want := []string{"a|b|c|whole content", "1|||", `2|||{"a":2,"a":3}`, "4|" + long + "||", "5||6|"}
+			if !slices.Equal(got, want) {
+				t.Errorf("got %.40q, %v", got, err)
+			}
+		})
+	}
 }
 
 func TestCSVNamesDevices(t *testing.T) {

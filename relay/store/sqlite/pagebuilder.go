@@ -136,13 +136,18 @@ func (r segmentRow) skipTo(body []byte, seq uint64) (e protocol.Entry, rest []by
 // columnNoCopy returns a column's bytes in SQLite's memory. They are read-only and valid
 // until the statement's next step.
 func columnNoCopy(stmt *sqlite.Stmt, column int) []byte {
-	var b borrowedBytes
-	_, _ = stmt.ColumnReader(column).WriteTo(&b) // makes a single Write call
-	return b
+	return new(borrowedBytes).read(stmt, column)
 }
 
 // borrowedBytes is an io.Writer that retains its argument without copying.
 type borrowedBytes []byte
+
+// read is like columnNoCopy, but saves a loop one allocation for each row.
+func (b *borrowedBytes) read(stmt *sqlite.Stmt, column int) []byte {
+	*b = nil
+	_, _ = stmt.ColumnReader(column).WriteTo(b) // makes a single Write call, or none for an empty column
+	return *b
+}
 
 func (b *borrowedBytes) Write(p []byte) (int, error) {
 	*b = p

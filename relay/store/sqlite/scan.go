@@ -12,7 +12,7 @@ import (
 
 // segmentsForward selects a stream's segments, starting with the one that contains a position.
 // It has the columns of segmentsBackward.
-const segmentsForward = `SELECT id, count, bytes, body, written_at, coalesce(writer, '') FROM run
+const segmentsForward = `SELECT id, count, bytes, body, written_at, writer FROM run
 	WHERE id >= (SELECT max(id) FROM run WHERE id BETWEEN ?1 AND ?2) AND id <= ?3 ORDER BY id`
 
 // Scan visits the entries at the positions from and to, and all between, until visit returns
@@ -60,6 +60,7 @@ func (r *Reader) scan(conn *connection, s streamRow, from, to uint64, skip func(
 
 	var entries []protocol.Entry
 	var record store.Record
+	var column borrowedBytes
 	for {
 		more, err := stmt.Step()
 		if err != nil {
@@ -76,7 +77,7 @@ func (r *Reader) scan(conn *connection, s streamRow, from, to uint64, skip func(
 			from = seg.first - 1
 		}
 
-		seg.body = columnNoCopy(stmt, 3)
+		seg.body = column.read(stmt, 3)
 		if skip != nil {
 			skipped, more := skip(store.Segment{First: seg.first, Count: seg.count, Bytes: seg.bytes, Wire: seg.body})
 			isFinal := seg.first <= to && to <= seg.last()
@@ -97,7 +98,7 @@ func (r *Reader) scan(conn *connection, s streamRow, from, to uint64, skip func(
 		}
 
 		record.WrittenAt = time.UnixMilli(stmt.ColumnInt64(4)).UTC()
-		record.Writer = stmt.ColumnText(5)
+		record.Writer = string(column.read(stmt, 5))
 		for _, record.Entry = range entries {
 			if !visit(&record) || record.Seq == to {
 				return nil
