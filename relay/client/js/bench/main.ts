@@ -94,6 +94,6 @@ for (const [platform, open] of Object.entries({ Node: openInNode, Chromium: open
 }
 
 const size = gzipSync(await bundle("export * from '../src/index.js'; export * from '../src/yjs.js'", ['yjs'])).length / 1000
-row('bundle without Yjs, gzipped', '', `${size.toFixed(1)} kB`, '40 kB', size <= 40)
+row('bundle without Yjs, gzipped', '', `${size.toFixed(1)} kB`, '42 kB', size <= 42)
 
 process.exit() // stops the programs

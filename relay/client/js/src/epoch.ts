@@ -9,6 +9,8 @@ import type { Options } from './types.js'
 export interface Item {
   epoch: number | undefined
   data: Uint8Array
+  /** Set if the item may have been sent before, so that other devices can recognize it. */
+  id?: Uint8Array | undefined
 }
 
 /** The version of the app that runs in a tab. */

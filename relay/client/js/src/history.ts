@@ -4,10 +4,11 @@ import { equal, random, utf8 } from './bytes.js'
 import type { Entry } from './chain.js'
 import { checkEpoch } from './epoch.js'
 import { HearthError, hasCode } from './errors.js'
+import { initialID } from './itemid.js'
 import { lock, type Secrets } from './keyentry.js'
 import { readOtherKeyEntries, unlockAny } from './passphrase.js'
 import type { Remote } from './remote.js'
-import { DEVICE_SIZE, KEY_SIZE, Key } from './seal.js'
+import { KEY_SIZE, Key } from './seal.js'
 import { findSnapshot } from './snapshot.js'
 import type { History } from './state.js'
 import { Refusal } from './wire.js'
@@ -26,6 +27,12 @@ export interface Joined {
   key: Key
   history: History
   head: number
+}
+
+/** A decrypted entry, with its device field and its ciphertext. */
+interface Opened extends Entry {
+  device: Uint8Array
+  sealed: Uint8Array
 }
 
 /** Reads and unlocks the key entry. With a template, it first creates a missing stream. */
@@ -66,14 +73,14 @@ export async function readToHead(remote: Remote, history: History, epoch: number
 }
 
 /** Decrypts entries one at a time, and skips foreign ones. It refuses the log of a synced folder, which an app's items would spoil. */
-export function* openItems(key: Key, entries: Iterable<Entry>): Generator<Entry> {
+export function* openItems(key: Key, entries: Iterable<Entry>): Generator<Opened> {
   for (const { data, epoch } of entries) {
     const item = key.openItem(data, epoch)
-    if (item && equal(item.subarray(0, FOLDER_MAGIC.length), FOLDER_MAGIC)) {
+    if (item && equal(item.data.subarray(0, FOLDER_MAGIC.length), FOLDER_MAGIC)) {
       throw new HearthError('invalid', 'the stream is a synced folder: choose another name, or a key for another space')
     }
     if (item) {
-      yield { epoch, data: item }
+      yield { epoch, data: item.data, device: item.device, sealed: data }
     }
   }
 }
@@ -90,8 +97,7 @@ async function create(remote: Remote, secrets: Secrets, template: Template, sign
     keyEntry = await lock(key, secrets.passphrase)
   }
 
-  const device = random(DEVICE_SIZE)
-  const entries = template.initial.map((item) => key.sealItem(item, device, template.epoch))
+  const entries = template.initial.map((item) => key.sealItem(item, initialID(item), template.epoch))
   try {
     await remote.append(undefined, template.epoch, [keyEntry, ...entries], signal)
   } catch (error) {

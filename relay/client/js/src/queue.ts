@@ -76,8 +76,8 @@ export async function adaptBatch(replica: Replica, sent: State, error: unknown):
 
 /** Encrypts items for the queue of a state. */
 export function sealItems(key: Key, state: State, items: Item[]): Queued[] {
-  return items.map(({ epoch, data }) => {
-    const sealed = key.sealItem(data, state.device, epoch ?? state.epoch)
+  return items.map(({ epoch, data, id }) => {
+    const sealed = key.sealItem(data, id ?? state.device, epoch ?? state.epoch)
     return epoch === undefined ? sealed : { epoch, data: sealed }
   })
 }
@@ -101,7 +101,7 @@ function upgradeBatch(replica: Replica): Change {
   const { key, state, epoch, upgrade } = replica
   const from = sealedEpoch(state, state.queue[0])
 
-  const items = replica.queuedItems(state.fixed).map(({ data }) => ({ epoch, data: upgradeItem(upgrade, from, data) }))
+  const items = replica.queuedItems(state.fixed).map(({ data, id }) => ({ epoch, data: upgradeItem(upgrade, from, data), id }))
   if (items.some(({ data }) => data.length > MAX_ITEM)) {
     throw new HearthError('too_large', `cannot upgrade an item of epoch ${from}, so it stays queued: the result exceeds 16 MB`)
   }
@@ -116,27 +116,27 @@ function hasSameBatch(state: State, sent: State): boolean {
 
 /** Returns the number of leading entries that fit into a batch, which has one epoch. */
 function batchLength(queue: Queued[]): number {
-  return fit(inFirstEpoch(queue, appEpoch).map(bytesOf), BATCH_BYTES)
+  return fit(takeWhile(queue, (queued) => appEpoch(queued) === appEpoch(queue[0])).map(bytesOf), BATCH_BYTES)
 }
 
-/** Returns the leading elements that have the epoch of the first. */
-function inFirstEpoch<T>(list: T[], epochOf: (element: T | undefined) => number | undefined): T[] {
-  const end = list.findIndex((element) => epochOf(element) !== epochOf(list[0]))
+/** Returns the leading elements that pass a test. */
+function takeWhile<T>(list: T[], test: (element: T) => boolean): T[] {
+  const end = list.findIndex((element) => !test(element))
   return end < 0 ? list : list.slice(0, end)
 }
 
-/** Merges neighboring items of the app's own epoch. The handler could not write another format. */
+/** Merges neighboring items of the app's own epoch. The handler could not write another format, and a resent item would lose its ID. */
 function merge({ handler, epoch }: Replica, items: Item[]): Item[] {
   const merged: Item[] = []
   for (let start = 0; start < items.length; ) {
-    const next = inFirstEpoch(items.slice(start, start + MAX_MERGE), (item) => item?.epoch)
+    const next = takeWhile(items.slice(start, start + MAX_MERGE), (item) => item.epoch === epoch && !item.id)
     const parts = next.map(({ data }) => data)
-    const count = fit(parts, BATCH_BYTES)
-    const group = next.slice(0, count)
+    const count = Math.max(fit(parts, BATCH_BYTES), 1)
+    const group = items.slice(start, start + count)
     start += count
 
     try {
-      const data = count > 1 && group[0]?.epoch === epoch ? handler?.merge?.(parts.slice(0, count)) : undefined
+      const data = count > 1 ? handler?.merge?.(parts.slice(0, count)) : undefined
       merged.push(...(data ? [{ epoch, data }] : group))
     } catch {
       merged.push(...group)

@@ -3,6 +3,7 @@ import type { Entry } from './chain.js'
 import { checkEpoch, type Item, type Version } from './epoch.js'
 import { HearthError, wrap } from './errors.js'
 import { openItems } from './history.js'
+import { isItemID, itemID } from './itemid.js'
 import { resolveKey, type Secrets } from './keyentry.js'
 import { DEVICE_SIZE, type Key } from './seal.js'
 import { openSnapshot, snapshotEpoch } from './snapshot.js'
@@ -124,10 +125,13 @@ export class Replica {
 
   /** Decrypts the first count entries of the queue, or all. */
   queuedItems(count?: number): Item[] {
-    return this.state.queue.slice(0, count).flatMap((queued) => {
+    return this.state.queue.slice(0, count).flatMap((queued, index) => {
       // Only an app without an epoch lets items follow the stream's.
       const follows = this.epoch === undefined && appEpoch(queued) === undefined
-      return Array.from(openItems(this.key, this.#inEpoch([queued])), (item) => (follows ? { ...item, epoch: undefined } : item))
+      return Array.from(openItems(this.key, this.#inEpoch([queued])), (item) => {
+        const maybeSent = index < this.state.fixed || isItemID(item.device)
+        return { epoch: follows ? undefined : item.epoch, data: item.data, id: maybeSent ? itemID(item) : undefined }
+      })
     })
   }
 

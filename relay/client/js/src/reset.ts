@@ -1,8 +1,8 @@
-import { sha256 } from '@noble/hashes/sha2.js'
 import { equal, hex } from './bytes.js'
 import { type Item, upgradeItem } from './epoch.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { join, openItems, readToHead, skipToSnapshot, type Template } from './history.js'
+import { initialID, itemID } from './itemid.js'
 import { newerEntry } from './keyentry.js'
 import { MAX_ITEM, sealItems } from './queue.js'
 import type { Remote } from './remote.js'
@@ -131,19 +131,47 @@ function askHandler(replica: Replica, { key, history }: RelayCopy): Item[] | und
   return missing?.map((data) => ({ epoch: replica.epoch, data }))
 }
 
-/** Returns the items of the local copy that the relay lacks, and then the queue. */
+/** Returns the items of the local copy that the relay lacks, and then the queue. Each item on the relay matches one local item. */
 function compareItems(replica: Replica, { key, history }: RelayCopy): Item[] {
   const { snapshot, entries } = replica.state
   if (snapshot && !equal(snapshot, history.snapshot ?? new Uint8Array())) {
     throw new HearthError('unavailable', 'the local copy changed during the reset; call reset again')
   }
 
-  // An item that another device has sent again has a new ciphertext, and perhaps a newer format.
-  const digest = (item: Item): string => hex(sha256(inCurrentFormat(replica, item)))
-  const known = new Set(Array.from(openItems(key, history.entries), digest))
-  const lost = [...openItems(replica.key, entries)].filter((item) => !known.has(digest(item)))
-  const items: Item[] = replica.epoch === undefined ? lost.map(({ data }) => ({ epoch: undefined, data })) : lost
-  return items.concat(replica.queuedItems())
+  const positions = positionsByID({ key, history })
+  const take = (id: Uint8Array): number | undefined => positions.get(hex(id))?.shift()
+
+  const items: Item[] = []
+  let last = -1 // the furthest position so far; an item that must be sent comes after all positions
+  for (const item of openItems(replica.key, entries)) {
+    // A recreated stream has the initial items again, perhaps in a newer format.
+    const id = itemID(item)
+    const position = take(id) ?? take(initialID(item.data)) ?? take(initialID(inCurrentFormat(replica, item)))
+    if (position === undefined) {
+      items.push({ epoch: replica.epoch === undefined ? undefined : item.epoch, data: item.data, id })
+    }
+    last = Math.max(last, position ?? Infinity)
+  }
+
+  // A queued item that has overtaken a lost item is repeated, or a deletion would stay ahead of what it deletes.
+  for (const item of replica.queuedItems()) {
+    const position = item.id && positions.get(hex(item.id))?.find((position) => position > last)
+    if (position === undefined) {
+      items.push(item)
+    }
+    last = position ?? Infinity
+  }
+  return items
+}
+
+/** Returns the positions of each ID among the relay's items, counted from 0. */
+function positionsByID({ key, history }: RelayCopy): Map<string, number[]> {
+  const ids = Array.from(openItems(key, history.entries), (item) => hex(itemID(item)))
+  const positions = new Map<string, number[]>(ids.map((id) => [id, []]))
+  for (const [position, id] of ids.entries()) {
+    positions.get(id)?.push(position)
+  }
+  return positions
 }
 
 /** An item that cannot be converted is compared as it is. It fails only if the relay lacks it and refuses it. */

@@ -54,8 +54,8 @@ export class Key {
     return this.seal(plaintext, concat(ITEM_LABEL, uint32(epoch)), nonce)
   }
 
-  /** Returns the item in an entry, or undefined if the entry is foreign. It throws `corrupt`. */
-  openItem(entry: Uint8Array, epoch: number): Uint8Array | undefined {
+  /** Returns the item and the device field of an entry, or undefined if the entry is foreign. It throws `corrupt`. */
+  openItem(entry: Uint8Array, epoch: number): { data: Uint8Array; device: Uint8Array } | undefined {
     const plaintext = this.open(entry, concat(ITEM_LABEL, uint32(epoch)))
     if (!plaintext) {
       return undefined
@@ -64,7 +64,9 @@ export class Key {
     if (plaintext[0] !== ITEM_FORMAT) {
       throw new HearthError('corrupt', 'an item has an unsupported format')
     }
-    return expand(plaintext[1 + DEVICE_SIZE], plaintext.subarray(2 + DEVICE_SIZE))
+
+    const data = expand(plaintext[1 + DEVICE_SIZE], plaintext.subarray(2 + DEVICE_SIZE))
+    return { data, device: plaintext.subarray(1, 1 + DEVICE_SIZE) }
   }
 
   /** Returns the piece for data, without compression. */

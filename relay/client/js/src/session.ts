@@ -1,5 +1,6 @@
 import { equal } from './bytes.js'
 import type { Cursor, LinkedEntry } from './chain.js'
+import { type Instant, now, since } from './clock.js'
 import { checkEpoch, isNewer } from './epoch.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { skipToSnapshot } from './history.js'
@@ -15,6 +16,10 @@ import { bytesOf, type Change, type State, sealedEpoch } from './state.js'
 /** The pause in milliseconds before a step that made no progress is repeated. */
 const PAUSE = 1000
 const QUOTA_PAUSE = 30_000
+/** For this many milliseconds after a check of the cursor, a batch needs no new check. That covers a burst of writes. */
+const MAX_CURSOR_AGE = 100
+/** `Handler.missing` recovers in any order, so its limit also covers the pauses in typing. */
+const MAX_CURSOR_AGE_WITH_MISSING = 2000
 
 /** What a session needs of its stream. */
 export interface Context {
@@ -36,6 +41,8 @@ export class Session {
   #considered: number
   /** Whether this tab wrote an entry at which a snapshot is due. */
   #uploads = false
+  /** The start of the last request that proved the cursor valid. Its response may have waited through a sleep. */
+  #checked: Instant | undefined
   #sending: Promise<unknown> = Promise.resolve()
   #snapshotting = Promise.resolve()
 
@@ -99,6 +106,11 @@ export class Session {
   async send(): Promise<never> {
     for (;;) {
       await this.#until(() => this.#replica.state.queue.length > 0)
+
+      // The relay accepts a batch even if a restore has lost the items before it. Only a read is refused.
+      if (this.#replica.state.fixed > 0 && this.#isCursorStale()) {
+        await this.#pull()
+      }
 
       try {
         await this.#sendBatch()
@@ -183,11 +195,17 @@ export class Session {
     }
   }
 
+  #isCursorStale(): boolean {
+    const limit = this.#replica.handler?.missing ? MAX_CURSOR_AGE_WITH_MISSING : MAX_CURSOR_AGE
+    return !this.#checked || since(this.#checked) > limit
+  }
+
   async #sendBatch(): Promise<void> {
     if (this.#replica.state.fixed === 0) {
       return fixBatch(this.#replica)
     }
 
+    const started = now()
     const sent = this.#replica.state
     const batch = sent.queue.slice(0, sent.fixed)
     const append = this.#remote.append(sent.cursor.identity, sealedEpoch(sent, batch[0]), batch.map(bytesOf), this.#signal)
@@ -204,7 +222,9 @@ export class Session {
     }
 
     const readBack = await this.#until(() => this.#replica.state.queue[0] !== sent.queue[0], PAUSE)
-    if (!readBack) {
+    if (readBack) {
+      this.#checked = started
+    } else {
       await this.#pull() // the socket may be dead
       await dropCoveredBatch(this.#replica, sent, await append)
     }
@@ -212,8 +232,10 @@ export class Session {
 
   async #pull(): Promise<void> {
     for (;;) {
+      const started = now()
       const after = this.#replica.state.cursor
       const page = await this.#remote.read(after, this.#signal)
+      this.#checked = started
 
       await this.#receive(after, page.entries)
       if (page.end.position === page.head) {

@@ -49,7 +49,7 @@ export interface Handler {
   load?(snapshot: Uint8Array, epoch?: number): void
   /** Returns the whole state. It must return undefined while a local change is not pushed. It requires `load`. */
   save?(): Uint8Array | undefined
-  /** Combines unsent items of the app's current epoch into one. If it throws, they are sent as they are. */
+  /** Combines unsent items of the app's current epoch into one. If it throws, they are sent as they are, like the items that a reset resends. */
   merge?(items: Uint8Array[]): Uint8Array
   /**
    * Returns the items, of up to 16 MB each, that the state has and the relay's history lacks.
@@ -115,7 +115,8 @@ export interface Stream {
    * with the same key; a stream with another key must match the passphrase. One transaction replaces
    * the local copy with the relay's history, and the queue with the result of `Handler.missing`.
    * Without that function, it puts the local items that the relay lacks in front of the queue, and rejects
-   * with `handler` if only a snapshot has some of them. If it fails, the store is unchanged. It requires `sync`.
+   * with `handler` if only a snapshot has some of them. Equal items count separately.
+   * If it fails, the store is unchanged. It requires `sync`.
    */
   reset(options?: ResetOptions): Promise<void>
 

@@ -45,7 +45,7 @@ function runFrame(declared, runs) {
 test('an item opens only unchanged and in its epoch', () => {
   check(data, epoch, damage, (item, number, change) => {
     const entry = key.sealItem(item, new Uint8Array(16), number)
-    assert.deepEqual(key.openItem(entry, number), item)
+    assert.deepEqual(key.openItem(entry, number).data, item)
     assert.equal(key.openItem(entry, (number + 1) % 2 ** 32), undefined)
     assert.equal(key.openItem(damaged(entry, change), number), undefined)
   })

@@ -35,7 +35,7 @@ for (const { name, entry, error } of vectors.key_entries) {
 for (const vector of vectors.items) {
   test(`item: ${vector.name}`, () => {
     const entry = bytes(vector.entry)
-    check(vector, () => key.openItem(entry, vector.epoch))
+    check(vector, () => key.openItem(entry, vector.epoch)?.data)
 
     if (!vector.error && !vector.repeat) {
       assert.deepEqual(key.sealItem(bytes(vector.data), bytes(vectors.device), vector.epoch, entry.subarray(10, 34)), entry)
