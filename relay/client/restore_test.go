@@ -57,7 +57,8 @@ func (d *recipeDevice) start(t *testing.T, killAt int) *App {
 }
 
 func TestRestoreRecipeSurvivesKills(t *testing.T) {
-	want := []Change{{"1", "in the backup"}, {"2", "add:milk"}, {"3", "sent, but not read"}, {"4", "del:milk"}, {"5", "only queued"}, {"6", "after the kill"}}
+	// The backup has the first change, whose text equals that of the second.
+	want := []Change{{"1", "add:milk"}, {"2", "add:milk"}, {"3", "sent, but not read"}, {"4", "del:milk"}, {"5", "only queued"}, {"6", "after the kill"}}
 	run := func(t *testing.T, a *App, want error) {
 		t.Helper()
 		if err := a.Run(t.Context()); !errors.Is(err, want) {

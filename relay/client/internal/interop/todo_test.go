@@ -67,10 +67,7 @@ func runTodo(args []string) error {
 		return err
 	}
 
-	sync := func() error {
-		if err := stream.Flush(ctx); err != nil {
-			return err
-		}
+	pull := func() error {
 		for e, err := range stream.Pull(ctx) {
 			if err != nil {
 				return err
@@ -87,6 +84,43 @@ func runTodo(args []string) error {
 		return nil
 	}
 
+	sync := func() error {
+		if err := stream.Flush(ctx); err != nil {
+			return err
+		}
+		return pull()
+	}
+
+	// These are the steps of the manual's recipe, which needs an ID in each task.
+	recoverTasks := func() error {
+		err := pull()
+		if !errors.Is(err, client.ErrAhead) && !errors.Is(err, client.ErrDiverged) {
+			return err
+		}
+
+		queued, err := unsentTasks(stream)
+		if err != nil {
+			return err
+		}
+		pending := slices.Concat(withIDs(tasks), queued)
+		tasks = nil
+
+		if err := stream.Reset(ctx); err != nil {
+			return err
+		}
+		if err := pull(); err != nil {
+			return err
+		}
+
+		var items [][]byte
+		for _, task := range pending {
+			if task == equalTask || !slices.Contains(tasks, task) {
+				items = append(items, encodeTask(epoch, task))
+			}
+		}
+		return stream.Push(items...)
+	}
+
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		switch name, task, _ := strings.Cut(lines.Text(), " "); name {
@@ -94,12 +128,30 @@ func runTodo(args []string) error {
 			fmt.Println(outcome(stream.Push(encodeTask(epoch, task))))
 		case "sync":
 			fmt.Println(outcome(sync()))
+		case "wake":
+			fmt.Println("ok") // this device checks its cursor without a clock
+		case "recover":
+			fmt.Println(outcome(recoverTasks()))
 		case "list":
-			slices.Sort(tasks)
-			fmt.Println(strings.Join(tasks, " "))
+			fmt.Println(strings.Join(slices.Sorted(slices.Values(tasks)), " "))
 		}
 	}
 	return lines.Err()
+}
+
+func unsentTasks(stream *client.Stream) ([]string, error) {
+	var tasks []string
+	for e, err := range stream.Unsent() {
+		if err != nil {
+			return nil, err
+		}
+		task, err := decodeTask(e.Epoch, e.Data)
+		if err != nil {
+			return nil, err
+		}
+		tasks = append(tasks, task)
+	}
+	return tasks, nil
 }
 
 func outcome(err error) string {

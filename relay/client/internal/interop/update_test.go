@@ -38,7 +38,7 @@ const (
 )
 
 // todoDevice is a process with a to-do list, behind its own proxy. It answers the commands
-// "add TASK", "sync" and "list" with one line each.
+// "add TASK", "sync", "wake", "recover" and "list" with one line each.
 type todoDevice struct {
 	t       *testing.T
 	name    string
@@ -47,6 +47,8 @@ type todoDevice struct {
 	pushed  []string
 
 	line    atomic.Int32
+	asleep  atomic.Bool // a long poll that fails stays silent
+	target  atomic.Pointer[url.URL]
 	process atomic.Pointer[exec.Cmd]
 	in      io.Writer
 	out     *bufio.Reader
@@ -54,7 +56,8 @@ type todoDevice struct {
 
 func newTodoDevice(t *testing.T, r relay, key []byte, name string, program ...string) *todoDevice {
 	d := &todoDevice{t: t, name: name, epoch: 1}
-	proxy := httptest.NewServer(d.proxy(r))
+	d.setRelay(r)
+	proxy := httptest.NewServer(d.proxy())
 	t.Cleanup(proxy.Close)
 
 	d.command = slices.Concat(program, []string{proxy.URL, r.AccessKey, filepath.Join(t.TempDir(), "state"), hex.EncodeToString(key)})
@@ -64,11 +67,21 @@ func newTodoDevice(t *testing.T, r relay, key []byte, name string, program ...st
 	return d
 }
 
-func (d *todoDevice) proxy(r relay) http.HandlerFunc {
-	target, _ := url.Parse(r.URL)
+func (d *todoDevice) setRelay(r relay) {
+	target, err := url.Parse(r.URL)
+	check(d.t, err)
+	d.target.Store(target)
+}
+
+func (d *todoDevice) proxy() http.HandlerFunc {
 	forward := &httputil.ReverseProxy{
-		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(target) },
-		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
+		Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(d.target.Load()) },
+		ErrorHandler: func(w http.ResponseWriter, r *http.Request, _ error) {
+			if d.asleep.Load() && r.URL.Path == "/v1/wait" {
+				<-r.Context().Done()
+			}
+			w.WriteHeader(http.StatusBadGateway)
+		},
 	}
 
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -160,6 +173,7 @@ func (d *todoDevice) step(random *rand.Rand, released uint32) {
 
 // Go and JavaScript devices share a to-do list through offline edits, lost responses, kills and two
 // updates. Every item arrives once, in its device's order, and in the format of its epoch.
+// The devices then go through restores.
 func TestGoAndJavaScriptSurviveUpdates(t *testing.T) {
 	needtest.Target(t, "test-js", *jsPackage)
 	converted := make(map[string]int)
@@ -231,5 +245,9 @@ func runUpdates(t *testing.T, r relay, seed uint64, converted map[string]int) {
 		}
 		d.do("sync", "ok")
 		d.do("list", strings.Join(all, " "))
+	}
+
+	if r.name == "hearth" {
+		runRestores(t, r, options, devices, random)
 	}
 }

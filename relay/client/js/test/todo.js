@@ -34,9 +34,30 @@ stream.sync({
   },
 })
 
+const wallClock = Date.now
+let slept = 0
+Date.now = () => wallClock() + slept
+
 const commands = {
   add: (task) => stream.push(encode(task)).then(() => 'ok'),
   list: () => [...tasks].sort().join(' '),
+  wake() {
+    slept += 3_600_000
+    return 'ok'
+  },
+  async recover() {
+    // A device that has slept has seen no error, and keeps its connection.
+    if (stream.status.error) {
+      stream.retry()
+    }
+
+    await stream.flush().catch((error) => {
+      assert.match(error.code, /^(ahead|diverged)$/)
+      return stream.reset()
+    })
+    await stream.flush()
+    return 'ok'
+  },
   async sync() {
     stream.retry()
     await until(() => stream.status.error || (stream.status.online && stream.status.queued === 0))
