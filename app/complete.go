@@ -165,9 +165,9 @@ func (l *partialLine) commandCandidates() []candidate {
 // completeValue completes a flag's value or an argument, which the help calls placeholder.
 func completeValue(value *kong.Value, placeholder string) (kind string, candidates []candidate) {
 	switch {
-	case strings.EqualFold(placeholder, "dir"):
+	case strings.EqualFold(placeholder, "dir"), placeholder == "place":
 		return completeDirs, nil
-	case value.Tag.Type == "path":
+	case value.Tag.Type == "path", placeholder == "PATH":
 		return completeFiles, nil
 	}
 
