@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/escape"
+	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -102,14 +104,24 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
 
 // folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data
 // folder is linked to another computer.
-func folderOnRelay(ctx context.Context, data, folder string) (string, error) {
+func folderOnRelay(ctx context.Context, data, folder string) (_ string, err error) {
 	linked := findLink(ctx, data)
 	if linked != nil {
 		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %s, not on this computer.\n", escape.Quote(linked.State.Relay))
 	} else if folder != "" {
-		return filepath.Abs(folder)
+		if folder, err = filepath.Abs(folder); err != nil {
+			return "", err
+		}
 	}
-	return folder, nil
+	return folder, checkRelayPath(data, folder)
+}
+
+// checkRelayPath refuses a path that would change in the request to a running relay.
+func checkRelayPath(data, path string) error {
+	if run, _ := remote.ReadRunFile(data); run == nil { // the command reports an unreadable file later
+		return nil
+	}
+	return input.CheckUTF8Path(path)
 }
 
 // change returns the settings that the flags give.

@@ -53,6 +53,9 @@ func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
+	if err := checkRelayPath(folder, c.From); err != nil {
+		return err
+	}
 
 	var result repairResult
 	var stoppedErr error

@@ -15,7 +15,7 @@ import (
 
 type takeoverCommand struct {
 	config.FolderFlag
-	Place string `arg:"" optional:"" help:"One backup folder, or one bucket as s3://BUCKET/PREFIX (default: all in the settings)."`
+	Place string `arg:"" optional:"" type:"bytes" help:"One backup folder, or one bucket as s3://BUCKET/PREFIX (default: all in the settings)."`
 	bucketFlags
 	Force bool `help:"Use the bucket of blob_store even if it lacks blobs."`
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"unicode/utf8"
 )
 
 // Path replaces a leading "~/", or "~" alone, with the home folder. Shells do not expand
@@ -24,4 +25,12 @@ func Path(path string) (string, error) {
 		return "", fmt.Errorf("cannot expand %q because the home folder is unknown: use the full path", path)
 	}
 	return filepath.Join(home, path[1:]), nil
+}
+
+// CheckUTF8Path refuses a path that would change in a JSON file or request.
+func CheckUTF8Path(path string) error {
+	if !utf8.ValidString(path) {
+		return fmt.Errorf("the path %q is not valid UTF-8: rename it, or choose another path", path)
+	}
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"unicode/utf8"
 
 	"hearth/internal/appstate"
 	"hearth/internal/input"
@@ -62,6 +63,9 @@ func (f folder) recordMount() {
 			return // the root is always mounted
 		}
 		point = filepath.Dir(point)
+	}
+	if !utf8.ValidString(point) {
+		return // JSON would change it to a path at which nothing is ever mounted
 	}
 
 	list := f.readMounts()

@@ -39,6 +39,10 @@ func checkBackupRecipient(key string) error { return backup.Plan{Keep: 1, Recipi
 // setBackupFolder stores an absolute path. An empty path selects the default.
 func (f *File) setBackupFolder(path string) error {
 	folder, err := input.Path(path)
+	if err == nil {
+		err = input.CheckUTF8Path(folder)
+	}
+
 	switch {
 	case err != nil:
 		return err

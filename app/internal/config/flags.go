@@ -44,7 +44,7 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 	if f.Data != "" {
 		data.Origin = originOf(command, "data")
 	}
-	f.warnLiteralTilde(command.Stderr, folder)
+	f.warnFormerFolder(command.Stderr, folder)
 	warnIgnoredVariables(command, folder)
 	if err := FillEmptyFile(command.Stderr, folder); err != nil {
 		return Settings{}, err

@@ -18,7 +18,8 @@ import (
 )
 
 // ParserOptions configures how all commands read flags, arguments and variables. Fields
-// tagged type:"path" get "~/" expanded; relative paths stay relative.
+// tagged type:"path" get "~/" expanded; relative paths stay relative. Fields tagged type:"bytes"
+// stay as they are. All other values must be UTF-8.
 func ParserOptions(warnings io.Writer) []kong.Option {
 	parseDuration := func(text string) (time.Duration, error) {
 		if warning := input.DurationWarning(text); warning != "" {
@@ -41,7 +42,9 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 	}
 	return []kong.Option{
 		kong.WithBeforeReset(filterEnvironment),
-		kong.NamedMapper("path", kong.MapperFunc(decodePath)),
+		kong.PostBuild(requireUTF8),
+		kong.NamedMapper("path", stringMapper(input.Path)),
+		kong.NamedMapper("bytes", stringMapper(func(text string) (string, error) { return text, nil })),
 		kong.NamedMapper("interval", mapper(parseInterval)),
 		kong.NamedMapper("lifetime", mapper(parseLifetime)),
 		kong.NamedMapper("size", warningMapper(warnings, input.SizeWarning)),
@@ -115,18 +118,21 @@ func momentWarning(text string) string {
 	return input.DurationWarning(strings.TrimSuffix(text, " ago"))
 }
 
-// decodePath decodes one path into a string, or appends paths to a slice.
-func decodePath(ctx *kong.DecodeContext, target reflect.Value) error {
-	if target.Kind() != reflect.Slice {
-		return mapper(input.Path)(ctx, reflect.Indirect(target))
-	}
-	for more := true; more; more = ctx.Value.Flag == nil && ctx.Scan.Peek().IsValue() {
-		target.Set(reflect.Append(target, reflect.ValueOf("")))
-		if err := decodePath(ctx, target.Index(target.Len()-1)); err != nil {
-			return err
+// stringMapper decodes one value into a string, or appends values to a slice.
+func stringMapper(parse func(string) (string, error)) kong.MapperFunc {
+	decode := mapper(parse)
+	return func(ctx *kong.DecodeContext, target reflect.Value) error {
+		if target.Kind() != reflect.Slice {
+			return decode(ctx, reflect.Indirect(target))
 		}
+		for more := true; more; more = ctx.Value.Flag == nil && ctx.Scan.Peek().IsValue() {
+			target.Set(reflect.Append(target, reflect.ValueOf("")))
+			if err := decode(ctx, target.Index(target.Len()-1)); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
-	return nil
 }
 
 // boolMapper decodes a switch, whose value is optional.

@@ -16,7 +16,7 @@ import (
 
 // FolderFlag selects the data folder.
 type FolderFlag struct {
-	Data string `help:"The data folder (default: ${folder})." placeholder:"DIR" env:"HEARTH_DATA"`
+	Data string `help:"The data folder (default: ${folder})." type:"bytes" placeholder:"DIR" env:"HEARTH_DATA"`
 }
 
 // Path returns the data folder as an absolute path.
@@ -34,15 +34,20 @@ func (f FolderFlag) Path() (string, error) {
 	return path, nil
 }
 
-// warnLiteralTilde warns if the data folder also exists under a folder named "~", where
-// the first release put it. The relay would otherwise seem to have lost its data.
-func (f FolderFlag) warnLiteralTilde(w io.Writer, folder string) {
-	literal, err := filepath.Abs(f.Data)
-	if err != nil || f.Data == "" || literal == folder {
+// warnFormerFolder warns if the data folder also exists where an earlier release put it: under a
+// folder named "~", or with U+FFFD for each byte that is not UTF-8. The relay would otherwise seem
+// to have lost its data.
+func (f FolderFlag) warnFormerFolder(w io.Writer, folder string) {
+	if f.Data == "" {
 		return
 	}
-	if _, err := os.Stat(literal); err == nil {
-		terminal.PrintWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", folder, literal))
+
+	literal, _ := filepath.Abs(f.Data) // empty after an error
+	replaced, _ := FolderFlag{Data: string([]rune(f.Data))}.Path()
+	for _, former := range []string{literal, replaced} {
+		if _, err := os.Stat(former); err == nil && former != folder {
+			terminal.PrintWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", folder, former))
+		}
 	}
 }
 

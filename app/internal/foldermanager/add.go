@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/foldername"
+	"hearth/internal/input"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/console"
@@ -212,6 +213,9 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *fol
 // the data folder or a synced one.
 func (m *Manager) checkLocation(dir string) (string, error) {
 	dir = foldersync.Resolve(dir)
+	if err := input.CheckUTF8Path(dir); err != nil { // the list is JSON
+		return "", err
+	}
 	if overlap(dir, foldersync.Resolve(m.data)) {
 		return "", fmt.Errorf("this folder overlaps Hearth's data folder, %s: choose another one", m.data)
 	}

@@ -25,7 +25,7 @@ type Cleanup struct {
 	Keep       *time.Duration `help:"Remove versions that were replaced or deleted longer ago, such as 90d; 0 keeps only current files (default: none expire)." placeholder:"PERIOD" xor:"keep"`
 	Weekly     bool           `help:"Save the period of --keep, and apply it once a week while this computer syncs the folder." xor:"weekly"`
 	NoWeekly   bool           `help:"Turn the weekly clean-up off." xor:"keep,weekly,purge,dry,giveup"`
-	Purge      []string       `help:"Remove all versions of a deleted file or directory (repeatable)." placeholder:"PATH" sep:"none" xor:"purge"`
+	Purge      []string       `help:"Remove all versions of a deleted file or directory (repeatable)." type:"bytes" placeholder:"PATH" sep:"none" xor:"purge"`
 	Unfinished bool           `help:"Also remove what unfinished uploads of the last 7 days have stored."`
 	GiveUp     bool           `help:"Give up the files and versions whose content the relay has lost." xor:"giveup"`
 	DryRun     bool           `help:"Only show what would be removed." xor:"dry"`

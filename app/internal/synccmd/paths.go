@@ -31,6 +31,9 @@ func folderPaths(dir string, typed []string) (names []string, err error) {
 		if text == "" || !filepath.IsLocal(name) {
 			return nil, fmt.Errorf("%q is not a path in %s", text, dir)
 		}
+		if err := input.CheckUTF8Path(name); err != nil { // such a name never syncs
+			return nil, err
+		}
 		names = append(names, norm.NFC.String(filepath.ToSlash(name)))
 	}
 	return names, nil
