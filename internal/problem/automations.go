@@ -12,8 +12,7 @@ import (
 )
 
 // readJobs returns the watched jobs. Most relays have none, so it does not read their rules.
-func readJobs(ctx context.Context, r jobs.Relay) []jobs.Job {
-	hooks, _ := r.ListHooks(ctx)
+func readJobs(ctx context.Context, r jobs.Relay, hooks []console.Hook) []jobs.Job {
 	if !slices.ContainsFunc(hooks, jobs.Is) {
 		return nil
 	}
@@ -31,6 +30,7 @@ func (l *List) addAutomations(f Facts) {
 
 	l.addDeadLetters(f.DeadLetters)
 	l.addJobs(f.Jobs)
+	l.addHooks(f.brokenHooks)
 	if f.HeldRuns > 0 {
 		p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "")
 		p.Hint = "Use hearth runs retry --held or hearth runs skip --held."

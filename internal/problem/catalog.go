@@ -24,6 +24,7 @@ const (
 	Uncovered       = "uncovered"
 	DeadLetters     = "dead_letters"
 	JobFailed       = "job_failed"
+	HookBroken      = "hook_broken"
 	HeldRuns        = "held_runs"
 	ChannelBroken   = "channel_broken"
 	NoLANAddress    = "no_lan_address"
@@ -133,6 +134,7 @@ var Catalog = []Kind{
 	{ChannelBroken, Warning, Devices, "channel incomplete", "A channel cannot send alerts.", ""},
 	{DeadLetters, Warning, Devices | Channels, "automation failed", "Some automations failed.", "Failed actions are kept as dead letters until you retry or skip them."},
 	{JobFailed, Warning, Devices, "job failed", "A watched job has failed or is late.", "Check the job. This problem ends when the job reports a success."},
+	{HookBroken, Warning, Devices | Channels, "hook cannot publish", "A hook cannot publish its events.", "Delete the hook. If you still need it, add it with another stream, and give its sender the new URL."},
 	{HeldRuns, Warning, Devices, "runs on hold", "Some automations are on hold since a restore.", "Resume or skip the held runs."},
 	{console.WarningClock, Warning, Devices | Channels, "wrong clock", "The relay's clock is or was wrong.", ""},
 

@@ -19,7 +19,7 @@ import (
 
 const (
 	lowDisk    = 2_000_000_000 // free bytes; a few days of photos
-	maxNamed   = 3             // corrupt streams or failed rules that are named
+	maxNamed   = 3             // corrupt streams, failed rules or broken hooks that are named
 	maxCounted = 100           // dead letters that are read; the advice is the same for any number
 	maxHeld    = 1000          // held runs that are read
 )
@@ -33,6 +33,7 @@ type Facts struct {
 	HeldRuns    int
 	Channels    []console.Channel
 	Jobs        []jobs.Job
+	brokenHooks []brokenHook
 
 	// ReadErr is set if the relay runs, but cannot read its totals or its runs.
 	ReadErr error
@@ -60,7 +61,10 @@ func Read(ctx context.Context, owner admin.Owner, o console.Overview, q admin.Pr
 
 	resources, _ := owner.Resources(ctx)
 	f.Channels = resources.Channels
-	f.Jobs = readJobs(ctx, owner)
+
+	hooks, _ := owner.ListHooks(ctx)
+	f.Jobs = readJobs(ctx, owner, hooks)
+	f.brokenHooks = readBrokenHooks(ctx, owner, hooks)
 	return f
 }
 

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
@@ -38,6 +39,9 @@ func (x *request) write() error {
 	if batch.Entries.Len() == 0 {
 		return errorf(protocol.BadRequest, "a batch must have at least one entry")
 	}
+	if batch.Stream == nil && x.isReservedForHook(ref) {
+		return errorf(protocol.WrongKind, "a hook publishes events to stream %q, and an entry would break that hook", ref.Name)
+	}
 	ctx := x.r.Context()
 	written, err := o.Store.Append(ctx, store.Append{
 		Ref: ref, Batch: batch, Writer: x.client.Key, Owner: x.client.Owner,
@@ -63,4 +67,11 @@ func (x *request) write() error {
 		Repeated: written.Repeated,
 	}))
 	return nil
+}
+
+// isReservedForHook reports whether the client must not create a stream because a hook names it.
+// This applies only to "hearth append", because the protocol lets an app create any stream.
+func (x *request) isReservedForHook(ref store.Ref) bool {
+	hasHook := x.handler.options.HasHook
+	return hasHook != nil && x.r.UserAgent() == admin.AppendUserAgent && hasHook(ref)
 }

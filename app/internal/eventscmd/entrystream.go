@@ -13,6 +13,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/app/internal/remote"
+	"hearth/internal/admin"
 	"hearth/internal/browse"
 	"hearth/internal/seal"
 	"hearth/relay/console"
@@ -119,6 +120,7 @@ func (s entryStream) call(ctx context.Context, method, path string, body []byte,
 	request.Header = header
 	if body != nil {
 		request.Header.Set("Content-Type", protocol.MediaType)
+		request.Header.Set("User-Agent", admin.AppendUserAgent)
 	}
 
 	response, err := s.relay.HTTP.Do(request)

@@ -110,6 +110,13 @@ func (r *Registry) Accepts(path string) bool {
 	return h != nil
 }
 
+// PublishesTo reports whether a hook names a stream.
+func (r *Registry) PublishesTo(ref store.Ref) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.hooks, func(h *hook) bool { return store.Ref(h.spec.Ref()) == ref })
+}
+
 func (r *Registry) index(name string) int {
 	return slices.IndexFunc(r.hooks, func(h *hook) bool { return strings.EqualFold(h.spec.Name, name) })
 }
