@@ -59,7 +59,7 @@ import (
 //	lines FILE COUNT         wait until a file has COUNT lines
 //	await REGEXP ARG...      repeat a hearth command until its output matches
 //	eof NAME                 close a job's standard input; expect success, or 1 after !
-//	interrupt NAME           interrupt a job; expect success
+//	interrupt NAME           interrupt a job; expect success, or with ! death by the signal
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Dir(headlessBinary(t))

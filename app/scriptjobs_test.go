@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -133,11 +134,25 @@ func cmdEOF(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
+// interruptIgnored is read at the start, before a test handles the signal.
+var interruptIgnored = signal.Ignored(os.Interrupt)
+
 func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
+	if len(args) != 1 {
 		ts.Fatalf("usage: interrupt NAME")
 	}
 	r := findJob(ts, args[0])
 	ts.Check(r.cmd.Process.Signal(syscall.SIGINT))
-	ts.Check(r.wait())
+	err := r.wait()
+	if !neg {
+		ts.Check(err)
+		return
+	}
+
+	// A job inherits an ignored signal, as when a script runs the tests in the background.
+	status := r.cmd.ProcessState.Sys().(syscall.WaitStatus)
+	fellBack := interruptIgnored && status.ExitStatus() == exitSignal+int(syscall.SIGINT)
+	if status.Signal() != syscall.SIGINT && !fellBack {
+		ts.Fatalf("got %v, want death by SIGINT", r.cmd.ProcessState)
+	}
 }

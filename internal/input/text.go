@@ -78,6 +78,7 @@ func NewReader(r io.Reader) io.Reader { return &reader{source: r} }
 type reader struct {
 	source  io.Reader
 	decoded io.Reader // nil before the first Read
+	lines   bool      // see [NewLineReader]
 }
 
 func (r *reader) Read(p []byte) (int, error) {
@@ -88,9 +89,9 @@ func (r *reader) Read(p []byte) (int, error) {
 			return 0, err
 		}
 		r.decoded = b
-		if order, ok := detectUTF16(start); ok {
+		if order, ok := detectUTF16(start); ok && (!r.lines || confirmUTF16(b, order)) {
 			r.decoded = unicode.UTF16(order, unicode.UseBOM).NewDecoder().Reader(b)
-		} else if string(start) == byteOrderMark[:2] {
+		} else if !ok && string(start) == byteOrderMark[:2] {
 			if mark, _ := b.Peek(len(byteOrderMark)); string(mark) == byteOrderMark {
 				_, _ = b.Discard(len(mark)) // already buffered
 			}

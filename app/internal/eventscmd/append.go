@@ -6,19 +6,19 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/internal/input"
 	"hearth/internal/recovery"
 	"hearth/relay/protocol"
 )
 
 // Append is the "hearth append" command.
 type Append struct {
-	remote.Flags
+	writeFlags
 	Stream         string  `arg:"" name:"stream" help:"Stream to append to. The first entry creates it."`
-	Text           string  `arg:"" name:"text" help:"The entry, or - to read one entry per line from standard input."`
+	Text           *string `arg:"" optional:"" name:"text" type:"bytes" help:"The entry, or - to read one entry per line from standard input."`
+	Whole          bool    `help:"Store all of standard input as one entry of up to 4 MiB, byte for byte."`
 	Epoch          *uint32 `help:"Version of the app's data format (default: the stream's epoch; 0 for a new stream)." placeholder:"N"`
 	RaiseEpoch     bool    `help:"Allow an --epoch above the stream's. This locks out older apps for good."`
 	PassphraseFile *string `help:"File whose first line is the stream's passphrase. A new stream is then encrypted." type:"path" placeholder:"FILE"`
@@ -30,17 +30,35 @@ func (Append) Help() string {
 
 Without --passphrase-file, entries are not encrypted. The command never mixes plain and encrypted entries in a stream, and never writes to a synced folder's stream.
 
-Standard input is text with lines of up to 4 MiB. Empty lines are skipped. The first failure stops the command, which then says how far it got. The command waits out a relay outage, but does not send a plain entry again if the relay may have stored it.
+Standard input is text with lines of up to 4 MiB. Empty lines are skipped. Bytes that are not UTF-8 are stored as they are, with one warning. A binary file needs --whole.
+
+The first failure stops the command, which then says how far it got. The command waits out a relay outage, but does not send a plain entry again if the relay may have stored it.
+
+` + writeExitHelp + `
 
 Examples:
 
   hearth append notes "buy milk"
   hearth append diary "dear diary" --passphrase-file ~/diary.pass
-  tail -f app.log | hearth append log -
+  tail -f app.log | hearth append log - --wait
+  hearth append snapshots --whole < door.jpg
   hearth append outside -- -3.5`
 }
 
-// Run appends the text argument or the lines of standard input.
+// Validate reports a missing or surplus text as a usage error.
+func (c Append) Validate() error {
+	switch {
+	case c.Whole && !c.readsStdin():
+		return errors.New(`--whole reads standard input and takes no text: write "--whole < FILE"`)
+	case !c.Whole && c.Text == nil:
+		return errors.New(`expected "<stream> <text>", with - as the text for standard input`)
+	}
+	return nil
+}
+
+func (c Append) readsStdin() bool { return c.Text == nil || *c.Text == terminal.Stdio }
+
+// Run appends the text argument or standard input.
 func (c Append) Run(ctx context.Context, out io.Writer) error {
 	name, err := protocol.ParseName(c.Stream)
 	if err != nil {
@@ -50,112 +68,67 @@ func (c Append) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	a := &appender{epochFlag: c.Epoch, raiseEpoch: c.RaiseEpoch}
+	a := &appender{stream: entryStream{name: name}, epochFlag: c.Epoch, raiseEpoch: c.RaiseEpoch}
+	job := &appendJob{appender: a, out: newPositionOutput(out)}
+	err = c.run(ctx, job)
+
+	switch {
+	case c.readsStdin() && !c.Whole:
+		return writeResult(ctx, err, job.lineProgress())
+	case ctx.Err() != nil || job.confirmed.line > 0 || job.unconfirmed.line > 0:
+		return writeResult(ctx, err, job.entryProgress())
+	}
+	return err
+}
+
+func (c Append) run(ctx context.Context, job *appendJob) (err error) {
+	a := job.appender
 	if c.PassphraseFile != nil {
-		if a.passphrase, err = terminal.ReadSecret(*c.PassphraseFile); err != nil {
+		a.passphrase, err = interruptible(ctx, func() (string, error) { return terminal.ReadSecret(*c.PassphraseFile) })
+		if err != nil {
 			return err
 		}
 	}
 
-	relay, err := c.Connect(ctx)
+	a.stream.relay, err = c.connect(ctx)
 	if err != nil {
 		return err
 	}
-	defer relay.Close()
-	a.stream = entryStream{relay: relay, name: name}
+	defer a.stream.relay.Close()
 	if err := a.open(ctx); err != nil {
 		return err
 	}
 
-	if c.Text == terminal.Stdio {
-		return appendLines(ctx, a, os.Stdin, out)
+	switch {
+	case c.Whole:
+		data, err := interruptible(ctx, func() ([]byte, error) { return readWhole(os.Stdin) })
+		if err != nil {
+			return err
+		}
+		return job.appendEntry(ctx, data)
+	case c.readsStdin():
+		return job.appendLines(ctx, os.Stdin)
 	}
-	written, err := a.append(ctx, protocol.NewEntries([]byte(c.Text)))
-	if errors.Is(err, errUnconfirmed) {
-		return terminal.WithHint(visibleInterrupt(err), "the entry"+checkAdvice)
-	}
-	if err != nil {
-		return err
-	}
-	return printPositions(out, written)
-}
 
-const checkAdvice = ` may have been stored: check with "hearth read" before you append again`
+	text := []byte(*c.Text)
+	err = job.appendEntry(ctx, text)
+	if err == nil && !input.IsText(text) {
+		a.warn("the entry" + strayWarning)
+	}
+	return err
+}
 
 // check validates the arguments.
 func (c Append) check() error {
 	switch {
-	case c.Text == "":
+	case c.Text != nil && *c.Text == "":
 		return errors.New("the entry is empty")
 	case c.RaiseEpoch && c.Epoch == nil:
 		return errors.New("--raise-epoch needs --epoch")
-	case c.Text == terminal.Stdio && c.PassphraseFile != nil && *c.PassphraseFile == terminal.Stdio:
+	case c.readsStdin() && c.PassphraseFile != nil && *c.PassphraseFile == terminal.Stdio:
 		return errors.New("standard input cannot hold both the entries and the passphrase")
 	case c.Stream == recovery.Stream:
 		return terminal.WithHint(fmt.Errorf("stream %q holds the keys that recover synced folders", c.Stream), "choose another stream")
 	}
 	return nil
-}
-
-// appendLines appends the lines of in as they arrive.
-func appendLines(ctx context.Context, a *appender, in io.Reader, out io.Writer) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
-	confirmed := 0 // the last line that is on the relay
-	for batches := readLines(ctx, in); ; {
-		var batch lineBatch
-		select {
-		case batch = <-batches:
-		case <-ctx.Done():
-			batch.err = ctx.Err()
-		}
-		if errors.Is(batch.err, io.EOF) {
-			return nil
-		}
-		if batch.err != nil {
-			return withProgress(batch.err, confirmed, confirmed)
-		}
-
-		written, err := a.append(ctx, batch.entries)
-		if err == nil {
-			confirmed = batch.lastLine
-			err = printPositions(out, written)
-		}
-		if err != nil {
-			return withProgress(err, confirmed, batch.lastLine)
-		}
-	}
-}
-
-// withProgress adds the last confirmed line to err, and the last line sent if its outcome is unknown.
-func withProgress(err error, confirmed, sent int) error {
-	hints := []string{"no line is confirmed"}
-	if confirmed > 0 {
-		hints[0] = fmt.Sprintf("the input is appended up to line %d", confirmed)
-	}
-
-	if errors.Is(err, errUnconfirmed) {
-		hints = append(hints, fmt.Sprintf("the input from line %d to line %d", confirmed+1, sent)+checkAdvice)
-	} else if hint := terminal.Hint(err); hint != "" {
-		hints = append(hints, hint)
-	}
-	return terminal.WithHint(visibleInterrupt(err), strings.Join(hints, "\n        "))
-}
-
-// visibleInterrupt replaces a cancellation, for which the program would print neither error nor hint.
-func visibleInterrupt(err error) error {
-	if errors.Is(err, context.Canceled) {
-		return errors.New("interrupted")
-	}
-	return err
-}
-
-func printPositions(out io.Writer, written protocol.Written) error {
-	var text []byte
-	for i := range written.Last - written.First + 1 {
-		text = fmt.Appendln(text, written.First+i)
-	}
-	_, err := out.Write(text)
-	return err
 }

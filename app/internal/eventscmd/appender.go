@@ -138,7 +138,7 @@ func (a *appender) appendPlain(ctx context.Context, entries protocol.Entries) (p
 // like an empty folder. It returns the positions of the items.
 func (a *appender) createEncrypted(ctx context.Context, items protocol.Entries) (protocol.Written, error) {
 	if warning := input.PassphraseWarning(a.passphrase); warning != "" {
-		fmt.Fprintln(a.stream.relay.Stderr, "hearth: warning:", warning)
+		a.warn(warning)
 	}
 
 	key := seal.GenerateKey()
@@ -152,6 +152,8 @@ func (a *appender) createEncrypted(ctx context.Context, items protocol.Entries) 
 	written.First++
 	return written, nil
 }
+
+func (a *appender) warn(text string) { printWriteWarning(a.stream.relay.Stderr, text) }
 
 // createdMeanwhile reports whether err refuses a first batch because the stream exists by now.
 func (a *appender) createdMeanwhile(err error) bool {
@@ -169,9 +171,16 @@ func (a *appender) send(ctx context.Context, entries protocol.Entries) (written 
 		batch.First = new(uint64(1))
 	}
 
+	request, cancel := withGracePeriod(ctx)
+	defer cancel()
+
 	var unknown error // of an attempt that may have stored the batch
 	err = a.stream.relay.Retry(ctx, func() (err error) {
-		written, err = a.stream.post(ctx, batch)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+
+		written, err = a.stream.post(request, batch)
 		if mayBeStored(err) {
 			unknown = err
 		}

@@ -68,7 +68,10 @@ func (r *lossyRelay) append(a *appender, texts ...string) error {
 	for _, text := range texts {
 		parts = append(parts, strings.NewReader(text+"\n"))
 	}
-	return appendLines(r.t.Context(), a, io.MultiReader(parts...), io.Discard)
+
+	job := &appendJob{appender: a, out: &positionOutput{out: io.Discard}}
+	err := job.appendLines(r.t.Context(), io.MultiReader(parts...))
+	return writeResult(r.t.Context(), err, job.lineProgress())
 }
 
 func (r *lossyRelay) wantHead(want uint64) {
@@ -166,9 +169,54 @@ func TestStreamWithoutItemsNeedsAnEpoch(t *testing.T) {
 	r.wantHead(2)
 }
 
-func TestInterruptReportsTheConfirmedLines(t *testing.T) {
-	err := withProgress(context.Canceled, 7, 7)
-	if errors.Is(err, context.Canceled) || !strings.Contains(terminal.Hint(err), "up to line 7") {
-		t.Errorf("got %v with the hint %q", err, terminal.Hint(err))
+// interruptingTransport calls interrupt before it returns the result of a write.
+type interruptingTransport struct {
+	*http.Transport
+	interrupt func()
+}
+
+func (t interruptingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	response, err := t.Transport.RoundTrip(r)
+	if r.Method == http.MethodPost {
+		t.interrupt()
+	}
+	return response, err
+}
+
+func TestInterruptReportsTheProgress(t *testing.T) {
+	const event = `{"type":"a"}` + "\n"
+	for _, test := range []struct {
+		publish bool
+		lost    int64
+		want    string
+	}{
+		{false, 0, "appended up to line 1"},
+		{false, 1, "from line 1 to line 1 may have been stored"},
+		{true, 0, "1 event was published, up to line 1"},
+		{true, 1, "1 unconfirmed event may have been published"},
+	} {
+		r := newLossyRelay(t, test.lost)
+		a := r.open("")
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		a.stream.relay.Close()
+		a.stream.relay.HTTP.Transport = interruptingTransport{new(http.Transport), cancel}
+
+		var err error
+		out := &positionOutput{out: io.Discard}
+		if test.publish {
+			p := &publisher{relay: a.stream.relay, stream: "notes", out: out}
+			err = p.publishAll(ctx, readInput(ctx, strings.NewReader(event)))
+			err = writeResult(ctx, err, p.progress())
+		} else {
+			job := &appendJob{appender: a, out: out}
+			err = job.appendLines(ctx, io.MultiReader(strings.NewReader(event), strings.NewReader(event)))
+			err = writeResult(ctx, err, job.lineProgress())
+		}
+
+		if !errors.Is(err, terminal.ErrInterrupted) || !strings.Contains(terminal.Hint(err), test.want) {
+			t.Errorf("%+v: got %v with the hint %q", test, err, terminal.Hint(err))
+		}
+		r.wantHead(1)
 	}
 }

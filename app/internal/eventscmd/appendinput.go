@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 
+	"hearth/app/internal/terminal"
 	"hearth/internal/input"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -21,11 +22,47 @@ const (
 	lineBufferBytes = 256 << 10
 )
 
+var errBinary = terminal.WithHint(
+	errors.New("the input starts as a binary file, not as lines of text"),
+	"add --whole to store it as one entry, or convert it to lines of UTF-8",
+)
+
+// readWhole reads all input as one entry.
+func readWhole(from io.Reader) ([]byte, error) {
+	data, err := io.ReadAll(io.LimitReader(from, maxLineBytes+1))
+	switch {
+	case err != nil:
+		return nil, err
+	case len(data) == 0:
+		return nil, errors.New("the input is empty")
+	case len(data) > maxLineBytes:
+		return nil, terminal.WithHint(
+			fmt.Errorf("the input is larger than %d MiB, the limit of an entry", maxLineBytes>>20),
+			"split it, or keep it in a synced folder",
+		)
+	}
+	return data, nil
+}
+
+// linePosition is the end of an entry in the input. Only LF starts a new line, as for "tail -n".
+type linePosition struct {
+	line    int // starts at 1
+	returns int // if the entry ends with a lone CR, the number of that CR in the line
+}
+
+func (p linePosition) String() string {
+	if p.returns > 0 {
+		return fmt.Sprintf("carriage return %d in line %d", p.returns, p.line)
+	}
+	return fmt.Sprintf("line %d", p.line)
+}
+
 // lineBatch holds lines that arrived together, or else the error that ends the input.
 type lineBatch struct {
-	entries  protocol.Entries
-	lastLine int
-	err      error // io.EOF after the last line
+	entries   protocol.Entries
+	end       linePosition
+	strayLine int   // the first line that is not UTF-8 text, or 0
+	err       error // io.EOF after the last line
 }
 
 // readLines reads text in the background, because a read of standard input cannot be interrupted.
@@ -51,7 +88,7 @@ func readLines(ctx context.Context, from io.Reader) <-chan lineBatch {
 // line back while it waits for input.
 func batchLines(from io.Reader, send func(lineBatch) error) error {
 	var splitter lineSplitter
-	scanner := bufio.NewScanner(input.NewReader(from))
+	scanner := bufio.NewScanner(input.NewLineReader(from))
 	scanner.Buffer(make([]byte, lineBufferBytes), maxLineBytes+len("\n"))
 	scanner.Split(splitter.split)
 
@@ -62,28 +99,27 @@ func batchLines(from io.Reader, send func(lineBatch) error) error {
 		}
 
 		line := input.TrimBOM(scanner.Bytes()) // concatenated files have several
-		valid := input.IsText(line)
-		if valid && len(line) > 0 {
+		if len(line) > 0 {
 			batch.entries = batch.entries.Add(line)
-			batch.lastLine = splitter.line
+			batch.end = splitter.end
+		}
+		if batch.strayLine == 0 && !input.IsText(line) {
+			batch.strayLine = splitter.end.line
 		}
 
 		full := batch.entries.Len() == maxBatchEvents || batch.entries.Bytes() >= maxBatchBytes
-		complete := full || !valid || !splitter.more
+		complete := full || !splitter.more
 		if complete && batch.entries.Len() > 0 {
 			if err := send(batch); err != nil {
 				return err
 			}
 			batch = lineBatch{}
 		}
-		if !valid {
-			return fmt.Errorf("line %d: %w", splitter.line, input.ErrEncoding)
-		}
 	}
 
 	switch err := scanner.Err(); {
 	case errors.Is(err, bufio.ErrTooLong):
-		return fmt.Errorf("line %d is longer than %d MiB", splitter.line+1, maxLineBytes>>20)
+		return fmt.Errorf("line %d is longer than %d MiB", splitter.lines+1, maxLineBytes>>20)
 	case err != nil:
 		return err
 	}
@@ -92,28 +128,45 @@ func batchLines(from io.Reader, send func(lineBatch) error) error {
 
 // lineSplitter splits text at LF, CRLF or CR.
 type lineSplitter struct {
-	line    int  // number of the last line
-	ended   bool // the last line had a line end
-	afterCR bool // that line end was CR
-	more    bool // another line end is already in the buffer
+	end     linePosition // of the last token
+	lines   int          // LFs so far
+	started bool         // a token was not empty
+	ended   bool         // the last token had a line end
+	more    bool         // another line end is already in the buffer
 }
 
-// split implements [bufio.SplitFunc]. The LF of a CRLF yields an empty token, but counts as no line.
+// split implements [bufio.SplitFunc]. If the LF of a CRLF arrives later, it yields an empty token.
 func (s *lineSplitter) split(data []byte, atEOF bool) (advance int, token []byte, err error) {
-	end := bytes.IndexAny(data, "\r\n")
-	if end < 0 && (!atEOF || len(data) == 0) {
+	size := bytes.IndexAny(data, "\r\n")
+	if size < 0 && (!atEOF || len(data) == 0) {
 		return 0, nil, nil
 	}
 
-	if !s.afterCR || data[0] != '\n' {
-		s.line++
+	if !s.started && size != 0 {
+		if input.StartsBinary(data) {
+			return 0, nil, errBinary
+		}
+		s.started = true
 	}
-	s.ended = end >= 0
+
+	s.end.line = s.lines + 1
+	s.ended = size >= 0
 	if !s.ended {
+		s.end.returns = 0
 		return len(data), data, nil
 	}
 
-	s.afterCR = data[end] == '\r'
-	s.more = bytes.ContainsAny(data[end+1:], "\r\n")
-	return end + 1, data[:end], nil
+	advance = size + 1
+	if bytes.HasPrefix(data[size:], []byte("\r\n")) {
+		advance++
+	}
+	if data[advance-1] == '\n' {
+		s.lines++
+		s.end.returns = 0
+	} else {
+		s.end.returns++
+	}
+
+	s.more = bytes.ContainsAny(data[advance:], "\r\n")
+	return advance, data[:size], nil
 }

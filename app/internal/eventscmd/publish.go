@@ -2,7 +2,6 @@
 package eventscmd
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -30,7 +29,7 @@ const (
 
 // Publish is the "hearth publish" command.
 type Publish struct {
-	remote.Flags
+	writeFlags
 	Stream string `arg:"" name:"stream" help:"Stream to publish to. The first event creates it."`
 	Event  string `arg:"" name:"json" help:"The event as JSON, or - to read events from standard input."`
 	ID     string `help:"Event ID. The event is not published again if the stream already has this ID." placeholder:"ID"`
@@ -45,7 +44,9 @@ Standard input may hold any number of these, with or without line breaks between
 
 Publishing resumes after a relay outage; no event is published twice.
 
-Once an event is on disk, the command prints its position and ID, followed by "duplicate" if the ID already existed. The exit code is 0 if all events were published.
+Once an event is on disk, the command prints its position and ID, followed by "duplicate" if the ID already existed.
+
+` + writeExitHelp + `
 
 In a program started by a rule, HEARTH_RUN identifies the run. It is recorded as the cause of the events, so that rules cannot trigger each other forever.
 
@@ -53,7 +54,7 @@ Examples:
 
   hearth publish doorbell '{"type": "pressed", "door": "front"}'
   hearth publish doorbell '{"type": "pressed"}' --id press-17
-  sensors --ndjson | hearth publish climate -
+  sensors --ndjson | hearth publish climate - --wait
 
 On Windows, in Command Prompt and in PowerShell:
 
@@ -63,13 +64,7 @@ On Windows, in Command Prompt and in PowerShell:
 
 // Run publishes the event argument or the events on standard input.
 func (c Publish) Run(ctx context.Context, out io.Writer) error {
-	relay, err := c.Connect(ctx)
-	if err != nil {
-		return err
-	}
-	defer relay.Close()
-	relay.Run = os.Getenv("HEARTH_RUN")
-	p := &publisher{relay: relay, stream: c.Stream, out: bufio.NewWriter(out), json: c.JSON}
+	p := &publisher{stream: c.Stream, out: newPositionOutput(out), json: c.JSON}
 	if c.Event == terminal.Stdio {
 		if c.ID != "" {
 			return terminal.WithHint(
@@ -77,15 +72,39 @@ func (c Publish) Run(ctx context.Context, out io.Writer) error {
 				`set an ID on each event instead: {"event": …, "id": …}`,
 			)
 		}
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		return p.publishAll(ctx, readInput(ctx, os.Stdin))
+
+		err := c.run(ctx, p, nil)
+		return writeResult(ctx, err, p.progress())
 	}
+
 	v, err := c.value()
 	if err != nil {
 		return terminal.WithHint(remote.UserError(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`)
 	}
-	return p.publish(ctx, []inputValue{v})
+
+	err = c.run(ctx, p, []inputValue{v})
+	if ctx.Err() != nil || p.count > 0 || p.unconfirmed > 0 {
+		return writeResult(ctx, err, p.progress())
+	}
+	return err
+}
+
+// run connects p, and publishes values, or standard input if values is nil.
+func (c Publish) run(ctx context.Context, p *publisher, values []inputValue) (err error) {
+	p.relay, err = c.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer p.relay.Close()
+	p.relay.Run = os.Getenv("HEARTH_RUN")
+
+	if values != nil {
+		return p.publish(ctx, values)
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	return p.publishAll(ctx, readInput(ctx, os.Stdin))
 }
 
 // value parses the event argument and applies --id.
@@ -105,9 +124,34 @@ func (c Publish) value() (inputValue, error) {
 type publisher struct {
 	relay  *remote.Client
 	stream string
-	out    *bufio.Writer
+	out    *positionOutput
 	json   bool
-	count  uint64 // events published so far
+
+	count       uint64 // events published so far
+	line        int    // where the last published event ends; 0 for an argument
+	unconfirmed uint64 // further events whose outcome is unknown
+}
+
+// progress says how much of the input is published.
+func (p *publisher) progress() []string {
+	var lines []string
+	if p.count > 0 {
+		lines = append(lines, terminal.Plural(p.count, "event was published", "events were published"))
+		if p.line > 0 {
+			lines[0] += fmt.Sprintf(", up to line %d", p.line)
+		}
+	}
+
+	switch {
+	case p.unconfirmed > 0:
+		events := terminal.Plural(p.unconfirmed, "unconfirmed event", "unconfirmed events")
+		lines = append(lines, events+` may have been published: check with "hearth read" before you publish again`)
+	case p.count == 0:
+		lines = append(lines, "no events were published")
+	case p.line > 0:
+		lines[0] += "; the rest was not"
+	}
+	return lines
 }
 
 // publishAll publishes the whole input, batching values that are already available.
@@ -130,7 +174,7 @@ func (p *publisher) publishAll(ctx context.Context, in *inputQueue) error {
 			}
 		}
 		if err := batch[0].err; err != nil {
-			return p.inputError(batch[0], err)
+			return inputError(batch[0], err)
 		}
 		if batch[0].batchable() {
 			batch, next = collectBatch(in, batch)
@@ -169,11 +213,7 @@ func collectBatch(in *inputQueue, batch []inputValue) (_ []inputValue, next *inp
 // publish sends values in one request. If it is rejected, publish bisects to find the
 // first invalid value and publishes the values before it.
 func (p *publisher) publish(ctx context.Context, values []inputValue) error {
-	var data []byte
-	err := p.relay.Retry(ctx, func() (err error) {
-		data, _, err = p.relay.Do(ctx, http.MethodPost, remote.StreamPath(p.stream, "events"), requestBody(values))
-		return err
-	})
+	data, err := p.send(ctx, values)
 	if _, rejected := errors.AsType[*reflex.Rejection](err); rejected && len(values) > 1 {
 		half := len(values) / 2
 		if err := p.publish(ctx, values[:half]); err != nil {
@@ -182,9 +222,47 @@ func (p *publisher) publish(ctx context.Context, values []inputValue) error {
 		return p.publish(ctx, values[half:])
 	}
 	if err != nil {
-		return p.inputError(values[0], err)
+		return inputError(values[0], err)
 	}
-	return p.print(data)
+	return p.print(ctx, data)
+}
+
+// send repeats a request until the relay answers it, and records the progress.
+func (p *publisher) send(ctx context.Context, values []inputValue) (data []byte, err error) {
+	var events uint64
+	for _, v := range values {
+		events += uint64(len(v.events))
+	}
+
+	request, cancel := withGracePeriod(ctx)
+	defer cancel()
+	err = p.relay.Retry(ctx, func() (err error) {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+
+		data, _, err = p.relay.Do(request, http.MethodPost, remote.StreamPath(p.stream, "events"), requestBody(values))
+		if mayBePublished(err) {
+			p.unconfirmed = max(p.unconfirmed, events)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	p.count += events
+	p.line = values[len(values)-1].line
+	p.unconfirmed -= min(p.unconfirmed, events)
+	return data, nil
+}
+
+// mayBePublished is [mayBeStored] for the events API.
+func mayBePublished(err error) bool {
+	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok {
+		return rejection.Type == reflex.Busy || rejection.Type == reflex.Internal
+	}
+	return mayBeStored(err)
 }
 
 // requestBody encodes a publish request.
@@ -203,8 +281,8 @@ func requestBody(values []inputValue) []byte {
 	return append(b, '}')
 }
 
-// inputError adds v's line number and the number of published events to err.
-func (p *publisher) inputError(v inputValue, err error) error {
+// inputError adds v's line number to err.
+func inputError(v inputValue, err error) error {
 	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && v.err == nil && v.batchable() {
 		trimLocations(rejection)
 	}
@@ -214,16 +292,7 @@ func (p *publisher) inputError(v inputValue, err error) error {
 	if _, rejection := errors.AsType[*reflex.Rejection](err); !rejection && v.err == nil {
 		return err
 	}
-	cause := remote.UserError(err)
-	err = fmt.Errorf("line %d: %w", v.line, cause)
-	hint := "no events were published"
-	if p.count > 0 {
-		hint = terminal.Plural(p.count, "earlier event was published", "earlier events were published") + "; the rest was not"
-	}
-	if todo := terminal.Hint(cause); todo != "" {
-		hint += "\n        " + todo
-	}
-	return terminal.WithHint(err, hint)
+	return fmt.Errorf("line %d: %w", v.line, remote.UserError(err))
 }
 
 // trimLocations removes the request wrapper, which the user did not write, from the error
@@ -237,14 +306,16 @@ func trimLocations(rejection *reflex.Rejection) {
 }
 
 // print prints the result of each event in a response.
-func (p *publisher) print(data []byte) error {
+func (p *publisher) print(ctx context.Context, data []byte) error {
 	var list []json.RawMessage
 	if err := remote.DecodeResponse(data, &list); err != nil {
 		return err
 	}
+
+	var text []byte
 	for _, raw := range list {
 		if p.json {
-			fmt.Fprintf(p.out, "%s\n", escape.TerminalJSON(raw))
+			text = fmt.Appendf(text, "%s\n", escape.TerminalJSON(raw))
 			continue
 		}
 		var event reflex.Published
@@ -255,8 +326,7 @@ func (p *publisher) print(data []byte) error {
 		if event.Duplicate {
 			note = " duplicate"
 		}
-		fmt.Fprintf(p.out, "%d %s%s\n", event.Seq, terminal.Printable(strings.TrimSpace(event.ID)), note)
+		text = fmt.Appendf(text, "%d %s%s\n", event.Seq, terminal.Printable(strings.TrimSpace(event.ID)), note)
 	}
-	p.count += uint64(len(list))
-	return p.out.Flush()
+	return p.out.print(ctx, text)
 }
