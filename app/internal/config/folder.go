@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
+	"unicode/utf8"
 
 	"github.com/adrg/xdg"
 
@@ -42,11 +44,16 @@ func (f FolderFlag) warnFormerFolder(w io.Writer, folder string) {
 		return
 	}
 
+	shown := folder
+	if !utf8.ValidString(folder) {
+		shown = strconv.Quote(folder) // both paths would look the same
+	}
+
 	literal, _ := filepath.Abs(f.Data) // empty after an error
 	replaced, _ := FolderFlag{Data: string([]rune(f.Data))}.Path()
 	for _, former := range []string{literal, replaced} {
 		if _, err := os.Stat(former); err == nil && former != folder {
-			terminal.PrintWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", folder, former))
+			terminal.PrintWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", shown, former))
 		}
 	}
 }

@@ -101,11 +101,7 @@ func (c Append) run(ctx context.Context, job *appendJob) (err error) {
 
 	switch {
 	case c.Whole:
-		data, err := interruptible(ctx, func() ([]byte, error) { return readWhole(os.Stdin) })
-		if err != nil {
-			return err
-		}
-		return job.appendEntry(ctx, data)
+		return job.appendWhole(ctx, os.Stdin)
 	case c.readsStdin():
 		return job.appendLines(ctx, os.Stdin)
 	}

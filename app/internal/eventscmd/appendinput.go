@@ -59,10 +59,11 @@ func (p linePosition) String() string {
 
 // lineBatch holds lines that arrived together, or else the error that ends the input.
 type lineBatch struct {
-	entries   protocol.Entries
-	end       linePosition
-	strayLine int   // the first line that is not UTF-8 text, or 0
-	err       error // io.EOF after the last line
+	entries      protocol.Entries
+	end          linePosition
+	strayLine    int   // the first line that is not UTF-8 text, or 0
+	unterminated bool  // the last line has no line end
+	err          error // io.EOF after the last line
 }
 
 // readLines reads text in the background, because a read of standard input cannot be interrupted.
@@ -102,6 +103,7 @@ func batchLines(from io.Reader, send func(lineBatch) error) error {
 		if len(line) > 0 {
 			batch.entries = batch.entries.Add(line)
 			batch.end = splitter.end
+			batch.unterminated = !splitter.ended
 		}
 		if batch.strayLine == 0 && !input.IsText(line) {
 			batch.strayLine = splitter.end.line

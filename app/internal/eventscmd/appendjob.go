@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"hearth/relay/protocol"
 )
@@ -13,6 +14,10 @@ const (
 	checkAdvice  = ` may have been stored: check with "hearth read" before you append again`
 	strayWarning = " has bytes that are not UTF-8 text; such bytes are stored as they are"
 )
+
+// signalDelay is the pause before input that may be cut short is sent. Ctrl+C also kills the
+// writer of a pipe, and the end of the input can arrive just before the signal.
+const signalDelay = 20 * time.Millisecond
 
 // appendJob appends the input of one command, and records how far it got.
 type appendJob struct {
@@ -26,6 +31,17 @@ type appendJob struct {
 // appendEntry appends data as one entry.
 func (j *appendJob) appendEntry(ctx context.Context, data []byte) error {
 	return j.appendBatch(ctx, lineBatch{entries: protocol.NewEntries(data), end: linePosition{line: 1}})
+}
+
+// appendWhole appends all of in as one entry.
+func (j *appendJob) appendWhole(ctx context.Context, in io.Reader) error {
+	data, err := interruptible(ctx, func() ([]byte, error) { return readWhole(in) })
+	if err != nil {
+		return err
+	}
+
+	time.Sleep(signalDelay)
+	return j.appendEntry(ctx, data)
 }
 
 // appendLines appends the lines of in as they arrive.
@@ -48,6 +64,9 @@ func (j *appendJob) appendLines(ctx context.Context, in io.Reader) error {
 			return batch.err
 		}
 
+		if batch.unterminated {
+			time.Sleep(signalDelay)
+		}
 		if err := j.appendBatch(ctx, batch); err != nil {
 			return err
 		}

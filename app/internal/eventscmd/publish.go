@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/escape"
 	"hearth/internal/input"
+	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -64,6 +65,12 @@ On Windows, in Command Prompt and in PowerShell:
 
 // Run publishes the event argument or the events on standard input.
 func (c Publish) Run(ctx context.Context, out io.Writer) error {
+	if c.Wait { // a mistyped name must not wait for the relay's refusal
+		if _, err := protocol.ParseName(c.Stream); err != nil {
+			return err
+		}
+	}
+
 	p := &publisher{stream: c.Stream, out: newPositionOutput(out), json: c.JSON}
 	if c.Event == terminal.Stdio {
 		if c.ID != "" {
