@@ -3,11 +3,13 @@ package faulttest_test
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"syscall"
@@ -55,6 +57,8 @@ func runJob() (code int, ok bool) {
 	case "repair":
 		runtime.LockOSThread()
 		_, err = repair(ctx, line[2], true, line[1])
+	case "repair without loss":
+		err = printRepair(ctx, line[2], filepath.SplitList(line[1]))
 	case "import":
 		err = importFile(ctx, line[1], line[2])
 	case "back up":
@@ -83,6 +87,15 @@ func erase(ctx context.Context, dir, stream string) error {
 func repair(ctx context.Context, dir string, acceptLoss bool, paths ...string) (admin.DatabaseRepair, error) {
 	request := admin.DatabaseRepairRequest{AcceptLoss: func(admin.DatabaseRepair) bool { return acceptLoss }}
 	return relay.RepairDatabase(ctx, dir, backup.Places{Paths: paths}.Sources(ctx), request)
+}
+
+// printRepair repairs without loss, and prints the report as JSON.
+func printRepair(ctx context.Context, dir string, paths []string) error {
+	report, err := repair(ctx, dir, false, paths...)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(report)
 }
 
 // envServeChannel holds the URL of a channel for the problems of a served relay.

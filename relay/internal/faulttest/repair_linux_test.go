@@ -2,6 +2,7 @@ package faulttest_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"hearth/internal/admin"
 	"hearth/internal/mounttest"
 	"hearth/internal/needtest"
 	"hearth/relay/internal/transfer"
@@ -84,6 +86,23 @@ func TestRepairInterruptedAtEachStep(t *testing.T) {
 	}
 }
 
+// repair repairs the disk's database without loss, in a child process. SQLite maps the WAL index
+// into memory, and a page fault can deadlock the process that serves the disk.
+func (d *faultDisk) repair(t *testing.T, backups string) (report admin.DatabaseRepair) {
+	t.Helper()
+	self, err := os.Executable()
+	noError(t, err)
+
+	cmd := exec.CommandContext(t.Context(), self)
+	cmd.Env = append(os.Environ(), envJob+"=repair without loss\n"+backups+"\n"+d.dir)
+	cmd.Stderr = t.Output()
+	output, err := cmd.Output()
+	noError(t, err)
+
+	noError(t, json.Unmarshal(bytes.TrimPrefix(output, []byte("begun\n")), &report))
+	return report
+}
+
 // A worn disk refuses to read a block, instead of returning wrong bytes.
 func TestRepairUnreadableBlock(t *testing.T) {
 	disk := mountFaultDisk(t)
@@ -91,8 +110,7 @@ func TestRepairUnreadableBlock(t *testing.T) {
 	h.copyTo(t, disk.dir, h.database)
 	disk.badBlock.Store(int64(bytes.LastIndex(h.database, []byte(note(60))) / pageSize * pageSize))
 
-	report, err := repair(t.Context(), disk.dir, false, h.backups)
-	noError(t, err)
+	report := disk.repair(t, h.backups)
 	if len(report.Filled) == 0 {
 		t.Errorf("report = %+v, want entries from a backup", report)
 	}
@@ -106,8 +124,7 @@ func TestRepairUnreadableInteriorPage(t *testing.T) {
 	root := h.pagesOf(t, "name = 'run'")[0]
 	disk.badBlock.Store(int64(root-1) * pageSize)
 
-	report, err := repair(t.Context(), disk.dir, false)
-	noError(t, err)
+	report := disk.repair(t, "")
 	wantEqual(t, "intact", report.Intact, false)
 	h.wantAllEntries(t, disk.dir)
 }
