@@ -20,6 +20,7 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
+	"hearth/relay/reflex"
 )
 
 const pageSize = 4096
@@ -40,6 +41,7 @@ func newHousehold(t *testing.T) *household {
 	h := &household{dir: t.TempDir(), backups: t.TempDir(), backedUp: make(map[string]uint64)}
 	addStream(t, h.dir, "photos", keptText)
 	srv := relaytest.Start(t, h.dir)
+	srv.SetSystemEvents([]reflex.SystemEventKind{reflex.StreamsCreated})
 	owner := srv.Console().(admin.Service)
 	doors := relaytest.Ref("doors")
 
@@ -63,6 +65,7 @@ func newHousehold(t *testing.T) *household {
 
 	for round := range 3 {
 		writeRound(t, srv, round)
+		waitForCreation(t, srv, "doors")
 		noError(t, srv.PlanBackups(backup.Plan{Folder: h.backups, Keep: 3, Incremental: round > 0}, true))
 		made, err := owner.BackUp(ctx, "", nil)
 		noError(t, err)
@@ -82,6 +85,7 @@ func newHousehold(t *testing.T) *household {
 	noError(t, owner.ArchiveRule(ctx, console.RuleRef{Space: "default", Name: "obsolete"}))
 	srv.Append(t, "recent", 1, []byte("in no backup"))
 	writeRound(t, srv, 3)
+	waitForCreation(t, srv, "recent")
 	srv.Stop(t)
 
 	h.database, err = os.ReadFile(filepath.Join(h.dir, "hearth.db"))
@@ -114,6 +118,14 @@ func writeRound(t *testing.T, srv *relaytest.Server, round int) {
 	}
 	srv.PublishCommand(t, "sensors", fmt.Sprint("command-", round), true)
 	waitForRuns(t, srv, 5*(round+1)/3)
+}
+
+// waitForCreation waits until the relay's own stream has announced a stream.
+func waitForCreation(t *testing.T, srv *relaytest.Server, stream string) {
+	t.Helper()
+	relaytest.Eventually(t, stream+" is announced", func() bool {
+		return strings.Contains(srv.Reflex(t, http.MethodGet, "streams/_relay/events", ""), `"stream":"`+stream+`","holds"`)
+	})
 }
 
 // waitForRuns waits until exactly n runs of the rule "third" exist, and all have succeeded.

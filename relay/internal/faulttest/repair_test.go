@@ -38,6 +38,7 @@ func TestRepairDatabase(t *testing.T) {
 	t.Run("nothing returns", h.testNothingReturns)
 	t.Run("rule state", h.testRuleState)
 	t.Run("cut events", h.testCutEvents)
+	t.Run("lost identity", h.testLostIdentity)
 	t.Run("heads and inventory", h.testHeadsAndInventory)
 	t.Run("altered kind", h.testAlteredKind)
 	t.Run("orphans and WAL", h.testOrphansAndWAL)
@@ -242,7 +243,23 @@ func (h *household) testCutEvents(t *testing.T) {
 	waitForRuns(t, srv, 7)
 }
 
-// The identity of a stream is only in its row and in backups.
+// The stream "recent" is in no backup, so only the event of its creation has a copy of its identity.
+func (h *household) testLostIdentity(t *testing.T) {
+	dir := h.with(t, h.without(t, "stream"))
+	_, err := repair(t.Context(), dir, false, h.backups)
+	noError(t, err)
+	wantEqual(t, "rows", rows(t, dir, kept), rows(t, h.dir, kept))
+	h.wantAllEntries(t, dir)
+
+	identity := rows(t, h.dir, "SELECT lower(hex(id)) FROM stream WHERE name = 'recent'")[0]
+	database := bytes.ReplaceAll(h.without(t, "stream"), []byte(identity), bytes.Repeat([]byte("1"), len(identity)))
+	report, err := repair(t.Context(), h.with(t, database), false, h.backups)
+	want := admin.CutStream{Space: "default", Stream: "recent", Saved: 1}
+	if !errors.Is(err, admin.ErrRepairLoses) || !slices.Contains(report.Cut, want) {
+		t.Errorf("with an altered event: got %+v, %v; want the loss of %+v", report.Cut, err, want)
+	}
+}
+
 func (h *household) testHeadsAndInventory(t *testing.T) {
 	database := h.without(t, "stream", "sqlite_autoindex_stream_1", "blob", "timeline")
 	dir := h.with(t, database)
@@ -256,7 +273,7 @@ func (h *household) testHeadsAndInventory(t *testing.T) {
 	noError(t, os.Rename(blobs+"-away", blobs))
 	report, err := repair(t.Context(), dir, true, h.backups)
 	noError(t, err)
-	wantEqual(t, "cut", report.Cut, []admin.CutStream{{Saved: 1}})
+	wantEqual(t, "cut", report.Cut, nil)
 	wantEqual(t, "own backups", h.ownBackups(t, dir), 3)
 
 	adopted, err := transfer.ReadAdopted(dir)

@@ -132,7 +132,7 @@ func (j *repairJob) run() (err error) {
 
 	for _, step := range []func() error{
 		j.copyTables, j.readStreams, j.copySegments, j.verifyStreams, j.readLineage,
-		j.fillFromBackups, j.endStreams,
+		j.fillFromBackups, j.recoverIdentities, j.endStreams,
 		j.rebuildInventory, j.revokeLostKeys, j.revokeLostHooks,
 		j.dropLostRules, j.dropRevivedRuns, j.dropOrphans, j.saveLostDefinitions, j.mendRuns, j.mendProgress,
 	} {

@@ -152,11 +152,7 @@ func (p *backupPass) match(b *backupStream, first store.Segment) error {
 		return nil
 	}
 
-	s.Ref = b.Ref
-	s.Kind = b.Kind
-	s.Identity = b.Identity
-	s.CreatedAt = b.CreatedAt
-	return p.job.verifyFromStart(s)
+	return p.job.describe(s, b.Stream)
 }
 
 // offer adds the part of a segment that lies in a gap to the pending entries. They fill the gap as
