@@ -14,7 +14,6 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/internal/appstate"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/durable"
@@ -228,7 +227,7 @@ func (f *Folder) join(ctx context.Context) (err error) {
 		return err
 	}
 
-	return appstate.WriteJSON(f.state, markerCopy, f.marker)
+	return f.marker.save(f.state)
 }
 
 // firstEntry returns the entry after the key entry, if there is one.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/appstate"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -97,7 +96,7 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 
 	// This is the commit point on this computer.
 	next := marker{Stream: name, Device: f.marker.Device}
-	if err := appstate.WriteJSON(f.state, markerCopy, next); err != nil {
+	if err := next.save(f.state); err != nil {
 		return err
 	}
 

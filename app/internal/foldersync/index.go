@@ -68,7 +68,7 @@ func openSharedIndex(name string, inUse func() bool) (*index, error) {
 		if free, total := diskspace.Of(filepath.Dir(name)); total > 0 && free < 1<<20 { // SQLite says only "disk I/O error"
 			return nil, fmt.Errorf("%w: %w", ErrState, ErrDataFull)
 		}
-		return nil, fmt.Errorf("%w: %w", ErrState, err)
+		return nil, indexError(err)
 	}
 
 	x := &index{conn: conn}
@@ -213,7 +213,7 @@ func (x *index) Close() error { return x.conn.Close() }
 
 func (x *index) query(sql string, row func(*sqlite.Stmt) error, args ...any) error {
 	if err := sqlitex.Execute(x.conn, sql, &sqlitex.ExecOptions{Args: args, ResultFunc: row}); err != nil {
-		return fmt.Errorf("%w: %w", ErrState, err)
+		return indexError(err)
 	}
 	return nil
 }

@@ -2,14 +2,29 @@ package foldersync
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"zombiezen.com/go/sqlite"
 )
 
 // errSplit contains its cure, because a saved problem has no hint.
 var errSplit = errors.New("this computer's index of the folder was emptied, so its files can differ from those of the other computers. " +
 	`Remove the folder in the window or with "hearth sync --forget DIR", then join it again; this deletes no files`)
+
+// ErrIndexDamaged is a cause of [ErrState].
+var ErrIndexDamaged = errors.New("this computer's index of the folder is damaged")
+
+// indexError wraps an error of the index's database in [ErrState].
+func indexError(err error) error {
+	code := sqlite.ErrCode(err).ToPrimary()
+	if code == sqlite.ResultCorrupt || code == sqlite.ResultNotADB {
+		return fmt.Errorf("%w: %w: %w", ErrState, ErrIndexDamaged, err)
+	}
+	return fmt.Errorf("%w: %w", ErrState, err)
+}
 
 // isLost reports whether a database in a state directory is missing or has been emptied. SQLite
 // would take a file of up to one byte for a new database.

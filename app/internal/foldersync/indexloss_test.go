@@ -3,6 +3,7 @@ package foldersync
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 )
 
@@ -27,6 +28,23 @@ func TestEmptiedDatabase(t *testing.T) {
 			b.wantContent(a.files())
 		}
 	})
+}
+
+func TestDamagedIndexIsNamed(t *testing.T) {
+	t.Parallel()
+	_, _, b := pair(t, files{"f": "0"})
+	name := filepath.Join(b.state, indexFile)
+	b.close()
+	intact, err := os.ReadFile(name)
+	check(t, err)
+
+	for _, offset := range []int{0, 4096} {
+		data := slices.Clone(intact)
+		clear(data[offset:])
+		check(t, os.WriteFile(name, data, 0o600))
+		_, err = Open(t.Context(), b.o)
+		wantError(t, err, ErrIndexDamaged)
+	}
 }
 
 // An index that has lost its WAL is in an earlier state.
