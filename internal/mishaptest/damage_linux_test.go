@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"hearth/internal/needtest"
+	"hearth/internal/rottest"
 )
 
 // sampleShare is the number of cases for each one in the random part of the sample.
@@ -25,6 +26,7 @@ var alwaysSampled = []string{
 	"flip a name in disk/hearth-backups.json",
 	"flip a note in relay/hearth.db",
 	"flip the key in relay/identity.pem",
+	"flip the stream in laptop-data/folders/ID/folder.json",
 	"empty laptop-data/folders/ID/index.db",
 	"zero relay/hearth.db-wal",
 }
@@ -68,7 +70,7 @@ func (s *specimen) sweep(pattern string) {
 	for _, kind := range slices.Sorted(maps.Keys(files)) {
 		// Each kind has its own source, so that a new kind of file changes no other case.
 		random := rand.New(rand.NewPCG(1, uint64(crc32.ChecksumIEEE([]byte(kind)))))
-		variants := s.variants(files[kind], random.Float64())
+		variants := s.variants(files[kind], random.Uint64())
 
 		for _, verb := range slices.Sorted(maps.Keys(variants)) {
 			d := damage{verb: verb, file: files[kind], kind: kind, data: variants[verb]}
@@ -100,30 +102,23 @@ func (s *specimen) kinds(pattern *regexp.Regexp) map[string]string {
 	return files
 }
 
-// variants returns the damaged forms of a file by their verbs. place, from 0 to 1, selects the
-// byte to flip among those that are not zero, because most of a small database is unused.
-func (s *specimen) variants(file string, place float64) map[string][]byte {
+// variants returns the damaged forms of a file by their verbs. seed selects the byte to flip.
+func (s *specimen) variants(file string, seed uint64) map[string][]byte {
 	const blockSize = 4096
 
 	data := s.files[file].Data
-	var used []int
-	for i, b := range data {
-		if b != 0 {
-			used = append(used, i)
-		}
-	}
-
+	flippable := data
 	if strings.HasSuffix(file, "-wal") {
-		used = used[:len(used)/2] // a damaged last commit looks like a power cut
+		flippable = data[:len(data)/2] // a damaged last commit looks like a power cut
 	}
 
 	variants := map[string][]byte{"delete": nil}
-	if len(used) == 0 {
+	if len(data) == 0 {
 		return variants
 	}
 	variants["empty"] = data[:0]
 	variants["shorten"] = data[:len(data)/2]
-	variants["flip"] = flipped(data, used[int(place*float64(len(used)))])
+	variants["flip"] = flipped(data, rottest.UsedOffset(flippable, seed))
 	variants["zero"] = bytes.Clone(data)
 	clear(variants["zero"][:min(len(data), blockSize)])
 
@@ -150,6 +145,8 @@ func (s *specimen) targets(file string) map[string][]byte {
 	case "hearth-backups.json":
 		name, _, _ := strings.Cut(s.newest, ".")
 		return map[string][]byte{"a name": []byte(name), "the timeline": find(`"timeline": "[a-f]*\d`)}
+	case "folder.json":
+		return map[string][]byte{"the stream": []byte(s.stream)}
 	case "index.db":
 		return map[string][]byte{"a name": []byte("photo of the laptop")}
 	default:

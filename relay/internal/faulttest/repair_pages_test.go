@@ -18,6 +18,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/needtest"
+	"hearth/internal/rottest"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 	sqlitestore "hearth/relay/store/sqlite"
@@ -91,7 +92,8 @@ func TestRepairEachPage(t *testing.T) {
 		random := rand.New(rand.NewPCG(1, uint64(number)))
 		for i := range flips {
 			database := bytes.Clone(h.database)
-			at := flipUsedByte(random, page(database, number))
+			at := rottest.UsedOffset(page(database, number), random.Uint64())
+			page(database, number)[at] ^= 1 << random.IntN(8)
 			t.Run(fmt.Sprint(name, "-flip", i, "-at", at), func(t *testing.T) { counts["flipped: "+s.try(t, number, database)]++ })
 		}
 	}
@@ -99,20 +101,6 @@ func TestRepairEachPage(t *testing.T) {
 	for _, outcome := range slices.Sorted(maps.Keys(counts)) {
 		t.Logf("%5d %s", counts[outcome], outcome)
 	}
-}
-
-// flipUsedByte flips a bit in or behind a byte that is not zero, since most small tables leave their page empty.
-func flipUsedByte(random *rand.Rand, page []byte) (at int) {
-	used := []int{0}
-	for i := 1; i < len(page); i++ {
-		if page[i] != 0 || page[i-1] != 0 {
-			used = append(used, i)
-		}
-	}
-
-	at = used[random.IntN(len(used))]
-	page[at] ^= 1 << random.IntN(8)
-	return at
 }
 
 // try repairs a database with one damaged page, checks the result, and names the outcome.
@@ -218,7 +206,7 @@ func (s pageSweep) checkEntries(t *testing.T, dir string, number int, report adm
 			t.Errorf("%s ends at %d, but the report has %+v", name, head, report.Cut)
 		case head < s.backedUp[name]:
 			t.Errorf("%s ends at %d, although a backup has %d entries", name, head, s.backedUp[name])
-		case use.tree != "stream" && (use.tree != "run" || !slices.ContainsFunc(want[head:], onPage)):
+		case use.tree != "run" || !slices.ContainsFunc(want[head:], onPage):
 			t.Errorf("%s ends at %d, although the page has none of its later entries", name, head)
 		}
 	}
