@@ -12,6 +12,10 @@ var ClockOffset atomic.Int64
 // middle of a test. It is a string so that the linker can set it in a program under test.
 var NoVerify string
 
+// LateBackups postpones the first scheduled backup by an hour unless it is empty, for the same
+// reason. The linker can set it too.
+var LateBackups string
+
 // HangTimeout replaces the time that a backup folder may go without answering, in nanoseconds,
 // unless it is 0. Such a test must not run in parallel with others.
 var HangTimeout atomic.Int64

@@ -6,6 +6,7 @@ import (
 
 	"hearth/internal/clock"
 	"hearth/internal/recovery"
+	"hearth/internal/testhook"
 )
 
 const (
@@ -37,6 +38,10 @@ const (
 // in a single one.
 func (mgr *Manager) Run(ctx context.Context) {
 	earliest := time.Now().Add(startupDelay)
+	if testhook.LateBackups != "" {
+		earliest = earliest.Add(time.Hour)
+	}
+
 	if !runDetached(ctx, func() { mgr.refresh(ctx) }) {
 		return
 	}
