@@ -144,8 +144,9 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 	r.Force = c.Force
 	result, err := restore.Run(ctx, r, folder)
 	bar.Clear()
+	err = source.ReportRestore(ctx, folder, result, err)
 	if err != nil {
-		return c.explainError(out, folder, source.NameDamage(err))
+		return c.explainError(out, folder, err)
 	}
 
 	name := source.Location()

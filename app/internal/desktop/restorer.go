@@ -47,7 +47,7 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 	defer job.Source.Close()
 
 	result, err := r.preview(ctx, job)
-	err = source.NameDamage(err)
+	err = source.ReportRestore(ctx, r.folder, result, err)
 	if !errors.Is(err, bucket.ErrUnreachable) {
 		source = source.WithList(ctx, r.folder)
 	}

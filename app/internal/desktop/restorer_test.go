@@ -194,4 +194,10 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	if len(p.Choices) != 1 || p.Choices[0].Request.File != file {
 		t.Errorf("choices = %+v, want the folder's backup", p.Choices)
 	}
+
+	list, err := r.console().Backups(t.Context())
+	check(t, err)
+	if len(list.Uncounted) != 1 || !list.Uncounted[0].Damaged {
+		t.Errorf("backups = %+v, want the relay to know of the damage", list)
+	}
 }

@@ -43,7 +43,7 @@ func OpenBackup(ctx context.Context, source Source, job relay.Restore) (_ *Backu
 		return nil, err
 	}
 	if b.view, err = job.View(ctx, b.temp.path); err != nil {
-		return nil, source.NameDamage(b.temp.explain(err))
+		return nil, source.nameDamage(b.temp.explain(err))
 	}
 	if err := b.findFolders(ctx, job.Identities); err != nil {
 		return nil, err

@@ -36,9 +36,9 @@ func IsDamage(err error) bool {
 	return corrupt || incomplete || badSector || errors.Is(err, ErrDamaged)
 }
 
-// NameDamage adds the backup's location to an error about its corrupt file. Damage to the header of an
+// nameDamage adds the backup's location to an error about its corrupt file. Damage to the header of an
 // encrypted file looks like a wrong key, unless the place has recorded the right key.
-func (s Source) NameDamage(err error) error {
+func (s Source) nameDamage(err error) error {
 	_, locked := errors.AsType[*backup.DecryptError](err)
 	if locked && s.opens(s.record) {
 		err = &archive.CorruptError{Reason: "its recovery key no longer opens it"}

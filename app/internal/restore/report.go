@@ -10,6 +10,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
+	"hearth/relay"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
@@ -46,6 +47,19 @@ func (s Source) ReportFailure(ctx context.Context, folder string, err error) err
 	}
 	if s.record.Name != "" && !s.record.Unrecorded {
 		return fmt.Errorf(`%w. If the relay still exists, run "hearth backup --reread" there, with this folder or bucket`, err)
+	}
+	return err
+}
+
+// ReportRestore is like ReportCheck for the result of a restore or its preview. It returns err
+// with the name of a corrupt file.
+func (s Source) ReportRestore(ctx context.Context, folder string, result relay.Restored, err error) error {
+	err = s.nameDamage(err)
+	_, corrupt := errors.AsType[*archive.CorruptError](err)
+	incomplete, refused := errors.AsType[*relay.IncompleteError](err)
+	damagedBlobs := result.DamagedFile || refused && incomplete.DamagedFile
+	if corrupt || damagedBlobs {
+		s.report(ctx, folder, nil)
 	}
 	return err
 }
