@@ -59,7 +59,7 @@ var (
 	otherSyntax = lazyregexp.New(`(?s)^(?:` + tagsPattern + `[{\[(]_?|` + barePattern + `"?|.)`)
 )
 
-// parser splits a search into terms. Text that is no term counts as words, so no search is invalid.
+// parser splits a search into terms. Any other text counts as words, so no search is invalid.
 type parser struct {
 	search
 	rest  string

@@ -104,7 +104,7 @@ func TestHints(t *testing.T) {
 	}
 }
 
-// plainField is a decoded value that is no object or list.
+// plainField is a decoded scalar with its path.
 type plainField struct {
 	path  string
 	value any
