@@ -5,6 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/browse"
 	"hearth/ui/internal/style"
@@ -26,12 +27,17 @@ var termExamples = []struct{ term, meaning string }{
 // emptyResult explains a search without matches.
 type emptyResult struct {
 	reason  *widgets.Paragraph
+	hint    *widgets.Paragraph
 	terms   *fyne.Container
 	content *container.Scroll
 }
 
 func newEmptyResult() *emptyResult {
-	e := &emptyResult{reason: widgets.NewParagraph("", style.ColorMuted), terms: widgets.VBox(4)}
+	e := &emptyResult{
+		reason: widgets.NewParagraph("", style.ColorMuted),
+		hint:   widgets.NewMessage(theme.ColorNameWarning),
+		terms:  widgets.VBox(4),
+	}
 	for _, example := range termExamples {
 		meaning := widgets.NewLabel(example.meaning, style.ColorMuted)
 		meaning.Truncate = true
@@ -39,7 +45,7 @@ func newEmptyResult() *emptyResult {
 	}
 	e.terms.Add(widgets.NewParagraph("An entry must match all terms. For a position or a time, use “Go to”.", style.ColorMuted))
 
-	e.content = container.NewVScroll(widgets.Padded(widgets.VBox(style.SmallGap, e.reason, e.terms), style.Gap, style.Gap))
+	e.content = container.NewVScroll(widgets.Padded(widgets.VBox(style.SmallGap, e.reason, e.hint, e.terms), style.Gap, style.Gap))
 	return e
 }
 
@@ -52,6 +58,7 @@ func (e *emptyResult) render(v *View) {
 
 	search := v.listing.search
 	e.reason.Set(reason)
+	e.hint.SetOrHide(browse.SearchHint(search.query.Search))
 	e.terms.Hidden = search.query.Search == "" || !search.complete()
 	e.content.Show()
 	e.content.Refresh()

@@ -57,6 +57,25 @@ func TestEventsAreFiltered(t *testing.T) {
 	s.wantRows(4, 3, 2, 1)
 }
 
+func TestSearchByField(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("log", `{"contact":true,"low":false,"celsius":22}`, `{"contact":false,"celsius":9}`, "\x1b[36mport\x1b[0m=8080 a>b")
+	s := openLog(h)
+	for search, want := range map[string]uint64{`"contact": false`: 2, "celsius>21.5": 1, "port=8080": 3, "a>b": 3} {
+		s.search(search)
+		s.wantRows(want)
+		uitest.WantNoText(t, s.Content, "is not a number")
+	}
+
+	s.search("celsius>21,5")
+	uitest.WantText(t, s.Content, `"21,5" is not a number`)
+
+	s.tap("Clear")
+	s.click(0)
+	uitest.WantText(t, s.list, "port=8080")
+	uitest.WantText(t, s.pane.content, "Text Hex", "port=8080")
+}
+
 func TestMenuHasAllTypes(t *testing.T) {
 	h := screentest.New(t)
 	h.Publish(`{"type":"leak.detected"}`)

@@ -106,7 +106,6 @@ func (v *View) renderBanner() {
 		err = v.chart.scan.err
 	}
 	search := v.listing.search
-	hint := browse.SearchHint(v.listing.query.Search)
 	showsError := v.banner.Visible() && v.message.Style.ColorName == theme.ColorNameError
 
 	switch {
@@ -115,8 +114,6 @@ func (v *View) renderBanner() {
 	case showsError && busy: // the error stays while the retry runs
 	case v.note != "":
 		v.message.SetColored(v.note, theme.ColorNameWarning)
-	case hint != "":
-		v.message.SetColored(hint, theme.ColorNameWarning)
 	case search != nil && search.stopped:
 		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
 	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
