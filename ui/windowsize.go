@@ -18,7 +18,7 @@ const (
 func restoreSize(w fyne.Window, state *shell.State) (save func(*shell.State)) {
 	initial := fyne.NewSize(state.Width, state.Height)
 	if min(state.Width, state.Height) < minWindowSide || max(state.Width, state.Height) > maxWindowSide {
-		initial = fyne.NewSize(1180, 760) // shows all columns and fits a typical laptop screen
+		initial = fyne.NewSize(1180, 760) // fits a typical laptop screen
 	}
 	w.Resize(initial)
 	return func(state *shell.State) {

@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 )
 
-// minDragWidth tells a drag from a click with an unsteady hand, in pixels.
+// minDragWidth is in pixels. A shorter drag counts as a click.
 const minDragWidth = 5
 
 // chartDrag is a drag across a LineChart, in the widget's coordinates.
