@@ -101,6 +101,7 @@ func TestErrorBanner(t *testing.T) {
 // Entries, refusals and recent clients show a device's current name.
 func TestDeviceNames(t *testing.T) {
 	s := newFixture(t)
+	s.Write("notes", "from another writer, so that the log has that column")
 	key := s.AddKey("Phone")
 	s.Key = key.Secret
 	s.Write("notes", "one")
@@ -126,5 +127,7 @@ func TestEventShowsDeviceName(t *testing.T) {
 	s.Reload()
 	uitest.FindAll[*widgets.RowList](s.window.content)[0].Select(0)
 	s.Reload()
+	s.window.streams.FocusGoTo()
+	s.Submit("1")
 	uitest.WantText(t, s.window.content, "door.opened", "Phone")
 }

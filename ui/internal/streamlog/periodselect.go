@@ -126,7 +126,7 @@ func (s *periodSelect) askTimes() {
 	}
 
 	from.OnSubmitted = widgets.GuardArg(func(string) { submit() })
-	to.OnSubmitted = from.OnSubmitted
+	to.OnSubmitted = widgets.GuardArg(func(string) { submit() })
 	page = widgets.Page(
 		widgets.NewParagraph("Type times such as “yesterday 22:00”, “06:00”, “14 Mar” or “2h”.", style.ColorMuted),
 		widgets.Field("From", from), widgets.Field("To", to), message,
