@@ -39,7 +39,7 @@ func TestExportAndImport(t *testing.T) {
 	target.open()
 	target.waitForText("Running as a service")
 	target.press("ctrl+2")
-	target.click("Import")
+	target.clickLast("Import") // the sample command shows a path with the name of this test
 	target.waitForText("Import streams")
 	target.typeText(filepath.Join(source.home, "test.hearth"))
 	target.press("Return")
