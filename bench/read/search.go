@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"zombiezen.com/go/sqlite"
-	"zombiezen.com/go/sqlite/sqlitex"
+	"zombiezen.com/go/sqlite"         //nolint:depguard // the bound measures the library itself
+	"zombiezen.com/go/sqlite/sqlitex" //nolint:depguard // the bound measures the library itself
 )
 
 // csvColumns selects the columns of "hearth read --csv". It leaves the time and the writer unconverted.

@@ -116,7 +116,7 @@ func (p *parser) next() int {
 // member parses a member of a JSON object, as in `"room": "attic"`.
 func (p *parser) member() int {
 	match := memberSyntax().FindStringSubmatch(p.rest)
-	if match == nil || match[1] == `""` {
+	if len(match) == 0 || match[1] == `""` {
 		return 0
 	}
 
@@ -148,7 +148,7 @@ func (p *parser) element() int {
 		return 0
 	}
 	match := elementSyntax().FindStringSubmatch(p.rest)
-	if match == nil || strings.HasPrefix(p.rest[len(match[0]):], "(") {
+	if len(match) == 0 || strings.HasPrefix(p.rest[len(match[0]):], "(") {
 		return 0
 	}
 

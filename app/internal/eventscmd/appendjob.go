@@ -92,7 +92,7 @@ func (j *appendJob) appendBatch(ctx context.Context, batch lineBatch) error {
 	for i := range written.Last - written.First + 1 {
 		text = fmt.Appendln(text, written.First+i)
 	}
-	return j.out.print(ctx, text)
+	return j.out.write(ctx, text)
 }
 
 // entryProgress says what has become of a single entry.

@@ -335,5 +335,5 @@ func (p *publisher) print(ctx context.Context, data []byte) error {
 		}
 		text = fmt.Appendf(text, "%d %s%s\n", event.Seq, terminal.Printable(strings.TrimSpace(event.ID)), note)
 	}
-	return p.out.print(ctx, text)
+	return p.out.write(ctx, text)
 }

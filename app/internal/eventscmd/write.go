@@ -93,7 +93,7 @@ func newPositionOutput(out io.Writer) *positionOutput {
 	return &positionOutput{out: out}
 }
 
-func (o *positionOutput) print(ctx context.Context, text []byte) error {
+func (o *positionOutput) write(ctx context.Context, text []byte) error {
 	if o.closed {
 		return nil
 	}

@@ -143,7 +143,7 @@ func (r *restoreRun) verify() {
 
 		list := slices.Sorted(slices.Values(tasks))
 		if strings.HasPrefix(d.name, "js") {
-			list = slices.Compact(list) // todo.js keeps a set
+			list = slices.Compact(list) // the JavaScript app keeps a set
 		}
 		d.do("sync", "ok")
 		d.do("list", strings.Join(list, " "))
