@@ -48,6 +48,15 @@ var (
 // nanosecond. Otherwise Start equals End.
 type Period struct{ Start, End time.Time }
 
+// EndOfSecond extends an inclusive bound without a fraction to all of its second. A time that was
+// copied from a row then includes that row. The zero time stays zero.
+func EndOfSecond(t time.Time) time.Time {
+	if t.IsZero() || t.Nanosecond() != 0 {
+		return t
+	}
+	return t.Add(time.Second - time.Nanosecond)
+}
+
 // Time parses a time in any letter case. It accepts:
 //
 //   - a day: today, yesterday, 2026-12-28, 28 Dec, "Dec 28, 2026", or 28/12/2026 if day and month cannot be confused

@@ -151,10 +151,7 @@ func (c Read) query(now time.Time) (browse.Query, error) {
 		if err != nil {
 			return q, fmt.Errorf("--until: %w", err)
 		}
-		q.Until = period.End
-		if q.Until.Nanosecond() == 0 { // a time that was copied from a row includes that row
-			q.Until = q.Until.Add(time.Second - time.Nanosecond)
-		}
+		q.Until = input.EndOfSecond(period.End)
 		if q.Until.Before(q.Since) {
 			return q, fmt.Errorf("--until (%s) is before --since (%s)", terminal.FormatTime(q.Until), terminal.FormatTime(q.Since))
 		}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"hearth/internal/browse"
+	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
@@ -40,7 +41,7 @@ func newFilter(env *shell.Env, onChange func()) *filter {
 
 func (f *filter) query() browse.Query {
 	p := f.period.value
-	q := browse.Query{Search: strings.TrimSpace(f.text.Text), Types: f.types.selection(), Since: p.since, Until: p.until}
+	q := browse.Query{Search: strings.TrimSpace(f.text.Text), Types: f.types.selection(), Since: p.since, Until: input.EndOfSecond(p.until)}
 	if p.last != 0 {
 		q.After, q.Before = p.first-1, p.last+1
 	}

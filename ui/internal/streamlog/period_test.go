@@ -97,6 +97,18 @@ func (s fixture) wantMatches(want ...uint64) {
 	}
 }
 
+func TestPeriodIncludesItsLastSecond(t *testing.T) {
+	h := screentest.New(t)
+	h.Publish(`{"type":"door"}`)
+	s := openLog(h)
+
+	shown := time.Date(2026, 6, 15, 12, 0, 5, 0, time.Local)
+	s.filter.period.set(period{until: shown})
+	if got, want := s.filter.query().Until, shown.Add(time.Second-time.Nanosecond); !got.Equal(want) {
+		t.Errorf("the query ends at %v, want %v", got, want)
+	}
+}
+
 func TestPeriod(t *testing.T) {
 	const door = `{"type":"door","open":true}`
 	for kind, write := range map[Kind]func(*screentest.Harness){
