@@ -92,7 +92,7 @@ func TestAdministratorCommands(t *testing.T) {
 	stopGracefully(t, relay)
 	write(filepath.Join(nas.Folder, "settings.json"), `{"quotas": {"family": "1 kB"}}`)
 	awaitStatus(t, laptop, `"status": "connected"`, false)
-	startShared(nas)
+	relay, _ = startShared(nas)
 	awaitStatus(t, laptop, `"status": "connected"`, true)
 	laptop.Run(0, "Freed 1", "cleanup", photos, "--keep", "0", "--yes")
 	laptop.Run(0, "hearth recovery create", "backup", "--keep", "7", backups)
@@ -105,12 +105,24 @@ func TestAdministratorCommands(t *testing.T) {
 	laptop.Run(1, "on the relay's computer", "erase", "notes")
 	laptop.Run(0, "bell", "rules", "list")
 	laptop.Run(0, `{"type":"b"}`, "read", "house", "--match", "B", "--since", "1h")
-	laptop.Run(1, "on the relay's computer", "read", "typo")
 	reading, readPrints := laptop.Start("read", "house", "--follow", "--cursor-file", filepath.Join(files, "cursor"))
 	readPrints(`{"type":"b"}`)
+
+	// The next event needs a larger quota.
+	stopGracefully(t, relay)
+	settingsFile := filepath.Join(nas.Folder, "settings.json")
+	settings, err := os.ReadFile(settingsFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(settingsFile, strings.Replace(string(settings), "1 kB", "1 GB", 1))
+	awaitStatus(t, laptop, `"status": "connected"`, false)
+	startShared(nas)
+	awaitStatus(t, laptop, `"status": "connected"`, true)
 	nas.Run(0, "", "publish", "house", `{"type":"c"}`, "--space", "family")
 	readPrints(`{"type":"c"}`)
 	reading.Process.Kill()
+	laptop.Run(1, "on the relay's computer", "read", "typo") // the new connection has updated the link's rights
 	laptop.Run(0, "", "sync", photos, "--once")
 	laptop.Run(0, "link", "status")
 	laptop.Run(1, "is not an administrator", "recovery", "create", recoveryFile+".new")
