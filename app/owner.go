@@ -22,12 +22,12 @@ func runAsOwner(command *kong.Context) error {
 		if err != nil {
 			return err
 		}
-		home := os.Getenv("HOME")
+		caller := os.Geteuid()
 		if err := runas.Owner(folder, usesCallerFiles(command)); err != nil {
 			return err
 		}
-		if os.Getenv("HOME") != home && flag.Target.String() != "" {
-			flag.Target.SetString(folder) // "~/" would now expand to another folder
+		if os.Geteuid() != caller && flag.Target.String() != "" {
+			flag.Target.SetString(folder) // the owner has another "~/", and may lack access to "."
 		}
 	}
 	err := command.Run()

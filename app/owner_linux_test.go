@@ -67,6 +67,11 @@ func TestRootRunsAsOwner(t *testing.T) {
 			chown -R nobody data
 			HOME=$PWD "$HEARTH" backup --data '~/data' 2>&1 | grep -F ~nobody/missing
 			chown -R 4321:4321 data`,
+		"private working directory": `
+			start
+			(cd private && "$HEARTH" read notes --data ../data --cursor-file cursor)
+			[ "$(stat -c %u:%g private/cursor)" = 0:0 ]
+			stop`,
 		"link to a file of root": `
 			echo '{}' >private/file
 			ln -s ../private/file data/settings.json
