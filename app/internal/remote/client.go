@@ -37,6 +37,9 @@ const (
 	maxBackoff = 2 * time.Second
 )
 
+// errNoResponse means that the address in the run file was silent for attachTimeout.
+var errNoResponse = errors.New("does not respond")
+
 // Flags selects the relay and space that a command uses.
 type Flags struct {
 	config.FolderFlag
@@ -49,7 +52,10 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, _, err := AttachRunning(ctx, folder)
+
+	probe, cancel := context.WithTimeoutCause(ctx, attachTimeout, errNoResponse)
+	defer cancel()
+	client, _, err := AttachRunning(probe, folder)
 	if linked, ok := errors.AsType[*LinkedError](err); ok {
 		if linked.State.Message != "" {
 			return nil, errors.New(linked.State.Message)
@@ -60,6 +66,12 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 		}
 		c.admin = c.Space != linked.State.Space
 		return c, nil
+	}
+	if client == nil && errors.Is(context.Cause(probe), errNoResponse) {
+		return nil, terminal.WithHint(
+			fmt.Errorf("the relay or link on %s %w", folder, errNoResponse),
+			"it may be busy or suspended; try again, or restart it",
+		)
 	}
 	if err != nil {
 		return nil, err

@@ -1,0 +1,34 @@
+package remote
+
+import (
+	"net"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/config"
+	"hearth/internal/needtest"
+)
+
+func TestConnectReportsSilentProcess(t *testing.T) {
+	needtest.Long(t, "waits for two timeouts")
+
+	// The kernel also accepts connections for a suspended process.
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+
+	folder := t.TempDir()
+	for _, link := range []bool{false, true} {
+		run := RunFile{URL: "http://" + listener.Addr().String(), Token: "token", Link: link}
+		if err := run.Write(folder); err != nil {
+			t.Fatal(err)
+		}
+
+		_, err := Flags{FolderFlag: config.FolderFlag{Data: folder}}.Connect(t.Context())
+		if err == nil || !strings.Contains(err.Error(), "does not respond") {
+			t.Errorf("link %t: got %v, want an error about the missing response", link, err)
+		}
+	}
+}
