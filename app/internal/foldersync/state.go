@@ -68,7 +68,8 @@ func readMarker(dir string) (m marker, err error) {
 // savedMarker is the copy of a marker in the state directory. Without the checksum, a damaged name
 // would pass for an interrupted move, and replace the intact name in the folder.
 type savedMarker struct {
-	marker
+	Stream   string `json:"stream"`
+	Device   uint64 `json:"device,string"`
 	Checksum uint32 `json:"stream_crc32,omitzero"` // 0.6 and earlier write none
 }
 
@@ -76,22 +77,23 @@ func (m marker) checksum() uint32 { return crc32.ChecksumIEEE([]byte(m.Stream)) 
 
 // save puts the copy of m in a state directory.
 func (m marker) save(state string) error {
-	return appstate.WriteJSON(state, markerCopy, savedMarker{marker: m, Checksum: m.checksum()})
+	return appstate.WriteJSON(state, markerCopy, savedMarker{Stream: m.Stream, Device: m.Device, Checksum: m.checksum()})
 }
 
 // readState returns the marker that a state directory expects, or [ErrNotSynced].
 func readState(state string) (marker, error) {
 	var saved savedMarker
 	found, err := appstate.ReadRequired(state, markerCopy, &saved)
+	m := marker{Stream: saved.Stream, Device: saved.Device}
 	switch {
 	case err != nil:
-		return saved.marker, fmt.Errorf("%w: %w", ErrState, err)
+		return m, fmt.Errorf("%w: %w", ErrState, err)
 	case !found:
 		return marker{}, ErrNotSynced
-	case saved.Checksum != 0 && saved.Checksum != saved.checksum():
+	case saved.Checksum != 0 && saved.Checksum != m.checksum():
 		return marker{}, fmt.Errorf("%w: %s is %w", ErrState, filepath.Join(state, markerCopy), appstate.ErrCorrupt)
 	}
-	return saved.marker, nil
+	return m, nil
 }
 
 // write puts m in a folder. It does not follow a link in the marker's place.
