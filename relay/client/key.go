@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,17 @@ type streamKey struct {
 }
 
 func (k streamKey) hasEntry() bool { return k.entry != seal.KeyEntry{} }
+
+// repair returns the entry of k if e is a damaged copy of it, and otherwise e. Both halves of an
+// entry have random bytes, so no other entry shares a half.
+func (k streamKey) repair(e seal.KeyEntry) seal.KeyEntry {
+	const half = len(e) / 2
+	sharesHalf := bytes.Equal(e[:half], k.entry[:half]) || bytes.Equal(e[half:], k.entry[half:])
+	if k.hasEntry() && sharesHalf {
+		return k.entry
+	}
+	return e
+}
 
 // update returns k with e as its key entry if e has a higher generation. It ignores the
 // entries of other keys, which devices leave when they lose the race to create a stream.

@@ -56,3 +56,23 @@ func TestChangePassphraseRace(t *testing.T) {
 		t.Error("the devices have different key entries")
 	}
 }
+
+func TestKeyRepairsDamagedState(t *testing.T) {
+	f := newFixture(t)
+	o := f.options("passphrase")
+	s := open(t, o)
+	withKey := o
+	withKey.Passphrase = ""
+	withKey.Key = s.Key()
+
+	const inSalt, inKeyID = 25, 40
+	for _, offset := range []int{inSalt, inKeyID, len(s.record.KeyEntry) - 1} {
+		damaged := s.record
+		damaged.KeyEntry[offset] ^= 1
+		check(t, s.save(damaged))
+		check(t, s.Close())
+
+		check(t, open(t, withKey).Close())
+		s = open(t, o)
+	}
+}

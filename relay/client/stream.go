@@ -180,7 +180,7 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 		return s.startOver(k, cursor)
 	}
 
-	k, err := s.unlock(ctx, given, s.record.KeyEntry, s.record.Cursor)
+	k, err := s.unlock(ctx, given, given.repair(s.record.KeyEntry), s.record.Cursor)
 	switch {
 	case err == nil:
 		return s.setKey(k)
