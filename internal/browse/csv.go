@@ -242,14 +242,19 @@ func appendLocalTime(line []byte, t time.Time) []byte {
 // begins like a formula. encoding/csv would leave "a;=b" unquoted, which a spreadsheet that also
 // splits at semicolons reads as two cells.
 func appendCell(line, value []byte) []byte {
-	trimmed := bytes.TrimSpace(value)
-	if _, ok := parseNumber(trimmed); ok || len(value) == 0 {
-		return append(line, trimmed...)
+	if len(value) == 0 {
+		return line
+	}
+
+	isWord := 'a' <= value[0]|caseBit && value[0]|caseBit <= 'z' // spares most text the slower tests
+	if !isWord {
+		if _, ok := parseNumber(value); ok {
+			return append(line, bytes.TrimSpace(value)...)
+		}
 	}
 
 	line = append(line, '"')
-	start := bytes.TrimSpace(trimSpace(value)) // a spreadsheet may drop control characters
-	if len(start) > 0 && strings.IndexByte("=+-@", start[0]) >= 0 {
+	if !isWord && startsFormula(value) {
 		line = append(line, '\'')
 	}
 	if bytes.IndexByte(value, '"') >= 0 {
@@ -257,4 +262,9 @@ func appendCell(line, value []byte) []byte {
 	}
 	line = append(line, value...)
 	return append(line, '"')
+}
+
+func startsFormula(value []byte) bool {
+	start := bytes.TrimSpace(trimSpace(value)) // a spreadsheet may drop control characters
+	return len(start) > 0 && strings.IndexByte("=+-@", start[0]) >= 0
 }

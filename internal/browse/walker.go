@@ -126,7 +126,10 @@ func (w *walker) unquote(token []byte) []byte {
 		return token
 	}
 	if bytes.IndexByte(token, '\\') < 0 {
-		return bytes.TrimSuffix(token[1:], []byte(`"`))
+		if last := len(token) - 1; last > 0 && token[last] == '"' {
+			return token[1:last]
+		}
+		return token[1:]
 	}
 	w.unquoted, _ = jsontext.AppendUnquote(w.unquoted[:0], token) // a truncated string yields its start
 	return w.unquoted

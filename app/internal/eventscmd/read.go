@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -16,6 +18,10 @@ import (
 	"hearth/internal/escape"
 	"hearth/internal/input"
 )
+
+// readGCPercent is twice Go's default. A read passes a whole stream through a heap of a few
+// megabytes, and would spend a fifth of its time on collections.
+const readGCPercent = 200
 
 // Read is the "hearth read" command.
 type Read struct {
@@ -124,6 +130,10 @@ func (c Read) read(ctx context.Context, relay *remote.Client, p *printer, q brow
 	q, err = c.selectRange(ctx, p, reader, q, head)
 	if err != nil {
 		return err
+	}
+
+	if !reader.Unlocked() && os.Getenv("GOGC") == "" { // unlocking leaves a large heap
+		debug.SetGCPercent(readGCPercent)
 	}
 	return p.printAll(ctx, reader, q)
 }
