@@ -16,6 +16,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"time"
 )
@@ -85,11 +86,22 @@ func medians(rounds int, tasks ...func() error) ([]float64, error) {
 	return result, nil
 }
 
+// lineCounter discards its input, because a growing buffer would compete for the cores.
+type lineCounter int
+
+func (c *lineCounter) Write(p []byte) (int, error) {
+	*c += lineCounter(bytes.Count(p, []byte("\n")))
+	return len(p), nil
+}
+
 // printing returns a task that runs a program, which must print the given number of lines.
 func printing(ctx context.Context, r *relay, lines int, program string, args ...string) func() error {
 	return func() error {
-		out, err := r.command(ctx, program, args...).Output()
-		if got := bytes.Count(out, []byte("\n")); err == nil && got != lines {
+		var got lineCounter
+		cmd := r.command(ctx, program, args...)
+		cmd.Stdout = &got
+		err := cmd.Run()
+		if err == nil && int(got) != lines {
 			return fmt.Errorf("%q printed %d lines, want %d", args, got, lines)
 		}
 		return err
@@ -127,9 +139,15 @@ func goToTime(ctx context.Context, r *relay) error {
 	return nil
 }
 
-// memory reports the growth of both processes' peaks over those of reading one event. It runs
-// before this process grows, because a child inherits its peak.
+// memory reports the growth of both processes' peaks over those of reading one event.
 func memory(ctx context.Context, r *relay) error {
+	// A child inherits the peak of this process.
+	const resetPeak = "5"
+	debug.FreeOSMemory()
+	if err := os.WriteFile("/proc/self/clear_refs", []byte(resetPeak), 0o600); err != nil {
+		return err
+	}
+
 	commandBase, relayBase, err := r.peaks(ctx, "read", "small", "--last", "1")
 	if err != nil {
 		return err

@@ -4,9 +4,11 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"sync"
 
 	"zombiezen.com/go/sqlite"         //nolint:depguard // the bound measures the library itself
 	"zombiezen.com/go/sqlite/sqlitex" //nolint:depguard // the bound measures the library itself
@@ -51,7 +53,7 @@ func search(ctx context.Context, r *relay) error {
 }
 
 // searchBound times the work that no search of single events can avoid: starting the command, and
-// stepping through the relay's rows with its SQLite library.
+// stepping through the relay's rows with its SQLite library. A save also checks every link.
 func searchBound(ctx context.Context, r *relay) error {
 	const half = largeEvents / 2
 	step := func() error {
@@ -61,11 +63,29 @@ func searchBound(ctx context.Context, r *relay) error {
 		return errors.Join(err, <-other)
 	}
 
-	s, err := medians(rounds, printing(ctx, r, 0, r.program, "read", "singles", "--last", "0"), step)
+	s, err := medians(rounds, printing(ctx, r, 0, r.program, "read", "singles", "--last", "0"), step, hashEvents)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("singles, bound: starting the command %.3f s, stepping through the rows on two cores %.3f s\n", s[0], s[1])
+	fmt.Printf("singles, bound: starting the command %.3f s; on two cores, stepping through the rows %.3f s and hashing all events %.3f s\n", s[0], s[1], s[2])
+	return nil
+}
+
+// hashEvents hashes as many bytes as the links of all events cover, on two cores.
+func hashEvents() error {
+	const linkedBytes = 350 // an envelope and the prefix of its link
+
+	var wg sync.WaitGroup
+	for range 2 {
+		wg.Go(func() {
+			event := make([]byte, linkedBytes)
+			for range largeEvents / 2 {
+				link := sha256.Sum256(event)
+				copy(event, link[:])
+			}
+		})
+	}
+	wg.Wait()
 	return nil
 }
 
@@ -77,8 +97,8 @@ func stepRows(r *relay, after, count int) error {
 	}
 	defer conn.Close()
 
-	const query = `SELECT body FROM run, (SELECT (key << 38) + ? AS start FROM stream WHERE name = 'singles')
-		WHERE id > start AND id <= start + ?`
+	const start = "(SELECT (key << 38) + ?1 FROM stream WHERE name = 'singles')"
+	const query = "SELECT body FROM run WHERE id > " + start + " AND id <= " + start + " + ?2"
 	rows := 0
 	err = sqlitex.ExecuteTransient(conn, query, &sqlitex.ExecOptions{
 		Args: []any{after, count},
