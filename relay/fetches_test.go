@@ -212,7 +212,7 @@ func TestFetchesSurviveARestartButNoRestore(t *testing.T) {
 }
 
 func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
-	for old, changed := range map[string]string{`"position":4`: `"position":5`, `:4,`: `:1,`, `"identity":"`: `"identity":"0`, "]": ""} {
+	for old, changed := range map[string]string{`"position":4`: `"position":5`, `"identity":"`: `"identity":"0`, "]": ""} {
 		f := newFetchTest(t)
 		f.get(f.header(), "/v1/streams/notes/entries")
 		f.Stop(t)

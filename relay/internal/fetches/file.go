@@ -46,10 +46,6 @@ func Load(ctx context.Context, dir string, s Store, logger *slog.Logger) *Table 
 
 	rows := appstate.ReadOptional[[]Row](dir, datadir.FetchesFile, logger)
 	for _, row := range rows[max(0, len(rows)-maxRows):] {
-		if row.Position == 1 && !row.First {
-			continue
-		}
-
 		states, err := s.Heads(ctx, row.Space, []string{row.Name})
 		if err != nil || states[0].Stream.String() != row.Identity || states[0].Head < row.Position {
 			continue

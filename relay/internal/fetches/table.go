@@ -24,10 +24,6 @@ type Row struct {
 	Position uint64 `json:"position"`      // the furthest so far
 	Time     int64  `json:"time"`          // of the last fetch, in Unix seconds
 
-	// First confirms a Position of 1. Release 0.6 also saved that position for a writer that had
-	// only looked up the stream key.
-	First bool `json:"first,omitempty"`
-
 	used uint64 // orders the rows by their last fetch, whatever the wall clock does
 }
 
@@ -74,7 +70,6 @@ func (t *Table) Note(key string, ref store.Ref, stream protocol.Identity, positi
 	row.Time = now
 	if position > row.Position {
 		row.Position = position
-		row.First = position == 1
 		t.counts.advances++
 	}
 }
