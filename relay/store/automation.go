@@ -99,6 +99,10 @@ type Reaction struct {
 	// Stream advances the cursor that all synced rules share.
 	Stream *StreamProgress
 
+	// LazyCursor lets the store save Stream later if the update changes nothing else. Queries
+	// see the new cursor at once. A crash can undo the move, but not after a rule has changed.
+	LazyCursor bool
+
 	Rules    []RuleProgress
 	NewRuns  []RuleRun // in firing order; the store sets Number, Epoch and CreatedAt
 	Runs     []RunChange

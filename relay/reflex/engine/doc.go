@@ -6,6 +6,7 @@
 // ([store.Reaction]): cursors, rule state, new runs, dead letters, and the events that
 // report them ([store.Fact]). Every rule therefore sees every event exactly once, even
 // across crashes. If the transaction is stale, the batch is read and evaluated again.
+// A batch without results is saved later, so a crash can repeat it, again without results.
 //
 // # Cursors
 //

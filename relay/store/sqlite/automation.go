@@ -39,6 +39,7 @@ type automationOp struct {
 	stream   *txStream        // nil if the stream does not exist
 	rules    map[string]int64 // rule keys by name
 	cursor   uint64           // shared cursor after the update
+	saved    uint64           // shared cursor in the database before the update
 	progress []progressRow    // one for each of Rules
 	runs     []runRow
 }
@@ -135,7 +136,7 @@ func (r *automationOp) needsStream() bool {
 // write applies everything except the events.
 func (r *automationOp) write(t *transaction) error {
 	for _, write := range []func(*transaction) error{
-		r.writeRule, r.writeProgress, r.writeRuns, r.writeDeadLetters, r.writeSchedule,
+		r.writeCursor, r.writeRule, r.writeProgress, r.writeRuns, r.writeDeadLetters, r.writeSchedule,
 	} {
 		if err := write(t); err != nil {
 			return err

@@ -9,20 +9,21 @@ import (
 
 // Carry implements [store.Store].
 func (r *Reader) Carry(ctx context.Context, ref store.Ref) (stream store.Stream, list []store.AutomationRecord, err error) {
+	unsaved := r.cursors.position(ref)
 	err = r.read(ctx, func(conn *connection) error {
 		f, err := r.find(conn, ref)
 		stream = f.Stream
 		if err != nil || !conn.hasVersion(automationsVersion) {
 			return err
 		}
-		list, err = automationRecords(conn, f.key)
+		list, err = automationRecords(conn, f.key, unsaved)
 		return wrapIfError("reading automation state", err)
 	})
 	return stream, list, err
 }
 
 // automationRecords lists the automation state of a stream.
-func automationRecords(conn *connection, stream int64) (list []store.AutomationRecord, err error) {
+func automationRecords(conn *connection, stream int64, unsavedCursor uint64) (list []store.AutomationRecord, err error) {
 	each := func(query string, f func(c *columns) store.AutomationRecord) {
 		if err != nil {
 			return
@@ -34,8 +35,11 @@ func automationRecords(conn *connection, stream int64) (list []store.AutomationR
 	}
 
 	each(findEvaluation, func(c *columns) store.AutomationRecord {
-		return store.AutomationRecord{Evaluated: &store.Evaluated{Cursor: c.uint()}}
+		return store.AutomationRecord{Evaluated: &store.Evaluated{Cursor: max(c.uint(), unsavedCursor)}}
 	})
+	if len(list) == 0 && unsavedCursor > 0 {
+		list = append(list, store.AutomationRecord{Evaluated: &store.Evaluated{Cursor: unsavedCursor}})
+	}
 	each(`SELECT r.name, p.in_step, p.cursor, p.generation, p.definition, p.silent_through
 		FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? ORDER BY p.rule`, func(c *columns) store.AutomationRecord {
 		return store.AutomationRecord{Progress: &store.ProgressRecord{Rule: c.text(), Progress: scanProgress(c)}}

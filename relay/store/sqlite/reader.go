@@ -18,6 +18,7 @@ type Reader struct {
 	offline    bool // the database has no writer
 	corruption corruptionSet
 	tails      tailCache
+	cursors    lazyCursors
 
 	mu     sync.RWMutex // read-locked while a connection is in use
 	closed bool

@@ -106,12 +106,14 @@ func upperBound(before uint64) int64 {
 
 // Standing implements [store.Store].
 func (r *Reader) Standing(ctx context.Context, ref store.Ref) (status store.Standing, err error) {
+	unsaved := r.cursors.position(ref)
 	err = r.readStreamAutomations(ctx, "reading evaluation status", ref, "", func(conn *connection, stream, _ int64) error {
 		_, err := bind(conn.Prep("SELECT s.head, coalesce(e.cursor, 0) FROM stream s LEFT JOIN evaluation e ON e.stream = s.key WHERE s.key = ?")).
 			int(stream).one(func(c *columns) { status.Head, status.Cursor = c.uint(), c.uint() })
 		if err != nil {
 			return err
 		}
+		status.Cursor = max(status.Cursor, unsaved)
 		at := make(map[int64]int) // index in Rules by rule key
 		err = bind(conn.Prep(`SELECT p.rule, r.name, p.in_step, p.cursor, p.generation, p.definition, p.silent_through, p.scopes
 			FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? ORDER BY r.name`)).int(stream).each(func(c *columns) bool {

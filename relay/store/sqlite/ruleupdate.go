@@ -59,6 +59,9 @@ func (r *automationOp) writeRule(t *transaction) error {
 	if r.Rule == nil {
 		return nil
 	}
+	if err := t.saveCursors(); err != nil {
+		return err
+	}
 	space, err := t.spaceKey(r.Space)
 	if err != nil {
 		return err
@@ -102,6 +105,8 @@ func (r *automationOp) checkProgress(t *transaction) error {
 		if err != nil {
 			return err
 		}
+		r.saved = r.cursor
+		r.cursor = max(r.saved, t.unsavedCursor(r.Ref))
 	}
 	if r.Stream != nil {
 		if r.cursor != r.Stream.Was {
@@ -144,11 +149,6 @@ func scanProgress(c *columns) store.Progress {
 }
 
 func (r *automationOp) writeProgress(t *transaction) error {
-	if r.Stream != nil && r.Stream.Now != r.Stream.Was {
-		if err := putEvaluation(t.w.queries, r.stream.key, r.Stream.Now); err != nil {
-			return err
-		}
-	}
 	for i, p := range r.Rules {
 		m := r.progress[i]
 		scopes, err := r.writeStates(t, m, p)

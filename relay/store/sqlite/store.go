@@ -71,6 +71,7 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 		totals:         s.totals,
 		quotas:         newQuotas(o.Quotas),
 		tails:          &reader.tails,
+		cursors:        &reader.cursors,
 		publish:        o.Publish,
 		mark:           randomMark(),
 		path:           reader.path,
@@ -90,6 +91,7 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 func (s *Store) Close() error { return s.close() }
 
 func (s *Store) shutdown() error {
+	s.saveCursors()
 	close(s.writer.closing)
 	s.cleanup.Wait()
 	<-s.writer.done

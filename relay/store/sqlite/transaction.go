@@ -24,6 +24,8 @@ type transaction struct {
 	streams map[store.Ref]*txStream
 	budget  int // bytes left for large operations
 
+	cursors map[store.Ref]lazyCursor // changes to w.cursors
+
 	savedResults int
 	reserved     map[*quota]uint64 // bytes of admitted writes that are not committed yet
 

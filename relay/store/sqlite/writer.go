@@ -69,6 +69,7 @@ type writer struct {
 	usage      spaceUsage
 	erased     map[store.Ref]time.Time // blocked names
 	tails      *tailCache
+	cursors    *lazyCursors
 	publish    func([]store.Moved)
 	fairness   fairness
 	delay      commitDelay
@@ -258,6 +259,7 @@ func (w *writer) commit(group []*request) error {
 	}
 
 	w.dedup.commit()
+	w.cursors.commit(t.cursors)
 	w.delay.observe(begin, len(group)+len(w.queue))
 	if t.budget < budget {
 		w.fairness.observe(begin, group)
