@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -119,14 +118,8 @@ func (t *trial) reportMemory(context.Context) error {
 // peakMiB returns the largest resident size of each process.
 func (t *trial) peakMiB() (peaks []int, err error) {
 	for _, pid := range t.pids {
-		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+		kib, err := procField(fmt.Sprintf("/proc/%d/status", pid), "VmHWM")
 		if err != nil {
-			return nil, err
-		}
-
-		var kib int
-		_, peak, _ := strings.Cut(string(status), "VmHWM:")
-		if _, err := fmt.Sscan(peak, &kib); err != nil {
 			return nil, err
 		}
 		peaks = append(peaks, kib>>10)

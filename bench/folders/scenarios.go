@@ -39,6 +39,8 @@ var scenarios = []struct {
 	{"large", workload{1, 4 << 30}, (*bench).memory},
 	{"folders", workload{16, 100e6}, (*bench).folders},
 	{"many", workload{100_000, 1e3}, (*bench).many},
+	{"idle", workload{1000, 2e3}, (*bench).idleRelay},
+	{"sensor", workload{1000, 2e3}, (*bench).sensor},
 	{"phone-list", workload{10_000, 1e3}, compareDAV("listing", "a", (*phone).list)},
 	{"phone-upload", photos, compareDAV("upload", "camera", (*phone).upload)},
 	{"phone-download", photos, compareDAV("download", "a", (*phone).download)},

@@ -29,14 +29,15 @@ const syncthingConfig = `<configuration version="36">
 	<urAccepted>-1</urAccepted>
 	<crashReportingEnabled>false</crashReportingEnabled>
 	<autoUpgradeIntervalH>0</autoUpgradeIntervalH>
-	<reconnectionIntervalS>5</reconnectionIntervalS>
+	<reconnectionIntervalS>%[8]d</reconnectionIntervalS>
 	<setLowPriority>false</setLowPriority>
 </options>
 </configuration>`
 
 // syncthing runs two directly connected instances of Syncthing 1.
 type syncthing struct {
-	far bool // see [hearth.far]
+	far  bool // see [hearth.far]
+	idle bool // dial at the default interval, which costs less CPU time
 }
 
 func (s syncthing) start(ctx context.Context, t *trial) error {
@@ -52,6 +53,11 @@ func (s syncthing) start(ctx context.Context, t *trial) error {
 		hosts = [2]string{"10.0.1.2", "10.0.2.2"}
 	}
 
+	dialSeconds := 5
+	if s.idle {
+		dialSeconds = 60
+	}
+
 	var ids [2]string
 	for i, side := range sides {
 		if _, err := output(command(side, "generate")); err != nil {
@@ -64,7 +70,7 @@ func (s syncthing) start(ctx context.Context, t *trial) error {
 		ids[i] = strings.TrimSpace(string(id))
 	}
 	for i, side := range sides {
-		config := fmt.Appendf(nil, syncthingConfig, t.path(side), ids[0], ids[1], i, hosts[0], hosts[1], hosts[i])
+		config := fmt.Appendf(nil, syncthingConfig, t.path(side), ids[0], ids[1], i, hosts[0], hosts[1], hosts[i], dialSeconds)
 		if err := os.WriteFile(t.path(side+"-home", "config.xml"), config, 0o600); err != nil {
 			return err
 		}
