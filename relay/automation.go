@@ -64,9 +64,9 @@ type automation struct {
 func (r *Relay) initAutomation(pages guard.Room) {
 	a := &r.automation
 	r.SetRunRetention(r.options.Automations.Runs)
-	a.notices = systemevents.NewNotices(r.store, r.hub.Nudge)
+	a.notices = systemevents.NewNotices(r.eventStore(), r.hub.Nudge)
 	a.service = reflex.New(reflex.Options{
-		Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
+		Store: r.eventStore(), Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
 	})
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
 	a.settings.Store(&r.options.Automations.Actions)
@@ -99,7 +99,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	}
 	a.outbox = outbox.New(r.options.Logger, r.hub.Nudge)
 	a.runs = runs.New(runs.Options{
-		Store: r.store, Rules: a.engine, Actions: a.actions, Now: clock.Now, Logger: r.options.Logger, Retention: r.retention,
+		Store: r.eventStore(), Rules: a.engine, Actions: a.actions, Now: clock.Now, Logger: r.options.Logger, Retention: r.retention,
 		Outbox: a.outbox,
 	})
 	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})

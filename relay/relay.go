@@ -248,7 +248,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.background.Go(func() { r.syncMonitor.Run(r.ctx, o.Logger, r.onSilentDevice, r.hub.Nudge) })
 	r.background.Go(r.watchBucket)
 	r.background.Go(func() { r.clockMonitor.Run(r.ctx) })
-	r.background.Go(func() { r.systemEvents.Run(r.store) })
+	r.background.Go(func() { r.systemEvents.Run(r.eventStore()) })
 	r.background.Go(func() { r.automation.engine.Run(r.ctx) })
 	r.background.Go(func() { r.automation.runs.Run(r.ctx) })
 	r.background.Go(func() { r.automation.problems.Run(r.ctx) })
@@ -259,9 +259,6 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 func (r *Relay) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if !isAdmin(req) { // or showing a backup's progress would slow it
 		r.activity.note()
-	}
-	if hooks.Matches(req) || isReflex(req) || isMCP(req) { // a job may report right after a sleep
-		r.automation.engine.Resume(req.Context())
 	}
 	r.handler.ServeHTTP(w, req)
 }
