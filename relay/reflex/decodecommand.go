@@ -155,7 +155,7 @@ var commandDecoders = map[string]func(d *decoder, kind string) any{
 	"replay_rule": func(d *decoder, kind string) any {
 		c := ReplayRule{Type: kind, Mode: Rebuild}
 		d.commandFields(requiredField("rule", nameValue(&c.Rule, rules.MaxName)), optionalField("from_seq", uintValue(&c.FromSeq, 0)),
-			optionalField("mode", enumValue(&c.Mode, Rebuild, Refire)))
+			optionalField("mode", enumValue(&c.Mode, Rebuild, Refire, Skip)))
 		return c
 	},
 	"install_rule": func(d *decoder, kind string) any {

@@ -125,17 +125,17 @@ func uintValue(to *uint64, minimum uint64) func(*decoder, string) {
 	}
 }
 
-// enumValue decodes one of two strings.
-func enumValue(to *string, one, other string) func(*decoder, string) {
+// enumValue decodes one of several strings.
+func enumValue(to *string, choices ...string) func(*decoder, string) {
 	return func(d *decoder, name string) {
 		value := d.Value()
 		if value[0] == '"' {
-			if s := string(jsonscan.Unquote(value)); s == one || s == other {
+			if s := string(jsonscan.Unquote(value)); slices.Contains(choices, s) {
 				*to = s
 				return
 			}
 		}
-		d.fail(badLiteral, fmt.Sprintf("must be %q or %q", one, other), name)
+		d.fail(badLiteral, `must be "`+strings.Join(choices, `" or "`)+`"`, name)
 	}
 }
 

@@ -1,6 +1,7 @@
 package reflex
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -15,6 +16,7 @@ type RuleFired struct {
 	ScopeKey string         `json:"scope_key,omitempty"` // the scope's values as a compact JSON array
 	FiringID string         `json:"firing_id"`           // also the run ID
 	Matched  []uint64       `json:"matched"`             // the positions of the matched events
+	Active   *bool          `json:"active,omitempty"`    // true at the start of a state and false at its end
 }
 
 // RuleErrored records that a rule failed to evaluate an event and skipped it.
@@ -31,17 +33,20 @@ type RuleReset struct {
 	Reason        string `json:"reason" jsonschema:"enum=changed,enum=replayed"` // the cause of the reset
 	FromSeq       uint64 `json:"from_seq"`                                       // the position after which evaluation restarts
 	SilentThrough uint64 `json:"silent_through"`                                 // the position up to which firings are suppressed
+
+	// The states with which the rule continues, by scope key. Their content may change between versions.
+	Carried *json.RawMessage `json:"carried,omitempty"`
 }
 
-// RuleDue records that an absence deadline passed without a new event, or that the
+// RuleDue records that a deadline passed without a new event, or that the
 // relay's clock is behind the stream. It advances the clock of every rule, but never
 // matches one.
 type RuleDue struct {
 	Rule string    `json:"rule"` // the rule with the earliest deadline
 	At   time.Time `json:"at"`   // the deadline
 
-	// The relay was off or asleep. Absences with from_save get a grace period if their
-	// deadline has passed or is near.
+	// The relay was off or asleep. The waits of states, and absences with grace or from_save,
+	// get a grace period if their deadline has passed or is near.
 	Resumed bool `json:"resumed,omitempty"`
 }
 

@@ -17,7 +17,7 @@ type RuleHealth struct {
 	// or overdue from its firing until the next matching event.
 	Absence string `json:"absence,omitempty" jsonschema:"enum=waiting,enum=armed,enum=overdue"`
 
-	// The next deadline of an armed absence rule.
+	// The next deadline of an armed absence rule, or the next end of a state's wait.
 	Due time.Time `json:"due,omitzero"`
 }
 

@@ -29,14 +29,15 @@ type CancelRun struct {
 const (
 	Rebuild = "rebuild" // rebuild the rule's state without firing
 	Refire  = "refire"  // fire again for every match
+	Skip    = "skip"    // pass the events that wait for the rule without firing; ignores FromSeq
 )
 
 // ReplayRule re-evaluates a rule against the stream's events.
 type ReplayRule struct {
 	Type    string `json:"type" jsonschema:"enum=replay_rule"`
 	Rule    string `json:"rule" jsonschema:"minLength=1,maxLength=100"`
-	FromSeq uint64 `json:"from_seq,omitempty"`                                   // the position to start after; 0 for the beginning
-	Mode    string `json:"mode,omitempty" jsonschema:"enum=rebuild,enum=refire"` // defaults to "rebuild"
+	FromSeq uint64 `json:"from_seq,omitempty"`                                             // the position to start after; 0 for the beginning
+	Mode    string `json:"mode,omitempty" jsonschema:"enum=rebuild,enum=refire,enum=skip"` // defaults to "rebuild"; "skip" passes the events that wait for a disabled rule
 }
 
 // InstallRule creates a rule. A rule that names no streams applies to the command's

@@ -64,6 +64,7 @@ type Firing struct {
 	Scope    json.RawMessage `json:"scope"`
 	ScopeKey string          `json:"scope_key"`
 	Matched  []uint64        `json:"matched"`
+	Active   *bool           `json:"active,omitempty"` // true at the start of a state and false at its end
 }
 
 // DryRunRequest is the preferred name of [Rehearse].
@@ -88,7 +89,7 @@ type Rehearsal struct {
 	Errors  int        `json:"errors"`                    // the number of evaluation errors
 	Error   string     `json:"error,omitempty"`           // the first evaluation error
 	Firings []Firing   `json:"firings"`                   // the newest 20 firings, oldest first
-	Due     *time.Time `json:"due" jsonschema:"nullable"` // the next absence deadline, or null
+	Due     *time.Time `json:"due" jsonschema:"nullable"` // the next deadline, or null
 
 	// Probable mistakes in the definition, then the latest failed expression or
 	// comparison of text with a number.

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
@@ -65,90 +64,11 @@ func (h historyReader) lastMatch(ctx context.Context, ref store.Ref, v *version,
 	return 0, nil
 }
 
-// latestMatches holds the state that the latest match of an absence rule leaves in each
-// scope. It is a [rules.Memory] in which no deadline passes.
-type latestMatches map[string]*rules.State
-
-// Load implements [rules.Memory].
-func (latestMatches) Load(string) (*rules.State, error) { return nil, nil }
-
-// Due implements [rules.Memory].
-func (latestMatches) Due(int64) (string, error) { return "", nil }
-
-// Save implements [rules.Memory].
-func (m latestMatches) Save(scope string, s *rules.State) error {
-	old := m[scope]
-	if s != nil && (old == nil && len(m) < maxRearmedScopes || old != nil && old.Deadline <= s.Deadline) {
-		m[scope] = s
-	}
-	return nil
-}
-
-// maxRearmedScopes limits the scopes that stay armed when a rule changes, because their
-// states are written in one commit.
-const maxRearmedScopes = 10_000
-
-// rearm returns the states of an absence rule that was changed at the position head. It
-// counts from the same events as a new rule, and from those at the positions armed, which
-// set the deadlines of the previous version.
-func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *version, head uint64, armed []uint64) (latestMatches, error) {
-	states := make(latestMatches)
-	visit := func(e *envelope) error {
-		if !v.matchesType(e.Type) {
-			return nil
-		}
-		if err := e.parseEvent(); err != nil {
-			return err
-		}
-		_, err := v.spec.Evaluate(new(rules.Progress), states, &e.Envelope, rules.NoDepth)
-		return err
-	}
-	for _, seq := range armed {
-		sc := scanner{store: h.store, ref: stream.Ref}
-		if err := sc.scan(ctx, seq-1, seq, visit); err != nil {
-			return nil, err
-		}
-	}
-	start := rules.Progress{Cursor: head}
-	if err := h.startAbsence(ctx, stream, v, &start); err != nil {
-		return nil, err
-	}
-	err := h.search(ctx, stream.Ref, max(start.Cursor, head-min(head, scanLimit(stream))), head, visit)
-	return states, err
-}
-
-// inheritedMatches recovers the armed argument of rearm for a past generation. The states
-// of the previous version are gone. Those that rearm would not find anyway were overdue,
-// so the rule_fired events that follow the reset name them.
-func (h historyReader) inheritedMatches(ctx context.Context, stream store.Stream, v *version, gen generation) (armed []uint64, err error) {
-	if gen.changedAt == 0 || !v.spec.Waits() {
-		return nil, nil
-	}
-	const searchRange = 4 * maxRearmedScopes // each firing also causes events about its run
-	err = h.search(ctx, stream.Ref, gen.resetSeq, min(stream.Head, gen.resetSeq+searchRange), func(e *envelope) error {
-		if e.Type != ruleFired && e.Type != ruleReset {
-			return nil
-		}
-		var event reflex.RuleFired // a reset sets only Rule
-		switch err := json.Unmarshal(e.text, &event); {
-		case err != nil:
-			return fmt.Errorf("decoding event %d: %w", e.Seq, err)
-		case event.Rule != v.Name:
-		case len(event.Matched) == 1 && event.Matched[0] <= gen.changedAt:
-			armed = append(armed, event.Matched[0])
-		default:
-			return errStopScan
-		}
-		return nil
-	})
-	return armed, err
-}
-
 // initialStates returns the states with which a generation of a rule starts. changedAt is
 // the position at which a change reset the rule, or 0 for a new or replayed rule. For
 // armed, see rearm.
 func (h historyReader) initialStates(ctx context.Context, stream store.Stream, v *version, changedAt uint64, armed []uint64) (states latestMatches, err error) {
-	if changedAt > 0 && v.spec.Waits() {
+	if changedAt > 0 && v.isAbsence() {
 		states, err = h.rearm(ctx, stream, v, changedAt, armed)
 	}
 	if err != nil || len(states) > 0 || !v.absence().FromSave {
@@ -193,12 +113,9 @@ func (h historyReader) savedAt(ctx context.Context, ref store.Ref, v *version) (
 	return at, nil //nolint:nilerr // an invalid older version only ends the search
 }
 
-// arm returns the initial states of a new or changed rule for storing.
-func (l *loader) arm(ctx context.Context, rule *version, changedAt uint64) ([]store.ScopeState, error) {
-	if !rule.spec.Waits() {
-		return nil, nil
-	}
-	old, err := l.engine.store.DueStates(ctx, l.ref, rule.Name, time.UnixMicro(never), maxRearmedScopes)
+// absenceStates is like initialStates, for a generation that starts now.
+func (e *Engine) absenceStates(ctx context.Context, stream store.Stream, rule *version, changedAt uint64) (latestMatches, error) {
+	old, err := e.store.DueStates(ctx, stream.Ref, rule.Name, time.UnixMicro(never), maxRearmedScopes)
 	if err != nil {
 		return nil, fmt.Errorf("reading deadlines: %w", err)
 	}
@@ -209,7 +126,15 @@ func (l *loader) arm(ctx context.Context, rule *version, changedAt uint64) ([]st
 			armed = append(armed, s.Members[0].Seq)
 		}
 	}
-	states, err := historyReader{l.engine.store}.initialStates(ctx, l.stream, rule, changedAt, armed)
+	return historyReader{e.store}.initialStates(ctx, stream, rule, changedAt, armed)
+}
+
+// arm returns the initial states of a new or changed absence rule that fit into the commit.
+func (l *loader) arm(ctx context.Context, rule *version, changedAt uint64) (latestMatches, error) {
+	if !rule.isAbsence() {
+		return latestMatches{}, nil
+	}
+	states, err := l.engine.absenceStates(ctx, l.stream, rule, changedAt)
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +146,7 @@ func (l *loader) arm(ctx context.Context, rule *version, changedAt uint64) ([]st
 	if len(states) < found || found == maxRearmedScopes {
 		l.engine.logger.Warn("changed rule has too many scopes; replay it to arm all of them", slog.String("stream", l.ref.Name), slog.String("rule", rule.Name))
 	}
-	return encodeStates(rule.Name, maps.Keys(states), states)
+	return states, nil
 }
 
 // createStream starts a missing stream with a rule_due event if one of its rules counts

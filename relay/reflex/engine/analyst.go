@@ -130,5 +130,5 @@ func toFiring(f rules.Firing, at time.Time) (reflex.Firing, error) {
 	if err != nil {
 		return reflex.Firing{}, fmt.Errorf("encoding firing scope: %w", err)
 	}
-	return reflex.Firing{FiringID: f.ID, Seq: f.Seq, At: at, Scope: scope, ScopeKey: f.ScopeKey, Matched: f.Matched}, nil
+	return reflex.Firing{FiringID: f.ID, Seq: f.Seq, At: at, Scope: scope, ScopeKey: f.ScopeKey, Matched: f.Matched, Active: f.Active}, nil
 }

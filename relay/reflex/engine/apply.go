@@ -37,6 +37,7 @@ func (e *Engine) Apply(ctx context.Context, c reflex.Caller, d reflex.Definition
 	if err != nil {
 		return reflex.Applied{}, err
 	}
+	e.Resume(ctx)
 	done, err := batcher.ReactAll(ctx, plan.updates)
 	if err != nil {
 		return reflex.Applied{}, err

@@ -22,6 +22,7 @@ type request struct {
 // Operate implements [reflex.Operator] for all commands except those about runs. The
 // caller must have authorized the command.
 func (e *Engine) Operate(ctx context.Context, c reflex.Caller, command store.Command, cmd any) (outcome, earlier []byte, err error) {
+	e.Resume(ctx)
 	o := &request{Engine: e, Ref: store.Ref{Space: command.Space, Name: command.Stream}, actor: c.Actor, command: &command}
 	switch cmd := cmd.(type) {
 	case reflex.InstallRule:
@@ -64,7 +65,8 @@ func (o *request) replayRule(ctx context.Context, cmd reflex.ReplayRule) (outcom
 		}}
 	}
 	progress, earlier, err := o.Replay(ctx, Replay{
-		Ref: o.Ref, Rule: cmd.Rule, From: cmd.FromSeq, Refire: cmd.Mode == reflex.Refire, Actor: o.actor, Command: o.command,
+		Ref: o.Ref, Rule: cmd.Rule, From: cmd.FromSeq, Refire: cmd.Mode == reflex.Refire, Skip: cmd.Mode == reflex.Skip,
+		Actor: o.actor, Command: o.command,
 		Result: func(p store.Progress) []byte {
 			_, result := reflex.Outcome(render(p))
 			return result

@@ -12,6 +12,7 @@ import (
 // appendDue sets v.next to the earliest deadline and appends rule_due if it has passed, or
 // if the stream's lead must be recorded.
 func (v *evaluator) appendDue(ctx context.Context) (appended bool, err error) {
+	v.engine.Resume(ctx) // the host may have slept during the evaluation
 	v.next = never
 	var first *activeRule
 	wall := v.engine.now()

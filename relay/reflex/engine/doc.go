@@ -14,7 +14,8 @@
 // unsynced and has its own. Its batches alternate with those of the synced rules until it
 // catches up and joins them. A disabled rule keeps its cursor. A rule restarts at the
 // head if its condition changes, if it is reinstalled after archiving, or if the stream
-// is removed from it and added again.
+// is removed from it and added again. A state rule carries its states across a change or
+// a replay, and rule_reset records them.
 //
 // A stored rule always lists its streams; the default is the stream it was installed
 // through. It starts at the beginning of streams created after it, and otherwise follows
@@ -22,8 +23,8 @@
 //
 // # Event order
 //
-// Generated events are ordered by the event that caused them, then absences first, then
-// by rule name. Synced rules thus produce the same log for any batch size.
+// Generated events are ordered by the event that caused them, then rules with deadlines first,
+// then by rule name. Synced rules thus produce the same log for any batch size.
 //
 // # Time
 //
@@ -37,8 +38,8 @@
 // set back, stream time leads it and keeps advancing; see package clock. The evaluator then
 // appends one rule_due, so that the store knows the lead.
 //
-// After a start or a sleep, [Engine.Resume] appends a rule_due that postpones the deadlines of
-// jobs, so their grace period is in the log too.
+// After a start or a sleep, [Engine.Resume] appends a rule_due that postpones near deadlines, so
+// grace periods are in the log too.
 //
 // At most 128 due scopes of a rule fire per envelope, because an envelope's results
 // commit atomically. The rest fire at the next envelopes, or at further rule_due events.

@@ -78,7 +78,7 @@ func (r *dryRun) visit(e *envelope) error {
 	if r.Events == 0 {
 		r.Since = e.Time()
 	}
-	if err := r.fireDue(e.TS); err != nil {
+	if err := r.fireBefore(e); err != nil {
 		return err
 	}
 	outcome, err := r.sim.step(e)
@@ -89,6 +89,16 @@ func (r *dryRun) visit(e *envelope) error {
 	r.Events++
 	r.UpToSeq = e.Seq
 	return r.record(outcome, e.Time())
+}
+
+// fireBefore fires the deadlines that precede e, unless e postpones them.
+func (r *dryRun) fireBefore(e *envelope) error {
+	if e.Type == ruleDue && r.sim.spec.HasGrace() {
+		if err := e.parseEvent(); err != nil || e.EndsDowntime() {
+			return err
+		}
+	}
+	return r.fireDue(e.TS)
 }
 
 // finish fires the deadlines up to now and records the next one.

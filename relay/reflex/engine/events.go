@@ -22,7 +22,7 @@ const (
 )
 
 func firedEvent(stream, rule string, f rules.Firing) (store.Fact, error) {
-	event := reflex.RuleFired{Rule: rule, Scope: f.Scope, ScopeKey: f.ScopeKey, FiringID: f.ID, Matched: f.Matched}
+	event := reflex.RuleFired{Rule: rule, Scope: f.Scope, ScopeKey: f.ScopeKey, FiringID: f.ID, Matched: f.Matched, Active: f.Active}
 	return reflex.NewReservedEvent(stream, reactor, ruleFired, event, f.Chain, &reflex.Causation{FiringID: f.ID, RunID: f.ID, Depth: f.Depth + 1})
 }
 
@@ -48,13 +48,6 @@ func erroredEvent(stream, rule string, e *envelope, f rules.Failure) (store.Fact
 // reasonOf returns the failure's reason, truncated for storage.
 func reasonOf(f rules.Failure) string {
 	return escape.Truncate(f.Reason, store.MaxRunText)
-}
-
-func resetEvent(stream string, actor reflex.Actor, rule, reason string, p rules.Progress) (store.Fact, error) {
-	event := reflex.RuleReset{
-		Rule: rule, Generation: uint64(p.Generation), Reason: reason, FromSeq: p.Cursor, SilentThrough: p.SilentThrough,
-	}
-	return reflex.NewReservedEvent(stream, actor, ruleReset, event, "", nil)
 }
 
 func dueEvent(stream, rule string, at int64) (store.Fact, error) {

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -144,7 +145,11 @@ func (x *explainer) findVersion(ctx context.Context, list []versionInfo) (reason
 	if x.rule, err = x.version(ctx, x.stream.Ref, list[chosen]); err != nil || !list[chosen].at.After(at) {
 		return "", err
 	}
-	// The rule was disabled when the event arrived. A change in the meantime reset it.
+	// The rule was disabled when the event arrived. A skip or a change in the meantime reset it.
+	skipped, err := x.skippedBy(ctx, list[chosen])
+	if skipped || err != nil {
+		return "it was disabled, and passed the event without firing", err
+	}
 	for i := chosen - 1; i >= 0; i-- {
 		if list[i].active {
 			before, err := x.version(ctx, x.stream.Ref, list[i])
@@ -155,6 +160,16 @@ func (x *explainer) findVersion(ctx context.Context, list []versionInfo) (reason
 		}
 	}
 	return "", nil
+}
+
+// skippedBy reports whether a reset had silenced the event when a version enabled the rule.
+func (x *explainer) skippedBy(ctx context.Context, enabled versionInfo) (bool, error) {
+	seq, err := x.writtenBy(ctx, x.stream, enabled.at)
+	if err != nil {
+		return false, err
+	}
+	gen, _, err := x.resetBefore(ctx, x.stream.Ref, x.Rule, seq+1)
+	return gen != nil && gen.SilentThrough >= x.Seq, err
 }
 
 // lookBackSizes are the numbers of preceding events to try, in order. The event alone is
@@ -175,11 +190,7 @@ func (x *explainer) explain(ctx context.Context) error {
 			pass.sim.memory.onlyScope = x.ScopeKey // found by the first pass
 		}
 		if pass.exact {
-			armed, err := x.inheritedMatches(ctx, x.stream, x.rule, x.gen)
-			if err != nil {
-				return err
-			}
-			states, err := x.initialStates(ctx, x.stream, x.rule, x.gen.changedAt, armed)
+			states, err := x.startStates(ctx)
 			if err != nil {
 				return err
 			}
@@ -200,6 +211,20 @@ func (x *explainer) explain(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// startStates returns the states with which the generation started.
+func (x *explainer) startStates(ctx context.Context) (states latestMatches, err error) {
+	if x.gen.carried != nil {
+		err = json.Unmarshal(*x.gen.carried, &states)
+		return states, err
+	}
+
+	armed, err := x.inheritedMatches(ctx, x.stream, x.rule, x.gen)
+	if err != nil {
+		return nil, err
+	}
+	return x.initialStates(ctx, x.stream, x.rule, x.gen.changedAt, armed)
 }
 
 // setResult copies the result of a pass into the explanation.

@@ -104,10 +104,11 @@ func versionAt(list []versionInfo, at time.Time) int {
 
 // generation is the period between two resets of a rule.
 type generation struct {
-	rules.Progress           // initial progress
-	at             time.Time // start time; zero for the first generation
-	resetSeq       uint64    // position of its rule_reset event; 0 for the first generation
-	changedAt      uint64    // position of the change that started it; 0 if none
+	rules.Progress                  // initial progress
+	at             time.Time        // start time; zero for the first generation
+	resetSeq       uint64           // position of its rule_reset event; 0 for the first generation
+	changedAt      uint64           // position of the change that started it; 0 if none
+	carried        *json.RawMessage // its initial states, if its rule_reset event has them
 }
 
 // firstGeneration returns the rule's initial generation in a stream. ok is false if the
@@ -334,8 +335,8 @@ func parseReset(e *envelope, rule string) (*generation, error) {
 		return nil, nil
 	}
 	p := rules.Progress{Cursor: event.FromSeq, Generation: int(event.Generation), SilentThrough: event.SilentThrough}
-	gen := &generation{Progress: p, at: e.Time(), resetSeq: e.Seq}
-	if event.Reason == "changed" {
+	gen := &generation{Progress: p, at: e.Time(), resetSeq: e.Seq, carried: event.Carried}
+	if event.Reason == reasonChanged {
 		gen.changedAt = event.FromSeq
 	}
 	return gen, nil

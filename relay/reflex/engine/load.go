@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -133,36 +134,52 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 		}
 		m.progress = rule.spec.Begin(start.Cursor)
 		m.progress.SilentThrough = start.SilentThrough
-		if update.States, err = l.arm(ctx, rule, 0); err != nil {
-			return err
-		}
-	case row.Definition == lostDefinition:
-		m.progress = rule.spec.Rebuild(m.progress, 0, row.SilentThrough)
-		update.DropStates = true
-		event, err := resetEvent(l.ref.Name, reactor, rule.Name, "replayed", m.progress)
+		states, err := l.arm(ctx, rule, 0)
 		if err != nil {
 			return err
 		}
-		l.reaction.Facts = append(l.reaction.Facts, event)
-		if update.States, err = l.arm(ctx, rule, 0); err != nil {
+		update.States, err = encodeStates(rule.Name, maps.Keys(states), states)
+		if err != nil {
 			return err
 		}
 	case rule.spec.Changed(m.progress):
-		m.progress = rule.spec.Reset(m.progress, l.status.Head)
-		update.DropStates = true
-		event, err := resetEvent(l.ref.Name, reactor, rule.Name, "changed", m.progress)
+		states, err := l.restart(ctx, m)
 		if err != nil {
 			return err
 		}
-		l.reaction.Facts = append(l.reaction.Facts, event)
-		if update.States, err = l.arm(ctx, rule, l.status.Head); err != nil {
-			return err
-		}
+		update.DropStates = true
+		update.States = states
 	default:
 		l.anySynced = l.anySynced || row.InStep
 	}
 	l.updates = append(l.updates, update)
 	return nil
+}
+
+// restart resets a rule whose condition has changed or whose state is lost, and returns its
+// initial states.
+func (l *loader) restart(ctx context.Context, m *activeRule) (states []store.ScopeState, err error) {
+	r := reset{engine: l.engine, stream: l.stream, rule: m.version, was: m.stored, size: l.stateBytes}
+	r.stream.Head = l.status.Head
+	reason := reasonChanged
+	switch {
+	case r.was.Definition == lostDefinition:
+		reason = reasonReplayed
+		r.progress = m.spec.Rebuild(m.progress, 0, r.was.SilentThrough)
+		r.states, err = l.arm(ctx, m.version, 0)
+	case m.isState():
+		err = r.change(ctx)
+		l.stateBytes = r.size
+	default:
+		r.progress = m.spec.Reset(m.progress, l.status.Head)
+		r.states, err = l.arm(ctx, m.version, l.status.Head)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	m.progress = r.progress
+	return r.record(&l.reaction, reactor, reason)
 }
 
 // start returns the initial progress of a new rule: the beginning of a stream created

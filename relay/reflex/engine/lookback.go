@@ -27,10 +27,14 @@ func (l *lookBack) visit(e *envelope) (err error) {
 		l.exactAfter = e.TS + l.horizon()
 	}
 	if e.Seq < l.seq {
-		if _, err = l.sim.step(e); err == nil {
-			l.updateExact(e.TS)
+		if _, err = l.sim.step(e); err != nil {
+			return err
 		}
-		return err
+		if e.EndsDowntime() && l.sim.spec.HasGrace() { // it may have postponed an earlier deadline
+			l.exactAfter = e.TS + l.horizon()
+		}
+		l.updateExact(e.TS)
+		return nil
 	}
 	if l.outcome, err = l.sim.evaluate(e); err != nil {
 		return err
@@ -69,7 +73,8 @@ func (l *lookBack) horizon() int64 {
 func (l *lookBack) updateExact(at int64) {
 	when := &l.sim.spec.When
 	switch {
-	case l.sim.spec.Waits():
+	case l.sim.isState(): // an active scope never expires
+	case l.sim.isAbsence():
 		// Each match replaces the previous one and every deadline passes. Only dedupe and
 		// throttle carry state further.
 		l.exact = l.exact || at >= l.exactAfter && when.Dedupe == nil && when.Throttle == nil
@@ -87,7 +92,9 @@ func (sim *simulation) detail(e *envelope, o rules.Outcome) string {
 	if o.Stage == rules.Fired {
 		own = 1
 	}
-	if due := len(o.Firings) - own; due > 0 {
+	if due := len(o.Firings) - own; due > 0 && sim.isState() {
+		text += fmt.Sprintf("; starts and ends that were due: %d", due)
+	} else if due > 0 {
 		text += fmt.Sprintf("; overdue absences that fired: %d", due)
 	}
 	return text
@@ -112,9 +119,45 @@ func (sim *simulation) describeStage(e *envelope, o rules.Outcome) string {
 	case rules.Silent:
 		return "the rule matched but was being rebuilt"
 	case rules.Fired:
-		return "the rule fired"
+		return "the rule fired" + describeEdge(o.Firings[len(o.Firings)-1].Active)
+	}
+	if sim.isState() {
+		return sim.describeState(o.Diagnostics)
 	}
 	return sim.describePending(e.Seq)
+}
+
+func describeEdge(active *bool) string {
+	switch {
+	case active == nil:
+		return ""
+	case *active:
+		return ": the state started"
+	}
+	return ": the state ended"
+}
+
+// describeState describes the scope of a state rule after a report that did not fire.
+func (sim *simulation) describeState(d rules.Diagnostics) string {
+	s, _ := sim.memory.MapMemory.Load(sim.memory.scope) // MapMemory never fails
+	if s == nil {
+		s = new(rules.State)
+	}
+	text, next := "the state is inactive", "starts"
+	if s.Active {
+		text, next = "the state is active", "ends"
+	}
+	if s.Since != 0 {
+		text += fmt.Sprintf(", and %s at %s unless a report ends the wait", next, time.UnixMicro(s.Deadline).UTC().Format(time.RFC3339))
+	}
+
+	switch {
+	case d.HasFields:
+		return text
+	case d.MissingField != "":
+		return fmt.Sprintf("the report was ignored, because field %q is missing; %s", d.MissingField, text)
+	}
+	return "the report was ignored, because it has no value that the rule can compare; " + text
 }
 
 // describePending describes the incomplete pattern after the event at seq.

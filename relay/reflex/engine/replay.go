@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
 
@@ -18,6 +16,7 @@ type Replay struct {
 	Rule   string
 	From   uint64       // start after this position
 	Refire bool         // fire again; otherwise only rebuild the state
+	Skip   bool         // instead of From and Refire: pass the events that wait for the rule, without firing
 	Actor  reflex.Actor // recorded in the rule_reset event
 
 	// Command, if not nil, makes the replay idempotent. Result then encodes its result.
@@ -96,32 +95,21 @@ func (v *evaluator) replay(ctx context.Context, r Replay) (progress store.Progre
 			was = row.Progress
 		}
 	}
-	m := activeRule{version: rule}
-	before := rules.Progress{Generation: int(was.Generation)}
-	if r.Refire {
-		m.progress = rule.spec.Refire(before, r.From)
-	} else {
-		m.progress = rule.spec.Rebuild(before, r.From, status.Head)
-	}
-	event, err := resetEvent(v.ref.Name, r.Actor, r.Rule, "replayed", m.progress)
+	next, err := v.planReplay(ctx, r, rule, was)
 	if err != nil {
 		return progress, nil, err
 	}
-	initial, err := historyReader{v.engine.store}.initialStates(ctx, store.Stream{Ref: v.ref}, rule, 0, nil)
+	reaction := store.Reaction{
+		Ref: v.ref, Revision: set.revision, Stream: &store.StreamProgress{Was: status.Cursor, Now: status.Cursor}, Command: r.Command,
+	}
+	states, err := next.record(&reaction, r.Actor, reasonReplayed)
 	if err != nil {
 		return progress, nil, err
 	}
-	states, err := encodeStates(r.Rule, maps.Keys(initial), initial)
-	if err != nil {
-		return progress, nil, err
-	}
+	m := activeRule{version: rule, progress: next.progress}
 	progress = m.storedProgress(status.Cursor)
 	progress.InStep = progress.InStep && rule.active()
-	reaction := store.Reaction{
-		Ref: v.ref, Revision: set.revision, Stream: &store.StreamProgress{Was: status.Cursor, Now: status.Cursor},
-		Rules: []store.RuleProgress{{Rule: r.Rule, Was: was, Now: progress, DropStates: true, States: states}},
-		Facts: []store.Fact{event}, Command: r.Command,
-	}
+	reaction.Rules = []store.RuleProgress{{Rule: r.Rule, Was: was, Now: progress, DropStates: true, States: states}}
 	if r.Command != nil {
 		reaction.Result = func(store.Reacted) []byte { return r.Result(progress) }
 	}
@@ -134,6 +122,20 @@ func (v *evaluator) replay(ctx context.Context, r Replay) (progress store.Progre
 	v.unload()
 	v.wake()
 	return progress, nil, nil
+}
+
+// planReplay returns the start of the generation that r asks for.
+func (v *evaluator) planReplay(ctx context.Context, r Replay, rule *version, was store.Progress) (*reset, error) {
+	stream, err := v.engine.store.Stream(ctx, v.ref)
+	if err != nil {
+		return nil, err
+	}
+
+	next := &reset{engine: v.engine, stream: stream, rule: rule, was: was}
+	if r.Skip {
+		return next, next.skip(ctx)
+	}
+	return next, next.replay(ctx, r.From, r.Refire)
 }
 
 // replayTarget returns the rule to replay and checks that it applies to the stream.

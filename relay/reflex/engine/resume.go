@@ -15,8 +15,8 @@ import (
 // resumeTimeout limits how long a stalled store delays the callers of Resume.
 const resumeTimeout = 10 * time.Second
 
-// Resume gives jobs their grace period if the engine has just started or the host has slept.
-// Otherwise it returns at once. Call it before publishing, because any event fires the absences
+// Resume gives rules their grace period if the engine has just started or the host has slept.
+// Otherwise it returns at once. Call it before publishing, because any event fires the deadlines
 // that are due.
 func (e *Engine) Resume(ctx context.Context) {
 	e.resumeMu.Lock()
@@ -27,7 +27,7 @@ func (e *Engine) Resume(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), resumeTimeout)
 		defer cancel()
 		if err := e.markResumed(ctx); err != nil {
-			e.logger.Warn("jobs get no grace period", slog.Any("error", err))
+			e.logger.Warn("rules get no grace period", slog.Any("error", err))
 		}
 	}
 	e.lastAwake = e.now()
@@ -44,15 +44,12 @@ func (e *Engine) markResumed(ctx context.Context) error {
 	marked := make(map[store.Ref]bool)
 	for _, r := range list {
 		spec, archived, err := e.Rule(ctx, r.Space, r.Name)
-		if err != nil || archived || !spec.Enabled { // Run reports the error
-			continue
-		}
-		if p, _ := spec.When.Pattern.(rules.Absence); !p.FromSave {
+		if err != nil || archived || !spec.HasGrace() { // Run reports the error
 			continue
 		}
 		for _, name := range spec.Streams {
 			if ref := (store.Ref{Space: r.Space, Name: name}); !marked[ref] {
-				marked[ref], err = e.markIfNear(ctx, ref, r.Name)
+				marked[ref], err = e.markStream(ctx, ref, spec)
 				errs = append(errs, err)
 			}
 		}
@@ -60,15 +57,32 @@ func (e *Engine) markResumed(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// markIfNear appends the rule_due event that ends a downtime, if the rule's deadline has passed
-// or is near.
-func (e *Engine) markIfNear(ctx context.Context, ref store.Ref, rule string) (marked bool, err error) {
-	due, err := e.store.DueStates(ctx, ref, rule, e.now().Add(rules.GraceMargin), 1)
-	if err != nil || len(due) == 0 {
+// markStream appends the rule_due event that ends a downtime. The stored deadlines cannot tell
+// whether a rule needs it, because the rule may not have evaluated the latest events. An enabled
+// job is the exception, because events only postpone its deadline.
+func (e *Engine) markStream(ctx context.Context, ref store.Ref, rule *rules.Rule) (marked bool, err error) {
+	due, err := e.store.DueStates(ctx, ref, rule.Name, e.now().Add(rules.GraceMargin), 1)
+	if err != nil {
 		return false, err
 	}
 
-	event := reflex.RuleDue{Rule: rule, At: due[0].Deadline.UTC(), Resumed: true}
+	event := reflex.RuleDue{Rule: rule.Name, At: e.now().UTC(), Resumed: true}
+	absence, _ := rule.When.Pattern.(rules.Absence)
+	switch {
+	case len(due) > 0:
+		event.At = due[0].Deadline.UTC()
+	case absence.FromSave && rule.Enabled:
+		return false, nil
+	}
+
+	stream, err := e.store.Stream(ctx, ref)
+	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
+		return false, nil
+	}
+	if err != nil || stream.Kind != store.Events {
+		return false, err
+	}
+
 	fact, err := reflex.NewReservedEvent(ref.Name, reactor, ruleDue, event, "", nil)
 	if err != nil {
 		return false, err

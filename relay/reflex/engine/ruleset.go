@@ -114,6 +114,16 @@ func (s *ruleset) find(name string, number uint64) *version {
 // active reports whether the rule should be evaluated.
 func (v *version) active() bool { return v.err == nil && !v.Archived && v.spec.Enabled }
 
+func (v *version) isAbsence() bool {
+	_, ok := v.spec.When.Pattern.(rules.Absence)
+	return ok
+}
+
+func (v *version) isState() bool {
+	_, ok := v.spec.When.Pattern.(rules.Holds)
+	return ok
+}
+
 // matchesType reports whether the rule can match events of a type.
 func (v *version) matchesType(eventType string) bool {
 	if v.anyType {

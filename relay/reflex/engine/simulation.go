@@ -111,3 +111,8 @@ func (m *simulationMemory) Due(at int64) (string, error) {
 	}
 	return scope, err
 }
+
+// AllDue is like stateCache.AllDue.
+func (m *simulationMemory) AllDue(at int64) ([]string, error) {
+	return earliestScopes(&m.MapMemory, m.Deadlines(), at)
+}

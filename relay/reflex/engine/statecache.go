@@ -1,11 +1,13 @@
 package engine
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"iter"
 	"maps"
 	"math"
+	"slices"
 	"time"
 
 	"hearth/relay/reflex/rules"
@@ -19,6 +21,14 @@ const (
 
 	// maxDueSize limits the bytes of state that those scopes rewrite.
 	maxDueSize = 2 << 20
+
+	// maxGraceScopes and maxGraceSize limit the scopes of a rule that get a grace period at once,
+	// and their bytes of state.
+	maxGraceScopes = 10_000
+	maxGraceSize   = 3 << 20
+
+	// owedSize estimates the bytes of a rules.OwedEnd without its chain.
+	owedSize = 120
 )
 
 // never is later than any deadline.
@@ -129,6 +139,48 @@ func (m *stateCache) Due(at int64) (string, error) {
 	return scope, err
 }
 
+// AllDue returns the scopes with a deadline at or before at, for their grace period.
+func (m *stateCache) AllDue(at int64) ([]string, error) {
+	stored, err := m.evaluator.engine.store.DueStates(m.evaluator.ctx, m.evaluator.ref, m.rule, time.UnixMicro(at), len(m.dirty)+maxGraceScopes)
+	if err != nil {
+		m.storeErr = err
+		return nil, err
+	}
+
+	deadlines := make(map[string]int64)
+	for _, s := range stored {
+		deadlines[s.Scope] = s.Deadline.UnixMicro()
+	}
+	for scope := range m.dirty {
+		delete(deadlines, scope)
+		if s := m.states[scope]; s != nil && s.Deadline != 0 {
+			deadlines[scope] = s.Deadline
+		}
+	}
+	return earliestScopes(m, deadlines, at)
+}
+
+// earliestScopes returns the scopes that are due at the given time, within the limits of a grace
+// period.
+func earliestScopes(m rules.Memory, deadlines map[string]int64, at int64) ([]string, error) {
+	scopes := slices.SortedFunc(maps.Keys(deadlines), func(a, b string) int {
+		return cmp.Or(cmp.Compare(deadlines[a], deadlines[b]), cmp.Compare(a, b))
+	})
+
+	size := 0
+	for i, scope := range scopes {
+		if deadlines[scope] > at || i == maxGraceScopes || size > maxGraceSize {
+			return scopes[:i], nil
+		}
+		s, err := m.Load(scope)
+		if err != nil {
+			return nil, err
+		}
+		size += sizeOf(scope, s)
+	}
+	return scopes, nil
+}
+
 // next returns the stored or dirty scope with the earliest deadline.
 func (m *stateCache) next(stored []store.ScopeState) (scope string, deadline int64) {
 	deadline = never
@@ -200,6 +252,9 @@ func sizeOf(scope string, s *rules.State) int {
 	size := base + len(scope)
 	if s != nil {
 		size += 2*len(scope) + len(s.Chain) + member*len(s.Members) + sighting*len(s.Seen) + firing*len(s.Fired)
+	}
+	if s != nil && s.Owed != nil {
+		size += owedSize + len(s.Owed.Chain)
 	}
 	return size
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -26,10 +27,17 @@ func (v *version) statusIn(stream string) *streamStatus {
 
 // warningLog keeps the latest warning of a rule. It is safe for concurrent use.
 type warningLog struct {
-	mu                     sync.Mutex
-	warning, missing       string
-	warningSeq, missingSeq uint64
-	evaluated              bool // some event had all the fields that expressions read
+	mu         sync.Mutex
+	warning    string
+	warningSeq uint64
+	tests      [rules.TestUntil + 1]fieldLog // by Diagnostics.Test
+}
+
+// fieldLog keeps the latest missing field of a rule's filter, or of one test of a state.
+type fieldLog struct {
+	missing    string
+	missingSeq uint64
+	evaluated  bool // some event had all the fields that expressions read
 
 	missingField    string
 	missingFieldSeq uint64
@@ -44,21 +52,26 @@ func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if d.Test != rules.TestFilter {
+		w.tests[rules.TestFilter] = fieldLog{evaluated: true, hadFields: true}
+	}
+
+	f := &w.tests[d.Test]
 	switch {
 	case d.Warning != "":
 		w.warning, w.warningSeq = d.Warning, seq
 	case d.Missing != "":
-		w.missing, w.missingSeq = d.Missing, seq
+		f.missing, f.missingSeq = d.Missing, seq
 	case d.Evaluated:
-		w.evaluated = true
+		f.evaluated = true
 	}
 
 	switch {
-	case d.MissingField != "" && d.FieldsFound >= w.fieldsFound:
-		w.missingField, w.missingFieldSeq = d.MissingField, seq
-		w.fieldsFound = d.FieldsFound
+	case d.MissingField != "" && d.FieldsFound >= f.fieldsFound:
+		f.missingField, f.missingFieldSeq = d.MissingField, seq
+		f.fieldsFound = d.FieldsFound
 	case d.HasFields:
-		w.hadFields = true
+		f.hadFields = true
 	}
 }
 
@@ -67,13 +80,16 @@ func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
 func (w *warningLog) latest() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch {
-	case w.warning != "":
+	if w.warning != "" {
 		return fmt.Sprintf("event %d: %s", w.warningSeq, w.warning)
-	case w.missing != "" && !w.evaluated:
-		return fmt.Sprintf("event %d: %s", w.missingSeq, w.missing)
-	case w.missingField != "" && !w.hadFields:
-		return fmt.Sprintf("event %d: field %q is missing; check its name and its path, such as data.NAME for a hook", w.missingFieldSeq, w.missingField)
+	}
+	for _, f := range w.tests {
+		switch {
+		case f.missing != "" && !f.evaluated:
+			return fmt.Sprintf("event %d: %s", f.missingSeq, f.missing)
+		case f.missingField != "" && !f.hadFields:
+			return fmt.Sprintf("event %d: field %q is missing; check its name and its path, such as data.NAME for a hook", f.missingFieldSeq, f.missingField)
+		}
 	}
 	return ""
 }
@@ -117,15 +133,35 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 		return health, fmt.Errorf("reading deadlines: %w", err)
 	}
 	if len(next) > 0 {
-		health.Absence, health.Due = reflex.AbsenceArmed, e.wallTime(ref, next[0].Deadline)
-		return health, nil
+		health.Due = e.wallTime(ref, next[0].Deadline)
 	}
-	saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
-	health.Absence = reflex.AbsenceOverdue
-	if lastFired.Before(saved) {
-		health.Absence = reflex.AbsenceWaiting
+	switch {
+	case v.isState():
+	case len(next) > 0:
+		health.Absence = reflex.AbsenceArmed
+	default:
+		health.Absence, err = e.unarmedStatus(ctx, ref, v, lastFired)
 	}
 	return health, err
+}
+
+// unarmedStatus returns the status of an absence rule without a deadline.
+func (e *Engine) unarmedStatus(ctx context.Context, ref store.Ref, v *version, lastFired time.Time) (string, error) {
+	saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
+	if err != nil || !lastFired.Before(saved) {
+		return reflex.AbsenceOverdue, err
+	}
+
+	var first rules.State
+	if lister, ok := e.store.(stateLister); ok {
+		err = lister.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
+			return json.Unmarshal(stored.State, &first) != nil
+		})
+	}
+	if first.Overdue {
+		return reflex.AbsenceOverdue, err
+	}
+	return reflex.AbsenceWaiting, err
 }
 
 // wallTime converts a deadline in a stream to the wall clock.

@@ -68,25 +68,36 @@ func compileFilter(expression string) (cel.Program, error) {
 }
 
 func (f CEL) matches(e *Envelope) (bool, error) {
+	result, err := f.evaluate(e, false)
+	return result == isTrue, err
+}
+
+// evaluate returns the expression's result, which is unknown if it fails. If strict is set,
+// comparing values of different types fails.
+func (f CEL) evaluate(e *Envelope, strict bool) (truth, error) {
 	if err := e.Event.makeNative(); err != nil {
-		return false, err
+		return isUnknown, err
 	}
 	if e.cost > maxCost {
-		return false, errCost
+		return isUnknown, errCost
 	}
 	e.mixedKind = ""
+	e.strict = strict
 	v, details, err := f.program.Eval(activation{e})
 	if cost := details.ActualCost(); cost != nil {
 		e.cost += *cost
 	}
 	if _, ok := errors.AsType[interpreter.EvalCancelledError](err); ok {
-		return false, errCost
+		return isUnknown, errCost
 	}
 	if long, ok := errors.AsType[*tooLongError](err); ok {
-		return false, long
+		return isUnknown, long
 	}
 	f.diagnose(e, v, err)
-	return v == types.True, nil
+	if result, ok := v.(types.Bool); ok {
+		return truthOf(bool(result)), nil
+	}
+	return isUnknown, nil
 }
 
 // diagnose records the diagnostics for a result of the expression.

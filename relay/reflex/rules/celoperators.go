@@ -126,15 +126,13 @@ func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 	if b == types.IntZero && o.call.Function() == operators.Divide {
 		return types.NewErr("division by zero") // promotion would make 31.5 / 0 infinite
 	}
+	var result ref.Val
 	if o.arithmetic {
 		a, b = promote(a, b), promote(b, a)
-	} else if kind := o.mixedKind(a, b); kind != "" {
-		value, _ := frame.ResolveName(envelopeVariable)
-		if e, inFilter := value.(*Envelope); inFilter {
-			e.mixedKind = kind
-		}
+		result = o.apply(a, b)
+	} else {
+		result = o.compare(frame, a, b)
 	}
-	result := o.apply(a, b)
 	if err, failed := result.(*types.Err); result == nil || failed && err.Error() == "no such overload" {
 		// The values stay out of the message because they can be secrets.
 		symbol, _ := operators.FindReverse(o.call.Function())
@@ -144,6 +142,51 @@ func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 		costs.EvalBinary(frame, o.ID(), o.call, a, b, result)
 	}
 	return result
+}
+
+// compare applies a comparison. In the test of a state, it returns nil for operands of different
+// types. CEL's && and || then treat the failure as SQL treats unknown.
+func (o *operation) compare(frame *interpreter.ExecutionFrame, a, b ref.Val) ref.Val {
+	if o.sameKind(a, b) {
+		return o.apply(a, b)
+	}
+
+	value, _ := frame.ResolveName(envelopeVariable)
+	e, inFilter := value.(*Envelope)
+	if !inFilter {
+		return o.apply(a, b)
+	}
+	if kind := o.mixedKind(a, b); kind != "" {
+		e.mixedKind = kind
+	}
+	if e.strict && !isNullLiteral(o.left) && !isNullLiteral(o.right) {
+		return nil
+	}
+	return o.apply(a, b)
+}
+
+// sameKind reports whether the operands have the same type, other than null. For the operator in,
+// one element of the list suffices.
+func (o *operation) sameKind(a, b ref.Val) bool {
+	if o.call.Function() != operators.In {
+		return a != types.NullValue && celKind(a) == celKind(b)
+	}
+
+	list, ok := b.(traits.Lister)
+	if !ok {
+		return a != types.NullValue && mixedWithText(celKind(a), celKind(b)) == ""
+	}
+	for elements := list.Iterator(); elements.HasNext() == types.True; {
+		if celKind(elements.Next()) == celKind(a) {
+			return true
+		}
+	}
+	return list.Size() == types.IntZero
+}
+
+func isNullLiteral(node interpreter.InterpretableV2) bool {
+	constant, ok := node.(interpreter.InterpretableConst)
+	return ok && constant.Value() == types.NullValue
 }
 
 // promote converts v to a decimal if it is an integer and other is a decimal.

@@ -20,6 +20,7 @@ type Envelope struct {
 
 	diagnostics Diagnostics // of the current rule
 	mixedKind   string      // the kind of value that the current expression compared with text, if any
+	strict      bool        // the current expression is the test of a state
 }
 
 // Progress is a rule's position in a stream.
@@ -39,6 +40,11 @@ type Firing struct {
 	Matched  []uint64 // positions of the matched events
 	Depth    int      // highest causation depth among them
 	Chain    string   // correlation ID of the last one
+	Active   *bool    // true at the start of a state, false at its end, and nil for other patterns
+
+	// Cause is the time of the event, the deadline, or the scheduled time of a tick, in Unix
+	// microseconds.
+	Cause int64
 }
 
 // Failure is an envelope that could not be evaluated.
@@ -64,7 +70,7 @@ const (
 
 // Outcome is the result of evaluating one envelope.
 type Outcome struct {
-	Stage       Stage // refers to the envelope, not to absences that it made due
+	Stage       Stage // refers to the envelope, not to deadlines that it made due
 	Firings     []Firing
 	Failures    []Failure
 	Diagnostics Diagnostics
@@ -101,7 +107,7 @@ type evaluation struct {
 	outcome  Outcome
 }
 
-// fireDue fires the absences that are due at the envelope's time.
+// fireDue handles the deadlines that have passed at the envelope's time.
 func (v *evaluation) fireDue() error {
 	if !v.rule.Waits() {
 		return nil
@@ -118,16 +124,25 @@ func (v *evaluation) fireDue() error {
 		if s == nil || s.Deadline == 0 {
 			return fmt.Errorf("scope %.100s of rule %.100q is due but has no deadline", key, v.rule.Name)
 		}
-		members, chain := s.Members, s.Chain
-		if len(members) == 0 { // counted from saving
-			chain = v.envelope.Chain
+		if p, ok := v.rule.When.Pattern.(Holds); ok {
+			err = v.completeWait(&p, key, s)
+		} else {
+			err = v.fireAbsence(key, s)
 		}
-		s.Members, s.Deadline, s.Chain = nil, 0, ""
-		v.fire(key, s, members, chain)
-		if err := v.save(key, s); err != nil {
+		if err != nil {
 			return err
 		}
 	}
+}
+
+func (v *evaluation) fireAbsence(key string, s *State) error {
+	t := trigger{members: s.Members, chain: s.Chain, cause: s.Deadline}
+	if len(t.members) == 0 { // counted from saving
+		t.chain = v.envelope.Chain
+	}
+	s.Members, s.Deadline, s.Chain = nil, 0, ""
+	v.fire(key, s, t)
+	return v.save(key, s)
 }
 
 // match filters the envelope and applies it to its scope.
@@ -159,6 +174,9 @@ func (v *evaluation) match() error {
 	if err != nil {
 		return err
 	}
+	if p, ok := when.Pattern.(Holds); ok {
+		return v.report(&p, key, s)
+	}
 	if s == nil {
 		s = &State{Scope: v.rule.scopeOf(e)}
 	}
@@ -186,7 +204,7 @@ func (v *evaluation) matchInScope(key string, s *State) error {
 		return fmt.Errorf("sequence step: %w", err)
 	}
 	if complete {
-		v.outcome.Stage = v.fire(key, s, members, v.envelope.Chain)
+		v.outcome.Stage = v.fire(key, s, trigger{members: members, chain: v.envelope.Chain, cause: v.envelope.cause()})
 	}
 	return nil
 }
@@ -212,6 +230,7 @@ func (v *evaluation) advance(s *State) (members []Member, complete bool, err err
 	case Absence:
 		s.Members, s.Deadline, s.Chain = []Member{current}, e.TS+int64(p.Within), e.Chain
 		s.Graces = 0
+		s.Overdue = false
 	default:
 		return []Member{current}, true, nil
 	}
@@ -241,16 +260,30 @@ func (v *evaluation) step(p Sequence, s *State, current Member) error {
 	return err
 }
 
+// trigger is a completed pattern.
+type trigger struct {
+	members []Member
+	chain   string // correlation ID of the last member
+	cause   int64  // see Firing.Cause
+	edge    string // empty unless the pattern is a state
+}
+
+// Edges of a state. They are part of the firing ID, because all three can fire at one position.
+const (
+	edgeStart   = "start"
+	edgeEnd     = "end"
+	edgeOwedEnd = "owed end"
+)
+
 // fire records a firing unless the depth limit, the throttle or a rebuild suppresses it.
-// chain is the correlation ID of the last member.
-func (v *evaluation) fire(key string, s *State, members []Member, chain string) Stage {
+func (v *evaluation) fire(key string, s *State, t trigger) Stage {
 	e := v.envelope
-	f := Firing{Seq: e.Seq, Scope: s.Scope, ScopeKey: key, Matched: make([]uint64, len(members)), Chain: chain}
-	for i, m := range members {
+	f := Firing{Seq: e.Seq, Scope: s.Scope, ScopeKey: key, Matched: make([]uint64, len(t.members)), Chain: t.chain, Cause: t.cause}
+	for i, m := range t.members {
 		f.Matched[i] = m.Seq
 		f.Depth = max(f.Depth, m.Depth)
 	}
-	silent := e.Seq <= v.progress.SilentThrough
+	silent := v.silent()
 	if v.maxDepth != NoDepth && f.Depth+1 > v.maxDepth {
 		if silent {
 			return Silent
@@ -258,20 +291,26 @@ func (v *evaluation) fire(key string, s *State, members []Member, chain string) 
 		v.fail("causation depth would exceed %d: rules are triggering each other", v.maxDepth)
 		return Failed
 	}
-	if t := v.rule.When.Throttle; t != nil && t.drops(s, e.TS) {
+	if throttle := v.rule.When.Throttle; throttle != nil && throttle.drops(s, e.TS) {
 		return Throttled
 	}
 	if silent {
 		return Silent
 	}
-	f.ID = firingID(v.rule.Name, v.progress.Generation, key, e.Seq)
+	if t.edge != "" {
+		f.Active = new(t.edge == edgeStart)
+	}
+	f.ID = firingID(v.rule.Name, v.progress.Generation, key+t.edge, e.Seq)
 	v.outcome.Firings = append(v.outcome.Firings, f)
 	return Fired
 }
 
+// silent reports whether a rebuild suppresses firings.
+func (v *evaluation) silent() bool { return v.envelope.Seq <= v.progress.SilentThrough }
+
 func (v *evaluation) fail(format string, args ...any) {
 	v.outcome.Stage = Failed
-	if v.envelope.Seq > v.progress.SilentThrough {
+	if !v.silent() {
 		v.outcome.Failures = append(v.outcome.Failures, Failure{v.envelope.Seq, fmt.Sprintf(format, args...)})
 	}
 }
@@ -285,3 +324,18 @@ func (v *evaluation) save(key string, s *State) error {
 
 // Time returns when an envelope was published.
 func (e *Envelope) Time() time.Time { return time.UnixMicro(e.TS).UTC() }
+
+// cause returns the envelope's time, or the scheduled time of a tick, which can be written late.
+func (e *Envelope) cause() int64 {
+	if e.Type != "tick" {
+		return e.TS
+	}
+
+	value, _, _ := e.Event.field("at") // the relay's own events are within the limits
+	text, _ := value.(string)
+	at, err := time.Parse(time.RFC3339Nano, text)
+	if err != nil {
+		return e.TS
+	}
+	return at.UnixMicro()
+}

@@ -5,11 +5,14 @@ import (
 	"slices"
 )
 
-// Waits reports whether the rule fires on deadlines rather than on events. Such a rule
+// Waits reports whether the rule can fire on deadlines. Such a rule
 // must evaluate every envelope at or after a deadline, regardless of type.
 func (r *Rule) Waits() bool {
-	_, ok := r.When.Pattern.(Absence)
-	return ok
+	switch r.When.Pattern.(type) {
+	case Absence, Holds:
+		return true
+	}
+	return false
 }
 
 // EventTypes returns the sorted event types that the rule can match; all is true if it

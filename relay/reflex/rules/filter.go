@@ -79,6 +79,11 @@ func (f Where) matches(e *Envelope) (bool, error) {
 	case !found:
 		return false, nil
 	}
+	return f.matchesValue(e, v)
+}
+
+// matchesValue compares the value v of the envelope's field.
+func (f Where) matchesValue(e *Envelope, v any) (bool, error) {
 	if kind := f.mixedKind(v); kind != "" && e.diagnostics.Warning == "" {
 		e.warn("%s compares text with a %s: field %s is %s, the rule has %s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value))
 	}

@@ -50,7 +50,17 @@ func (r *MapMemory) Due(at int64) (string, error) {
 	return "", nil
 }
 
-// Deadlines returns the pending absence deadlines by scope.
+// AllDue returns the scopes with a deadline at or before at, in no particular order.
+func (r *MapMemory) AllDue(at int64) (scopes []string, err error) {
+	for scope, deadline := range r.Deadlines() {
+		if deadline <= at {
+			scopes = append(scopes, scope)
+		}
+	}
+	return scopes, nil
+}
+
+// Deadlines returns the pending deadlines by scope.
 func (r *MapMemory) Deadlines() map[string]int64 {
 	deadlines := make(map[string]int64)
 	for scope, s := range r.states {

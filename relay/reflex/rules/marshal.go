@@ -7,7 +7,7 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 	if r.Timeout != nil {
 		timeout = r.Timeout.String()
 	}
-	return readable.append(nil, record{
+	members := record{
 		{"name", r.Name},
 		{"description", r.Description},
 		{"streams", streams(r.Streams)},
@@ -20,7 +20,11 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 		{"start", r.Start},
 		{"timeout", timeout},
 		{"enabled", r.Enabled},
-	}), nil
+	}
+	if r.MaxAge != 0 { // omitted otherwise, so that stored rules keep their JSON
+		members = append(members, record{{"expires", r.MaxAge.String()}}...)
+	}
+	return readable.append(nil, members), nil
 }
 
 func (r Retry) canonical() record {
@@ -60,7 +64,32 @@ func (p Absence) canonical() record {
 	if p.FromSave { // omitted otherwise, so that stored rules keep their digests
 		r = append(r, record{{"from_save", true}}...)
 	}
+	if p.Grace {
+		r = append(r, record{{"grace", true}}...)
+	}
 	return r
+}
+
+func (p Holds) canonical() record {
+	var until any
+	if p.Until != nil {
+		until = p.Until.canonical()
+	}
+	return record{
+		{"kind", "state"},
+		{"is", p.Is.canonical()},
+		{"for", durationOrNull(p.For)},
+		{"until", until},
+		{"until_for", durationOrNull(p.UntilFor)},
+		{"fire", p.Fire},
+	}
+}
+
+func durationOrNull(d Duration) any {
+	if d == 0 {
+		return nil
+	}
+	return d.String()
 }
 
 func filterList(filters []Filter) List {

@@ -59,7 +59,7 @@ func parse[T any](what string, text []byte, read func(node) T) (result T, err er
 func (p node) rule() Rule {
 	rule := defaults()
 	member, ok := p.object("name", "description", "streams", "when", "scope", "then", "retry", "ordering", "on_dead_letter",
-		"start", "timeout", "enabled")
+		"start", "timeout", "expires", "enabled")
 	if !ok {
 		return rule
 	}
@@ -90,11 +90,17 @@ func (p node) rule() Rule {
 	if m := member("timeout"); m.value != nil {
 		rule.Timeout = new(m.duration())
 	}
+	if m := member("expires"); m.value != nil {
+		rule.MaxAge = m.duration()
+	}
 	if m := member("enabled"); m.present {
 		rule.Enabled = m.boolean()
 	}
 	if a, _ := rule.When.Pattern.(Absence); a.FromSave && len(rule.Scope.Fields) > 0 {
-		member("scope").fail("from_save", "cannot be combined with from_save: a scope is unknown before its first event")
+		member("scope").fail("from_save", "cannot be combined with from_save: a scope is unknown before its first event; for a grace period, use grace")
+	}
+	if _, ok := rule.When.Pattern.(Holds); ok {
+		p.checkHolds(&rule)
 	}
 	rule.Warnings = p.v.warnings
 	return rule
@@ -132,7 +138,7 @@ func (p node) when() When {
 }
 
 func (p node) pattern() Pattern {
-	switch p.kind("each", "count", "sequence", "absence") {
+	switch p.kind("each", "count", "sequence", "absence", "state") {
 	case "count":
 		if get, ok := p.object("kind", "at_least", "within"); ok {
 			return Count{AtLeast: get("at_least").count(MaxMembers), Within: get("within").duration()}
@@ -146,10 +152,11 @@ func (p node) pattern() Pattern {
 			return s
 		}
 	case "absence":
-		if get, ok := p.object("kind", "within", "from_save"); ok {
-			fromSave := get("from_save")
-			return Absence{Within: get("within").duration(), FromSave: fromSave.present && fromSave.boolean()}
+		if get, ok := p.object("kind", "within", "from_save", "grace"); ok {
+			return Absence{Within: get("within").duration(), FromSave: get("from_save").flag(), Grace: get("grace").flag()}
 		}
+	case "state":
+		return p.holds()
 	case "each":
 		p.object("kind")
 	}
@@ -213,10 +220,16 @@ func (p node) filters() []Filter {
 	return filters
 }
 
-// FieldPattern matches the dotted field path of a [Where] filter.
+// FieldPattern matches the dotted field paths that reflexr.v1 defines.
 const FieldPattern = `^[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)*$`
 
-var fieldRegexp = lazyregexp.New(FieldPattern)
+// PathPattern matches the field path of a [Where] filter. It extends [FieldPattern] by numbered
+// names, such as switch:0 and DS18B20-1. reflexr.v1 requires that a-b stays invalid.
+const PathPattern = `^` + namePattern + `(\.` + namePattern + `)*$`
+
+const namePattern = `[A-Za-z_]([A-Za-z0-9_]|[:-][0-9])*`
+
+var fieldRegexp = lazyregexp.New(PathPattern)
 
 func (p node) where() Filter {
 	get, ok := p.object("kind", "field", "op", "value")
@@ -226,7 +239,7 @@ func (p node) where() Filter {
 	field := get("field")
 	w := Where{Field: field.text(MaxField), Value: get("value").value}
 	if text, ok := field.value.(string); ok && !fieldRegexp().MatchString(text) {
-		field.fail("field", "must be a field path: names of letters, digits and _, separated by dots")
+		field.fail("field", "must be a field path, such as data.power or switch:0.output; for other names, use a cel filter with event['the name']")
 	}
 	w.Op = get("op").oneOf(ops...)
 	switch value := get("value"); w.Op {

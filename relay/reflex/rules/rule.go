@@ -14,6 +14,7 @@ type Rule struct {
 	OnDeadLetter string    // Continue or Block
 	Start        string    // StartNow or StartBeginning
 	Timeout      *Duration // per attempt; nil selects the default
+	MaxAge       Duration  // a run expires this long after its cause; 0 means never
 	Enabled      bool
 
 	// Warnings lists values that are valid but probably mistakes.
@@ -53,7 +54,8 @@ type When struct {
 // Filter selects envelopes. It is one of [On], [Where], [All], [Any], [Not] and [CEL].
 type Filter interface {
 	matches(e *Envelope) (bool, error)
-	types() typeSet // a superset of the types that can match
+	test(e *Envelope) (truth, error) // like matches, but a missing or unsuitable value is unknown
+	types() typeSet                  // a superset of the types that can match
 	canonical() record
 }
 
@@ -64,7 +66,7 @@ type Dedupe struct {
 }
 
 // Pattern decides when matching envelopes fire the rule. It is one of [Each], [Count],
-// [Sequence] and [Absence].
+// [Sequence], [Absence] and [Holds].
 type Pattern interface {
 	canonical() record
 }
@@ -93,6 +95,9 @@ type (
 		// FromSave starts the window when the rule is saved if no event has matched yet.
 		// The caller of Evaluate stores that first deadline, as a state without members.
 		FromSave bool
+
+		// Grace postpones near deadlines after downtime, which FromSave does too.
+		Grace bool
 	}
 )
 

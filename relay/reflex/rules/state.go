@@ -17,11 +17,20 @@ type Member struct {
 type State struct {
 	Scope    Object     `json:"scope"`              // scope fields and their values
 	Members  []Member   `json:"members,omitempty"`  // the partial match
-	Deadline int64      `json:"deadline,omitempty"` // when an absence fires, in Unix microseconds; 0 if none
+	Deadline int64      `json:"deadline,omitempty"` // when an absence fires or a wait ends, in Unix microseconds; 0 if none
 	Chain    string     `json:"chain,omitempty"`    // correlation ID of the event that set Deadline
 	Graces   int        `json:"graces,omitempty"`   // grace periods since that event
 	Seen     []Sighting `json:"seen,omitempty"`     // dedupe keys, oldest first
 	Fired    []int64    `json:"fired,omitempty"`    // firing times in the throttle window, oldest first
+
+	// Overdue reports that an absence had already fired for the last match when its rule changed.
+	Overdue bool `json:"overdue,omitempty"`
+
+	// The state of a [Holds] pattern. Members has the last report with a known result.
+	Active  bool     `json:"active,omitempty"`
+	Since   int64    `json:"since,omitempty"`   // when the current wait began; 0 if there is none
+	Unfired bool     `json:"unfired,omitempty"` // a rebuild suppressed the start
+	Owed    *OwedEnd `json:"owed,omitempty"`
 
 	seen map[string]bool // index of Seen, built on first use
 }
@@ -68,6 +77,8 @@ func (v *evaluation) load(scope string) (*State, error) {
 		valid = s.Deadline == 0 && len(s.Members) < len(p.Steps)
 	case Absence:
 		valid = (s.Deadline == 0 || p.FromSave) && len(s.Members) == 0 || s.Deadline != 0 && len(s.Members) == 1
+	case Holds:
+		valid = s.isHeld()
 	default:
 		valid = s.Deadline == 0 && len(s.Members) == 0
 	}
@@ -78,9 +89,9 @@ func (v *evaluation) load(scope string) (*State, error) {
 }
 
 // Expires returns the time from which s, if unchanged, has no effect and can be deleted.
-// A state with a deadline never expires.
+// A state that is active or has a deadline never expires.
 func (r *Rule) Expires(s *State) (at int64) {
-	if s.Deadline != 0 {
+	if s.Deadline != 0 || s.Active {
 		return math.MaxInt64
 	}
 	switch p := r.When.Pattern.(type) {

@@ -151,6 +151,9 @@ func (p node) boolean() bool {
 	return b
 }
 
+// flag returns a boolean that is false if it is absent.
+func (p node) flag() bool { return p.present && p.boolean() }
+
 // count returns an integer from 1 to limit.
 func (p node) count(limit int) int {
 	n, ok := p.value.(Number)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
 // vectors holds results recorded from another implementation.
@@ -250,7 +251,8 @@ func (x expected) compare(t *testing.T, got Outcome) {
 		}
 		want = append(want, one)
 	}
-	if diff := cmp.Diff(want, got.Firings, cmp.Comparer(func(a, b Number) bool { return Text(a) == Text(b) })); diff != "" {
+	// The vectors do not record causes.
+	if diff := cmp.Diff(want, got.Firings, cmp.Comparer(func(a, b Number) bool { return Text(a) == Text(b) }), cmpopts.IgnoreFields(Firing{}, "Cause")); diff != "" {
 		t.Errorf("firings mismatch (-want +got): %s", diff)
 	}
 	var failed, wantFailed []uint64

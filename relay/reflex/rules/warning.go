@@ -34,7 +34,18 @@ type Diagnostics struct {
 
 	// HasFields reports that the rule needs such fields, and the envelope has them.
 	HasFields bool
+
+	// Test is the part of the rule that all fields but Warning describe.
+	Test int
 }
+
+// Values of Diagnostics.Test. For the tests of a [Holds] pattern, the filter has matched, and
+// HasFields reports that the result is known.
+const (
+	TestFilter = iota
+	TestIs
+	TestUntil
+)
 
 // warn records the first warning for the current rule.
 func (e *Envelope) warn(format string, args ...any) {

@@ -26,7 +26,7 @@ const (
 
 // Rule returns a one-line summary of r.
 func Rule(r rules.Rule) string {
-	return "When " + trigger(r) + ", then " + action(r.Then) + throttle(r) + dedupe(r.When.Dedupe) + "."
+	return "When " + trigger(r) + ", then " + action(r.Then) + throttle(r) + dedupe(r.When.Dedupe) + expiry(r.MaxAge) + "."
 }
 
 // trigger describes when r fires.
@@ -52,6 +52,11 @@ func trigger(r rules.Rule) string {
 			among = "among events" + selected.with() + " "
 		}
 		return among + strings.Join(steps, " and then ") + grouping + " arrive within " + formatDuration(p.Within)
+	case rules.Holds:
+		if typesOf(p.Is) != nil { // the tests name the types
+			selected.types = nil
+		}
+		return stateTrigger(p, selected.phrase("an event")+grouping)
 	case rules.Absence:
 		if p.FromSave {
 			return fmt.Sprintf("no %s arrives for %s", selected.phrase("event"), formatDuration(p.Within))
@@ -100,6 +105,13 @@ func dedupe(d *rules.Dedupe) string {
 		return ""
 	}
 	return fmt.Sprintf("; ignore duplicates with the same %s for %s", joinList(displayNames(d.Key), "and"), formatDuration(d.Within))
+}
+
+func expiry(maxAge rules.Duration) string {
+	if maxAge == 0 {
+		return ""
+	}
+	return "; skip a run that is over " + formatDuration(maxAge) + " late"
 }
 
 // action describes an action, or each step of a steps action.

@@ -44,6 +44,7 @@ func ruleSchema() *jsonschema.Schema {
 		property{"on_dead_letter", choice("Whether a dead-lettered run blocks later runs in its scope.", rules.Continue, rules.Block)},
 		property{"start", choice("Where evaluation starts in an existing stream.", rules.StartNow, rules.StartBeginning)},
 		property{"timeout", orNull(durationSchema("The time limit for one attempt."))},
+		property{"expires", orNull(durationSchema("Skips a run that has not succeeded this long after its event, tick or deadline."))},
 		property{"enabled", withDefault(true, &jsonschema.Schema{Type: "boolean"})},
 	)
 	schema.Title = "Rule"
@@ -89,7 +90,7 @@ func filterSchema() *jsonschema.Schema {
 
 func whereSchema() *jsonschema.Schema {
 	field := textSchema("An event field. Use dots for nested fields.", 0, rules.MaxField)
-	field.Pattern = rules.FieldPattern
+	field.Pattern = rules.PathPattern
 	where := variant("where", "Matches by comparing a field with a value.", "field", "op")(
 		property{"field", field},
 		property{"op", &jsonschema.Schema{Type: "string", Enum: toAnySlice(rules.Ops())}},
@@ -120,7 +121,16 @@ func patternSchema() *jsonschema.Schema {
 			),
 			variant("absence", "Fires when no further event arrives within the time window.", "within")(within, property{"from_save", &jsonschema.Schema{
 				Type: "boolean", Description: "If no event has matched yet, count from when the rule is saved. Not allowed with a scope.",
+			}}, property{"grace", &jsonschema.Schema{
+				Type: "boolean", Description: "After the relay was off or asleep, allow time for the next event.",
 			}}),
+			variant("state", "Fires once when a condition starts or ends, however often it is reported. Not allowed with dedupe, throttle, expires or ordering none.", "is")(
+				property{"is", refer("Filter")},
+				property{"for", orNull(durationSchema("How long \"is\" must hold before the state starts; null means at once."))},
+				property{"until", orNull(&jsonschema.Schema{Ref: refer("Filter").Ref, Description: "The test that ends the state; null means that \"is\" is false."})},
+				property{"until_for", orNull(durationSchema("How long \"until\" must hold before the state ends; null means at once."))},
+				property{"fire", choice("When to fire. The action reads active, which is true at the start.", rules.FireStart, rules.FireEnd, rules.FireBoth)},
+			),
 		},
 	}
 }

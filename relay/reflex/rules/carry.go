@@ -1,0 +1,96 @@
+package rules
+
+// OwedEnd marks a scope that was active when a replay began. If the scope is inactive after the
+// replay, the rule fires its end. If it is active, the rule does not repeat its start.
+type OwedEnd struct {
+	After  uint64 `json:"after"`           // last position of the replay
+	At     int64  `json:"at"`              // stream time when the replay began, in Unix microseconds
+	Report Member `json:"report"`          // the report that ended the state
+	Chain  string `json:"chain,omitempty"` // its correlation ID
+}
+
+// CarriedKey returns the key under which a [Holds] rule continues with a state from before a
+// reset. It returns "" if the state belongs to another pattern or to other scope fields.
+func (r *Rule) CarriedKey(s *State) string {
+	if !s.isHeld() {
+		return ""
+	}
+
+	values := List{}
+	seen := make(map[string]bool)
+	for _, name := range r.Scope.Fields {
+		value, ok := s.Scope[name]
+		if !ok {
+			return ""
+		}
+		if !seen[name] {
+			values = append(values, value)
+		}
+		seen[name] = true
+	}
+	if len(seen) != len(s.Scope) {
+		return ""
+	}
+	return Text(values)
+}
+
+// Retest adapts a carried state to the changed condition of a [Holds] rule, given the state's last
+// report. A wait keeps its beginning. Call [State.Carry] afterwards.
+func (r *Rule) Retest(s *State, last *Envelope) {
+	p, _ := r.When.Pattern.(Holds)
+	result := isUnknown
+	if ok, _ := r.When.Filter.matches(last); ok { // a failure counts as unknown
+		if t, err := p.test(last, s.Active); err == nil {
+			result = t
+		}
+	}
+
+	awaitsEnd := s.Active && s.Since != 0
+	if result == isFalse || result == isUnknown && !awaitsEnd {
+		s.endWait()
+		return
+	}
+
+	if s.Since == 0 {
+		s.Since = last.TS
+	}
+	deadline := s.Since + p.wait(s.Active)
+	if s.Graces == 0 || deadline > s.Deadline {
+		s.Deadline = deadline
+	}
+}
+
+// Carry prepares a carried state for a replay that ends at the position through, and that begins
+// at the stream time at. If forget is set, the replay computes the state anew. Carry reports
+// whether the state is still needed.
+func (s *State) Carry(through uint64, at int64, forget bool) bool {
+	if s.Active && !s.Unfired {
+		s.Owed = &OwedEnd{Report: s.Members[0], Chain: s.Chain}
+	}
+	if forget {
+		*s = State{Scope: s.Scope, Owed: s.Owed}
+	}
+
+	idle := !s.Active && s.Since == 0
+	if s.Owed == nil {
+		return !idle
+	}
+	s.Owed.After, s.Owed.At = through, at
+	if idle {
+		s.Deadline = at + 1
+	}
+	return true
+}
+
+// settle fires the end that a scope owes, once the replay is over.
+func (v *evaluation) settle(p *Holds, key string, s *State) {
+	owed := s.Owed
+	if owed == nil || v.envelope.Seq <= owed.After {
+		return
+	}
+
+	s.Owed = nil
+	if !s.Active {
+		v.fireEdge(p, key, s, trigger{members: []Member{owed.Report}, chain: owed.Chain, cause: v.envelope.TS, edge: edgeOwedEnd})
+	}
+}

@@ -1,0 +1,205 @@
+package rules
+
+// Holds is the state pattern. A scope is inactive at first. It becomes active once Is has held
+// for For, and inactive once Until has held for UntilFor. A report that fails the awaited test
+// ends the wait, a repeat does not restart it, and a report with an unknown result is ignored.
+type Holds struct {
+	Is       Filter
+	For      Duration // 0 means at once
+	Until    Filter   // nil means that Is is false
+	UntilFor Duration // 0 means at once
+	Fire     string   // FireStart, FireEnd or FireBoth
+}
+
+// Values of Holds.Fire.
+const (
+	FireStart = "start"
+	FireEnd   = "end"
+	FireBoth  = "both"
+)
+
+// test applies the test that an active or inactive scope awaits.
+func (p *Holds) test(e *Envelope, active bool) (result truth, err error) {
+	d := &e.diagnostics
+	*d = Diagnostics{Warning: d.Warning, Test: TestIs}
+	switch {
+	case !active:
+		result, err = p.Is.test(e)
+	case p.Until == nil:
+		result, err = Not{p.Is}.test(e)
+	default:
+		d.Test = TestUntil
+		result, err = p.Until.test(e)
+	}
+
+	d.HasFields = result != isUnknown
+	if d.HasFields {
+		d.MissingField = ""
+	}
+	return result, err
+}
+
+// wait returns how long the test that an active or inactive scope awaits must hold.
+func (p *Holds) wait(active bool) int64 {
+	if active {
+		return int64(p.UntilFor)
+	}
+	return int64(p.For)
+}
+
+// report applies the envelope to the state of its scope, which may be nil.
+func (v *evaluation) report(p *Holds, key string, s *State) error {
+	e := v.envelope
+	v.outcome.Stage = Held
+	if s != nil && len(s.Members) > 0 && e.Seq <= s.Members[0].Seq { // a carried state includes it
+		return nil
+	}
+
+	result, err := p.test(e, s != nil && s.Active)
+	if err != nil {
+		v.fail("state: %v", err)
+		return nil
+	}
+	if s == nil && result == isTrue {
+		s = &State{Scope: v.rule.scopeOf(e)}
+	}
+	if s == nil {
+		return nil
+	}
+
+	v.settle(p, key, s)
+	if result != isUnknown {
+		s.Members = append(s.Members[:0], Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth})
+		s.Chain = e.Chain
+	}
+	if s.Unfired && result != isTrue {
+		v.confirmStart(p, key, s)
+	}
+
+	switch {
+	case result == isFalse:
+		s.endWait()
+	case result == isUnknown, s.Since != 0:
+	case p.wait(s.Active) > 0:
+		s.Since = e.TS
+		s.Deadline = e.TS + p.wait(s.Active)
+	default:
+		v.outcome.Stage = v.toggle(p, key, s, e.cause())
+	}
+	return v.saveHeld(key, s)
+}
+
+// confirmStart fires a start that a rebuild suppressed, if the envelope is a new report of it.
+func (v *evaluation) confirmStart(p *Holds, key string, s *State) {
+	e := v.envelope
+	if v.silent() {
+		return
+	}
+	if result, err := p.test(e, false); result != isTrue || err != nil {
+		return
+	}
+
+	s.Unfired = false
+	s.Members[0] = Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth}
+	s.Chain = e.Chain
+	v.outcome.Stage = v.fireEdge(p, key, s, trigger{members: s.Members, chain: s.Chain, cause: e.cause(), edge: edgeStart})
+}
+
+// completeWait handles a scope whose deadline has passed.
+func (v *evaluation) completeWait(p *Holds, key string, s *State) error {
+	v.settle(p, key, s)
+	if s.Since != 0 {
+		v.toggle(p, key, s, s.Deadline)
+	}
+	return v.saveHeld(key, s)
+}
+
+// toggle starts or ends the state.
+func (v *evaluation) toggle(p *Holds, key string, s *State, cause int64) Stage {
+	s.endWait()
+	s.Active = !s.Active
+	s.Unfired = s.Active && v.silent() && s.Owed == nil
+	switch {
+	case !v.silent():
+		s.Owed = nil
+	case s.Owed != nil && !s.Active:
+		s.Owed.Report = s.Members[0]
+		s.Owed.Chain = s.Chain
+	}
+
+	t := trigger{members: s.Members, chain: s.Chain, cause: cause, edge: edgeEnd}
+	if s.Active {
+		t.edge = edgeStart
+	}
+	return v.fireEdge(p, key, s, t)
+}
+
+// fireEdge fires for a start or an end, if the pattern selects it.
+func (v *evaluation) fireEdge(p *Holds, key string, s *State, t trigger) Stage {
+	if p.Fire != FireBoth && (p.Fire == FireStart) != (t.edge == edgeStart) {
+		return Held
+	}
+	return v.fire(key, s, t)
+}
+
+// saveHeld saves a state. An inactive scope without a wait needs one only if it owes an end.
+func (v *evaluation) saveHeld(key string, s *State) error {
+	switch {
+	case s.Active || s.Since != 0:
+	case s.Owed == nil:
+		s = nil
+	default:
+		s.Deadline = max(s.Owed.At, v.envelope.TS) + 1
+	}
+	return v.memory.Save(key, s)
+}
+
+func (s *State) endWait() { s.Since, s.Deadline, s.Graces = 0, 0, 0 }
+
+// isHeld reports whether a state pattern can have produced s.
+func (s *State) isHeld() bool {
+	if !s.Active && s.Since == 0 {
+		return s.Owed != nil && s.Deadline != 0 && len(s.Members) <= 1
+	}
+	return len(s.Members) == 1 && (s.Since != 0) == (s.Deadline != 0)
+}
+
+func (p node) holds() Pattern {
+	get, ok := p.object("kind", "is", "for", "until", "until_for", "fire")
+	if !ok {
+		return Each{}
+	}
+
+	h := Holds{Is: get("is").filter(), Fire: FireStart}
+	if m := get("for"); m.value != nil {
+		h.For = m.duration()
+	}
+	if m := get("until"); m.value != nil {
+		h.Until = m.filter()
+	}
+	if m := get("until_for"); m.value != nil {
+		h.UntilFor = m.duration()
+	}
+	if m := get("fire"); m.present {
+		h.Fire = m.oneOf(FireStart, FireEnd, FireBoth)
+	}
+	return h
+}
+
+// checkHolds refuses the settings that could drop or reorder a start or an end.
+func (p node) checkHolds(r *Rule) {
+	const drops = "cannot be combined with a state pattern, because it could drop a start or an end"
+	when := p.child("when", nil, true)
+	if r.When.Dedupe != nil {
+		when.child("dedupe", nil, true).fail("state", drops+"; the pattern already ignores repeats")
+	}
+	if r.When.Throttle != nil {
+		when.child("throttle", nil, true).fail("state", drops+"; use for or until_for to ignore short changes")
+	}
+	if r.MaxAge != 0 {
+		p.child("expires", nil, true).fail("state", drops)
+	}
+	if r.Ordering == OrderNone {
+		p.child("ordering", nil, true).fail("state", "must be scope with a state pattern, so that an end follows its start")
+	}
+}

@@ -1,0 +1,42 @@
+package tell
+
+import (
+	"hearth/relay/console/render"
+	"hearth/relay/reflex/rules"
+)
+
+// stateTrigger describes when a state pattern fires. events names its reports.
+func stateTrigger(p rules.Holds, events string) string {
+	start := stateTest(p.Is) + lasting(p.For)
+	end := "that has ended"
+	if p.Until != nil {
+		end = "it reports " + stateTest(p.Until)
+	}
+	end += lasting(p.UntilFor)
+
+	if p.Fire == rules.FireEnd {
+		return events + " has reported " + start + ", and later " + end
+	}
+	verb := " reports "
+	if p.For == 0 {
+		verb = " first reports "
+	}
+	if p.Fire == rules.FireBoth {
+		return events + verb + start + ", and again when " + end
+	}
+	return events + verb + start + " (once, until " + end + ")"
+}
+
+func stateTest(f rules.Filter) string {
+	if types := typesOf(f); types != nil {
+		return joinList(displayNames(types), "or")
+	}
+	return render.Line(condition(f, false), maxConditionLen)
+}
+
+func lasting(d rules.Duration) string {
+	if d == 0 {
+		return ""
+	}
+	return " for " + formatDuration(d)
+}
