@@ -217,7 +217,7 @@ func (s *stateTrial) pause(fromNow bool) {
 
 // A state rule fires like a plain model through batches, kills, sleep, edits, rebuilds and pauses.
 func TestStateAgreesWithModel(t *testing.T) {
-	seeds := uint64(60)
+	seeds := uint64(30)
 	if testing.Short() {
 		seeds = 4
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// sampleRules are ten typical rules that cover every pattern and most filter kinds.
+// sampleRules are ten typical rules that cover most patterns and filter kinds.
 var sampleRules = []string{
 	`{"name":"each","when":{"filter":{"kind":"on","types":["door.opened"]}},"then":{"action":"notify"}}`,
 	`{"name":"hot","when":{"filter":{"kind":"all","of":[{"kind":"on","types":["reading"]},{"kind":"where","field":"celsius","op":"gt","value":30.5}]},"throttle":{"at_most":1,"per":"PT10M"}},"scope":{"fields":["room"]},"then":{"action":"notify"}}`,

@@ -16,6 +16,7 @@ func FuzzParse(f *testing.F) {
 	for _, text := range sampleRules {
 		f.Add([]byte(text))
 	}
+	f.Add(stateRule(isOpen+`,"for":"1m","until":{"kind":"cel","expression":"event.pid in [1, null]"},"until_for":5,"fire":"both"`, "", ""))
 	_, text := houseEvent(2)
 	f.Fuzz(func(t *testing.T, rule []byte) {
 		r, err := Parse(rule)

@@ -7,7 +7,7 @@ import (
 )
 
 func stateRule(pattern, when, rest string) []byte {
-	return fmt.Appendf(nil, `{"name":"a","when":{"filter":{"kind":"on","types":["x"]},"pattern":{"kind":"state",%s}%s},"then":{"action":"note"}%s}`,
+	return fmt.Appendf(nil, `{"name":"a","when":{"filter":{"kind":"on","types":["x","log"]},"pattern":{"kind":"state",%s}%s},"then":{"action":"note"}%s}`,
 		pattern, when, rest)
 }
 

@@ -22,7 +22,9 @@ var (
 			"ordering":"none","on_dead_letter":"block","start":"beginning","timeout":"PT30S","enabled":false}`,
 		`{"name":"r","streams":null,"when":{"filter":{"kind":"where","field":"a","op":"matches","value":"x|y"},"dedupe":null,"throttle":null,
 			"pattern":{"kind":"sequence","within":"PT1H","steps":[{"kind":"on","types":["a"]},{"kind":"on","types":["b"]}]}},"then":{"action":"n"},"timeout":null}`,
-		`{"name":"r","when":{"filter":{"kind":"where","field":"a","op":"lt"},"pattern":{"kind":"absence","within":"P1D"}},"then":{"action":"n"}}`,
+		`{"name":"r","when":{"filter":{"kind":"where","field":"a","op":"lt"},"pattern":{"kind":"absence","within":"P1D","grace":true}},"then":{"action":"n"},"expires":"5m"}`,
+		`{"name":"r","when":{"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"state","is":{"kind":"where","field":"switch:0.on","op":"eq"},"for":"1m",
+			"until":{"kind":"on","types":["b"]},"until_for":null,"fire":"both"}},"then":{"action":"n"}}`,
 		`{"name":"r","when":{"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"each"}},"scope":{"fields":[]},"then":{"action":"n"},"retry":{}}`,
 	}
 	goodSchedules = []string{

@@ -56,7 +56,7 @@ func trigger(r rules.Rule) string {
 		if typesOf(p.Is) != nil { // the tests name the types
 			selected.types = nil
 		}
-		return stateTrigger(p, selected.phrase("an event")+grouping)
+		return stateTrigger(p, selected.phrase("a sender")+grouping)
 	case rules.Absence:
 		if p.FromSave {
 			return fmt.Sprintf("no %s arrives for %s", selected.phrase("event"), formatDuration(p.Within))

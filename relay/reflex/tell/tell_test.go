@@ -46,6 +46,20 @@ func TestRule(t *testing.T) {
 			`{"filter":{"kind":"not","filter":{"kind":"on","types":["a\nb"]}},"pattern":{"kind":"count","at_least":2,"within":61}}`, `[]`, `{"action":"notify"}`,
 			"When 2 events with a type other than a b arrive within 1 minute 1 second, then notify.",
 		},
+		{
+			`{"filter":{"kind":"on","types":["door.opened","door.closed"]},"pattern":{"kind":"state","is":{"kind":"on","types":["door.opened"]},"for":"10m"}}`,
+			`[]`, `{"action":"notify"}`, "When a sender reports door.opened for 10 minutes (once, until that has ended), then notify.",
+		},
+		{
+			`{"filter":{"kind":"on","types":["climate"]},"pattern":{"kind":"state","is":{"kind":"where","field":"c","op":"gt","value":30},
+				"until":{"kind":"where","field":"c","op":"lt","value":28},"fire":"both"}}`,
+			`["room"]`, `{"action":"notify"}`, "When climate for the same room first reports c above 30, and again when it reports c below 28, then notify.",
+		},
+		{
+			`{"filter":{"kind":"on","types":["plug"]},"pattern":{"kind":"state","is":{"kind":"where","field":"power","op":"gt","value":9},"until_for":"3m","fire":"end"}}`,
+			`[]`, `{"action":"notify"}`, "When plug has reported power above 9, and later that has ended for 3 minutes, then notify.",
+		},
+		{`{"filter":{"kind":"on","types":["button"]}}`, `[]`, `{"action":"notify"},"expires":"5m"`, "When button arrives, then notify; skip a run that is over 5 minutes late."},
 	} {
 		rule, err := rules.Parse([]byte(`{"name":"r","when":` + test.when + `,"scope":{"fields":` + test.scope + `},"then":` + test.then + `}`))
 		if err != nil {
