@@ -73,7 +73,7 @@ func validRun(n store.RuleRun) bool {
 	}
 	return n.Number > 0 && store.ValidID(n.ID) && validName(n.Rule) && validScope(n.ScopeKey) && n.FiredSeq > 0 && n.Epoch > 0 && !n.Status.Over() &&
 		len(n.Output) <= store.MaxOutput && len(n.Checkpoint) <= store.MaxCheckpoint &&
-		validTime(n.CreatedAt) && validTime(n.UpdatedAt) && validOptionalTime(n.NextAttemptAt)
+		validTime(n.CreatedAt) && validTime(n.UpdatedAt) && validOptionalTime(n.NextAttemptAt) && validOptionalTime(n.CausedAt)
 }
 
 func validSpace(space string) bool {

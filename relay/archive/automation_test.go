@@ -26,6 +26,7 @@ func drawAutomation(t *rapid.T, s store.Stream) (list []store.AutomationRecord) 
 		{Progress: &store.ProgressRecord{Rule: "a", Progress: store.Progress{InStep: true, Cursor: 1, Generation: 2, Definition: "d", SilentThrough: 3}}},
 		{State: &store.StateRecord{Rule: "a", ScopeState: state}},
 		{Run: &store.RuleRun{
+			Active: new(false), CausedAt: at, Requeued: true,
 			Number: 7, ID: "fir_1", Rule: "a", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Chain: "c", Depth: 1, CreatedAt: at,
 			Ordered: true, Blocks: true, Status: store.DeadLettered, Epoch: 3, Tried: 1, UpdatedAt: at, Error: "e", Reason: "r", Step: "s", Checkpoints: 1,
 			Checkpoint: []byte("{}"), Output: []byte("1"), Attempts: []store.Attempt{{Number: 1, Started: at, Ended: at, Error: "e", Reason: "r"}},

@@ -90,7 +90,7 @@ func ShowRun(run store.RuleRun) Run {
 		ID: run.ID, Rule: run.Rule, ScopeKey: run.ScopeKey, Scope: run.Scope, FiredSeq: run.FiredSeq, Matched: append([]uint64{}, run.Matched...),
 		CorrelationID: run.Chain, Depth: run.Depth, Status: run.Status.String(), Held: run.Held, AttemptCount: run.Tried,
 		CreatedAt: run.CreatedAt, UpdatedAt: run.UpdatedAt, Error: stringOrNil(run.Error), Reason: stringOrNil(run.Reason), Step: stringOrNil(run.Step),
-		Checkpoints: run.Checkpoints, Output: orNull(run.Output),
+		Checkpoints: run.Checkpoints, Output: orNull(run.Output), Active: run.Active,
 	}
 	if run.Status == store.Pending || run.Status == store.Retrying {
 		out.NextAttemptAt = timeOrNil(run.NextAttemptAt)

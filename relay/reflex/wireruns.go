@@ -11,9 +11,10 @@ type Run struct {
 	ID            string          `json:"id"` // also the firing ID
 	Rule          string          `json:"rule"`
 	ScopeKey      string          `json:"scope_key"`
-	Scope         json.RawMessage `json:"scope"`     // the scope's fields and their values
-	FiredSeq      uint64          `json:"fired_seq"` // the position at which the rule fired
-	Matched       []uint64        `json:"matched"`   // the positions of the matched events
+	Scope         json.RawMessage `json:"scope"`            // the scope's fields and their values
+	FiredSeq      uint64          `json:"fired_seq"`        // the position at which the rule fired
+	Matched       []uint64        `json:"matched"`          // the positions of the matched events
+	Active        *bool           `json:"active,omitempty"` // true at the start of a state and false at its end; omitted for other patterns
 	CorrelationID string          `json:"correlation_id"`
 	Depth         int             `json:"depth"` // the number of runs in the causal chain of the matched events
 	Status        string          `json:"status" jsonschema:"enum=pending,enum=running,enum=retrying,enum=succeeded,enum=dead_lettered,enum=skipped,enum=cancelled"`

@@ -59,7 +59,9 @@ type RuleRun struct {
 	Matched   []uint64  `json:"matched"`
 	Chain     string    `json:"chain"`
 	Depth     int       `json:"depth"`
-	CreatedAt time.Time `json:"created_at"` // set by the store
+	CreatedAt time.Time `json:"created_at"`         // set by the store
+	CausedAt  time.Time `json:"caused_at,omitzero"` // wall time of the event, tick or deadline; zero if unknown
+	Active    *bool     `json:"active,omitempty"`   // whether the run starts or ends a state; nil for other patterns
 
 	// Scheduling. An Ordered run starts when no earlier run in its scope (by FiredSeq,
 	// then Number) is unfinished and none is running. A run that Blocks also delays later
@@ -67,7 +69,8 @@ type RuleRun struct {
 	// join it.
 	Ordered       bool      `json:"ordered"`
 	Blocks        bool      `json:"blocks"`
-	Held          bool      `json:"-"` // does not start until it is released
+	Held          bool      `json:"-"`                  // does not start until it is released
+	Requeued      bool      `json:"requeued,omitempty"` // was retried by hand, so it does not expire
 	Status        RunStatus `json:"status"`
 	Epoch         uint64    `json:"epoch"`                    // fencing token, incremented by each change
 	Tried         int       `json:"tried"`                    // attempts started since the run was last queued

@@ -58,6 +58,7 @@ func (b *Inbox) lookUpRun(ctx context.Context, a *inboxAlert) error {
 	case isError[*store.CorruptError](err): // the alert stays
 	case err != nil:
 		return err
+	case run.Active != nil: // a state can fire at a deadline too, but its alert stays
 	case !slices.Contains(run.Matched, run.FiredSeq): // other patterns fire at their last match
 		a.Scope = run.ScopeKey
 		a.Absence = true

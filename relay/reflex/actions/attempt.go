@@ -105,6 +105,7 @@ type payload struct {
 	Run    runInfo           `json:"run"`
 	Rule   string            `json:"rule"`
 	Scope  json.RawMessage   `json:"scope"`
+	Active *bool             `json:"active,omitempty"`
 	Events []json.RawMessage `json:"events"`
 }
 
@@ -134,7 +135,7 @@ func (a *attempt) defaultPayload(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, readError(err)
 	}
-	return reflex.PlainJSON(payload{a.runInfo(), a.Run.Rule, a.scope(), events})
+	return reflex.PlainJSON(payload{Run: a.runInfo(), Rule: a.Run.Rule, Scope: a.scope(), Active: a.Run.Active, Events: events})
 }
 
 func (a *attempt) scope() json.RawMessage {
@@ -159,7 +160,8 @@ var variables = map[string]any{
 	"ts":     time.Time{},
 	"events": rules.List{}, // the newest 100 matched events, oldest first
 	"scope":  rules.Object{},
-	"rule":   "", // rule name
+	"active": false, // true at the start of a state, false at its end
+	"rule":   "",    // rule name
 	"run":    rules.Object{},
 	"stream": "", // stream name
 	"secret": rules.Object{},
@@ -171,6 +173,9 @@ var language = rules.NewLanguage(variables)
 // bindVariables loads the variables that the action's expressions use.
 func (a *attempt) bindVariables(ctx context.Context, used map[string]bool) error {
 	a.vars = rules.Bind().With("rule", a.Run.Rule).With("stream", a.Run.Ref.Name)
+	if used["active"] {
+		a.vars = a.vars.With("active", a.active())
+	}
 	if used["scope"] {
 		if err := a.bind("scope", a.scope()); err != nil {
 			return err
@@ -192,6 +197,16 @@ func (a *attempt) bindVariables(ctx context.Context, used map[string]bool) error
 		return a.bindEvents(ctx, 1)
 	}
 	return nil
+}
+
+var errNoState = errors.New("active exists only for a firing of a state pattern")
+
+// active returns the value of the variable of that name.
+func (a *attempt) active() any {
+	if a.Run.Active == nil {
+		return errNoState
+	}
+	return *a.Run.Active
 }
 
 // bind sets a variable from JSON.

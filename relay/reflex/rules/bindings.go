@@ -36,7 +36,7 @@ type usage struct {
 func Bind() Bindings { return Bindings{usage: new(usage)} }
 
 // With returns a copy of b with a variable added or replaced. The value is a [time.Time]
-// or a JSON value.
+// or a JSON value. An error in place of a value fails the expressions that read it.
 func (b Bindings) With(variable string, value any) Bindings {
 	values := make(map[string]any, len(b.values)+1)
 	maps.Copy(values, b.values)
@@ -90,6 +90,8 @@ func (s *usage) value(v ref.Val, depth int) (any, error) {
 		return nil, errOutputSize
 	}
 	switch v := v.(type) {
+	case *types.Err:
+		return nil, v
 	case types.Null:
 		return nil, nil //nolint:nilnil // null is a value
 	case types.Bool:

@@ -176,6 +176,8 @@ func (e *Event) makeNative() error {
 // float64.
 func native(v any) any {
 	switch v := v.(type) {
+	case error:
+		return types.WrapErr(v)
 	case Number:
 		if v.isInt64() {
 			return v.integer

@@ -28,7 +28,10 @@ func react(t testing.TB, s store.Store, r store.Reaction) store.Reacted {
 
 // newRun returns a pending run of the rule "alarm".
 func newRun(id string, ordered bool) store.RuleRun {
-	return store.RuleRun{ID: id, Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Chain: "1", Ordered: ordered}
+	return store.RuleRun{
+		ID: id, Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Chain: "1", Ordered: ordered,
+		Active: &ordered, CausedAt: time.UnixMicro(7).UTC(), Requeued: !ordered,
+	}
 }
 
 // initialProgress is the progress of a rule that has evaluated one event.
@@ -90,7 +93,10 @@ var forbiddenAutomationWrites = []forbiddenWrite{
 	{"progress_never_goes", "DELETE FROM progress"},
 	{"firing_comes_once", "REPLACE INTO firing SELECT * FROM firing"},
 	{"firing_comes_once", `REPLACE INTO firing SELECT NULL, stream, id, rule, scope_key, scope, seq, matched, chain, depth, created_at, ordered,
-		blocks, held, status, epoch, tried, next_at, due, lease, updated_at, error, reason, step, checkpoints, output FROM firing WHERE number = 1`},
+		blocks, held, status, epoch, tried, next_at, due, lease, updated_at, error, reason, step, checkpoints, output, active, caused_at, requeued
+		FROM firing WHERE number = 1`},
+	{"firing_keeps_its_cause", "UPDATE firing SET active = 1"},
+	{"firing_keeps_its_cause", "UPDATE firing SET caused_at = 9"},
 	{"firing_stays_itself", "UPDATE firing SET number = 99 WHERE number = 1"},
 	{"firing_stays_itself", "UPDATE firing SET rowid = 99 WHERE number = 1"},
 	{"firing_stays_itself", "UPDATE firing SET stream = 1"},
@@ -132,7 +138,8 @@ var automationRows = []string{
 	"SELECT stream, rule, in_step, cursor, generation, definition, silent_through, scopes FROM progress ORDER BY stream, rule",
 	"SELECT stream, rule, scope, deadline, hex(state) FROM scope ORDER BY stream, rule, scope",
 	`SELECT number, stream, id, rule, scope_key, hex(scope), seq, hex(matched), chain, depth, created_at, ordered, blocks, held, status, epoch,
-		tried, next_at, due, lease, updated_at, error, reason, step, checkpoints, hex(output) FROM firing ORDER BY number`,
+		tried, next_at, due, lease, updated_at, error, reason, step, checkpoints, hex(output), active, caused_at, requeued
+		FROM firing ORDER BY number`,
 	"SELECT run, number, started, ended, error, reason FROM attempt ORDER BY run, number",
 	"SELECT run, hex(data) FROM checkpoint ORDER BY run",
 	"SELECT number, stream, rule, seq, run, error, reason, at FROM letter ORDER BY number",
@@ -203,7 +210,7 @@ func TestQueriesSkipFinishedRuns(t *testing.T) {
 	closeStore(t, s)
 	execSQL(t, path, fmt.Sprintf(`WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d)
 		INSERT INTO firing SELECT 1000 + i, stream, 'over ' || i, rule, scope_key, scope, seq, matched, chain, depth, created_at, ordered, blocks,
-		held, 4, 1, 1, 0, NULL, 0, updated_at, '', '', '', 0, x'' FROM n, firing WHERE id = 'first'`, many))
+		held, 4, 1, 1, 0, NULL, 0, updated_at, '', '', '', 0, x'', NULL, 0, 0 FROM n, firing WHERE id = 'first'`, many))
 	conn, err := driver.OpenConn(path, driver.OpenReadOnly)
 	if err != nil {
 		t.Fatal(err)

@@ -49,7 +49,7 @@ func automationRecords(conn *connection, stream int64, unsavedCursor uint64) (li
 			return store.AutomationRecord{State: &store.StateRecord{Rule: c.text(), ScopeState: scanState(c)}}
 		})
 	first := len(list)
-	each(backupRuns, func(c *columns) store.AutomationRecord {
+	each(runQuery(conn, backupRuns), func(c *columns) store.AutomationRecord {
 		run := scanRun(c)
 		return store.AutomationRecord{Run: &run}
 	})

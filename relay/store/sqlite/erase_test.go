@@ -42,7 +42,7 @@ func streamRows(key, space int, name, content string) []string {
 		INSERT INTO evaluation VALUES ($key, 1);
 		INSERT INTO progress VALUES ($key, 1, 1, 1, 0, 'definition', 0, 1);
 		INSERT INTO scope VALUES ($key, 1, '$content', 8, x'01');
-		INSERT INTO firing VALUES ($key, $key, 'run$key', 1, '$content', x'', 1, x'01', 'chain', 0, 1, 1, 0, 0, 4, 1, 1, 0, NULL, 0, 9, '', '', '', 1, x'02');
+		INSERT INTO firing VALUES ($key, $key, 'run$key', 1, '$content', x'', 1, x'01', 'chain', 0, 1, 1, 0, 0, 4, 1, 1, 0, NULL, 0, 9, '', '', '', 1, x'02', 0, 7, 1);
 		INSERT INTO attempt VALUES ($key, 1, 1, 2, '$content', '');
 		INSERT INTO checkpoint VALUES ($key, CAST('$content' AS BLOB));
 		INSERT INTO letter VALUES ($key, $key, 1, 1, NULL, '$content', '', 3);

@@ -301,6 +301,53 @@ func TestMigrateSilence(t *testing.T) {
 	}
 }
 
+// A run without a cause reads the same before and after the upgrade.
+func TestMigrateCauses(t *testing.T) {
+	t.Parallel()
+	path := tempPath(t)
+	s := open(t, path, sqlite.Options{})
+	publish(t, s, publishRequest("events", ""))
+	react(t, s, store.Reaction{Ref: named("events"), Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
+	want := react(t, s, store.Reaction{Ref: named("events"), NewRuns: []store.RuleRun{newRun("old", true)}}).Runs[0]
+	want.Active = nil
+	want.CausedAt = time.Time{}
+	closeStore(t, s)
+
+	execSQL(t, path, "DROP TRIGGER firing_keeps_its_cause")
+	for _, column := range []string{"requeued", "caused_at", "active"} {
+		execSQL(t, path, "ALTER TABLE firing DROP "+column)
+	}
+	execSQL(t, path, "PRAGMA user_version = 10")
+
+	at := want.CreatedAt
+	check := func(r *sqlite.Reader) {
+		t.Helper()
+		run, runErr := r.RuleRun(t.Context(), want.Ref, want.ID)
+		listed, listErr := r.RuleRuns(t.Context(), want.Ref, store.RunFilter{}, 9)
+		due, _, dueErr := r.DueRuns(t.Context(), store.Due{At: at, Each: 9})
+		_, leaseErr := r.Leases(t.Context(), at, 9)
+		_, records, backupErr := r.Carry(t.Context(), want.Ref)
+		if err := errors.Join(runErr, listErr, dueErr, leaseErr, backupErr); err != nil {
+			t.Fatal(err)
+		}
+
+		got := slices.Concat(listed, due, []store.RuleRun{run, *records[0].Run})
+		if diff := cmp.Diff([]store.RuleRun{want, want, want, want}, got); diff != "" {
+			t.Errorf("runs (-want +got):\n%s", diff)
+		}
+	}
+
+	r, err := sqlite.OpenReader(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	check(r)
+	if err := r.Close(); err != nil {
+		t.Fatal(err)
+	}
+	check(open(t, path, sqlite.Options{}).Reader)
+}
+
 // A key from before the administrator keys migrates unchanged.
 func TestMigrateKeys(t *testing.T) {
 	t.Parallel()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"slices"
+	"strings"
 	"time"
 
 	"hearth/relay/protocol"
@@ -14,9 +15,11 @@ import (
 // The queries name their indexes. Each index holds exactly the wanted rows in the wanted
 // order.
 const (
+	causeColumns = "f.active, f.caused_at, f.requeued"
+
 	selectRuns = `SELECT p.name, s.name, f.number, f.id, r.name, f.scope_key, f.scope, f.seq, f.matched, f.chain, f.depth, f.created_at,
 		f.ordered, f.blocks, f.held, f.status, f.epoch, f.tried, f.next_at, f.lease, f.updated_at, f.error, f.reason, f.step, f.checkpoints,
-		f.output, coalesce((SELECT length(data) FROM checkpoint WHERE run = f.number), 0)
+		f.output, coalesce((SELECT length(data) FROM checkpoint WHERE run = f.number), 0), ` + causeColumns + `
 		FROM firing f `
 	joinRuns = ` CROSS JOIN rule r ON r.key = f.rule CROSS JOIN stream s ON s.key = f.stream CROSS JOIN space p ON p.key = s.space `
 
@@ -36,6 +39,15 @@ const (
 	leasedRuns = selectRuns + `INDEXED BY firing_running` + joinRuns + `WHERE f.status = 1 AND f.lease < ? ORDER BY f.lease, f.number LIMIT ?`
 )
 
+// runQuery adapts a query that starts with selectRuns to a read-only database that
+// predates causeColumns.
+func runQuery(conn *connection, query string) string {
+	if !conn.hasVersion(causesVersion) {
+		return strings.Replace(query, causeColumns, "NULL, 0, 0", 1)
+	}
+	return query
+}
+
 func scanRun(c *columns) store.RuleRun {
 	return store.RuleRun{
 		Ref: store.Ref{Space: c.text(), Name: c.text()}, Number: c.uint(), ID: c.text(), Rule: c.text(), ScopeKey: c.text(), Scope: c.blob(),
@@ -43,6 +55,7 @@ func scanRun(c *columns) store.RuleRun {
 		Ordered: c.bool(), Blocks: c.bool(), Held: c.bool(), Status: store.RunStatus(c.int()), Epoch: c.uint(), Tried: int(c.int()),
 		NextAttemptAt: c.time(), Lease: c.time(), UpdatedAt: c.time(), Error: c.text(), Reason: c.text(), Step: c.text(),
 		Checkpoints: int(c.int()), Output: c.blob(), CheckpointSize: int(c.int()),
+		Active: c.optionalBool(), CausedAt: c.time(), Requeued: c.bool(),
 	}
 }
 
@@ -62,7 +75,7 @@ func decodePositions(b []byte) (list []uint64) {
 func (r *Reader) RuleRun(ctx context.Context, ref store.Ref, id string) (run store.RuleRun, err error) {
 	found := false
 	err = r.readStreamAutomations(ctx, "reading a run", ref, "", func(conn *connection, stream, _ int64) error {
-		found, err = bind(conn.Prep(runByID)).int(stream).text(id).one(func(c *columns) { run = scanRun(c) })
+		found, err = bind(conn.Prep(runQuery(conn, runByID))).int(stream).text(id).one(func(c *columns) { run = scanRun(c) })
 		if err != nil || !found {
 			return err
 		}
@@ -155,7 +168,7 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 	if f.Held {
 		where += " AND f.held = 1"
 	}
-	p := bind(conn.Prep(selectRuns + "INDEXED BY " + index + joinRuns + "WHERE " + where + " AND f.number < ? ORDER BY f.number DESC LIMIT ?")).
+	p := bind(conn.Prep(runQuery(conn, selectRuns) + "INDEXED BY " + index + joinRuns + "WHERE " + where + " AND f.number < ? ORDER BY f.number DESC LIMIT ?")).
 		int(stream)
 	if f.Rule != "" {
 		p.int(rule)
@@ -195,7 +208,7 @@ func (p *runPage) add(run store.RuleRun) bool {
 // backlog cannot starve the others.
 func (r *Reader) DueRuns(ctx context.Context, d store.Due) (list []store.RuleRun, next time.Time, err error) {
 	collect := func(conn *connection, stream, rule int64) error {
-		err := bind(conn.Prep(dueRuns)).int(stream).int(rule).int(d.At.UnixMicro()).int(int64(d.Each)).each(func(c *columns) bool {
+		err := bind(conn.Prep(runQuery(conn, dueRuns))).int(stream).int(rule).int(d.At.UnixMicro()).int(int64(d.Each)).each(func(c *columns) bool {
 			list = append(list, scanRun(c))
 			return true
 		})
@@ -232,7 +245,7 @@ func (r *Reader) DueRuns(ctx context.Context, d store.Due) (list []store.RuleRun
 // Leases implements [store.Store].
 func (r *Reader) Leases(ctx context.Context, before time.Time, limit int) (list []store.RuleRun, err error) {
 	err = r.readAutomations(ctx, "listing expiring leases", func(conn *connection) error {
-		return bind(conn.Prep(leasedRuns)).time(before).int(int64(limit)).each(func(c *columns) bool {
+		return bind(conn.Prep(runQuery(conn, leasedRuns))).time(before).int(int64(limit)).each(func(c *columns) bool {
 			list = append(list, scanRun(c))
 			return true
 		})

@@ -126,21 +126,26 @@ func insertRun(conn *connection, stream, rule int64, n store.RuleRun) (number in
 	for _, seq := range n.Matched {
 		matched = binary.AppendUvarint(matched, seq)
 	}
-	p := bind(conn.Prep(`INSERT INTO firing (number, stream, id, rule, scope_key, scope, seq, matched, chain, depth, created_at,
-		ordered, blocks, held, status, epoch, tried, next_at, due, lease, updated_at, error, reason, step, checkpoints, output)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`))
+	p := bind(conn.Prep(`INSERT INTO firing (number, stream, id, rule, scope_key, scope, seq, matched, chain, depth, created_at, caused_at, active,
+		ordered, blocks, held, status, epoch, tried, next_at, due, lease, updated_at, error, reason, step, checkpoints, output, requeued)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`))
 	if n.Number == 0 {
 		p.null() // assigned by SQLite
 	} else {
 		p.uint(n.Number)
 	}
 	p.int(stream).text(n.ID).int(rule).text(n.ScopeKey).blob(n.Scope).uint(n.FiredSeq).blob(matched).text(n.Chain).int(int64(n.Depth)).
-		time(n.CreatedAt)
+		time(n.CreatedAt).time(n.CausedAt)
+	if n.Active == nil {
+		p.null()
+	} else {
+		p.bool(*n.Active)
+	}
 	err = bindRunState(p, n).exec()
 	return conn.LastInsertRowID(), err
 }
 
-// bindRunState binds the mutable columns, from ordered to output. For an ordered run,
+// bindRunState binds the mutable columns, from ordered to requeued. For an ordered run,
 // scheduleNext sets due.
 func bindRunState(p *params, n store.RuleRun) *params {
 	p.bool(n.Ordered).bool(n.Blocks).bool(n.Held).int(int64(n.Status)).uint(n.Epoch).int(int64(n.Tried)).time(n.NextAttemptAt)
@@ -152,12 +157,12 @@ func bindRunState(p *params, n store.RuleRun) *params {
 	if n.Status != store.Running {
 		n.Lease = time.Time{}
 	}
-	return p.time(n.Lease).time(n.UpdatedAt).text(n.Error).text(n.Reason).text(n.Step).int(int64(n.Checkpoints)).blob(n.Output)
+	return p.time(n.Lease).time(n.UpdatedAt).text(n.Error).text(n.Reason).text(n.Step).int(int64(n.Checkpoints)).blob(n.Output).bool(n.Requeued)
 }
 
 func (r *automationOp) writeRun(t *transaction, m runRow, n store.RuleRun) error {
 	p := bind(t.prep(`UPDATE firing SET ordered = ?, blocks = ?, held = ?, status = ?, epoch = ?, tried = ?, next_at = ?, due = ?, lease = ?,
-		updated_at = ?, error = ?, reason = ?, step = ?, checkpoints = ?, output = ? WHERE number = ?`))
+		updated_at = ?, error = ?, reason = ?, step = ?, checkpoints = ?, output = ?, requeued = ? WHERE number = ?`))
 	if err := bindRunState(p, n).int(m.number).exec(); err != nil {
 		return err
 	}

@@ -94,6 +94,9 @@ const (
 
 	// silenceVersion added how long each device has not synced.
 	silenceVersion = 10
+
+	// causesVersion added the cause of each run.
+	causesVersion = 11
 )
 
 // schemaVersion returns the number of migrations applied to a database.

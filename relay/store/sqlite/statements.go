@@ -259,6 +259,15 @@ func (c *columns) blob() []byte {
 }
 
 // time is the inverse of params.time.
+// optionalBool returns nil for NULL.
+func (c *columns) optionalBool() *bool {
+	if c.stmt.ColumnIsNull(c.next) {
+		c.next++
+		return nil
+	}
+	return new(c.bool())
+}
+
 func (c *columns) time() time.Time { return timeOf(c.int()) }
 
 // microseconds returns t as Unix microseconds, or 0 for the zero time.

@@ -123,7 +123,7 @@ func automationEvent(ref store.Ref, text string, id ...string) store.Fact {
 func newRun(rule, id string, seq uint64) store.RuleRun {
 	return store.RuleRun{
 		ID: id, Rule: rule, ScopeKey: `["auth"]`, Scope: []byte(`{"service":"auth"}`), FiredSeq: seq, Matched: []uint64{1, seq},
-		Chain: "first", Depth: 2, Ordered: true,
+		Chain: "first", Depth: 2, Ordered: true, Active: new(seq%2 == 1), CausedAt: time.UnixMicro(7).UTC(),
 	}
 }
 
