@@ -20,7 +20,7 @@ const (
 
 var (
 	errQueued    = &Failure{Reason: "queued", Err: errors.New("earlier alerts of this rule are waiting")}
-	errQueueFull = permanentf("queue_full", "%d earlier alerts of this rule are waiting; give the rule a throttle", outbox.MaxQueued)
+	errQueueFull = permanentf("queue_full", "%d earlier alerts of this rule are waiting; make it fire less often", outbox.MaxQueued)
 )
 
 // sendResult is the outcome of sending to one channel.

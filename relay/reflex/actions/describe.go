@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -15,8 +16,16 @@ import (
 // describeFiring returns the default text of an alert. It quotes no event data but the
 // scope, because the text may go to a public server.
 func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
-	sender, eventType, at := a.lastEvent(ctx)
 	scope := a.describeScope()
+	if active := a.Run.Active; active != nil {
+		change := "Ended"
+		if *active {
+			change = "Started"
+		}
+		return fmt.Sprintf("%s%s on %s.", change, scope, formatRecent(cmp.Or(a.Run.CausedAt, a.Run.CreatedAt), now))
+	}
+
+	sender, eventType, at := a.lastEvent(ctx)
 	switch p := a.Rule.When.Pattern.(type) {
 	case rules.Absence:
 		if at.IsZero() { // counted from saving
@@ -44,7 +53,7 @@ func (a *attempt) lastEvent(ctx context.Context) (sender, eventType string, at t
 	var e reflex.Envelope
 	list, err := matched(ctx, a.options.Log, a.Run, 1)
 	if err != nil || len(list) == 0 || json.Unmarshal(list[0], &e) != nil {
-		if !a.Rule.Waits() {
+		if _, absence := a.Rule.When.Pattern.(rules.Absence); !absence {
 			at = a.Run.CreatedAt
 		}
 		if types, all := a.Rule.EventTypes(); !all {

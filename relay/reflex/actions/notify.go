@@ -95,7 +95,8 @@ func (n notifyAction) message(ctx context.Context, a *attempt) message {
 	}
 
 	title = cmp.Or(oneLine(title, maxTitle), a.Run.Rule)
-	// For an absence, a text that repeats the title reads like a success.
+	// For an absence, a text that repeats the title reads like a success. For a state, it
+	// does not tell the start from the end.
 	if a.Rule != nil && (len(n.text.parts) == 0 || text == title && a.Rule.Waits()) {
 		text = a.describeFiring(ctx, time.Now())
 	}

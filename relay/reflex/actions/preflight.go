@@ -148,6 +148,9 @@ func sampleRun(rule *rules.Rule, in store.Ref, event []byte) (store.RuleRun, Log
 	}
 	id, now := "test_"+rand.Text(), time.Now().UTC()
 	run := store.RuleRun{Ref: in, ID: id, Rule: rule.Name, FiredSeq: 1, Matched: []uint64{1}, Chain: id, CreatedAt: now}
+	if state, ok := rule.When.Pattern.(rules.Holds); ok {
+		run.Active = new(state.Fire != rules.FireEnd)
+	}
 	run.Scope, err = reflex.PlainJSON(scope)
 	quoted := store.AppendID(nil, id)
 	return run, sampleLog(store.AppendEnvelope(nil, 1, quoted, store.AppendTime(nil, now), origin, quoted, publication.Events[0].Event.JSON)), err

@@ -34,7 +34,7 @@ func newRun(ref store.Ref, r *rules.Rule, f rules.Firing) (store.RuleRun, error)
 	}
 	return store.RuleRun{
 		Ref: ref, ID: f.ID, Rule: r.Name, ScopeKey: f.ScopeKey, Scope: scope, FiredSeq: f.Seq, Matched: f.Matched,
-		Chain: f.Chain, Depth: f.Depth, Status: store.Pending,
+		Chain: f.Chain, Depth: f.Depth, Status: store.Pending, Active: f.Active, CausedAt: time.UnixMicro(f.Cause).UTC(),
 		Ordered: r.Ordering == rules.OrderScope, Blocks: r.OnDeadLetter == rules.Block,
 	}, nil
 }
