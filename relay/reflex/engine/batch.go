@@ -107,7 +107,7 @@ func (v *evaluator) tryBatch(ctx context.Context, g *group, from, upTo uint64) (
 			break
 		}
 	}
-	return b, nil
+	return b, v.convertCauses(ctx, b)
 }
 
 // evaluateRule evaluates one rule against one envelope and adds the outcome to b.

@@ -17,7 +17,7 @@ const updateBatchSize = 500
 const archivedReason = "the rule is archived"
 
 // applyRuleChanges cancels the runs of archived rules, including held runs, which are
-// never due. For other rules it updates whether dead letters block.
+// never due. For other rules it updates whether dead letters block, and skips expired runs.
 func (p *Pool) applyRuleChanges(ctx context.Context) error {
 	list, err := p.store.UnfinishedRuns(ctx)
 	if err != nil {
@@ -34,6 +34,9 @@ func (p *Pool) applyRuleChanges(ctx context.Context) error {
 			p.cancelArchived(ctx, key)
 		case rule != nil:
 			policies[key] = blocks(rule)
+			if rule.MaxAge > 0 {
+				p.sweepExpired(ctx, key)
+			}
 		}
 	}
 	p.updateBlocking(ctx, policies)

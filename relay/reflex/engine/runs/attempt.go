@@ -69,13 +69,14 @@ func (a *attempt) execute(ctx context.Context) {
 	if err != nil {
 		// After a conflict, other runs can still start. After other errors, such as a
 		// corrupt stream, they would fail too.
-		next, again = time.Time{}, isError[*store.StaleError](err) || errors.Is(err, errSuperseded)
+		next, again = time.Time{}, isError[*store.StaleError](err) || errors.Is(err, errSuperseded) || errors.Is(err, errExpired)
 		a.pool.startFailed(a.queue, again)
 	}
 	a.pool.attemptDone(a, next, again)
 }
 
-// start commits the start of the attempt.
+// start commits the start of the attempt. If the run has expired, it skips the run and
+// returns errExpired.
 func (a *attempt) start(ctx context.Context) error {
 	a.mu.Lock()
 	listed := a.run
@@ -90,9 +91,20 @@ func (a *attempt) start(ctx context.Context) error {
 		a.run = run
 		a.mu.Unlock()
 	}
-	return a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
-		return begin(run, a.pool.now(), time.Time{}, "")
+
+	var reason string
+	err := a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
+		now := a.pool.now()
+		reason = expiryReason(run, a.rule, now)
+		if reason != "" {
+			return markSkipped(reactor, run, reason)
+		}
+		return begin(run, now, time.Time{}, "")
 	})
+	if err == nil && reason != "" {
+		return errExpired
+	}
+	return err
 }
 
 // tryUpdate commits a transition and its event.

@@ -8,6 +8,7 @@ import (
 	"hearth/internal/escape"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
 
@@ -33,20 +34,30 @@ func (p *Pool) Operate(ctx context.Context, c reflex.Caller, command store.Comma
 	return outcome, nil, nil
 }
 
-// requeue makes a run pending for an immediate retry.
+// requeue makes a run pending for an immediate retry, or skips it if it is outdated.
 func (p *Pool) requeue(ctx context.Context, actor reflex.Actor, run *store.RuleRun) (store.Fact, error) {
 	if run.Status == store.Succeeded {
 		return store.Fact{}, invalidState("the run has succeeded: replay its rule to run it again")
 	}
-	if _, archived, err := p.rule(ctx, ruleStreamOf(run)); err != nil || archived {
-		if err == nil {
-			err = invalidState("rule %.100q is archived: install it again to retry its runs", run.Rule)
-		}
+	rule, archived, err := p.rule(ctx, ruleStreamOf(run))
+	if err != nil {
 		return store.Fact{}, err
 	}
+	if archived {
+		return store.Fact{}, invalidState("rule %.100q is archived: install it again to retry its runs", run.Rule)
+	}
+	outdated, err := p.isOutdated(ctx, run, rule)
+	if err != nil {
+		return store.Fact{}, err
+	}
+
 	if run.Status == store.Running {
 		endAttempt(run, p.now(), "the run was retried manually", "superseded")
 	}
+	if outdated {
+		return markSkipped(actor, run, "outdated: a later run has set the state of this scope")
+	}
+
 	if run.Status != store.Pending && run.Status != store.Retrying {
 		run.Tried = 0
 	}
@@ -54,8 +65,27 @@ func (p *Pool) requeue(ctx context.Context, actor reflex.Actor, run *store.RuleR
 		run.Reason = "" // the reason for skipping or cancelling
 	}
 	run.Status, run.Held, run.NextAttemptAt = store.Pending, false, time.Time{}
+	run.Requeued = true
 	run.Output = outbox.DeliveryOf(run).WithoutRefusals().Output()
 	return runEvent(run, actor, "run_requeued", reflex.RunRequeued{RunID: run.ID, Rule: run.Rule})
+}
+
+// isOutdated reports whether a held or dead-lettered run would undo a later start or end of
+// its state. rule may be nil.
+func (p *Pool) isOutdated(ctx context.Context, run *store.RuleRun, rule *rules.Rule) (bool, error) {
+	if rule == nil || !run.Held && run.Status != store.DeadLettered {
+		return false, nil
+	}
+	if state, _ := rule.When.Pattern.(rules.Holds); state.Fire != rules.FireBoth {
+		return false, nil
+	}
+
+	filter := store.RunFilter{Rule: run.Rule, ScopeKeys: []string{run.ScopeKey}, Status: []store.RunStatus{store.Running, store.Succeeded}}
+	newest, err := p.store.RuleRuns(ctx, run.Ref, filter, 1)
+	if err != nil || len(newest) == 0 {
+		return false, err
+	}
+	return newest[0].Number > run.Number, nil
 }
 
 // skip marks a waiting or dead-lettered run as skipped.
@@ -67,6 +97,11 @@ func skip(actor reflex.Actor, run *store.RuleRun, reason string) (store.Fact, er
 	default:
 		return store.Fact{}, invalidState("cannot skip a run with status %v", run.Status)
 	}
+	return markSkipped(actor, run, reason)
+}
+
+// markSkipped is like skip, but does not check the status.
+func markSkipped(actor reflex.Actor, run *store.RuleRun, reason string) (store.Fact, error) {
 	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Skipped, false, time.Time{}, runText(reason)
 	return runEvent(run, actor, "run_skipped", reflex.RunSkipped{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason)})
 }

@@ -13,7 +13,7 @@
 //	running                          -> retrying       it fails and has attempts left
 //	running                          -> dead_lettered  it fails permanently
 //	any except succeeded             -> pending        retry command
-//	pending, retrying, dead_lettered -> skipped        skip command
+//	pending, retrying, dead_lettered -> skipped        skip command, or expired or outdated
 //	those three, or running          -> cancelled      cancel command, or rule archived
 //
 // Every transition increments the run's epoch and fails if the run changed after it was

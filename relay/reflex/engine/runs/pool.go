@@ -77,6 +77,7 @@ type Pool struct {
 	nextLeaseCheck time.Time
 	queues         map[ruleStream]*ruleQueue
 	blocking       map[ruleStream]bool   // applied dead-letter policy of the rules with unfinished runs
+	sweeping       map[ruleStream]bool   // rules for which sweepExpired is in progress
 	ready          []*ruleQueue          // queues to dispatch, in FIFO order
 	busy           map[slotKey]*attempt  // attempts in this process
 	dispatchErr    error                 // error of the last dispatch round
@@ -106,6 +107,7 @@ func New(o Options) *Pool {
 		outbox: o.Outbox, wakeup: make(chan struct{}, 1), stopped: make(chan struct{}), claims: make(chan struct{}, maxConcurrentClaims),
 		needScan: true, queues: make(map[ruleStream]*ruleQueue), blocking: make(map[ruleStream]bool), busy: make(map[slotKey]*attempt),
 		writeErrors: make(map[*attempt]error), offers: make(map[ruleStream]uint64), newOffer: make(chan struct{}),
+		sweeping: make(map[ruleStream]bool),
 	}
 }
 

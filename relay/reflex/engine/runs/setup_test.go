@@ -172,8 +172,13 @@ func (p *testPool) putVersion(name, action, members string, archived bool) {
 
 func (p *testPool) putRule(name, then, members string, archived bool) {
 	p.t.Helper()
-	p.versions[name]++
 	spec := fmt.Sprintf(`{"name":%q,"streams":["home"],"when":{"filter":{"kind":"on","types":["ping"]}},"then":%s%s}`, name, then, members)
+	p.putSpec(name, spec, archived)
+}
+
+func (p *testPool) putSpec(name, spec string, archived bool) {
+	p.t.Helper()
+	p.versions[name]++
 	r := store.Rule{Space: home.Space, Name: name, Version: p.versions[name], Spec: []byte(spec), Archived: archived}
 	if _, err := p.store.React(p.t.Context(), store.Reaction{Ref: home, Rule: &r}); err != nil {
 		p.t.Fatal(err)

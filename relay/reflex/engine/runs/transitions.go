@@ -118,6 +118,9 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 			RunID: run.ID, Rule: run.Rule, Attempts: number, Error: run.Error, Reason: optional(run.Reason),
 		})
 	}
+	if at := expiry(run, rule); !at.IsZero() {
+		delay = min(delay, max(0, at.Sub(now))) // the run is skipped then, which frees its scope
+	}
 	run.Status, run.NextAttemptAt = store.Retrying, now.Add(delay).Truncate(time.Microsecond)
 	return runEvent(run, reactor, "run_retrying", reflex.RunRetrying{
 		RunID: run.ID, Rule: run.Rule, Attempt: number, Error: run.Error, Reason: optional(run.Reason), NextAttemptAt: run.NextAttemptAt.UTC(),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -81,10 +82,10 @@ func (p *Pool) assign(ctx context.Context, ref store.Ref, claim reflex.Claim) (*
 		if err != nil {
 			return nil, err
 		}
-		conflict := false // another worker won, and unlisted runs may remain
+		conflict := false // another worker won or a run expired, and unlisted runs may remain
 		for i := range list {
 			work, err := p.lease(ctx, &list[i], claim)
-			if isError[*store.StaleError](err) {
+			if isError[*store.StaleError](err) || errors.Is(err, errExpired) {
 				conflict = true
 				continue
 			}
@@ -130,12 +131,20 @@ func (p *Pool) offersIn(ref store.Ref, names []string) map[ruleStream]uint64 {
 }
 
 // lease starts an attempt for a worker. It returns nil if the rule no longer uses
-// workers, and a *store.StaleError if another worker took the run.
+// workers, errExpired if it skipped the run, and a *store.StaleError if another worker
+// took the run.
 func (p *Pool) lease(ctx context.Context, listed *store.RuleRun, claim reflex.Claim) (*reflex.Work, error) {
 	rule, archived, err := p.rule(ctx, ruleStreamOf(listed))
 	if err != nil || archived || rule == nil || !rule.Enabled || rule.Then.Name != actions.Worker {
 		return nil, err
 	}
+	if expiryReason(listed, rule, p.now()) != "" {
+		if err := p.skipExpired(ctx, ruleStreamOf(listed), []store.RuleRun{*listed}); err != nil {
+			return nil, err
+		}
+		return nil, errExpired
+	}
+
 	run, err := p.store.RuleRun(ctx, listed.Ref, listed.ID)
 	if err != nil {
 		return nil, err
