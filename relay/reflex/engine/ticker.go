@@ -16,10 +16,10 @@ import (
 
 // ticker publishes the schedule ticks of all spaces.
 type ticker struct {
-	engine *Engine
-	wakeup chan struct{} // signals a schedule change
-	loaded bool          // tables is up to date
-	tables []*timetable
+	engine  *Engine
+	wakeup  chan struct{} // signals a schedule change
+	loaded  bool          // streams is up to date
+	streams map[store.Ref]*streamTicker
 }
 
 func newTicker(e *Engine) *ticker { return &ticker{engine: e, wakeup: make(chan struct{}, 1)} }
@@ -65,7 +65,7 @@ func (t *ticker) work(ctx context.Context) (wait time.Duration, err error) {
 	now := t.engine.now().UTC().Truncate(time.Microsecond) // the stored precision
 	var g errgroup.Group
 	g.SetLimit(maxConcurrentStreams)
-	for _, m := range t.tables {
+	for _, m := range t.streams {
 		if m.ready(now) {
 			g.Go(func() error { return t.tryTick(ctx, m, now) })
 		}
@@ -74,14 +74,18 @@ func (t *ticker) work(ctx context.Context) (wait time.Duration, err error) {
 		return 0, err
 	}
 	wait = maxSleep
-	for _, m := range t.tables {
+	for _, m := range t.streams {
 		switch {
 		case m.disabled:
 		case m.err != nil:
 			wait = min(wait, max(0, time.Until(m.retryAt)))
 			t.loaded = t.loaded && !m.stale
-		case !m.next.IsZero():
-			wait = min(wait, t.engine.until(m.next.UnixMicro()))
+		default:
+			for _, table := range m.tables {
+				if !table.next.IsZero() {
+					wait = min(wait, t.engine.until(table.next.UnixMicro()))
+				}
+			}
 		}
 	}
 	return wait, nil
@@ -93,7 +97,7 @@ func (t *ticker) load(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("reading schedules: %w", err)
 	}
-	t.tables = nil
+	t.streams = make(map[store.Ref]*streamTicker)
 	for _, s := range list {
 		spec, err := rules.ParseSchedule(s.Spec)
 		if err != nil {
@@ -101,20 +105,25 @@ func (t *ticker) load(ctx context.Context) error {
 			continue
 		}
 		for _, stream := range spec.Streams {
-			m := &timetable{Ref: store.Ref{Space: s.Space, Name: stream}, spec: &spec, stored: s.Ticks[stream], last: s.Ticks[stream]}
+			m := &timetable{spec: &spec, stored: s.Ticks[stream], last: s.Ticks[stream]}
 			if !m.stored.IsZero() {
 				m.next = spec.Next(m.stored)
 			}
-			t.tables = append(t.tables, m)
+
+			ref := store.Ref{Space: s.Space, Name: stream}
+			if t.streams[ref] == nil {
+				t.streams[ref] = &streamTicker{Ref: ref}
+			}
+			t.streams[ref].tables = append(t.streams[ref].tables, m)
 		}
 	}
 	t.loaded = true
 	return nil
 }
 
-// tryTick publishes the due ticks of one timetable. It returns an error only on shutdown.
+// tryTick publishes the due ticks of one stream. It returns an error only on shutdown.
 // Other errors are recorded and retried with backoff.
-func (t *ticker) tryTick(ctx context.Context, m *timetable, now time.Time) error {
+func (t *ticker) tryTick(ctx context.Context, m *streamTicker, now time.Time) error {
 	err := m.tick(ctx, t.engine.store, now)
 	if err == nil {
 		m.err, m.backoff = nil, 0
@@ -131,8 +140,7 @@ func (t *ticker) tryTick(ctx context.Context, m *timetable, now time.Time) error
 		return nil // the schedules are reloaded before the retry
 	}
 	_, m.disabled = errors.AsType[*store.WrongKindError](err)
-	t.engine.logger.Error("publishing ticks failed", slog.String("space", m.Space), slog.String("stream", m.Name),
-		slog.String("schedule", m.spec.Name), slog.Any("error", err))
+	t.engine.logger.Error("publishing ticks failed", slog.String("space", m.Space), slog.String("stream", m.Name), slog.Any("error", err))
 	return nil
 }
 
@@ -142,7 +150,7 @@ func (t *ticker) report(err error) {
 	if err != nil {
 		errs[store.Ref{}] = err
 	}
-	for _, m := range t.tables {
+	for _, m := range t.streams {
 		if m.err != nil && !m.disabled && !m.stale {
 			errs[m.Ref] = m.err
 		}
