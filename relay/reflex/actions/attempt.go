@@ -23,6 +23,8 @@ type attempt struct {
 	settings Settings
 	redactor redactor
 	vars     rules.Bindings // expression variables, excluding secrets
+
+	truncatedJSON bool // the output holds the beginning of JSON as a string
 }
 
 // do executes an action and redacts secrets from its output and error.

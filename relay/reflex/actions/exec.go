@@ -104,9 +104,9 @@ func (r execAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 		return nil, r.failure(err, stderr.text(a.redactor))
 	}
 	if stdout.cut {
-		return encodeOutput(a.redactor.redactHead(string(stdout.buf)), true), nil
+		return a.capture(a.redactor.redactHead(string(stdout.buf)), true), nil
 	}
-	return encodeOutput(a.redactor.redact(string(stdout.buf)), false), nil
+	return a.capture(a.redactor.redact(string(stdout.buf)), false), nil
 }
 
 // inheritedEnv lists the variables that programs inherit from the relay. They hold no

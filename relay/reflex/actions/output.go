@@ -1,6 +1,9 @@
 package actions
 
 import (
+	"encoding/json"
+	"errors"
+	"io"
 	"strings"
 	"unicode"
 
@@ -38,6 +41,25 @@ func encodeOutput(captured string, cut bool) []byte {
 	}
 	quoted, _ := jsontext.AppendQuote(nil, text) // text is valid UTF-8
 	return quoted
+}
+
+// capture is like encodeOutput, and records whether it truncated JSON.
+func (a *attempt) capture(captured string, cut bool) []byte {
+	captured = strings.TrimSpace(captured)
+	a.truncatedJSON = (cut || len(captured) > maxCapture) && isJSONPrefix(captured)
+	return encodeOutput(captured, cut)
+}
+
+// isJSONPrefix reports whether text is one JSON object, array or string, or its beginning.
+func isJSONPrefix(text string) bool {
+	if strings.IndexAny(text, `{["`) != 0 {
+		return false
+	}
+	decoder := json.NewDecoder(strings.NewReader(text))
+	if err := decoder.Decode(new(json.RawMessage)); err != nil {
+		return errors.Is(err, io.ErrUnexpectedEOF)
+	}
+	return decoder.InputOffset() == int64(len(text))
 }
 
 // cleanText replaces control characters and truncates text to limit bytes.

@@ -67,8 +67,25 @@ func parseSteps(n node) action {
 
 // completedStep is one element of a checkpoint.
 type completedStep struct {
-	Name   string          `json:"name"`
-	Output json.RawMessage `json:"output"`
+	Name          string          `json:"name"`
+	Output        json.RawMessage `json:"output"`
+	TruncatedJSON bool            `json:"truncated_json,omitempty"`
+}
+
+// value returns the step's output for expressions. An error replaces truncated JSON, so that
+// only the expressions that read it fail.
+func (c completedStep) value() (any, error) {
+	output, err := rules.Decode(c.Output)
+	if err != nil || !c.TruncatedJSON {
+		return output, err
+	}
+
+	var unreadable any = fmt.Errorf("the JSON output of step %s is incomplete or exceeds the limit of %d KiB", c.Name, maxCapture>>10)
+	if response, ok := output.(rules.Object); ok {
+		response["body"] = unreadable
+		return response, nil
+	}
+	return unreadable, nil
 }
 
 func (s stepsAction) do(ctx context.Context, a *attempt) ([]byte, error) {
@@ -76,11 +93,11 @@ func (s stepsAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	outputs := rules.Object{}
 	for i, st := range s {
 		if i >= len(completed) {
-			output, err := s.runStep(ctx, a, st, outputs)
+			done, err := s.runStep(ctx, a, st, outputs)
 			if err != nil {
 				return nil, err
 			}
-			completed = append(completed, completedStep{st.name, output})
+			completed = append(completed, done)
 			state, err := reflex.PlainJSON(completed)
 			if err != nil {
 				return nil, err
@@ -89,7 +106,7 @@ func (s stepsAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 				return nil, err
 			}
 		}
-		output, err := rules.Decode(completed[i].Output)
+		output, err := completed[i].value()
 		if err != nil {
 			return nil, permanentf(invalidParams, "decode output of step %s: %w", st.name, err)
 		}
@@ -99,20 +116,20 @@ func (s stepsAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 }
 
 // runStep executes one step with its own idempotency key.
-func (s stepsAction) runStep(ctx context.Context, a *attempt, st step, outputs rules.Object) (json.RawMessage, error) {
+func (s stepsAction) runStep(ctx context.Context, a *attempt, st step, outputs rules.Object) (completedStep, error) {
 	sub := *a
 	sub.step, sub.vars = st.name, a.vars.With("steps", outputs)
 	output, err := sub.do(ctx, st.action)
 	if f, ok := errors.AsType[*Failure](err); ok {
-		return nil, &Failure{Reason: f.Reason, Permanent: f.Permanent, After: f.After, Err: fmt.Errorf("step %s: %w", st.name, f.Err)}
+		return completedStep{}, &Failure{Reason: f.Reason, Permanent: f.Permanent, After: f.After, Err: fmt.Errorf("step %s: %w", st.name, f.Err)}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("step %s: %w", st.name, err)
+		return completedStep{}, fmt.Errorf("step %s: %w", st.name, err)
 	}
 	if output == nil {
 		output = []byte("null")
 	}
-	return output, nil
+	return completedStep{Name: st.name, Output: output, TruncatedJSON: sub.truncatedJSON}, nil
 }
 
 // completed returns the steps that earlier attempts finished. If the rule's steps have

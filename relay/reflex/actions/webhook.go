@@ -126,7 +126,7 @@ func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	if !succeeded {
 		return nil, w.statusFailure(response, a.redactor.redact(response.Header.Get("Location")), captured)
 	}
-	body := encodeOutput(captured, cut)
+	body := a.capture(captured, cut)
 	if body == nil {
 		body = []byte("null")
 	}
