@@ -273,6 +273,9 @@ func (p node) action() Action {
 		if a.Params, ok = m.value.(Object); !ok {
 			m.failType("an object")
 		}
+		if a.Name == "worker" {
+			m.checkWorkerParams()
+		}
 	}
 	return a
 }
