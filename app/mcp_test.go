@@ -18,8 +18,8 @@ import (
 func TestMCP(t *testing.T) {
 	data := t.TempDir()
 	session := startAgent(t, headlessBinary(t), data, nil)
-	if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 20 {
-		t.Fatalf("without a relay: got %v, %v; want 20 tools", list, err)
+	if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 21 {
+		t.Fatalf("without a relay: got %v, %v; want 21 tools", list, err)
 	}
 	stop := startRelay(t, data)
 	t.Cleanup(func() { stop() }) // stop is reassigned below

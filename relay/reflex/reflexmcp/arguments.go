@@ -2,6 +2,7 @@ package reflexmcp
 
 import (
 	"encoding/json"
+	"time"
 
 	"hearth/relay/reflex"
 )
@@ -33,6 +34,19 @@ type Events struct {
 type Names struct {
 	After string `json:"after,omitempty"`                                    // continue after this name
 	Limit int    `json:"limit,omitempty" jsonschema:"minimum=1,maximum=500"` // maximum number of results; default 50
+}
+
+// Streams is the result of list_streams.
+type Streams struct {
+	Streams []StreamSummary `json:"streams"`         // sorted by name
+	After   string          `json:"after,omitempty"` // pass as "after" for the next page; omitted on the last page
+}
+
+// StreamSummary describes an event stream.
+type StreamSummary struct {
+	StreamID  string    `json:"stream_id"`  // the stream name
+	Head      uint64    `json:"head"`       // the position of the latest event
+	WrittenAt time.Time `json:"written_at"` // when the latest event was written
 }
 
 // ListRules holds the arguments of list_rules.

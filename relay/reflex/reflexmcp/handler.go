@@ -24,10 +24,11 @@ type Shared interface {
 	Share(r *http.Request) guard.Room
 }
 
-// Options configure a Handler. All fields are required.
+// Options configure a Handler. All fields but Streams are required.
 type Options struct {
 	Service *reflex.Service
-	Version string // program version reported to clients
+	Streams StreamLister // without it, list_streams is rejected
+	Version string       // program version reported to clients
 	Now     func() time.Time
 
 	// Called observes each finished tool call. It runs on the call's goroutine.

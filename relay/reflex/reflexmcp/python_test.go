@@ -39,8 +39,8 @@ func TestPythonClient(t *testing.T) {
 	}
 	lines := bufio.NewScanner(out)
 	lines.Scan()
-	if json.Unmarshal(lines.Bytes(), &report) != nil || report.Tools != 20 || len(report.Results) != 10 {
-		t.Errorf("got %q, want 20 tools and 10 results", lines.Text())
+	if json.Unmarshal(lines.Bytes(), &report) != nil || report.Tools != 21 || len(report.Results) != 10 {
+		t.Errorf("got %q, want 21 tools and 10 results", lines.Text())
 	}
 	for tool, ok := range report.Results {
 		if !ok {

@@ -57,7 +57,7 @@ func start(t testing.TB) *relay {
 	r.service.Automate(reflex.Automations{Analyst: engine.NewAnalyst(engine.Options{Store: s, Now: time.Now})})
 	refusals := reflexhttp.New(reflexhttp.Options{Observer: nopObserver{}})
 	r.handler = reflexmcp.New(reflexmcp.Options{
-		Service: r.service, Version: "test", Now: time.Now, Refuse: refusals.Refuse, Bodies: budget, Pages: budget, Sending: budget,
+		Service: r.service, Streams: s, Version: "test", Now: time.Now, Refuse: refusals.Refuse, Bodies: budget, Pages: budget, Sending: budget,
 		Called: func(_ context.Context, _ access.Client, c reflexmcp.Call) {
 			r.mu.Lock()
 			defer r.mu.Unlock()

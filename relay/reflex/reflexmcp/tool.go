@@ -108,6 +108,11 @@ var tools = []tool{
 		input: []any{Command{}, reflex.PublishCommand{}}, output: reflex.Published{}, serve: commandTool("publish"),
 	},
 	{
+		name: "list_streams", title: "List streams", effect: readOnly,
+		description: "List the event streams, whose names the other tools take as stream_id. Requires the owner token.",
+		input:       []any{Names{}}, output: Streams{}, serve: readTool(listStreams),
+	},
+	{
 		name: "read_events", title: "Read events", effect: readOnly,
 		description: "Read a page of events, oldest first. Each event has a position, seq. Use last for the most recent events and types to filter. " +
 			"Rules and runs also record their activity as events, such as rule_fired, run_succeeded and run_dead_lettered.",
