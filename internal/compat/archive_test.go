@@ -39,3 +39,28 @@ func TestReleaseReadsCurrentBackups(t *testing.T) {
 
 	released.run(t, "restore", backUp("--no-incremental"))
 }
+
+// The release restores a backup with a state rule, which it cannot evaluate, and its run.
+func TestReleaseRestoresStateRule(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFifthRelease(t)
+	stop := current.serve(t)
+	current.applyRule(t, `name: door
+streams: [house]
+when:
+  filter: {kind: on, types: [door]}
+  pattern: {kind: state, is: {kind: where, field: open, op: eq, value: true}, fire: end}
+then: {action: worker}`)
+	current.run(t, "publish", "house", `{"type":"door","open":true}`)
+	current.run(t, "publish", "house", `{"type":"door","open":false}`)
+	current.await(t, `"active": false`, 1, "runs", "list", "--json")
+	stop()
+
+	file := backUp(t, current)
+	for p, want := range map[*program]string{released: `"held": true`, current.on(t.TempDir()): `"active": false`} {
+		p.run(t, "restore", file)
+		p.run(t, "verify")
+		p.serve(t)
+		p.await(t, want, 1, "runs", "list", "--stream", "house", "--json")
+	}
+}

@@ -134,6 +134,7 @@ func testReleasedBackups(t *testing.T, d destination) {
 }
 
 // Both versions continue the other's list of backups, as after an upgrade that is taken back.
+// The release cannot open the upgraded database, so it restores the newest backup.
 func TestBackupListAcrossVersions(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFifthRelease(t)
@@ -141,7 +142,17 @@ func TestBackupListAcrossVersions(t *testing.T) {
 	dir := t.TempDir()
 
 	for i, p := range []*program{released, released, current, released, current, current} {
+		goesBack := i == 3
+		if goesBack {
+			released.data = t.TempDir()
+			current.data = released.data
+			released.run(t, "restore", dir)
+		}
+
 		stop := p.serve(t)
+		if goesBack {
+			released.run(t, "takeover", "--yes")
+		}
 		p.run(t, "append", "list", "milk")
 		p.run(t, "backup", dir, "--every", "24h", "--keep", "2")
 		stop()

@@ -81,6 +81,31 @@ func TestReleasedData(t *testing.T) {
 	}
 }
 
+// A run of the release has no stored cause, and expires by the time of its firing.
+func TestReleasedRunExpires(t *testing.T) {
+	t.Parallel()
+	released, current := programs(t)
+	current.data = released.data
+	const rule = "name: garage\nstreams: [house]\nwhen: {filter: {kind: on, types: [car]}}\nthen: {action: worker}\n"
+
+	stop := released.serve(t)
+	released.applyRule(t, rule)
+	released.run(t, "publish", "house", `{"type":"car"}`)
+	released.await(t, `"pending"`, 1, "runs", "list", "--stream", "house", "--json")
+	stop()
+
+	current.serve(t)
+	current.applyRule(t, rule+"expires: 0.001\n")
+	current.await(t, `"expired: `, 1, "runs", "list", "--json")
+}
+
+func (p *program) applyRule(t *testing.T, rule string) {
+	t.Helper()
+	dir := t.TempDir()
+	writeFile(t, dir, "rule.yaml", rule)
+	p.run(t, "rules", "apply", filepath.Join(dir, "rule.yaml"))
+}
+
 // checkAccess checks that the keys and the hook of populateAccess keep their effect.
 func checkAccess(t *testing.T, p *program, c credentials) {
 	t.Helper()
