@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 
 	"zombiezen.com/go/sqlite"
+
+	"hearth/internal/diskspace"
 )
 
 // errSplit contains its cure, because a saved problem has no hint.
@@ -19,6 +21,10 @@ var ErrIndexDamaged = errors.New("this computer's index of the folder is damaged
 
 // indexError wraps an error of the index's database in [ErrState].
 func indexError(err error) error {
+	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
+		return fmt.Errorf("%w in the data folder: %w", ErrState, diskspace.ErrNoMmap)
+	}
+
 	code := sqlite.ErrCode(err).ToPrimary()
 	if code == sqlite.ResultCorrupt || code == sqlite.ResultNotADB {
 		return fmt.Errorf("%w: %w: %w", ErrState, ErrIndexDamaged, err)

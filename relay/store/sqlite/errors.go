@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/store"
 
 	"zombiezen.com/go/sqlite"
@@ -84,6 +85,10 @@ func (e *AccessError) Unwrap() error { return e.Err }
 
 // openError classifies an error from opening a database.
 func openError(path string, err error) error {
+	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
+		err = diskspace.ErrNoMmap
+	}
+
 	switch sqlite.ErrCode(err).ToPrimary() {
 	case sqlite.ResultCorrupt, sqlite.ResultNotADB:
 		return &CorruptFileError{Path: path, Err: err}
@@ -96,6 +101,10 @@ func openError(path string, err error) error {
 
 // wrapError adds context to a statement's error. SQLITE_FULL becomes a *store.FullError.
 func wrapError(action string, err error) error {
+	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
+		err = diskspace.ErrNoMmap
+	}
+
 	switch sqlite.ErrCode(err).ToPrimary() {
 	case sqlite.ResultFull:
 		return &store.FullError{Err: err}

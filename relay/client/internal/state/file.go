@@ -15,6 +15,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/durable"
 )
 
@@ -184,6 +185,9 @@ func (f *File) query(sql string, visit func(*sqlite.Stmt) error, args ...any) er
 func (f *File) wrap(err error) error {
 	if err == nil {
 		return nil
+	}
+	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
+		err = diskspace.ErrNoMmap
 	}
 	return fmt.Errorf("state file %s: %w", f.path, err)
 }
