@@ -69,7 +69,8 @@ func (e *eviction) run(ctx context.Context, dirs []string) error {
 	for _, name := range slices.Backward(subdirs) {
 		e.crashPoint()
 		if l, err := e.rules.tree.stat(name); err == nil && l.Kind == kindDir {
-			_ = e.rules.tree.remove(l) // it stays unless it is empty
+			_, _ = removeCaches(e.rules.tree, e.rules, l) // a leftover only wastes space
+			_ = e.rules.tree.remove(l)                    // it stays unless it is empty
 		}
 	}
 	return nil
@@ -86,8 +87,8 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 			names = append(names, name)
 		},
 		skip: func(name string, err error) { e.keep(noticePath(name, err), err.Error(), true) },
-		ignored: func(name string, _ location) {
-			if !caches.MatchPath(path.Base(name), false) {
+		ignored: func(name string, at location) {
+			if !isCache(e.rules.tree, e.rules, name, at) {
 				e.keep(name, "it is ignored, so it is not uploaded", true)
 			}
 		},

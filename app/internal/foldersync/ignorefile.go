@@ -28,6 +28,10 @@ var (
 	// nextPattern matches the start of a second pattern on a line, as in "*.log, *.cr2".
 	nextPattern = lazyregexp.New(`[,;| \t]+\*\.`)
 
+	// hashName matches a comment that may be meant as a name, such as "#archive/". A comment with
+	// other wildcards is a disabled rule.
+	hashName = lazyregexp.New(`^#[^\s#*?{][^*?{]*(/\*+)?$`)
+
 	// literal reads brackets as part of a name, and a backslash as a separator.
 	literal = strings.NewReplacer(`\ `, `\ `, `\#`, `\#`, `\!`, `\!`, `\[`, `\[`, `\]`, `]`, `[`, `\[`, `\\`, `/`, `\`, `/`, `//`, `/`)
 )
@@ -93,7 +97,13 @@ func parseIgnoreFile(name, text, folder string) ignoreFile {
 				f.lists = append(f.lists, i+1)
 			}
 		}
-		f.probable.AddPatternsWithSource([]byte(patterns), dir, fmt.Sprintf("line %d of %s; %s", i+1, name, advice))
+
+		source := fmt.Sprintf("line %d of %s", i+1, name)
+		if hashName().MatchString(patterns) {
+			patterns = `\` + patterns
+			source += ", where # starts a comment unless a backslash precedes it"
+		}
+		f.probable.AddPatternsWithSource([]byte(patterns), dir, source+"; "+advice)
 	}
 	return f
 }

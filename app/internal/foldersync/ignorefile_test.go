@@ -50,6 +50,25 @@ func TestDoubtfulRules(t *testing.T) {
 	}
 }
 
+func TestCommentThatNamesAPath(t *testing.T) {
+	for want, lines := range map[error][]string{
+		errDoubtful: {"#old", "#Old/", "#old/*", "#old/**", "(?d)#old", `"#old"`, "#old # a bin"},
+		errIgnored:  {`\#old`, "/#old"},
+		nil:         {"# old", "#", "##old", "#*", "#o*", "#older", "#old\n!#old"},
+	} {
+		for _, line := range lines {
+			rules, err := rulesOf(t, files{ignoreName: line})
+			check(t, err)
+			if got := rules.check("#old/f", false); !errors.Is(got, want) {
+				t.Errorf("%q: got %v, want %v", line, got, want)
+			}
+			if rules.match("old/f", false) || rules.match("#/f", false) {
+				t.Errorf("%q excludes another directory", line)
+			}
+		}
+	}
+}
+
 func TestListThatIncludesNothingIsReported(t *testing.T) {
 	for line, reported := range map[string]bool{"!*.{jpg,png}": true, "!*.jpg, *.png": true, "!*.jpg": false, `!\{a,b}`: false} {
 		rules, err := rulesOf(t, files{ignoreName: "*\n" + line})

@@ -146,8 +146,44 @@ func (s scope) includesBackups(dir string) bool {
 	})
 }
 
+// checkNAS is like classifyNAS, but returns nil if a "!" line names the directory. A wildcard
+// such as "!*/" does not count, because it would expose a bin to deletions.
+func (s scope) checkNAS(name string, isDir bool) error {
+	err := classifyNAS(name, isDir)
+	if err == nil {
+		return nil
+	}
+
+	for _, f := range s.files {
+		match := f.exact.MatchDetail(name + "/")
+		if match.Negate && strings.Contains(match.Pattern, path.Base(name)) {
+			return nil
+		}
+	}
+	return err
+}
+
+// checkWithinNAS applies [scope.checkNAS] to a path and its parents; errBin takes precedence. Unlike
+// [ignoreRules.check], it reads no directory, and also looks into left-off directories.
+func (r *ignoreRules) checkWithinNAS(name string, isDir bool) error {
+	if name == "." {
+		return nil
+	}
+
+	own := r.scopes["."].checkNAS(name, isDir)
+	inherited := r.checkWithinNAS(path.Dir(name), true)
+	if inherited == nil || errors.Is(own, errBin) {
+		return own
+	}
+	return inherited
+}
+
 // checkDefaults returns the reason why a default rule excludes name, or nil.
 func (s scope) checkDefaults(name string, isDir bool) (err error) {
+	if err := s.checkNAS(name, isDir); err != nil {
+		return err
+	}
+
 	base := path.Base(name)
 	isGit := base == ".git" || isDir && path.Ext(base) == ".git"
 	switch {

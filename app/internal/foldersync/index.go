@@ -372,6 +372,16 @@ func (x *index) heads(visit func(record) error) error {
 	return x.queryRecords("SELECT head FROM files WHERE head IS NOT NULL ORDER BY path", func(r record, _ *sqlite.Stmt) error { return visit(r) })
 }
 
+// headsWithin visits the heads of dir and of the paths below it, with parents first.
+func (x *index) headsWithin(dir string, visit func(record)) error {
+	return x.queryRecords("SELECT head FROM files WHERE path >= ? AND path < ? AND head IS NOT NULL ORDER BY path", func(r record, _ *sqlite.Stmt) error {
+		if within(r.Path, dir) {
+			visit(r)
+		}
+		return nil
+	}, dir, dir+"0") // '0' follows '/'
+}
+
 // addVersion adds the nth record of an entry to the history.
 func (x *index) addVersion(r record, seq uint64, n int) error {
 	data := encode(r)

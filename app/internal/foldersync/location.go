@@ -113,7 +113,10 @@ func CheckNesting(data, dir string) error {
 		return nil
 	}
 
-	return filepath.WalkDir(dir, func(name string, _ fs.DirEntry, _ error) error { // a sync reports what is unreadable
+	return filepath.WalkDir(dir, func(name string, entry fs.DirEntry, _ error) error { // a sync reports what is unreadable
+		if name != dir && classifyNAS(entry.Name(), entry.IsDir()) != nil { // snapshots and bins hold copies of markers
+			return fs.SkipDir
+		}
 		if filepath.Base(name) == markerName && filepath.Dir(name) != dir {
 			return fmt.Errorf("%w: %s is already synced, or is a copy with a leftover %s", ErrNested, filepath.Dir(name), markerName)
 		}

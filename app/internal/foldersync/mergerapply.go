@@ -34,9 +34,6 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 	}
 
 	if l.Kind != kindNone && l.Kind != head.Kind {
-		if l.Kind == kindDir {
-			m.removeCaches(l)
-		}
 		err := m.remove(l, head)
 		if errors.Is(err, fs.ErrExist) { // not empty
 			return m.keepDirectory(ctx, l, f)
@@ -149,6 +146,9 @@ func (m *merger) makeParents(ctx context.Context, l local) (local, error) {
 // remove removes l to apply head. A file whose new name is below or above its own cannot wait
 // under that name, so it waits as a conflict copy.
 func (m *merger) remove(l local, head record) error {
+	if l.Kind == kindDir {
+		return m.removeDirectory(l, head)
+	}
 	if e := ends(l.record); len(e) == 0 || !m.renames.ends[e[0]] || !m.renames.ends[e[1]] {
 		return m.tree.remove(l)
 	}
@@ -188,21 +188,20 @@ func (m *merger) moveAside(l local) error {
 	return nil
 }
 
-// removeCaches empties a directory that holds nothing but excluded caches of file managers.
-// Removing the directory reports any failure.
-func (m *merger) removeCaches(l local) {
-	names, duplicates, _ := m.tree.list(l.disk)
-	for name, onDisk := range names {
-		info, err := m.tree.root.Lstat(path.Join(l.disk, onDisk))
-		if err != nil || len(duplicates) > 0 || !isRegular(info) {
-			return
-		}
-		if !caches.MatchPath(name, false) || !m.ignore.match(path.Join(l.Path, name), false) {
-			return
-		}
+// removeDirectory removes a directory with its caches. Caches that stay, or that an indexer has just
+// written again, only delay a deletion. Otherwise the directory would return on the other computers.
+func (m *merger) removeDirectory(l local, head record) error {
+	emptied, err := removeCaches(m.tree, m.ignore, l)
+	if head.Kind == kindFile { // which must not wait
+		return m.tree.remove(l)
+	}
+	if err != nil {
+		return err
 	}
 
-	for _, onDisk := range names {
-		_ = m.tree.root.Remove(path.Join(l.disk, onDisk))
+	err = m.tree.remove(l)
+	if emptied && errors.Is(err, fs.ErrExist) {
+		return failFile(l.Path, errCaches)
 	}
+	return err
 }

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"cmp"
 	"context"
+	"errors"
 	"path"
 	"slices"
 )
@@ -108,9 +109,60 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 	if err := m.sendChunks(ctx, l); err != nil {
 		return err
 	}
+	if err := m.deleteThumbnails(ctx, version); err != nil {
+		return err
+	}
+
 	m.renames.noteSent(version)
 	m.uploads.addVersion(l.syncedAs(version))
 	return nil
+}
+
+// deleteThumbnails adds the deletions of a directory's synced thumbnails to the batch, if version
+// replaces that directory. A computer that still syncs them would otherwise bring it back.
+func (m *merger) deleteThumbnails(ctx context.Context, version record) error {
+	if version.Kind == kindDir || !version.hasAncestors() {
+		return nil
+	}
+
+	names, err := m.syncedThumbnails(version.Path)
+	if err != nil {
+		return err
+	}
+
+	for _, name := range slices.Backward(names) {
+		f, err := m.log.index.file(name)
+		if err != nil {
+			return err
+		}
+
+		m.uploads.addVersion(fileState{base: m.newVersion(record{Path: name}, f)})
+		if err := m.batch.commitIfFull(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// syncedThumbnails returns the excluded thumbnails that the log has for dir, with parents first.
+func (m *merger) syncedThumbnails(dir string) (names []string, err error) {
+	f, err := m.log.index.file(dir)
+	if err != nil || f.head.Kind != kindDir {
+		return nil, err
+	}
+
+	for _, child := range thumbnailDirs {
+		err := m.log.index.headsWithin(path.Join(dir, child), func(head record) {
+			reason := m.ignore.checkWithinNAS(head.Path, head.Kind == kindDir)
+			if head.Kind != kindNone && errors.Is(reason, errThumbnails) {
+				names = append(names, head.Path)
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return names, nil
 }
 
 // sendChunks adds the chunks of l that the stream lacks to the batch, or leaves them to a transfer.

@@ -35,6 +35,34 @@ func TestUnreadableIsNotDeleted(t *testing.T) {
 	wantFiles(want, b)
 }
 
+func TestProtectedThumbnailsDelayDeletion(t *testing.T) {
+	_, laptop, nas := pair(t, files{"Trips/Rome/a.jpg": "photo"})
+	nas.apply(files{"Trips/Rome/@eaDir/T.jpg": "thumbnail"})
+	dropCapabilities(t)
+	check(t, os.Chmod(nas.path("Trips/Rome/@eaDir"), 0o500))
+
+	laptop.apply(files{"Trips": gone})
+	syncAll(laptop)
+	for range 2 {
+		nas.wantProblems(map[string]string{"Trips/Rome": "@eaDir: permission denied"})
+	}
+
+	check(t, os.Chmod(nas.path("Trips/Rome/@eaDir"), 0o700))
+	syncAll(nas, laptop)
+	wantFiles(files{}, nas, laptop)
+}
+
+func TestLinksInThumbnailsAreNotFollowed(t *testing.T) {
+	t.Parallel()
+	_, laptop, nas := pair(t, files{"Trip/a.jpg": "photo", "kept/f": "0"})
+	nas.apply(files{"Trip/.@__thumb": emptyDir})
+	check(t, os.Symlink("../../kept", nas.path("Trip/.@__thumb/link")))
+
+	laptop.apply(files{"Trip": gone})
+	syncAll(laptop, nas, laptop)
+	wantFiles(files{"kept/f": "0"}, nas, laptop)
+}
+
 func TestReplacedByUnsyncableIsNotDeleted(t *testing.T) {
 	t.Parallel()
 	want := files{"pipe/d/f": "0", "dangling/f": "0", "loop/f": "0", "file": "0"}

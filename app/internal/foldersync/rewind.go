@@ -211,6 +211,7 @@ func (r *rewind) steps() ([]*step, error) {
 	if err := r.keepUnsynced(t); err != nil {
 		return nil, err
 	}
+	r.keepBins(t)
 	r.selection.keepParents(r.timeline)
 
 	// If a missing file cannot return, a later one may be all that is left of it.
@@ -277,6 +278,19 @@ func (r *rewind) keepUnsynced(t *tree) error {
 		}
 	}
 	return nil
+}
+
+// keepBins makes a rewind leave alone what a NAS's bins hold, unless the user has named the file.
+// A NAS that still syncs its bin would apply the deletions.
+func (r *rewind) keepBins(t *tree) {
+	var rules ignoreRules
+	_, _ = rules.load(t) // the sync reports damaged rules
+
+	maps.DeleteFunc(r.selection.wanted, func(name string, want record) bool {
+		isNamed := name == r.top && want.Kind == kindFile
+		isDir := want.Kind == kindDir || r.timeline.heads[name].Kind == kindDir
+		return !isNamed && errors.Is(rules.checkWithinNAS(name, isDir), errBin)
+	})
 }
 
 // lacksFile reports whether s is a file that the folder does not hold. It makes the local file the

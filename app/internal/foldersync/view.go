@@ -231,6 +231,9 @@ func (v *view) belongs(head record) bool {
 	if head.Kind == kindNone || v.rules.scopes["."].ignoresEverywhere(head.Path, isDir) {
 		return false
 	}
+	if v.rules.checkWithinNAS(head.Path, isDir) != nil {
+		return false
+	}
 
 	if isAny(v.checkName(head.Path, isDir), errReservedName, errRepository, errLibrary, errJournal, errBackup) {
 		return false

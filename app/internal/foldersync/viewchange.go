@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"slices"
 	"time"
 
 	"hearth/internal/escape"
@@ -35,6 +36,7 @@ func (v *view) findSource(name string, c Condition) (local, []local, error) {
 }
 
 // contents returns l and all paths within it, children first. It fails if one is hidden or lacking.
+// It leaves out a NAS's thumbnails, which follow their directory.
 func (v *view) contents(l local) ([]local, error) {
 	if l.Path == "." {
 		return nil, fmt.Errorf("%w: it is the folder itself", ErrForbidden)
@@ -47,6 +49,8 @@ func (v *view) contents(l local) ([]local, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	hidden = slices.DeleteFunc(hidden, func(name string) bool { return errors.Is(v.rules.checkWithinNAS(name, true), errThumbnails) })
 	if len(hidden) > 0 {
 		return nil, fmt.Errorf("%w: %s holds files that are not synced, or are being written", ErrForbidden, escape.Quote(l.Path))
 	}
@@ -170,6 +174,11 @@ func (v *view) remove(ctx context.Context, files []local) error {
 	return v.change(ctx, files, func() (err error) {
 		for _, l := range files {
 			switch hashed, isUnsaved := unsaved[l.Path]; {
+			case l.Kind == kindDir:
+				_, err = removeCaches(v.tree, &v.rules, l)
+				if err == nil {
+					err = v.tree.remove(l)
+				}
 			case !isUnsaved:
 				err = v.tree.remove(l)
 			case conflictOriginal(l.Path) == l.Path:
