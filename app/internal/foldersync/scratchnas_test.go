@@ -142,6 +142,25 @@ func TestSyncedNASDirectoriesStay(t *testing.T) {
 	wantFiles(files{nasPhoto: "photo", nasBinned: "tax"}, upgraded)
 }
 
+func TestRestoreAfterAllComputersAreUpgraded(t *testing.T) {
+	t.Parallel()
+	needtest.Long(t, "restarts the relay from a backup")
+	w := newWorld(t)
+	empty := w.backUp()
+	laptop, nas := w.upgradedPair()
+	full := w.backUp()
+
+	nas.apply(files{localIgnoreName: gone})
+	laptop.apply(files{"Trip": gone})
+	syncAll(laptop, nas)
+	for _, backup := range []string{full, empty} {
+		w.restore(backup)
+		syncAll(laptop, nas, laptop)
+		wantFiles(files{nasBinned: "tax"}, laptop, nas)
+		nas.wantDropped("")
+	}
+}
+
 func TestBinIsNeverEmptied(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
