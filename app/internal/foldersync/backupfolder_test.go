@@ -5,6 +5,8 @@ import (
 	"os"
 	"path"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // backupFiles returns what a relay writes to the backup folder dir.
@@ -61,6 +63,7 @@ func (c *computer) wantBackups() {
 }
 
 func TestSyncedBackupsSurviveOtherComputers(t *testing.T) {
+	needtest.Long(t, "starts a relay for each case")
 	t.Parallel()
 	for name, change := range map[string]func(b *computer){
 		"deletion": func(b *computer) { check(b.t, os.RemoveAll(b.path("d"))) },

@@ -134,6 +134,7 @@ func TestExpiredVersionsCannotBeRestored(t *testing.T) {
 }
 
 func TestKeepPeriodNeedsBothClocks(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	defer testhook.ClockOffset.Store(0)
 	testhook.ClockOffset.Store(int64(-100 * day))
 	w, a, _ := pair(t, files{"old": "1", "author ahead": "2", "author behind": "3", "recent": "4"})
@@ -396,6 +397,7 @@ func TestOtherEntriesCannotMisleadACleanup(t *testing.T) {
 }
 
 func TestLostBlobsAreUploadedAgain(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	for _, damage := range []func(string) error{os.Remove, func(name string) error { return os.WriteFile(name, make([]byte, 200_082), 0o600) }} {
 		w, a, _ := pair(t, photos(2))

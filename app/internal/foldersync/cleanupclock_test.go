@@ -5,11 +5,13 @@ import (
 	"time"
 
 	"hearth/internal/clock"
+	"hearth/internal/needtest"
 	"hearth/internal/testhook"
 )
 
 // A computer without a clock starts in the past, and misdates both the relay's entries and its own.
 func TestKeepPeriodAfterStartInThePast(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	const unset = -50 * 365 * day
 	for name, test := range map[string]struct{ created, replaced time.Duration }{
 		"idle folder":        {created: -100 * day, replaced: unset},

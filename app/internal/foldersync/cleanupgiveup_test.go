@@ -93,6 +93,7 @@ func TestGiveUpAfterAKillAtAnyStep(t *testing.T) {
 }
 
 func TestGiveUpMissingVersionsAndMove(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "first", "g": "same", "h": "same"})
 	a.apply(files{"f": "second"})

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -162,6 +163,7 @@ func TestOthersRemovalsNeedConfirmation(t *testing.T) {
 }
 
 func TestOnlyItsComputerRepeatsAPurge(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	t.Parallel()
 	w, a, b := pair(t, files{"secret": "secret"})
 	a.apply(files{"secret": gone})

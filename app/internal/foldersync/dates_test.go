@@ -5,6 +5,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 func TestDatesArrive(t *testing.T) {
@@ -34,6 +36,7 @@ func TestDatesArrive(t *testing.T) {
 }
 
 func TestDateThatWinsRaceYields(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	for n := 1; n < 3; n++ {
 		_, a, b := pair(t, files{"d/f": "0", "d/g": "1", "h": "2", "i": "3"})

@@ -1,8 +1,13 @@
 package foldersync
 
-import "testing"
+import (
+	"testing"
+
+	"hearth/internal/needtest"
+)
 
 func TestOnlyRenamesIntoNewDirectoriesAreFollowed(t *testing.T) {
+	needtest.Long(t, "starts a relay for each case")
 	const film = "a long film"
 	for name, test := range map[string]struct {
 		local   files   // not synced yet

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 )
 
 func TestUndoMassChange(t *testing.T) {
@@ -65,6 +66,7 @@ func TestUndoMassChange(t *testing.T) {
 }
 
 func TestWhatIsAnnounced(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	w, a, b := pair(t, numbered("d", 60, "0"))
 	want := func(n int, computers ...*computer) {
@@ -97,6 +99,7 @@ func TestWhatIsAnnounced(t *testing.T) {
 }
 
 func TestUndoneMassChangeStaysUndone(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	_, a, b := pair(t, numbered("d", 60, "good"))
 	a.apply(numbered("d", 60, "garbage"))
@@ -207,6 +210,7 @@ func TestMassChangeIsNotLostToAnError(t *testing.T) {
 }
 
 func TestMoveKeepsOpenNotices(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, numbered("d", 8, "0"))
 	a.apply(numbered("d", 8, "dismissed"))

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -65,6 +66,7 @@ func TestMove(t *testing.T) {
 }
 
 func TestMoveSurvivesKillsAndRaces(t *testing.T) {
+	needtest.Long(t, "kills the sync at each step")
 	t.Parallel()
 	w, a, b := pair(t, nil)
 	for step, killed := 1, true; killed; step++ {
@@ -96,6 +98,7 @@ func TestMoveSurvivesKillsAndRaces(t *testing.T) {
 }
 
 func TestAbandonedMoveCannotSplitTheFolder(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, files{"f": "0"})
 	abandoned, err := b.openTarget(t.Context(), []string{"notes"}, "abandoned", "new secret", true)
@@ -113,6 +116,7 @@ func TestAbandonedMoveCannotSplitTheFolder(t *testing.T) {
 }
 
 func TestMoveRefusals(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})
 	w.stream, w.key = "unrelated", nil

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -74,6 +75,7 @@ func expensiveKeyEntry(original []byte) []byte {
 }
 
 func TestForeignEntriesEndNoFolder(t *testing.T) {
+	needtest.Long(t, "is slow")
 	inBothFormats(t, func(t *testing.T, w *world) {
 		a, b := w.pair(files{"f": "first", "deleted": "x"})
 		a.apply(files{"deleted": gone})
@@ -135,6 +137,7 @@ func TestForeignEntriesEndNoFolder(t *testing.T) {
 }
 
 func TestLargestForeignEntryIsReadOnce(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	w, a, _ := pair(t, nil)
 	w.appendForeign(0, make([]byte, protocol.MaxEntry))
@@ -250,6 +253,7 @@ func TestCleanupPassesForeignEntries(t *testing.T) {
 }
 
 func TestMovePassesForeignEntries(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	inBothFormats(t, func(t *testing.T, w *world) {
 		a, b := w.pair(files{"f": "0"})
 		w.appendForeign(1, []byte("hello"))

@@ -12,6 +12,8 @@ import (
 
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/internal/needtest"
 )
 
 const databaseVariable = "HEARTH_TEST_DATABASE"
@@ -218,6 +220,7 @@ func TestIdleOpenDatabaseIsNotReplaced(t *testing.T) {
 }
 
 func TestRollbackJournals(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	_, a, b := pair(t, nil)
 	want := ""

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -70,6 +71,7 @@ func wantStored(c *computer, contents ...string) {
 }
 
 func TestRestoreKeepsALastCopy(t *testing.T) {
+	needtest.Long(t, "is slow")
 	forEachLoss(t, func(t *testing.T, _ *world, a, _ *computer, lose func(string)) {
 		lose("second")
 		_, err := Restore(t.Context(), a.o, "doc", 1)
@@ -96,6 +98,7 @@ func TestLastCopyIsUploadedBeforeItGoes(t *testing.T) {
 }
 
 func TestResolveConflictKeepsALastCopy(t *testing.T) {
+	needtest.Long(t, "is slow")
 	forEachLoss(t, func(t *testing.T, _ *world, a, b *computer, lose func(string)) {
 		name := conflicted(t, a, b, "doc").Copy.Path
 		lose("from a")
@@ -253,6 +256,7 @@ func TestDeletionsShareOneCheck(t *testing.T) {
 }
 
 func TestLocalFileReplacesALostHead(t *testing.T) {
+	needtest.Long(t, "is slow")
 	forEachLoss(t, func(_ *testing.T, w *world, a, b *computer, lose func(string)) {
 		a.apply(files{"doc": "lost edit"})
 		lose("lost edit")

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 func TestCanceledLeaveOffKeepsSyncing(t *testing.T) {
@@ -22,6 +24,7 @@ func TestCanceledLeaveOffKeepsSyncing(t *testing.T) {
 }
 
 func TestLeaveOffThatFreesNothingKeepsSyncing(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	_, a, b := pair(t, files{"note": "0", "V/empty": emptyDir})
 	want := files{"note": "0", "V/empty": emptyDir, "V/film": randomText(heldSize + 1)}
@@ -104,6 +107,7 @@ func TestRestoreNamesDroppedFilesThatAreLeftOff(t *testing.T) {
 }
 
 func TestLeaveOffRepairsWhatItCannotReadBack(t *testing.T) {
+	needtest.Long(t, "is slow")
 	forEachLoss(t, func(_ *testing.T, w *world, a, _ *computer, lose func(string)) {
 		want := files{"doc": "second", "V/damaged": "1", "V/beside": "2"}
 		a.write(want)

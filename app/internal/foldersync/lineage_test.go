@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 // clone copies the folder and its state to another computer, as a migration tool does.
@@ -46,6 +48,7 @@ func TestClonedComputer(t *testing.T) {
 }
 
 func TestBackupIsKept(t *testing.T) {
+	needtest.Long(t, "starts a relay for each case")
 	t.Parallel()
 	backup := files{"f": "good", "g": "good too"}
 	damage := files{"f": "garbage", "g": "more garbage"}

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -48,6 +49,10 @@ func TestModel(t *testing.T) {
 		} {
 			t.Run(fmt.Sprintf("seed=%d,%+v", seed, f), func(t *testing.T) {
 				t.Parallel()
+				if !f.transfers || !f.restores {
+					needtest.Long(t, "repeats the test with fewer kinds of faults")
+				}
+
 				w := newWorld(t)
 				w.format = f.format
 				m := &model{

@@ -3,6 +3,8 @@ package foldersync
 import (
 	"os"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // keepNamesake returns computers after a restore. b has kept Work/old/readme for two files that only a has.
@@ -23,6 +25,7 @@ func (w *world) keepNamesake() (a, b *computer, backup string) {
 }
 
 func TestNamesakeIsDeletedAgain(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	for name, change := range map[string]files{
 		"unchanged": nil,
 		"edited":    {"Archive/1/readme": "edit"},
@@ -47,6 +50,7 @@ func TestNamesakeIsDeletedAgain(t *testing.T) {
 }
 
 func TestNamesakeStays(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	for name, test := range map[string]struct {
 		do   func(w *world, a, b *computer)
 		want string
@@ -93,6 +97,7 @@ func TestNamesakeIsDeletedAfterSecondRestore(t *testing.T) {
 }
 
 func TestNamesakeIsDeletedDespiteKills(t *testing.T) {
+	needtest.Long(t, "kills the sync at each step")
 	t.Parallel()
 	for step, killed := 1, true; killed; step++ {
 		a, b, _ := newWorld(t).keepNamesake()

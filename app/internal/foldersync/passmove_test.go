@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 )
 
 // follow checks that a sync stops at a move, and follows that move.
@@ -34,6 +35,7 @@ func (w *world) moveAfterBackup() (a, b *computer, backup string) {
 }
 
 func TestRestoreFromBeforeMove(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	inBothFormats(t, func(_ *testing.T, w *world) {
 		a, b, backup := w.moveAfterBackup()
 		w.restore(backup)
@@ -51,6 +53,7 @@ func TestRestoreFromBeforeMove(t *testing.T) {
 }
 
 func TestRepeatedMoveSurvivesKills(t *testing.T) {
+	needtest.Long(t, "kills the sync at each step")
 	t.Parallel()
 	w := newWorld(t)
 	a, b, backup := w.moveAfterBackup()
@@ -67,6 +70,7 @@ func TestRepeatedMoveSurvivesKills(t *testing.T) {
 }
 
 func TestRestoreRightAfterMove(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, files{"Videos/v": "video"})
 	a.leaveOff(nil, "Videos")
@@ -81,6 +85,7 @@ func TestRestoreRightAfterMove(t *testing.T) {
 }
 
 func TestLaterComputerRepeatsTwoMoves(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w := newWorld(t)
 	a, b, backup := w.moveAfterBackup()
@@ -99,6 +104,7 @@ func TestLaterComputerRepeatsTwoMoves(t *testing.T) {
 }
 
 func TestWipeAfterMoveCannotSplitTheFolder(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w := newWorld(t)
 	a, b, _ := w.moveAfterBackup()
@@ -109,6 +115,7 @@ func TestWipeAfterMoveCannotSplitTheFolder(t *testing.T) {
 }
 
 func TestOtherMoveAfterRestoreCannotSplitTheFolder(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w := newWorld(t)
 	a, b, backup := w.moveAfterBackup()
@@ -125,6 +132,7 @@ func TestOtherMoveAfterRestoreCannotSplitTheFolder(t *testing.T) {
 }
 
 func TestRepeatedMoveSaysWhatItNeeds(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w := newWorld(t)
 	a, b, backup := w.moveAfterBackup()
@@ -148,6 +156,7 @@ func TestRepeatedMoveSaysWhatItNeeds(t *testing.T) {
 }
 
 func TestRepeatedMoveWaitsForRoomAndForHome(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	video := files{"Videos/v": randomText(20_000) + strings.Repeat("0", heldSize)}
 	w, a, _ := pair(t, nil)
@@ -181,6 +190,7 @@ func TestRepeatedMoveWaitsForRoomAndForHome(t *testing.T) {
 }
 
 func TestAnotherComputerRepeatsMoveAsAdvised(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, nil)
 	a.apply(files{"Videos/v": randomText(20_000) + strings.Repeat("0", heldSize)})
@@ -198,6 +208,7 @@ func TestAnotherComputerRepeatsMoveAsAdvised(t *testing.T) {
 }
 
 func TestRepeatedMoveNamesLostContent(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w := newWorld(t)
 	a, b, backup := w.moveAfterBackup()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -222,6 +223,7 @@ func TestRefusedUploadsStillDeliver(t *testing.T) {
 }
 
 func TestRelayThatKeepsLosingDataIsAnError(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})
 	a.crashPoint = func() { w.restore(t.TempDir()) }

@@ -6,10 +6,13 @@ import (
 	"os"
 	"slices"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // TestRenameNeverLeavesAComputerWithoutTheFile looks at the receiver after each step of both sides.
 func TestRenameNeverLeavesAComputerWithoutTheFile(t *testing.T) {
+	needtest.Long(t, "is slow")
 	inBothFormats(t, func(t *testing.T, w *world) {
 		content := randomText(1 << 20)
 		a, b := w.pair(files{"0/f": content})

@@ -3,6 +3,8 @@ package foldersync
 import (
 	"strings"
 	"testing"
+
+	"hearth/internal/needtest"
 )
 
 // wantFolder checks the files that a new computer gets.
@@ -23,6 +25,7 @@ func (c *computer) wantDropped(part string) {
 }
 
 func TestRestoreKeepsFilesThatWereRenamedAndLeftOff(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	moved := files{"Camera": gone, "Archive/2025/photo": "1"}
 	for name, test := range map[string]struct {
 		changes []files // each is synced
@@ -62,6 +65,7 @@ func TestRestoreKeepsFilesThatWereRenamedAndLeftOff(t *testing.T) {
 
 // A name alone does not prove a move, so the backup's file stays at its old path.
 func TestRestoreKeepsNamesakesOfDroppedFiles(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	before := files{"Tax/2024/return": "24", "Tax/2025/return": "25", "Tax/deleted": "x"}
 	edited := files{"Archive/Tax/2024/return": "24 filed", "Archive/Tax/2025/return": "25 filed"}
 	for name, changes := range map[string][]files{ // each is synced
@@ -104,6 +108,7 @@ func archivePhoto(t *testing.T) (w *world, a, b *computer, backup string) {
 }
 
 func TestReplaySurvivesKills(t *testing.T) {
+	needtest.Long(t, "kills the sync at each step")
 	t.Parallel()
 	for step, killed := 1, true; killed; step++ {
 		w, a, _, backup := archivePhoto(t)
@@ -158,6 +163,7 @@ func TestReplayLeavesPurgedContentOut(t *testing.T) {
 }
 
 func TestReplayTakesContentFromBeforeAMove(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, files{"photo": "1", "Archive/old": "2"})
 	a.leaveOff(nil, "Archive")
@@ -175,6 +181,7 @@ func TestReplayTakesContentFromBeforeAMove(t *testing.T) {
 }
 
 func TestRestoreKeepsRenamedFilesThatAreNotSyncedHere(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	t.Parallel()
 	for _, reason := range []string{"ignored", "too large"} {
 		w, a, _ := pair(t, files{"photo": "12"})
@@ -213,6 +220,7 @@ func TestRestoredVersionOfLeftOffFileReachesTheFolder(t *testing.T) {
 }
 
 func TestWarningEndsForFilesThatChangedElsewhere(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	for name, change := range map[string]files{
 		"renamed": {"Photos/new": gone, "Photos/Rome/photo": "1"},
 		"deleted": {"Photos/new": gone},

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/relay/client"
 )
 
@@ -50,6 +51,7 @@ func (c *computer) moveWithoutKeys(w *world, stream string) {
 }
 
 func TestHistoryOutlivesMoves(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	inBothFormats(t, func(t *testing.T, w *world) {
 		original := files{"photo": randomText(600_000), "d/note": "first", "edited": "1"}
 		a, _ := w.pair(original)
@@ -100,6 +102,7 @@ func TestHistoryOutlivesMoves(t *testing.T) {
 }
 
 func TestOldPassphraseOpensEarlierMoves(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "1"})
 	a.apply(files{"f": "2"})
@@ -152,6 +155,7 @@ func TestStateHoldsNoEarlierKeyInTheClear(t *testing.T) {
 }
 
 func TestThiefDeletesEverythingAndMoves(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	inBothFormats(t, func(t *testing.T, w *world) {
 		original := numbered("d", 6, "good")
 		thief, online := w.pair(original)
@@ -210,6 +214,7 @@ func TestJoinEndedRefusals(t *testing.T) {
 }
 
 func TestRestoreFromRetiredBlob(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	for _, moves := range []bool{false, true} {
 		original := files{"photo": randomText(100_000)}

@@ -14,6 +14,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/client"
@@ -247,6 +248,7 @@ func TestForgedFolderGetsNoFile(t *testing.T) {
 }
 
 func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
+	needtest.Long(t, "starts a relay for each case")
 	t.Parallel()
 	entries := "/v1/streams/" + recovery.Stream + "/entries"
 	for name, test := range map[string]struct {
@@ -307,6 +309,7 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 }
 
 func TestRecoveryFileFollowsMoves(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	inBothFormats(t, func(t *testing.T, w *world) {
 		a, _ := w.pair(files{"deleted": "x"})
 		a.apply(files{"deleted": gone, "kept": "1"})
@@ -334,6 +337,7 @@ func TestRecoveryFileFollowsMoves(t *testing.T) {
 
 // The start entry of a move by an earlier release lacks the old key, so the entry carries it.
 func TestEntryCarriesKeysThatOnlyTheComputerHas(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, files{"deleted": "x"})
 	a.apply(files{"deleted": gone})
@@ -347,6 +351,7 @@ func TestEntryCarriesKeysThatOnlyTheComputerHas(t *testing.T) {
 }
 
 func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
+	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, files{"a": "1"})
 	lost := w.protect(b) // the computer that moves has chosen nothing

@@ -82,6 +82,7 @@ func TestServedWaitsForTheHistory(t *testing.T) {
 }
 
 func TestServedWaitsUntilALargeFileCanSync(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	_, a, _ := pair(t, nil)
 	start := time.Now()
@@ -114,6 +115,7 @@ func TestServedMakesNoCopyOfACopy(t *testing.T) {
 }
 
 func TestServedMassDeletionCanBeUndone(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	photos := numbered("photos", 60, "photo")
 	_, a, b := pair(t, photos)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
+	"hearth/internal/needtest"
 )
 
 func wantNames(t *testing.T, what string, got []string, want ...string) {
@@ -17,6 +18,7 @@ func wantNames(t *testing.T, what string, got []string, want ...string) {
 }
 
 func TestUndoLeavesLaterEdits(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	for _, editor := range []string{"another computer", "one of the same name", "the same computer"} {
 		original := numbered("overwritten", 8, "good")
@@ -88,6 +90,7 @@ func TestUndoOfOneChange(t *testing.T) {
 }
 
 func TestRestoreOfDirectoryKeepsFilesMovedIntoIt(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	_, a, b := pair(t, files{
 		"Inbox/wedding.jpg": "wedding", "Inbox/slow.jpg": "slow", "Inbox/edited.jpg": "raw", "Inbox/over.jpg": "over", "Inbox/copied.jpg": "copied",
@@ -116,6 +119,7 @@ func TestRestoreOfDirectoryKeepsFilesMovedIntoIt(t *testing.T) {
 }
 
 func TestRewindPassesDirectoryThatCannotBeDeleted(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	secret := randomText(100_000)
 	w, a, b := pair(t, files{"f": "0"})

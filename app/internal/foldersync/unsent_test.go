@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"hearth/internal/needtest"
 )
 
 // wantOnlyHere syncs and checks that the one problem is a notice that needs the user.
@@ -75,6 +77,7 @@ func TestMoveIntoDirectoryLeftOff(t *testing.T) {
 }
 
 func TestIgnoredFilesThatRelayHasLost(t *testing.T) {
+	needtest.Long(t, "restarts the relay from a backup")
 	t.Parallel()
 	w, a, _ := pair(t, files{"Videos/old": "0"})
 	backup := w.backUp()
@@ -96,6 +99,7 @@ func TestIgnoredFilesThatRelayHasLost(t *testing.T) {
 }
 
 func TestIgnoredDirectoriesStayQuiet(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	synced := make(files)
 	changed := files{ignoreName: "node_modules\ncache", "node_modules/f": "1"}
@@ -141,6 +145,7 @@ func TestLibrariesStayLocal(t *testing.T) {
 
 // The rules include the library at first, as earlier releases do.
 func TestSyncedLibraryIsNotDeleted(t *testing.T) {
+	needtest.Long(t, "is slow")
 	t.Parallel()
 	const dir = "Pictures/" + library
 	want := files{dir + "/originals/1": "1"}
