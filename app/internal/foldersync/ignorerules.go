@@ -178,6 +178,10 @@ func (r *ignoreRules) checkWithinNAS(name string, isDir bool) error {
 	return inherited
 }
 
+func (r *ignoreRules) isWithinNAS(name string, isDir bool) bool {
+	return r.checkWithinNAS(name, isDir) != nil
+}
+
 // checkDefaults returns the reason why a default rule excludes name, or nil.
 func (s scope) checkDefaults(name string, isDir bool) (err error) {
 	if err := s.checkNAS(name, isDir); err != nil {

@@ -79,7 +79,7 @@ func listDirectories(x *index, t *tree) (Listing, error) {
 	}
 
 	err = x.heads(func(head record) error {
-		if head.Kind == kindNone || rules.checkWithinNAS(head.Path, head.Kind == kindDir) != nil {
+		if head.Kind == kindNone || rules.isWithinNAS(head.Path, head.Kind == kindDir) {
 			return nil
 		}
 

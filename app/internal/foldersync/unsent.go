@@ -128,7 +128,7 @@ func (u unsentSearch) find(ctx context.Context, dir, disk string) (files []strin
 		case isGone(readErr):
 		case readErr != nil:
 			files = append(files, relative)
-		case isScratch(name, info.IsDir()), u.ignore.checkWithinNAS(name, info.IsDir()) != nil, isBackup(u.tree, onDisk):
+		case isScratch(name, info.IsDir()), u.ignore.isWithinNAS(name, info.IsDir()), isBackup(u.tree, onDisk):
 			if info.IsDir() {
 				return fs.SkipDir
 			}

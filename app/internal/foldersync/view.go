@@ -231,7 +231,7 @@ func (v *view) belongs(head record) bool {
 	if head.Kind == kindNone || v.rules.scopes["."].ignoresEverywhere(head.Path, isDir) {
 		return false
 	}
-	if v.rules.checkWithinNAS(head.Path, isDir) != nil {
+	if v.rules.isWithinNAS(head.Path, isDir) {
 		return false
 	}
 
