@@ -14,7 +14,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/diskspace"
+	"hearth/internal/cause"
 	"hearth/internal/needtest"
 	"hearth/relay"
 )
@@ -115,7 +115,7 @@ func TestFileSystemWithoutMmap(t *testing.T) {
 		{"/used", "sync state", join(notes)},
 	} {
 		out, err := run(pool+test.data, test.args...)
-		explained := strings.Contains(out, test.database) && strings.Contains(out, diskspace.ErrNoMmap.Error())
+		explained := strings.Contains(out, test.database) && strings.Contains(out, cause.ErrNoMmap.Error())
 		if err == nil || !explained || strings.Contains(out, "--forget") {
 			t.Errorf("%s in %s: got %v and %s", test.args[0], test.data, err, out)
 		}

@@ -18,7 +18,6 @@ import (
 	"hearth/app/internal/link"
 	"hearth/internal/admin"
 	"hearth/internal/cause"
-	"hearth/internal/diskspace"
 	"hearth/internal/problem"
 	"hearth/internal/wake"
 	"hearth/relay/client"
@@ -317,7 +316,7 @@ func (f *folder) fail(err error) {
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
 			"Files that left the folder while it was syncing count as deleted, and History restores them"
-	case errors.Is(err, foldersync.ErrDataFull), errors.Is(err, diskspace.ErrNoMmap):
+	case errors.Is(err, foldersync.ErrDataFull), errors.Is(err, cause.ErrNoMmap):
 	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
 		message += ". To start over, remove the folder here and join it again"
 	}

@@ -9,7 +9,7 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/cause"
 )
 
 // errSplit contains its cure, because a saved problem has no hint.
@@ -22,7 +22,7 @@ var ErrIndexDamaged = errors.New("this computer's index of the folder is damaged
 // indexError wraps an error of the index's database in [ErrState].
 func indexError(err error) error {
 	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
-		return fmt.Errorf("%w in the data folder: %w", ErrState, diskspace.ErrNoMmap)
+		return fmt.Errorf("%w in the data folder: %w", ErrState, cause.ErrNoMmap)
 	}
 
 	code := sqlite.ErrCode(err).ToPrimary()

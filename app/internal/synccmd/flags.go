@@ -14,7 +14,6 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/appstate"
 	"hearth/internal/cause"
-	"hearth/internal/diskspace"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 )
@@ -100,7 +99,7 @@ var hints = []struct {
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
 	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local". Left-off directories are not uploaded`},
 	{foldersync.ErrDataFull, "choose files outside the synced folders: deleting a synced file deletes it on all computers"},
-	{diskspace.ErrNoMmap, "move the data folder, and name it with --data; the synced folder can stay where it is"},
+	{cause.ErrNoMmap, "move the data folder, and name it with --data; the synced folder can stay where it is"},
 	{foldersync.ErrIndexDamaged, "check the data folder's disk, and " + startOver},
 	{foldersync.ErrState, "make room on the data folder's disk, or for a clean-up in the system's temporary folder. If neither is full or read-only, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder or if an app uses this one. If the stream was created again, " +

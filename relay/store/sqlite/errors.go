@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/cause"
 	"hearth/relay/store"
 
 	"zombiezen.com/go/sqlite"
@@ -86,7 +86,7 @@ func (e *AccessError) Unwrap() error { return e.Err }
 // openError classifies an error from opening a database.
 func openError(path string, err error) error {
 	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
-		err = diskspace.ErrNoMmap
+		err = cause.ErrNoMmap
 	}
 
 	switch sqlite.ErrCode(err).ToPrimary() {
@@ -102,7 +102,7 @@ func openError(path string, err error) error {
 // wrapError adds context to a statement's error. SQLITE_FULL becomes a *store.FullError.
 func wrapError(action string, err error) error {
 	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
-		err = diskspace.ErrNoMmap
+		err = cause.ErrNoMmap
 	}
 
 	switch sqlite.ErrCode(err).ToPrimary() {

@@ -15,7 +15,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/cause"
 	"hearth/relay/durable"
 )
 
@@ -187,7 +187,7 @@ func (f *File) wrap(err error) error {
 		return nil
 	}
 	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
-		err = diskspace.ErrNoMmap
+		err = cause.ErrNoMmap
 	}
 	return fmt.Errorf("state file %s: %w", f.path, err)
 }
