@@ -23,6 +23,9 @@ import (
 var (
 	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 	hookURL    = regexp.MustCompile(`https?://\S+/hooks/hook_[0-9a-f]{64}`)
+
+	// serviceHost matches the hosts that the recipes call.
+	serviceHost = regexp.MustCompile(`homeassistant\.local:8123|192\.168\.[\d.:]+`)
 )
 
 // recipes is a computer on which a test pastes sections of docs/recipes.md.
@@ -30,7 +33,8 @@ type recipes struct {
 	t         *testing.T
 	dir       string // data folder and working directory
 	namespace string // network namespace, if any
-	service   string // address of the mock that replaces ntfy and Home Assistant
+	service   string // address of the mock that replaces ntfy, Home Assistant and switches
+	killRelay func()
 
 	mu       sync.Mutex
 	requests []string // to the mock, as text
@@ -49,8 +53,13 @@ func startRecipes(t *testing.T) *recipes {
 	}))
 	t.Cleanup(mock.Close)
 	r.service = mock.Listener.Addr().String()
-	t.Cleanup(startRelay(t, r.dir))
+	r.startRelay()
 	return r
+}
+
+func (r *recipes) startRelay() {
+	r.killRelay = startRelay(r.t, r.dir)
+	r.t.Cleanup(r.killRelay)
 }
 
 func (r *recipes) check(err error) {
@@ -87,9 +96,9 @@ func (r *recipes) blocks(title string, edits ...string) (blocks []string) {
 	_, section, _ := strings.Cut(string(page), "\n## "+title+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 
-	replacer := strings.NewReplacer(append(edits, "homeassistant.local:8123", r.service)...)
+	replacer := strings.NewReplacer(edits...)
 	for _, m := range shellBlock.FindAllStringSubmatch(section, -1) {
-		blocks = append(blocks, replacer.Replace(m[1]))
+		blocks = append(blocks, serviceHost.ReplaceAllString(replacer.Replace(m[1]), r.service))
 	}
 	return blocks
 }
@@ -232,12 +241,24 @@ func TestRecipeDoorLeftOpen(t *testing.T) {
 	r.shell(`curl -fsS "$1?type=door.closed&door=back"`, url)
 	r.shell(`curl -fsS "$1?type=door.opened&door=front"`, url)
 	r.wantAlerts(1, "The front door has been open")
-	apptest.Eventually(t, "the back door counts as closed", func() bool {
-		return strings.Contains(r.shell("hearth follow house --type door.closed.long --once"), "back")
-	})
 	if got := r.countAlerts("back door"); got != 0 {
 		t.Errorf("got %d alerts about the closed door", got)
 	}
+}
+
+// Package relay tests what these rules do over time.
+func TestRecipesWithoutHooks(t *testing.T) {
+	r := startRecipes(t)
+	for _, title := range []string{"A washer has finished", "Motion light", "A sensor is silent", "On and off at set times"} {
+		block := r.blocks(title)[0]
+		out := r.shell("set -e; exec 2>&1\n" + block + block)
+		if strings.Contains(out, "warning") {
+			t.Errorf("%s has a warning:\n%s", title, out)
+		}
+	}
+
+	r.shell(`hearth publish mqtt '{"type": "zigbee2mqtt/hall_motion", "data": {"occupancy": true}}'`)
+	r.wantRequest("GET /rpc/Switch.Set?id=0&on=true ")
 }
 
 func TestRecipeAlertmanager(t *testing.T) {
@@ -278,8 +299,8 @@ func TestRecipesCombined(t *testing.T) {
 	r.paste("Alertmanager", "[]", "[phone]")
 	r.paste("Sensor threshold", "[]", "[phone]")
 
-	// If the cold reading fired, the throttle would drop the warm one.
-	r.wantRequest("The freezer is at -4.5 °C.")
+	r.wantRequest("Freezer is warm", "The freezer is at -4.5 °C.")
+	r.wantRequest("Freezer is cold again", "The freezer is at -18 °C.")
 	r.shell(`curl -fsS -d 'Still here.' "$1"`, hookURL.FindString(message))
 	r.wantRequest("Still here.")
 	r.runJob(backup, "exit 1")
