@@ -118,7 +118,7 @@ HEADLESS := linux/amd64 linux/arm64 windows/amd64 darwin/arm64
 # The packages whose files depend on the headless tag.
 HEADLESS_PACKAGES = $(sort $(dir $(shell grep -rl --include='*.go' '^//go:build.*headless' ./app)))
 
-# Runs nginx, Alertmanager and Avahi, which tests use without installing them.
+# Runs nginx, Alertmanager, Mosquitto and Avahi, which tests use without installing them.
 SERVERS := $(CURDIR)/.cache/servers
 
 PYTHON := $(CURDIR)/.cache/python
@@ -318,11 +318,12 @@ fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) '$(FUZZ)' -trimpath -vet=off -tags $(TEST_TAGS)
 
 .PHONY: interop
-interop: build build-js test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, SeaweedFS, rclone and Joplin; needs root
+interop: build build-js test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, Mosquitto, SeaweedFS, rclone and Joplin; needs root
 	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
 	$(if $(INTEROP),scripts/interop.sh bin/hearth $(INTEROP))
 	ntfy=$$(scripts/conda-tool.sh ntfy 2.21.0 ntfy HEARTH_NTFY) && HEARTH_NTFY=$$ntfy HEARTH_BIN=$(CURDIR)/bin/hearth \
 		go test $(TEST_FLAGS) -count 1 -run Ntfy ./app/internal/server ./app/internal/windowtest
+	HEARTH_MOSQUITTO_DIR='$(SERVERS)' go test $(TEST_FLAGS) -count 1 -run Mosquitto ./app
 	weed=$$($(FIND_WEED)) && rclone=$$($(FIND_RCLONE)) && \
 		HEARTH_WEED=$$weed HEARTH_RCLONE=$$rclone HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 -run SeaweedFS ./app
 	$(MAKE) --no-print-directory interop-phones

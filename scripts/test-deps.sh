@@ -9,10 +9,10 @@ set -euo pipefail
 link=$1
 
 # Python, disks, namespaces, a display, a browser, WebDAV clients and shells.
-tools=(python3 python3-venv git curl exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip
+tools=(python3 python3-venv git curl jq exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip
 	imagemagick tesseract-ocr libgl1-mesa-dri fonts-dejavu-core dbus-daemon chromium libnss3-tools litmus rclone zsh fish)
-servers=(avahi-daemon avahi-utils nginx prometheus-alertmanager)
-programs=(avahi-daemon avahi-browse nginx prometheus-alertmanager)
+servers=(avahi-daemon avahi-utils mosquitto mosquitto-clients nginx prometheus-alertmanager)
+programs=(avahi-daemon avahi-browse mosquitto mosquitto_pub mosquitto_sub nginx prometheus-alertmanager)
 
 # Chromium depends on a session bus. Debian's default one brings systemd and the system bus.
 if [[ ! -e /usr/lib/systemd/user/dbus.socket ]]; then
