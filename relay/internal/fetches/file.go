@@ -19,7 +19,7 @@ import (
 // Long polls change the times all day, so times alone are saved less often, to spare the disk.
 const (
 	saveInterval     = time.Minute
-	timeSaveInterval = time.Hour
+	timeSaveInterval = datadir.IdleSaveInterval
 )
 
 // file is the state of the saved table.
@@ -27,7 +27,6 @@ type file struct {
 	path    string
 	logger  *slog.Logger
 	saved   counts
-	savedAt time.Time
 	failing bool
 }
 
@@ -41,7 +40,7 @@ type Store interface {
 func Load(ctx context.Context, dir string, s Store, logger *slog.Logger) *Table {
 	t := &Table{
 		rows: make(map[rowID]*Row),
-		file: file{path: filepath.Join(dir, datadir.FetchesFile), logger: logger, savedAt: time.Now()},
+		file: file{path: filepath.Join(dir, datadir.FetchesFile), logger: logger},
 	}
 
 	rows := appstate.ReadOptional[[]Row](dir, datadir.FetchesFile, logger)
@@ -65,12 +64,15 @@ func Load(ctx context.Context, dir string, s Store, logger *slog.Logger) *Table 
 
 // Run saves the table periodically until ctx is done.
 func (t *Table) Run(ctx context.Context) {
+	idle := time.Tick(timeSaveInterval)
 	for tick := time.Tick(saveInterval); ; {
 		select {
 		case <-ctx.Done():
 			return
+		case <-idle:
+			t.Save()
 		case <-tick:
-			if t.currentCounts().advances != t.file.saved.advances || time.Since(t.file.savedAt) >= timeSaveInterval {
+			if t.currentCounts().advances != t.file.saved.advances || t.file.failing {
 				t.Save()
 			}
 		}
@@ -94,7 +96,6 @@ func (t *Table) Save() {
 
 	if err == nil {
 		t.file.saved = current
-		t.file.savedAt = time.Now()
 	} else if !t.file.failing {
 		t.file.logger.Warn("cannot save what the devices have fetched", "error", err)
 	}

@@ -15,10 +15,12 @@ import (
 	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
 	"hearth/relay/store"
 )
 
-// saveInterval is how often usage is saved, and so how much of it a crash can lose.
+// saveInterval is how often usage is saved, and so how much of it a crash can lose. Times that
+// only idle polls have changed wait for [datadir.IdleSaveInterval].
 const saveInterval = 5 * time.Minute
 
 // Store persists keys.
@@ -57,7 +59,8 @@ type entry struct {
 	grant        *access.Grant
 	adminGrant   *access.Grant // of the administrator key; nil if there is none
 	startTraffic uint64        // traffic before the grant was created
-	unsaved      bool          // key differs from the store
+	unsaved      bool          // key differs from the store and must be saved soon
+	polled       bool          // key has later times of use than the store
 }
 
 // Open loads the keys in s. The keyring calls changed after each change, with its lock
@@ -124,7 +127,10 @@ func (e *entry) updateUsage() int {
 	seen, traffic, waiting := e.grant.Usage()
 	traffic += e.startTraffic
 	if !seen.IsZero() && (!seen.Equal(e.key.LastSeen) || traffic != e.key.Traffic) {
-		e.key.LastSeen, e.key.Traffic, e.unsaved = seen, traffic, true
+		e.unsaved = e.unsaved || traffic != e.key.Traffic || e.key.LastSeen.IsZero()
+		e.polled = true
+		e.key.LastSeen = seen
+		e.key.Traffic = traffic
 	}
 	return waiting
 }
@@ -293,7 +299,7 @@ func (k *Keyring) save(ctx context.Context) error {
 	var keys []store.AccessKey
 	for _, e := range k.entries {
 		e.updateUsage()
-		if e.unsaved {
+		if e.unsaved || e.polled {
 			keys = append(keys, e.key)
 		}
 	}
@@ -305,17 +311,36 @@ func (k *Keyring) save(ctx context.Context) error {
 	}
 	for _, e := range k.entries {
 		e.unsaved = false
+		e.polled = false
 	}
 	return nil
+}
+
+// isIdle reports whether polls are the only unsaved changes.
+func (k *Keyring) isIdle() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, e := range k.entries {
+		e.updateUsage()
+		if e.unsaved {
+			return false
+		}
+	}
+	return true
 }
 
 // Run saves usage and unsaved revocations periodically, and once more when ctx ends.
 func (k *Keyring) Run(ctx context.Context, logger *slog.Logger) {
 	ticker := time.NewTicker(saveInterval)
 	defer ticker.Stop()
+	idle := time.Tick(datadir.IdleSaveInterval)
 	for running := true; running; {
 		select {
 		case <-ticker.C:
+			if k.isIdle() {
+				continue
+			}
+		case <-idle:
 		case <-ctx.Done():
 			running = false
 		}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"hearth/relay/access"
@@ -107,4 +108,52 @@ func TestRevokeOnFullDisk(t *testing.T) {
 	if keys, _ := s.AccessKeys(t.Context()); keys[0].Revoked.IsZero() {
 		t.Error("the revocation was not saved at shutdown")
 	}
+}
+
+func TestOnlyIdleUsageIsSavedLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k, s, key := setUp(t)
+		grant := k.entries[0].grant
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		go k.Run(ctx, slog.New(slog.DiscardHandler))
+
+		poll := func() {
+			grant.Admit()
+			k.RecordSync(ctx, key.ID)
+		}
+		revokeOnFullDisk := func() {
+			s.err = errors.New("disk full")
+			k.RevokeKey(ctx, key.ID)
+			k.mu.Lock()
+			defer k.mu.Unlock()
+			s.err = nil
+		}
+		for _, step := range []struct {
+			name  string
+			act   func()
+			wait  time.Duration
+			saved bool
+		}{
+			{"first use", func() { grant.Admit() }, saveInterval, true},
+			{"first sync", poll, 0, true},
+			{"poll", poll, 6 * time.Hour, false},
+			{"later poll", poll, 2 * time.Hour, true},
+			{"traffic", func() { grant.AddTraffic(1) }, saveInterval, true},
+			{"revocation", revokeOnFullDisk, saveInterval, true},
+			{"closed connection", grant.Watch(func() {}), saveInterval, false},
+			{"stop", stop, 0, true},
+		} {
+			step.act()
+			time.Sleep(step.wait + time.Second)
+			synctest.Wait()
+
+			stored, _ := s.AccessKeys(t.Context())
+			current, _ := k.Keys(t.Context())
+			current[0].Waiting = 0
+			if saved := Describe(stored[0]) == current[0]; saved != step.saved {
+				t.Errorf("%s: saved = %v after %v", step.name, saved, step.wait)
+			}
+		}
+	})
 }

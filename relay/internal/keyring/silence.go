@@ -37,10 +37,11 @@ func (k *Keyring) RecordSync(ctx context.Context, id string) (saved bool, err er
 	before := e.key.Sync
 	now := storedTime(clock.Now())
 	e.key.Sync = store.KeySync{Last: now, Counted: now, Muted: before.Muted}
-	e.unsaved = true
 	if before.Days == 0 && !before.Counted.IsZero() {
+		e.polled = true
 		return false, nil
 	}
+	e.unsaved = true
 	return true, k.save(ctx)
 }
 

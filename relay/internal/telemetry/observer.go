@@ -73,13 +73,24 @@ func (o *Observer) Refusals() []console.Refusal { return o.refusals.recent() }
 // RefusalCount returns the number of refusals since startup.
 func (o *Observer) RefusalCount() uint64 { return o.refusals.count() }
 
-// countRead counts a page of entries or events.
-func (o *Observer) countRead(v access.Client, stream string, bytes int, took time.Duration) {
+// countRead counts a page of entries or events. An empty page is a poll, and like a long poll no
+// traffic of the key.
+func (o *Observer) countRead(v access.Client, stream string, count, bytes int, took time.Duration) {
 	o.activity.recordRead(time.Now(), clientAddr(v), v.Key, stream)
-	v.Grant.AddTraffic(bytes)
+	if count > 0 {
+		v.Grant.AddTraffic(bytes)
+	}
 	o.metrics.reads.Inc()
 	o.metrics.bytesRead.Add(float64(bytes))
 	o.metrics.readTime.Observe(took.Seconds())
+}
+
+// readLevel returns the log level for a page of count entries. Logging each poll would keep the disk awake.
+func readLevel(count int, err error) slog.Level {
+	if count == 0 && err == nil {
+		return slog.LevelDebug
+	}
+	return slog.LevelInfo
 }
 
 // recordRefusal records a refusal. cause is logged and may hold details that the client

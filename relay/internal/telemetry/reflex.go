@@ -76,7 +76,7 @@ func (o *Observer) Commanded(ctx context.Context, v access.Client, ref store.Ref
 
 // Paged implements [reflexhttp.Observer].
 func (o *Observer) Paged(ctx context.Context, v access.Client, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error) {
-	o.countRead(v, ref.Name, bytes, took)
+	o.countRead(v, ref.Name, p.Count, bytes, took)
 	o.metrics.eventsRead.Add(float64(p.Count))
 	attrs := []slog.Attr{
 		slog.String("client", clientAddr(v)), slog.String("space", ref.Space), slog.String("stream", ref.Name),
@@ -85,7 +85,7 @@ func (o *Observer) Paged(ctx context.Context, v access.Client, ref store.Ref, p 
 	if err != nil {
 		attrs = append(attrs, slog.Any("broken_off", err))
 	}
-	o.logger.LogAttrs(ctx, slog.LevelInfo, "read events", attrs...)
+	o.logger.LogAttrs(ctx, readLevel(p.Count, err), "read events", attrs...)
 }
 
 // Following implements [reflexhttp.Observer].

@@ -33,7 +33,7 @@ func (o *Observer) Wrote(ctx context.Context, v access.Client, ref store.Ref, w 
 
 // Read implements [streamhttp.Observer].
 func (o *Observer) Read(ctx context.Context, v access.Client, ref store.Ref, p store.Page, bytes int, took time.Duration, err error) {
-	o.countRead(v, ref.Name, bytes, took)
+	o.countRead(v, ref.Name, p.Count, bytes, took)
 	o.metrics.entriesRead.Add(float64(p.Count))
 	attrs := []slog.Attr{
 		slog.String("client", clientAddr(v)), slog.String("space", ref.Space), slog.String("stream", ref.Name),
@@ -42,7 +42,7 @@ func (o *Observer) Read(ctx context.Context, v access.Client, ref store.Ref, p s
 	if err != nil {
 		attrs = append(attrs, slog.Any("broken_off", err))
 	}
-	o.logger.LogAttrs(ctx, slog.LevelInfo, "read", attrs...)
+	o.logger.LogAttrs(ctx, readLevel(p.Count, err), "read", attrs...)
 }
 
 // BlobTransferred records a put or get of a blob.
