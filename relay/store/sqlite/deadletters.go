@@ -17,7 +17,7 @@ func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.DeadLetterF
 		}
 		p := bind(conn.Prep(`SELECT l.number, r.name, l.seq, coalesce(l.run, ''), l.error, l.reason, l.at
 			FROM letter l INDEXED BY ` + index + ` CROSS JOIN rule r ON r.key = l.rule
-			WHERE ` + where + ` AND l.number < ? ORDER BY l.number DESC LIMIT ?`)).int(stream)
+			WHERE ` + where + ` AND l.number < ? ORDER BY l.number DESC LIMIT ?+0`)).int(stream)
 		if f.Rule != "" {
 			p.int(rule)
 		}

@@ -43,6 +43,9 @@ func (c *connection) hasVersion(version int) bool { return c.version >= version 
 // Prep returns a cached prepared statement. It replaces Conn.Prep, which clears the
 // bindings and so makes SQLite prepare the statement again, at five times the cost of a
 // stream lookup. On failure, it panics with a *prepareError; see recoverPrepareError.
+//
+// SQLite also prepares a statement again if its planner has read a parameter, as for a LIMIT or
+// a partial index. Frequent queries prevent that with "?+0".
 func (c *connection) Prep(query string) *sqlite.Stmt {
 	stmt, ok := c.prepared[query]
 	if !ok {

@@ -51,7 +51,7 @@ func (r *Reader) RuleHistory(ctx context.Context, space, rule string, before uin
 			return &store.UnknownRuleError{Space: space, Name: rule}
 		}
 		return bind(conn.Prep(`SELECT ` + ruleColumns + ` FROM space p JOIN rule r ON r.space = p.key JOIN version v ON v.rule = r.key
-			WHERE p.name = ? AND r.name = ? AND v.version < ? ORDER BY v.version DESC LIMIT ?`)).
+			WHERE p.name = ? AND r.name = ? AND v.version < ? ORDER BY v.version DESC LIMIT ?+0`)).
 			text(space).text(rule).int(upperBound(before)).int(int64(limit)).each(func(c *columns) bool {
 			list = append(list, scanRule(c))
 			return true
@@ -210,7 +210,7 @@ func scanState(c *columns) store.ScopeState {
 func (r *Reader) DueStates(ctx context.Context, ref store.Ref, rule string, at time.Time, limit int) (list []store.ScopeState, err error) {
 	err = r.readStreamAutomations(ctx, "reading due states", ref, rule, func(conn *connection, stream, key int64) error {
 		return bind(conn.Prep(`SELECT scope, deadline, state FROM scope INDEXED BY scope_due
-			WHERE stream = ? AND rule = ? AND deadline > 0 AND deadline <= ? ORDER BY deadline, scope LIMIT ?`)).
+			WHERE stream = ? AND rule = ? AND deadline > 0 AND deadline <= ? ORDER BY deadline, scope LIMIT ?+0`)).
 			int(stream).int(key).time(at).int(int64(limit)).each(func(c *columns) bool {
 			list = append(list, scanState(c))
 			return true

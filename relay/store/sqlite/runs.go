@@ -26,7 +26,7 @@ const (
 	runByID = selectRuns + joinRuns + `WHERE f.stream = ? AND f.id = ?`
 
 	dueRuns = selectRuns + `INDEXED BY firing_due` + joinRuns + `WHERE f.stream = ? AND f.rule = ? AND f.due IS NOT NULL AND f.due <= ?
-		ORDER BY f.due, f.number LIMIT ?`
+		ORDER BY f.due, f.number LIMIT ?+0`
 
 	dueLater = `SELECT due FROM firing INDEXED BY firing_due WHERE stream = ? AND rule = ? AND due IS NOT NULL AND due > ? ORDER BY due LIMIT 1`
 
@@ -36,7 +36,7 @@ const (
 	unfinishedRuns = `SELECT p.name, s.name, r.name, f.runs
 		FROM (SELECT stream, rule, count(*) AS runs FROM firing INDEXED BY firing_unfinished WHERE status < 3 GROUP BY stream, rule) f` + joinRuns
 
-	leasedRuns = selectRuns + `INDEXED BY firing_running` + joinRuns + `WHERE f.status = 1 AND f.lease < ? ORDER BY f.lease, f.number LIMIT ?`
+	leasedRuns = selectRuns + `INDEXED BY firing_running` + joinRuns + `WHERE f.status = 1 AND f.lease < ? ORDER BY f.lease, f.number LIMIT ?+0`
 )
 
 // runQuery adapts a query that starts with selectRuns to a read-only database that
@@ -90,7 +90,7 @@ func (r *Reader) RuleRun(ctx context.Context, ref store.Ref, id string) (run sto
 // readRunDetails reads a run's checkpoint and its latest maxAttempts attempts, or all
 // attempts if maxAttempts is negative.
 func readRunDetails(conn *connection, run *store.RuleRun, maxAttempts int64) error {
-	err := bind(conn.Prep("SELECT number, started, ended, error, reason FROM attempt WHERE run = ? ORDER BY number DESC LIMIT ?")).
+	err := bind(conn.Prep("SELECT number, started, ended, error, reason FROM attempt WHERE run = ? ORDER BY number DESC LIMIT ?+0")).
 		uint(run.Number).int(maxAttempts).each(func(c *columns) bool {
 		run.Attempts = append(run.Attempts, store.Attempt{
 			Number: int(c.int()), Started: c.time(), Ended: c.time(), Error: c.text(), Reason: c.text(),
@@ -159,7 +159,7 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 		}
 	}
 	if status != nil {
-		where += " AND f.status = ?"
+		where += " AND f.status = ?+0"
 		if *status != store.Succeeded { // most runs succeed, so any index finds those quickly
 			index = "firing_with_status"
 			where += " AND f.status <> 4"
@@ -168,7 +168,7 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 	if f.Held {
 		where += " AND f.held = 1"
 	}
-	p := bind(conn.Prep(runQuery(conn, selectRuns) + "INDEXED BY " + index + joinRuns + "WHERE " + where + " AND f.number < ? ORDER BY f.number DESC LIMIT ?")).
+	p := bind(conn.Prep(runQuery(conn, selectRuns) + "INDEXED BY " + index + joinRuns + "WHERE " + where + " AND f.number < ? ORDER BY f.number DESC LIMIT ?+0")).
 		int(stream)
 	if f.Rule != "" {
 		p.int(rule)

@@ -145,7 +145,7 @@ func spacesFrom(conn *connection, from string) (names []string, err error) {
 func (r *Reader) appendStreams(list []store.Stream, conn *connection, after store.Ref, limit int) ([]store.Stream, error) {
 	stmt := conn.Prep(`SELECT ` + streamColumns + `
 		FROM space p JOIN stream s ON s.space = p.key
-		WHERE p.name = ? AND s.name > ? AND s.head > 0 ORDER BY s.name LIMIT ?`)
+		WHERE p.name = ? AND s.name > ? AND s.head > 0 ORDER BY s.name LIMIT ?+0`)
 	err := bind(stmt).text(after.Space).text(after.Name).int(int64(limit - len(list))).each(func(*columns) bool {
 		list = append(list, r.scanStream(stmt).Stream)
 		return true
