@@ -91,6 +91,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 		Changed: func(string) {
 			a.hasRules.Store(true)
 			a.runs.RulesChanged()
+			r.systemEvents.RulesChanged()
 		},
 	}
 	a.engine = engine.New(engineOptions)

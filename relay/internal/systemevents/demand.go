@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"hearth/internal/wake"
 )
 
 // A stream_moved event is as large as a sensor's reading, and most relays have no use for it. So
@@ -71,7 +73,33 @@ func (p *Publisher) addReader(ctx context.Context) {
 		<-ctx.Done()
 	case <-p.stopping:
 	case <-ctx.Done():
+		wake.Signal(p.demanded)
 	}
+}
+
+// RulesChanged makes Run ask HasRule again. It does not block.
+func (p *Publisher) RulesChanged() { wake.Signal(p.demanded) }
+
+// untilDue returns how long Run may sleep after a flush. It is 0 unless only held reports are pending.
+func (p *Publisher) untilDue() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Now().Before(p.retryAt.Add(flushInterval)) { // the flush may have skipped spaces
+		return 0
+	}
+
+	wait := holdTime
+	for _, q := range p.spaces {
+		if !q.pending() {
+			continue
+		}
+		others := q.dropped > 0 || len(q.others) > 0 || q.refusals.pending()
+		if others || q.streams.hold == 0 {
+			return 0
+		}
+		wait = min(wait, time.Until(q.streams.earliest))
+	}
+	return wait
 }
 
 // holdTimeFor returns the additional delay of a space's reports. ruled is the result of HasRule. The

@@ -59,7 +59,8 @@ type Publisher struct {
 	causes causeCache
 
 	wakeup   chan struct{}
-	releases chan func() // asks for a flush now, and to call the function after it
+	demanded chan struct{} // demand may have begun
+	releases chan func()   // asks for a flush now, and to call the function after it
 	stopping chan struct{}
 
 	diskLow bool      // result of the last disk check
@@ -84,7 +85,7 @@ type spaceQueue struct {
 func New(kinds []reflex.SystemEventKind, free func() uint64, log *slog.Logger) *Publisher {
 	p := &Publisher{
 		free: free, log: log, wakeup: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceQueue),
-		releases: make(chan func()),
+		releases: make(chan func()), demanded: make(chan struct{}, 1),
 	}
 	p.SetKinds(kinds)
 	return p
@@ -150,9 +151,18 @@ func (p *Publisher) Run(s Store) {
 	disk := time.NewTicker(diskCheckInterval)
 	defer disk.Stop()
 	p.checkDisk()
+	var due <-chan time.Time // nil unless events are pending
 	for {
 		select {
 		case <-p.wakeup:
+		case <-due:
+		case <-p.demanded:
+			if due == nil {
+				continue
+			}
+		case done := <-p.releases:
+			p.flush()
+			done()
 		case <-disk.C:
 			p.checkDisk()
 			continue
@@ -161,12 +171,13 @@ func (p *Publisher) Run(s Store) {
 			p.flush()
 			return
 		}
+		due = nil
 		if p.flush() {
-			p.wake()
+			due = time.After(p.untilDue())
 		}
 		select {
 		case <-time.After(flushInterval):
-		case done := <-p.releases: // held reports are pending, so Run is never idle then
+		case done := <-p.releases:
 			p.flush()
 			done()
 		case <-p.stopping:

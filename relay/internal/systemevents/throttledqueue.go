@@ -15,6 +15,8 @@ type throttledQueue[K comparable, V any] struct {
 	swept time.Time
 
 	hold time.Duration // added to the interval of up to maxHeld keys
+
+	earliest time.Time // when the first update that popReady has left is due
 }
 
 type queueItem[V any] struct {
@@ -66,6 +68,9 @@ func (q *throttledQueue[K, V]) popReady(now time.Time, limit int, emit func(K, V
 			held++
 		}
 		if limit <= 0 || next.After(now) {
+			if len(left) == 0 || next.Before(q.earliest) {
+				q.earliest = next
+			}
 			left = append(left, key)
 			continue
 		}
