@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"hearth/internal/netkit"
 	"hearth/internal/waittest"
 )
 
@@ -35,4 +36,15 @@ func TestDefaultRouteAddressFirst(t *testing.T) {
 		got = fmt.Sprint(Addresses(Options{}))
 		return got == want
 	})
+
+	// A poll that skips an unchanged network still notices a new route or address.
+	var network netkit.Changes
+	defer network.Close()
+	for _, change := range [][]string{{"route", "delete", "default", "dev", "second"}, {"address", "add", "10.79.0.1/24", "dev", "second"}} {
+		waittest.Eventually(t, 10*time.Millisecond, "an unchanged network", func() bool { return !network.Pending() })
+		ip(t, append([]string{"-n", l.home}, change...)...)
+		if !network.Pending() {
+			t.Errorf("ip %v was not noticed", change)
+		}
+	}
 }

@@ -4,12 +4,13 @@ import (
 	"log/slog"
 	"slices"
 	"time"
+
+	"hearth/internal/netkit"
+	"hearth/internal/wake"
 )
 
 const (
-	// pollInterval is short enough to announce within five seconds of a change. A poll
-	// takes under a millisecond, whereas change notifications need code for each
-	// platform.
+	// pollInterval is short enough to announce within five seconds of a change.
 	pollInterval = 2 * time.Second
 	// suspendGap is the wall clock jump, beyond pollInterval, that indicates a suspend.
 	// The computer may then be on another network.
@@ -24,6 +25,7 @@ type interfaceMonitor struct {
 	in       chan packet
 	conns    map[int]*conn // by interface index
 	unused   []Unused
+	network  netkit.Changes
 	next     time.Time // time of the next poll
 	lastPoll time.Time // wall clock time of the last poll
 	err      error     // why conns is empty
@@ -45,10 +47,15 @@ func (m *interfaceMonitor) poll(now time.Time) (changes []change) {
 	if now.Before(m.next) {
 		return nil
 	}
-	m.next = now.Add(pollInterval)
+	m.next = wake.Next(now, pollInterval)
 	wall := now.Round(0) // strip the monotonic reading, which may pause during suspend
 	slept := !m.lastPoll.IsZero() && wall.Sub(m.lastPoll).Abs() > pollInterval+suspendGap
 	m.lastPoll = wall
+
+	changed := m.network.Pending()
+	if !changed && !slept && m.healthy() {
+		return nil
+	}
 
 	ifaces, unused, err := m.options.listInterfaces()
 	m.unused, m.err = unused, err
@@ -87,6 +94,16 @@ func (m *interfaceMonitor) poll(now time.Time) (changes []change) {
 	return changes
 }
 
+// healthy reports whether the last poll has opened every conn, and none has broken since.
+func (m *interfaceMonitor) healthy() bool {
+	for _, c := range m.conns {
+		if c.broken.Load() {
+			return false
+		}
+	}
+	return m.err == nil
+}
+
 // countVPNs returns the number of interfaces that the last poll skipped as VPNs.
 func (m *interfaceMonitor) countVPNs() (n int) {
 	for _, u := range m.unused {
@@ -112,4 +129,5 @@ func (m *interfaceMonitor) close() {
 		c.close()
 	}
 	clear(m.conns)
+	m.network.Close()
 }

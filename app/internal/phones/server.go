@@ -18,6 +18,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/appstate"
+	"hearth/internal/wake"
 	"hearth/relay"
 )
 
@@ -90,10 +91,13 @@ func (s *Server) run(ctx context.Context, onProblem func(Problem)) {
 		if locked, _ := lock.TryLock(); locked { // the data folder may not exist yet
 			break
 		}
-		if !s.sleep(ctx) {
+		if !s.sleep(ctx, pollInterval) {
 			return
 		}
 	}
+
+	stopWatching, watching := watchEdits(s.data, s.changed)
+	defer stopWatching()
 
 	saved := s.status()
 	maps.Copy(s.lastRequests, saved.LastRequests)
@@ -113,18 +117,22 @@ func (s *Server) run(ctx context.Context, onProblem func(Problem)) {
 			s.report(st, onProblem)
 		}
 
-		if !s.sleep(ctx) {
+		interval := pollInterval
+		if watching && s.listener == nil && s.current.Problem == "" { // there is no phone
+			interval = refreshInterval
+		}
+		if !s.sleep(ctx, interval) {
 			return
 		}
 	}
 }
 
 // sleep waits for the next step, and reports whether there is one.
-func (s *Server) sleep(ctx context.Context) bool {
+func (s *Server) sleep(ctx context.Context, interval time.Duration) bool {
 	select {
 	case <-ctx.Done():
 	case <-s.changed:
-	case <-time.After(pollInterval):
+	case <-wake.Aligned(interval):
 	}
 	return ctx.Err() == nil
 }

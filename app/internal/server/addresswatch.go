@@ -9,10 +9,11 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/netkit"
+	"hearth/internal/wake"
 )
 
 // addressPollInterval is short enough for an address change to show within five seconds.
-// A poll takes well under a millisecond.
 const addressPollInterval = 2 * time.Second
 
 // maxOwnAddresses limits the addresses of this computer that devices try at once.
@@ -21,16 +22,16 @@ const maxOwnAddresses = 24
 // watchAddresses tracks changes to the computer's addresses and to the announcement until the server stops.
 // It fails the server if the path of the database has changed its target, so that a service restarts on the real data.
 func (srv *Server) watchAddresses() {
-	tick := time.NewTicker(addressPollInterval)
-	defer tick.Stop()
+	var network netkit.Changes
+	defer network.Close()
 	for {
 		select {
-		case <-tick.C:
+		case <-wake.Aligned(addressPollInterval):
 			if err := srv.relay.CheckPath(); err != nil {
 				srv.fail(terminal.WithHint(err, "start Hearth again once its data is in place; what this relay has stored stays in the database that it had opened"))
 				return
 			}
-			srv.refreshState()
+			srv.refreshState(network.Pending())
 			srv.pollAnnouncement()
 		case <-srv.quit:
 			return
@@ -40,9 +41,14 @@ func (srv *Server) watchAddresses() {
 
 // refreshState updates the addresses for devices. It updates the run file and the window if the
 // name or URLs have changed.
-func (srv *Server) refreshState() {
+func (srv *Server) refreshState(networkChanged bool) {
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
+	if !networkChanged && srv.refreshedName != "" && srv.node.DisplayName(srv.refreshedName) == srv.run.Name {
+		return
+	}
+
+	srv.refreshedName = effectiveValues(srv.settings).Name.Value
 	srv.relay.SetAddresses(srv.deviceAddresses())
 
 	state := srv.currentState()
@@ -55,6 +61,12 @@ func (srv *Server) refreshState() {
 		srv.log.Warn("cannot update the run file", "error", err)
 	}
 	srv.changes.send()
+}
+
+// setSettings replaces the settings, and makes the next poll refresh the state. The caller must hold srv.mu.
+func (srv *Server) setSettings(s config.Settings) {
+	srv.settings = s
+	srv.refreshedName = ""
 }
 
 // currentState returns the run file contents for the announced name and the computer's

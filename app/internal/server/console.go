@@ -130,6 +130,6 @@ func (srv *Server) applyChange(ctx context.Context, change console.Change, after
 		}
 	}
 
-	srv.settings = after
+	srv.setSettings(after)
 	return summary, nil
 }

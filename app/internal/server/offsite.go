@@ -57,7 +57,7 @@ func (srv *Server) ChangeOffsite(_ context.Context, change admin.OffsiteChange) 
 
 	after, saveErr := srv.settings.SaveOffsite(change)
 	if saveErr == nil {
-		srv.settings = after
+		srv.setSettings(after)
 	}
 	srv.relay.SetActionSettings(srv.settings.Saved.Automations.Options().Actions)
 	planErr := applyPlans(srv.relay, srv.settings, false)

@@ -32,7 +32,7 @@ func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (str
 			return "", err
 		}
 	}
-	srv.settings = after
+	srv.setSettings(after)
 	srv.relay.SetName(next.Name.Value)
 	srv.relay.SetRequireKeys(next.RequireKeys)
 	srv.relay.SetShared(next.Share.Value)

@@ -30,7 +30,7 @@ func (srv *Server) ChangeResources(_ context.Context, change console.ResourceCha
 	if err != nil {
 		return err
 	}
-	srv.settings = after
+	srv.setSettings(after)
 	srv.relay.SetActionSettings(after.Saved.Automations.Options().Actions)
 	srv.changes.send()
 	return srv.relay.PlanOffsite(after.OffsitePlan(), false) // its key may have changed

@@ -51,7 +51,8 @@ type Server struct {
 	run       remote.RunFile
 	stopping  bool // rejects further changes
 
-	unannouncedPolls int // consecutive polls at which the announcement was missing
+	refreshedName    string // the configured name at the last refreshState; "" after a change of the settings
+	unannouncedPolls int    // consecutive polls at which the announcement was missing
 }
 
 var _ admin.Owner = (*Server)(nil)

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/phones"
 	"hearth/app/internal/terminal"
+	"hearth/internal/wake"
 )
 
 const (
@@ -108,7 +109,7 @@ func (c *Sync) supervise(ctx context.Context, data string, out, errs io.Writer) 
 
 		select {
 		case <-ctx.Done():
-		case <-time.After(listInterval):
+		case <-wake.Aligned(listInterval):
 		}
 	}
 }
