@@ -14,14 +14,15 @@ import (
 
 const (
 	// idleSettle is the time in which a relay verifies its data and saves what the setup has changed.
-	idleSettle = 75 * time.Second
+	idleSettle = 310 * time.Second
 
 	// sensorEvents events are published, eventPause apart, so that the rule sees each alone.
 	sensorEvents = 1000
 	eventPause   = 20 * time.Millisecond
 
-	sensorEvent = `{"type":"reading","sensor":"garage","celsius":21.5}`
-	idleRule    = `{"name":"leak","when":{"filter":{"kind":"on","types":["leak"]}},"then":{"action":"notify","params":{"text":"Water"}}}`
+	sensorStream = "sensors"
+	sensorEvent  = `{"type":"reading","sensor":"garage","celsius":21.5}`
+	idleRule     = `{"name":"leak","when":{"filter":{"kind":"on","types":["leak"]}},"then":{"action":"notify","params":{"text":"Water"}}}`
 )
 
 // household is a relay with a synced folder, a linked computer, a rule and a backup plan.
@@ -46,11 +47,16 @@ func (h household) start(ctx context.Context, t *trial) error {
 	if err := os.Mkdir(t.path("backups"), 0o700); err != nil {
 		return err
 	}
-	if _, err := output(h.command(ctx, t, "a", "rules", "apply", t.path("rule.json"), "--stream", "watched")); err != nil {
+	if _, err := output(h.command(ctx, t, "a", applyRule(t)...)); err != nil {
 		return err
 	}
 	_, err := output(h.command(ctx, t, "a", "backup", t.path("backups"), "--every", "24h"))
 	return err
+}
+
+// applyRule returns the arguments that install the household's rule.
+func applyRule(t *trial) []string {
+	return []string{"rules", "apply", t.path("rule.json"), "--stream", sensorStream}
 }
 
 // idleRelay measures the relay's computer while nothing changes. Syncthing runs at the same time,
@@ -160,27 +166,31 @@ func newestFile(dir string) (fs.FileInfo, error) {
 }
 
 // sensor compares the bytes that the relay writes per event, with and without a rule that does not match.
+// Both use one stream, because the place of a stream in the database changes the cost of an append.
 func (b *bench) sensor(ctx context.Context, w workload) error {
 	t := &trial{system: household{b.hearth}, workload: w}
 	return t.run(ctx, b.scratch, t.measureFirstSync, func(ctx context.Context) error {
 		sizes := make(map[string][]float64)
 		for range b.rounds {
-			for _, stream := range []string{"ignored", "watched"} {
-				size, err := b.bytesPerEvent(ctx, t, stream)
+			for _, args := range [][]string{{"rules", "archive", "leak"}, applyRule(t)} {
+				if _, err := output(b.hearth.command(ctx, t, "a", args...)); err != nil {
+					return err
+				}
+				size, err := b.bytesPerEvent(ctx, t)
 				if err != nil {
 					return err
 				}
-				sizes[stream] = append(sizes[stream], size/1000)
+				sizes[args[1]] = append(sizes[args[1]], size/1000)
 			}
 		}
 
 		fmt.Printf("| written per event with a rule that does not match, relative to no rule | %.2f × | ≤ 1.1 × | %.1f kB and %.1f kB |\n",
-			median(sizes["watched"])/median(sizes["ignored"]), sizes["watched"], sizes["ignored"])
+			median(sizes["apply"])/median(sizes["archive"]), sizes["apply"], sizes["archive"])
 		return nil
 	})
 }
 
-func (b *bench) bytesPerEvent(ctx context.Context, t *trial, stream string) (float64, error) {
+func (b *bench) bytesPerEvent(ctx context.Context, t *trial) (float64, error) {
 	counters := fmt.Sprintf("/proc/%d/io", t.pids[0])
 	before, err := procField(counters, "write_bytes")
 	if err != nil {
@@ -188,7 +198,7 @@ func (b *bench) bytesPerEvent(ctx context.Context, t *trial, stream string) (flo
 	}
 
 	events := max(sensorEvents/b.shrink, 1)
-	if err := b.hearth.publishSingly(ctx, t, stream, events); err != nil {
+	if err := b.hearth.publishSingly(ctx, t, events); err != nil {
 		return 0, err
 	}
 
@@ -197,8 +207,8 @@ func (b *bench) bytesPerEvent(ctx context.Context, t *trial, stream string) (flo
 }
 
 // publishSingly publishes n events, each after the previous event is stored.
-func (h hearth) publishSingly(ctx context.Context, t *trial, stream string, n int) error {
-	cmd := h.command(ctx, t, "a", "publish", stream, "-")
+func (h hearth) publishSingly(ctx context.Context, t *trial, n int) error {
+	cmd := h.command(ctx, t, "a", "publish", sensorStream, "-")
 	cmd.Stderr = os.Stderr
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
