@@ -151,7 +151,7 @@ func TestBackupListAcrossVersions(t *testing.T) {
 
 		stop := p.serve(t)
 		if goesBack {
-			released.run(t, "takeover", "--yes")
+			released.run(t, "takeover")
 		}
 		p.run(t, "append", "list", "milk")
 		p.run(t, "backup", dir, "--every", "24h", "--keep", "2")
