@@ -140,3 +140,19 @@ func TestAbsenceAlertClearsAfterItsRunIsPruned(t *testing.T) {
 		f.want("")
 	})
 }
+
+// A state fires at a deadline like an absence, but neither its next wait nor its end clears its alert.
+func TestStateAlertsStay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newInboxFixture(t, `{name: busy, then: {action: notify, params: {title: "{{active}}"}}, when: {filter: {kind: on, types: [done]},
+  pattern: {kind: state, is: {kind: where, field: job, op: eq, value: photos}, for: 1h, until_for: 1h, fire: both}}}`)
+		f.relay.SetRunRetention(relay.RunRetention{Most: 1})
+		for _, job := range []string{"photos", "mail"} {
+			f.report(job)
+			time.Sleep(2 * overdue)
+		}
+
+		f.report("photos")
+		f.want("false true")
+	})
+}

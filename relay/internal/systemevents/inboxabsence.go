@@ -67,8 +67,8 @@ func (b *Inbox) lookUpRun(ctx context.Context, a *inboxAlert) error {
 	return nil
 }
 
-// eventArrived reports whether an event has set a deadline in the alert's scope. Only
-// absence rules have deadlines, and firing removes them.
+// eventArrived reports whether an event has set the deadline of an absence in the alert's
+// scope. Firing removes that deadline.
 func (b *Inbox) eventArrived(ctx context.Context, a inboxAlert) (bool, error) {
 	stored, err := b.store.ScopeState(ctx, store.Ref{Space: a.Space, Name: a.Stream}, a.Rule, a.Scope)
 	if isError[*store.CorruptError](err) {
@@ -78,7 +78,7 @@ func (b *Inbox) eventArrived(ctx context.Context, a inboxAlert) (bool, error) {
 		return false, err
 	}
 
-	// A deadline that counts from saving the rule has no member.
+	// A deadline that counts from saving the rule has no member, and the wait of a state has a start.
 	var state rules.State
-	return json.Unmarshal(stored.State, &state) == nil && len(state.Members) > 0, nil
+	return json.Unmarshal(stored.State, &state) == nil && len(state.Members) > 0 && state.Since == 0, nil
 }

@@ -17,7 +17,7 @@ func TestCauseIsWallTime(t *testing.T) {
 			openTestEngine(t, path, 0).publish(`{"type":"other"}`)
 		})
 
-		synctest.Test(t, func(t *testing.T) { // the clock starts anew
+		synctest.Test(t, func(t *testing.T) { // a new bubble resets the clock
 			time.Sleep(time.Second)
 			start := time.Now()
 			p := openTestEngine(t, path, 0)
