@@ -258,7 +258,6 @@ func (c *columns) blob() []byte {
 	return b
 }
 
-// time is the inverse of params.time.
 // optionalBool returns nil for NULL.
 func (c *columns) optionalBool() *bool {
 	if c.stmt.ColumnIsNull(c.next) {
@@ -268,6 +267,7 @@ func (c *columns) optionalBool() *bool {
 	return new(c.bool())
 }
 
+// time is the inverse of params.time.
 func (c *columns) time() time.Time { return timeOf(c.int()) }
 
 // microseconds returns t as Unix microseconds, or 0 for the zero time.
