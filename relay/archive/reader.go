@@ -331,11 +331,11 @@ func (r *Reader) readHeader() (kind byte, size int, err error) {
 	if err := r.readFull(head[:]); err != nil {
 		return 0, 0, err
 	}
-	size = int(binary.BigEndian.Uint32(head[1:]))
-	if size > maxRecord {
-		return 0, 0, r.corrupt(nil, "record of %d bytes is too large", size)
+	length := binary.BigEndian.Uint32(head[1:]) // may not fit a 32-bit int
+	if length > maxRecord {
+		return 0, 0, r.corrupt(nil, "record of %d bytes is too large", length)
 	}
-	return head[0], size, nil
+	return head[0], int(length), nil
 }
 
 // readBody reads a record body, which is valid until the next call.
