@@ -37,7 +37,12 @@ func (f *Folder) dropOutdatedBases() error {
 		}
 
 		at, _ := t.lookup(name) // an unreadable path counts as missing
-		if at.info == nil || at.isFile() && time.Unix(0, file.base.Modified).Sub(at.info.ModTime()) > timestampTick {
+		isOutdated := at.info == nil
+		if at.isFile() {
+			modified := widenModified(t.root, at.disk, at.info.ModTime().UnixNano())
+			isOutdated = time.Unix(0, file.base.Modified).Sub(time.Unix(0, modified)) > timestampTick
+		}
+		if isOutdated {
 			outdated = append(outdated, name)
 		}
 	}

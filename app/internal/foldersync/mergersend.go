@@ -113,6 +113,7 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 		return err
 	}
 
+	version.Modified = widenModified(m.tree.root, l.disk, version.Modified)
 	m.renames.noteSent(version)
 	m.uploads.addVersion(l.syncedAs(version))
 	return nil

@@ -121,7 +121,7 @@ func (t *tree) discard(s *stagedFile) {
 // setModified sets a modification time in Unix nanoseconds. It sets the access time too,
 // because FUSE drivers such as that of exFAT ignore a request for one alone.
 func setModified(root *os.Root, disk string, modified int64) {
-	_ = root.Chtimes(disk, time.Now(), time.Unix(0, modified)) // some shares refuse this
+	_ = chtimes(root, disk, time.Now(), time.Unix(0, modified)) // some shares refuse this
 }
 
 // install renames a synced temporary file to its target, unless the target has changed.
