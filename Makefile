@@ -113,7 +113,7 @@ MINGW_PACKAGE := gcc-mingw-w64-x86-64-win32
 WINE_PACKAGES := $(MINGW_PACKAGE) wine wine64 iproute2 curl
 WINE_TEST := scripts/confine.sh bash -c 'timeout --foreground --kill-after=1m 30m "$$@" </dev/null; exit' bash
 
-HEADLESS := linux/amd64 linux/arm64 windows/amd64 darwin/arm64
+HEADLESS := linux/amd64 linux/arm64 linux/arm windows/amd64 darwin/arm64
 
 # The packages whose files depend on the headless tag.
 HEADLESS_PACKAGES = $(sort $(dir $(shell grep -rl --include='*.go' '^//go:build.*headless' ./app)))
@@ -155,6 +155,12 @@ SOAK_KILLS ?= 1000
 # Number of seeds, and of steps for each, in the long test of mishaps.
 SOAK_SEEDS ?= 20
 SOAK_STEPS ?= 300
+
+# An old Go reports only a syntax error in go.mod.
+.PHONY: check-go
+check-go:
+	@scripts/check-go.sh
+build manual test lint compat soak fuzz schemas bench $(HEADLESS:%=headless/%): check-go
 
 ##@ Getting started
 
@@ -381,6 +387,9 @@ package-macos: $(if $(MAC),build manual) ## Build dist/Hearth.app; needs a Mac
 .PHONY: headless
 headless: $(HEADLESS:%=headless/%) ## Cross-compile the program without the window
 
+# On Raspberry Pi OS, armhf includes the ARMv6 of the Pi 1 and Zero. Go's default is ARMv7.
+headless/linux/arm: export GOARM := 6
+
 # One target per platform, so that a failure names it.
 .PHONY: $(HEADLESS:%=headless/%)
 $(HEADLESS:%=headless/%): headless/%:
@@ -388,18 +397,26 @@ $(HEADLESS:%=headless/%): headless/%:
 		-o bin/hearth-$(*D)-$(*F)$(if $(filter windows,$(*D)),.exe) ./app
 
 .PHONY: package
-package: build headless manual ## Build the Linux packages and all headless archives in dist
+package: build headless manual ## Build the Debian packages, also for ARM, and the archives in dist
 	@scripts/apt-install.sh $(PACKAGE_PACKAGES)
 	scripts/package.sh '$(VERSION)' $(HEADLESS)
 
 .PHONY: package-test
-package-test: package ## Install the Debian package in a clean Debian, use it, remove it; needs root
+package-test: package ## Install the Debian packages in a clean Debian, use and remove them; needs root
 	@scripts/apt-install.sh $(PACKAGE_TEST_PACKAGES)
-	$(CHECK_PACKAGES) dist/hearth_*.deb dist/hearth-*.tar.xz dist/hearth-*-headless-*
+	$(CHECK_PACKAGES) dist/hearth*.deb dist/hearth-*.tar.xz dist/hearth-*-headless-*
 	@mkdir -p .cache/package-test
 	@scripts/clean-debian.sh .cache/clean-debian.tar dist/hearth_*.deb
-	scripts/confine.sh scripts/package-test.sh dist/hearth_*.deb dist/hearth-*-headless-linux-$$(go env GOARCH).tar.gz \
-		.cache/clean-debian.tar .cache/package-test
+	scripts/confine.sh scripts/package-test.sh dist/hearth_*.deb dist/hearth-headless_*_$$(dpkg --print-architecture).deb \
+		dist/hearth-*-headless-linux-$$(go env GOARCH).tar.gz .cache/clean-debian.tar .cache/package-test
+
+.PHONY: test-arm
+test-arm: CONFINE := 1
+test-arm: export CI := true
+test-arm: export HEARTH_TEST_ALL := 1
+test-arm: headless/linux/amd64 headless/linux/arm64 headless/linux/arm ## Test both ARM programs under qemu-user; needs root
+	@scripts/apt-install.sh qemu-user iproute2
+	HEARTH_HEADLESS_DIR='$(CURDIR)/bin' go test $(TEST_FLAGS) $(EXEC) -count 1 -run '^TestARM$$' ./app
 
 .PHONY: package-windows
 package-windows: headless/windows/amd64 manual ## Cross-build the Windows installer and zip in dist
@@ -427,10 +444,11 @@ folders-windows: ## Run the folder tests under Wine, or those that RUN matches; 
 
 # Each step has its own make, so that the steps run in order, also with -j.
 .PHONY: release-check
-release-check: ## Test with the race detector throughout, real peers, the Debian package and Wine; needs root
+release-check: ## Test with the race detector throughout, real peers, the Debian packages, ARM and Wine; needs root
 	$(MAKE) test-all RACE_SHORT=
 	$(MAKE) interop
 	$(MAKE) package-test
+	$(MAKE) test-arm
 	$(MAKE) test-windows
 	$(MAKE) folders-windows
 

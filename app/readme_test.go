@@ -35,6 +35,14 @@ func checkTranscript(t *testing.T, path string) {
 	t.Parallel()
 	needtest.Program(t, "sh")
 
+	data := t.TempDir()
+	t.Cleanup(startRelay(t, data))
+	replayTranscript(t, path, data, "hearth")
+}
+
+// replayTranscript checks a page against the relay that runs on data. program replaces bin/hearth.
+func replayTranscript(t *testing.T, path, data, program string) {
+	t.Helper()
 	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -47,13 +55,11 @@ func checkTranscript(t *testing.T, path string) {
 		t.Fatalf("found %d commands for %d prompts", len(steps), prompts)
 	}
 
-	data := t.TempDir()
-	t.Cleanup(startRelay(t, data))
 	run, err := remote.ReadRunFile(data)
 	if err != nil {
 		t.Fatal(err)
 	}
-	local := strings.NewReplacer("http://127.0.0.1:2451", run.URL, "bin/hearth", "hearth")
+	local := strings.NewReplacer("http://127.0.0.1:2451", run.URL, "bin/hearth", program)
 
 	for _, step := range steps {
 		command := local.Replace(step[1])
@@ -62,7 +68,7 @@ func checkTranscript(t *testing.T, path string) {
 
 		// A rule runs in the background, so its alert can take a moment.
 		deadline := time.Now().Add(apptest.Timeout)
-		for command == "hearth alerts" && !want.MatchString(got) && time.Now().Before(deadline) {
+		for command == program+" alerts" && !want.MatchString(got) && time.Now().Before(deadline) {
 			got = typeCommand(t, data, command)
 		}
 

@@ -3,11 +3,6 @@
 # Installs what the window needs to compile, or names the missing packages where there is no apt.
 set -euo pipefail
 
-if ! command -v go >/dev/null; then
-	echo "Go is not on the PATH. Install it from https://go.dev/dl/" >&2
-	exit 1
-fi
-
 if [[ $OSTYPE == darwin* ]]; then
 	xcode-select --print-path >/dev/null 2>&1 && exit
 	echo "Apple's command line tools are missing. Install them with: xcode-select --install" >&2

@@ -27,6 +27,7 @@ esac
 # Each item is SOURCE:TARGET.
 units=(assets/systemd/system/hearth.service:lib/systemd/system/hearth.service
 	"assets/systemd/user/hearth.service:$user_units/hearth.service"
+	"assets/systemd/user/hearth-link.service:$user_units/hearth-link.service"
 	"assets/systemd/user/hearth-sync.service:$user_units/hearth-sync.service")
 menu=(assets/hearth.desktop:share/applications/hearth.desktop
 	assets/icon.svg:share/icons/hicolor/scalable/apps/hearth.svg)

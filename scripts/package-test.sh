@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Usage: package-test.sh PACKAGE.deb HEADLESS.tar.gz TARBALL FOLDER
-# Installs, uses and removes the package in the Debian system in TARBALL, then runs
-# the headless program on the same data. Saves a screenshot and logs in FOLDER.
+# Usage: package-test.sh DESKTOP.deb HEADLESS.deb HEADLESS.tar.gz TARBALL FOLDER
+# Installs, uses and removes the packages in the Debian system in TARBALL, then runs
+# the archive's program on the same data. Saves a screenshot and logs in FOLDER.
 # Run it under confine.sh, which cleans up its mounts and processes.
 set -euo pipefail
 umask 022 # the test system has unprivileged users
 
-package=$1 headless=$2 tarball=$3 folder=$4
+package=$1 headless_package=$2 headless=$3 tarball=$4 folder=$5
 hearth=http://127.0.0.1:2451 # the default address
 
 fail() {
@@ -49,6 +49,7 @@ mount -t devpts -o newinstance,ptmxmode=0666 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
 cp "$package" "$root/root/hearth.deb"
+cp "$headless_package" "$root/root/headless.deb"
 chroot "$root" useradd --create-home --shell /bin/bash person
 echo 'person ALL=(ALL) NOPASSWD: ALL' >"$root/etc/sudoers.d/person"
 echo "127.0.0.1 localhost $HOSTNAME" >"$root/etc/hosts" # sudo resolves the host name
@@ -165,9 +166,11 @@ holds() { curl --silent --fail "$hearth/v1/streams/notes/entries" | grep --text 
 
 # boot starts systemd in the test system.
 boot() {
-	mkdir "$root/sys/fs/cgroup/machine"
+	local group
+	group=$(mktemp --directory "$root/sys/fs/cgroup/machine-XXXX")
+	chmod 755 "$group"
 	# shellcheck disable=SC2016 # the inner shells expand it
-	sh -c 'echo $$ >"$0/sys/fs/cgroup/machine/cgroup.procs" && exec "$@"' "$root" \
+	sh -c 'echo $$ >"$0/cgroup.procs" && exec "$@"' "$group" \
 		unshare --mount --pid --fork --kill-child --cgroup sh -euc '
 			cd "$0"
 			umount sys/fs/cgroup proc
@@ -320,7 +323,7 @@ system() {
 user() {
 	inside loginctl enable-linger person
 	eventually as_person systemctl --user is-system-running
-	as_person systemd-analyze --user verify /usr/lib/systemd/user/hearth{,-sync}.service || fail "invalid user unit"
+	as_person systemd-analyze --user verify /usr/lib/systemd/user/hearth{,-link,-sync}.service || fail "invalid user unit"
 	allow_probe /home/person/.local/share/hearth
 	as_person systemctl --user start hearth
 	append person-by-unit
@@ -335,23 +338,104 @@ user() {
 # home_checksums prints the checksums of all files in /home.
 home_checksums() { (cd "$root/home" && find . -type f -exec sha256sum {} + | LC_ALL=C sort); }
 
-# remove purges the package while the relay is running.
+# remove PACKAGE purges the package while the relay is running.
 remove() {
 	local before left
 	before=$(home_checksums)
 	inside systemctl start hearth
 	eventually holds machine
-	inside apt-get purge -qq hearth >"$folder/purge.log"
+	inside apt-get purge -qq "$1" >"$folder/purge.log"
 	! holds machine || fail "the relay still runs"
 	left=$(cd "$root" && find . -xdev -name '*hearth*' ! -path './home/*' ! -path './root/*' | LC_ALL=C sort | tr '\n' ' ')
 	[[ $left == './var/lib/hearth ./var/lib/hearth/hearth.db ./var/lib/hearth/hearth.lock ' ]] ||
 		fail "unexpected files after purge: $left"
 	[[ $(home_checksums) == "$before" ]] || fail "something changed in the person's home"
 	[[ -z $(inside systemctl list-unit-files --no-legend 'hearth*') ]] || fail "the unit is still installed"
-	ok "purged; the data remains"
+	ok "purged $1; the data remains"
 }
 
-# nas installs the headless program as docs/installation.md describes.
+# apt_install FILE installs a package in the booted system.
+apt_install() { inside apt-get install -qq --no-install-recommends "$1" >>"$folder/install.log" 2>&1 || fail "cannot install $1"; }
+
+# server installs and upgrades the headless package, and swaps it with the desktop package.
+server() {
+	local before
+	inside userdel hearth
+	apt_install /root/headless.deb
+	! inside systemctl --quiet is-enabled hearth || fail "the headless package enabled its unit"
+	inside systemctl --quiet enable --now hearth
+	eventually holds machine
+	before=$(pid)
+	inside dpkg --install /root/headless.deb >/dev/null
+	[[ $(pid) != "$before" ]] || fail "an upgrade leaves the old program running"
+	eventually holds machine
+	ok "the headless package serves the existing data, also after an upgrade"
+
+	apt_install /root/hearth.deb
+	apt_install /root/headless.deb
+	inside dpkg --purge hearth >/dev/null
+	inside systemctl --quiet is-enabled hearth || fail "purging the replaced package disabled the unit"
+	ok "each package replaces the other, and the unit stays enabled"
+}
+
+# late_disk moves the data as docs/always-on.md describes, and mounts its disk after the unit's start.
+late_disk() {
+	inside systemctl stop hearth
+	inside mkdir /mnt/usb /root/disk
+	inside mv /var/lib/hearth /root/disk
+	inside ln -s /mnt/usb/hearth /var/lib/hearth
+	inside systemctl --no-block start hearth
+	eventually inside sh -c 'systemctl show --property SubState hearth | grep auto-restart'
+	inside mount --bind /root/disk /mnt/usb
+	eventually holds machine
+	append late
+	sudo_hearth status >/dev/null || fail "hearth status failed"
+	ok "the system unit waits for its data disk"
+
+	inside systemctl stop hearth
+	inside sh -ec 'umount /mnt/usb; rm /var/lib/hearth; mv /root/disk/hearth /var/lib'
+}
+
+# linked makes the person a device of the system unit's relay, and cuts the power.
+linked() {
+	local code link sync=(sync --stream papers --passphrase-file /home/person/passphrase --once --yes)
+	echo '{"share": true, "port": 2452}' >"$root/var/lib/hearth/settings.json" # the link needs the default port
+	inside systemctl restart hearth
+	eventually curl --fail http://127.0.0.1:2452/health
+	code=$(sudo_hearth pair --json | sed -n 's/.*"code": *"\([^"]*\)".*/\1/p')
+
+	as_person sh -ec 'cd; rm -r .local/share/hearth; mkdir Papers Copy; echo "a passphrase for papers" >passphrase'
+	as_person sh -c 'echo $$ >~/link.pid; exec "$@"' sh hearth link "$code" --relay "$address:2452" >"$folder/link.log" 2>&1 &
+	link=$!
+	eventually curl --fail "$hearth/health"
+	as_person sh -c "kill $(<"$root/home/person/link.pid")"
+	wait "$link"
+
+	as_person systemctl --user --quiet enable --now hearth-link
+	eventually curl --fail "$hearth/health"
+	as_person env HEARTH_KEYRING=off hearth "${sync[@]}" /home/person/Papers >>"$folder/link.log" 2>&1 || fail "$(<"$folder/link.log")"
+	as_person env HEARTH_KEYRING=off hearth "${sync[@]}" /home/person/Copy >>"$folder/link.log" 2>&1 || fail "$(<"$folder/link.log")"
+	as_person systemctl --user --quiet enable --now hearth-sync
+
+	# The network comes up after the services, as Wi-Fi does.
+	kill -KILL "$init"
+	wait "$machine" 2>/dev/null || true
+	ip address delete "$address/24" dev lan0
+	boot
+	eventually as_person systemctl --user is-active hearth-link
+	eventually curl "$hearth/health"
+	ip address add "$address/24" dev lan0
+
+	as_person touch /home/person/Papers/after-reboot
+	eventually test -e "$root/home/person/Copy/after-reboot"
+	ok "a linked computer syncs after a reboot, without a login"
+
+	as_person systemctl --user --quiet disable --now hearth-link hearth-sync
+	inside systemctl stop hearth
+	rm "$root/var/lib/hearth/settings.json"
+}
+
+# nas installs the headless program as docs/always-on.md describes.
 nas() {
 	tar --extract --directory "$root/root" --strip-components=1 --file "$headless"
 	inside userdel hearth
@@ -374,6 +458,12 @@ exposure
 upgrade
 system
 user
-remove
+remove hearth
+server
+manual /usr/share/doc/hearth/manual
+completion
+late_disk
+linked
+remove hearth-headless
 nas
 manual /usr/local/share/doc/hearth/manual

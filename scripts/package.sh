@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: package.sh VERSION OS/ARCH...
-# Packages the programs and the manual in bin into dist: the desktop program as an
-# archive and a Debian package, and the headless program for each OS/ARCH.
+# Packages the programs and the manual in bin into dist: the desktop program, and the headless
+# program for each OS/ARCH. Each gets an archive, and for Linux also a Debian package.
 # The output is reproducible.
 set -euo pipefail
 umask 022
@@ -15,7 +15,7 @@ export SOURCE_DATE_EPOCH DPKG_DEB_THREADS_MAX=1 TZ=UTC # compressed output depen
 
 dist=$PWD/dist
 mkdir -p "$dist"
-rm -f "$dist"/hearth{_*.deb,-*.tar.*,-*-headless-*.zip} # other targets write here too
+rm -f "$dist"/hearth{_*.deb,-headless_*.deb,-*.tar.*,-*-headless-*.zip} # other targets write here too
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
@@ -62,27 +62,32 @@ archive() {
 	esac
 }
 
-# debian FOLDER makes a package of the folder, which holds usr.
+# debian FOLDER CONTROL GOARCH LICENSES makes a package of the folder, which holds usr.
 debian() {
-	local root=$1 doc=$1/usr/share/doc/hearth libc script
+	local root=$1 control=$2 arch=$3 licenses=$4 doc libc='' script
+	[[ $arch != arm ]] || arch=armhf
+	doc=$root/usr/share/doc/$(sed -n 's/^Package: //p' "$control")
 	copy 644 LICENSE "$doc/copyright"
-	sed 's|@MANUAL@|manual|' packaging/README.txt >"$doc/README"
+	sed 's|@MANUAL@|/usr/share/doc/hearth/manual|' packaging/README.txt >"$doc/README"
 	copy 644 CHANGELOG.md "$doc/changelog"
-	copy 644 "$scratch/licenses" "$doc/THIRD-PARTY-LICENSES"
+	copy 644 "$licenses" "$doc/THIRD-PARTY-LICENSES"
 	gzip --no-name -9 "$doc/changelog" "$doc/THIRD-PARTY-LICENSES"
-	rm "$doc/manual-files.txt" # dpkg has its own list
+	rm "$root/usr/share/doc/hearth/manual-files.txt" # dpkg has its own list
 	mv "$root"/usr/share/zsh/{site-functions,vendor-completions} # Debian's zsh looks there
 
 	mkdir "$root/DEBIAN"
 	(cd "$root" && find usr -type f | LC_ALL=C sort | xargs md5sum >DEBIAN/md5sums)
 	# Require the newest glibc symbol version that the program uses.
-	libc=$(objdump --dynamic-syms bin/hearth | grep --only-matching 'GLIBC_[0-9.]*' | sort --version-sort --unique | tail -1)
-	sed "s/@VERSION@/$version+git$SOURCE_DATE_EPOCH/; s/@ARCHITECTURE@/$architecture/; s/@LIBC@/${libc#GLIBC_}/
+	if grep --quiet @LIBC@ "$control"; then
+		libc=$(objdump --dynamic-syms "$root/usr/bin/hearth" | grep --only-matching 'GLIBC_[0-9.]*' | sort --version-sort --unique | tail -1)
+	fi
+	sed "s/@VERSION@/$version+git$SOURCE_DATE_EPOCH/; s/@ARCHITECTURE@/$arch/; s/@LIBC@/${libc#GLIBC_}/
 		s/@MAINTAINER@/$(git log -1 --format='%an <%ae>')/; s/@SIZE@/$(du --summarize --apparent-size "$root/usr" | cut -f1)/" \
-		packaging/control >"$root/DEBIAN/control"
+		"$control" >"$root/DEBIAN/control"
 	for script in postinst prerm postrm; do copy 755 "packaging/$script" "$root/DEBIAN/$script"; done
 	chmod -R go=rX,u+rw "$root"
-	dpkg-deb --root-owner-group --build "$root" "$dist" >/dev/null
+	# Ubuntu's default is zstd, which dpkg cannot read before Debian 12.
+	dpkg-deb -Zxz --root-owner-group --build "$root" "$dist" >/dev/null
 }
 
 scripts/licenses.sh -tags x11,migrated_fynedo ./app >"$scratch/licenses"
@@ -92,7 +97,7 @@ desktop "$scratch/deb"
 cp -R "$scratch/deb/usr" "$scratch/$name"
 add_docs "$scratch/$name" share/doc/hearth/manual "$scratch/licenses"
 archive "$name" tar.xz
-debian "$scratch/deb"
+debian "$scratch/deb" packaging/control "$architecture" "$scratch/licenses"
 
 for target; do
 	system=${target%/*} arch=${target#*/} extension=tar.gz exe=''
@@ -101,6 +106,7 @@ for target; do
 	windows) extension=zip exe=.exe ;;
 	linux)
 		copy 644 assets/systemd/system/hearth.service "$scratch/$name/hearth.service"
+		copy 644 assets/systemd/user/hearth-link.service "$scratch/$name/hearth-link.service"
 		copy 644 assets/systemd/user/hearth-sync.service "$scratch/$name/hearth-sync.service"
 		;;
 	esac
@@ -110,6 +116,11 @@ for target; do
 	CGO_ENABLED=0 GOOS=$system GOARCH=$arch scripts/licenses.sh -tags headless ./app >"$scratch/$name.licenses"
 	add_docs "$scratch/$name" manual "$scratch/$name.licenses"
 	archive "$name" "$extension"
+
+	if [[ $system == linux ]]; then
+		DESTDIR=$scratch/deb-$arch PREFIX=/usr scripts/install.sh headless "bin/hearth-linux-$arch" bin/manual >/dev/null
+		debian "$scratch/deb-$arch" packaging/control-headless "$arch" "$scratch/$name.licenses"
+	fi
 done
 
 cd "$dist"

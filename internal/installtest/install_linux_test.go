@@ -76,14 +76,16 @@ func TestInstallAndUninstall(t *testing.T) {
 	env := []string{"HOME=" + home, "PREFIX=~/apps & more/"}
 	const data, unit, entry = "share/hearth/hearth.db", "share/systemd/user/hearth.service", "share/applications/hearth.desktop"
 	const manual = "share/doc/hearth/manual"
+	const linkUnit = "share/systemd/user/hearth-link.service"
 	const syncUnit = "share/systemd/user/hearth-sync.service"
 	check(t, os.MkdirAll(prefix+"/share/hearth", 0o700))
 	check(t, os.WriteFile(prefix+"/"+data, nil, 0o600))
 
 	wantText(t, run(t, 0, env, "scripts/install.sh", "headless", program, newManual(t, "old/a.html")), "add "+prefix+"/bin to your PATH")
 	wantFiles(t, prefix, "bin/hearth", "lib/systemd/system/hearth.service", "share/bash-completion/completions/hearth",
-		manual+"/old/a.html", manual+"-files.txt", "share/fish/vendor_completions.d/hearth.fish", data, syncUnit, unit,
+		manual+"/old/a.html", manual+"-files.txt", "share/fish/vendor_completions.d/hearth.fish", data, linkUnit, syncUnit, unit,
 		"share/zsh/site-functions/_hearth")
+	wantText(t, read(t, prefix+"/"+linkUnit), "\nExecStart=\""+prefix+"/bin/hearth\" link\n")
 	wantText(t, read(t, prefix+"/"+syncUnit), "\nExecStart=\""+prefix+"/bin/hearth\" sync --all\n")
 	wantText(t, read(t, prefix+"/"+unit), "\nExecStart=\""+prefix+"/bin/hearth\" serve\n")
 
@@ -105,9 +107,32 @@ func TestInstallRefusesSpecialCharacters(t *testing.T) {
 	wantFiles(t, folder)
 }
 
+func TestMissingOrOldGo(t *testing.T) {
+	bin := t.TempDir()
+	for _, name := range []string{"bash", "dirname", "id", "sed", "sort", "uname"} {
+		path, err := exec.LookPath(name)
+		check(t, err)
+		check(t, os.Symlink(path, filepath.Join(bin, name)))
+	}
+	path := "PATH=" + bin
+	wantText(t, run(t, 2, []string{path}, "make", "run"), "found no go on the PATH.\nInstall it from https://go.dev/dl/")
+
+	// In a module, the go command may switch to another version, or fail to download it.
+	const script = `#!/bin/sh
+[ -e go.mod ] || SELECTED=go1.22.2
+[ -n "$SELECTED" ] && echo go version $SELECTED linux/arm`
+	check(t, os.WriteFile(bin+"/go", []byte(script), 0o700))
+	for target, selected := range map[string]string{"test": "go1.22.2", "headless/linux/arm": ""} {
+		wantText(t, run(t, 2, []string{path, "SELECTED=" + selected}, "make", target), "found Go 1.22.2 at "+bin+"/go.\n")
+	}
+	for _, selected := range []string{"go1.100.0", "go1.99rc1", "devel go1.99-0123abc"} {
+		run(t, 0, []string{path, "SELECTED=" + selected}, "scripts/check-go.sh")
+	}
+}
+
 func TestMissingPackagesWithoutApt(t *testing.T) {
 	bin := t.TempDir()
-	for name, body := range map[string]string{"go": "", "gcc": "", "pkg-config": `[ "$2" != "$MISSING" ]`} {
+	for name, body := range map[string]string{"gcc": "", "pkg-config": `[ "$2" != "$MISSING" ]`} {
 		check(t, os.WriteFile(filepath.Join(bin, name), []byte("#!/bin/sh\n"+body), 0o700))
 	}
 	run(t, 0, []string{"PATH=" + bin}, "bash", "scripts/build-deps.sh")

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# Usage: check-go.sh
+# Fails with a message unless the go command is, or switches to, a version that go.mod accepts.
+set -euo pipefail
+cd "${0%/*}/.."
+
+needed=$(sed -n 's/^go \([0-9.]*\).*/\1/p' go.mod)
+
+# version prints the version of the Go that runs in the current folder, such as 1.19.8.
+version() { go version | sed -n 's/^go version[a-z ]* go\([0-9.]*\).*/\1/p'; }
+
+# suffices VERSION reports whether it is recent enough.
+suffices() { printf '%s\n' "$needed" "$1" | sort -V -C; }
+
+found="no go on the PATH"
+if path=$(command -v go); then
+	# In the module, Go 1.21 and later download the needed version, unless GOTOOLCHAIN forbids it.
+	suffices "$(version)" && exit
+	installed=$(cd / && GOTOOLCHAIN=local version 2>/dev/null) || installed=
+	found="Go ${installed:-of an unknown version} at $path"
+fi
+
+echo "Hearth needs Go $needed or later; found $found.
+Install it from https://go.dev/dl/ and put its bin folder first on the PATH.
+For a small computer such as a Raspberry Pi, build on another computer: see docs/always-on.md." >&2
+exit 1
