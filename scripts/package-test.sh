@@ -384,6 +384,9 @@ late_disk() {
 	inside mkdir /mnt/usb /root/disk
 	inside mv /var/lib/hearth /root/disk
 	inside ln -s /mnt/usb/hearth /var/lib/hearth
+	mkdir "$root/etc/systemd/system/hearth.service.d"
+	printf '[Service]\nStateDirectory=\n' >"$root/etc/systemd/system/hearth.service.d/override.conf"
+	inside systemctl daemon-reload
 	inside systemctl --no-block start hearth
 	eventually inside sh -c 'systemctl show --property SubState hearth | grep auto-restart'
 	inside mount --bind /root/disk /mnt/usb
@@ -394,6 +397,8 @@ late_disk() {
 
 	inside systemctl stop hearth
 	inside sh -ec 'umount /mnt/usb; rm /var/lib/hearth; mv /root/disk/hearth /var/lib'
+	rm -r "$root/etc/systemd/system/hearth.service.d"
+	inside systemctl daemon-reload
 }
 
 # linked makes the person a device of the system unit's relay, and cuts the power.
