@@ -34,6 +34,7 @@ type Service interface {
 	Reader
 	Editor
 	Inbox
+	Backlogs
 	Blobs
 	Repairer
 

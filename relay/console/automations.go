@@ -99,7 +99,7 @@ type RuleInStream struct {
 	Waiting int       // pending and retrying runs
 	Running int       // running runs
 	FiredAt time.Time // last firing; zero if none
-	Due     time.Time // next absence deadline; zero if none
+	Due     time.Time // next deadline of an absence or a state; zero if none
 
 	// Trouble is the error that blocks evaluation in this stream, if any.
 	Trouble string
@@ -109,6 +109,7 @@ type RuleInStream struct {
 
 	Unarmed bool // an absence rule is waiting for its first event
 	Overdue bool // an absence rule has fired, and no matching event has arrived since
+	Pending bool // a state starts or ends at Due
 }
 
 // Trial is the result of a rule's dry run.
@@ -122,6 +123,7 @@ type Trial struct {
 	Error  string    // first evaluation error
 
 	Warning string // probable mistakes, one per line
+	Active  *bool  // whether the last firing starts or ends a state; nil for other patterns
 }
 
 // TextError lists the validation errors in the text of a rule or schedule.
@@ -201,9 +203,11 @@ type Run struct {
 	CreatedAt   time.Time
 	UpdatedAt   time.Time
 	Error       string
+	Reason      string   // why the run was skipped or cancelled; omitted from lists
 	Step        string   // last completed step
 	FiredAt     uint64   // position at which the rule fired
 	Matched     []uint64 // positions of the matched events
+	Active      *bool    // whether the firing starts or ends a state; nil for other patterns
 
 	Attempts []Attempt // oldest first; omitted from lists
 }

@@ -50,6 +50,7 @@ type RuleInStream struct {
 	Warning string    `json:"warning,omitempty"`
 	Unarmed bool      `json:"unarmed,omitempty"`
 	Overdue bool      `json:"overdue,omitempty"`
+	Pending bool      `json:"pending,omitempty"`
 }
 
 // RuleInStreamOf converts r to its JSON form.
@@ -68,18 +69,19 @@ type Trial struct {
 	Errors  int       `json:"errors"`
 	Error   string    `json:"error,omitempty"`
 	Warning string    `json:"warning,omitempty"`
+	Active  *bool     `json:"active,omitempty"`
 }
 
 // TrialOf converts t to its JSON form.
 func TrialOf(t console.Trial) Trial {
-	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error, t.Warning}
+	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error, t.Warning, t.Active}
 }
 
 // Console converts t to the console type.
 func (t Trial) Console() console.Trial {
 	return console.Trial{
 		Stream: console.StreamRef(t.Stream), Events: t.Events, Since: t.Since, Fired: t.Fired, Latest: t.Latest, Errors: t.Errors, Error: t.Error,
-		Warning: t.Warning,
+		Warning: t.Warning, Active: t.Active,
 	}
 }
 

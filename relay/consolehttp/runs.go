@@ -40,13 +40,15 @@ type Run struct {
 	FiredAt     uint64            `json:"fired_at"`
 	Matched     []uint64          `json:"matched"`
 	Attempts    []Attempt         `json:"attempts,omitempty"`
+	Active      *bool             `json:"active,omitempty"`
+	Reason      string            `json:"reason,omitempty"`
 }
 
 // RunOf converts r to its JSON form.
 func RunOf(r console.Run) Run {
 	return Run{
 		r.Space, r.Name, r.ID, r.Number, r.Rule, r.Scope, r.Status, r.Held, r.Tried, r.MaxAttempts, r.NextAt, r.CreatedAt, r.UpdatedAt,
-		r.Error, r.Step, r.FiredAt, nonNil(r.Matched), mapSlice(r.Attempts, AttemptOf),
+		r.Error, r.Step, r.FiredAt, nonNil(r.Matched), mapSlice(r.Attempts, AttemptOf), r.Active, r.Reason,
 	}
 }
 
@@ -56,7 +58,7 @@ func (r Run) Console() console.Run {
 		RunRef: console.RunRef{StreamRef: console.StreamRef{Space: r.Space, Name: r.Stream}, ID: r.ID},
 		Number: r.Number, Rule: r.Rule, Scope: r.Scope, Status: r.Status, Held: r.Held, Tried: r.Tried, MaxAttempts: r.MaxAttempts,
 		NextAt: r.NextAt, CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredAt,
-		Matched: nilIfEmpty(r.Matched), Attempts: mapSliceOrNil(r.Attempts, Attempt.Console),
+		Matched: nilIfEmpty(r.Matched), Attempts: mapSliceOrNil(r.Attempts, Attempt.Console), Active: r.Active, Reason: r.Reason,
 	}
 }
 

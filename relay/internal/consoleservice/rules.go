@@ -106,6 +106,7 @@ func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.
 	health, err := svc.relay.Engine.RuleHealth(ctx, ref, r.Name, row.LastRun)
 	out.Warning, out.Due = render.Line(health.Warning, maxSummaryLen), health.Due
 	out.Unarmed, out.Overdue = health.Absence == reflex.AbsenceWaiting, health.Absence == reflex.AbsenceOverdue
+	out.Pending = health.Absence == "" && !health.Due.IsZero()
 	return out, err
 }
 
@@ -173,6 +174,7 @@ func (svc *Service) TryRule(ctx context.Context, in console.StreamRef, text stri
 	trial.Warning = strings.Join(r.Warnings, "\n")
 	if n := len(r.Firings); n > 0 {
 		trial.Latest = r.Firings[n-1].At
+		trial.Active = r.Firings[n-1].Active
 	}
 	return trial, nil
 }

@@ -103,6 +103,9 @@ func (svc *Service) RuleRun(ctx context.Context, ref console.RunRef) (console.Ru
 		return console.Run{}, mapRejection(err)
 	}
 	run := toRun(r)
+	if r.Status == store.Skipped || r.Status == store.Cancelled {
+		run.Reason = render.Line(r.Reason, maxErrorLen)
+	}
 	if run.MaxAttempts, err = svc.maxAttempts(ctx, r.Space, r.Rule); err != nil {
 		return console.Run{}, err
 	}
@@ -117,6 +120,7 @@ func toRun(r store.RuleRun) console.Run {
 		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: formatScope(r.ScopeKey),
 		Status: console.RunStatus(r.Status.String()), Held: r.Held, Tried: r.Tried,
 		CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredSeq, Matched: r.Matched,
+		Active: r.Active,
 	}
 	if r.Status == store.Pending || r.Status == store.Retrying {
 		run.NextAt = r.NextAttemptAt

@@ -193,14 +193,19 @@ func (l *loader) start(ctx context.Context, rule *version) (begin rules.Progress
 	if err != nil {
 		return begin, err
 	}
+	first, _, err := history.firstGeneration(ctx, l.stream, sinceArchived(list))
+	return first.Progress, err
+}
+
+// sinceArchived returns the versions after the last archived one. For a rule without progress in
+// a stream, the earlier versions never evaluated it.
+func sinceArchived(list []versionInfo) []versionInfo {
 	for i, e := range slices.Backward(list) {
-		if e.archived { // earlier versions never evaluated this stream
-			list = list[i+1:]
-			break
+		if e.archived {
+			return list[i+1:]
 		}
 	}
-	first, _, err := history.firstGeneration(ctx, l.stream, list)
-	return first.Progress, err
+	return list
 }
 
 // write commits the progress that changed.

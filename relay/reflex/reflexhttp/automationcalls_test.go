@@ -24,6 +24,8 @@ var automationCalls = []call{
 	{"GET", "/streams/{stream_id}/rules/{name}/explain", "kitchen alarm", "?seq=1", nil, "", 200},
 	{"GET", "/streams/{stream_id}/rules/{name}/explain", "kitchen none", "?seq=1", nil, "", 404},
 	{"GET", "/streams/{stream_id}/rules/{name}/explain", "kitchen alarm", "", nil, "", 422},
+	{"GET", "/rules/{name}/backlog", "alarm", "", nil, "", 200},
+	{"GET", "/rules/{name}/backlog", "none", "", nil, "", 404},
 	{"POST", "/streams/{stream_id}/rules/test", "kitchen", "", jsonHeader, `{"rule":` + countRule + `}`, 200},
 	{"POST", "/streams/{stream_id}/rules/test", "kitchen", "", jsonHeader, `{"rule":{"name":"r"}}`, 422},
 }

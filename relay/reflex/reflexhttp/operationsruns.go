@@ -58,6 +58,13 @@ func ruleOperations() []Operation {
 			Refusals:   unknown,
 		},
 		{
+			Method: http.MethodGet, Path: "/rules/{name}/backlog", ID: "getRuleBacklog",
+			Summary:    "Count the events that wait for a disabled rule",
+			Parameters: []Parameter{ruleParameter},
+			Answer:     Answer{Status: http.StatusOK, Description: "The count, which is 0 for an enabled rule.", Body: reflex.Backlog{}},
+			Refusals:   inspectRefusals,
+		},
+		{
 			Method: http.MethodGet, Path: "/streams/{stream_id}/rules", ID: "listRuleStatuses",
 			Summary:    "List the status of the rules that watch a stream",
 			Parameters: []Parameter{streamParameter},

@@ -35,6 +35,7 @@ var routes = map[string]endpoint{
 	"POST /definitions":         {(*request).applyDefinitions, Command},
 	"GET /rules":                {(*request).rules, Read},
 	"GET /rules/{name}":         {(*request).rule, Read},
+	"GET /rules/{name}/backlog": {(*request).backlog, Read},
 	"GET /rules/{name}/history": {(*request).ruleHistory, Read},
 	"GET /watched-streams":      {(*request).watchedStreams, Read},
 	"GET /schedules":            {(*request).schedules, Read},

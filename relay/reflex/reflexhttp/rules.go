@@ -71,6 +71,19 @@ func (x *request) ruleStatuses() error {
 	})
 }
 
+// backlog counts the events that wait for a disabled rule.
+func (x *request) backlog() error {
+	var b reflex.Backlog
+	err := x.untilShutdown(func(ctx context.Context) (err error) {
+		b, err = x.handler.options.Service.Backlog(ctx, callerOf(x.client), x.name, nil)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return x.respondLarge(b)
+}
+
 // explain reports how a rule evaluated an event.
 func (x *request) explain() error {
 	q := parseQuery(x.r.URL.RawQuery, "seq")

@@ -1,0 +1,51 @@
+package consoleservice
+
+import (
+	"context"
+	"errors"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// RuleBacklog implements [admin.Backlogs].
+func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admin.Backlog, error) {
+	var next []byte
+	if q.Text != "" {
+		d, rule, err := parseRule(q.Text)
+		if isError[*console.TextError](err) { // saving reports it
+			return admin.Backlog{}, nil
+		}
+		if err != nil || !rule.Enabled {
+			return admin.Backlog{}, err
+		}
+		q.Name = rule.Name
+		next = d.spec
+	}
+
+	backlog, err := svc.relay.Reflex.Backlog(ctx, asOwner(q.Space), q.Name, next)
+	if isError[*store.UnknownRuleError](err) || isError[*rules.InvalidError](err) {
+		return admin.Backlog{}, nil
+	}
+	return admin.Backlog{RuleName: q.RuleName, Events: backlog.Events, Partial: backlog.Partial}, err
+}
+
+// SkipBacklog implements [admin.Backlogs].
+func (svc *Service) SkipBacklog(ctx context.Context, rule admin.RuleName) error {
+	r, err := svc.activeRule(ctx, console.RuleRef(rule))
+	if err != nil {
+		return err
+	}
+
+	skip := reflex.ReplayRule{Rule: rule.Name, Mode: reflex.Skip}
+	for _, stream := range svc.summaries.get(r).streams {
+		err := svc.execute(ctx, console.StreamRef{Space: rule.Space, Name: stream}, skip)
+		if err != nil && !errors.Is(err, console.ErrNotFound) { // the stream may not exist yet
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,24 @@
+package reflex
+
+import "context"
+
+// Backlog counts the events that wait for a disabled rule.
+type Backlog struct {
+	Events  uint64 `json:"events"`  // the number of waiting events that pass the rule's filter, in all its streams
+	Partial bool   `json:"partial"` // whether a scan limit or damage ended the count, so that there may be more
+}
+
+// backlogCounter is an optional interface of Automations.Analyst.
+type backlogCounter interface {
+	Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error)
+}
+
+// Backlog counts the events that can fire a disabled rule once it is enabled. If next is not nil,
+// it is the JSON of the version that enables the rule. An enabled or archived rule has no backlog.
+func (s *Service) Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error) {
+	counter, ok := s.automations.Analyst.(backlogCounter)
+	if !ok {
+		return Backlog{}, errAutomationDisabled
+	}
+	return counter.Backlog(ctx, c, rule, next)
+}

@@ -1,0 +1,123 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// Backlog implements [reflex.Service.Backlog]. All streams share one byte and time budget. The
+// error is a *[rules.InvalidError] or comes from the store.
+func (a *Analyst) Backlog(ctx context.Context, c reflex.Caller, rule string, next []byte) (reflex.Backlog, error) {
+	list, err := a.store.RuleHistory(ctx, c.Space, rule, 0, 1)
+	if err != nil {
+		return reflex.Backlog{}, err
+	}
+	row := list[0]
+	stored := newVersion(row)
+	if stored.err != nil || stored.Archived || stored.active() {
+		return reflex.Backlog{}, stored.err
+	}
+
+	if next != nil {
+		row.Spec = next
+	}
+	count := backlogCount{analyst: a, rule: newVersion(row), scanner: scanner{store: a.store}}
+	if count.rule.err != nil {
+		return reflex.Backlog{}, count.rule.err
+	}
+
+	release, err := a.acquire(ctx, c)
+	if err != nil {
+		return reflex.Backlog{}, err
+	}
+	defer release()
+
+	for _, stream := range stored.spec.Streams {
+		if !slices.Contains(count.rule.spec.Streams, stream) {
+			continue
+		}
+		err := count.addStream(ctx, store.Ref{Space: c.Space, Name: stream})
+		_, damaged := errors.AsType[*store.CorruptError](err)
+		if damaged || errors.Is(err, errBudgetExceeded) {
+			count.total.Partial = true
+		} else if err != nil {
+			return reflex.Backlog{}, err
+		}
+	}
+	return count.total, nil
+}
+
+// backlogCount adds up the backlog of a rule.
+type backlogCount struct {
+	analyst *Analyst
+	rule    *version
+	scanner scanner
+	total   reflex.Backlog
+}
+
+func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
+	stream, err := b.analyst.store.Stream(ctx, ref)
+	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
+		return nil
+	}
+	if err != nil || stream.Kind != store.Events {
+		return err
+	}
+	from, err := b.start(ctx, stream)
+	if err != nil {
+		return err
+	}
+
+	// Without its other stages, the rule fires for each event that passes its filter.
+	sim := simulation{version: newVersion(b.rule.Rule), maxDepth: rules.NoDepth}
+	sim.spec.When.Pattern = rules.Each{}
+	sim.spec.When.Dedupe = nil
+	sim.spec.When.Throttle = nil
+
+	b.scanner.ref = ref
+	return b.scanner.scan(ctx, from, stream.Head, func(e *envelope) error {
+		outcome, err := sim.step(e)
+		b.total.Events += uint64(len(outcome.Firings))
+		return err
+	})
+}
+
+// start predicts the position after which [loader.activate] lets the rule fire.
+func (b *backlogCount) start(ctx context.Context, stream store.Stream) (uint64, error) {
+	status, err := b.analyst.store.Standing(ctx, stream.Ref)
+	if err != nil {
+		return 0, err
+	}
+	i := slices.IndexFunc(status.Rules, func(row store.RuleStanding) bool { return row.Rule == b.rule.Name })
+	if i < 0 {
+		return b.firstStart(ctx, stream)
+	}
+
+	switch row := status.Rules[i]; row.Definition {
+	case lostDefinition:
+		return row.SilentThrough, nil
+	case b.rule.spec.Definition():
+		return max(row.Cursor, row.SilentThrough), nil
+	}
+	return stream.Head, nil // a changed rule is reset
+}
+
+// firstStart is start for a rule that has never evaluated the stream.
+func (b *backlogCount) firstStart(ctx context.Context, stream store.Stream) (uint64, error) {
+	list, err := b.analyst.versions(ctx, stream.Ref, b.rule.Name)
+	if err != nil {
+		return 0, err
+	}
+	list = append(sinceArchived(list), versionInfo{
+		rule: b.rule.Name, number: b.rule.Version + 1, at: b.analyst.now(), active: true,
+		fromBeginning: b.rule.spec.Start == rules.StartBeginning,
+	})
+
+	first, _, err := b.analyst.firstGeneration(ctx, stream, list)
+	return max(first.Cursor, first.SilentThrough), err
+}
