@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
 )
 
 type rulesTestCommand struct {
@@ -63,7 +64,7 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 				if c.JSON {
 					err = terminal.PrintJSONLine(out, result)
 				} else {
-					err = printDryRun(out, result)
+					err = printDryRun(out, def.rule.When.Pattern, result)
 				}
 				if err != nil {
 					return err
@@ -95,7 +96,7 @@ func (c rulesTestCommand) dryRun(ctx context.Context, relay *client, stream stri
 	return result, nil
 }
 
-func printDryRun(out io.Writer, result dryRunResult) error {
+func printDryRun(out io.Writer, pattern rules.Pattern, result dryRunResult) error {
 	fmt.Fprintf(out, "%s would have fired %s on %s in %s%s\n", terminal.Printable(result.Rule), terminal.Plural(uint64(result.Fired), "time", "times"),
 		terminal.Plural(result.Events, "event", "events"), result.Stream, sinceSuffix(result.Since))
 	if result.Errors > 0 {
@@ -105,7 +106,11 @@ func printDryRun(out io.Writer, result dryRunResult) error {
 		terminal.PrintWarning(out, warning)
 	}
 	if result.Due != nil {
-		fmt.Fprintf(out, "next firing at %s, unless new events change it\n", terminal.FormatTime(*result.Due))
+		next := "firing"
+		if _, isState := pattern.(rules.Holds); isState {
+			next = "start or end"
+		}
+		fmt.Fprintf(out, "next %s at %s, unless new events change it\n", next, terminal.FormatTime(*result.Due))
 	}
 	if more := result.Fired - len(result.Firings); more > 0 {
 		fmt.Fprintf(out, "latest %d:\n", len(result.Firings))
@@ -128,9 +133,20 @@ func printFirings(out io.Writer, firings []reflex.Firing) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintln(t, "  TIME\tEVENT\tSCOPE\tMATCHED")
 	for _, f := range firings {
-		fmt.Fprintf(t, "  %s\t%d\t%s\t%s\n", terminal.FormatTime(f.At), f.Seq, formatScope(f.ScopeKey), formatPositions(f.Matched))
+		fmt.Fprintf(t, "  %s\t%d\t%s\t%s\n", formatFired(f.At, f.Active), f.Seq, formatScope(f.ScopeKey), formatPositions(f.Matched))
 	}
 	return t.Flush()
+}
+
+// formatFired formats the time of a firing, and whether it starts or ends a state.
+func formatFired(at time.Time, active *bool) string {
+	switch {
+	case active == nil:
+		return terminal.FormatTime(at)
+	case *active:
+		return terminal.FormatTime(at) + " (start)"
+	}
+	return terminal.FormatTime(at) + " (end)"
 }
 
 // formatScope formats a scope key as a comma-separated list of values.

@@ -22,8 +22,8 @@ type Rules struct {
 	Show        rulesShowCommand        `cmd:"" help:"Print a rule's definition."`
 	Test        rulesTestCommand        `cmd:"" help:"Dry-run the rules in a file against existing events."`
 	Explain     rulesExplainCommand     `cmd:"" help:"Explain how a rule evaluated an event."`
-	Enable      rulesEnableCommand      `cmd:"" help:"Enable rules and evaluate the events they missed."`
-	Disable     rulesDisableCommand     `cmd:"" help:"Disable rules and pause their runs. Missed events are evaluated when the rules are enabled again."`
+	Enable      rulesEnableCommand      `cmd:"" help:"Enable rules, and evaluate or skip the events they missed."`
+	Disable     rulesDisableCommand     `cmd:"" help:"Disable rules and pause their runs. New events wait until the rules are enabled again."`
 	Archive     rulesArchiveCommand     `cmd:"" help:"Archive rules and cancel their unfinished runs."`
 	Replay      rulesReplayCommand      `cmd:"" help:"Re-evaluate a stream with a rule."`
 	DeadLetters rulesDeadLettersCommand `cmd:"" help:"List failed runs and failed evaluations."`
@@ -102,6 +102,9 @@ func formatState(status reflex.RuleStatus) string {
 		return "on, due " + terminal.FormatTime(status.Due)
 	case reflex.AbsenceOverdue:
 		return "on, overdue"
+	}
+	if !status.Due.IsZero() { // a state is about to start or end
+		return "on, pending until " + terminal.FormatTime(status.Due)
 	}
 	return onOff(status.Enabled)
 }

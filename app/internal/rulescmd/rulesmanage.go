@@ -29,28 +29,6 @@ func (c ruleNames) each(ctx context.Context, do func(r *client, name string) err
 	})
 }
 
-// setEnabled enables or disables the rules.
-func (c ruleNames) setEnabled(ctx context.Context, out io.Writer, on bool) error {
-	return c.each(ctx, func(r *client, name string) error {
-		latest, err := r.activeRule(ctx, name)
-		if err != nil {
-			return err
-		}
-		if latest.head.Enabled != on {
-			rule, err := rules.Parse(latest.Rule)
-			if err != nil {
-				return err
-			}
-			rule.Enabled = on
-			if _, err := r.update(ctx, rule, latest.Version); err != nil {
-				return err
-			}
-		}
-		_, err = fmt.Fprintf(out, "%s is %s\n", terminal.Printable(name), onOff(on))
-		return err
-	})
-}
-
 // activeRule returns the latest version of a rule, or an error if it is archived.
 func (r *client) activeRule(ctx context.Context, name string) (ruleVersion, error) {
 	latest, err := r.rule(ctx, name)
@@ -68,20 +46,6 @@ func (r *client) update(ctx context.Context, rule rules.Rule, version uint64) (r
 	}
 	err = r.asOwner().sendCommand(ctx, rule.Streams[0], reflex.UpdateRule{Type: "update_rule", Rule: text, ExpectedVersion: version}, &result)
 	return result, err
-}
-
-type rulesEnableCommand struct{ ruleNames }
-
-// Run enables the rules.
-func (c rulesEnableCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.setEnabled(ctx, out, true)
-}
-
-type rulesDisableCommand struct{ ruleNames }
-
-// Run disables the rules.
-func (c rulesDisableCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.setEnabled(ctx, out, false)
 }
 
 type rulesArchiveCommand struct {

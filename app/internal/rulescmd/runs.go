@@ -109,7 +109,7 @@ func (c runsListCommand) Run(ctx context.Context, out io.Writer) error {
 		return terminal.PrintList(out, c.JSON, list, c.emptyMessage("matching runs"), head, func(t io.Writer, run streamRun) {
 			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n",
 				terminal.Printable(run.ID), terminal.Printable(run.Rule), run.Stream, formatScope(run.ScopeKey),
-				terminal.FormatTime(run.CreatedAt), formatStatus(run.Run), run.AttemptCount, truncateError(run.Error))
+				formatFired(run.CreatedAt, run.Active), formatStatus(run.Run), run.AttemptCount, truncateError(run.Error))
 		})
 	})
 }
@@ -189,7 +189,7 @@ func printRun(out io.Writer, stream string, run reflex.Run) error {
 	fmt.Fprintf(t, "rule\t%s\n", terminal.Printable(run.Rule))
 	fmt.Fprintf(t, "stream\t%s\n", stream)
 	fmt.Fprintf(t, "scope\t%s\n", formatScope(run.ScopeKey))
-	fmt.Fprintf(t, "fired\t%s at %d\n", terminal.FormatTime(run.CreatedAt), run.FiredSeq)
+	fmt.Fprintf(t, "fired\t%s at %d\n", formatFired(run.CreatedAt, run.Active), run.FiredSeq)
 	fmt.Fprintf(t, "matched\t%s\n", formatPositions(run.Matched))
 	fmt.Fprintf(t, "status\t%s\n", formatStatus(run))
 	if run.NextAttemptAt != nil {

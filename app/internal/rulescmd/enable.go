@@ -1,0 +1,132 @@
+package rulescmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"hearth/app/internal/terminal"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+)
+
+type rulesEnableCommand struct {
+	ruleNames
+	FromNow bool `help:"Skip the events that arrived while the rule was off."`
+}
+
+// Help returns the detailed help text.
+func (rulesEnableCommand) Help() string {
+	return `A rule catches up on the events that arrived while it was off, and runs its action for each match. With --from-now, it passes them without firing. A state that has ended meanwhile still fires its end, and paused runs resume.
+
+Examples:
+
+  hearth rules enable "restless door"
+  hearth rules enable "motion alarm" --from-now`
+}
+
+// Run enables the rules.
+func (c rulesEnableCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.each(ctx, func(r *client, name string) error {
+		note, err := c.enable(ctx, r, name)
+		if err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(out, "%s is on\n%s", terminal.Printable(name), note)
+		return err
+	})
+}
+
+// enable enables a rule. It returns a line about the waiting events, or "".
+func (c rulesEnableCommand) enable(ctx context.Context, r *client, name string) (note string, err error) {
+	latest, err := r.activeRule(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	if latest.head.Enabled && c.FromNow {
+		return "  it was already on, so no events were skipped\n", nil
+	}
+
+	var backlog reflex.Backlog
+	_, err = r.get(ctx, rulePath(name)+"/backlog", &backlog)
+	olderRelay := isNotFound(err, "path")
+	if err != nil && !olderRelay {
+		return "", err
+	}
+
+	if c.FromNow {
+		if olderRelay {
+			return "", errors.New("the running relay is too old for --from-now: update and restart it")
+		}
+		if err := r.skipBacklog(ctx, latest.head); err != nil {
+			return "", err
+		}
+	}
+	return c.describe(backlog), r.setEnabled(ctx, latest, true)
+}
+
+func (c rulesEnableCommand) describe(backlog reflex.Backlog) string {
+	if backlog == (reflex.Backlog{}) {
+		return ""
+	}
+
+	count := terminal.Plural(backlog.Events, "waiting event", "waiting events")
+	if backlog.Partial {
+		count = "at least " + count
+	}
+	if c.FromNow {
+		return "  skipped " + count + "\n"
+	}
+	return "  catching up on " + count + "; to skip waiting events, enable with --from-now\n"
+}
+
+// skipBacklog makes a rule pass the waiting events of all its streams without firing.
+func (r *client) skipBacklog(ctx context.Context, rule ruleHead) error {
+	skip := reflex.ReplayRule{Type: "replay_rule", Rule: rule.Name, Mode: reflex.Skip}
+	for _, stream := range rule.Streams {
+		err := r.asOwner().sendCommand(ctx, stream, skip, new(reflex.RuleOutcome))
+		if err != nil && !isNotFound(err, "stream") {
+			return err
+		}
+	}
+	return nil
+}
+
+// isNotFound reports whether the relay has answered that an entity of the given kind is missing.
+func isNotFound(err error, entity string) bool {
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	return ok && rejection.Type == reflex.NotFound && rejection.Entity == entity
+}
+
+type rulesDisableCommand struct{ ruleNames }
+
+// Run disables the rules.
+func (c rulesDisableCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.each(ctx, func(r *client, name string) error {
+		latest, err := r.activeRule(ctx, name)
+		if err != nil {
+			return err
+		}
+		if err := r.setEnabled(ctx, latest, false); err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(out, "%s is off\n", terminal.Printable(name))
+		return err
+	})
+}
+
+// setEnabled enables or disables a rule, unless it has changed since the given version.
+func (r *client) setEnabled(ctx context.Context, latest ruleVersion, on bool) error {
+	if latest.head.Enabled == on {
+		return nil
+	}
+	rule, err := rules.Parse(latest.Rule)
+	if err != nil {
+		return err
+	}
+
+	rule.Enabled = on
+	_, err = r.update(ctx, rule, latest.Version)
+	return err
+}
