@@ -45,6 +45,7 @@ func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
 		}
 		all.Trouble, all.Warning = cmp.Or(all.Trouble, s.Trouble), cmp.Or(all.Warning, s.Warning)
 		all.Unarmed, all.Overdue = all.Unarmed || s.Unarmed, all.Overdue || s.Overdue
+		all.Pending = all.Pending || s.Pending
 	}
 	return all, names
 }
@@ -65,6 +66,8 @@ func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
 		return "warning", theme.ColorNameWarning
 	case all.Unarmed:
 		return "no event yet", theme.ColorNameWarning
+	case all.Pending:
+		return "pending", theme.ColorNameSuccess
 	case !all.Due.IsZero():
 		return "due " + shortTime(all.Due, now), theme.ColorNameSuccess
 	default:
@@ -87,8 +90,17 @@ func shortTime(t, now time.Time) string {
 	}
 }
 
-// runState returns a short status label and its color.
+// runState is like runStatus, but begins with "start" or "end" for the run of a state rule.
 func runState(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
+	label, color := runStatus(r, now)
+	if r.Active != nil {
+		label = format.StartOrEnd(*r.Active) + " " + label
+	}
+	return label, color
+}
+
+// runStatus returns a short status label and its color.
+func runStatus(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
 	if r.Held {
 		return "held", theme.ColorNameWarning
 	}

@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -130,6 +131,9 @@ func ruleStatus(r console.Rule, now time.Time) string {
 	if all.Overdue {
 		lines = append(lines, "The expected event is overdue. The rule starts counting again when it arrives.")
 	}
+	if all.Pending {
+		lines = append(lines, "A start or end is pending until "+shortTime(all.Due, now)+". A different report cancels it.")
+	}
 	for i, s := range r.Streams {
 		where := format.FullName(console.StreamRef{Space: r.Space, Name: s.Stream})
 		if s.Trouble != "" {
@@ -156,7 +160,16 @@ func (d *ruleDetail) onSwitch(on bool) {
 		return
 	}
 	ref := d.rule.RuleRef
-	d.apply(func(ctx context.Context) error { return d.env.Console.SwitchRule(ctx, ref, on) })
+	change := func() {
+		d.apply(func(ctx context.Context) error { return d.env.Console.SwitchRule(ctx, ref, on) })
+	}
+	if !on {
+		change()
+		return
+	}
+
+	query := admin.BacklogQuery{RuleName: admin.RuleName(ref)}
+	ruleeditor.ConfirmBacklog(d.env, widgets.WindowOf(d.content), query, change, func(err error) { d.revert(ref, err) })
 }
 
 func (d *ruleDetail) confirmArchive() {
@@ -178,12 +191,18 @@ func (d *ruleDetail) apply(change func(context.Context) error) {
 	d.showError("")
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return d.env.Reload, change(ctx)
-	}, func(err error) {
-		if ref == d.rule.RuleRef {
-			d.show(d.rule) // revert the checkbox
-			d.showError(escape.Sentence(err.Error()))
-		}
-	})
+	}, func(err error) { d.revert(ref, err) })
+}
+
+// revert resets the checkbox after a change of a rule was cancelled, or has failed with err.
+func (d *ruleDetail) revert(ref console.RuleRef, err error) {
+	if ref != d.rule.RuleRef {
+		return
+	}
+	d.show(d.rule)
+	if err != nil {
+		d.showError(escape.Sentence(err.Error()))
+	}
 }
 
 func (d *ruleDetail) showError(message string) {

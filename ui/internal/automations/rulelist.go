@@ -101,7 +101,7 @@ func welcomePage(create func(*ruleeditor.Template), watchJob func()) fyne.Canvas
 		widgets.NewContainer(
 			widgets.MaxWidth(style.ReadableWidth),
 			widgets.NewParagraph(
-				"A rule watches a stream. When an event occurs, repeats or fails to arrive in time, the rule notifies you, calls a webhook or publishes another event.",
+				"A rule watches a stream. When an event occurs, repeats or fails to arrive in time, or a condition holds, the rule notifies you, calls a webhook or publishes another event.",
 				style.ColorMuted,
 			),
 		),

@@ -221,8 +221,14 @@ func runInfo(r console.Run, now time.Time) string {
 	if r.Held {
 		lines = append(lines, "This run was restored from a backup and may already have run. It is held until you resume or skip it.")
 	}
+	if r.Reason != "" {
+		lines = append(lines, "Reason: "+r.Reason)
+	}
 	if r.Step != "" {
 		lines = append(lines, "Progress: "+escape.Sentence(r.Step))
+	}
+	if r.Active != nil {
+		lines = append(lines, "This run is for the "+format.StartOrEnd(*r.Active)+" of the condition.")
 	}
 	if r.Scope != "" {
 		lines = append(lines, "Scope: "+r.Scope)

@@ -32,7 +32,7 @@ func openAutomations(t *testing.T) (*screentest.Fixture[*Screen], *Screen) {
 func TestRuleTemplates(t *testing.T) {
 	s, v := openAutomations(t)
 	uitest.WantText(t, v.body, "No rules yet", ruleeditor.Templates[0].Title, ruleeditor.Templates[3].Description)
-	for i, name := range []string{"no-backup-for-a-day", "disk-nearly-full", "three-errors-in-5-min", "device-refused"} {
+	for i, name := range []string{"no-backup-for-a-day", "disk-nearly-full", "three-errors-in-5-min", "device-refused", "door-stays-open", "freezer-is-warm"} {
 		templates := v.Content()
 		if i > 0 {
 			test.Tap(v.newRule)
@@ -126,4 +126,21 @@ func TestAutomationsFitASmallWindow(t *testing.T) {
 	fits("a schedule")
 	v.createRule(nil)
 	fits("a rule")
+}
+
+func TestStateRuleShowsItsStartAndPendingEnd(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(`{"name": "fan", "streams": ["house"], "then": {"action": "worker"}, "when": {"filter": {"kind": "on", "types": ["on", "off"]},
+		"pattern": {"kind": "state", "is": {"kind": "on", "types": ["on"]}, "until_for": "1d"}}}`)
+	uitest.WantText(t, v.rules.list, "watching")
+
+	s.Publish(`{"type":"on"}`, `{"type":"off"}`)
+	d := v.rules.detail
+	s.WaitFor("the run and the wait", func() bool { return len(d.runs.all) == 1 && d.rule.Streams[0].Pending })
+	uitest.WantText(t, v.rules.list, "pending")
+	uitest.WantText(t, d.content, "is pending until")
+	uitest.WantText(t, d.runs.body, "start waiting")
+	d.pane.open(d.runs.all[0].RunRef)
+	s.Drain()
+	uitest.WantText(t, d.pane.Content, "the start of the condition")
 }

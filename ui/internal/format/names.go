@@ -97,3 +97,11 @@ func LocalURL(urls []string) (local string) {
 	}
 	return local
 }
+
+// StartOrEnd names a firing of a state rule.
+func StartOrEnd(active bool) string {
+	if active {
+		return "start"
+	}
+	return "end"
+}

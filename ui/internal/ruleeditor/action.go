@@ -30,6 +30,9 @@ type action struct {
 	headers, body string         // of the webhook, as typed
 	priority      string         // of the alert, as JSON; empty for the default
 	notifySource  jsontext.Value // the parsed parameters of notify, or nil
+
+	endTitle, endText string     // of the alert at the end of a state, if the start has one too
+	paired            notifyJSON // notify before splitEnd
 }
 
 type thenJSON struct {

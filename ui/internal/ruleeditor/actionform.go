@@ -37,6 +37,8 @@ const (
 	templateHint    = "Insert event fields like {{event.data.door}}"
 	eventTextHint   = "By default, what happened and when. " + templateHint
 	absenceTextHint = "By default, a sentence like “nightly job has not reported since Thu 03:00.”"
+	endTextHint     = "The all-clear, such as “The door is closed again.”"
+	activeHint      = "The action runs at the start and at the end. Where they differ, write {{ active ? 'on' : 'off' }}."
 	urlHint         = "Devices with a read key can see this URL. Write a secret part as {{secret.NAME}}."
 )
 
@@ -52,7 +54,8 @@ type actionForm struct {
 	result     *widgets.Paragraph
 }
 
-func newActionForm(env *shell.Env, f *form, a *action, sendTest func()) *actionForm {
+func newActionForm(env *shell.Env, f *form, r *simpleRule, sendTest func()) *actionForm {
+	a := &r.action
 	v := &actionForm{env: env, action: a, test: widgets.NewButton("Send test", sendTest), result: widgets.NewMessage(style.ColorMuted)}
 	param := func(kind, label, name string) *row {
 		return f.add(label, "then.params."+name, func() bool { return a.kind == kind })
@@ -61,6 +64,8 @@ func newActionForm(env *shell.Env, f *form, a *action, sendTest func()) *actionF
 
 	param(actionNotify, "Title", "title").entry(&a.notify.Title, "The rule's name")
 	v.text = param(actionNotify, "Text", "text").textArea(&a.notify.Text, eventTextHint, 2)
+	f.add("End title", placeEndTitle, r.notifiesTwice).entry(&a.endTitle, "The rule's name")
+	f.add("End text", placeEndText, r.notifiesTwice).textArea(&a.endText, endTextHint, 2)
 	v.channelRow = param(actionNotify, "Also send to", "channels")
 	v.showChannels(nil)
 	addChoice(param(actionNotify, "Priority", "priority"), &a.priority, priorityOptions(a.priority))
@@ -80,6 +85,8 @@ func newActionForm(env *shell.Env, f *form, a *action, sendTest func()) *actionF
 	param(actionPublish, "New type", "event").entry(&a.publish.Event.Type, "Such as alarm.raised")
 	param(actionPublish, "Message", "event.message").textArea(&a.publish.Event.Message, templateHint, 2)
 	param(actionPublish, "To stream", "stream").entry(&a.publish.Stream, "The rule's stream")
+
+	f.add("", "", func() bool { return r.firesTwice() && a.kind != actionNotify }).control.Add(widgets.SmallPrint(activeHint))
 
 	v.testRow = f.add("", "", func() bool { return a.kind == actionWebhook || a.kind == actionNotify && len(a.notify.Channels) > 0 })
 	v.testRow.control.Objects = []fyne.CanvasObject{widgets.HBoxLeft(v.test), v.result}

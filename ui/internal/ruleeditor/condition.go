@@ -27,10 +27,11 @@ const (
 )
 
 // formField matches the fields in which a hook stores text, a form or a query.
-var formField = lazyregexp.New(`^(data|query)(\.\w+)?$`)
+var formField = lazyregexp.New(`^(data|query)(\.[\w:-]+)?$`)
 
-// adapt sets the encoding from the field's recent values.
-func (c *condition) adapt(values []jsontext.Value) {
+// adapt sets the encoding from the recent values of the field that c compares.
+func (c *condition) adapt(field string, recent *samples) {
+	values := recent.fields[field]
 	text := slices.ContainsFunc(values, func(v jsontext.Value) bool { return v.Kind() == '"' })
 	other := slices.ContainsFunc(values, func(v jsontext.Value) bool { return v.Kind() != '"' && v.Kind() != 'n' })
 	switch {
@@ -38,7 +39,7 @@ func (c *condition) adapt(values []jsontext.Value) {
 		c.encoding = encodedText
 	case other && !text:
 		c.encoding = encodedJSON
-	case text, formField().MatchString(strings.TrimSpace(c.field)):
+	case text, formField().MatchString(field):
 		c.encoding = encodedEither
 	}
 }
@@ -71,7 +72,31 @@ var operators = []widgets.Option[string]{
 var celOperators = map[string]string{opEqual: "==", opNotEqual: "!=", "gt": ">", "ge": ">=", "lt": "<", "le": "<="}
 
 // textComparison matches the CEL expression that converts a field and compares it.
-var textComparison = lazyregexp.New(`^(?:double|bool)\(event\.([\w.]+)\) ([<>=!]=?) (\S+)$`)
+var textComparison = lazyregexp.New(`^(?:double|bool)\((?:dyn\()?event((?:\.\w+|\['[\w:-]+'\])+)\)+ ([<>=!]=?) (\S+)$`)
+
+// celField returns the CEL for a dotted path, as in event.data['switch:0'].power.
+func celField(path string) string {
+	var b strings.Builder
+	for name := range strings.SplitSeq(path, ".") {
+		if strings.ContainsAny(name, ":-") {
+			b.WriteString("['" + name + "']")
+		} else {
+			b.WriteString("." + name)
+		}
+	}
+
+	field := "event" + b.String()
+	if strings.HasSuffix(field, "]") { // CEL would assume that the element needs no conversion
+		return "dyn(" + field + ")"
+	}
+	return field
+}
+
+// parseSelector returns the dotted path for the CEL that follows "event".
+func parseSelector(cel string) string {
+	path := strings.NewReplacer("['", ".", "']", "").Replace(cel)
+	return strings.TrimPrefix(path, ".")
+}
 
 // decimalComma matches a number such as 21,5, which would be compared as text.
 var decimalComma = lazyregexp.New(`^-?\d+,\d+$`)
@@ -95,7 +120,7 @@ func parseCondition(filter jsontext.Value) (*condition, bool) {
 		m := textComparison().FindStringSubmatch(cel.Expression)
 		for op, symbol := range celOperators {
 			if len(m) > 0 && m[2] == symbol {
-				c := &condition{field: m[1], op: op, value: m[3], encoding: encodedEither}
+				c := &condition{field: parseSelector(m[1]), op: op, value: m[3], encoding: encodedEither}
 				if !c.isOrdering() {
 					c.value = strings.TrimSuffix(c.value, ".0")
 				}
@@ -145,7 +170,7 @@ func (c *condition) marshal() jsontext.Value {
 	case !c.needsValue():
 		w.Op, w.Value = opExists, encode(c.op == opExists)
 	case convert != "":
-		return encode(celJSON{"cel", convert + "(event." + w.Field + ") " + celOperators[c.op] + " " + string(value)})
+		return encode(celJSON{"cel", convert + "(" + celField(w.Field) + ") " + celOperators[c.op] + " " + string(value)})
 	case c.op != opIn:
 		w.Value = c.operand(c.value)
 	case w.Value.Kind() != '[':

@@ -192,7 +192,7 @@ func (r *row) duration(value *string, hint string) {
 func (r *row) shorten() { r.control.Layout = widgets.MaxWidth(shortWidth) }
 
 // addChoice adds a drop-down list for value. An unlisted value shows the first option.
-func addChoice[T comparable](r *row, value *T, options []widgets.Option[T]) {
+func addChoice[T comparable](r *row, value *T, options []widgets.Option[T]) *widgets.DropDown {
 	var s *widgets.DropDown
 	s = widgets.NewDropDown(widgets.OptionNames(options), func(string) {
 		*value = options[s.SelectedIndex()].Value
@@ -200,4 +200,5 @@ func addChoice[T comparable](r *row, value *T, options []widgets.Option[T]) {
 	})
 	s.Selected = widgets.OptionName(options, *value, options[0].Name)
 	r.control.Add(s)
+	return s
 }

@@ -72,6 +72,9 @@ func firingSummary(t console.Trial, now time.Time) string {
 	if t.Fired == 1 {
 		text = fmt.Sprintf("Would have fired once %s, %s.", span, pastTime(t.Latest, now))
 	}
+	if t.Active != nil {
+		text += " That was the " + format.StartOrEnd(*t.Active) + " of the condition."
+	}
 	if t.Errors > 0 {
 		text += fmt.Sprintf(" Evaluation failed for %s: %s", format.Plural(t.Errors, "event", "events"), escape.Sentence(t.Error))
 	}

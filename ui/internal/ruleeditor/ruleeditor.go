@@ -9,6 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -34,11 +35,7 @@ func NewRule(env *shell.Env, list Callbacks) *Rule {
 			return v.ruleForm.form
 		},
 		dryRun: v.dryRun,
-		save: func(ref console.RuleRef, text string) {
-			v.allowAddresses(text, v.fail, func() {
-				v.put(text, func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, env.Console, ref, text) })
-			})
-		},
+		save:   v.saveRule,
 	})
 	for _, t := range Templates {
 		v.addTemplate(t.Title, func() { v.Create(&t) })
@@ -93,6 +90,18 @@ func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 		return "Next runs " + formatTicks(ticks), err
 	}
 	return dryRunSummary(trial, v.env.Now()), err
+}
+
+// saveRule saves text, after asking about private addresses and, if it enables a disabled rule,
+// about the waiting events.
+func (v *Rule) saveRule(ref console.RuleRef, text string) {
+	put := func() {
+		v.put(text, func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, v.env.Console, ref, text) })
+	}
+	v.allowAddresses(text, v.fail, func() {
+		query := admin.BacklogQuery{RuleName: admin.RuleName(ref), Text: text}
+		ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
+	})
 }
 
 // allowAddresses asks the user to allow the private addresses that a rule calls. It calls
@@ -169,6 +178,13 @@ func (v *Rule) actionTest() console.ActionTest {
 	in := v.def.stream()
 	in.Name = cmp.Or(in.Name, placeholder)
 	r := simpleRule{name: cmp.Or(v.ref.Name, placeholder), types: placeholder, action: v.def.action}
+	if v.def.isState() { // the action may use the variable active
+		r.trigger = triggerState
+		r.state = simpleState{is: condition{field: "type", op: opExists}, fire: fireStart}
+		if v.def.state.fire == fireEnd {
+			r.state.fire = fireEnd
+		}
+	}
 	var event string
 	if v.ruleForm.usesEvents() {
 		r.groupBy, event = v.def.groupBy, string(v.ruleForm.samples.newest)

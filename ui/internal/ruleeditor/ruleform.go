@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/ui/internal/shell"
@@ -17,11 +15,11 @@ var triggerNames = []widgets.Option[trigger]{
 	{Value: triggerEach, Name: "An event"},
 	{Value: triggerCount, Name: "Several events"},
 	{Value: triggerAbsence, Name: "No event for a time"},
+	{Value: triggerState, Name: "A condition holds"},
 	{Value: triggerTime, Name: "At a set time"},
 }
 
-// operatorWidth fits the longest operator.
-const operatorWidth = 116
+const expiresHint = "Skips an action that is this late, such as after sleep. Leave it empty for switching something off."
 
 // ruleForm edits a simpleRule and suggests values from recent events.
 type ruleForm struct {
@@ -37,13 +35,8 @@ type ruleForm struct {
 	streams, tickStreams, types, groupBy *widgets.SuggestEntry
 	conditions                           []conditionRow
 	onlyIf                               *row // the conditions follow it
+	state                                *stateForm
 	action                               *actionForm
-}
-
-type conditionRow struct {
-	*row
-	condition    *condition
-	field, value *widgets.SuggestEntry
 }
 
 func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleForm {
@@ -60,7 +53,10 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 	addChoice(f.section("When", "", always), &r.trigger, triggerNames)
 	f.tickStreams = f.addSchedule(&r.schedule, is(triggerTime))
 	f.streams = f.add("Stream", "streams", f.usesEvents).suggestEntry(&r.streams, "Choose a stream or hook")
-	f.types = f.add("Event type", "when.filter", f.usesEvents).suggestEntry(&r.types, "Such as door.opened")
+	addChoice(f.add("Based on", "", r.isState), &r.state.byType, stateSources)
+	hasTypes := func() bool { return f.usesEvents() && !r.isStateByType() }
+	f.types = f.add("Event type", "when.filter", hasTypes).suggestEntry(&r.types, "Such as door.opened")
+	f.state = newStateForm(f.form, r)
 	f.add("How many", "when.pattern.at_least", is(triggerCount)).entry(&r.times, "").shorten()
 	f.add("Within", "when.pattern.within", is(triggerCount)).duration(&r.within, "")
 	f.add("For", "when.pattern.within", is(triggerAbsence)).duration(&r.silence, "")
@@ -83,11 +79,15 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 		f.addCondition(c)
 	}
 
-	f.action = newActionForm(env, f.form, &r.action, sendTest)
+	f.action = newActionForm(env, f.form, r, sendTest)
 
-	f.section("Options", "", f.usesEvents)
-	f.add("Cooldown", "when.throttle", f.usesEvents).duration(&r.cooldown, "None")
+	f.section("Options", "", always)
+	hasCooldown := func() bool { return f.usesEvents() && !r.isState() }
+	f.add("Cooldown", "when.throttle", hasCooldown).duration(&r.cooldown, "None")
 	f.groupBy = f.add("Group by", "scope", f.usesEvents).suggestEntry(&r.groupBy, "A field whose values are tracked separately")
+	expires := f.add("Expires after", "expires", func() bool { return !r.isState() })
+	expires.duration(&r.expires, "Never")
+	f.add("", "", expires.applies).control.Add(widgets.SmallPrint(expiresHint))
 	f.update()
 	f.reload()
 	return f
@@ -97,44 +97,15 @@ func (f *ruleForm) usesEvents() bool { return f.rule.trigger != triggerTime }
 
 // addCondition adds a row for c below the other conditions.
 func (f *ruleForm) addCondition(c *condition) *row {
-	r := conditionRow{row: f.add("", "", f.usesEvents), condition: c}
-	f.rows = slices.Insert(f.rows[:len(f.rows)-1], slices.Index(f.rows, f.onlyIf)+1+len(f.conditions), r.row)
-	r.field = r.suggestEntry(&c.field, "Field")
-	addChoice(r.row, &c.op, operators)
-	operator := widgets.FixedWidth(operatorWidth, container.NewStack(r.control.Objects[1]))
-	r.value = r.suggestEntry(&c.value, "Value")
+	var r conditionRow
 	remove := widgets.NewIconButton("", theme.DeleteIcon(), func() {
 		f.rule.conditions, f.conditions, f.rows = toggle(f.rule.conditions, c), toggle(f.conditions, r), toggle(f.rows, r.row)
 		f.onEdit()
 	})
-	r.control.RemoveAll()
-	r.control.Add(widgets.NewContainer(conditionLayout{}, r.field, operator, r.value, remove))
+	r = newConditionRow(f.add("", "", f.usesEvents), c, "Field", remove)
+	f.rows = slices.Insert(f.rows[:len(f.rows)-1], slices.Index(f.rows, f.onlyIf)+1+len(f.conditions), r.row)
 	f.conditions = append(f.conditions, r)
 	return r.row
-}
-
-// conditionLayout arranges a field, an operator, a value and a button. The field and the
-// value share the spare width.
-type conditionLayout struct{}
-
-const (
-	conditionGap = 4
-	fieldShare   = 0.6
-)
-
-func (conditionLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	return widgets.HBoxLayout{Space: conditionGap}.MinSize(objects)
-}
-
-func (conditionLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	operator, button := objects[1].MinSize().Width, objects[3].MinSize().Width
-	spare := size.Width - operator - button - 3*conditionGap
-	x := float32(0)
-	for i, width := range []float32{spare * fieldShare, operator, spare * (1 - fieldShare), button} {
-		objects[i].Move(fyne.NewPos(x, 0))
-		objects[i].Resize(fyne.NewSize(width, size.Height))
-		x += width + conditionGap
-	}
 }
 
 // update adapts the form to an edit.
@@ -145,7 +116,7 @@ func (f *ruleForm) update() {
 			f.types.SetText(s.eventType)
 		}
 	}
-	if query := [2]string{f.rule.streams, f.rule.types}; query != f.sampled {
+	if query := [2]string{f.rule.streams, strings.Join(f.rule.eventTypes(), ",")}; query != f.sampled {
 		f.sampled, f.samples.fields = query, nil
 		f.sampler.Reload()
 	}
@@ -157,9 +128,10 @@ func (f *ruleForm) update() {
 			r.label.Set("and")
 		}
 		if r.edited {
-			c.adapt(f.samples.fields[strings.TrimSpace(c.field)])
+			c.adapt(strings.TrimSpace(c.field), &f.samples)
 		}
 	}
+	f.state.update(&f.samples)
 	f.action.showTextHint(f.rule.trigger)
 	f.action.result.SetOrHide("")
 	f.suggest()
@@ -178,7 +150,7 @@ func (f *ruleForm) reload() {
 }
 
 func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
-	stream, types := f.rule.stream(), splitNames(f.rule.types)
+	stream, types := f.rule.stream(), f.rule.eventTypes()
 	return func(ctx context.Context) (func(), error) {
 		var s samples
 		if stream.Name != "" {
@@ -193,7 +165,6 @@ func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
 
 // suggest updates the suggestions of all fields.
 func (f *ruleForm) suggest() {
-	offer := func(e *widgets.SuggestEntry, list []string) { e.Suggest(matchesFirst(list, e.Text)) }
 	var labels []string
 	types, paths, stream := slices.Clone(f.samples.types), f.samples.paths(), f.rule.stream()
 	for _, s := range f.sources {
@@ -203,12 +174,16 @@ func (f *ruleForm) suggest() {
 		}
 	}
 	slices.Sort(types)
+	types = slices.Compact(types)
 	offer(f.streams, labels)
 	offer(f.tickStreams, tickStreams(f.sources))
-	offer(f.types, slices.Compact(types))
+	offer(f.types, types)
+	f.state.suggest(&f.samples, types, paths)
 	offer(f.groupBy, paths)
 	for _, r := range f.conditions {
 		offer(r.field, paths)
 		offer(r.value, f.samples.values(r.condition.field))
 	}
 }
+
+func offer(e *widgets.SuggestEntry, list []string) { e.Suggest(matchesFirst(list, e.Text)) }

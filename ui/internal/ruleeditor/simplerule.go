@@ -21,10 +21,13 @@ type simpleRule struct {
 	within     string         // for triggerCount
 	silence    string         // for triggerAbsence
 	fromSave   bool           // for triggerAbsence without groupBy
+	grace      bool           // for triggerAbsence; has no control
+	state      simpleState    // for triggerState, which ignores cooldown and expires
 	schedule   simpleSchedule // for triggerTime, which ignores the fields about events
 	conditions []*condition
 	groupBy    string
 	cooldown   string // minimum time between firings; may be empty
+	expires    string // age at which a run is skipped; may be empty
 	action     action
 
 	base ruleJSON // supplies the fields that the form lacks
@@ -37,6 +40,7 @@ const (
 	triggerEach    trigger = "each"
 	triggerCount   trigger = "count"
 	triggerAbsence trigger = "absence"
+	triggerState   trigger = "state"
 	triggerTime    trigger = "time"
 )
 
@@ -53,6 +57,7 @@ type ruleJSON struct {
 	OnDeadLetter jsontext.Value `json:"on_dead_letter,omitzero"`
 	Start        jsontext.Value `json:"start,omitzero"`
 	Timeout      jsontext.Value `json:"timeout,omitzero"`
+	Expires      string         `json:"expires,omitempty"`
 	Enabled      jsontext.Value `json:"enabled,omitzero"`
 }
 
@@ -78,6 +83,8 @@ type patternJSON struct {
 	AtLeast  jsontext.Value `json:"at_least,omitzero"`
 	Within   string         `json:"within,omitempty"`
 	FromSave bool           `json:"from_save,omitzero"`
+	Grace    bool           `json:"grace,omitzero"`
+	stateJSON
 }
 
 type throttleJSON struct {
@@ -95,8 +102,8 @@ const dailySilence = "25 hours"
 // newRule returns a blank rule with defaults for every trigger.
 func newRule(space string) *simpleRule {
 	return &simpleRule{
-		trigger: triggerEach, times: "3", within: "5 minutes", silence: dailySilence, fromSave: true,
-		schedule: *newSchedule(space), action: action{kind: actionNotify},
+		trigger: triggerEach, times: "3", within: "5 minutes", silence: dailySilence, fromSave: true, grace: true,
+		state: newState(), schedule: *newSchedule(space), action: action{kind: actionNotify},
 	}
 }
 
@@ -121,6 +128,7 @@ func parseEventRule(space string, text []byte) (*simpleRule, bool) {
 	r.action, actionOK = parseAction(r.base.Then)
 	throttle := r.base.When.Throttle
 	r.cooldown = formatDuration(throttle.Per)
+	r.expires = formatDuration(r.base.Expires)
 	return r, isPlain(r.name) && streamsOK && scopeOK && actionOK && (throttle == throttleJSON{} || throttle.AtMost == 1) &&
 		r.parseFilter(r.base.When.Filter) && r.parsePattern(r.base.When.Pattern)
 }
@@ -138,24 +146,45 @@ func (r *simpleRule) parseFilter(filter jsontext.Value) (ok bool) {
 			r.conditions = append(r.conditions, c)
 		}
 	}
+	r.types, ok = parseTypes(filter)
+	return ok
+}
+
+// parseTypes reports whether filter is a list of event types that the form can show.
+func parseTypes(filter jsontext.Value) (types string, ok bool) {
 	var on onJSON
 	if !decode(filter, &on) || on.Kind != "on" {
-		return false
+		return "", false
 	}
-	r.types, ok = joinNames(on.Types)
-	return ok
+	return joinNames(on.Types)
 }
 
 func (r *simpleRule) parsePattern(p patternJSON) bool {
 	r.trigger = cmp.Or(p.Kind, triggerEach)
+	if p.Grace && r.trigger != triggerAbsence {
+		return false
+	}
+	if !r.isState() && string(encode(p.stateJSON)) != "{}" {
+		return false
+	}
+
+	noWindow := p.AtLeast == nil && p.Within == "" && !p.FromSave
 	switch r.trigger {
 	case triggerEach:
-		return p.AtLeast == nil && p.Within == "" && !p.FromSave
+		return noWindow
+	case triggerState:
+		ok := r.state.parse(p.stateJSON, splitNames(r.types))
+		if r.notifiesTwice() {
+			r.action.splitEnd()
+		}
+		dropsFirings := r.cooldown != "" || r.expires != ""
+		return ok && noWindow && !dropsFirings
 	case triggerCount:
 		r.times, r.within = formatValue(p.AtLeast), formatDuration(p.Within)
 		return !p.FromSave
 	case triggerAbsence:
 		r.silence, r.fromSave = formatDuration(p.Within), p.FromSave
+		r.grace = p.Grace || p.FromSave
 		return p.AtLeast == nil && (!p.FromSave || r.canCountFromSave())
 	default:
 		return false
@@ -166,6 +195,23 @@ func (r *simpleRule) parsePattern(p patternJSON) bool {
 // event.
 func (r *simpleRule) canCountFromSave() bool {
 	return r.trigger == triggerAbsence && len(splitNames(r.groupBy)) == 0
+}
+
+func (r *simpleRule) isState() bool { return r.trigger == triggerState }
+
+func (r *simpleRule) isStateByType() bool { return r.isState() && r.state.byType }
+
+// firesTwice reports whether the rule fires at both the start and the end of a state.
+func (r *simpleRule) firesTwice() bool { return r.isState() && r.state.fire == fireBoth }
+
+func (r *simpleRule) notifiesTwice() bool { return r.firesTwice() && r.action.kind == actionNotify }
+
+// eventTypes returns the types that the rule's filter accepts.
+func (r *simpleRule) eventTypes() []string {
+	if r.isStateByType() {
+		return r.state.types()
+	}
+	return splitNames(r.types)
 }
 
 // stream returns the rule's first stream. Its name is empty if there is none.
@@ -186,22 +232,39 @@ func (r *simpleRule) marshal() string {
 	doc := r.base
 	doc.Name, doc.Then = r.ref().Name, r.action.marshal()
 	doc.When, doc.Scope = whenJSON{Dedupe: doc.When.Dedupe}, scopeJSON{}
+	if r.notifiesTwice() {
+		doc.Then = r.action.withEnd().marshal()
+	}
+	doc.Expires = ""
+	if !r.isState() {
+		doc.Expires = strings.TrimSpace(r.expires)
+	}
 	if r.trigger == triggerTime {
 		return marshalTimedRule(doc, r.schedule)
 	}
 	_, doc.Streams = splitStreams(r.streams)
 	doc.Scope.Fields = splitNames(r.groupBy)
-	doc.When.Filter = marshalFilter(splitNames(r.types), r.conditions...)
-	if r.trigger == triggerCount {
-		doc.When.Pattern = patternJSON{Kind: r.trigger, AtLeast: parseValue(r.times), Within: r.within}
-	}
-	if r.trigger == triggerAbsence {
-		doc.When.Pattern = patternJSON{Kind: r.trigger, Within: r.silence, FromSave: r.fromSave && r.canCountFromSave()}
-	}
-	if per := strings.TrimSpace(r.cooldown); per != "" {
+	doc.When.Filter = marshalFilter(r.eventTypes(), r.conditions...)
+	doc.When.Pattern = r.marshalPattern()
+	if per := strings.TrimSpace(r.cooldown); per != "" && !r.isState() {
 		doc.When.Throttle = throttleJSON{AtMost: 1, Per: per}
 	}
 	return indent(doc)
+}
+
+func (r *simpleRule) marshalPattern() patternJSON {
+	switch r.trigger {
+	case triggerCount:
+		return patternJSON{Kind: r.trigger, AtLeast: parseValue(r.times), Within: r.within}
+	case triggerAbsence:
+		p := patternJSON{Kind: r.trigger, Within: r.silence, FromSave: r.fromSave && r.canCountFromSave()}
+		p.Grace = r.base.When.Pattern.Grace || r.grace && !p.FromSave // from_save includes the grace period
+		return p
+	case triggerState:
+		return patternJSON{Kind: r.trigger, stateJSON: r.state.marshal()}
+	default:
+		return patternJSON{}
+	}
 }
 
 func marshalFilter(types []string, conditions ...*condition) jsontext.Value {
@@ -224,12 +287,20 @@ func (r *simpleRule) validate() mistakes {
 	var m mistakes
 	m.require(r.name, "name", "Enter a name.")
 	r.action.validate(&m)
+	if r.notifiesTwice() {
+		r.action.validateEnd(&m)
+	}
+	if !r.isState() {
+		m.allowDuration(r.expires, "expires")
+	}
 	if r.trigger == triggerTime {
 		r.schedule.validateTicks(&m)
 		return m
 	}
 	m.require(r.stream().Name, "streams", "Choose a stream, or type the name of a new one.")
-	m.require(cmp.Or(splitNames(r.types)...), "when.filter", "Choose an event type.")
+	if !r.isStateByType() {
+		m.require(cmp.Or(splitNames(r.types)...), "when.filter", "Choose an event type.")
+	}
 	if r.trigger == triggerCount {
 		m.requireDuration(r.within, "when.pattern.within")
 	}
@@ -238,9 +309,14 @@ func (r *simpleRule) validate() mistakes {
 	}
 	for _, c := range r.conditions {
 		c.validate(&m, r.conditionPlace(c))
+		if r.isState() && r.state.endHiddenBy(c) {
+			m.add(r.conditionPlace(c), "Remove this condition. It hides the reports that end the condition above.")
+		}
 	}
-	if strings.TrimSpace(r.cooldown) != "" {
-		m.requireDuration(r.cooldown, "when.throttle")
+	if r.isState() {
+		r.state.validate(&m)
+	} else {
+		m.allowDuration(r.cooldown, "when.throttle")
 	}
 	return m
 }

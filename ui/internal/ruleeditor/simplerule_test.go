@@ -28,7 +28,7 @@ func randomRule(rng *rand.Rand) string {
 	}
 	duration := func() string { return mostly(pick(`"PT1H30M"`, `"25h"`, `"P1D"`, `"PT0.5S"`, `"P5M"`), `90`) }
 	where := func(op, value string) string {
-		return fmt.Sprintf(`{"kind": "where", "field": %q, "op": %q, "value": %s}`, pick("door", "data.a.b"), op, value)
+		return fmt.Sprintf(`{"kind": "where", "field": %q, "op": %q, "value": %s}`, pick("door", "data.a.b", "switch:0.on"), op, value)
 	}
 	on := `{"kind": "on", "types": ` + mostly(pick(`["a"]`, `["a", "b.c"]`), `["a,b"]`, `[" a"]`) + `}`
 	filters := []string{on}
@@ -42,7 +42,7 @@ func randomRule(rng *rand.Rand) string {
 	scope := pick(`[]`, `["door"]`, mostly(`["a", "data.b"]`, `["a,b"]`))
 	pattern := mostly(pick(
 		`{"kind": "each"}`, `{"kind": "count", "at_least": 4, "within": `+duration()+`}`,
-		fmt.Sprintf(`{"kind": "absence", "within": %s, "from_save": %t}`, duration(), scope == `[]` && rng.IntN(2) == 0),
+		fmt.Sprintf(`{"kind": "absence", "within": %s, "from_save": %t, "grace": %s}`, duration(), scope == `[]` && rng.IntN(2) == 0, pick("true", "false")),
 	), `{"kind": "sequence", "within": "1h", "steps": [`+on+`,`+on+`]}`)
 	throttle := pick(`null`, `{"at_most": `+mostly("1", "2")+`, "per": `+duration()+`}`)
 	then := mostly(pick(
@@ -52,8 +52,22 @@ func randomRule(rng *rand.Rand) string {
 			pick(``, `, "headers": {"X-B": "a: b", "x-a": `+text()+`}`)+pick(``, `, "body": `+value())+`}`,
 		`"publish", "params": {"event": {"type": "b"`+pick(``, `, "message": `+value(), `, "n": 1`)+`}`+pick(``, `, "stream": "s"`, `, "id": "i"`)+`}`,
 	), `"worker"`, `"exec", "params": {"program": "p"}`)
+	dedupe := pick(`null`, `{"key": ["a"], "within": "1h"}`)
+	options := pick(``, `, "expires": `+duration(), `, "enabled": false, "timeout": 5, "start": "beginning"`,
+		`, "retry": {"max_attempts": 7}, "ordering": "none", "on_dead_letter": "block"`)
 	wrapper := "%s"
-	if rng.IntN(4) == 0 {
+	switch rng.IntN(4) {
+	case 0:
+		tests := pick(pick(filters...)+pick(``, `, "until": null`, `, "until": `+pick(filters...)),
+			`{"kind": "cel", "expression": "double(event['switch:0'].w) > 5"}`,
+			`{"kind": "on", "types": ["a"]}, "until": {"kind": "on", "types": ["b.c"]}`)
+		pattern = fmt.Sprintf(`{"kind": "state", "is": %s, "for": %s, "until_for": %s%s}`,
+			tests, pick(`null`, duration()), pick(`null`, duration()), pick(``, `, "fire": "end"`, `, "fire": "both"`))
+		then = pick(then, `"notify", "params": {"text": "It is {{active?'on':'off'}}."}`)
+		throttle = `null`
+		dedupe = `null`
+		options = ``
+	case 1:
 		filter, pattern = mostly(string(tickFilter("r")), filter), mostly(`{"kind": "each"}`, pattern)
 		scope, throttle = mostly(`[]`, scope), mostly(`null`, throttle)
 		wrapper = `{"rules": [%s], "schedules": [{"name": "` + mostly("r", "other") + `", "streams": ["house"], ` +
@@ -64,8 +78,7 @@ func randomRule(rng *rand.Rand) string {
 		`{"name": %s, "description": %s, "streams": %s, "scope": {"fields": %s}, "then": {"action": %s},
 		"when": {"filter": %s, "pattern": %s, "throttle": %s, "dedupe": %s}%s}`,
 		mostly(`"r"`, `"a / b"`, `"7"`), text(), mostly(`["house"]`, `["_relay", "b"]`, `null`), scope, then,
-		filter, pattern, throttle, pick(`null`, `{"key": ["a"], "within": "1h"}`),
-		pick(``, `, "enabled": false, "timeout": 5, "start": "beginning"`, `, "retry": {"max_attempts": 7}, "ordering": "none", "on_dead_letter": "block"`),
+		filter, pattern, throttle, dedupe, options,
 	))
 }
 
@@ -97,7 +110,7 @@ func stored(t *testing.T, text string) (out [2]string) {
 func TestFormPreservesRules(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	accepted := make(map[trigger]int)
-	for range 1000 {
+	for range 1500 {
 		text := randomRule(rng)
 		r, ok := parseRule("home", text)
 		if !ok {

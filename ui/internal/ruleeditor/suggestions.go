@@ -108,8 +108,8 @@ var (
 	automationEvent = lazyregexp.New(`^(rule_(archived|due|errored|fired|installed|reset)|` +
 		`run_(cancelled|dead_lettered|progressed|requeued|retrying|skipped|started|succeeded))$`)
 
-	// fieldName matches the names that a condition can refer to.
-	fieldName = lazyregexp.New(`^[A-Za-z_]\w*$`)
+	// fieldName matches the names that a condition can refer to, such as switch:0.
+	fieldName = lazyregexp.New(`^[A-Za-z_](\w|[:-]\d)*$`)
 )
 
 // addFields records value, or its nested fields if it is an object.

@@ -9,6 +9,9 @@ type Template struct {
 	fill        func(*simpleRule)
 }
 
+// sensorStream is the stream of the hooks in the manual's recipes.
+const sensorStream = "house"
+
 // Templates lists the built-in rule templates.
 var Templates = []Template{
 	{"No backup for a day", "Notifies you when a day passes without a backup.", func(r *simpleRule) {
@@ -28,6 +31,29 @@ var Templates = []Template{
 	{"A device was refused", "Notifies you when the relay refuses a request, at most once an hour.", func(r *simpleRule) {
 		r.name, r.streams, r.types, r.cooldown = "device-refused", format.SystemStreamTitle, "device_refused", "1 hour"
 		r.action.notify.Text = "Open Refusals in Hearth for details."
+	}},
+	{"A door stays open", "Notifies you once when no door.closed follows a door.opened for ten minutes.", func(r *simpleRule) {
+		r.name = "door-stays-open"
+		r.streams = sensorStream
+		r.groupBy = "data.door"
+		r.trigger = triggerState
+		r.state.byType = true
+		r.state.startTypes = "door.opened"
+		r.state.endTypes = "door.closed"
+		r.state.startWait = "10 minutes"
+		r.action.notify.Text = "The {{event.data.door}} door is still open."
+	}},
+	{"The freezer is warm", "Notifies you once when a reading passes a threshold, and again with the all-clear.", func(r *simpleRule) {
+		r.name = "freezer-is-warm"
+		r.streams = sensorStream
+		r.types = "freezer.reading"
+		r.trigger = triggerState
+		r.state.is = condition{field: "data.tC", op: "gt", value: "-12", encoding: encodedEither}
+		r.state.until = condition{op: "lt", value: "-15", encoding: encodedEither}
+		r.state.fire = fireBoth
+		r.action.notify.Text = "It is at {{event.data.tC}} °C."
+		r.action.endTitle = "The freezer is cold again"
+		r.action.endText = r.action.notify.Text
 	}},
 }
 

@@ -127,3 +127,10 @@ func (m *mistakes) requireDuration(text, place string) {
 		m.add(place, "Enter a duration such as 10 minutes or 25 hours.")
 	}
 }
+
+// allowDuration is like requireDuration, but accepts blank text.
+func (m *mistakes) allowDuration(text, place string) {
+	if strings.TrimSpace(text) != "" {
+		m.requireDuration(text, place)
+	}
+}

@@ -1,0 +1,44 @@
+package ruleeditor
+
+import (
+	"context"
+	"errors"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/internal/admin"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
+)
+
+// ConfirmBacklog asks what to do with the events that wait for a disabled rule, if there are any.
+// It ends by calling either enable or abort. The error is nil if the user has cancelled.
+func ConfirmBacklog(env *shell.Env, w fyne.Window, q admin.BacklogQuery, enable func(), abort func(error)) {
+	env.RunAsync(func(ctx context.Context) (func(), error) {
+		backlog, err := env.Console.RuleBacklog(ctx, q)
+		empty := backlog.Events == 0 && !backlog.Partial
+		if errors.Is(err, admin.ErrUnsupported) || err == nil && empty {
+			return enable, nil
+		}
+		return func() { askAboutBacklog(env, w, backlog, enable, abort) }, err
+	}, abort)
+}
+
+func askAboutBacklog(env *shell.Env, w fyne.Window, backlog admin.Backlog, enable func(), abort func(error)) {
+	title := format.Plural(backlog.Events, "event is waiting", "events are waiting")
+	if backlog.Partial {
+		title = "At least " + title
+	}
+	text := "“" + format.ShortenMiddle(backlog.Name, format.MaxTitleLen) + "” can catch up on what happened while it was off, " +
+		"and run its action for each match. Or it can skip the waiting events and start from now."
+
+	cancel := widgets.NewButton("Cancel", func() { abort(nil) })
+	skip := widgets.NewButton("Start from now", func() {
+		env.RunAsync(func(ctx context.Context) (func(), error) {
+			return enable, env.Console.SkipBacklog(ctx, backlog.RuleName)
+		}, abort)
+	})
+	d := widgets.ShowMessage(w, title, text, cancel, skip, widgets.PrimaryButton("Catch up", enable))
+	d.OnEscape = cancel.OnTapped
+}

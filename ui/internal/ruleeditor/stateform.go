@@ -1,0 +1,84 @@
+package ruleeditor
+
+import (
+	"strings"
+
+	"hearth/ui/internal/widgets"
+)
+
+var stateSources = []widgets.Option[bool]{
+	{Value: false, Name: "A field's value"},
+	{Value: true, Name: "Two event types"},
+}
+
+var fireNames = []widgets.Option[string]{
+	{Value: fireStart, Name: "At the start"},
+	{Value: fireEnd, Name: "At the end"},
+	{Value: fireBoth, Name: "At the start and at the end"},
+}
+
+const (
+	optionalEndHint = "Optional. Without a value, the condition ends when it no longer holds."
+	requiredEndHint = "With a value here, other reports such as unavailable do not end the condition."
+)
+
+// stateForm is the part of the rule form that edits a simpleState.
+type stateForm struct {
+	state                *simpleState
+	startTypes, endTypes *widgets.SuggestEntry
+	is, until            conditionRow
+	endHint              *widgets.Paragraph
+}
+
+func newStateForm(f *form, r *simpleRule) *stateForm {
+	s := &r.state
+	v := &stateForm{state: s, endHint: widgets.SmallPrint(optionalEndHint)}
+	byField := func() bool { return r.isState() && !s.byType }
+
+	v.startTypes = f.add("Starts with", placeIs, r.isStateByType).suggestEntry(&s.startTypes, "Such as door.opened")
+	v.is = newConditionRow(f.add("Starts if", placeIs, byField), &s.is, "Field")
+	f.add("Start after", placeFor, r.isState).duration(&s.startWait, "At once")
+
+	v.endTypes = f.add("Ends with", placeUntil, r.isStateByType).suggestEntry(&s.endTypes, "Such as door.closed")
+	v.until = newConditionRow(f.add("Ends if", placeUntil, byField), &s.until, "The same field")
+	v.until.control.Add(v.endHint)
+	f.add("End after", placeUntilFor, r.isState).duration(&s.endWait, "At once")
+
+	addChoice(f.add("Fire", "when.pattern.fire", r.isState), &s.fire, fireNames)
+	return v
+}
+
+// update adapts the rows to an edit.
+func (v *stateForm) update(recent *samples) {
+	s := v.state
+	if op := endOperator(s.is.op); op != s.until.op && !v.until.edited && s.end() == nil {
+		s.until.op = op
+		v.until.operator.Selected = widgets.OptionName(operators, op, "")
+		v.until.operator.Refresh()
+	}
+	v.is.value.Hidden = !s.is.needsValue()
+	v.until.value.Hidden = !s.until.needsValue()
+
+	field := strings.TrimSpace(s.is.field)
+	if v.is.edited {
+		s.is.adapt(field, recent)
+	}
+	if v.until.edited || v.is.edited && s.endField() == field {
+		s.until.adapt(s.endField(), recent)
+	}
+
+	hint := optionalEndHint
+	if s.needsEnd() && s.until.op == opEqual {
+		hint = requiredEndHint
+	}
+	v.endHint.Set(hint)
+}
+
+func (v *stateForm) suggest(recent *samples, types, paths []string) {
+	offer(v.startTypes, types)
+	offer(v.endTypes, types)
+	offer(v.is.field, paths)
+	offer(v.until.field, paths)
+	offer(v.is.value, recent.values(v.state.is.field))
+	offer(v.until.value, recent.values(v.state.endField()))
+}
