@@ -129,3 +129,21 @@ func TestFunctionCost(t *testing.T) {
 		}
 	}
 }
+
+// An element in brackets works like a field after a dot.
+func TestFunctionsOfElements(t *testing.T) {
+	event, err := Decode([]byte(`{"data": {"t:0": "2", "n": 3, "b": "true", "l": ["4.5"], "at": "2026-07-01T18:30:00Z"}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, text := range []string{
+		`double(event.data['t:0']) == 2.0`, `double(event.data['n']) == 3.0`, `double(event.data.l[0]) == 4.5`, `int(event.data['t:0']) == 2`,
+		`string(event.data['n']) == '3'`, `bool(event.data['b'])`, `size(event.data['t:0']) == 1`, `event.data['l'].size() == 1`,
+		`timestamp(event.data['at']) < ts`, `-event.data['n'] < 0`, `event.data['n'] + 0.5 == 3.5`, `double(event.data['n'] + 1) == 4.0`,
+	} {
+		if got, err := evalAction(t, text, event); got != true || err != nil {
+			t.Errorf("%s = %v, %v", text, got, err)
+		}
+	}
+}

@@ -39,6 +39,14 @@ func (p *Holds) test(e *Envelope, active bool) (result truth, err error) {
 	return result, err
 }
 
+// checkOverlap warns if a report that passes Until also passes Is, as with swapped limits.
+func (p *Holds) checkOverlap(e *Envelope) {
+	probe := *e // keeps the diagnostics and the budget of e
+	if result, err := p.Is.test(&probe); result == isTrue && err == nil {
+		e.warn("the report passes both is and until, so its repeats start and end the state in turn")
+	}
+}
+
 // wait returns how long the test that an active or inactive scope awaits must hold.
 func (p *Holds) wait(active bool) int64 {
 	if active {
@@ -71,6 +79,9 @@ func (v *evaluation) report(p *Holds, key string, s *State) error {
 	if result != isUnknown {
 		s.Members = append(s.Members[:0], Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth})
 		s.Chain = e.Chain
+	}
+	if s.Active && result == isTrue && p.Until != nil {
+		p.checkOverlap(e)
 	}
 	if s.Unfired && result != isTrue {
 		v.confirmStart(p, key, s)

@@ -99,3 +99,18 @@ func TestCauseOfLateTick(t *testing.T) {
 		t.Errorf("cause = %d, want the tick's scheduled time", got)
 	}
 }
+
+func TestStateWarnsOfSwappedLimits(t *testing.T) {
+	rule, err := Parse(stateRule(`"is":{"kind":"cel","expression":"event.h > 60"},"until":{"kind":"cel","expression":"event.h < 70"}`, "", ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var memory MapMemory
+	for i, h := range []int{80, 50, 80, 65} {
+		outcome, err := rule.Evaluate(new(Progress), &memory, envelopeAt(t, uint64(i+1), Second, "x", fmt.Sprintf(`{"h":%d}`, h)), NoDepth)
+		if warning := outcome.Diagnostics.Warning; err != nil || (warning != "") != (h == 65) {
+			t.Errorf("%d: warning = %q, %v", h, warning, err)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
+	"cel.dev/cel-go/common/overloads"
 	"cel.dev/cel-go/common/types"
 )
 
@@ -81,7 +82,20 @@ func (l *Language) program(tree *cel.Ast) (cel.Program, error) {
 	if err != nil {
 		return nil, err
 	}
+	convertElementsDynamically(tree.NativeRep())
 	return env.Program(tree, append(make(costEstimator).options(), cel.CustomDecoratorV2(replaceOperator), cel.EvalOptions(cel.OptOptimize))...)
+}
+
+// convertElementsDynamically makes a call such as double(event.data['t']) select its overload when
+// it runs. The type checker knows nothing about that element, and assumes the first overload.
+func convertElementsDynamically(tree *ast.AST) {
+	ast.PreOrderVisit(tree.Expr(), ast.NewExprVisitor(func(e ast.Expr) {
+		call := e.AsCall()
+		converts := overloads.IsTypeConversionFunction(call.FunctionName()) && len(call.Args()) == 1
+		if converts && call.Args()[0].AsCall().FunctionName() == operators.Index {
+			tree.SetReference(e.ID(), ast.NewFunctionReference())
+		}
+	}))
 }
 
 // Expression is a compiled expression. It is safe for concurrent use.

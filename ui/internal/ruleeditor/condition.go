@@ -86,7 +86,7 @@ func celField(path string) string {
 	}
 
 	field := "event" + b.String()
-	if strings.HasSuffix(field, "]") { // CEL would assume that the element needs no conversion
+	if strings.HasSuffix(field, "]") { // a relay of 0.6 cannot convert an element without it
 		return "dyn(" + field + ")"
 	}
 	return field
