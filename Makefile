@@ -461,7 +461,7 @@ bench: ## Benchmark Hearth against efema-server; BENCH=-quick takes a minute
 	@go build -trimpath -buildvcs=false -o .cache/bench/bin/bench ./bench
 	@.cache/bench/bin/bench -hearth .cache/bench/bin/hearth -published .cache/bench/bin/efema-server \
 		-data .cache/bench $(BENCH)
-	@go test -run '^$$' -bench 'BenchmarkEvaluate|BenchmarkRuns' ./relay/reflex/rules ./relay/reflex/engine/runs
+	@go test -run '^$$' -bench 'BenchmarkEvaluate|BenchmarkRuns' ./relay/reflex/rules ./relay/reflex/engine ./relay/reflex/engine/runs
 
 .PHONY: bench-packages bench-rooms
 bench-rooms: bench-packages # released name

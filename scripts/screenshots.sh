@@ -179,7 +179,7 @@ for theme in light dark; do
 	sleep 1
 	xdotool mousemove --window "$window" 300 298 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 900 340 click 1 mousemove --window "$window" 400 700
+	xdotool mousemove --window "$window" 900 373 click 1 mousemove --window "$window" 400 700
 	shot "automations$suffix"
 	xdotool key ctrl+8
 	shot "settings$suffix"
