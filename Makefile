@@ -48,7 +48,7 @@ RACE_SHORT := ./app/internal/foldersync ./relay ./relay/backup
 
 # These tests run while no other package does. They mount a file system, which a namespace
 # that another test creates would keep in use, or which only the host's root may mount.
-ALONE := ^(TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
+ALONE := ^(TestDiskFull|TestGraceAfterFullDisk|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
 ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestUnpluggedAfterUpgrade|TestKeepFewerOnFullDisk|TestImportOfCompressedBackupNeedsRoom
 ALONE := $(ALONE)|TestShareThatHangs|TestSlowShare|TestScanDelayOnFUSE|TestScanAfterRemount|TestOtherSpellingOfFolder
 ALONE := $(ALONE)|TestFullDiskAndUnmount|TestSmallDisk|TestDiskFillsDuringDownload|TestFullDataFolder|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT|TestServedOnExFAT|TestRevokePhoneOnFullDisk|TestPhoneUploadOnFullDisk)$$

@@ -2,13 +2,14 @@ package relay
 
 import (
 	"context"
+	"errors"
 
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
 
-// resumingStore lets the rule engine mark the end of a sleep before any other event is written.
-// That event would fire every deadline that passed during the sleep.
+// resumingStore lets the rule engine mark the end of a downtime before any other event is written.
+// That event would fire every deadline that passed during the downtime.
 type resumingStore struct {
 	*sqlite.Store
 	automation *automation
@@ -20,7 +21,11 @@ func (r *Relay) eventStore() resumingStore { return resumingStore{r.store, &r.au
 // Publish implements [store.Store].
 func (s resumingStore) Publish(ctx context.Context, p store.Publish) (store.Publication, error) {
 	s.automation.engine.Resume(ctx)
-	return s.Store.Publish(ctx, p)
+	published, err := s.Store.Publish(ctx, p)
+	if _, full := errors.AsType[*store.FullError](err); full {
+		s.automation.engine.NoteLostEvent()
+	}
+	return published, err
 }
 
 // React implements [store.Store].

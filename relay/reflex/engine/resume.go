@@ -15,9 +15,9 @@ import (
 // resumeTimeout limits how long a stalled store delays the callers of Resume.
 const resumeTimeout = 10 * time.Second
 
-// Resume gives rules their grace period if the engine has just started or the host has slept.
-// Otherwise it returns at once. Call it before publishing, because any event fires the deadlines
-// that are due.
+// Resume gives rules their grace period if the engine has just started, the host has slept, or
+// [Engine.NoteLostEvent] was called. Otherwise it returns at once. Call it before publishing,
+// because any event fires the deadlines that are due.
 func (e *Engine) Resume(ctx context.Context) {
 	e.resumeMu.Lock()
 	defer e.resumeMu.Unlock()
@@ -26,11 +26,22 @@ func (e *Engine) Resume(ctx context.Context) {
 	if e.now().Sub(e.lastAwake) > maxSleep+clock.Tolerance {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), resumeTimeout)
 		defer cancel()
-		if err := e.markResumed(ctx); err != nil {
+		err := e.markResumed(ctx)
+		if _, full := errors.AsType[*store.FullError](err); full {
+			return // the downtime continues
+		}
+		if err != nil {
 			e.logger.Warn("rules get no grace period", slog.Any("error", err))
 		}
 	}
 	e.lastAwake = e.now()
+}
+
+// NoteLostEvent tells the engine that the store could not accept an event, which counts as downtime.
+func (e *Engine) NoteLostEvent() {
+	e.resumeMu.Lock()
+	defer e.resumeMu.Unlock()
+	e.lastAwake = time.Time{}
 }
 
 // markResumed marks the end of a downtime in each stream in which that can postpone a deadline.
