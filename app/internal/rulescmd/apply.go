@@ -61,8 +61,9 @@ type planStep struct {
 	Version uint64   `json:"version,omitempty"` // rules only
 	Summary string   `json:"summary"`           // the definition in words
 
-	def  *definition
-	text json.RawMessage // the definition to send; nil if unchanged
+	resetNote string // what the reset means
+	def       *definition
+	text      json.RawMessage // the definition to send; nil if unchanged
 }
 
 // Run applies the definitions in the files.
@@ -189,7 +190,24 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 		return nil, err
 	}
 	step.Reset = old.Definition() != def.rule.Definition()
+	step.resetNote = describeReset(old, def.rule)
 	return step, nil
+}
+
+// describeReset says what a changed condition does to a rule's state.
+func describeReset(old, next rules.Rule) string {
+	before, wasState := old.When.Pattern.(rules.Holds)
+	after, isState := next.When.Pattern.(rules.Holds)
+	sameScope := slices.Equal(slices.Sorted(slices.Values(old.Scope.Fields)), slices.Sorted(slices.Values(next.Scope.Fields)))
+	carried := wasState && isState && sameScope
+	firedEnds := wasState && before.Fire != rules.FireStart
+	switch {
+	case firedEnds && (!carried || after.Fire == rules.FireStart):
+		return "states that are active now fire no end"
+	case carried:
+		return "keeps active states"
+	}
+	return "resets state"
 }
 
 // marshal returns the definition with its defaults, as the relay stores it.
@@ -230,7 +248,7 @@ func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 			notes = append(notes, "changes "+strings.Join(a.Changed, ", "))
 		}
 		if a.Reset {
-			notes = append(notes, "resets state")
+			notes = append(notes, a.resetNote)
 		}
 		line := strings.Join([]string{action, a.Kind, terminal.Printable(a.Name), strings.Join(notes, "; ")}, "\t")
 		fmt.Fprintln(t, strings.TrimSuffix(line, "\t"))

@@ -107,6 +107,9 @@ func (c runsListCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 		const head = "RUN\tRULE\tSTREAM\tSCOPE\tFIRED\tSTATUS\tATTEMPTS\tERROR"
 		return terminal.PrintList(out, c.JSON, list, c.emptyMessage("matching runs"), head, func(t io.Writer, run streamRun) {
+			if run.Status == "skipped" && run.Error == nil { // it may have expired
+				run.Error = run.Reason
+			}
 			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n",
 				terminal.Printable(run.ID), terminal.Printable(run.Rule), run.Stream, formatScope(run.ScopeKey),
 				formatFired(run.CreatedAt, run.Active), formatStatus(run.Run), run.AttemptCount, truncateError(run.Error))

@@ -81,7 +81,7 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 		{"already fired", []string{rule("30m", "", ""), backup, rule("20m", "", "")}, "waiting overdue overdue", []float64{1.5}},
 		{"already fired, longer", []string{rule("30m", "", ""), backup, rule("1d", "", "")}, "waiting overdue overdue", []float64{1.5}},
 		{"already fired, scoped", []string{rule("30m", "", scoped), backup, rule("1d", "", scoped), backup}, "waiting overdue overdue armed", []float64{1.5, 27}},
-		{"already fired, twice changed", []string{rule("30m", "", ""), backup, rule("20m", "", ""), rule("10m", "", scoped)}, "waiting overdue overdue waiting", []float64{1.5}},
+		{"already fired, twice changed", []string{rule("30m", "", ""), backup, rule("20m", "", ""), rule("10m", "", scoped)}, "waiting overdue overdue overdue", []float64{1.5}},
 		{"scoped shorter, later event", []string{rule("1d", "", scoped), backup, other, rule("2s", "", scoped)}, "waiting armed armed overdue", []float64{3}},
 		{"other type", []string{rule("30m", "", ""), backup, absenceRule("x", "30m", "", "")}, "waiting overdue waiting", []float64{1.5}},
 		{"same condition", []string{rule("30m", "", ""), backup, rule("30m", "", `,"description":"d"`)}, "waiting overdue overdue", []float64{1.5}},

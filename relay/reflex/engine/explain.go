@@ -238,6 +238,9 @@ func (x *explainer) setResult(pass *lookBack) error {
 		x.Firings = append(x.Firings, firing)
 	}
 	x.Detail = pass.detail
+	if x.Partial && x.rule.isState() && x.ScopeKey != "" {
+		x.Detail = fmt.Sprintf("assuming that the scope was inactive at event %d, %s", x.FromSeq, x.Detail)
+	}
 	x.Warning = cmp.Or(pass.outcome.Diagnostics.Warning, pass.outcome.Diagnostics.Missing, firstWarning(x.rule.spec.Warnings))
 	return nil
 }

@@ -63,6 +63,9 @@ func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *versio
 	if !wasAbsence || err != nil {
 		return r.states, err
 	}
+	if len(r.states) == 0 && len(v.spec.Scope.Fields) > 0 {
+		return r.states, r.noteOldSilence(ctx, h, stream.Ref, head)
+	}
 	for scope, s := range r.states {
 		// A changed filter can select another last event of the same silence.
 		last := s.Members[0].Seq
@@ -110,6 +113,21 @@ func (r *rearming) visit(e *envelope) error {
 		}
 	}
 	_, err := r.rule.spec.Evaluate(new(rules.Progress), r.states, &e.Envelope, rules.NoDepth)
+	return err
+}
+
+// noteOldSilence marks the scope of a match that is too old to arm as overdue. Otherwise the rule
+// would seem to wait for its first event.
+func (r *rearming) noteOldSilence(ctx context.Context, h historyReader, ref store.Ref, head uint64) error {
+	last, err := h.lastMatch(ctx, ref, r.rule, head)
+	if last == 0 || err != nil {
+		return err
+	}
+
+	err = h.search(ctx, ref, last-1, last, r.visit)
+	for scope := range r.states {
+		r.states.markOverdue(scope)
+	}
 	return err
 }
 

@@ -125,16 +125,12 @@ func (r *reset) carry(ctx context.Context, through uint64) error {
 	changed := r.was.Definition != r.progress.Definition
 	refires := r.progress.SilentThrough == 0
 	for key, s := range r.states {
-		var last uint64
-		if len(s.Members) > 0 {
-			last = s.Members[0].Seq
-		}
-		if changed && last > 0 {
-			if err := r.retest(ctx, s, last); err != nil {
+		if changed && len(s.Members) > 0 {
+			if err := r.retest(ctx, s, s.Members[0].Seq); err != nil {
 				return err
 			}
 		}
-		if !s.Carry(through, now.UnixMicro(), refires && last > r.progress.Cursor) {
+		if !s.Carry(through, now.UnixMicro(), refires && s.Began > r.progress.Cursor) {
 			delete(r.states, key)
 		}
 	}

@@ -39,10 +39,13 @@ func (r *Rule) CarriedKey(s *State) string {
 func (r *Rule) Retest(s *State, last *Envelope) {
 	p, _ := r.When.Pattern.(Holds)
 	result := isUnknown
-	if ok, _ := r.When.Filter.matches(last); ok { // a failure counts as unknown
+	switch matches, _ := r.When.Filter.matches(last); { // a failure is no match
+	case matches:
 		if t, err := p.test(last, s.Active); err == nil {
 			result = t
 		}
+	case s.Active && p.Fire == FireBoth: // no report may ever end it
+		result = isTrue
 	}
 
 	awaitsEnd := s.Active && s.Since != 0

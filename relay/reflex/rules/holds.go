@@ -87,6 +87,9 @@ func (v *evaluation) report(p *Holds, key string, s *State) error {
 		v.confirmStart(p, key, s)
 	}
 
+	if result == isTrue && !s.Active && s.Since == 0 {
+		s.Began = e.Seq
+	}
 	switch {
 	case result == isFalse:
 		s.endWait()
@@ -173,44 +176,4 @@ func (s *State) isHeld() bool {
 		return s.Owed != nil && s.Deadline != 0 && len(s.Members) <= 1
 	}
 	return len(s.Members) == 1 && (s.Since != 0) == (s.Deadline != 0)
-}
-
-func (p node) holds() Pattern {
-	get, ok := p.object("kind", "is", "for", "until", "until_for", "fire")
-	if !ok {
-		return Each{}
-	}
-
-	h := Holds{Is: get("is").filter(), Fire: FireStart}
-	if m := get("for"); m.value != nil {
-		h.For = m.duration()
-	}
-	if m := get("until"); m.value != nil {
-		h.Until = m.filter()
-	}
-	if m := get("until_for"); m.value != nil {
-		h.UntilFor = m.duration()
-	}
-	if m := get("fire"); m.present {
-		h.Fire = m.oneOf(FireStart, FireEnd, FireBoth)
-	}
-	return h
-}
-
-// checkHolds refuses the settings that could drop or reorder a start or an end.
-func (p node) checkHolds(r *Rule) {
-	const drops = "cannot be combined with a state pattern, because it could drop a start or an end"
-	when := p.child("when", nil, true)
-	if r.When.Dedupe != nil {
-		when.child("dedupe", nil, true).fail("state", drops+"; the pattern already ignores repeats")
-	}
-	if r.When.Throttle != nil {
-		when.child("throttle", nil, true).fail("state", drops+"; use for or until_for to ignore short changes")
-	}
-	if r.MaxAge != 0 {
-		p.child("expires", nil, true).fail("state", drops)
-	}
-	if r.Ordering == OrderNone {
-		p.child("ordering", nil, true).fail("state", "must be scope with a state pattern, so that an end follows its start")
-	}
 }

@@ -114,3 +114,17 @@ func TestStateWarnsOfSwappedLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestStateWarnsOfHiddenTypes(t *testing.T) {
+	for pattern, want := range map[string]int{
+		isOpen:                                               0,
+		`"is":{"kind":"on","types":["x"]}`:                   0,
+		`"is":{"kind":"on","types":["x","log"]}`:             1,
+		`"is":{"kind":"on","types":["opened"]}`:              1,
+		isOpen + `,"until":{"kind":"on","types":["closed"]}`: 1,
+	} {
+		if rule, err := Parse(stateRule(pattern, "", "")); err != nil || len(rule.Warnings) != want {
+			t.Errorf("%s: warnings = %v, %v; want %d", pattern, rule.Warnings, err, want)
+		}
+	}
+}

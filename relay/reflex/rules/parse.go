@@ -99,8 +99,8 @@ func (p node) rule() Rule {
 	if a, _ := rule.When.Pattern.(Absence); a.FromSave && len(rule.Scope.Fields) > 0 {
 		member("scope").fail("from_save", "cannot be combined with from_save: a scope is unknown before its first event; for a grace period, use grace")
 	}
-	if _, ok := rule.When.Pattern.(Holds); ok {
-		p.checkHolds(&rule)
+	if h, ok := rule.When.Pattern.(Holds); ok {
+		p.checkHolds(&rule, h)
 	}
 	rule.Warnings = p.v.warnings
 	return rule

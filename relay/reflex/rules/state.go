@@ -28,6 +28,7 @@ type State struct {
 
 	// The state of a [Holds] pattern. Members has the last report with a known result.
 	Active  bool     `json:"active,omitempty"`
+	Began   uint64   `json:"began,omitempty"`   // position of the first report that counts towards the start
 	Since   int64    `json:"since,omitempty"`   // when the current wait began; 0 if there is none
 	Unfired bool     `json:"unfired,omitempty"` // a rebuild suppressed the start
 	Owed    *OwedEnd `json:"owed,omitempty"`

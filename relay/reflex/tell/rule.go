@@ -26,7 +26,7 @@ const (
 
 // Rule returns a one-line summary of r.
 func Rule(r rules.Rule) string {
-	return "When " + trigger(r) + ", then " + action(r.Then) + throttle(r) + dedupe(r.When.Dedupe) + expiry(r.MaxAge) + "."
+	return "When " + trigger(r) + ", then " + action(r.Then) + stateScope(r) + throttle(r) + dedupe(r.When.Dedupe) + expiry(r.MaxAge) + "."
 }
 
 // trigger describes when r fires.
@@ -56,7 +56,7 @@ func trigger(r rules.Rule) string {
 		if typesOf(p.Is) != nil { // the tests name the types
 			selected.types = nil
 		}
-		return stateTrigger(p, selected.phrase("a sender")+grouping)
+		return stateTrigger(p, selected.phrase("a sender"))
 	case rules.Absence:
 		if p.FromSave {
 			return fmt.Sprintf("no %s arrives for %s", selected.phrase("event"), formatDuration(p.Within))

@@ -40,3 +40,11 @@ func lasting(d rules.Duration) string {
 	}
 	return " for " + formatDuration(d)
 }
+
+// stateScope describes the scope of a state rule, whose trigger has no room for it.
+func stateScope(r rules.Rule) string {
+	if _, ok := r.When.Pattern.(rules.Holds); !ok || len(r.Scope.Fields) == 0 {
+		return ""
+	}
+	return ", separately for each " + joinList(displayNames(r.Scope.Fields), "and")
+}

@@ -53,7 +53,7 @@ func TestRule(t *testing.T) {
 		{
 			`{"filter":{"kind":"on","types":["climate"]},"pattern":{"kind":"state","is":{"kind":"where","field":"c","op":"gt","value":30},
 				"until":{"kind":"where","field":"c","op":"lt","value":28},"fire":"both"}}`,
-			`["room"]`, `{"action":"notify"}`, "When climate for the same room first reports c above 30, and again when it reports c below 28, then notify.",
+			`["room"]`, `{"action":"notify"}`, "When climate first reports c above 30, and again when it reports c below 28, then notify, separately for each room.",
 		},
 		{
 			`{"filter":{"kind":"on","types":["plug"]},"pattern":{"kind":"state","is":{"kind":"where","field":"power","op":"gt","value":9},"until_for":"3m","fire":"end"}}`,
