@@ -66,6 +66,8 @@ linters:
     - forbidigo
 
   settings:
+    misspell:
+      ignore-rules: [mosquitto] # the MQTT broker
     dupword:
       comments-only: true
     errcheck:

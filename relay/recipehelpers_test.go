@@ -28,8 +28,8 @@ import (
 	"hearth/relay/reflex"
 )
 
-// sensorMinute is slightly long, so that a test never wakes at the instant of a deadline.
-const sensorMinute = time.Minute + 7*time.Millisecond
+// reportInterval is slightly over a minute, so that a test never wakes at the instant of a deadline.
+const reportInterval = time.Minute + 7*time.Millisecond
 
 // mockSwitch records the commands that it accepts.
 type mockSwitch struct {
@@ -228,7 +228,7 @@ func (r *recipeTest) hold(state string, minutes int, want ...string) {
 			r.send(state)
 		}
 		r.state = state
-		time.Sleep(sensorMinute)
+		time.Sleep(reportInterval)
 	}
 	r.wait(0, want...)
 }
@@ -236,7 +236,7 @@ func (r *recipeTest) hold(state string, minutes int, want ...string) {
 // wait lets time pass, and checks the new commands or alerts. No recipe has both.
 func (r *recipeTest) wait(minutes int, want ...string) {
 	r.t.Helper()
-	time.Sleep(time.Duration(minutes) * sensorMinute)
+	time.Sleep(time.Duration(minutes) * reportInterval)
 	synctest.Wait()
 
 	actions := slices.Concat(r.device.received(), r.alerts())

@@ -133,9 +133,11 @@ func (v *evaluator) planReplay(ctx context.Context, r Replay, rule *version, was
 
 	next := &reset{engine: v.engine, stream: stream, rule: rule, was: was}
 	if r.Skip {
-		return next, next.skip(ctx)
+		err = next.skip(ctx)
+	} else {
+		err = next.replay(ctx, r.From, r.Refire)
 	}
-	return next, next.replay(ctx, r.From, r.Refire)
+	return next, err
 }
 
 // replayTarget returns the rule to replay and checks that it applies to the stream.

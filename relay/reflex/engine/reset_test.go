@@ -54,7 +54,6 @@ func (p *testEngine) edges(scope string) (list []string) {
 func (p *testEngine) play(steps ...string) {
 	p.t.Helper()
 	stop, checked := p.start(), 0
-	defer func() { stop() }()
 	for i, step := range steps {
 		d, err := time.ParseDuration(step)
 		switch {
@@ -71,7 +70,7 @@ func (p *testEngine) play(steps ...string) {
 		case step[0] == '=':
 			edges := p.edges("")
 			if got := strings.Join(edges[checked:], " "); got != step[1:] {
-				p.t.Fatalf("step %d: firings = %q, want %q", i, got, step[1:])
+				p.t.Errorf("step %d: firings = %q, want %q", i, got, step[1:])
 			}
 			checked = len(edges)
 		case strings.HasPrefix(step, `{"name"`):
@@ -81,6 +80,7 @@ func (p *testEngine) play(steps ...string) {
 		}
 		time.Sleep(time.Millisecond)
 	}
+	stop()
 }
 
 func TestStories(t *testing.T) {
