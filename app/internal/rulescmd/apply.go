@@ -194,18 +194,26 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 	return step, nil
 }
 
-// describeReset says what a changed condition does to a rule's state.
+// describeReset says what an edit does to a rule's state, or returns "".
 func describeReset(old, next rules.Rule) string {
 	before, wasState := old.When.Pattern.(rules.Holds)
 	after, isState := next.When.Pattern.(rules.Holds)
 	sameScope := slices.Equal(slices.Sorted(slices.Values(old.Scope.Fields)), slices.Sorted(slices.Values(next.Scope.Fields)))
 	carried := wasState && isState && sameScope
 	firedEnds := wasState && before.Fire != rules.FireStart
+	losesStream := slices.ContainsFunc(old.Streams, func(name string) bool { return !slices.Contains(next.Streams, name) })
+
 	switch {
 	case firedEnds && (!carried || after.Fire == rules.FireStart):
 		return "states that are active now fire no end"
+	case firedEnds && losesStream:
+		return "states that are active in a removed stream fire no end"
+	case old.Definition() == next.Definition():
+		return ""
 	case carried:
-		return "keeps active states"
+		return "carries its states over"
+	case next.Waits() && !isState:
+		return "counts from the last matching event"
 	}
 	return "resets state"
 }
@@ -247,7 +255,7 @@ func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 		if len(a.Changed) > 0 {
 			notes = append(notes, "changes "+strings.Join(a.Changed, ", "))
 		}
-		if a.Reset {
+		if a.resetNote != "" {
 			notes = append(notes, a.resetNote)
 		}
 		line := strings.Join([]string{action, a.Kind, terminal.Printable(a.Name), strings.Join(notes, "; ")}, "\t")

@@ -128,3 +128,11 @@ func TestStateWarnsOfHiddenTypes(t *testing.T) {
 		}
 	}
 }
+
+func TestStateWarnsOfConditionInFilter(t *testing.T) {
+	const on, open = `{"kind":"on","types":["x","log"]}`, `{"kind":"where","field":"open","op":"eq","value":true}`
+	text := strings.Replace(string(stateRule(isOpen, "", "")), on, `{"kind":"all","of":[`+on+","+open+"]}", 1)
+	if rule, err := Parse([]byte(text)); err != nil || len(rule.Warnings) != 1 {
+		t.Errorf("warnings = %v, %v; want one", rule.Warnings, err)
+	}
+}

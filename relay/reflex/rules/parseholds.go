@@ -1,5 +1,7 @@
 package rules
 
+import "slices"
+
 func (p node) holds() Pattern {
 	get, ok := p.object("kind", "is", "for", "until", "until_for", "fire")
 	if !ok {
@@ -40,9 +42,21 @@ func (p node) checkHolds(r *Rule, h Holds) {
 		p.child("ordering", nil, true).fail("state", "must be scope with a state pattern, so that an end follows its start")
 	}
 
-	if on, ok := r.When.Filter.(On); ok && !h.canCycle(on) {
-		when.child("filter", nil, true).warn("state", "must pass the event types that start the state and the types that end it")
+	parts := []Filter{r.When.Filter}
+	if all, ok := r.When.Filter.(All); ok {
+		parts = all.Of
 	}
+	if len(p.v.errors) == 0 && slices.ContainsFunc(parts, h.hiddenBy) {
+		when.child("filter", nil, true).warn("state", "must pass the reports that start the state and the reports that end it")
+	}
+}
+
+// hiddenBy reports whether a filter is certain to keep the state from starting or from ending.
+func (p *Holds) hiddenBy(f Filter) bool {
+	if on, ok := f.(On); ok {
+		return !p.canCycle(on)
+	}
+	return Text(f.canonical()) == Text(p.Is.canonical())
 }
 
 // canCycle reports whether events of the given types can both start and end the state.
