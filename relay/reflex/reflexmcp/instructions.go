@@ -3,7 +3,7 @@ package reflexmcp
 // ServerInstructions introduces the relay to a model when a session starts.
 const ServerInstructions = "Hearth is a home event relay. Programs and devices publish events to named streams, such as \"kitchen\". " +
 	"Rules watch streams and start runs, which send notifications, call webhooks, publish events or execute programs. " +
-	"An event's position in its stream is called seq and starts at 1. list_streams names the streams. For recent activity, call read_events with last. " +
+	"An event's position in its stream is called seq and starts at 1. For recent activity, call read_events with last. " +
 	"To find out why an action did or did not run, use list_runs, get_run and explain_event. list_dead_letters shows failures that need attention. " +
 	"Change rules and schedules only when the owner asks, and check a rule with test_rule first."
 
