@@ -54,19 +54,21 @@ func TestTenThousandWaits(t *testing.T) {
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
 	c := &http.Client{Transport: transport}
-	waiting := func() (n float64) {
+	gauge := func(name string) (n float64) {
 		response, err := c.Get("http://" + p.address + "/metrics")
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer response.Body.Close()
 		for lines := bufio.NewScanner(response.Body); lines.Scan(); {
-			if _, err := fmt.Sscanf(lines.Text(), "hearth_waiting %g", &n); err == nil {
+			if _, err := fmt.Sscanf(lines.Text(), name+" %g", &n); err == nil {
 				return n
 			}
 		}
+		t.Fatalf("no metric %s", name)
 		return 0
 	}
+	waiting := func() float64 { return gauge("hearth_waiting") }
 	until := func(n float64) {
 		for waiting() != n {
 			time.Sleep(50 * time.Millisecond) // bounded by the test timeout
@@ -94,6 +96,12 @@ func TestTenThousandWaits(t *testing.T) {
 		_ = conn.Close()
 	}
 	until(remainingPolls - 1)
+
+	// A released poll still has to close its connection, and that work would use up the drain
+	// timeout. An open poll has two goroutines.
+	for gauge("go_goroutines") > 3*remainingPolls {
+		time.Sleep(50 * time.Millisecond)
+	}
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
