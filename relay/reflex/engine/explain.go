@@ -52,6 +52,7 @@ type explainer struct {
 	*Analyst
 	reflex.Explanation
 	stream store.Stream
+	resets uint64 // the rule's current generation
 	gen    generation
 	next   *generation // the generation that a change started shortly after the event, if any
 	rule   *version
@@ -77,6 +78,7 @@ func (x *explainer) resolve(ctx context.Context) (reason string, err error) {
 	if progress.InStep {
 		progress.Cursor = status.Cursor
 	}
+	x.resets = progress.Generation
 	gen, ok, err := x.findGeneration(ctx, list, progress.Generation)
 	switch {
 	case err != nil:
@@ -164,6 +166,10 @@ func (x *explainer) findVersion(ctx context.Context, list []versionInfo) (reason
 
 // skippedBy reports whether a reset had silenced the event when a version enabled the rule.
 func (x *explainer) skippedBy(ctx context.Context, enabled versionInfo) (bool, error) {
+	if x.resets == 0 {
+		return false, nil
+	}
+
 	seq, err := x.writtenBy(ctx, x.stream, enabled.at)
 	if err != nil {
 		return false, err

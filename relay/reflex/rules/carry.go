@@ -39,7 +39,8 @@ func (r *Rule) CarriedKey(s *State) string {
 func (r *Rule) Retest(s *State, last *Envelope) {
 	p, _ := r.When.Pattern.(Holds)
 	result := isUnknown
-	switch matches, _ := r.When.Filter.matches(last); { // a failure is no match
+	matches, _ := r.When.Filter.matches(last) // false after an error
+	switch {
 	case matches:
 		if t, err := p.test(last, s.Active); err == nil {
 			result = t
@@ -64,7 +65,7 @@ func (r *Rule) Retest(s *State, last *Envelope) {
 }
 
 // Carry prepares a carried state for a replay that ends at the position through, and that begins
-// at the stream time at. If forget is set, the replay computes the state anew. Carry reports
+// at the stream time at. If forget is set, the replay recomputes the state. Carry reports
 // whether the state is still needed.
 func (s *State) Carry(through uint64, at int64, forget bool) bool {
 	if s.Active && !s.Unfired {
@@ -74,12 +75,11 @@ func (s *State) Carry(through uint64, at int64, forget bool) bool {
 		*s = State{Scope: s.Scope, Owed: s.Owed}
 	}
 
-	idle := !s.Active && s.Since == 0
 	if s.Owed == nil {
-		return !idle
+		return !s.idle()
 	}
 	s.Owed.After, s.Owed.At = through, at
-	if idle {
+	if s.idle() {
 		s.Deadline = at + 1
 	}
 	return true

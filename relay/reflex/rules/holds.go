@@ -74,11 +74,13 @@ func (v *evaluation) report(p *Holds, key string, s *State) error {
 	if s == nil {
 		return nil
 	}
+	if result == isUnknown && s.Owed == nil && !s.Unfired { // saving would rewrite the same state
+		return nil
+	}
 
 	v.settle(p, key, s)
 	if result != isUnknown {
-		s.Members = append(s.Members[:0], Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth})
-		s.Chain = e.Chain
+		s.setLastReport(e)
 	}
 	if s.Active && result == isTrue && p.Until != nil {
 		p.checkOverlap(e)
@@ -87,7 +89,7 @@ func (v *evaluation) report(p *Holds, key string, s *State) error {
 		v.confirmStart(p, key, s)
 	}
 
-	if result == isTrue && !s.Active && s.Since == 0 {
+	if result == isTrue && s.idle() {
 		s.Began = e.Seq
 	}
 	switch {
@@ -114,8 +116,7 @@ func (v *evaluation) confirmStart(p *Holds, key string, s *State) {
 	}
 
 	s.Unfired = false
-	s.Members[0] = Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth}
-	s.Chain = e.Chain
+	s.setLastReport(e)
 	v.outcome.Stage = v.fireEdge(p, key, s, trigger{members: s.Members, chain: s.Chain, cause: e.cause(), edge: edgeStart})
 }
 
@@ -156,10 +157,10 @@ func (v *evaluation) fireEdge(p *Holds, key string, s *State, t trigger) Stage {
 	return v.fire(key, s, t)
 }
 
-// saveHeld saves a state. An inactive scope without a wait needs one only if it owes an end.
+// saveHeld saves a state. An idle scope needs one only if it owes an end.
 func (v *evaluation) saveHeld(key string, s *State) error {
 	switch {
-	case s.Active || s.Since != 0:
+	case !s.idle():
 	case s.Owed == nil:
 		s = nil
 	default:
@@ -168,11 +169,19 @@ func (v *evaluation) saveHeld(key string, s *State) error {
 	return v.memory.Save(key, s)
 }
 
+func (s *State) setLastReport(e *Envelope) {
+	s.Members = append(s.Members[:0], Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth})
+	s.Chain = e.Chain
+}
+
+// idle reports whether the scope is inactive and has no wait.
+func (s *State) idle() bool { return !s.Active && s.Since == 0 }
+
 func (s *State) endWait() { s.Since, s.Deadline, s.Graces = 0, 0, 0 }
 
 // isHeld reports whether a state pattern can have produced s.
 func (s *State) isHeld() bool {
-	if !s.Active && s.Since == 0 {
+	if s.idle() {
 		return s.Owed != nil && s.Deadline != 0 && len(s.Members) <= 1
 	}
 	return len(s.Members) == 1 && (s.Since != 0) == (s.Deadline != 0)
