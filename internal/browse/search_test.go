@@ -2,12 +2,14 @@ package browse
 
 import (
 	"fmt"
+	"math"
 	"math/big"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/go-json-experiment/json/jsontext"
 	"pgregory.net/rapid"
 
 	"hearth/internal/admin"
@@ -255,12 +257,62 @@ func TestDecimalAgreesWithRat(t *testing.T) {
 	})
 }
 
+// A decimal has the syntax of a chart's number, and the order of an exact fraction.
+func FuzzDecimal(f *testing.F) {
+	f.Add("21.50", " 2.15e1\n")
+	f.Add("-.001E+3", "-01.")
+	f.Add("9007199254740993", "9007199254740992")
+	longExponent := regexp.MustCompile(`[eE][+-]?\d{4}`) // math/big would expand it
+
+	f.Fuzz(func(t *testing.T, a, b string) {
+		x, okX := parseDecimal([]byte(a))
+		y, okY := parseDecimal([]byte(b))
+		if longExponent.MatchString(a + " " + b) {
+			return
+		}
+		if n, ok := parseNumber([]byte(a)); okX != (ok || math.IsInf(n, 0)) {
+			t.Fatalf("%q: valid is %v", a, okX)
+		}
+		if !okX || !okY {
+			return
+		}
+
+		ratX, _ := new(big.Rat).SetString(strings.TrimSpace(a))
+		ratY, _ := new(big.Rat).SetString(strings.TrimSpace(b))
+		if got := x.compare(y); got != ratX.Cmp(ratY) {
+			t.Errorf("%q compared with %q is %d", a, b, got)
+		}
+	})
+}
+
+// The filters that skip an event without parsing it never skip a match.
+func FuzzEventFilters(f *testing.F) {
+	for _, search := range []string{"n>1", "data.n = 2.5e0", `"n": 2.5`, "list<=3", "list[1]=4", "t=7", "level=5", `"set level" ü`} {
+		f.Add(search, `{"n":2.5,"list":[3,4],"T":"7","text":"set level=5 Ü"}`)
+	}
+	f.Fuzz(func(t *testing.T, search, value string) {
+		m, _ := newMatcher("", search)
+		if m == nil || !jsontext.Value(value).IsValid() {
+			return
+		}
+
+		data := []byte(envelope(`{"type":"a","data":` + value + `}`))
+		e, err := store.ReadEnvelope(data)
+		skipped := !m.mayHaveNumbers(data) || !m.mayMatch(data)
+		if err == nil && m.matchEvent(e, data) && skipped {
+			t.Errorf("%q skips its match %s", search, value)
+		}
+	})
+}
+
 // Any search is valid and has a safe hint, and the prefilter never changes its result.
 func FuzzSearch(f *testing.F) {
 	for _, test := range searchTests {
 		data := string(test.record.Data[:min(len(test.record.Data), 400)])
 		f.Add(strings.Join(test.found, " "), data)
-		f.Add(test.missing[0], data)
+		for _, search := range slices.Concat(test.found, test.missing) {
+			f.Add(search, data)
+		}
 	}
 	f.Fuzz(func(t *testing.T, search, data string) {
 		if hint := SearchHint(search); hint != escape.TerminalLine(hint) {
