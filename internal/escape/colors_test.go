@@ -1,6 +1,7 @@
 package escape_test
 
 import (
+	"regexp"
 	"testing"
 
 	"hearth/internal/escape"
@@ -21,4 +22,16 @@ func TestStripColors(t *testing.T) {
 			t.Errorf("StripColors(%q) = %q and leaves %q, want %q", text, got, data, want)
 		}
 	}
+}
+
+func FuzzStripColors(f *testing.F) {
+	f.Add("\x1b[01;38:2m\x1b[Kred\x1b(B\x1b\x1b[2J\x1b[3")
+	code := regexp.MustCompile(`\x1b(\[[\d;:]*[mK]|\(B)`)
+
+	f.Fuzz(func(t *testing.T, text string) {
+		want := code.ReplaceAllString(text, "")
+		if got := escape.StripColors([]byte(text)); string(got) != want {
+			t.Errorf("StripColors(%q) = %q, want %q", text, got, want)
+		}
+	})
 }

@@ -29,3 +29,20 @@ func TestPackedScan(t *testing.T) {
 		}
 	}
 }
+
+// An accepted result survives a round trip.
+func FuzzUnpackScan(f *testing.F) {
+	match := admin.ScanMatch{Position: 300, Epoch: 2, Link: "ab", EndsBatch: true, Writer: "key", Size: 900, Data: []byte("start")}
+	f.Add(packScan(nil, admin.ScanResult{Identity: "id", Head: 1 << 37, Last: 300, Matches: []admin.ScanMatch{match, {}}}))
+	f.Fuzz(func(t *testing.T, body []byte) {
+		want, err := unpackScan(body)
+		if err != nil {
+			return
+		}
+
+		got, err := unpackScan(packScan(nil, want))
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("round trip changed %+v to %+v, %v", want, got, err)
+		}
+	})
+}
