@@ -93,11 +93,16 @@ func TestTimeErrors(t *testing.T) {
 }
 
 func FuzzTime(f *testing.F) {
-	for _, seed := range []string{"yesterday at 3pm", "2026-03-01T08:05:09.5-02:00", "28 Dec", "13.3.2026", "2h ago", "@1.5", "Fri Mar 13 14:00:00 UTC 2026"} {
+	for _, seed := range []string{
+		"yesterday at 3pm", "2026-03-01T08:05:09.5-02:00", "28 Dec", "13.3.2026", "2h ago", "@1.5", "Fri Mar 13 14:00:00 UTC 2026",
+		"Fri, 13 Mar 2026 15:00:00 +0100", "15:00 CET", "-2h",
+	} {
 		f.Add(seed)
 	}
+	now := testNow.In(time.FixedZone("CET", 3600))
+
 	f.Fuzz(func(t *testing.T, text string) {
-		p, err := Time(text, testNow)
+		p, err := Time(text, now)
 		if exact, exactErr := time.Parse(time.RFC3339, text); exactErr == nil && len(text) <= maxTimeLen && !p.Start.Equal(exact) {
 			t.Errorf("Time(%q) = %v, %v; want %v", text, p, err, exact)
 		}

@@ -81,7 +81,9 @@ func TestReadErrorDropsThePartialLine(t *testing.T) {
 }
 
 func FuzzBatchLines(f *testing.F) {
-	f.Add("a\r\n\nb\rc")
+	for _, seed := range []string{"a\r\n\nb\rc", "\xff\xfea\x00\n\x00", "\x00a\x00\r\x00\n\x00b", "a\x00b\x00c\x00d\x00", "\x00\x00a\n\xfc\x01\n", "%PDF-1\n"} {
+		f.Add(seed)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		lines, last, err := collectLines(strings.NewReader(text))
 		if errors.Is(err, errBinary) && len(lines) == 0 { // the guess uses all input that has arrived

@@ -17,6 +17,10 @@ func FuzzParse(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Add(stateRule(isOpen+`,"for":"1m","until":{"kind":"cel","expression":"event.pid in [1, null]"},"until_for":5,"fire":"both"`, "", ""))
+	f.Add(stateRule(`"is":{"kind":"where","field":"switch:0.DS18B20-1","op":"gt","value":5},"fire":"end"`, "", ""))
+	f.Add(stateRule(`"is":{"kind":"on","types":["log"]},"until":{"kind":"cel","expression":"double(event['pid']) > 1.0"}`, "", ""))
+	f.Add([]byte(`{"name":"a","when":{"filter":{"kind":"on","types":["log"]},"pattern":{"kind":"absence","within":5,"grace":true}},
+		"then":{"action":"worker","params":{"a":["{{ b }}"]}},"expires":"5m"}`))
 	_, text := houseEvent(2)
 	f.Fuzz(func(t *testing.T, rule []byte) {
 		r, err := Parse(rule)

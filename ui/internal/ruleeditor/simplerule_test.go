@@ -134,6 +134,20 @@ func FuzzParseRule(f *testing.F) {
 	for range 30 {
 		f.Add(randomRule(rng))
 	}
+
+	for _, state := range []string{
+		`"is":{"kind":"on","types":["a"]},"until":{"kind":"on","types":["b"]},"until_for":"PT5M"`,
+		`"is":{"kind":"cel","expression":"double(dyn(event.data['t-1'])) > 5"},"for":"PT1M"`,
+		`"is":{"kind":"where","field":"switch:0.w","op":"gt","value":5},"until":{"kind":"where","field":"switch:0.w","op":"lt","value":2}`,
+	} {
+		text := `{"name":"r","streams":["s"],"when":{"filter":{"kind":"on","types":["a","b"]},"pattern":{"kind":"state","fire":"both",` + state + `}},
+			"then":{"action":"notify","params":{"text":"{{ active ? 'on' : dyn(event.w) }}"}}}`
+		if _, ok := parseRule("default", text); !ok {
+			f.Fatalf("the form refuses the seed %s", text)
+		}
+		f.Add(text)
+	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		if r, ok := parseRule("default", text); ok && len(r.validate()) == 0 {
 			if again, ok := parseRule("default", r.marshal()); !ok || again.marshal() != r.marshal() {
