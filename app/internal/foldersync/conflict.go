@@ -73,7 +73,7 @@ func describeFile(x *index, t *tree, name string) (v console.FileVersion, isDir 
 	f, err := x.file(name)
 	v = console.FileVersion{Path: name, Computer: f.base.Computer, Deleted: l.Kind == kindNone}
 	if l.Kind == kindFile {
-		v.Time = time.Unix(0, l.Modified)
+		v.Time = time.Unix(0, t.widen(l).Modified)
 		v.Size = l.info.Size()
 	}
 	return v, l.Kind == kindDir, err

@@ -224,7 +224,7 @@ func (n *renames) changeCase(l local, computer string) (bool, error) {
 
 	// Some systems ignore a rename that changes only the case. A crash between the two
 	// steps leaves a conflict copy.
-	via, err := n.tree.conflictCopy(record{Path: old, Computer: computer, Modified: from.info.ModTime().UnixNano()})
+	via, err := n.tree.conflictCopy(record{Path: old, Computer: computer, Modified: n.tree.widen(from).Modified})
 	if err != nil {
 		return false, err
 	}

@@ -66,6 +66,7 @@ type Info struct {
 	ETag     string // with its quotes
 }
 
+// newInfo describes a file as stat reports it. A caller that needs the date uses [view.describe].
 func newInfo(name string, info fs.FileInfo) Info {
 	i := Info{Name: path.Base(name), IsDir: info.IsDir(), Modified: info.ModTime()}
 	if !i.IsDir {
@@ -83,7 +84,7 @@ func (s *Served) Stat(name string) (info Info, err error) {
 	err = s.withRecentView(name, func(v *view, name string) error {
 		l, err := v.findExisting(name)
 		if err == nil {
-			info = newInfo(name, l.info)
+			info = v.describe(l, l.info)
 		}
 		return err
 	})
@@ -108,7 +109,7 @@ func (s *Served) List(name string) (list []Info, err error) {
 		}
 
 		for _, l := range children {
-			list = append(list, newInfo(l.Path, l.info))
+			list = append(list, v.describe(l, l.info))
 		}
 		slices.SortFunc(list, func(a, b Info) int { return strings.Compare(a.Name, b.Name) })
 		return v.checkComplete(name, children, hidden)
@@ -137,7 +138,7 @@ func (s *Served) Open(name string) (file *os.File, info Info, err error) {
 			return errors.Join(errChanged, opened.Close())
 		}
 		file = opened
-		info = newInfo(name, current)
+		info = v.describe(l, current)
 		return nil
 	})
 	return file, info, err

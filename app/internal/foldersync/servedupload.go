@@ -202,7 +202,7 @@ func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, cre
 
 		source := newLocal(target.Path, location{disk: temp, info: written})
 		if duplicate, ok := findDuplicate(ctx, v, source, taken); ok {
-			info = newInfo(duplicate.Path, duplicate.info)
+			info = v.describe(duplicate, duplicate.info)
 			return nil
 		}
 		if err := v.replace(ctx, source, target); err != nil {
@@ -213,7 +213,7 @@ func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, cre
 		if current, err := v.tree.root.Lstat(target.disk); err == nil && current.Size() == u.size && current.ModTime().Equal(written.ModTime()) {
 			written = current
 		}
-		info = newInfo(target.Path, written)
+		info = v.describe(target, written)
 		created = target.info == nil
 		return nil
 	})

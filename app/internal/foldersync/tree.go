@@ -217,6 +217,12 @@ func (t *tree) rename(from, to string) error {
 	return t.root.Rename(from, to)
 }
 
+// widen returns the record of l with its whole modification time; see widenModified.
+func (t *tree) widen(l local) record {
+	l.Modified = widenModified(t.root, l.disk, l.Modified)
+	return l.record
+}
+
 // conflictCopy finds the place for a conflict copy of r: an unused name, or an earlier
 // copy with the same content.
 func (t *tree) conflictCopy(r record) (local, error) {
@@ -233,7 +239,7 @@ func (t *tree) conflictCopy(r record) (local, error) {
 func (t *tree) moveAside(l local) (string, error) {
 	defer t.lock()()
 
-	to, err := t.conflictCopy(l.record)
+	to, err := t.conflictCopy(t.widen(l))
 	if err != nil {
 		return "", err
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // On 32-bit Linux, package os cuts the seconds of a file's time to 32 bits, so 2040 becomes 1903.
-// A cut time still shows that a file has changed. A time that is sent or received needs all bits.
+// A cut time still shows that a file has changed. A time that is synced or shown needs all bits.
 
 // widenModified returns the whole modification time of a file for which stat has reported modified,
 // both in Unix nanoseconds. It returns modified if the file has changed since, or before Linux 4.11.

@@ -135,7 +135,7 @@ func (u unsentSearch) find(ctx context.Context, dir, disk string) (files []strin
 		case isReserved(entry.Name()), !isRegular(info):
 		case !u.ignore.match(name, false): // a "!" line includes it
 		default:
-			sent, err := u.isSent(name, info)
+			sent, err := u.isSent(name, onDisk, info)
 			if err != nil {
 				return err
 			}
@@ -153,7 +153,7 @@ func (u unsentSearch) find(ctx context.Context, dir, disk string) (files []strin
 }
 
 // isSent reports whether an ignored file has the size and time of a version that the relay can return.
-func (u unsentSearch) isSent(name string, info fs.FileInfo) (bool, error) {
+func (u unsentSearch) isSent(name, disk string, info fs.FileInfo) (bool, error) {
 	f, err := u.log.index.file(name)
 	if err != nil {
 		return false, err
@@ -165,7 +165,13 @@ func (u unsentSearch) isSent(name string, info fs.FileInfo) (bool, error) {
 		version = f.base
 		modified = cmp.Or(f.modified, f.base.Modified)
 	}
-	if version.Kind != kindFile || version.size() != info.Size() || modified != info.ModTime().UnixNano() {
+	if version.Kind != kindFile || version.size() != info.Size() {
+		return false, nil
+	}
+
+	// A version has the whole time, and f.modified has the time that stat reported.
+	reported := info.ModTime().UnixNano()
+	if modified != reported && modified != widenModified(u.tree.root, disk, reported) {
 		return false, nil
 	}
 

@@ -243,6 +243,17 @@ func (v *view) belongs(head record) bool {
 	return !at.collides && !errors.Is(err, errWindows)
 }
 
+// describe is like newInfo, but also has the right date on 32-bit ARM, where stat puts the years
+// 2038 to 2106 before 1970. Other dates cost no system call, because a listing can have thousands.
+func (v *view) describe(l local, info fs.FileInfo) Info {
+	i := newInfo(l.Path, info)
+	if cut := i.Modified.UnixNano(); cut < 0 {
+		lost := widenModified(v.tree.root, l.disk, cut) - cut
+		i.Modified = i.Modified.Add(time.Duration(lost))
+	}
+	return i
+}
+
 // newLocal returns the state of a path without its chunks. Checks of it compare only the metadata.
 func newLocal(name string, at location) local {
 	l := local{record: record{Path: name}, location: at}

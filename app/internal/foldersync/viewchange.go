@@ -257,6 +257,7 @@ func (v *view) findDoomed(ctx context.Context, source, target local) (_ local, e
 // copyAside makes a durable conflict copy of l, unless there is one. It returns a new copy's path on disk.
 func (v *view) copyAside(l local) (string, error) {
 	t := v.tree
+	l.record = t.widen(l)
 	to, err := t.conflictCopy(l.record)
 	if err != nil || to.Kind == kindFile {
 		return "", err
