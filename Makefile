@@ -417,6 +417,7 @@ test-arm: export HEARTH_TEST_ALL := 1
 test-arm: headless/linux/amd64 headless/linux/arm64 headless/linux/arm ## Test both ARM programs under qemu-user; needs root
 	@scripts/apt-install.sh qemu-user iproute2
 	HEARTH_HEADLESS_DIR='$(CURDIR)/bin' go test $(TEST_FLAGS) $(EXEC) -count 1 -run '^TestARM$$' ./app
+	CGO_ENABLED=0 GOARCH=arm GOARM=6 go test $(TEST_FLAGS) -exec 'qemu-arm -cpu arm1176' -run '^TestLateDate' ./app/internal/foldersync
 
 .PHONY: package-windows
 package-windows: headless/windows/amd64 manual ## Cross-build the Windows installer and zip in dist
