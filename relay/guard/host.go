@@ -28,11 +28,12 @@ func (g *Guard) allowsAnyHost(r *http.Request) bool {
 }
 
 func (g *Guard) allowsHost(r *http.Request, name string) bool {
+	if name == certs.IdentityName { // no browser trusts the certificate for this name
+		_, listed := g.hosts[name]
+		return listed || r.TLS != nil && r.TLS.ServerName == name
+	}
 	if g.isLocalHost(name) {
 		return true
-	}
-	if name == certs.IdentityName { // no browser trusts the certificate for this name
-		return r.TLS != nil && r.TLS.ServerName == name
 	}
 	if addr, err := netip.ParseAddr(name); err == nil && (addr == localAddr(r) || g.local.hasAddr(addr)) {
 		return true

@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"hearth/internal/appstate"
+	"hearth/internal/wake"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 )
 
 const (
 	// refusalSaveInterval is how much history a crash can lose. Requests never wait for
-	// the file.
-	refusalSaveInterval = 5 * time.Second
+	// the file. An even number of seconds shares the wake-ups of the relay's other polls.
+	refusalSaveInterval = 4 * time.Second
 
 	// maxSavedMessage limits a saved message, which may quote client input, in bytes.
 	maxSavedMessage = 1 << 10
@@ -29,11 +30,11 @@ func (o *Observer) loadRefusals() {
 
 // Run saves new refusals periodically until ctx is done.
 func (o *Observer) Run(ctx context.Context) {
-	for tick := time.Tick(refusalSaveInterval); ; {
+	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick:
+		case <-wake.Aligned(refusalSaveInterval):
 			o.SaveRefusals()
 		}
 	}
