@@ -188,7 +188,7 @@ func (e *editor[D]) formErrors() mistakes {
 
 // check updates the warning, the errors and the preview.
 func (e *editor[D]) check() {
-	e.footer.warning.SetOrHide(e.nameWarning())
+	e.footer.warning.SetOrHide(e.warning())
 	// A dry run does not need the action.
 	if slices.ContainsFunc(e.formErrors(), func(m console.Mistake) bool { return !strings.HasPrefix(m.Place, "then.") }) {
 		e.preview.request(nil)
@@ -199,10 +199,12 @@ func (e *editor[D]) check() {
 	e.preview.request(func(ctx context.Context) (string, error) { return e.kind.dryRun(ctx, space, text) })
 }
 
-// nameWarning warns if saving would replace another definition or create a copy.
-func (e *editor[D]) nameWarning() string {
+// warning warns if saving would lose a state's end, replace another definition or create a copy.
+func (e *editor[D]) warning() string {
 	switch {
-	case e.ref.Name == "" || e.ref == e.opened:
+	case e.ref.Name == "":
+	case e.ref == e.opened:
+		return editWarning(e.original, e.text)
 	case e.list.Exists(e.ref):
 		return "A " + e.kind.noun + " with this name already exists. Saving replaces it."
 	case e.opened != console.RuleRef{}:

@@ -67,6 +67,25 @@ func TestThresholdWithAllClear(t *testing.T) {
 	s.Drain()
 	uitest.WantText(t, s.row("End text"), endText)
 	uitest.WantText(t, v.Content, "Would have fired 2 times", "That was the end")
+
+	for _, edit := range []struct {
+		label, value string
+		warns        bool
+	}{
+		{"End title", "Cold again", false},
+		{"Fire", "At the end", false},
+		{"Fire", "At the start", true},
+		{"Group by", "room", true},
+		{"Stream", "cellar", true},
+		{"When", "An event", true},
+	} {
+		v.Edit(rule)
+		s.Drain()
+		s.set(edit.label, edit.value)
+		if warns := strings.Contains(uitest.VisibleText(v.Content), "fires no end"); warns != edit.warns {
+			t.Errorf("%s = %q: warns = %t, want %t", edit.label, edit.value, warns, edit.warns)
+		}
+	}
 }
 
 func TestTextStateNeedsItsEnd(t *testing.T) {
