@@ -125,13 +125,14 @@ func newBackupList(env *shell.Env, w fyne.Window) *backupList {
 	l.table = container.NewBorder(nil, l.footer, nil, nil, spacer, l.rows.WithHeader(widgets.NewHeader(backupColumns)))
 	l.table.Hide()
 	l.empty = widgets.EmptyState("No backups yet", widgets.NewParagraph("Backups at home and off-site appear here.", style.ColorMuted))
+	l.empty.Hide() // until the backups have loaded
 	l.content = widgets.Card(container.NewStack(l.empty, l.table))
 	return l
 }
 
 // show replaces the rows. The selection stays at the top, or else with its backup.
 func (l *backupList) show(backups []listedBackup) {
-	if reflect.DeepEqual(backups, l.backups) {
+	if len(backups) > 0 && reflect.DeepEqual(backups, l.backups) {
 		return
 	}
 

@@ -24,6 +24,15 @@ func manyBackups(now time.Time) screenState {
 	}
 }
 
+func TestListIsBlankUntilLoaded(t *testing.T) {
+	s, _ := openBackups(t)
+	list := newBackupList(s.Env, s.Frame)
+	uitest.WantNoText(t, list.content, "No backups yet")
+
+	list.show(nil)
+	uitest.WantText(t, list.content, "No backups yet")
+}
+
 func TestListHasBothDestinations(t *testing.T) {
 	s, v := openBackups(t)
 	state := manyBackups(s.Now)
