@@ -63,16 +63,26 @@ func (m *roomModel) tell(r fanRule, on bool) {
 	}
 }
 
+// settle fires an end that was skipped.
+func (m *roomModel) settle(r fanRule, silent bool) {
+	if m.told && !m.on && !silent {
+		m.tell(r, false)
+	}
+}
+
 func (m *roomModel) stopWaiting() { m.since, m.due, m.graces = time.Time{}, time.Time{}, 0 }
 
 func (m *roomModel) flipIfDue(r fanRule, now time.Time, silent bool) {
 	if m.due.IsZero() || m.due.After(now) {
 		return
 	}
+	m.settle(r, silent)
 	m.stopWaiting()
 	m.on = !m.on
 	if !silent {
 		m.tell(r, m.on)
+	} else if r.fire == "start" {
+		m.told = false
 	}
 }
 
@@ -92,6 +102,9 @@ func (m *roomModel) see(r fanRule, e logEvent, silent bool) {
 		m.graces++
 	}
 	m.flipIfDue(r, e.TS, silent)
+	if event.Room == m.name || m.idle() {
+		m.settle(r, silent)
+	}
 
 	h, known := event.H.(float64)
 	if event.Room != m.name || !known {
@@ -207,8 +220,8 @@ func (s *stateTrial) pause(fromNow bool) {
 		s.mustReplay(Replay{Skip: true})
 		s.feed(true)
 		for _, m := range s.rooms {
-			if m.told && !m.on {
-				m.tell(s.rule, false)
+			if m.idle() {
+				m.settle(s.rule, false)
 			}
 		}
 	}
@@ -224,6 +237,32 @@ func TestStateAgreesWithModel(t *testing.T) {
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runStateTrial(t, seed) })
+		})
+	}
+}
+
+// A door that closes and opens again during a pause needs a new alert. A light is still on.
+func TestStateRestartsDuringPause(t *testing.T) {
+	const high, low = `{"type":"climate","room":"bath","h":85}`, `{"type":"climate","room":"bath","h":45}`
+	for fire, want := range map[string][]string{"start": {"start", "start"}, "both": {"start"}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &stateTrial{testEngine: newTestEngine(t, 0), rule: fanRule{above: 70, fire: fire}}
+			s.put(s.rule.json(true))
+			defer s.start()()
+			s.publish(high)
+			s.feed(false)
+
+			s.put(s.rule.json(false))
+			s.feed(false)
+			s.publish(low, high)
+			s.mustReplay(Replay{Skip: true})
+			s.put(s.rule.json(true))
+			s.feed(false)
+			equal(t, fire, []string{"start"}, s.edges(`["bath"]`))
+
+			s.publish(high, high)
+			s.feed(false)
+			equal(t, fire, want, s.edges(`["bath"]`))
 		})
 	}
 }

@@ -135,7 +135,7 @@ func (v *evaluation) toggle(p *Holds, key string, s *State, cause int64) Stage {
 	s.Active = !s.Active
 	s.Unfired = s.Active && v.silent() && s.Owed == nil
 	switch {
-	case !v.silent():
+	case !v.silent(), p.Fire == FireStart: // without an end to fire, the next start is a new one
 		s.Owed = nil
 	case s.Owed != nil && !s.Active:
 		s.Owed.Report = s.Members[0]
