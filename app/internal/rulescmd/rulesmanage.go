@@ -64,9 +64,18 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 		if err := r.asOwner().sendCommand(ctx, result.head.Streams[0], archive, new(reflex.RuleVersionOutcome)); err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(out, "%s is archived\n", terminal.Printable(name))
+		_, err = fmt.Fprintf(out, "%s is archived\n%s", terminal.Printable(name), archiveNote(result.Rule))
 		return err
 	})
+}
+
+// archiveNote returns a line about the ends that an archived state rule omits, or "".
+func archiveNote(text json.RawMessage) string {
+	rule, _ := rules.Parse(text) // an invalid rule does not run
+	if p, isState := rule.When.Pattern.(rules.Holds); isState && p.Fire != rules.FireStart {
+		return "  states that are active now fire no end; if the rule has switched a device on, switch it off yourself\n"
+	}
+	return ""
 }
 
 type rulesReplayCommand struct {

@@ -179,6 +179,9 @@ func (d *ruleDetail) confirmArchive() {
 	if n := all.Waiting + all.Running; n > 0 {
 		text = "The rule will stop running, and " + format.Plural(n, "unfinished run", "unfinished runs") + " will be cancelled."
 	}
+	if d.rule.Action != "notify" {
+		text += " If it has switched a device on, switch the device off yourself."
+	}
 	shell.Confirm(widgets.WindowOf(d.content), "Archive rule “"+format.ShortenMiddle(ref.Name, format.MaxTitleLen)+"”?",
 		text+" If it runs at a set time, its schedule is deleted unless other rules use it.", "Archive", func() {
 			d.apply(func(ctx context.Context) error { return ruleeditor.Archive(ctx, d.env.Console, ref) })

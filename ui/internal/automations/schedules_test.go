@@ -14,6 +14,7 @@ func TestTimedRuleShowsAndDeletesItsSchedule(t *testing.T) {
   when: {filter: {kind: all, of: [{kind: on, types: [tick]}, {kind: where, field: schedule, op: eq, value: wake}]}}}]`)
 	uitest.WantText(t, v.body, "Schedule: Every 2 hours.")
 	uitest.TapText(t, v.body, "Archive…")
+	uitest.WantText(t, s.Dialog(), "switch the device off")
 	s.TapDialog("Archive")
 	v.selectTab(tabSchedules)
 	s.Drain()
