@@ -227,6 +227,7 @@ func TestGivenUpFileThatReturnsNeedsANewBackup(t *testing.T) {
 	cleanup := w.openCleanup(c)
 	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, Policy{GiveUp: true}), func(_, _ int64) {})
 	check(t, err)
+	check(t, cleanup.Close())
 	backedUp := c.mustSync().Position
 
 	syncAll(off)
