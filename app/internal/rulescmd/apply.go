@@ -196,17 +196,16 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 
 // describeReset says what an edit does to a rule's state, or returns "".
 func describeReset(old, next rules.Rule) string {
-	before, wasState := old.When.Pattern.(rules.Holds)
-	after, isState := next.When.Pattern.(rules.Holds)
+	_, wasState := old.When.Pattern.(rules.Holds)
+	_, isState := next.When.Pattern.(rules.Holds)
 	sameScope := slices.Equal(slices.Sorted(slices.Values(old.Scope.Fields)), slices.Sorted(slices.Values(next.Scope.Fields)))
 	carried := wasState && isState && sameScope
-	firedEnds := wasState && before.Fire != rules.FireStart
 	losesStream := slices.ContainsFunc(old.Streams, func(name string) bool { return !slices.Contains(next.Streams, name) })
 
 	switch {
-	case firedEnds && (!carried || after.Fire == rules.FireStart):
+	case firesEnds(old) && (!carried || !firesEnds(next)):
 		return "states that are active now fire no end"
-	case firedEnds && losesStream:
+	case firesEnds(old) && losesStream:
 		return "states that are active in a removed stream fire no end"
 	case old.Definition() == next.Definition():
 		return ""
@@ -216,6 +215,12 @@ func describeReset(old, next rules.Rule) string {
 		return "counts from the last matching event"
 	}
 	return "resets state"
+}
+
+// firesEnds reports whether a rule fires when a state ends.
+func firesEnds(rule rules.Rule) bool {
+	p, isState := rule.When.Pattern.(rules.Holds)
+	return isState && p.Fire != rules.FireStart
 }
 
 // marshal returns the definition with its defaults, as the relay stores it.
