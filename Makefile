@@ -96,7 +96,7 @@ TEST_FLAGS := -trimpath -vet=off -timeout $(TEST_TIMEOUT) -tags $(TEST_TAGS)
 export RAPID_SEED ?= 1
 
 # The released commits that every later version stays compatible with.
-RELEASES := c61a278 b89316e 213324a b6e79b0 a303edc2 31ff9eb0
+RELEASES := c61a278 b89316e 213324a b6e79b0 a303edc2 31ff9eb0 05c823c4
 
 # objdump comes with the compiler.
 PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip
