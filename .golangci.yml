@@ -280,7 +280,7 @@ linters:
         text: Only the program
       # A test of compatibility skips the releases that lack its feature.
       - linters: [forbidigo]
-        path: ^internal/(needtest|compat)/
+        path: ^internal/(testutil/needtest|compat)/
         text: Skip through
       # Deferred closes are for read-only use.
       - linters: [errcheck]
@@ -300,7 +300,7 @@ linters:
         text: net\.Dial must not be called
       # Test helpers start programs.
       - linters: [gosec, noctx]
-        path: ^(app/internal/apptest|internal/mounttest)/
+        path: ^(app/internal/apptest|internal/testutil/mounttest)/
         text: G204|exec\.Command
       # mDNS jitter needs no cryptographic randomness.
       - linters: [gosec]

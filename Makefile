@@ -253,7 +253,7 @@ test-deps:
 # The last steps of make test-all. Each can be repeated by itself afterwards.
 TEST_STEPS := $(WHOLE_PROGRAM:./%=test/%) test/js test/no-race $(if $(RACE_SHORT),test/race-short)
 
-# These targets ask for the tests that need root; see internal/needtest.
+# These targets ask for the tests that need root; see internal/testutil/needtest.
 test-all $(TEST_STEPS) test-js compat interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
 
 # As in CI, a missing tool or right fails these targets instead of skipping a test.

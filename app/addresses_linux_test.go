@@ -15,7 +15,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/remote"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // The reported URLs follow address changes. They omit container and tunnel interfaces

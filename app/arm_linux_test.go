@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // The ARM programs run under qemu-user, on the oldest processor that a Raspberry Pi has for each.

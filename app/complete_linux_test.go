@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // Each shell gets the keys in a terminal. Then Ctrl+A puts a command that records the words

@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // containerFiles holds the Containerfile and the service of the Compose example.

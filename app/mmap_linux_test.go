@@ -15,7 +15,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/cause"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // mqttRecipe is a computer with a relay and a Mosquitto broker on loopback.

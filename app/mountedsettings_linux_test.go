@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // A command that would replace a mounted settings file says what to do, and leaves the file unchanged.

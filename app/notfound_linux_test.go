@@ -11,7 +11,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/internal/netkit"
 	"hearth/internal/problem"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 // A VPN with a kill switch starts after the relay. The notice ends when the VPN allows the LAN.

@@ -7,7 +7,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // ownerSetup creates a stopped relay of user 4321 in data. Only root can enter private.

@@ -11,7 +11,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/remote"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 var (

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // readerHome is a relay, and the working directory of the scripts that read from it.

@@ -17,7 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 var (

@@ -26,8 +26,8 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/needtest"
-	"hearth/internal/rottest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/rottest"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )

@@ -19,7 +19,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )

@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/remote"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // A shared relay is announced, requires a key and TLS from another computer, and

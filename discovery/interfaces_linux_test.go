@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"hearth/internal/netkit"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 func TestDefaultRouteAddressFirst(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 // Independent resolvers see the full service over IPv4 and IPv6, and follow address

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const testTypeFQDN = testType + "." + domain

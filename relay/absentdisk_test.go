@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/mounttest"
-	"hearth/internal/needtest"
 	"hearth/internal/problem"
+	"hearth/internal/testutil/mounttest"
+	"hearth/internal/testutil/needtest"
 )
 
 func (c *clockTest) unplugDisk() (plugIn func()) {

@@ -18,7 +18,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/admin"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/clock"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/console"
 	"hearth/relay/store"
 )

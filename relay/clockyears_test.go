@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"hearth/internal/clock"
-	"hearth/internal/needtest"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

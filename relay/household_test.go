@@ -6,8 +6,8 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/jobs"
-	"hearth/internal/needtest"
 	"hearth/internal/problem"
+	"hearth/internal/testutil/needtest"
 )
 
 // syncFor lets a healthy "hearth sync --all" run beside the relay.

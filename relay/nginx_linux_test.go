@@ -16,7 +16,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 )

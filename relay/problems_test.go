@@ -9,7 +9,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/problem"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/store"

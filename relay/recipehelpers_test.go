@@ -20,8 +20,8 @@ import (
 	"github.com/coder/websocket"
 	"go.yaml.in/yaml/v3"
 
-	"hearth/internal/needtest"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"

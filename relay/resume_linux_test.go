@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 )
 
 // A full disk refuses the report that a door has closed. The door gets time to repeat it.

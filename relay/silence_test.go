@@ -16,7 +16,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/recovery"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"

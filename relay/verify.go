@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/consoleservice"

@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

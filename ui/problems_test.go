@@ -18,7 +18,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/problem"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/reflex/actions"

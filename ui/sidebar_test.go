@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"

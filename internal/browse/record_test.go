@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/alloctest"
 	"hearth/internal/escape"
+	"hearth/internal/testutil/alloctest"
 )
 
 func TestRow(t *testing.T) {

@@ -8,7 +8,7 @@ package clock
 import (
 	"time"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 )
 
 // Tolerance is the largest difference between clocks that counts as drift. A larger one

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/clock"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 )
 
 func TestSteady(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // Both programs find a released relay, in a network namespace without other relays.

@@ -18,8 +18,8 @@ import (
 
 	"hearth/discovery"
 	"hearth/internal/certs"
-	"hearth/internal/needtest"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/waittest"
 )
 
 // namespaceEnv tells the test binary that it runs in a network namespace of its own.

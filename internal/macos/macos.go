@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"syscall"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 )
 
 // Advice says what to do if err can mean that macOS protects a folder, such as Documents or an

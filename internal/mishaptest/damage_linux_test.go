@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
-	"hearth/internal/rottest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/rottest"
 )
 
 // sampleShare is the number of cases for each one in the random part of the sample.

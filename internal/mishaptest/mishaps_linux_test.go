@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // step is something that a household does, or that happens to it.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // recoveryFile is the path of the recovery file within a household's root.

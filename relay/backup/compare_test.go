@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
 )

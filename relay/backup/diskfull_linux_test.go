@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
 )

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"hearth/internal/bucket"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"

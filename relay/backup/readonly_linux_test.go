@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay/backup"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"hearth/internal/clock"
 	"hearth/internal/recovery"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 )
 
 const (

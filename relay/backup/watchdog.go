@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 )
 
 // A system call on a share whose server is off may never return, and cannot be canceled. So each

@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/alloctest"
+	"hearth/internal/testutil/alloctest"
 	"hearth/relay/protocol"
 )
 

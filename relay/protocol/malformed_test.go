@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/alloctest"
+	"hearth/internal/testutil/alloctest"
 	"hearth/relay/protocol"
 )
 

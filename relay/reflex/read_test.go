@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // An envelope has the right metadata and preserves the event's values byte for byte.

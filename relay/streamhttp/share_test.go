@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

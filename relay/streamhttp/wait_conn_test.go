@@ -11,8 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/needtest"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/streamhttp"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/protocol"
 )
 

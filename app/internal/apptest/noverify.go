@@ -1,5 +1,5 @@
 package apptest
 
-import "hearth/internal/testhook"
+import "hearth/internal/testutil/testhook"
 
 func init() { testhook.NoVerify = "true" }

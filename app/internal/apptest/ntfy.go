@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // Ntfy is a real ntfy server on loopback.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 // Eventually polls cond until it is true and fails the test after [Timeout]. It polls

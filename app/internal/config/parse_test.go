@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestParseFileValues(t *testing.T) {

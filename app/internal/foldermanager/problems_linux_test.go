@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"hearth/app/internal/foldersync"
-	"hearth/internal/mounttest"
 	"hearth/internal/problem"
+	"hearth/internal/testutil/mounttest"
 )
 
 // No sync can save these failures, so the check finds them by itself.

@@ -6,7 +6,7 @@ import (
 	"path"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // backupFiles returns what a relay writes to the backup folder dir.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/client"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"hearth/internal/clock"
-	"hearth/internal/needtest"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/testhook"
 )
 
 // A computer without a clock starts in the past, and misdates both the relay's entries and its own.

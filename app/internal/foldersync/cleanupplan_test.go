@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/client"
 )
 

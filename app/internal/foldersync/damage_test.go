@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // piece returns the file of the blob that holds a small content, and the place within it.

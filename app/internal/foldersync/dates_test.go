@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestDatesArrive(t *testing.T) {

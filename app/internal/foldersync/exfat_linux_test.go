@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 )
 
 func TestRenamesOnExFAT(t *testing.T) {

@@ -3,7 +3,7 @@ package foldersync
 import (
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestOnlyRenamesIntoNewDirectoriesAreFollowed(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )

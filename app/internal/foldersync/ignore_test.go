@@ -14,7 +14,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestIgnore(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 )
 
 func TestFullDataFolder(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 var logPaths = []string{"a", "b", "c", "d/a", "d/b", "e/a", "f", "g", "h", "ü \"i\""}

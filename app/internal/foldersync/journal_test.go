@@ -13,7 +13,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const databaseVariable = "HEARTH_TEST_DATABASE"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // layers lists the prefixes of the engine's files, from the bottom up. The other files, such as

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestCanceledLeaveOffKeepsSyncing(t *testing.T) {

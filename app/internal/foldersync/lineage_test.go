@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // clone copies the folder and its state to another computer, as a migration tool does.

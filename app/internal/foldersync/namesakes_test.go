@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // keepNamesake returns computers after a restore. b has kept Work/old/readme for two files that only a has.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // follow checks that a sync stops at a move, and follows that move.

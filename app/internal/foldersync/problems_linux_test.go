@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/mounttest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/mounttest"
+	"hearth/internal/testutil/needtest"
 )
 
 // dropCapabilities makes permissions apply to the test's goroutine, even under root.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // TestRenameNeverLeavesAComputerWithoutTheFile looks at the receiver after each step of both sides.

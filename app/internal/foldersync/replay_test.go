@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // wantFolder checks the files that a new computer gets.

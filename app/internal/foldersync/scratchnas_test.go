@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const (

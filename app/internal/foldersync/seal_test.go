@@ -14,8 +14,8 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
 	"hearth/internal/recovery"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/client"
 	"hearth/relay/console"

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 )
 
 func TestServedOnExFAT(t *testing.T) {

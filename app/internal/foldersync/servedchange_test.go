@@ -12,7 +12,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestServedKeepsWhatTheHistoryLacks(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 )
 
 func TestSmallDisk(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const (

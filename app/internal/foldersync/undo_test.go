@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func wantNames(t *testing.T, what string, got []string, want ...string) {

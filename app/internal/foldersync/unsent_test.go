@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // wantOnlyHere syncs and checks that the one problem is a notice that needs the user.

@@ -10,9 +10,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/mounttest"
-	"hearth/internal/needtest"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/mounttest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/waittest"
 )
 
 // watchLocal returns a watcher of dir, and a function that runs its check after some minutes.

@@ -10,7 +10,7 @@ import (
 	"github.com/fsnotify/fsnotify"
 	"golang.org/x/sys/windows"
 
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 // await receives changes until one names the path.

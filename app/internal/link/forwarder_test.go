@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // The link listens on loopback, so a request for a network address came through a forwarder.

@@ -17,7 +17,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/relay/reflex"

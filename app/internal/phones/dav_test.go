@@ -22,7 +22,7 @@ import (
 	"hearth/app/internal/folderrelay"
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 // davResource is one response of a multistatus.

@@ -19,7 +19,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/server"
 	"hearth/internal/admin"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )

@@ -12,7 +12,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/internal/certs"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 func TestLocalName(t *testing.T) {

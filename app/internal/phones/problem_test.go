@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/internal/wake"
 )
 

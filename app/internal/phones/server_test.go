@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 func listens(url string) bool {

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/mounttest"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/mounttest"
+	"hearth/internal/testutil/waittest"
 )
 
 func TestRevokePhoneOnFullDisk(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/alloctest"
+	"hearth/internal/testutil/alloctest"
 )
 
 var quarterColors = map[byte]color.RGBA{'r': {255, 0, 0, 255}, 'g': {0, 255, 0, 255}, 'b': {0, 0, 255, 255}, 'w': {255, 255, 255, 255}}

@@ -3,8 +3,8 @@ package phones
 import (
 	"testing"
 
-	"hearth/internal/needtest"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/waittest"
 )
 
 func TestWatchEdits(t *testing.T) {

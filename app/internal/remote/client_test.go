@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestConnectReportsSilentProcess(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 )
 

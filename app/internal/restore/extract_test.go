@@ -14,8 +14,8 @@ import (
 
 	"hearth/app/internal/foldersync"
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
 	"hearth/internal/recovery"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 )

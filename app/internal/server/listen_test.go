@@ -7,7 +7,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // Listening on a network address also listens on loopback, for the command line.

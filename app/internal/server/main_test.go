@@ -5,7 +5,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 )
 
 func init() { testhook.NoVerify = "true" }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 )
 
 // Another data folder appears at the path, as when its disk is mounted late.

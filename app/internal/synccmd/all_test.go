@@ -21,7 +21,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/internal/appstate"
 	"hearth/internal/problem"
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/client"
 )
 

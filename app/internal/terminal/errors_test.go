@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/backup"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 var pictures = flag.String("pictures", "", "save the pictures of the guides in this `folder`")

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/rottest"
+	"hearth/internal/testutil/rottest"
 )
 
 // The window repairs a relay that cannot start, and then a running relay with a loss.

@@ -11,7 +11,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // guiBinaryEnv holds the path of the GUI binary. `make test-all` builds it in advance,

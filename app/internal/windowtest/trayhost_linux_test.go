@@ -13,7 +13,7 @@ import (
 	"github.com/godbus/dbus/v5/prop"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const (

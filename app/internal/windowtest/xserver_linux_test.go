@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const screenWidth, screenHeight = 1280, 800

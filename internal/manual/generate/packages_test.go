@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"hearth/internal/manual"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // Each package has the whole manual, and the license of each module in its programs. The

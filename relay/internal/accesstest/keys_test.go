@@ -15,7 +15,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"

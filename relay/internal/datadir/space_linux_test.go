@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 )
 
 // A full disk must not look like a disk of unknown size, for which nothing warns.

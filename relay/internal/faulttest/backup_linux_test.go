@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/internal/relaytest"
 )
 

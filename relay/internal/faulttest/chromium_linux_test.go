@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // chromium controls a headless browser over two pipes that carry NUL-terminated DevTools

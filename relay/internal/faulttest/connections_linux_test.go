@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )

@@ -18,7 +18,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

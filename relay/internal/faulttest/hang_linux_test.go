@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // killRetry allows more attempts than there are kills: on a slow machine, every kill can

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
-	"hearth/internal/mounttest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/mounttest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/internal/transfer"
 )
 

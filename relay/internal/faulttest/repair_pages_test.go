@@ -17,8 +17,8 @@ import (
 	"zombiezen.com/go/sqlite"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
-	"hearth/internal/rottest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/rottest"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 	sqlitestore "hearth/relay/store/sqlite"

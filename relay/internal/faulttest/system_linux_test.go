@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/internal/relaytest"
 )
 

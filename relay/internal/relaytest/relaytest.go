@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/console"
 )
 

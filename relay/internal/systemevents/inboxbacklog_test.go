@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/reflex"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"hearth/internal/clock"
 	"hearth/internal/problem"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/internal/wake"
 	"hearth/relay/reflex/actions"
 )

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/internal/datadir"

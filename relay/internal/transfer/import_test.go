@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/archive"
 	"hearth/relay/console"

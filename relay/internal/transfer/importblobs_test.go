@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // The new database moves in only after the removal of the old one and its WAL is durable.

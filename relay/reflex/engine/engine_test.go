@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"hearth/internal/clock"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/store"
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // malformed lists invalid publish bodies with the location and type of their first error.

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/alloctest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/alloctest"
+	"hearth/internal/testutil/needtest"
 )
 
 // maxPerClient limits the bytes that a new socket allocates, including the client side.

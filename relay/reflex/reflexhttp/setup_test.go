@@ -17,7 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/alloctest"
+	"hearth/internal/testutil/alloctest"
 )
 
 var actionLanguage = NewLanguage(map[string]any{"event": Object{}, "ts": time.Time{}})

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 

@@ -11,7 +11,7 @@ import (
 	driver "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 const (

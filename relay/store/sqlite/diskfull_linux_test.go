@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/mounttest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"

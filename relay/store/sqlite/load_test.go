@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 

@@ -5,8 +5,8 @@ import (
 	"context"
 	"testing"
 
-	"hearth/internal/alloctest"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/alloctest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"

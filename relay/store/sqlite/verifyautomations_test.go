@@ -3,7 +3,7 @@ package sqlite_test
 import (
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/store/sqlite"
 
 	driver "zombiezen.com/go/sqlite"

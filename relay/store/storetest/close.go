@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/store"
 )
 

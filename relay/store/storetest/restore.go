@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

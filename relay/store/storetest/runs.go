@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/admin"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"

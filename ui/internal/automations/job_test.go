@@ -19,7 +19,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/jobs"
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/alloctest"
+	"hearth/internal/testutil/alloctest"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 )

@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/alloctest"
+	"hearth/internal/testutil/alloctest"
 	"hearth/ui/internal/uitest"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // BenchmarkClients pushes 100,000 JSON items, 1,000 per call, and pulls them on a second

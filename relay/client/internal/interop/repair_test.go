@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
-	"hearth/internal/rottest"
+	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/rottest"
 )
 
 func TestGoContinuesAfterRepair(t *testing.T) { continueAfterRepair(t, goDevice) }

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/client"
 )
 

@@ -21,7 +21,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/client"
 )
 

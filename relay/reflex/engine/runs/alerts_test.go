@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/waittest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/store"

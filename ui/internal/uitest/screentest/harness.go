@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/testhook"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"

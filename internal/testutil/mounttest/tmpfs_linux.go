@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // Tmpfs mounts a tmpfs on dir until unmount is called or the test ends. size is as in "4m".

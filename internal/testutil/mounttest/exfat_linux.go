@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/needtest"
+	"hearth/internal/testutil/needtest"
 )
 
 // ExFAT mounts a new image, or skips the test. remount drops what only the cache holds.
