@@ -280,7 +280,7 @@ linters:
         text: Only the program
       # A test of compatibility skips the releases that lack its feature.
       - linters: [forbidigo]
-        path: ^internal/(testutil/needtest|compat)/
+        path: ^internal/(testutil/needtest|e2e/compat)/
         text: Skip through
       # Deferred closes are for read-only use.
       - linters: [errcheck]

@@ -63,7 +63,7 @@ MULTICAST := ./discovery
 WINDOW := ./app/internal/windowtest
 
 # So does the test of mishaps, which drives the built program.
-MISHAPS := ./internal/mishaptest
+MISHAPS := ./internal/e2e/mishaptest
 
 # In the order in which they start. The first two mostly wait, and suffer most from a busy CPU.
 WHOLE_PROGRAM := $(WINDOW) $(MULTICAST) $(CONFINED) $(MISHAPS)
@@ -72,7 +72,7 @@ WHOLE_PROGRAM := $(WINDOW) $(MULTICAST) $(CONFINED) $(MISHAPS)
 INTEROP_PACKAGE := ./relay/client/internal/interop
 
 # With -short, every test in these packages skips.
-NEVER_SHORT := $(WINDOW) $(MISHAPS) ./internal/compat $(INTEROP_PACKAGE)
+NEVER_SHORT := $(WINDOW) $(MISHAPS) ./internal/e2e/compat $(INTEROP_PACKAGE)
 
 # The packages that make test covers, such as PKG=./ui/...
 PKG = $(call packages-except,$(NEVER_SHORT))

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: compat.sh APIDIFF TAGS COMMIT...
 # Checks the working tree against each released COMMIT: the Go API of every
-# importable package under the build tags TAGS, then the tests in internal/compat.
+# importable package under the build tags TAGS, then the tests in internal/e2e/compat.
 # Without Node it skips the JavaScript client, or fails if CI is true.
 set -euo pipefail
 
@@ -89,7 +89,7 @@ else
 fi
 
 build "$current" 0
-CGO_ENABLED=0 go test -c -vet=off -o "$current/compat.test" ./internal/compat
+CGO_ENABLED=0 go test -c -vet=off -o "$current/compat.test" ./internal/e2e/compat
 
 for commit in "${commits[@]}"; do
 	build_release "$commit"
@@ -105,5 +105,5 @@ for commit in "${commits[@]}"; do
 	fi
 	echo "The Go API is compatible with $commit."
 
-	(cd internal/compat && HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$current "$current/compat.test" -test.timeout 10m)
+	(cd internal/e2e/compat && HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$current "$current/compat.test" -test.timeout 10m)
 done

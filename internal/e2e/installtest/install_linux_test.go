@@ -27,7 +27,7 @@ func run(t *testing.T, code int, env []string, args ...string) string {
 	t.Helper()
 	cmd := exec.Command(args[0], args[1:]...)
 	// MAKEFLAGS would pass on the PREFIX of an outer make, which may be a real installation.
-	cmd.Dir, cmd.Env = "../..", slices.Concat(os.Environ(), []string{"MAKEFLAGS=", "DESTDIR="}, env)
+	cmd.Dir, cmd.Env = "../../..", slices.Concat(os.Environ(), []string{"MAKEFLAGS=", "DESTDIR="}, env)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != code {
 		t.Fatalf("%v: %v, want exit code %d\n%s", args, err, code, out)

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	repository = os.DirFS("../..")
+	repository = os.DirFS("../../..")
 
 	codeBlock   = regexp.MustCompile("(?s)\n *```.*?\n *```")
 	codeSpan    = regexp.MustCompile("`[^`\n]*`")

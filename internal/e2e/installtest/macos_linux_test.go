@@ -26,7 +26,7 @@ func TestMacBundle(t *testing.T) {
 	}
 	const toJSON = `import json, plistlib, sys; print(json.dumps(plistlib.load(open(sys.argv[1], "rb"))))`
 	check(t, json.Unmarshal([]byte(run(t, 0, nil, "python3", "-c", toJSON, contents+"Info.plist")), &info))
-	metadata := read(t, "../../FyneApp.toml")
+	metadata := read(t, "../../../FyneApp.toml")
 	wantText(t, metadata, `Name = "`+info.CFBundleName+`"`)
 	wantText(t, metadata, `Version = "`+info.CFBundleShortVersionString+`"`)
 	wantText(t, metadata, `ID = "`+info.CFBundleIdentifier+`"`)
