@@ -8,6 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"hearth/app/internal/backupcmd"
 	"hearth/app/internal/config"
 	"hearth/app/internal/eventscmd"
 	"hearth/app/internal/rulescmd"
@@ -64,11 +65,11 @@ type commandLine struct {
 	Cleanup synccmd.Cleanup `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
 	Phones  phonesCommand   `cmd:"" help:"Let phones browse and upload to synced folders."`
 
-	Backup   backupCommand   `cmd:"" heading:"Backups" help:"Create or schedule backups."`
-	Restore  restoreCommand  `cmd:"" help:"Restore a backup."`
-	Recovery recoveryCommand `cmd:"" help:"Create the recovery file, or show what it covers."`
-	Verify   verifyCommand   `cmd:"" help:"Verify the integrity of stored data."`
-	Takeover takeoverCommand `cmd:"" help:"Let a restored or copied relay continue the backups."`
+	Backup   backupcmd.Backup   `cmd:"" heading:"Backups" help:"Create or schedule backups."`
+	Restore  backupcmd.Restore  `cmd:"" help:"Restore a backup."`
+	Recovery backupcmd.Recovery `cmd:"" help:"Create the recovery file, or show what it covers."`
+	Verify   backupcmd.Verify   `cmd:"" help:"Verify the integrity of stored data."`
+	Takeover backupcmd.Takeover `cmd:"" help:"Let a restored or copied relay continue the backups."`
 }
 
 // newParser returns the parser of the command line. It calls exit only for --help, and then continues.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"hearth/app/internal/backupcmd"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
@@ -53,7 +54,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	err = refuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(console.StreamRef(name)) })
+	err = backupcmd.RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(console.StreamRef(name)) })
 	if err != nil {
 		return err
 	}
@@ -92,7 +93,7 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 			if err != nil || slices.ContainsFunc(erased, func(s admin.ErasedStream) bool { return s.StreamName == name }) {
 				return err
 			}
-			return streamNotFound(console.StreamRef(name))
+			return terminal.StreamNotFound(console.StreamRef(name))
 		}
 		if err != nil {
 			return err

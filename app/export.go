@@ -63,7 +63,7 @@ func (c exportCommand) export(ctx context.Context, r admin.Reader, file string, 
 		ref := console.StreamRef{Space: c.Space, Name: name}
 		s, err := r.Stream(ctx, ref)
 		if errors.Is(err, console.ErrNotFound) {
-			return streamNotFound(ref)
+			return terminal.StreamNotFound(ref)
 		}
 		if err != nil {
 			return err

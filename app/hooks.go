@@ -86,7 +86,7 @@ func (c hooksAddCommand) print(out io.Writer, hook console.NewHook) error {
 		}
 		return terminal.PrintJSON(out, hook)
 	}
-	fmt.Fprintf(os.Stderr, "Added %s. Copy the URL now; it cannot be shown again.\n", describeHook(hook.Hook))
+	fmt.Fprintf(os.Stderr, "Added %s. Copy the URL now; it cannot be shown again.\n", terminal.DescribeHook(hook.Hook))
 	for _, note := range hook.Notes {
 		fmt.Fprintln(os.Stderr, note)
 	}
@@ -152,8 +152,4 @@ func (c hooksDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 	_, err = fmt.Fprintf(out, "Deleted hook %s.\n", terminal.Printable(c.Name))
 	return err
-}
-
-func describeHook(h console.Hook) string {
-	return fmt.Sprintf("%s (stream %s in space %s)", terminal.Printable(h.Name), h.Stream, h.Space)
 }

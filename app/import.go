@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
+	"hearth/relay/access"
 	"hearth/relay/console"
 )
 
@@ -95,7 +96,7 @@ func printImported(out io.Writer, streams []console.Imported) error {
 	t := terminal.NewTable(out)
 	for _, s := range streams {
 		name := s.Name
-		if s.Space != defaultSpace {
+		if s.Space != access.DefaultSpace {
 			name += " in " + s.Space
 		}
 		fmt.Fprintf(t, "%s\t%s\n", terminal.Printable(name), importResult(s))

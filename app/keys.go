@@ -67,7 +67,7 @@ func (c keysAddCommand) Run(ctx context.Context, out io.Writer) error {
 		if c.JSON {
 			return terminal.PrintJSON(out, key)
 		}
-		fmt.Fprintf(os.Stderr, "Added %s. Copy the key now; it cannot be shown again.\n", describeKey(key.Key))
+		fmt.Fprintf(os.Stderr, "Added %s. Copy the key now; it cannot be shown again.\n", terminal.DescribeKey(key.Key))
 		_, err = fmt.Fprintln(out, key.Secret)
 		return err
 	})
@@ -166,7 +166,7 @@ func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "Revoked %s.\n", describeKey(key))
+	_, err = fmt.Fprintf(out, "Revoked %s.\n", terminal.DescribeKey(key))
 	fmt.Fprintln(os.Stderr, `The device still has the keys of its synced folders. If it was lost or stolen, move each to a new passphrase with "hearth sync DIR --move-to STREAM".`)
 	return err
 }
@@ -197,10 +197,6 @@ func findKey(keys []console.Key, text string) (found console.Key, ok bool) {
 		}
 	}
 	return found, ok
-}
-
-func describeKey(k console.Key) string {
-	return fmt.Sprintf("%s (ID %s, %s access to space %s)", terminal.Printable(k.Name), k.ID, k.Access, k.Space)
 }
 
 func listKeys(ctx context.Context, f config.FolderFlag) (keys []console.Key, err error) {

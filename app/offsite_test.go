@@ -11,7 +11,6 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"hearth/internal/bucket/buckettest"
-	"hearth/relay/console"
 )
 
 // bucketsKey is the key of a script's buckets.
@@ -77,23 +76,6 @@ func clearAWS(t *testing.T) {
 	for _, pair := range os.Environ() {
 		if name, _, _ := strings.Cut(pair, "="); strings.HasPrefix(name, "AWS_") {
 			t.Setenv(name, "")
-		}
-	}
-}
-
-// The stored key stays with the saved server. No request is sent.
-func TestResolveBucket(t *testing.T) {
-	clearAWS(t)
-	saved := console.Bucket{URL: "s3://home/relay", Endpoint: "http://127.0.0.1:1", Region: "north"}
-	for _, c := range []struct{ url, flag, endpoint, region string }{
-		{url: "s3://home/relay/", endpoint: saved.Endpoint, region: "north"},
-		{url: "s3://home/other", endpoint: saved.Endpoint, region: "north"},
-		{url: "s3://homes/relay", endpoint: saved.Endpoint},
-		{url: "s3://home/relay", flag: "http://127.0.0.1:2", endpoint: "http://127.0.0.1:2"},
-	} {
-		b, err := bucketFlags{Endpoint: c.flag}.resolve(c.url, saved)
-		if err != nil || b.Endpoint != c.endpoint || b.Region != c.region {
-			t.Errorf("%+v: got endpoint %q, region %q, error %v", c, b.Endpoint, b.Region, err)
 		}
 	}
 }

@@ -102,7 +102,7 @@ func (c phonesAddCommand) save(ctx context.Context, store *phones.Store, before 
 
 	if before.ReadOnly && !c.ReadOnly {
 		const warning = `Without --read-only, this read-only phone gets the right to change and delete files. "hearth phones add NAME" gives only a new code.`
-		if err := confirmInTerminal(ctx, c.Yes, warning, "Let the phone write?"); err != nil {
+		if err := terminal.WarnAndConfirm(ctx, c.Yes, warning, "Let the phone write?"); err != nil {
 			return admin.PhoneCode{}, err
 		}
 	}

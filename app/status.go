@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/app/internal/backupcmd"
 	"hearth/app/internal/config"
 	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/remote"
@@ -102,7 +103,7 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 // print prints the status, and returns its problems.
 func (c statusCommand) print(ctx context.Context, out io.Writer, folder string) (problem.List, error) {
 	own := foldermanager.Problems(folder)
-	if linked := findLink(ctx, folder); linked != nil {
+	if linked := remote.FindLink(ctx, folder); linked != nil {
 		return c.printLink(ctx, out, folder, linked, own)
 	}
 	if hasOnlyFolders(folder) {
@@ -226,9 +227,16 @@ func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
 		line("backed up", "%s", terminal.FormatTime(o.BackedUp))
 	}
 	for _, plan := range state.plans {
-		printSchedule(t, plan)
+		backupcmd.PrintSchedule(t, plan)
 	}
 	line("data", "%s", terminal.Printable(state.Folder))
 	line("id", "%s", o.ID)
 	return t.Flush()
+}
+
+// scheduledPlans returns the plans of the folder and the bucket, if they have a schedule.
+func scheduledPlans(ctx context.Context, o admin.Owner) []console.Backups {
+	folder, _ := o.Backups(ctx)  // the rest of a status does not need it
+	offsite, _ := o.Offsite(ctx) // an earlier release has none
+	return slices.DeleteFunc([]console.Backups{folder, offsite.Backups}, func(b console.Backups) bool { return b.Every == 0 })
 }

@@ -57,7 +57,7 @@ func dismissStopped(ctx context.Context, folder string) error {
 	if err := foldermanager.DismissAbandoned(folder); err != nil {
 		return err
 	}
-	if !config.HasDatabase(folder) || findLink(ctx, folder) != nil {
+	if !config.HasDatabase(folder) || remote.FindLink(ctx, folder) != nil {
 		return nil
 	}
 	return folderrelay.DismissReports(ctx, folder)

@@ -13,12 +13,10 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/foldername"
+	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
-
-// defaultSpace is the space used without --space.
-const defaultSpace = "default"
 
 // pageSize is the largest page that a running relay returns.
 const pageSize = 1000
@@ -102,11 +100,11 @@ type streamJSON struct {
 func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer) error {
 	ref := console.StreamRef{Space: c.Space, Name: c.Stream}
 	if ref.Space == "" {
-		ref.Space = defaultSpace
+		ref.Space = access.DefaultSpace
 	}
 	s, err := r.Stream(ctx, ref)
 	if errors.Is(err, console.ErrNotFound) {
-		return streamNotFound(ref)
+		return terminal.StreamNotFound(ref)
 	}
 	if err != nil {
 		return err
@@ -130,13 +128,6 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 		result.Latest = append(result.Latest, consolehttp.EntryOf(e))
 	}
 	return terminal.PrintJSON(out, result)
-}
-
-func streamNotFound(ref console.StreamRef) error {
-	return terminal.WithHint(
-		fmt.Errorf("stream %q not found in space %q", ref.Name, ref.Space),
-		`run "hearth streams" to list streams`,
-	)
 }
 
 // latestEntries returns up to limit entries, newest first. It starts at s.Head, so that
@@ -190,7 +181,7 @@ func printStreams(out io.Writer, streams []console.Stream) error {
 		if folder := foldername.Readable(s.Name); folder != s.Name {
 			name += " (" + folder + ")"
 		}
-		if s.Space != defaultSpace {
+		if s.Space != access.DefaultSpace {
 			name += " in " + s.Space
 		}
 		if s.Damage != "" {

@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -61,4 +62,15 @@ func checkLink(ctx context.Context, run *RunFile) error {
 		return linked
 	}
 	return nil
+}
+
+// FindLink describes the link that runs on a data folder, or returns nil. It leaves other
+// errors to the command's next step.
+func FindLink(ctx context.Context, folder string) *LinkedError {
+	client, _, err := AttachRunning(ctx, folder)
+	if client != nil {
+		_ = client.Close() // cannot fail
+	}
+	linked, _ := errors.AsType[*LinkedError](err)
+	return linked
 }

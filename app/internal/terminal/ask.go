@@ -51,3 +51,12 @@ func ConfirmChange(ctx context.Context, question string) error {
 	}
 	return err
 }
+
+// WarnAndConfirm prints a warning, and asks unless confirmed is set or there is no terminal.
+func WarnAndConfirm(ctx context.Context, confirmed bool, warning, question string) error {
+	PrintWarning(os.Stderr, warning)
+	if confirmed {
+		return nil
+	}
+	return ConfirmChange(ctx, question)
+}

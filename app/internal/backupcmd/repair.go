@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"cmp"
@@ -31,7 +31,7 @@ type repairResult struct {
 }
 
 // runRepair repairs a stopped relay's database, verifies the data, and replaces the lost blobs.
-func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
+func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 	if err := c.check(c.From); err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	if c.From != "" && !bucket.IsURL(c.From) && findLink(ctx, folder) == nil { // a link's paths are the relay's
+	if c.From != "" && !bucket.IsURL(c.From) && remote.FindLink(ctx, folder) == nil { // a link's paths are the relay's
 		if c.From, err = filepath.Abs(c.From); err != nil {
 			return err
 		}
@@ -90,7 +90,7 @@ func (c verifyCommand) runRepair(ctx context.Context, out io.Writer) error {
 }
 
 // repairStopped runs a [stoppedRepair]. It returns the content of the recovery file, for which it may have asked.
-func (c verifyCommand) repairStopped(ctx context.Context, out io.Writer, folder string, identities []byte, result *repairResult) ([]byte, error) {
+func (c Verify) repairStopped(ctx context.Context, out io.Writer, folder string, identities []byte, result *repairResult) ([]byte, error) {
 	saved := restore.SavedBucket(folder)
 	request, err := c.repairRequest(admin.Offsite{Bucket: saved, HasKey: bucket.Config(saved).HasKey()})
 	if err != nil {
@@ -101,13 +101,13 @@ func (c verifyCommand) repairStopped(ctx context.Context, out io.Writer, folder 
 	if c.JSON {
 		out = io.Discard
 	}
-	s := stoppedRepair{verifyCommand: c, folder: folder, request: request, out: out, bar: terminal.NewProgressBar(os.Stderr)}
+	s := stoppedRepair{Verify: c, folder: folder, request: request, out: out, bar: terminal.NewProgressBar(os.Stderr)}
 	err = s.run(ctx, result)
 	return s.request.Identities, err
 }
 
 // repairBlobs verifies the data, and replaces or gives up the lost blobs.
-func (c verifyCommand) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, identities []byte) (v console.Verification, repair admin.Repair, err error) {
+func (c Verify) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, identities []byte) (v console.Verification, repair admin.Repair, err error) {
 	saved, err := o.Offsite(ctx)
 	if err != nil {
 		return v, repair, err
@@ -136,7 +136,7 @@ func (c verifyCommand) repairBlobs(ctx context.Context, out io.Writer, o admin.O
 }
 
 // repairRequest returns what the arguments select.
-func (c verifyCommand) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err error) {
+func (c Verify) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err error) {
 	r.Stream = admin.StreamName(c.only())
 	if bucket.IsURL(c.From) {
 		r.Bucket, err = c.resolve(c.From, saved.Bucket)
@@ -154,7 +154,7 @@ func (c verifyCommand) repairRequest(saved admin.Offsite) (r admin.RepairRequest
 
 // checkRunning reports whether a relay or a link runs on the folder, and then refuses the flags
 // that need a stopped relay.
-func (c verifyCommand) checkRunning(ctx context.Context, folder string) (bool, error) {
+func (c Verify) checkRunning(ctx context.Context, folder string) (bool, error) {
 	client, _, err := remote.AttachOwner(ctx, folder)
 	if client == nil {
 		return false, err

@@ -1,11 +1,10 @@
-package main
+package backupcmd
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"hearth/app/internal/config"
@@ -25,15 +24,8 @@ func explainOldRelay(err error) error {
 	return terminal.WithHint(err, "the running relay is too old for --at, --keep-weekly and --keep-monthly: update Hearth there, and restart it")
 }
 
-// scheduledPlans returns the plans of the folder and the bucket, if they have a schedule.
-func scheduledPlans(ctx context.Context, o admin.Owner) []console.Backups {
-	folder, _ := o.Backups(ctx)  // the rest of a status does not need it
-	offsite, _ := o.Offsite(ctx) // an earlier release has none
-	return slices.DeleteFunc([]console.Backups{folder, offsite.Backups}, func(b console.Backups) bool { return b.Every == 0 })
-}
-
-// printSchedule prints a plan, and why its backups are kept.
-func printSchedule(t io.Writer, all console.Backups) {
+// PrintSchedule prints a plan, and why its backups are kept.
+func PrintSchedule(t io.Writer, all console.Backups) {
 	policy := admin.RetentionOf(all)
 	if all.Every > 0 {
 		fmt.Fprintf(t, "schedule\t%s to %s, keeping %v\n", config.FormatSchedule(all.Every, all.At), terminal.Printable(all.Folder), policy)

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -22,7 +22,7 @@ type adviser struct {
 }
 
 // newAdviser reads the settings. Call it before they change. With --json, it prints to standard error.
-func (c backupCommand) newAdviser(ctx context.Context, o admin.Owner, out io.Writer) (a *adviser, err error) {
+func (c Backup) newAdviser(ctx context.Context, o admin.Owner, out io.Writer) (a *adviser, err error) {
 	a = &adviser{owner: o, out: out}
 	if c.JSON {
 		a.out = os.Stderr

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/folderrelay"
+	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -19,7 +20,8 @@ import (
 	"hearth/relay/console"
 )
 
-type recoveryCommand struct {
+// Recovery is the recovery command.
+type Recovery struct {
 	Show    recoveryShowCommand    `cmd:"" default:"withargs" help:"Show the public key, and which folders the recovery file covers (default)."`
 	Create  recoveryCreateCommand  `cmd:"" help:"Create a recovery file, encrypt backups to it, and cover this computer's folders."`
 	Add     recoveryAddCommand     `cmd:"" help:"Use an existing recovery file on this computer, and update where it says the backups are."`
@@ -28,7 +30,7 @@ type recoveryCommand struct {
 }
 
 // Help returns the detailed help text.
-func (recoveryCommand) Help() string {
+func (Recovery) Help() string {
 	return `The recovery file decrypts backups and says where they are. It also opens the folders that it covers, without their passphrases, for anyone who has a backup or an access key. Covering cannot be undone.
 
 Create the file once, on the relay or an administrator's computer. Add it on each other computer that has folders of its own, and again after the backups move. Keep it away from home.
@@ -59,7 +61,7 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	err = r.askRelay(ctx, c.FolderFlag)
-	if err != nil && r.Recipient == "" && r.Chosen == "" && len(r.Folders) == 0 && findLink(ctx, data) == nil {
+	if err != nil && r.Recipient == "" && r.Chosen == "" && len(r.Folders) == 0 && remote.FindLink(ctx, data) == nil {
 		return err
 	}
 	return r.print(out, c.JSON)
@@ -74,16 +76,7 @@ type recoveryFlags struct {
 }
 
 func (f recoveryFlags) confirm(ctx context.Context, warning, question string) error {
-	return confirmInTerminal(ctx, f.Yes, warning, question)
-}
-
-// confirmInTerminal prints a warning, and asks unless confirmed is set or there is no terminal.
-func confirmInTerminal(ctx context.Context, confirmed bool, warning, question string) error {
-	terminal.PrintWarning(os.Stderr, warning)
-	if confirmed {
-		return nil
-	}
-	return terminal.ConfirmChange(ctx, question)
+	return terminal.WarnAndConfirm(ctx, f.Yes, warning, question)
 }
 
 func (f recoveryFlags) setRecipient(ctx context.Context, publicKey string) error {

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"cmp"
@@ -51,7 +51,7 @@ func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag) erro
 		return err
 	}
 
-	linked := findLink(ctx, data)
+	linked := remote.FindLink(ctx, data)
 	if linked != nil && !linked.State.Report.Time.IsZero() && !linked.State.Report.Admin {
 		return errors.New("it " + cause.NotAdmin)
 	}
@@ -109,7 +109,7 @@ func linkIsStopped(ctx context.Context, data string) bool {
 // relaySettings returns the settings of a running relay, or the saved ones of a stopped relay.
 func relaySettings(ctx context.Context, o admin.Owner, data string) (console.Values, error) {
 	values, err := o.Settings(ctx)
-	if err == nil || findLink(ctx, data) != nil {
+	if err == nil || remote.FindLink(ctx, data) != nil {
 		return values, err
 	}
 

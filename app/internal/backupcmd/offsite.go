@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"cmp"
@@ -55,7 +55,7 @@ func (f bucketFlags) resolve(url string, saved console.Bucket) (console.Bucket, 
 }
 
 // backUpOffsite saves any settings given as flags, and backs up to a bucket.
-func (c backupCommand) backUpOffsite(ctx context.Context, o admin.Owner, out io.Writer) error {
+func (c Backup) backUpOffsite(ctx context.Context, o admin.Owner, out io.Writer) error {
 	if c.Incremental != nil && !*c.Incremental {
 		return errors.New("off-site backups are always incremental")
 	}
@@ -148,7 +148,7 @@ func backUpWithProgress(ctx context.Context, o admin.Owner, b console.Bucket) (c
 }
 
 // printOffsite prints the new backup in b, if any, and the schedule.
-func (c backupCommand) printOffsite(ctx context.Context, out io.Writer, o admin.Owner, b console.Bucket, created *console.Backup) error {
+func (c Backup) printOffsite(ctx context.Context, out io.Writer, o admin.Owner, b console.Bucket, created *console.Backup) error {
 	s, err := o.Offsite(ctx)
 	if err != nil {
 		return err
@@ -164,7 +164,7 @@ func (c backupCommand) printOffsite(ctx context.Context, out io.Writer, o admin.
 	if s.Backups.Running {
 		fmt.Fprintf(t, "running\t%s of %s uploaded\n", terminal.FormatSize(s.Backups.Done), terminal.FormatSize(s.Backups.Total))
 	}
-	printSchedule(t, s.Backups)
+	PrintSchedule(t, s.Backups)
 	if b.URL == s.Bucket.URL {
 		printOthers(t, s.Backups, " "+b.URL)
 	}

@@ -1,8 +1,7 @@
-package main
+package backupcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"hearth/app/internal/remote"
@@ -11,21 +10,10 @@ import (
 	"hearth/internal/escape"
 )
 
-// findLink describes the link that runs on a data folder, or returns nil. It leaves other
-// errors to the command's next step.
-func findLink(ctx context.Context, folder string) *remote.LinkedError {
-	client, _, err := remote.AttachRunning(ctx, folder)
-	if client != nil {
-		_ = client.Close() // cannot fail
-	}
-	linked, _ := errors.AsType[*remote.LinkedError](err)
-	return linked
-}
-
-// refuseIfLinked is for commands that need a stopped relay. If a link runs on the folder, it
+// RefuseIfLinked is for commands that need a stopped relay. If a link runs on the folder, it
 // returns an error with the command to run on the relay.
-func refuseIfLinked(ctx context.Context, folder string, command func(restore.Service) string) error {
-	linked := findLink(ctx, folder)
+func RefuseIfLinked(ctx context.Context, folder string, command func(restore.Service) string) error {
+	linked := remote.FindLink(ctx, folder)
 	if linked == nil {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 
 // confirmRetention warns if the flags delete backups that the saved plan keeps, and asks in a
 // terminal. to is the destination, or empty for the saved folder.
-func (c backupCommand) confirmRetention(ctx context.Context, o admin.Owner, to string) error {
+func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) error {
 	if c.Keep == nil && c.KeepWeekly == nil && c.KeepMonthly == nil {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (c backupCommand) confirmRetention(ctx context.Context, o admin.Owner, to s
 	if loss == "" {
 		return nil
 	}
-	return confirmInTerminal(ctx, c.Yes, loss+" You cannot get them back.", "Keep fewer backups?")
+	return terminal.WarnAndConfirm(ctx, c.Yes, loss+" You cannot get them back.", "Keep fewer backups?")
 }
 
 // currentPlan returns the plan of the folder or the bucket, after listing its backups again.

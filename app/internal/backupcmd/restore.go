@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"cmp"
@@ -20,13 +20,15 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/recovery"
 	"hearth/relay"
+	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )
 
 var errInterrupted = errors.New("interrupted; repeat the command to continue")
 
-type restoreCommand struct {
+// Restore is the restore command.
+type Restore struct {
 	config.FolderFlag
 	File *string `arg:"" optional:"" name:"source" help:"Backup, backup folder or s3://BUCKET/PREFIX[/NAME] (default: the places that the recovery file names)." type:"path"`
 	bucketFlags
@@ -37,7 +39,7 @@ type restoreCommand struct {
 }
 
 // Help returns the detailed help text.
-func (restoreCommand) Help() string {
+func (Restore) Help() string {
 	return `Verifies a backup and restores it. The relay must be stopped.
 
 A backup folder or a bucket means its newest backup. If that backup is damaged or omits a stream, the command names the best other backup. If the backups there are of several databases, the command lists them and needs a name. Without a source, it takes the newest backup that it can reach in the places that the recovery file names. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
@@ -67,7 +69,7 @@ Examples:
 }
 
 // Validate refuses flags that do not go together.
-func (c restoreCommand) Validate() error {
+func (c Restore) Validate() error {
 	switch {
 	case c.File == nil && c.Identity == "":
 		return errors.New("name a backup, a backup folder or a bucket, or pass the recovery file with --identity")
@@ -82,7 +84,7 @@ func (c restoreCommand) Validate() error {
 }
 
 // Run restores or reads a backup.
-func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Restore) Run(ctx context.Context, out io.Writer) error {
 	err := c.run(ctx, out)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !c.DryRun { // a dry run starts over
 		return errInterrupted
@@ -90,7 +92,7 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	return err
 }
 
-func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
+func (c Restore) run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
@@ -102,7 +104,7 @@ func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
 	}
 
 	if !c.readOnly() && !c.List {
-		err := refuseIfLinked(ctx, folder, func(s restore.Service) string { return s.Command(request) })
+		err := RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.Command(request) })
 		if err != nil {
 			return err
 		}
@@ -131,7 +133,7 @@ func (c restoreCommand) run(ctx context.Context, out io.Writer) error {
 	return c.explainSource(ctx, folder, source, err)
 }
 
-func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) error {
+func (c Restore) restore(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) error {
 	if err := c.checkOmitted(ctx, folder, source); err != nil {
 		return err
 	}
@@ -203,19 +205,19 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 		}
 	}
 	for _, key := range result.LostKeys {
-		fmt.Fprintf(t, "lost key\t%s is not active in the backup; its device must pair again\n", describeKey(key))
+		fmt.Fprintf(t, "lost key\t%s is not active in the backup; its device must pair again\n", terminal.DescribeKey(key))
 	}
 	for _, key := range result.ActivatedKeys {
-		fmt.Fprintf(t, "activated key\t%s; if you revoked it after the backup, revoke it again\n", describeKey(key))
+		fmt.Fprintf(t, "activated key\t%s; if you revoked it after the backup, revoke it again\n", terminal.DescribeKey(key))
 	}
 	for _, key := range result.DemotedKeys {
-		fmt.Fprintf(t, "administrator\t%s has lost these rights; to grant them again, run: hearth keys admin NAME\n", describeKey(key))
+		fmt.Fprintf(t, "administrator\t%s has lost these rights; to grant them again, run: hearth keys admin NAME\n", terminal.DescribeKey(key))
 	}
 	for _, hook := range result.LostHooks {
-		fmt.Fprintf(t, "lost hook\t%s is not in the backup; add it again and update its sender\n", describeHook(hook))
+		fmt.Fprintf(t, "lost hook\t%s is not in the backup; add it again and update its sender\n", terminal.DescribeHook(hook))
 	}
 	for _, hook := range result.ActivatedHooks {
-		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", describeHook(hook))
+		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", terminal.DescribeHook(hook))
 	}
 	printOmitted(t, result.Lacking)
 	for _, ref := range result.LackingBlobs {
@@ -241,7 +243,7 @@ func (c restoreCommand) restore(ctx context.Context, out io.Writer, folder strin
 }
 
 // request returns what the arguments select.
-func (c restoreCommand) request(folder string) (r console.RestoreRequest, err error) {
+func (c Restore) request(folder string) (r console.RestoreRequest, err error) {
 	r.RecoveryFile = c.Identity
 	switch {
 	case c.File == nil: // the recovery file has the address
@@ -257,7 +259,7 @@ func (c restoreCommand) request(folder string) (r console.RestoreRequest, err er
 }
 
 func describeStream(ref console.StreamRef) string {
-	if ref.Space == defaultSpace {
+	if ref.Space == access.DefaultSpace {
 		return terminal.Printable(ref.Name)
 	}
 	return terminal.Printable(ref.Name + " in " + ref.Space)
@@ -265,7 +267,7 @@ func describeStream(ref console.StreamRef) string {
 
 // explainError adds a hint to err. If the data is newer than the backup, it also lists
 // the streams.
-func (c restoreCommand) explainError(out io.Writer, folder string, err error) error {
+func (c Restore) explainError(out io.Writer, folder string, err error) error {
 	if newer, ok := errors.AsType[*relay.NewerError](err); ok {
 		if err := printStreamChanges(out, newer.Streams); err != nil {
 			return err
@@ -283,7 +285,7 @@ func (c restoreCommand) explainError(out io.Writer, folder string, err error) er
 }
 
 // explainKey adds a hint if err means that the backup needs another recovery file.
-func (c restoreCommand) explainKey(err error) error {
+func (c Restore) explainKey(err error) error {
 	locked, ok := errors.AsType[*backup.DecryptError](err)
 	switch {
 	case !ok:

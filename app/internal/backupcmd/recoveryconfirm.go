@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/internal/admin"
@@ -73,7 +74,7 @@ func recordCopy(ctx context.Context, f config.FolderFlag, path, publicKey string
 	}
 
 	file := admin.RecoveryCopy{PublicKey: publicKey}
-	if onRelay && findLink(ctx, data) == nil {
+	if onRelay && remote.FindLink(ctx, data) == nil {
 		file.Path, err = filepath.Abs(path)
 	}
 	if err != nil {

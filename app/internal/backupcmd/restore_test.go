@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -21,7 +21,7 @@ func TestInterruptedRestoreSaysSo(t *testing.T) {
 	}))
 	defer server.Close()
 
-	c := restoreCommand{File: new("s3://home/r")}
+	c := Restore{File: new("s3://home/r")}
 	c.Data = t.TempDir()
 	c.Endpoint = server.URL
 	if err := c.Run(ctx, io.Discard); !errors.Is(err, errInterrupted) {

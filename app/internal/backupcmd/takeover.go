@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -13,7 +13,8 @@ import (
 	"hearth/relay/console"
 )
 
-type takeoverCommand struct {
+// Takeover is the takeover command.
+type Takeover struct {
 	config.FolderFlag
 	Place string `arg:"" optional:"" type:"bytes" help:"One backup folder, or one bucket as s3://BUCKET/PREFIX (default: all in the settings)."`
 	bucketFlags
@@ -21,7 +22,7 @@ type takeoverCommand struct {
 }
 
 // Help returns the detailed help text.
-func (takeoverCommand) Help() string {
+func (Takeover) Help() string {
 	return `A backup folder, a bucket and a blobs folder behind a symbolic link each belong to one data folder. A restored, copied or moved relay backs up there on schedule, and deletes there, only after a takeover. The previous owner then stops, until it takes the place back. Do not take over from a test restore. The relay may be running.
 
 For the bucket of the setting blob_store, this also uploads the blobs that are only in the data folder. If some are in neither place, it changes nothing unless you add --force.
@@ -34,7 +35,7 @@ Examples:
 }
 
 // Run takes over one place, or all in the settings.
-func (c takeoverCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 	if err := c.check(c.Place); err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"cmp"
@@ -18,6 +18,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/escape"
+	"hearth/relay/access"
 	"hearth/relay/console"
 )
 
@@ -56,7 +57,7 @@ func warnOfOutages(ctx context.Context, bar *terminal.ProgressBar) context.Conte
 }
 
 // explainSource adds what to do if err lies with the backup or its place.
-func (c restoreCommand) explainSource(ctx context.Context, folder string, source restore.Source, err error) error {
+func (c Restore) explainSource(ctx context.Context, folder string, source restore.Source, err error) error {
 	if errors.Is(err, bucket.ErrUnreachable) && !c.DryRun {
 		err = terminal.WithHint(err, "repeat the command when the bucket is back; it keeps what it has downloaded, and resumes")
 	}
@@ -75,7 +76,7 @@ func (c restoreCommand) explainSource(ctx context.Context, folder string, source
 }
 
 // offerAlternative prints the command for the best other backup, and reports whether there is one.
-func (c restoreCommand) offerAlternative(ctx context.Context, folder string, source restore.Source) bool {
+func (c Restore) offerAlternative(ctx context.Context, folder string, source restore.Source) bool {
 	var searched bool
 	best := source.Alternative(ctx, folder, func() {
 		searched = true
@@ -98,7 +99,7 @@ func (c restoreCommand) offerAlternative(ctx context.Context, folder string, sou
 }
 
 // checkOmitted leaves the choice to the owner if the newest backup omits a stream that another backup has.
-func (c restoreCommand) checkOmitted(ctx context.Context, folder string, source restore.Source) error {
+func (c Restore) checkOmitted(ctx context.Context, folder string, source restore.Source) error {
 	omitted := source.Omitted(ctx, folder)
 	if len(omitted) == 0 {
 		return nil
@@ -114,7 +115,7 @@ func (c restoreCommand) checkOmitted(ctx context.Context, folder string, source 
 }
 
 // printPassedOver names the backup that stands in for a damaged newer backup.
-func (c restoreCommand) printPassedOver(folder string, source restore.Source) {
+func (c Restore) printPassedOver(folder string, source restore.Source) {
 	if damaged, found := source.PassedOver(); found {
 		fmt.Fprintf(os.Stderr, "Using %s instead. To try the damaged backup:\n    %s\n",
 			terminal.Printable(source.Location()), terminal.Printable(c.commandFor(folder, damaged.Request)))
@@ -159,7 +160,7 @@ func printNewer(table io.Writer, newer console.NewerBackups) {
 }
 
 // commandFor returns this command for another backup, without --force.
-func (c restoreCommand) commandFor(folder string, r console.RestoreRequest) string {
+func (c Restore) commandFor(folder string, r console.RestoreRequest) string {
 	r.RecoveryFile = c.reusableIdentity()
 	command := restore.Service{GOOS: runtime.GOOS, Program: "hearth", Folder: folder}.Command(r)
 	add := func(flag, value string) { command += " " + flag + " " + escape.ShellWord(runtime.GOOS, value) }
@@ -173,7 +174,7 @@ func (c restoreCommand) commandFor(folder string, r console.RestoreRequest) stri
 	if c.Stream != nil {
 		add("--stream", *c.Stream)
 	}
-	if c.Space != defaultSpace {
+	if c.Space != access.DefaultSpace {
 		add("--space", c.Space)
 	}
 	for _, path := range c.Paths {
@@ -186,7 +187,7 @@ func (c restoreCommand) commandFor(folder string, r console.RestoreRequest) stri
 }
 
 // reusableIdentity returns the recovery file's path for a later command, or a placeholder for a pipe.
-func (c restoreCommand) reusableIdentity() string {
+func (c Restore) reusableIdentity() string {
 	if strings.HasPrefix(c.Identity, "/dev/fd/") || strings.HasPrefix(c.Identity, "/proc/self/") || c.Identity == "/dev/stdin" {
 		return recoveryFileWord
 	}

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 )
 
 // checkDeleteOthers refuses flags that contradict --delete-others.
-func (c backupCommand) checkDeleteOthers() error {
+func (c Backup) checkDeleteOthers() error {
 	settings := c.change() != (console.BackupChange{}) || c.Limit != nil
 	if c.DeleteOthers && (settings || c.Forget || c.JSON || c.Reread) {
 		return errors.New("--delete-others takes only a destination and --yes")
@@ -22,7 +22,7 @@ func (c backupCommand) checkDeleteOthers() error {
 }
 
 // deleteOthers shows the backups of other lineages, and deletes exactly those after confirmation.
-func (c backupCommand) deleteOthers(ctx context.Context, o admin.Owner, out io.Writer) error {
+func (c Backup) deleteOthers(ctx context.Context, o admin.Owner, out io.Writer) error {
 	place := admin.BackupPlace{Folder: c.Folder}
 	if bucket.IsURL(c.Folder) {
 		saved, err := o.Offsite(ctx)
@@ -67,7 +67,7 @@ func (c backupCommand) deleteOthers(ctx context.Context, o admin.Owner, out io.W
 	return err
 }
 
-func (c backupCommand) confirmDeletion(ctx context.Context) error {
+func (c Backup) confirmDeletion(ctx context.Context) error {
 	if c.Yes {
 		return nil
 	}

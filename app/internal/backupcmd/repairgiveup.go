@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 )
 
 // giveUp deletes the blobs of an app's stream that a repair has left lost, after a confirmation.
-func (c verifyCommand) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair admin.Repair) error {
+func (c Verify) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair admin.Repair) error {
 	t := terminal.NewTable(out)
 	printRepair(t, repair)
 	if err := t.Flush(); err != nil {
@@ -59,7 +59,7 @@ func (c verifyCommand) giveUp(ctx context.Context, out io.Writer, o admin.Owner,
 }
 
 // confirmGiveUp refuses a stream that may be a folder, whose computers would not learn of the loss.
-func (c verifyCommand) confirmGiveUp(ctx context.Context, o admin.Owner) error {
+func (c Verify) confirmGiveUp(ctx context.Context, o admin.Owner) error {
 	keys, err := o.Keys(ctx)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -21,7 +21,8 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-type backupCommand struct {
+// Backup is the backup command.
+type Backup struct {
 	config.FolderFlag
 	Folder      string            `arg:"" optional:"" name:"folder" type:"path" help:"Destination: a folder, or s3://BUCKET/PREFIX (default: the saved backup folder, initially backups in the data folder)."`
 	Every       *time.Duration    `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME" type:"interval"`
@@ -41,7 +42,7 @@ type backupCommand struct {
 }
 
 // Help returns the detailed help text.
-func (backupCommand) Help() string {
+func (Backup) Help() string {
 	return `Writes a backup to one timestamped file. The file is read back and verified before older backups are deleted. A running relay keeps serving meanwhile; the data of a stopped relay is read directly. On an administrator's computer, the folder is an absolute path on the relay.
 
 --every, --at, the --keep flags, --recipient and --incremental are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
@@ -69,7 +70,7 @@ Examples:
 }
 
 // Run saves any backup settings given as flags and creates a backup.
-func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Backup) Run(ctx context.Context, out io.Writer) error {
 	data, err := c.Path()
 	if err != nil {
 		return err
@@ -105,7 +106,7 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
 // folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data
 // folder is linked to another computer.
 func folderOnRelay(ctx context.Context, data, folder string) (_ string, err error) {
-	linked := findLink(ctx, data)
+	linked := remote.FindLink(ctx, data)
 	if linked != nil {
 		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %s, not on this computer.\n", escape.Quote(linked.State.Relay))
 	} else if folder != "" {
@@ -125,14 +126,14 @@ func checkRelayPath(data, path string) error {
 }
 
 // change returns the settings that the flags give.
-func (c backupCommand) change() console.BackupChange {
+func (c Backup) change() console.BackupChange {
 	return console.BackupChange{
 		BackupEvery: c.Every, BackupAt: (*string)(c.At), BackupKeep: c.Keep, BackupKeepWeekly: c.KeepWeekly, BackupKeepMonthly: c.KeepMonthly,
 		BackupRecipient: c.Recipient, BackupIncremental: c.Incremental,
 	}
 }
 
-func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer) error {
+func (c Backup) backUp(ctx context.Context, o admin.Owner, out io.Writer) error {
 	if err := c.confirmRetention(ctx, o, c.Folder); err != nil {
 		return err
 	}
@@ -179,7 +180,7 @@ func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer)
 }
 
 // requestReread applies --reread to the backup that follows.
-func (c backupCommand) requestReread(ctx context.Context, o admin.Owner) error {
+func (c Backup) requestReread(ctx context.Context, o admin.Owner) error {
 	if !c.Reread {
 		return nil
 	}
@@ -212,7 +213,7 @@ type backupJSON struct {
 
 // printResult prints the new backup, if any, and the schedule. An empty folder means the
 // configured one.
-func (c backupCommand) printResult(ctx context.Context, out io.Writer, o admin.Owner, folder string, created *console.Backup) error {
+func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, folder string, created *console.Backup) error {
 	all, err := o.Backups(ctx)
 	if err != nil {
 		return err
@@ -227,7 +228,7 @@ func (c backupCommand) printResult(ctx context.Context, out io.Writer, o admin.O
 	if created != nil {
 		printBackup(t, filepath.Join(folder, created.Name), *created)
 	}
-	printSchedule(t, all)
+	PrintSchedule(t, all)
 	if created != nil && c.change() != (console.BackupChange{}) {
 		printFullCost(ctx, t, o, *created)
 	}

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/escape"
+	"hearth/relay/access"
 	"hearth/relay/console"
 )
 
@@ -50,7 +51,7 @@ func (f readFlags) validate() error {
 		return errors.New("--to and --stream must not be empty")
 	case f.To == nil && (f.Stream != nil || len(f.Paths) > 0):
 		return errors.New("--stream and --path need --to")
-	case f.Stream == nil && f.Space != defaultSpace:
+	case f.Stream == nil && f.Space != access.DefaultSpace:
 		return errors.New("--space needs --stream")
 	case !f.readOnly() && f.PassphraseFile != "":
 		return errors.New("--passphrase-file needs --to or --dry-run")
@@ -59,7 +60,7 @@ func (f readFlags) validate() error {
 }
 
 // read checks a backup or writes its files.
-func (c restoreCommand) read(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) (err error) {
+func (c Restore) read(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) (err error) {
 	var passphrase string
 	if c.PassphraseFile != "" {
 		if passphrase, err = terminal.ReadSecret(c.PassphraseFile); err != nil {
@@ -132,7 +133,7 @@ func checkBackup(ctx context.Context, b *restore.Backup, passphrase string, bar 
 	return r, err
 }
 
-func (c restoreCommand) extract(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (admin.Extraction, error) {
+func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (admin.Extraction, error) {
 	s := admin.BackupSelection{Passphrase: passphrase}
 	if c.Stream != nil {
 		s.Stream = console.StreamRef{Space: c.Space, Name: *c.Stream}
@@ -224,7 +225,7 @@ func printExtraction(out io.Writer, c admin.BackupContents, e admin.Extraction) 
 		}
 
 		fmt.Fprintf(t, "LOCKED\t%s needs its passphrase: repeat the command with --passphrase-file\n", describeStream(f.Stream))
-		if f.Stream.Space != defaultSpace {
+		if f.Stream.Space != access.DefaultSpace {
 			fmt.Fprintln(t, "\tif it is an app's data and not a folder, it has no files to write")
 		}
 	}
@@ -240,7 +241,7 @@ func printOmitted(t io.Writer, streams []string) {
 	}
 }
 
-func (c restoreCommand) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFolder bool) error {
+func (c Restore) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFolder bool) error {
 	t := terminal.NewTable(out)
 	printSource(t, b)
 	fmt.Fprintf(t, "checked\t%s, %s and all blobs\n", terminal.Plural(uint64(b.Streams), "stream", "streams"), terminal.Plural(b.Entries, "entry", "entries"))

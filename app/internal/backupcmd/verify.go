@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -22,7 +22,8 @@ import (
 	"hearth/relay/protocol"
 )
 
-type verifyCommand struct {
+// Verify is the verify command.
+type Verify struct {
 	config.FolderFlag
 	Stream string `arg:"" optional:"" name:"name" help:"Stream to verify (default: all data)."`
 	Space  string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
@@ -42,7 +43,7 @@ type verifyCommand struct {
 }
 
 // Help returns the detailed help text.
-func (verifyCommand) Help() string {
+func (Verify) Help() string {
 	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Without --repair, nothing is changed.
 
 With --repair, it takes damaged entries and blobs from the backup folder and the off-site bucket. It uses only copies with the right hash, and changes no backup. To verify a backup, use hearth restore --dry-run.
@@ -70,7 +71,7 @@ Examples:
 var errCorrupt = errors.New("the data is corrupt")
 
 // Validate refuses flags that only a repair uses.
-func (c verifyCommand) Validate() error {
+func (c Verify) Validate() error {
 	if !c.Repair && (c.From != "" || c.Identity != "" || c.bucketFlags != bucketFlags{}) {
 		return errors.New("--from, --identity, --endpoint and --region need --repair")
 	}
@@ -87,7 +88,7 @@ func (c verifyCommand) Validate() error {
 }
 
 // Run verifies the stored data.
-func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Verify) Run(ctx context.Context, out io.Writer) error {
 	if c.namesBackup() {
 		return terminal.WithHint(fmt.Errorf("%s is not the name of a stream", c.Stream), "to verify a backup, run: hearth restore --dry-run "+escape.ShellWord(runtime.GOOS, c.Stream))
 	}
@@ -111,26 +112,26 @@ func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // namesBackup reports whether the argument is a path or an address, which no stream has as its name.
-func (c verifyCommand) namesBackup() bool {
+func (c Verify) namesBackup() bool {
 	_, err := protocol.ParseName(c.Stream)
 	return err != nil && (strings.ContainsAny(c.Stream, `/\`) || backup.HasBackupSuffix(c.Stream))
 }
 
 // only returns the selected stream, or zero for all.
-func (c verifyCommand) only() console.StreamRef {
+func (c Verify) only() console.StreamRef {
 	if c.Stream == "" {
 		return console.StreamRef{}
 	}
 	return console.StreamRef{Space: c.Space, Name: c.Stream}
 }
 
-func (c verifyCommand) verify(ctx context.Context, r admin.Reader) (console.Verification, error) {
+func (c Verify) verify(ctx context.Context, r admin.Reader) (console.Verification, error) {
 	bar := terminal.NewProgressBar(os.Stderr)
 	defer bar.Clear()
 
 	v, err := r.Verify(ctx, c.only(), bar.Show)
 	if errors.Is(err, console.ErrNotFound) {
-		err = streamNotFound(c.only())
+		err = terminal.StreamNotFound(c.only())
 		if _, statErr := os.Stat(c.Stream); statErr == nil {
 			err = terminal.WithHint(err, "to verify a backup, run: hearth restore --dry-run "+c.Stream)
 		}
@@ -147,7 +148,7 @@ func verdict(sound bool, printErr error) error {
 }
 
 // printVerification prints the result. unfinished means that an error follows, which has the advice.
-func (c verifyCommand) printVerification(out io.Writer, v console.Verification, repair admin.Repair, unfinished bool) error {
+func (c Verify) printVerification(out io.Writer, v console.Verification, repair admin.Repair, unfinished bool) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "checked\t%s\n", verifyStats(v))
 	switch {

@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -23,7 +23,7 @@ import (
 
 // stoppedRepair repairs the identity key and the database, which needs a stopped relay.
 type stoppedRepair struct {
-	verifyCommand
+	Verify
 	folder  string
 	request admin.RepairRequest
 	out     io.Writer // discards the reports with --json

@@ -1,0 +1,2 @@
+// Package backupcmd implements the backup, restore, recovery, verify and takeover commands.
+package backupcmd
