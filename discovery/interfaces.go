@@ -15,8 +15,8 @@ import (
 // packet with the TXT record, and clients try only the first few.
 const maxAddresses = 8
 
-// virtualPrefixes identifies virtual interfaces by name. Matching is case-sensitive
-// because Windows names a physical interface "vEthernet" when Hyper-V shares it.
+// virtualPrefixes identifies virtual interfaces by name, except those in [vpnPrefixes]. Matching is
+// case-sensitive because Windows names a physical interface "vEthernet" when Hyper-V shares it.
 var virtualPrefixes = []struct{ prefix, reason string }{
 	{"docker", reasonContainer},
 	{"veth", reasonContainer},
@@ -36,14 +36,6 @@ var virtualPrefixes = []struct{ prefix, reason string }{
 	{"vEthernet (WSL", reasonVM},
 	{"vEthernet (Default Switch)", reasonVM},
 	{"bridge1", reasonVM}, // macOS numbers VM bridges from 100; bridge0 is a physical link
-	{"tun", reasonVPN},
-	{"tap", reasonVPN},
-	{"zt", reasonVPN}, // ZeroTier
-	{"utun", reasonVPN},
-	{"tailscale", reasonVPN},
-	{"Tailscale", reasonVPN}, // Windows
-	{"ZeroTier", reasonVPN},  // Windows
-	{"wg", reasonVPN},
 	{"awdl", reasonApple},
 	{"llw", reasonApple},
 }
@@ -122,6 +114,8 @@ func virtualReason(name string, flags net.Flags) string {
 		return "it does not support multicast"
 	case dockerBridge().MatchString(name):
 		return reasonContainer
+	case hasVPNName(name):
+		return reasonVPN
 	}
 	for _, m := range virtualPrefixes {
 		if strings.HasPrefix(name, m.prefix) {

@@ -3,9 +3,22 @@ package discovery
 import (
 	"net"
 	"net/netip"
+	"slices"
+	"strings"
 
 	"hearth/internal/netkit"
 )
+
+// vpnPrefixes identifies the interfaces of VPNs by name.
+var vpnPrefixes = []string{
+	"tun", "tap", "utun", "wg",
+	"tailscale", "Tailscale", // the second on Windows
+	"zt", "ZeroTier", // likewise
+}
+
+func hasVPNName(name string) bool {
+	return slices.ContainsFunc(vpnPrefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
 
 // VPNAddresses returns this computer's addresses on VPN interfaces, each with the length of its
 // peers' subnet. It omits public addresses, such as that of a modem's point-to-point link.
