@@ -18,12 +18,8 @@ import (
 	"hearth/relay/internal/keyring"
 )
 
-const (
-	codeLifetime = 10 * time.Minute
-
-	// maxWaiting limits the valid codes, because each one improves the odds of a guess.
-	maxWaiting = 16
-)
+// maxWaiting limits the valid codes, because each one improves the odds of a guess.
+const maxWaiting = 16
 
 var errNotShared = errors.New(`the relay is not shared: turn on sharing in the window, or start it with "hearth serve --share"`)
 
