@@ -7,15 +7,11 @@
 package relay
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,10 +22,8 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
-	"hearth/relay/guard"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/consoleservice"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
@@ -138,121 +132,6 @@ type Relay struct {
 
 	serversMu sync.Mutex
 	servers   map[net.Listener]*http.Server
-}
-
-// Open starts a relay on the data folder dir, creating it if needed, and completes any
-// interrupted restore. The caller must call Shutdown.
-//
-// Errors include [*FolderError], [*InUseError] and those of [access.OpenIdentity],
-// [sqlite.Open] and [backup.Plan.Check]. Their messages are suitable for users, and the
-// data is left unchanged.
-func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
-	if err := cmp.Or(withDefaults(dir, o.Backups).Check(), offsiteDefaults(o.Offsite).Check()); err != nil {
-		return nil, err
-	}
-	r := &Relay{
-		dir: dir, options: o, hub: new(notify.Hub), token: access.NewOwnerToken(), started: time.Now(),
-		servers: make(map[net.Listener]*http.Server),
-	}
-	r.activity.started = r.started
-	if r.lock, err = datadir.Lock(ctx, dir); err != nil {
-		return nil, lockError(ctx, dir, err)
-	}
-	r.ctx, r.cancel = context.WithCancel(context.Background())
-	defer func() {
-		if err != nil {
-			r.cancel()
-			err = errors.Join(err, r.lock.Unlock())
-		}
-	}()
-	if _, err := transfer.FinishRestore(dir); err != nil {
-		return nil, err
-	}
-	if err := datadir.CheckLinks(dir); err != nil {
-		return nil, err
-	}
-	if err := transfer.RemoveSpool(dir); err != nil {
-		return nil, &FolderError{Dir: dir, Err: err}
-	}
-	_, err = datadir.FindDatabase(dir)
-	created := errors.Is(err, fs.ErrNotExist)
-	databaseMissing := DatabaseMissing(dir) // a new relay has no identity yet
-	if r.identity, err = access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile)); err != nil {
-		return nil, err
-	}
-	if r.certificates, err = sharing.OpenCertificates(dir, r.identity, o.TLSCert, o.TLSKey, o.Logger); err != nil {
-		return nil, err
-	}
-	requestGuard, err := guard.New(guard.Rules{
-		Hosts: o.Hosts, HostNames: r.hostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
-		OnNetwork: r.onNetwork, AnyHost: r.hasHookToken, Forwarded: r.onForwarded, AdmitForeign: true,
-	})
-	if err != nil {
-		return nil, err
-	}
-	r.systemEvents = systemevents.New(o.Happenings, func() uint64 { return datadir.DatabaseFreeBytes(dir) }, o.Logger)
-	r.store, err = openDatabase(ctx, dir, databaseMissing, sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas})
-	if err != nil {
-		return nil, err
-	}
-	if created && !databaseMissing {
-		o.Logger.Info("created a new relay", "data", dir, "id", r.ID())
-	}
-	datadir.AdoptID(dir, r.ID(), o.Logger)
-	for _, w := range consoleservice.LossWarnings(ctx, dir, r.store.Reader) {
-		o.Logger.Warn("the database was missing, so the relay started empty", "advice", w.Advice)
-	}
-	if r.keys, err = keyring.Open(ctx, r.store, r.onKeyChange); err != nil {
-		return nil, errors.Join(err, r.store.Close())
-	}
-	if r.hooks, err = hooks.Open(ctx, r.store, r.onHookChange); err != nil {
-		return nil, errors.Join(err, r.store.Close())
-	}
-	r.liveBlobs = transfer.OpenBlobs(dir, r.store)
-	if blobstore.PropertiesOf(r.liveBlobs.Store).OnDisk {
-		if err := transfer.ForgetBucket(dir); err != nil {
-			return nil, errors.Join(err, r.store.Close())
-		}
-	}
-	r.blobs = newBlobService(ctx, dir, r.liveBlobs, r.store)
-	r.clockMonitor.Store = r.store
-	r.clockMonitor.Logger = o.Logger
-	r.clockMonitor.Now() // the first reading
-	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
-	r.fetches = fetches.Load(ctx, dir, r.store, o.Logger)
-	r.syncMonitor = consoleservice.NewSyncMonitor(r.keys, r.store)
-	r.sharing = r.newSharing()
-	r.handler = r.newHandler(requestGuard)
-	r.backups, r.offsite = newBackupManagers(dir, r.store.Reader, r.blobs, r.ID(), o, r.hub.Nudge, r.activity.idle)
-	for _, mgr := range []*backup.Manager{r.backups, r.offsite} {
-		mgr.Ended = func(made backup.Kept, err error) {
-			r.systemEvents.ReportBackup(made, mgr == r.offsite, err)
-			r.automation.problems.Wake()
-		}
-	}
-	r.console = r.newConsole()
-	r.SetAdminConsole(r.Console())
-	r.observer.ExportProblems(r.recentProblems)
-	r.verifySuspects(ctx)
-	r.automation.engine.Resume(ctx) // before anything publishes
-	r.startVerification()
-	r.background.Go(func() { r.observer.Run(r.ctx) })
-	r.background.Go(func() { r.fetches.Run(r.ctx) })
-	r.background.Go(func() { r.keys.Run(r.ctx, o.Logger) })
-	r.background.Go(func() { r.hooks.Run(r.ctx, o.Logger) })
-	r.background.Go(func() { r.backups.Run(r.ctx) })
-	r.background.Go(func() { r.offsite.Run(r.ctx) })
-	r.background.Go(func() { r.syncMonitor.Run(r.ctx, o.Logger, r.onSilentDevice, r.hub.Nudge) })
-	r.background.Go(r.watchBucket)
-	r.background.Go(func() { r.clockMonitor.Run(r.ctx) })
-	r.background.Go(func() { r.systemEvents.Run(r.eventStore()) })
-	r.background.Go(func() { r.automation.engine.Run(r.ctx) })
-	r.background.Go(func() { r.automation.runs.Run(r.ctx) })
-	r.background.Go(func() { r.automation.problems.Run(r.ctx) })
-	return r, nil
 }
 
 // ServeHTTP implements [http.Handler].
