@@ -1,4 +1,5 @@
-// Package cause names the refusals and failures that reach another process only as text.
+// Package cause recognizes the cause of an error: by its type within a process, and by a fixed
+// phrase if the error reaches another process only as text.
 //
 // Each constant is a part of the message, which is all that the protocol and the saved
 // refusals carry. Other releases send and expect the same text, so it must not change.

@@ -8,6 +8,7 @@ import (
 
 	"hearth/app/internal/restore"
 	"hearth/internal/admin"
+	"hearth/internal/cause"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -52,7 +53,7 @@ func (r restorer) repair(ctx context.Context, recoveryFile string, do func(iter.
 // markEncrypted gives the backups that need a recovery file an error that the window knows.
 func markEncrypted(unread []admin.UnreadBackup) {
 	for i, b := range unread {
-		if isA[*backup.DecryptError](b.Err) {
+		if cause.Has[*backup.DecryptError](b.Err) {
 			unread[i].Err = console.ErrRecoveryFileNeeded
 		}
 	}

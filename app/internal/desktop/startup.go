@@ -20,6 +20,7 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/cause"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -139,7 +140,7 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 	switch {
 	case errors.Is(s.err, errDatabaseMissing):
 		p.Cause, p.Hint = console.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
-	case isA[*access.IdentityError](s.err):
+	case cause.Has[*access.IdentityError](s.err):
 		p.Cause = console.CauseCorruptIdentity
 		p.Hint = "A repair takes only the key from an encrypted backup."
 	case sqlite.NeedsRepair(s.err):
@@ -148,11 +149,6 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 			"If neither helps, move all files whose names begin with hearth.db out of the data folder and try again."
 	}
 	return p
-}
-
-func isA[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
 }
 
 // nextFreePort returns a free port above that of addr, or 0. It skips phonePort, which is free

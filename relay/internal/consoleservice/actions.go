@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"hearth/internal/cause"
 	"hearth/relay/console"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"
@@ -52,9 +53,9 @@ func (t ActionTester) TestChannel(ctx context.Context, request console.ChannelRe
 // actionError converts the error for an invalid action to a *console.TextError.
 func (d *draft) actionError(err error) error {
 	switch {
-	case isError[*actions.UnknownError](err):
+	case cause.Has[*actions.UnknownError](err):
 		return &console.TextError{Mistakes: []console.Mistake{{Line: d.Line("then", "action"), Place: "then.action", Reason: err.Error()}}}
-	case isError[*rules.InvalidError](err):
+	case cause.Has[*rules.InvalidError](err):
 		return d.toTextError(err)
 	}
 	return err

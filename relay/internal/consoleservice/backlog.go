@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"hearth/internal/admin"
+	"hearth/internal/cause"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
@@ -16,7 +17,7 @@ func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admi
 	var next []byte
 	if q.Text != "" {
 		d, rule, err := parseRule(q.Text)
-		if isError[*console.TextError](err) { // saving reports it
+		if cause.Has[*console.TextError](err) { // saving reports it
 			return admin.Backlog{}, nil
 		}
 		if err != nil || !rule.Enabled {
@@ -27,7 +28,7 @@ func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admi
 	}
 
 	backlog, err := svc.relay.Reflex.Backlog(ctx, asOwner(q.Space), q.Name, next)
-	if isError[*store.UnknownRuleError](err) || isError[*rules.InvalidError](err) {
+	if cause.Has[*store.UnknownRuleError](err) || cause.Has[*rules.InvalidError](err) {
 		return admin.Backlog{}, nil
 	}
 	return admin.Backlog{RuleName: q.RuleName, Events: backlog.Events, Partial: backlog.Partial}, err

@@ -7,6 +7,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/cause"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
@@ -140,7 +141,7 @@ func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) (places []st
 	}
 
 	// After a fire, the backup folder is gone too. Its own problem says so.
-	if isError[*backup.MissingError](folderErr) && len(places) > 0 {
+	if cause.Has[*backup.MissingError](folderErr) && len(places) > 0 {
 		folderErr = nil
 	}
 	err = errors.Join(linkErr, folderErr, offsiteErr)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hearth/internal/cause"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -149,7 +150,7 @@ func (sv StoreView) addMatched(ctx context.Context, ref store.Ref, c *chainBuild
 			continue
 		}
 		r, err := sv.store.Record(ctx, ref, seq)
-		if isError[*store.NotFoundError](err) {
+		if cause.Has[*store.NotFoundError](err) {
 			continue
 		}
 		if err != nil {
@@ -168,7 +169,7 @@ func (sv StoreView) addRoot(ctx context.Context, ref store.Ref, c *chainBuilder)
 		return nil
 	}
 	r, err := sv.store.Find(ctx, ref, c.Began)
-	if isError[*store.NotFoundError](err) || err == nil && r.Seq > c.subject.Seq {
+	if cause.Has[*store.NotFoundError](err) || err == nil && r.Seq > c.subject.Seq {
 		return nil
 	}
 	if err != nil {

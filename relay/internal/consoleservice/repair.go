@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/cause"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
@@ -36,7 +37,7 @@ func (svc *Service) RepairBlobs(ctx context.Context, r admin.RepairRequest) (adm
 		return admin.Repair{}, ctx.Err()
 	}
 	saved := svc.backups.State()
-	hangs := isError[*backup.HangError](saved.Unlisted)
+	hangs := cause.Has[*backup.HangError](saved.Unlisted)
 	if !hangs {
 		r.Paths = append(slices.Clip(r.Paths), saved.Folder)
 	}

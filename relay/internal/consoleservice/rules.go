@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"hearth/internal/cause"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/relay/reflex"
@@ -127,7 +128,7 @@ func (svc *Service) PutRule(ctx context.Context, in console.StreamRef, text stri
 		return svc.Rule(ctx, ref)
 	}
 	var command any = reflex.UpdateRule{Rule: d.spec}
-	if _, err := svc.activeRule(ctx, ref); isError[*store.UnknownRuleError](err) {
+	if _, err := svc.activeRule(ctx, ref); cause.Has[*store.UnknownRuleError](err) {
 		command = reflex.InstallRule{Rule: d.spec}
 	} else if err != nil {
 		return console.Rule{}, err

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/cause"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/relay/reflex"
@@ -84,7 +85,7 @@ func (svc *Service) evaluatedStreams(ctx context.Context, in console.StreamRef) 
 // invalid, or if time limits its alerts.
 func (svc *Service) maxAttempts(ctx context.Context, space, rule string) (int, error) {
 	spec, archived, err := svc.relay.Engine.Rule(ctx, space, rule)
-	if archived || isError[*store.UnknownRuleError](err) || isError[*rules.InvalidError](err) {
+	if archived || cause.Has[*store.UnknownRuleError](err) || cause.Has[*rules.InvalidError](err) {
 		return 0, nil
 	}
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/cause"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -150,11 +151,11 @@ func (sv StoreView) Check(ctx context.Context, ref console.StreamRef, cursor str
 		return v, nil
 	}
 	switch {
-	case isError[*store.ReplacedError](err):
+	case cause.Has[*store.ReplacedError](err):
 		v.Answer = console.AnswerReplaced
-	case isError[*store.AheadError](err):
+	case cause.Has[*store.AheadError](err):
 		v.Answer = console.AnswerAhead
-	case isError[*store.DivergedError](err):
+	case cause.Has[*store.DivergedError](err):
 		v.Answer = console.AnswerDiverged
 	default:
 		return console.Verdict{}, mapNotFound(err)
@@ -277,11 +278,6 @@ func ToVerification(v store.Verified) console.Verification {
 		Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Took: v.Took, Whole: v.Whole,
 		Damaged: toDamage(v.Damaged), Faults: v.Faults,
 	}
-}
-
-func isError[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
 }
 
 // Export implements [console.Archives].

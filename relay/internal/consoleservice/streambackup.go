@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"hearth/internal/admin"
+	"hearth/internal/cause"
 	"hearth/internal/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -17,7 +18,7 @@ import (
 // client of the space may ask, so it relies on the last listing and wakes no disk.
 func (sv StoreView) StreamBackup(ctx context.Context, ref console.StreamRef) (*protocol.StreamBackup, error) {
 	stream, err := sv.store.Stream(ctx, store.Ref(ref))
-	if err != nil && !isError[*store.NotFoundError](err) {
+	if err != nil && !cause.Has[*store.NotFoundError](err) {
 		return nil, err
 	}
 	return streamBackup(stream, sv.backups.State(), sv.offsite.State()), nil

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"hearth/internal/admin"
+	"hearth/internal/cause"
 	"hearth/internal/escape"
 	"hearth/internal/foldername"
 	"hearth/internal/recovery"
@@ -122,7 +123,7 @@ func (sv StoreView) addBlobless(ctx context.Context, space *folderSpace) error {
 		}
 
 		stream, err := sv.store.Stream(ctx, store.Ref{Space: space.name, Name: e.Stream})
-		if isError[*store.NotFoundError](err) || isError[*store.CorruptError](err) {
+		if cause.Has[*store.NotFoundError](err) || cause.Has[*store.CorruptError](err) {
 			continue
 		}
 		if err != nil {
@@ -177,7 +178,7 @@ func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries 
 	for size := 0; read.Behind < recovery.MaxStreamEntries && size < recovery.MaxStreamBytes; {
 		read.Entries = recovery.MaxStreamEntries - int(read.Behind)
 		page, err := sv.store.Page(ctx, read)
-		if isError[*store.NotFoundError](err) || isError[*store.CorruptError](err) {
+		if cause.Has[*store.NotFoundError](err) || cause.Has[*store.CorruptError](err) {
 			break
 		}
 		if err != nil {

@@ -23,10 +23,10 @@ const (
 // events carry its causation depth and loops through _relay end at the depth limit.
 type causeCache struct {
 	mu       sync.Mutex
-	byStream map[store.Ref]cause
+	byStream map[store.Ref]cachedCause
 }
 
-type cause struct {
+type cachedCause struct {
 	reflex.Causation
 	at time.Time
 }
@@ -41,13 +41,13 @@ func (c *causeCache) record(ref store.Ref, by reflex.Causation) {
 		return
 	}
 	if !known && len(c.byStream) >= maxCauses {
-		maps.DeleteFunc(c.byStream, func(_ store.Ref, old cause) bool { return now.Sub(old.at) >= causeTTL })
+		maps.DeleteFunc(c.byStream, func(_ store.Ref, old cachedCause) bool { return now.Sub(old.at) >= causeTTL })
 	}
 	if c.byStream == nil {
-		c.byStream = make(map[store.Ref]cause)
+		c.byStream = make(map[store.Ref]cachedCause)
 	}
 	if known || len(c.byStream) < maxCauses {
-		c.byStream[ref] = cause{by, now}
+		c.byStream[ref] = cachedCause{by, now}
 	}
 }
 

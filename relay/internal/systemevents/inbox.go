@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"hearth/internal/appstate"
+	"hearth/internal/cause"
 	"hearth/internal/clock"
 	"hearth/relay/console"
 	"hearth/relay/durable"
@@ -167,13 +168,13 @@ func (b *Inbox) update(ctx context.Context) error {
 	}
 	for _, space := range spaces {
 		err := b.read(ctx, space)
-		if isError[*store.AheadError](err) || isError[*store.DivergedError](err) || isError[*store.ReplacedError](err) {
+		if cause.Has[*store.AheadError](err) || cause.Has[*store.DivergedError](err) || cause.Has[*store.ReplacedError](err) {
 			// A backup was restored.
 			delete(b.state.Cursors, space)
 			b.state.Alerts = slices.DeleteFunc(b.state.Alerts, func(a inboxAlert) bool { return a.Space == space })
 			err = b.read(ctx, space)
 		}
-		if err != nil && !isError[*store.NotFoundError](err) && !isError[*store.CorruptError](err) {
+		if err != nil && !cause.Has[*store.NotFoundError](err) && !cause.Has[*store.CorruptError](err) {
 			return err
 		}
 	}

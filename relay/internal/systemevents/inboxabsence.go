@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"hearth/internal/cause"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
@@ -53,9 +54,9 @@ func (b *Inbox) lookUpRun(ctx context.Context, a *inboxAlert) error {
 
 	run, err := b.store.RuleRun(ctx, store.Ref{Space: a.Space, Name: a.Stream}, a.RunID)
 	switch {
-	case isError[*store.UnknownRunError](err): // pruned, or omitted from a backup
+	case cause.Has[*store.UnknownRunError](err): // pruned, or omitted from a backup
 		a.Scope = unscoped
-	case isError[*store.CorruptError](err): // the alert stays
+	case cause.Has[*store.CorruptError](err): // the alert stays
 	case err != nil:
 		return err
 	case run.Active != nil: // a state can fire at a deadline too, but its alert stays
@@ -71,7 +72,7 @@ func (b *Inbox) lookUpRun(ctx context.Context, a *inboxAlert) error {
 // scope. Firing removes that deadline.
 func (b *Inbox) eventArrived(ctx context.Context, a inboxAlert) (bool, error) {
 	stored, err := b.store.ScopeState(ctx, store.Ref{Space: a.Space, Name: a.Stream}, a.Rule, a.Scope)
-	if isError[*store.CorruptError](err) {
+	if cause.Has[*store.CorruptError](err) {
 		return false, nil
 	}
 	if err != nil || stored.Deadline.IsZero() {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/cause"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/internal/datadir"
@@ -98,7 +99,7 @@ func readEnvelopes(t *testing.T, s *sqlite.Store, space string) (list []store.En
 	page, err := s.Page(context.Background(), store.Read{
 		Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Entries: 100_000, Bytes: 100 << 20,
 	})
-	if isError[*store.NotFoundError](err) {
+	if cause.Has[*store.NotFoundError](err) {
 		return nil
 	}
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/internal/cause"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -91,15 +92,15 @@ func (p *Publisher) ReportBackup(made backup.Kept, offsite bool, err error) {
 // backupFailureReason maps a backup error to its reason code.
 func backupFailureReason(err error) reflex.BackupFailure {
 	switch {
-	case isError[*backup.MissingError](err), isError[*backup.NoFolderError](err), isError[*backup.HangError](err):
+	case cause.Has[*backup.MissingError](err), cause.Has[*backup.NoFolderError](err), cause.Has[*backup.HangError](err):
 		return reflex.FolderMissing
-	case isError[*backup.AccessError](err), errors.Is(err, bucket.ErrDenied):
+	case cause.Has[*backup.AccessError](err), errors.Is(err, bucket.ErrDenied):
 		return reflex.FolderForbidden
-	case isError[*backup.ForeignFolderError](err), errors.Is(err, bucket.ErrOtherCopy), errors.Is(err, bucket.ErrOtherRelay):
+	case cause.Has[*backup.ForeignFolderError](err), errors.Is(err, bucket.ErrOtherCopy), errors.Is(err, bucket.ErrOtherRelay):
 		return reflex.FolderOthers
-	case isError[*backup.NoSpaceError](err), errors.Is(err, syscall.ENOSPC), errors.Is(err, bucket.ErrFull):
+	case cause.Has[*backup.NoSpaceError](err), errors.Is(err, syscall.ENOSPC), errors.Is(err, bucket.ErrFull):
 		return reflex.FolderFull
-	case isError[*backup.UnreadableError](err):
+	case cause.Has[*backup.UnreadableError](err):
 		return reflex.BackupUnreadable
 	default:
 		return reflex.BackupOther
@@ -135,9 +136,4 @@ func (p *Publisher) checkDisk() {
 		p.diskLow = false
 		p.broadcast(reflex.DiskOK{Free: free})
 	}
-}
-
-func isError[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
 }

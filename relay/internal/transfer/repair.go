@@ -16,6 +16,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/appstate"
+	"hearth/internal/cause"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
@@ -58,7 +59,7 @@ func Repair(ctx context.Context, dir string, backups iter.Seq[backup.RepairSourc
 		return admin.DatabaseRepair{Intact: true, Streams: v.Streams, Entries: v.Entries}, nil
 	case ctx.Err() != nil:
 		return admin.DatabaseRepair{}, ctx.Err()
-	case isError[*sqlite.NewerError](err), errors.Is(err, fs.ErrPermission):
+	case cause.Has[*sqlite.NewerError](err), errors.Is(err, fs.ErrPermission):
 		return admin.DatabaseRepair{}, err
 	}
 
@@ -79,12 +80,7 @@ func Repair(ctx context.Context, dir string, backups iter.Seq[backup.RepairSourc
 
 // isDiskFull reports whether SQLite or a file operation has run out of space.
 func isDiskFull(err error) bool {
-	return isError[*store.FullError](err) || errors.Is(err, syscall.ENOSPC)
-}
-
-func isError[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
+	return cause.Has[*store.FullError](err) || errors.Is(err, syscall.ENOSPC)
 }
 
 // verifyFile returns an error unless the database at path is sound, and has keys and hooks that

@@ -1,7 +1,6 @@
 package sqlite
 
 import (
-	"errors"
 	"fmt"
 
 	"hearth/internal/cause"
@@ -68,7 +67,7 @@ func (badPageError) Hint() string { return "stop the relay and run hearth verify
 // NeedsRepair reports whether err, from opening or reading a relay's database, means that its file
 // is damaged. A destroyed header looks like another program's file.
 func NeedsRepair(err error) bool {
-	return isCorrupt(err) || isA[*CorruptFileError](err) || isA[*NotOursError](err) || isA[*SchemaError](err)
+	return isCorrupt(err) || cause.Has[*CorruptFileError](err) || cause.Has[*NotOursError](err) || cause.Has[*SchemaError](err)
 }
 
 // AccessError reports that a database cannot be opened or is not writable.
@@ -126,17 +125,12 @@ func wrapIfError(action string, err error) error {
 // isRefusal reports whether err rejects one operation before it changed anything. Any
 // other error aborts the transaction.
 func isRefusal(err error) bool {
-	return isA[*store.NotFoundError](err) || isA[*store.ReplacedError](err) ||
-		isA[*store.EpochBehindError](err) || isA[*store.OutOfPlaceError](err) ||
-		isA[*store.WrongKindError](err) || isA[*store.CorruptError](err) || isA[*store.ErasedError](err) ||
-		isA[*store.UnknownChainError](err) || isA[*store.NotFirstError](err) ||
-		isA[*store.UnknownTypeError](err) || isA[*store.TooManyTypesError](err) ||
-		isA[*store.StaleError](err) || isA[*store.UnknownRuleError](err) || isA[*store.UnknownRunError](err) ||
-		isA[*store.UnknownDeadLetterError](err) || isA[*store.UnknownScheduleError](err) ||
-		isA[*store.TooManyRulesError](err) || isA[*store.TooManySchedulesError](err) || isA[*store.QuotaError](err)
-}
-
-func isA[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
+	return cause.Has[*store.NotFoundError](err) || cause.Has[*store.ReplacedError](err) ||
+		cause.Has[*store.EpochBehindError](err) || cause.Has[*store.OutOfPlaceError](err) ||
+		cause.Has[*store.WrongKindError](err) || cause.Has[*store.CorruptError](err) || cause.Has[*store.ErasedError](err) ||
+		cause.Has[*store.UnknownChainError](err) || cause.Has[*store.NotFirstError](err) ||
+		cause.Has[*store.UnknownTypeError](err) || cause.Has[*store.TooManyTypesError](err) ||
+		cause.Has[*store.StaleError](err) || cause.Has[*store.UnknownRuleError](err) || cause.Has[*store.UnknownRunError](err) ||
+		cause.Has[*store.UnknownDeadLetterError](err) || cause.Has[*store.UnknownScheduleError](err) ||
+		cause.Has[*store.TooManyRulesError](err) || cause.Has[*store.TooManySchedulesError](err) || cause.Has[*store.QuotaError](err)
 }

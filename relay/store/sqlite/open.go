@@ -17,6 +17,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/cause"
 	"hearth/relay/durable"
 )
 
@@ -179,7 +180,7 @@ func inspect(path string) (exists bool, err error) {
 	}
 
 	if err := checkSchema(conn, path, have); err != nil {
-		if isA[*SchemaError](err) {
+		if cause.Has[*SchemaError](err) {
 			return true, err
 		}
 		return true, inspectError(path, err)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hearth/internal/cause"
 	"hearth/relay/store"
 )
 
@@ -134,7 +135,7 @@ func (s *Store) checkHeads(ctx context.Context, streams []streamRow) error {
 				err = s.corruption.record(&store.CorruptError{Ref: f.Ref, Seq: f.Head, Reason: reason})
 			}
 			switch {
-			case isA[*store.CorruptError](err):
+			case cause.Has[*store.CorruptError](err):
 				s.logger.Error("stream is corrupt: stop the relay and run hearth verify --repair", "space", f.Space, "stream", f.Name, "error", err)
 			case err != nil:
 				return err

@@ -14,6 +14,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/cause"
 	"hearth/relay/store"
 )
 
@@ -267,7 +268,7 @@ func (v *verification) nextStreams(conn *connection, last *streamEnd) (list []st
 		return list, false, err
 	}
 	for _, f := range list {
-		if byName, err := v.lookup(conn, f.Ref); err != nil && !isA[*store.NotFoundError](err) {
+		if byName, err := v.lookup(conn, f.Ref); err != nil && !cause.Has[*store.NotFoundError](err) {
 			return list, false, err
 		} else if byName.key != f.key && f.Space != "" {
 			v.addFault(fmt.Sprintf("Stream %q in space %q cannot be found by name.", f.Name, f.Space))

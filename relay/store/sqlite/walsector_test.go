@@ -10,6 +10,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/cause"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -120,7 +121,7 @@ func TestZeroedWALHeader(t *testing.T) {
 	wal := walImage{}.after(t, "CREATE TABLE t (v)").after(t, smallCommits...).wal
 	for _, size := range []int{walHeaderSize, sectorSize, 4096, len(wal)} {
 		clear(wal[:size])
-		if err := check(wal); !isA[*CorruptFileError](err) {
+		if err := check(wal); !cause.Has[*CorruptFileError](err) {
 			t.Errorf("%d zeroed bytes before commits: got %v, want corruption", size, err)
 		}
 	}

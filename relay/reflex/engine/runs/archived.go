@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 
+	"hearth/internal/cause"
 	"hearth/relay/store"
 )
 
@@ -70,7 +71,7 @@ func (p *Pool) cancelArchived(ctx context.Context, key ruleStream) {
 func (p *Pool) inBatches(ctx context.Context, key ruleStream, operation string, batch func() (more bool, err error)) error {
 	for stale := 0; ctx.Err() == nil; {
 		more, err := batch()
-		if isError[*store.StaleError](err) && stale < maxStale {
+		if cause.Has[*store.StaleError](err) && stale < maxStale {
 			stale++
 			continue
 		}

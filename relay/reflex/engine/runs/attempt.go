@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/cause"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
@@ -69,7 +70,7 @@ func (a *attempt) execute(ctx context.Context) {
 	if err != nil {
 		// After a conflict, other runs can still start. After other errors, such as a
 		// corrupt stream, they would fail too.
-		next, again = time.Time{}, isError[*store.StaleError](err) || errors.Is(err, errSuperseded) || errors.Is(err, errExpired)
+		next, again = time.Time{}, cause.Has[*store.StaleError](err) || errors.Is(err, errSuperseded) || errors.Is(err, errExpired)
 		a.pool.startFailed(a.queue, again)
 	}
 	a.pool.attemptDone(a, next, again)

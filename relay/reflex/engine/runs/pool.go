@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/cause"
 	"hearth/internal/wake"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
@@ -224,11 +225,6 @@ func (p *Pool) rule(ctx context.Context, key ruleStream) (rule *rules.Rule, arch
 
 // isPermanent reports whether a commit error cannot be cured by retrying.
 func isPermanent(err error) bool {
-	return errors.Is(err, errSuperseded) || errors.Is(err, store.ErrClosed) || isError[*store.StaleError](err) || isError[*store.UnknownRunError](err) ||
-		isError[*store.UnknownRuleError](err) || isError[*store.NotFoundError](err) || isError[*store.CorruptError](err)
-}
-
-func isError[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
+	return errors.Is(err, errSuperseded) || errors.Is(err, store.ErrClosed) || cause.Has[*store.StaleError](err) || cause.Has[*store.UnknownRunError](err) ||
+		cause.Has[*store.UnknownRuleError](err) || cause.Has[*store.NotFoundError](err) || cause.Has[*store.CorruptError](err)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/cause"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
@@ -59,7 +60,7 @@ func (p *Pool) renew(ctx context.Context, ref store.Ref, id string, epoch uint64
 		if err == nil {
 			return run.Lease.UTC(), nil
 		}
-		if stale == maxStale || !isError[*store.StaleError](err) {
+		if stale == maxStale || !cause.Has[*store.StaleError](err) {
 			return lease, err
 		}
 	}

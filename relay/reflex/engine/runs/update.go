@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"hearth/internal/cause"
 	"hearth/relay/store"
 )
 
@@ -22,7 +23,7 @@ func (p *Pool) update(
 ) (run store.RuleRun, earlier []byte, err error) {
 	for stale := 0; ; stale++ {
 		run, earlier, err = p.tryUpdate(ctx, ref, id, command, transition)
-		if stale == maxStale || !isError[*store.StaleError](err) {
+		if stale == maxStale || !cause.Has[*store.StaleError](err) {
 			return run, earlier, err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/cause"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"
@@ -85,7 +86,7 @@ func (p *Pool) assign(ctx context.Context, ref store.Ref, claim reflex.Claim) (*
 		conflict := false // another worker won or a run expired, and unlisted runs may remain
 		for i := range list {
 			work, err := p.lease(ctx, &list[i], claim)
-			if isError[*store.StaleError](err) || errors.Is(err, errExpired) {
+			if cause.Has[*store.StaleError](err) || errors.Is(err, errExpired) {
 				conflict = true
 				continue
 			}
