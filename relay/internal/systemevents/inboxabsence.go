@@ -6,12 +6,10 @@ import (
 	"slices"
 
 	"hearth/internal/cause"
+	"hearth/internal/scopekey"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
-
-// unscoped is the scope key of a rule without scope fields.
-const unscoped = "[]"
 
 // clearAbsences removes the alerts about an absence whose event has arrived since, and
 // reports whether there were any. After the event, the scope either has a deadline again or
@@ -55,7 +53,7 @@ func (b *Inbox) lookUpRun(ctx context.Context, a *inboxAlert) error {
 	run, err := b.store.RuleRun(ctx, store.Ref{Space: a.Space, Name: a.Stream}, a.RunID)
 	switch {
 	case cause.Has[*store.UnknownRunError](err): // pruned, or omitted from a backup
-		a.Scope = unscoped
+		a.Scope = scopekey.Unscoped
 	case cause.Has[*store.CorruptError](err): // the alert stays
 	case err != nil:
 		return err

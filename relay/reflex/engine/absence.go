@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/scopekey"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
@@ -79,8 +80,7 @@ func (h historyReader) initialStates(ctx context.Context, stream store.Stream, v
 		return nil, err
 	}
 	saved, err = h.streamTime(ctx, stream, saved)
-	const unscoped = "[]"
-	return latestMatches{unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
+	return latestMatches{scopekey.Unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
 }
 
 // absence returns the rule's pattern, or the zero value if it is of another kind.

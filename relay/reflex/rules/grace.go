@@ -1,6 +1,10 @@
 package rules
 
-import "time"
+import (
+	"time"
+
+	"hearth/internal/scopekey"
+)
 
 // Nothing can report while the relay is off. So a rule_due event that marks the end of a downtime
 // postpones the deadlines that have passed or are near.
@@ -20,9 +24,6 @@ const (
 	// forever.
 	maxGraces = 3
 )
-
-// unscoped is the scope key of a rule without scope fields.
-const unscoped = "[]"
 
 // dueLister is a [Memory] that can list deadlines. Other implementations get grace periods only
 // for rules without a scope.
@@ -57,7 +58,7 @@ func (v *evaluation) grantGrace() (err error) {
 		return nil
 	}
 
-	scopes := []string{unscoped}
+	scopes := []string{scopekey.Unscoped}
 	if lister, ok := v.memory.(dueLister); ok {
 		scopes, err = lister.AllDue(e.TS + GraceMargin.Microseconds())
 		if err != nil {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"hearth/internal/scopekey"
 )
 
 // maxScope limits a scope key in bytes. Clients control its content, and it is a database
@@ -17,7 +19,7 @@ const maxScope = 4 << 10
 func (r *Rule) scopeKey(e *Envelope) (string, error) {
 	fields := r.Scope.Fields
 	if len(fields) == 0 {
-		return "[]", nil
+		return scopekey.Unscoped, nil
 	}
 	text := make([]byte, 0, 64)
 	for i, name := range fields {
