@@ -78,13 +78,6 @@ type destination interface {
 	close()
 }
 
-// isBackupName reports whether name has the form of a backup file name. Such a name
-// cannot point outside the folder.
-func isBackupName(name string) bool {
-	_, ok := parseBackupName(name)
-	return ok
-}
-
 // unusedName returns a backup file name that does not exist yet. Only a guest has a prefix.
 func unusedName(ctx context.Context, d destination, prefix string, created time.Time, encrypted bool) (string, error) {
 	used, err := d.names(ctx)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 )
 
 // encode returns the content of the marker file.
@@ -78,25 +77,9 @@ func (m *marker) reconcile(sizes map[string]int64) {
 		encrypted := strings.HasSuffix(name, encryptedSuffix)
 		m.unrecorded = append(m.unrecorded, Kept{Name: name, Made: made, Bytes: size, Encrypted: encrypted, Incremental: hasList, Unrecorded: true})
 	}
-	slices.SortFunc(m.unrecorded, compareByName)
-}
-
-// compareByName orders backups by the time and number in their names.
-func compareByName(a, b Kept) int {
-	stemA, _, _ := strings.Cut(a.Name, ".")
-	stemB, _, _ := strings.Cut(b.Name, ".")
-	return cmp.Or(a.Made.Compare(b.Made), cmp.Compare(len(stemA), len(stemB)), cmp.Compare(a.Name, b.Name))
-}
-
-// parseBackupName returns the time in a backup's file name, and whether name has that form.
-func parseBackupName(name string) (made time.Time, ok bool) {
-	middle, hasPrefix := strings.CutPrefix(name, namePrefix)
-	middle = strings.TrimSuffix(middle, encryptedSuffix)
-	middle, hasSuffix := strings.CutSuffix(middle, nameSuffix)
-	stamp, number, _ := strings.Cut(middle, "-")
-	made, err := time.Parse(nameTimeLayout, stamp)
-	validMiddle := err == nil && strings.Trim(number, "0123456789") == ""
-	return made, hasPrefix && hasSuffix && validMiddle
+	slices.SortFunc(m.unrecorded, func(a, b Kept) int {
+		return cmp.Or(compareNames(a.Name, b.Name), cmp.Compare(a.Name, b.Name))
+	})
 }
 
 // hasBackups reports whether any file has the name of a backup.

@@ -88,16 +88,11 @@ func newerGuests(files map[string]int64, latest []Kept) []string {
 		since = max(since, k.Made.UTC().Format(nameTimeLayout))
 	}
 
-	// Without their suffixes, the names of one guest sort by time.
-	stem := func(name string) string {
-		return strings.TrimSuffix(strings.TrimSuffix(name, encryptedSuffix), nameSuffix)
-	}
-
 	newest := make(map[string]string)
 	for name := range files {
 		guest, rest, _ := strings.Cut(name, namePrefix)
 		isGuest := strings.HasPrefix(guest, guestPrefix) && isBackupName(namePrefix+rest)
-		if isGuest && rest >= since && stem(name) > stem(newest[guest]) {
+		if isGuest && rest >= since && compareNames(name, newest[guest]) > 0 {
 			newest[guest] = name
 		}
 	}
@@ -188,7 +183,7 @@ func choose(place string, sizes map[string]int64, markers []string, read func(na
 func (m marker) listed() (list []Kept) {
 	unrecorded := m.unrecorded
 	for _, e := range m.Backups {
-		for len(unrecorded) > 0 && compareByName(unrecorded[0], e.Kept) < 0 {
+		for len(unrecorded) > 0 && compareNames(unrecorded[0].Name, e.Name) < 0 {
 			list = append(list, unrecorded[0])
 			unrecorded = unrecorded[1:]
 		}
@@ -208,10 +203,12 @@ func needsName(place string, sizes map[string]int64, cause string) error {
 	if len(names) == 0 {
 		return fmt.Errorf("%s has no backups: check the path, and that its disk is mounted", place)
 	}
-	return fmt.Errorf("%s; add one of these names to %s: %s", cause, place, strings.Join(names[max(0, len(names)-maxNamed):], ", "))
-}
 
-// HasBackupSuffix reports whether a path or an address ends like the name of a backup.
-func HasBackupSuffix(name string) bool {
-	return strings.HasSuffix(strings.TrimSuffix(name, encryptedSuffix), nameSuffix)
+	// A guest's backup may be of a trial copy, so it displaces no other name.
+	slices.SortStableFunc(names, compareNames)
+	isGuest := func(name string) bool { return strings.HasPrefix(name, guestPrefix) }
+	guests := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !isGuest(name) })
+	names = slices.Concat(guests, slices.DeleteFunc(names, isGuest))
+
+	return fmt.Errorf("%s; add one of these names to %s: %s", cause, place, strings.Join(names[max(0, len(names)-maxNamed):], ", "))
 }

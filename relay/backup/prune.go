@@ -289,7 +289,7 @@ func (p *pruner) dropListed(ctx context.Context, m marker, unlisted map[string]b
 			lists = append(lists, e.Name+listSuffix)
 		}
 	}
-	slices.Sort(lists)
+	slices.SortFunc(lists, func(a, b string) int { return cmp.Or(compareNames(a, b), cmp.Compare(a, b)) })
 
 	for _, name := range slices.Backward(slices.Compact(lists)) {
 		if len(unlisted) == 0 {

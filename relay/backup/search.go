@@ -88,11 +88,11 @@ func backupFiles(path string) (files []string, err error) {
 
 	entries, err := os.ReadDir(path)
 	for _, e := range slices.Backward(entries) {
-		named := strings.HasSuffix(strings.TrimSuffix(e.Name(), encryptedSuffix), nameSuffix)
-		if named && !strings.HasPrefix(e.Name(), "._") { // macOS adds those
+		if HasBackupSuffix(e.Name()) && !strings.HasPrefix(e.Name(), "._") { // macOS adds those
 			files = append(files, filepath.Join(path, e.Name()))
 		}
 	}
+	slices.SortStableFunc(files, func(a, b string) int { return compareNames(filepath.Base(b), filepath.Base(a)) })
 
 	if _, blobsErr := os.Stat(filepath.Join(path, BlobsFolder)); err == nil && len(files) == 0 && blobsErr != nil {
 		err = errors.New("it has no backups: check that its disk is mounted")

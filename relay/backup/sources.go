@@ -147,10 +147,7 @@ func UnreadableSource(location string, err error) RepairSource {
 
 // sortSources sorts by the times in the names, newest first. Files without such a name are last.
 func sortSources(sources []RepairSource) {
-	stamp := func(s RepairSource) string {
-		_, rest, _ := strings.Cut(filepath.Base(s.Location), namePrefix)
-		rest, _, _ = strings.Cut(rest, nameSuffix)
-		return rest
-	}
-	slices.SortStableFunc(sources, func(a, b RepairSource) int { return strings.Compare(stamp(b), stamp(a)) })
+	slices.SortStableFunc(sources, func(a, b RepairSource) int {
+		return compareNames(filepath.Base(b.Location), filepath.Base(a.Location))
+	})
 }
