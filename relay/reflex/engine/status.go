@@ -114,6 +114,8 @@ func (e *Engine) Warn(ctx context.Context, ref store.Ref, rule string, seq uint6
 	return nil
 }
 
+var _ reflex.HealthReporter = (*Engine)(nil)
+
 // RuleHealth implements [reflex.HealthReporter].
 func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (health reflex.RuleHealth, err error) {
 	set, err := e.current(ctx, ref.Space)

@@ -31,6 +31,8 @@ type dueLister interface {
 	AllDue(at int64) (scopes []string, err error)
 }
 
+var _ dueLister = (*MapMemory)(nil)
+
 // HasGrace reports whether downtime postpones the rule's deadlines.
 func (r *Rule) HasGrace() bool {
 	switch p := r.When.Pattern.(type) {
