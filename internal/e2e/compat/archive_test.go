@@ -40,7 +40,8 @@ func TestReleaseReadsCurrentBackups(t *testing.T) {
 	released.run(t, "restore", backUp("--no-incremental"))
 }
 
-// The release restores a backup with a state rule, which it cannot evaluate, and its run.
+// The release restores a backup with a state rule and its run. Release 0.6 cannot evaluate the rule,
+// and holds the run.
 func TestReleaseRestoresStateRule(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFifthRelease(t)
@@ -56,8 +57,14 @@ then: {action: worker}`)
 	current.await(t, `"active": false`, 1, "runs", "list", "--json")
 	stop()
 
+	const ended = `"active": false`
+	fromRelease := ended
+	if !released.isAfterSixthRelease() {
+		fromRelease = `"held": true`
+	}
+
 	file := backUp(t, current)
-	for p, want := range map[*program]string{released: `"held": true`, current.on(t.TempDir()): `"active": false`} {
+	for p, want := range map[*program]string{released: fromRelease, current.on(t.TempDir()): ended} {
 		p.run(t, "restore", file)
 		p.run(t, "verify")
 		p.serve(t)

@@ -153,3 +153,39 @@ func TestReadingKeepsTheSchema(t *testing.T) {
 	}
 	released.run(t, "verify")
 }
+
+// A state that began under the release ends under the current program, and a disabled rule keeps its backlog.
+func TestReleasedState(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSixthRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	released.applyRule(t, `name: door
+streams: [house]
+when:
+  filter: {kind: on, types: [door]}
+  pattern: {kind: state, is: {kind: where, field: open, op: eq, value: true}, fire: both}
+then: {action: worker}`)
+	released.run(t, "publish", "house", `{"type":"door","open":true}`)
+	runs := released.await(t, `"active": true`, 1, "runs", "list", "--json")
+	released.run(t, "rules", "disable", "door")
+	released.run(t, "publish", "house", `{"type":"door","open":false}`)
+
+	const rule = `{"space": "default", "name": "door"}`
+	backlog := released.request(t, http.MethodPost, "/admin/rules/backlog", rule)
+	stop()
+
+	current.serve(t)
+	compareJSON(t, "runs list", runs, current.run(t, "runs", "list", "--json"))
+	compareJSON(t, "/admin/rules/backlog", backlog, current.request(t, http.MethodPost, "/admin/rules/backlog", rule))
+	current.run(t, "rules", "enable", "door")
+	current.await(t, `"active": false`, 1, "runs", "list", "--json")
+
+	// The released command uses the route that skips a backlog.
+	released.run(t, "rules", "disable", "door")
+	released.run(t, "publish", "house", `{"type":"door","open":true}`)
+	released.run(t, "rules", "enable", "door", "--from-now")
+	current.await(t, `"lag": 0`, 1, "rules", "list", "--json")
+	current.await(t, `"active": true`, 1, "runs", "list", "--json")
+}

@@ -6,10 +6,14 @@ import (
 	"testing"
 )
 
-// The releases sync a NAS's thumbnails and bin. One of two computers is upgraded.
+// Releases up to 0.6 sync a NAS's thumbnails and bin. One of two computers is upgraded.
 func TestSyncedNASDirectories(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFirstRelease(t)
+	if released.isAfterSixthRelease() {
+		t.Skip("this release leaves these directories on the NAS")
+	}
+
 	relay := current.on(t.TempDir())
 	relay.serve(t)
 

@@ -36,6 +36,10 @@ const (
 	// fifthRelease has no commands to append and read, and no scans, fetch records, saved backup
 	// failures or JavaScript epochs.
 	fifthRelease = "a303edc2"
+
+	// sixthRelease has no state rules, backlogs, cursor files, backup hashes, accepted identity or
+	// repair of the database.
+	sixthRelease = "31ff9eb0"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -121,6 +125,16 @@ func programsAfterFifthRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterSixthRelease is like programs, but skips the test for the first six releases.
+func programsAfterSixthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterSixthRelease() {
+		t.Skip("the first six releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -150,6 +164,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterSixthRelease() bool {
+	return p.isAfterFifthRelease() && filepath.Base(p.build) != sixthRelease
+}
 
 func (p *program) isAfterFifthRelease() bool {
 	return p.isAfterFourthRelease() && filepath.Base(p.build) != fifthRelease

@@ -3,6 +3,7 @@ package compat
 import (
 	"net/http"
 	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -92,4 +93,28 @@ func TestReleasedFetchRecords(t *testing.T) {
 	compareJSON(t, "streams list", stream, current.run(t, "streams", "list", "--json"))
 	current.serve(t)
 	compareJSON(t, "/admin/fetches", fetches, current.get(t, "/admin/fetches"))
+}
+
+// A job continues at the cursor that the other version has saved.
+func TestCursorFileAcrossVersions(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSixthRelease(t)
+	current.data = released.data
+	cursor := filepath.Join(t.TempDir(), "cursor")
+
+	wantOnly := func(p *program, entry string) {
+		t.Helper()
+		p.run(t, "append", "list", entry)
+		if got := p.run(t, "read", "list", "--cursor-file", cursor); got != entry+"\n" {
+			t.Errorf("got %q, want only %q", got, entry)
+		}
+	}
+
+	stop := released.serve(t)
+	wantOnly(released, "before the upgrade")
+	stop()
+
+	current.serve(t)
+	wantOnly(current, "after the upgrade")
+	wantOnly(released, "with the earlier command")
 }

@@ -1,0 +1,70 @@
+package compat
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hearth/internal/testutil/rottest"
+)
+
+// The current program knows which identity the release has accepted.
+func TestReleasedAcceptedIdentity(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSixthRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	stop()
+	check(t, os.Remove(filepath.Join(current.data, "identity.pem")))
+
+	current.serve(t)
+	current.await(t, "identity has changed", 1, "status")
+	released.run(t, "status", "--accept-identity")
+	current.await(t, `"identity_changed"`, 0, "status", "--json")
+}
+
+// The current program finds damage in a backup by the hash that the release has recorded.
+func TestReleasedBackupHashes(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSixthRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+
+	stop := released.serve(t)
+	released.run(t, "append", "list", "milk")
+	released.run(t, "backup", dir, "--every", "24h", "--keep", "5")
+	stop()
+
+	name := backupNames(folderSizes(t, dir))[0]
+	content := []byte(readFile(t, dir, name))
+	content[len(content)/2] ^= 1
+	writeFile(t, dir, name, string(content))
+
+	current.serve(t)
+	current.run(t, "append", "list", "bread")
+	current.run(t, "backup")
+	if list := current.run(t, "restore", dir, "--list"); !strings.Contains(list, "damaged") {
+		t.Errorf("the list marks no backup as damaged:\n%s", list)
+	}
+}
+
+// Both versions repair the release's database from the release's backup, and print the same JSON members.
+func TestRepairOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSixthRelease(t)
+
+	stop := released.serve(t)
+	released.run(t, "append", "list", "milk")
+	released.run(t, "backup")
+	stop()
+
+	check(t, rottest.FlipSegment(filepath.Join(released.data, "hearth.db"), "list", 1))
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+
+	repair := []string{"verify", "--repair", "--json"}
+	wantMembers(t, "verify --repair", released.run(t, repair...), current.run(t, repair...))
+	current.serve(t)
+	current.await(t, "milk\n", 1, "read", "list")
+}
