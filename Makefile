@@ -169,7 +169,7 @@ run: build manual ## Install build dependencies, build and start Hearth
 ifeq ($(EDITION),headless)
 	bin/hearth serve
 else ifneq ($(MAC),)
-	@scripts/bundle-macos.sh bin/hearth bin/manual bin/$(BUNDLE)
+	@packaging/bundle-macos.sh bin/hearth bin/manual bin/$(BUNDLE)
 	open bin/$(BUNDLE)
 else
 	@scripts/start.sh bin/hearth
@@ -232,7 +232,7 @@ lint: ## Check format, code, known vulnerabilities and scripts
 	@scripts/go-tool.sh mvdan.cc/gofumpt v0.12.0
 	@scripts/go-tool.sh github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
 	@scripts/go-tool.sh golang.org/x/vuln/cmd/govulncheck v1.9.0
-	shellcheck scripts/*.sh scripts/wine/*.sh packaging/p* assets/completion/*.bash .ci/run
+	shellcheck {scripts,bench,packaging,packaging/wine}/*.sh packaging/{postinst,postrm,prerm} assets/completion/*.bash .ci/run
 	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
 		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
 	.cache/bin/golangci-lint run
@@ -382,7 +382,7 @@ example-js: $(JS_MODULES) ## Serve the JavaScript example, a shopping list; need
 .PHONY: package-macos
 package-macos: $(if $(MAC),build manual) ## Build dist/Hearth.app; needs a Mac
 	@[[ -n "$(MAC)" ]] || { echo "The macOS window needs Apple's SDK: run make package-macos on a Mac." >&2; exit 1; }
-	scripts/bundle-macos.sh bin/hearth bin/manual dist/$(BUNDLE)
+	packaging/bundle-macos.sh bin/hearth bin/manual dist/$(BUNDLE)
 
 .PHONY: headless
 headless: $(HEADLESS:%=headless/%) ## Cross-compile the program without the window
@@ -399,15 +399,15 @@ $(HEADLESS:%=headless/%): headless/%:
 .PHONY: package
 package: build headless manual ## Build the Debian packages, also for ARM, and the archives in dist
 	@scripts/apt-install.sh $(PACKAGE_PACKAGES)
-	scripts/package.sh '$(VERSION)' $(HEADLESS)
+	packaging/package.sh '$(VERSION)' $(HEADLESS)
 
 .PHONY: package-test
 package-test: package ## Install the Debian packages in a clean Debian, use and remove them; needs root
 	@scripts/apt-install.sh $(PACKAGE_TEST_PACKAGES)
 	$(CHECK_PACKAGES) dist/hearth*.deb dist/hearth-*.tar.xz dist/hearth-*-headless-*
 	@mkdir -p .cache/package-test
-	@scripts/clean-debian.sh .cache/clean-debian.tar dist/hearth_*.deb
-	scripts/confine.sh scripts/package-test.sh dist/hearth_*.deb dist/hearth-headless_*_$$(dpkg --print-architecture).deb \
+	@packaging/clean-debian.sh .cache/clean-debian.tar dist/hearth_*.deb
+	scripts/confine.sh packaging/package-test.sh dist/hearth_*.deb dist/hearth-headless_*_$$(dpkg --print-architecture).deb \
 		dist/hearth-*-headless-linux-$$(go env GOARCH).tar.gz .cache/clean-debian.tar .cache/package-test
 
 .PHONY: test-arm
@@ -422,26 +422,26 @@ test-arm: headless/linux/amd64 headless/linux/arm64 headless/linux/arm ## Test b
 .PHONY: package-windows
 package-windows: headless/windows/amd64 manual ## Cross-build the Windows installer and zip in dist
 	@scripts/apt-install.sh $(MINGW_PACKAGE) nsis imagemagick zip
-	scripts/package-windows.sh bin/hearth-windows-amd64.exe '$(LDFLAGS)'
+	packaging/package-windows.sh bin/hearth-windows-amd64.exe '$(LDFLAGS)'
 
 .PHONY: test-windows
 test-windows: package-windows smoke-windows ## Install, use and uninstall the Windows package under Wine; needs root
 	@scripts/apt-install.sh xvfb openbox xdotool tesseract-ocr libgl1 libgl1-mesa-dri fonts-wine unzip
 	$(CHECK_PACKAGES) dist/hearth-$(VERSION)-windows-amd64.zip
 	@mkdir -p .cache/$@
-	$(WINE_TEST) scripts/wine/desktop.sh dist/hearth-*-setup.exe bin/hearth-linux-amd64 .cache/$@
+	$(WINE_TEST) packaging/wine/desktop.sh dist/hearth-*-setup.exe bin/hearth-linux-amd64 .cache/$@
 
 .PHONY: smoke-windows
 smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless Windows program under Wine; needs root
 	@scripts/apt-install.sh $(WINE_PACKAGES)
 	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./relay/durable ./relay/reflex/actions
-	$(WINE_TEST) scripts/wine/headless.sh bin/hearth-windows-amd64.exe bin/hearth-linux-amd64 .cache/$@
+	$(WINE_TEST) packaging/wine/headless.sh bin/hearth-windows-amd64.exe bin/hearth-linux-amd64 .cache/$@
 
 .PHONY: folders-windows
 folders-windows: ## Run the folder tests under Wine, or those that RUN matches; needs root
 	@scripts/apt-install.sh $(WINE_PACKAGES)
 	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./app/internal/foldersync ./app/internal/folderwatch
-	$(WINE_TEST) scripts/wine/folders.sh .cache/$@ -test.short -test.run '$(RUN)'
+	$(WINE_TEST) packaging/wine/folders.sh .cache/$@ -test.short -test.run '$(RUN)'
 
 # Each step has its own make, so that the steps run in order, also with -j.
 .PHONY: release-check
@@ -505,7 +505,7 @@ bench-page: $(JS_MODULES) ## Time the first screen of 10,000 photos on the page 
 bench-buckets: ## Benchmark off-site backups against restic, and blobs in a bucket; needs root; BENCH="-mb 100" scales it
 	@scripts/apt-install.sh restic age time iproute2
 	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
-	@weed=$$($(FIND_WEED)) && scripts/confine.sh scripts/bench-buckets.sh $(BENCH) .cache/bench/bin/hearth "$$weed" .cache/bench
+	@weed=$$($(FIND_WEED)) && scripts/confine.sh bench/buckets.sh $(BENCH) .cache/bench/bin/hearth "$$weed" .cache/bench
 
 .PHONY: bench-read
 bench-read: build ## Benchmark hearth read against sqlite3

@@ -60,7 +60,7 @@ func TestContainerFiles(t *testing.T) {
 	goVersion := regexp.MustCompile(`(?m)^go (\S+)`).FindStringSubmatch(readText(t, "../go.mod"))[1]
 	for name, want := range map[string]string{
 		"ARG":        "GO_IMAGE=golang:" + goVersion,
-		"RUN":        "scripts/container-root.sh bin/hearth",
+		"RUN":        "packaging/container-root.sh bin/hearth",
 		"COPY":       "--chown=" + c.User,
 		"USER":       c.User,
 		"ENV":        "HEARTH_DATA=" + c.instructions["VOLUME"],
@@ -86,7 +86,7 @@ func TestContainerFiles(t *testing.T) {
 func (c containerFiles) install(t *testing.T, root string) (program string) {
 	t.Helper()
 	const script = `program=$1 root=$2 user=$3; shift 3
-		../scripts/container-root.sh "$program" "$root"
+		../packaging/container-root.sh "$program" "$root"
 		ldd "$program" | grep -o '/[^ ]*' | xargs -r -I FILE install -D FILE "$root"FILE
 		for volume; do mkdir "$root${volume#*:}"; chown "$user" "$root${volume#*:}"; done`
 	args := append([]string{"-ec", script, "sh", headlessBinary(t), root, c.User}, c.Volumes...)

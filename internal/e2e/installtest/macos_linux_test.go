@@ -15,7 +15,7 @@ import (
 func TestMacBundle(t *testing.T) {
 	needtest.Program(t, "python3")
 	bundle := filepath.Join(t.TempDir(), "Hearth.app")
-	run(t, 0, nil, "scripts/bundle-macos.sh", program, newManual(t, "index.html"), bundle)
+	run(t, 0, nil, "packaging/bundle-macos.sh", program, newManual(t, "index.html"), bundle)
 	contents := bundle + "/Contents/"
 
 	var info struct {

@@ -8,7 +8,7 @@ installer=$(realpath "$1") linux=$(realpath "$2") folder=$(realpath "$3")
 name=$(scripts/app-info.sh Name) version=$(scripts/app-info.sh Version)
 manual=$(realpath bin/manual)
 windows_key='HKCU\Software\Microsoft\Windows\CurrentVersion'
-source scripts/wine/common.sh
+source packaging/wine/common.sh
 
 start_display() {
 	local number

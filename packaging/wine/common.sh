@@ -5,7 +5,7 @@
 # The test also sets cli, the Windows command-line program, and defines start_relay.
 cli='' relay=''
 
-sources=$(realpath scripts/wine)
+sources=$(realpath packaging/wine)
 url=http://127.0.0.1:2451
 limit=120 # seconds for any one command or condition
 

@@ -29,7 +29,7 @@ cp -R bin/manual "$files"
 (cd "$files" && find manual | LC_ALL=C sort -r | sed 's|/|\\|g') >"$files/manual-files.txt" # for the installer
 sed 's|@MANUAL@/|manual\\|' packaging/README.txt >"$files/README.txt"
 cp LICENSE "$files/LICENSE.txt"
-scripts/licenses.sh -tags migrated_fynedo ./app >"$files/THIRD-PARTY-LICENSES.txt"
+packaging/licenses.sh -tags migrated_fynedo ./app >"$files/THIRD-PARTY-LICENSES.txt"
 find "$files" -exec touch --date=@"$SOURCE_DATE_EPOCH" {} +
 
 rm -f "$dist"/hearth-*-setup.exe "$dist/$package.zip"

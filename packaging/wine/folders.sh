@@ -5,7 +5,7 @@
 set -Eeuo pipefail
 
 folder=$(realpath "$1") linux=unused
-source scripts/wine/common.sh
+source packaging/wine/common.sh
 
 unset DISPLAY
 setup

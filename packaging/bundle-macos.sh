@@ -12,7 +12,7 @@ sed "s/@NAME@/$(scripts/app-info.sh Name)/; s/@VERSION@/$(scripts/app-info.sh Ve
 	packaging/macos/Info.plist >"$contents/Info.plist"
 cp -R LICENSE assets/completion "$contents/Resources"
 cp -R "$2" "$contents/Resources/manual"
-GOOS=darwin CGO_ENABLED=1 scripts/licenses.sh -tags migrated_fynedo ./app >"$contents/Resources/THIRD-PARTY-LICENSES"
+GOOS=darwin CGO_ENABLED=1 packaging/licenses.sh -tags migrated_fynedo ./app >"$contents/Resources/THIRD-PARTY-LICENSES"
 
 # header TYPE LENGTH writes an ICNS header. The length is big-endian and includes the header.
 header() { printf '%s%b' "$1" "$(printf '%08x' "$2" | sed 's/../\\x&/g')"; }

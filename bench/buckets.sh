@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: bench-buckets.sh [-mb N] [-rounds N] [-only files|events] HEARTH WEED SCRATCH_DIR
+# Usage: buckets.sh [-mb N] [-rounds N] [-only files|events] HEARTH WEED SCRATCH_DIR
 # Benchmarks off-site backups beside restic, and content in a bucket beside the
 # local store. docs/performance.md describes the method. Run it under confine.sh.
 set -euo pipefail
@@ -25,7 +25,7 @@ done
 [[ $# == 3 && -x $1 && -x $2 ]] || fail "expected the programs hearth and weed, and a folder; install micromamba, or set HEARTH_WEED"
 [[ $(ip -oneline link show up | wc -l) == 1 ]] || fail 'this network namespace has more than loopback; use "make bench-buckets"'
 
-hearth=$(realpath "$1") weed=$(realpath "$2") scripts=$(realpath "$(dirname "$0")")
+hearth=$(realpath "$1") weed=$(realpath "$2") scripts=$(realpath "$(dirname "$0")/../scripts")
 scratch=$(mktemp --directory "$(realpath "$3")/buckets-XXXXXX")
 cd "$scratch"
 

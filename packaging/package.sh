@@ -90,7 +90,7 @@ debian() {
 	dpkg-deb -Zxz --root-owner-group --build "$root" "$dist" >/dev/null
 }
 
-scripts/licenses.sh -tags x11,migrated_fynedo ./app >"$scratch/licenses"
+packaging/licenses.sh -tags x11,migrated_fynedo ./app >"$scratch/licenses"
 
 name=hearth-$version-linux-$architecture
 desktop "$scratch/deb"
@@ -113,7 +113,7 @@ for target; do
 	copy 755 "bin/hearth-$system-$arch$exe" "$scratch/$name/hearth$exe"
 	cp -R bin/manual "$scratch/$name"
 	[[ $system == windows ]] || cp -R assets/completion "$scratch/$name"
-	CGO_ENABLED=0 GOOS=$system GOARCH=$arch scripts/licenses.sh -tags headless ./app >"$scratch/$name.licenses"
+	CGO_ENABLED=0 GOOS=$system GOARCH=$arch packaging/licenses.sh -tags headless ./app >"$scratch/$name.licenses"
 	add_docs "$scratch/$name" manual "$scratch/$name.licenses"
 	archive "$name" "$extension"
 

@@ -5,7 +5,7 @@
 set -Eeuo pipefail
 
 linux=$(realpath "$2") folder=$(realpath "$3")
-source scripts/wine/common.sh
+source packaging/wine/common.sh
 cli=$(realpath "$1")
 
 start_relay() {
