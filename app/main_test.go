@@ -20,9 +20,12 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
+	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/testhook"
 	"hearth/relay/console"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 // binDir is the temporary directory for the headless binary.
 var binDir string

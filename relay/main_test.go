@@ -4,6 +4,13 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"hearth/internal/testutil/fasttest"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

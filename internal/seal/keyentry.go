@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/argon2"
+
+	"hearth/internal/testutil/testhook"
 )
 
 // A lock is a key encrypted with a passphrase: magic, three KDF parameters, Unix time, salt,
@@ -47,6 +49,9 @@ func (p KDF) Validate() error {
 }
 
 func (p KDF) derive(passphrase string, salt []byte) []byte {
+	if testhook.DeriveKey != nil {
+		return testhook.DeriveKey(passphrase, salt, p.MemoryKiB, p.Passes, p.Lanes)
+	}
 	return argon2.IDKey([]byte(passphrase), salt, p.Passes, p.MemoryKiB, uint8(p.Lanes), KeySize)
 }
 

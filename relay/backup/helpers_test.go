@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
@@ -19,6 +20,8 @@ import (
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 

@@ -15,9 +15,15 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 type middleware func(w http.ResponseWriter, r *http.Request, next http.Handler)
 

@@ -15,7 +15,10 @@ import (
 	"hearth/relay/store/sqlite/sqlitetest"
 
 	"go.uber.org/goleak"
+	"hearth/internal/testutil/fasttest"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 // rapidChecks is below the default of 100, because each check commits dozens of times.
 // Use -rapid.checks for more.

@@ -22,6 +22,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 	"go.uber.org/goleak"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/relaytest"
@@ -31,6 +32,8 @@ import (
 	"hearth/relay/store/sqlite"
 	"hearth/relay/streamhttp"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 

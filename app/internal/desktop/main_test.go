@@ -5,8 +5,14 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/testhook"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 func init() { testhook.NoVerify = "true" }
 

@@ -4,7 +4,14 @@ import (
 	"flag"
 	"os"
 	"testing"
+
+	"hearth/internal/testutil/fasttest"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 func TestMain(m *testing.M) {
 	if err := os.Setenv("HEARTH_KEYRING", "off"); err != nil {

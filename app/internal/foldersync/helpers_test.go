@@ -21,11 +21,17 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"hearth/internal/admin"
+	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 func check(t *testing.T, err error) {
 	t.Helper()

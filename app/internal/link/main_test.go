@@ -19,8 +19,14 @@ import (
 	"hearth/internal/certs"
 	"hearth/internal/locate"
 	"hearth/internal/pairing"
+	"hearth/internal/testutil/fasttest"
 	"hearth/relay/console"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 

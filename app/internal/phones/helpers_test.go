@@ -19,10 +19,16 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/server"
 	"hearth/internal/admin"
+	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 const testPassphrase = "correct horse"
 

@@ -17,11 +17,17 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/recovery"
+	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
 
 const passphrase = "correct horse"
 

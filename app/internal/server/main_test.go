@@ -5,8 +5,11 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/testhook"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 func init() { testhook.NoVerify = "true" }
 

@@ -25,3 +25,10 @@ var MacOS atomic.Bool
 
 // RareChecks makes a relay without channels check for problems only hourly, for tests that simulate weeks.
 var RareChecks bool
+
+// DeriveKey replaces Argon2id unless it is nil. Only package fasttest sets it. It is a function
+// so that the linker cannot set it.
+var DeriveKey func(passphrase string, salt []byte, memoryKiB, passes, lanes uint32) []byte
+
+// BuildDatabase writes an empty database to path instead of build, unless it is nil.
+var BuildDatabase func(path string, build func(path string) error) error

@@ -11,11 +11,14 @@ import (
 	"github.com/coder/websocket"
 	"go.uber.org/goleak"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 

@@ -19,6 +19,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/relay/guard"
 	"hearth/relay/internal/outbox"
 	notifier "hearth/relay/notify"
@@ -28,6 +29,8 @@ import (
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 // helperArg, as the first argument, makes the test binary act as a rule's program.
 const helperArg = "act"

@@ -18,7 +18,10 @@ import (
 	"hearth/relay/store/sqlite/sqlitetest"
 
 	"go.uber.org/goleak"
+	"hearth/internal/testutil/fasttest"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 // rapidChecks is below the default of 100 because each check creates two stores and
 // commits dozens of times. The -rapid.checks flag overrides it.

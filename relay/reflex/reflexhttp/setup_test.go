@@ -17,10 +17,13 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 func init() { testhook.NoVerify = "true" }
 

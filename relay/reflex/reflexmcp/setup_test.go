@@ -24,7 +24,10 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"go.uber.org/goleak"
+	"hearth/internal/testutil/fasttest"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 

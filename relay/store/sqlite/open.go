@@ -18,6 +18,7 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/cause"
+	"hearth/internal/testutil/testhook"
 	"hearth/relay/durable"
 )
 
@@ -240,17 +241,13 @@ func create(path string) error {
 		}
 	}
 
-	conn, err := connect(temporary, sqlite.OpenReadWrite|sqlite.OpenCreate, writerPragmas)
+	var err error
+	if testhook.BuildDatabase == nil {
+		err = buildEmpty(temporary)
+	} else {
+		err = testhook.BuildDatabase(temporary, buildEmpty)
+	}
 	if err != nil {
-		return openError(path, err)
-	}
-
-	if err := initialize(conn); err != nil {
-		_ = conn.Close() // the first error is the cause
-		return openError(path, err)
-	}
-
-	if err := conn.Close(); err != nil {
 		return openError(path, err)
 	}
 
@@ -266,6 +263,20 @@ func create(path string) error {
 		return fmt.Errorf("creating %s: %w", path, err)
 	}
 	return nil
+}
+
+// buildEmpty writes a database without streams to a new file.
+func buildEmpty(path string) error {
+	conn, err := connect(path, sqlite.OpenReadWrite|sqlite.OpenCreate, writerPragmas)
+	if err != nil {
+		return err
+	}
+
+	if err := initialize(conn); err != nil {
+		_ = conn.Close() // the first error is the cause
+		return err
+	}
+	return conn.Close()
 }
 
 // initialize sets up a new, empty database.

@@ -25,7 +25,10 @@ import (
 	"hearth/relay/store/sqlite/sqlitetest"
 
 	"go.uber.org/goleak"
+	"hearth/internal/testutil/fasttest"
 )
+
+func init() { fasttest.CopyDatabases() }
 
 // rapidChecks is below the default of 100 because each check creates stores and commits
 // dozens of times. The -rapid.checks flag overrides it.

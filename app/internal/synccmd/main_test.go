@@ -1,0 +1,8 @@
+package synccmd
+
+import "hearth/internal/testutil/fasttest"
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}

@@ -1,0 +1,5 @@
+package browse
+
+import "hearth/internal/testutil/fasttest"
+
+func init() { fasttest.UseCheapKeys() }

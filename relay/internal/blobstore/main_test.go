@@ -1,0 +1,5 @@
+package blobstore_test
+
+import "hearth/internal/testutil/fasttest"
+
+func init() { fasttest.CopyDatabases() }

@@ -1,0 +1,5 @@
+package keyring
+
+import "hearth/internal/testutil/fasttest"
+
+func init() { fasttest.CopyDatabases() }

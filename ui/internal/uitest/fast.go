@@ -1,0 +1,8 @@
+package uitest
+
+import "hearth/internal/testutil/fasttest"
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
