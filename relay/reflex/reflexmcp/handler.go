@@ -63,6 +63,7 @@ type Call struct {
 type Handler struct {
 	options   Options
 	server    *mcp.Server
+	toolsOnce sync.Once // runs addTools
 	transport http.Handler
 	stateless http.Handler // serves requests that have no live session
 	watcher   *runWatcher
@@ -87,12 +88,17 @@ func New(o Options) *Handler {
 	})
 	h.watcher = newRunWatcher(h)
 	h.server.AddReceivingMiddleware(h.middleware)
-	for i := range tools {
-		h.server.AddTool(tools[i].describe(), h.toolHandler(&tools[i]))
-	}
 	h.server.AddResourceTemplate(runTemplate, h.readRun)
 	h.transport, h.stateless = h.newTransport(false), h.newTransport(true)
 	return h
+}
+
+// addTools gives the server its tools. Their schemas would take a fifth of a relay's start, so
+// this waits for the first request.
+func (h *Handler) addTools() {
+	for i := range tools {
+		h.server.AddTool(tools[i].describe(), h.toolHandler(&tools[i]))
+	}
 }
 
 func (h *Handler) newTransport(stateless bool) http.Handler {
@@ -121,6 +127,8 @@ func (h *Handler) Close(ctx context.Context) {
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &request{handler: h, w: w, r: r}
 	defer httpkit.Recover(x.handlePanic)
+
+	h.toolsOnce.Do(h.addTools)
 	if err := httpkit.Cause(r, x.serve()); err != nil && !errors.Is(err, context.Canceled) {
 		h.options.Refuse(w, r, err)
 	}
