@@ -8,6 +8,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/bucket/buckettest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -115,6 +116,7 @@ func TestRestoreWithLostBucket(t *testing.T) {
 }
 
 func TestRestoreBesideLiveBucket(t *testing.T) {
+	needtest.Long(t, "waits for an unreachable bucket")
 	t.Parallel()
 	for name, test := range map[string]struct {
 		deleted []string

@@ -21,6 +21,7 @@ import (
 
 // TestClockJumps checks each use of the wall clock against each kind of jump.
 func TestClockJumps(t *testing.T) {
+	needtest.Long(t, "tries each jump with each use of the clock")
 	uses := []struct {
 		name  string
 		check func(*clockTest)

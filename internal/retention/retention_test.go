@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"hearth/internal/testutil/needtest"
 )
 
 const (
@@ -122,6 +124,7 @@ func TestPausesKeepBoundedNumber(t *testing.T) {
 // A jump deletes nothing that was made under a right clock and that a right clock keeps. The backups
 // that it dates wrongly still reach a month back, and expire.
 func TestJumps(t *testing.T) {
+	needtest.Long(t, "simulates 55 jumps of the clock")
 	random := rand.New(rand.NewPCG(1, 2))
 	base := newShelf(Recommended).run(400, day)
 	for _, by := range []time.Duration{4 * day, 10 * day, 25 * day, 70 * day, year, 50 * year, -4 * day, -25 * day, -70 * day, -year, -56 * year} {

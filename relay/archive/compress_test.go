@@ -12,6 +12,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/archive"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -41,6 +42,7 @@ func randomBytes(size int) []byte {
 
 // The reader accepts what the writer compresses, however well or badly.
 func TestCompressionExtremes(t *testing.T) {
+	needtest.Long(t, "compresses the largest records")
 	inputs := [][]byte{make([]byte, maxBody-2), randomBytes(maxBody - 2), bytes.Repeat([]byte(`{"type":"tick"}`), 100_000)}
 	for size := 1500; size < 4500; size += 31 { // padding starts in this range
 		inputs = append(inputs, make([]byte, size))

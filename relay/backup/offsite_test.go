@@ -23,6 +23,7 @@ import (
 
 // A backup that stops at any request leaves a restorable bucket, and the next one resumes.
 func TestOffsiteInterrupted(t *testing.T) {
+	needtest.Long(t, "stops a backup at each request")
 	t.Parallel()
 	s := newSite(t, newProvider(t), 1)
 	old := s.put(100)
@@ -190,12 +191,10 @@ func TestOffsiteStaleListing(t *testing.T) {
 
 // Daily backups under a lock of 30 days succeed, and the bucket stops growing.
 func TestOffsiteRetentionLock(t *testing.T) {
+	needtest.Long(t, "makes a year of backups")
 	t.Parallel()
 	const lockDays = 30
-	days := 365
-	if testing.Short() {
-		days = 2 * lockDays
-	}
+	const days = 365
 
 	s := newSite(t, newProvider(t), 7)
 	s.locked(func() { s.lockDays = lockDays })

@@ -22,12 +22,14 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/recovery"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
 
 func TestGetFilesFromEachKindOfBackup(t *testing.T) {
+	needtest.Long(t, "makes each kind of backup")
 	h := newHome(t)
 	large := random(1, 3<<20)
 	notes := h.covered("notes", "My Notes", files{"a/b.txt": "old", "gone": "x", "empty": "", "large": large})

@@ -20,6 +20,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/browse"
 	"hearth/internal/seal"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 	"hearth/relay/internal/relaytest"
@@ -211,6 +212,7 @@ func TestScanSkipsSegmentsBeyondItsRange(t *testing.T) {
 }
 
 func TestScanLargeEntries(t *testing.T) {
+	needtest.Long(t, "scans entries of 13 MiB")
 	srv := relaytest.Start(t, t.TempDir())
 	large := []byte(`{"a":1,"b":"` + strings.Repeat("x", 13<<20) + ` end"}`) // in base64, it exceeds a response
 	srv.Append(t, "notes", 1, large, []byte("small"))

@@ -19,6 +19,7 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/admin"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -29,6 +30,7 @@ import (
 const timelines = "SELECT id FROM timeline ORDER BY seq"
 
 func TestRepairDatabase(t *testing.T) {
+	needtest.Long(t, "repairs many databases")
 	h := newHousehold(t)
 	t.Run("without loss", h.testWithoutLoss)
 	t.Run("cut", h.testCut)
