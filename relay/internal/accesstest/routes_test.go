@@ -87,12 +87,12 @@ func prefixed(prefix, words string) (list []string) {
 
 // declaredRoutes returns the keys of all route tables in the source, and the endpoints
 // that have no router.
-func declaredRoutes(f fixture) []string {
+func declaredRoutes(t *testing.T) []string {
 	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "POST /pair/short", "GET /device", "DELETE /device", "POST /problems", "DELETE /problems", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
 	list = append(list, operationRoutes()...)
 	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "consolehttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)
-	f.check(filepath.WalkDir("../..", func(path string, _ os.DirEntry, err error) error {
+	err := filepath.WalkDir("../..", func(path string, _ os.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
@@ -101,7 +101,10 @@ func declaredRoutes(f fixture) []string {
 			list = append(list, m[1]+" "+prefixes[filepath.Base(filepath.Dir(path))]+m[2])
 		}
 		return err
-	}))
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	return list
 }
 
@@ -141,7 +144,7 @@ func (f fixture) seedBlob() string {
 
 func TestRouteAccess(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{RequireKeys: true})
-	declared, listed := declaredRoutes(f), slices.Concat(slices.Collect(maps.Values(routes))...)
+	declared, listed := declaredRoutes(t), slices.Concat(slices.Collect(maps.Values(routes))...)
 	for _, route := range slices.Concat(declared, listed) {
 		if !slices.Contains(listed, route) || !slices.Contains(declared, route) {
 			t.Errorf("%s must be both served and listed with its access policy", route)

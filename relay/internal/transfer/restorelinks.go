@@ -64,14 +64,14 @@ func removeLinked(entry string) error {
 	return nil
 }
 
-// swapLinked is swapFile for a path that links to target.
+// swapLinked is SwapFile for a path that links to target.
 func swapLinked(path, target, aside string) error {
 	old := target + "." + filepath.Base(filepath.Dir(aside))
-	if err := swapFile(target+stagedSuffix, target, old); err != nil {
+	if err := SwapFile(target+stagedSuffix, target, old); err != nil {
 		return err
 	}
 
-	// swapFile does nothing if the disk is not mounted. The restore then stays pending.
+	// SwapFile does nothing if the disk is not mounted. The restore then stays pending.
 	if _, err := durable.Resolve(path); err != nil {
 		return err
 	}

@@ -103,7 +103,7 @@ func FinishRestore(dir string) (aside string, err error) {
 			if target, ok := linkedTarget(entry); ok {
 				err = swapLinked(path, target, old)
 			} else {
-				err = swapFile(entry, path, old)
+				err = SwapFile(entry, path, old)
 			}
 			if err != nil {
 				return "", err
@@ -142,9 +142,9 @@ func clearFetches(dir, ready string) error {
 	return appstate.Remove(filepath.Join(dir, datadir.FetchesFile))
 }
 
-// swapFile moves path to old, and replacement to path. While replacement exists, the file
+// SwapFile moves path to old, and replacement to path. While replacement exists, the file
 // at path is the old one.
-func swapFile(replacement, path, old string) error {
+func SwapFile(replacement, path, old string) error {
 	if _, err := os.Lstat(replacement); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

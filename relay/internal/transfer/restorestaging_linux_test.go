@@ -1,4 +1,4 @@
-package transfer
+package transfer_test
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/internal/transfer"
 )
 
 // The new database moves in only after the removal of the old one and its WAL is durable.
@@ -35,7 +36,7 @@ func TestSwapStopsAtFailedSync(t *testing.T) {
 		}
 	}
 
-	err := swapFile(replacement, path, filepath.Join(t.TempDir(), "hearth.db"))
+	err := transfer.SwapFile(replacement, path, filepath.Join(t.TempDir(), "hearth.db"))
 	if !errors.Is(err, syscall.EIO) {
 		t.Errorf("got %v, want EIO", err)
 	}

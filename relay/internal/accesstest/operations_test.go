@@ -1,20 +1,28 @@
-package reflexhttp
+package accesstest
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/reflex/reflexhttp"
 )
 
-// Every route has an operation, and every operation has a route.
+// Every route of reflexr.v1 has an operation in the OpenAPI document, and every operation has a route.
 func TestOperationsAreRoutes(t *testing.T) {
-	served := slices.Collect(maps.Keys(routes))
+	const prefix = " /reflex/v1"
+	var served []string
+	for _, route := range declaredRoutes(t) {
+		if strings.Contains(route, prefix) {
+			served = append(served, strings.Replace(route, prefix, " ", 1))
+		}
+	}
+
 	var described []string
 	ids := make(map[string]bool)
-	for _, o := range Operations() {
+	for _, o := range reflexhttp.Operations() {
 		described = append(described, o.Method+" "+o.Path)
 		if ids[o.ID] {
 			t.Errorf("two operations have the id %s", o.ID)
