@@ -166,6 +166,10 @@ linters:
         everywhere:
           list-mode: lax
           deny: [{pkg: io/ioutil$}, {pkg: math/rand$}, {pkg: github.com/stretchr/testify}]
+        cheap-keys-only-in-tests:
+          list-mode: lax
+          files: ["!$test", "!**/uitest/**"]
+          deny: [{pkg: hearth/internal/testutil/fasttest}]
         fyne-only-in-ui:
           list-mode: lax
           files: ["!${config-path}/ui/**"]
@@ -276,7 +280,7 @@ linters:
         path: ^ui/internal/widgets/recover(draw)?\.go$|_test\.go$
         text: Use the panic-safe
       - linters: [forbidigo]
-        path: ^(app|bench|internal/manual/generate|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate)/|_test\.go$
+        path: ^(app|bench|internal/manual/generate|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate|scripts/internal/typecheck)/|_test\.go$
         text: Only the program
       # A test of compatibility skips the releases that lack its feature.
       - linters: [forbidigo]
