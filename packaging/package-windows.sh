@@ -21,8 +21,8 @@ convert "$(scripts/app-info.sh Icon)" -define icon:auto-resize=256,64,48,32,24,1
 sed "s/@NAME@/$name/; s/@VERSION@/$version/; s/@NUMBERS@/${numbers//./,}/" packaging/windows/resources.rc >"$scratch/resources.rc"
 x86_64-w64-mingw32-windres --include-dir "$scratch" "$scratch/resources.rc" "$scratch/resources.o"
 
-echo "Building the Windows window. The first build takes about 12 minutes of CPU time."
-go build -trimpath -buildvcs=false -tags migrated_fynedo -o "$files/hearth-desktop.exe" \
+echo "Building the Windows window. The first build takes a few minutes."
+go build -tags migrated_fynedo -o "$files/hearth-desktop.exe" \
 	-ldflags "$2 -H windowsgui -extldflags $scratch/resources.o" ./app
 cp "$1" "$files/hearth.exe"
 cp -R bin/manual "$files"

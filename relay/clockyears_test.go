@@ -66,6 +66,7 @@ func (c *clockTest) nightlyBackups() {
 // TestYearsOfBackups takes a relay through 20 months of nightly backups, with a burst of manual
 // ones, a clock that is wrong for days, and a long pause.
 func TestYearsOfBackups(t *testing.T) {
+	needtest.NoRace(t, "heavy work in one goroutine")
 	needtest.Long(t, "makes 440 backups")
 
 	withClock(t, func(c *clockTest) {

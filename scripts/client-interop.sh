@@ -21,5 +21,5 @@ cargo build --quiet --release --locked --manifest-path "$package/device/Cargo.to
 js=$PWD/relay/client/js
 [[ -d $js/dist ]] && scripts/check-node.sh || js=
 
-NO_PROXY='*' go test -trimpath -vet=off -count 1 "$package" "$@" -args -hearth "$(realpath "$hearth")" \
+NO_PROXY='*' go test -vet=off -count 1 "$package" "$@" -args -hearth "$(realpath "$hearth")" \
 	-peer "$PWD/.cache/bench/bin/efema-server" -device "$CARGO_TARGET_DIR/release/rust-device" -js "$js"

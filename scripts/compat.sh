@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
-# Usage: compat.sh APIDIFF TAGS COMMIT...
+# Usage: compat.sh TAGS CGO_ENABLED COMMIT...
 # Checks the working tree against each released COMMIT: the Go API of every
 # importable package under the build tags TAGS, then the tests in internal/e2e/compat.
+# CGO_ENABLED applies to the current program: 0 is as it ships, and the default needs no second compilation.
 # Without Node it skips the JavaScript client, or fails if CI is true.
 set -euo pipefail
 
-tool=$(realpath "$1")
-tags=$2
+tags=$1
+cgo=$2
 commits=("${@:3}")
 current=$PWD/.cache/compat/current
 js=relay/client/js
-export GOFLAGS="-trimpath -buildvcs=false"
+
+scripts/go-tool.sh golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
+tool=$(realpath .cache/bin/apidiff)
 
 # All clones share the builds of the releases. The tool's path names its version and that of Go.
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/releases-$(cksum <<<"$tool $tags" | cut -d ' ' -f 1)
@@ -32,7 +35,7 @@ build() {
 
 	mkdir -p "$1"
 	CGO_ENABLED=$2 go build -tags headless -ldflags '-s -w' -o "$1/" "${programs[@]}"
-	GOFLAGS="$GOFLAGS -tags=$tags" apidiff -m -w "$1/api" hearth
+	GOFLAGS="${GOFLAGS:-} -tags=$tags" apidiff -m -w "$1/api" hearth
 }
 
 # build_release COMMIT builds a release into the cache, unless it is already there.
@@ -59,7 +62,7 @@ bundle() {
 	mv "$2/client.$$" "$2/client.mjs"
 }
 
-# bundle_current works on a copy, because make lint may install packages in the tree at the same time.
+# bundle_current works on a copy, so that the tree keeps its packages for development.
 bundle_current() {
 	mkdir "$source/js"
 	cp -R "$js"/{src,.npmrc,package.json,package-lock.json,tsconfig.json} "$source/js"
@@ -88,8 +91,8 @@ else
 	echo "Skipping the test of the JavaScript client's store."
 fi
 
-build "$current" 0
-CGO_ENABLED=0 go test -c -vet=off -o "$current/compat.test" ./internal/e2e/compat
+build "$current" "$cgo"
+go test -c -vet=off -o "$current/compat.test" ./internal/e2e/compat
 
 for commit in "${commits[@]}"; do
 	build_release "$commit"

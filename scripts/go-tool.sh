@@ -12,8 +12,7 @@ directory=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/$name-$version-$(go env G
 
 if [[ ! -x $directory/$name ]]; then
 	echo "Building $name $version"
-	# Without cgo the tool needs no compiler and no headers.
-	GOBIN=$directory GOFLAGS='' CGO_ENABLED=0 go install "$package@$version"
+	GOBIN=$directory go install "$package@$version"
 fi
 mkdir -p .cache/bin
 ln -sf "$directory/$name" .cache/bin/

@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Usage: test-deps.sh LINK
+# Usage: test-deps.sh LINK PYTHON
 # Provides the programs that make test-all needs, and starts or enables no service.
 #
 # Debian enables a server when its package is installed. So the servers are only unpacked,
 # into the user's cache, and LINK points to a folder of scripts that run them from there.
+# PYTHON points to a virtual environment with the Python clients.
 set -euo pipefail
 
-link=$1
+link=$1 python=$2
 
 # Python, disks, namespaces, a display, a browser, WebDAV clients and shells.
 tools=(python3 python3-venv git curl jq exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip
 	imagemagick tesseract-ocr libgl1-mesa-dri fonts-dejavu-core dbus-daemon chromium libnss3-tools litmus rclone zsh fish)
 servers=(avahi-daemon avahi-utils mosquitto mosquitto-clients nginx prometheus-alertmanager)
+requirements=(zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1 zstandard==0.26.0)
 programs=(avahi-daemon avahi-browse mosquitto mosquitto_pub mosquitto_sub nginx prometheus-alertmanager)
 
 # Chromium depends on a session bus. Debian's default one brings systemd and the system bus.
@@ -19,10 +21,12 @@ if [[ ! -e /usr/lib/systemd/user/dbus.socket ]]; then
 	tools+=(dbus-x11)
 fi
 
-if ! command -v apt-get >/dev/null; then
-	exec "${0%/*}/apt-install.sh" "${tools[@]}" "${servers[@]}" # only names them
-fi
 "${0%/*}/apt-install.sh" "${tools[@]}"
+"${0%/*}/python-venv.sh" "$python" "${requirements[@]}"
+
+if ! command -v apt-get >/dev/null; then
+	exec "${0%/*}/apt-install.sh" "${servers[@]}" # only names them
+fi
 
 # unpack DIR unpacks the servers and their dependencies, except those that are installed.
 unpack() {

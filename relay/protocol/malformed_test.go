@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/alloctest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/protocol"
 )
 
@@ -27,6 +28,7 @@ func appendHugeHead(start []byte, major byte) []byte {
 
 // Worst-case bodies do not allocate in proportion to their actual or declared size.
 func TestDecodeBatchAllocationLimit(t *testing.T) {
+	needtest.NoRace(t, "heavy work in one goroutine")
 	// A complete batch followed by an unknown key. Each case supplies its value.
 	unknown := func() []byte { return []byte{0xa3, 0x00, 0x01, 0x01, 0x81, 0x41, 'x', 0x18, 99} }
 	open := func() []byte { return []byte{0xbf, 0x00, 0x01, 0x01, 0x81, 0x41, 'x'} }

@@ -106,7 +106,6 @@ func TestAppGuide(t *testing.T) {
 		strings.TrimSpace(commands[2]) + " && exit 1\n" + commands[3] // the old version must fail
 	shell := apptest.CommandIn(network, "sh", "-ec", script, "sh", r.blocks("go")[0])
 	shell.Dir = clone
-	shell.Env = append(os.Environ(), "GOFLAGS=-trimpath") // shares the build cache
 	out, err := shell.CombinedOutput()
 	for _, want := range append(r.blocks("text"), "requires a newer version") {
 		if err != nil || !strings.Contains(string(out), want) {

@@ -1,7 +1,7 @@
 // Package needtest skips a test that lacks a program, a right or the time to run.
 //
 // Tests skip through this package, so that CI cannot lose a test silently: there, the full
-// suite fails instead of skipping. The exceptions are [Target], [Platform], and the tests in
+// suite fails instead of skipping. The exceptions are [Target], [Platform], [NoRace], and the tests in
 // internal/e2e/compat that skip a release without their feature.
 package needtest
 
@@ -33,6 +33,14 @@ func Long(t testing.TB, reason string) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("skipped with -short: " + reason)
+	}
+}
+
+// NoRace skips the test under the race detector, for the given reason. "make test-long" runs it.
+func NoRace(t testing.TB, reason string) {
+	t.Helper()
+	if raceEnabled {
+		t.Skip("skipped with -race: " + reason)
 	}
 }
 

@@ -44,6 +44,7 @@ func (h *household) checkOldOrRepaired(t *testing.T, dir string, damaged []byte)
 // The process is killed, or finds the disk full from then on, at each call that changes a folder
 // or syncs, and at a sample of the writes to the database. Outside a soak, only the renames are complete.
 func TestRepairInterruptedAtEachStep(t *testing.T) {
+	needtest.NoRace(t, "heavy work in one goroutine")
 	needtest.Long(t, "slow")
 	needtest.Program(t, "strace")
 	self, err := os.Executable()

@@ -61,6 +61,7 @@ type pageUse struct {
 }
 
 func TestRepairEachPage(t *testing.T) {
+	needtest.NoRace(t, "heavy work in one goroutine")
 	needtest.Long(t, "slow")
 	h := newHousehold(t)
 	s := pageSweep{household: h, entries: entriesIn(t, h.dir), active: rows(t, h.dir, active), kept: rows(t, h.dir, kept), pages: make(map[int]pageUse)}

@@ -46,6 +46,7 @@ func TestManyFollowers(t *testing.T) {
 
 // A follower costs kilobytes, and holds no buffer while it is idle.
 func TestIdleFollowerMemory(t *testing.T) {
+	needtest.NoRace(t, "sync.Pool drops items at random")
 	inBubble(t, func(b *bubble) {
 		const followers = 300
 		allocated := alloctest.Bytes(func() {

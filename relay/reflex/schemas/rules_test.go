@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/reflex/rules"
 )
 
@@ -40,6 +41,7 @@ var semanticErrors = []string{"pattern", "expression", "cron", "timezone", "dura
 // The parser and the schema agree on every single mutation of a valid document, except
 // for semantic errors.
 func TestRuleSchemasAgreeWithParser(t *testing.T) {
+	needtest.NoRace(t, "heavy work in one goroutine")
 	for _, test := range []struct {
 		file string
 		good []string

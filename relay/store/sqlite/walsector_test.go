@@ -59,6 +59,7 @@ func walChecker(t *testing.T) func(wal []byte) error {
 // A power cut leaves old data in some sectors of the last commit. Here, every overwritten
 // frame has a commit mark.
 func TestPowerCutAtEverySector(t *testing.T) {
+	needtest.NoRace(t, "heavy work in one goroutine")
 	needtest.Long(t, "checks thousands of WAL files")
 	const largeCommit = "INSERT INTO t VALUES (zeroblob(66 * 4096))"
 	check := walChecker(t)

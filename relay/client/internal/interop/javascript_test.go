@@ -40,7 +40,7 @@ func jsDevice(ctx context.Context, o client.Options, c command) ([]entry, time.D
 // Each client creates a stream, to which all write and which all read. Go and Rust compress, and
 // raise the epoch to 1, which JavaScript must follow.
 func TestJavaScriptSharesStreams(t *testing.T) {
-	needtest.Target(t, "test-js", *jsPackage)
+	needtest.Target(t, "test-node", *jsPackage)
 	names := []string{"javascript", "go"}
 	if *deviceProgram != "" {
 		names = append(names, "rust")
@@ -72,7 +72,7 @@ func TestJavaScriptSharesStreams(t *testing.T) {
 
 // JavaScript writes larger items than Go does.
 func TestGoReadsLargestJavaScriptItem(t *testing.T) {
-	needtest.Target(t, "test-js", *jsPackage)
+	needtest.Target(t, "test-node", *jsPackage)
 	const maxItem = 16_000_000 // MAX_ITEM in the JavaScript client
 	items := []string{"before", strings.Repeat("x", maxItem), "after"}
 	t.Setenv("EFEMA_MAX_ENTRY", "16MiB") // efema-server's default is 8 MiB
@@ -86,7 +86,7 @@ func TestGoReadsLargestJavaScriptItem(t *testing.T) {
 }
 
 func TestJavaScriptJoinsWithChangedPassphrase(t *testing.T) {
-	needtest.Target(t, "test-js", *jsPackage)
+	needtest.Target(t, "test-node", *jsPackage)
 	eachRelay(t, func(t *testing.T, r relay) {
 		creator := r.options(t, "notes", "old words")
 		device(goDevice).must(t, creator, command{push: []string{"note"}, group: 1})

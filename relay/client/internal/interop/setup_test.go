@@ -1,5 +1,5 @@
 // Package interop runs the Go client beside the Rust and JavaScript clients, against Hearth and
-// efema-server. "make interop", "make test-js" and "make bench-client" build the programs and pass their paths.
+// efema-server. "make interop", "make test-node" and "make bench-client" build the programs and pass their paths.
 package interop
 
 import (

@@ -175,7 +175,7 @@ func (d *todoDevice) step(random *rand.Rand, released uint32) {
 // updates. Every item arrives once, in its device's order, and in the format of its epoch.
 // The devices then go through restores.
 func TestGoAndJavaScriptSurviveUpdates(t *testing.T) {
-	needtest.Target(t, "test-js", *jsPackage)
+	needtest.Target(t, "test-node", *jsPackage)
 	converted := make(map[string]int)
 	for seed := range *updateSeeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
