@@ -372,7 +372,15 @@ server() {
 	ok "the headless package serves the existing data, also after an upgrade"
 
 	apt_install /root/hearth.deb
+	inside systemctl --quiet is-active hearth || fail "a swap with apt leaves the unit stopped"
+	inside dpkg --install /root/headless.deb >/dev/null
+	inside systemctl --quiet is-active hearth || fail "a swap with dpkg leaves the unit stopped"
+	inside systemctl stop hearth
+	inside dpkg --install /root/hearth.deb >/dev/null
 	apt_install /root/headless.deb
+	! inside systemctl --quiet is-active hearth || fail "a swap starts a unit that was stopped"
+	ok "a swap starts the unit again only if it was running"
+
 	inside dpkg --purge hearth >/dev/null
 	inside systemctl --quiet is-enabled hearth || fail "purging the replaced package disabled the unit"
 	ok "each package replaces the other, and the unit stays enabled"
