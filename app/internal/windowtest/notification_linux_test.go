@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/godbus/dbus/v5"
@@ -12,13 +13,16 @@ import (
 	"hearth/app/internal/apptest"
 )
 
-// clickNotifications runs a notification service whose user clicks every notification at once.
+// clickNotifications runs a notification service without markup, whose user clicks every notification at once.
 func clickNotifications(t *testing.T, conn *dbus.Conn) {
 	t.Helper()
 	const name, path, id = "org.freedesktop.Notifications", "/org/freedesktop/Notifications", uint32(7)
 	exportErr := conn.ExportMethodTable(map[string]any{
 		"GetCapabilities": func() ([]string, *dbus.Error) { return []string{"actions"}, nil },
-		"Notify": func(_ string, _ uint32, _, _, _ string, actions []string, _ map[string]dbus.Variant, _ int32) (uint32, *dbus.Error) {
+		"Notify": func(_ string, _ uint32, _, _, body string, actions []string, _ map[string]dbus.Variant, _ int32) (uint32, *dbus.Error) {
+			if strings.Contains(body, "&amp;") {
+				t.Errorf("the body %q is escaped", body)
+			}
 			if slices.Contains(actions, "default") {
 				conn.Emit(path, name+".ActionInvoked", id, "default")
 			}
@@ -44,7 +48,7 @@ func TestAlertOpensMaximizedWindow(t *testing.T) {
 
 	rule := filepath.Join(t.TempDir(), "rule.yaml")
 	if err := os.WriteFile(rule, []byte(`{name: bell, streams: [house], start: beginning, when: {filter: {kind: on, types: [bell]}},
-  then: {action: notify, params: {title: Someone is at the door, text: The front door.}}}`), 0o600); err != nil {
+  then: {action: notify, params: {title: Someone is at the door, text: Tom & Ann are at the front door.}}}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	p.desktop.run(t, p.path, "rules", "apply", rule, "--data", p.data)

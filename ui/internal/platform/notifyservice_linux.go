@@ -3,6 +3,7 @@ package platform
 import (
 	"context"
 	"errors"
+	"html"
 	"slices"
 	"sync"
 	"time"
@@ -64,10 +65,15 @@ func (n *notifier) send(ctx context.Context, app string, message *fyne.Notificat
 		actions = []string{"default", "Open"}
 	}
 
+	body := message.Content
+	if err == nil && !slices.Contains(capabilities, "body-markup") {
+		body = html.UnescapeString(body) // undoes escape.Notification
+	}
+
 	const replacesNone, neverExpires = uint32(0), int32(0)
 	sent := notification{onClick: onClick}
 	err = service.CallWithContext(ctx, notifyName+".Notify", 0,
-		app, replacesNone, app, message.Title, message.Content, actions, map[string]dbus.Variant{}, neverExpires).Store(&sent.id)
+		app, replacesNone, app, message.Title, body, actions, map[string]dbus.Variant{}, neverExpires).Store(&sent.id)
 	if err != nil {
 		return err
 	}
