@@ -12,8 +12,11 @@ var (
 	// thumbnailDirs describe the files beside them, and are deleted with their parent.
 	thumbnailDirs = []string{"@eaDir", ".@__thumb", ".@__desc", ".@__qini"}
 
-	// binDirs are bins, snapshots and unfinished transfers. They can hold the last copy of a file.
-	binDirs = []string{"#recycle", "#snapshot", ".SynologyWorkingDirectory", "@Recycle", "@Recently-Snapshot", ".@upload_cache"}
+	// binDirs are bins, snapshots, unfinished transfers and the data of services. They can hold the last copy of a file.
+	binDirs = []string{
+		"#recycle", "#snapshot", ".SynologyWorkingDirectory", "@Recycle", "@Recently-Snapshot", ".@upload_cache",
+		"@sharebin", ".streams", ".Qsync", ".qsync", ".qsync_sn", ".@qsys", ".digest", // release 0.7 syncs these too
+	}
 )
 
 // These kinds of [errIgnored] exclude such a directory and its contents.

@@ -42,6 +42,11 @@ func TestNASNames(t *testing.T) {
 		{"", "#snapshot/GMT/f", errIgnored},
 		{"", "@Recently-Snapshot/GMT/f", errIgnored},
 		{"", "home/@Recycle/f", errIgnored},
+		{"", ".streams/1A/:Zone.Identifier:$DATA", errBin},
+		{"", ".Qsync/f", errBin},
+		{"", "d/.@qsys/f", errBin},
+		{"", "@sharebin/f", errBin},
+		{"!.streams", ".streams/f", nil},
 		{"", "#recycle", nil}, // a file
 		{"", "#recycled/f", nil},
 		{"#recycle", nasBinned, errIgnored},
@@ -64,7 +69,7 @@ func TestOnlyThumbnailsAreDeletedWithDirectory(t *testing.T) {
 		laptop, nas := w.pair(files{nasPhoto: "photo", "Trip/d/f": "0", "home/f": "0", "odd/f": "0", "raw/f": "0"})
 		kept := files{
 			localIgnoreName: "@eaDir\n*.cr2", nasBinned: "1", "home/@Recycle/f": "1", "odd/@eaDir/#recycle/f": "1",
-			"raw/a.cr2": "1", "raw/@eaDir/a.cr2/T.jpg": "1",
+			"home/.streams/f": "1", "raw/a.cr2": "1", "raw/@eaDir/a.cr2/T.jpg": "1",
 		}
 		nas.apply(kept)
 		nas.apply(files{nasThumbnail: "1", "Trip/d/.@__thumb/f": "1", "Trip/.DS_Store": "1"})
