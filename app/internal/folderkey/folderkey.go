@@ -3,6 +3,7 @@
 package folderkey
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -23,6 +24,10 @@ const (
 	service  = "Hearth synced folder"
 	fileName = "key"
 
+	// accountFile holds the keyring's account for the key: the path of the state directory when the
+	// key was saved. A data folder that was moved or copied finds the key by it.
+	accountFile = "keyring-account"
+
 	// A locked keyring blocks until the user answers its prompt. Only reading is worth the wait.
 	readTimeout  = 30 * time.Second
 	writeTimeout = 5 * time.Second
@@ -36,11 +41,7 @@ var ErrNoKey = errors.New("cannot read the folder's key")
 func Load(ctx context.Context, state string) ([]byte, error) {
 	key, err := durable.ReadFile(filepath.Join(state, fileName))
 	if errors.Is(err, fs.ErrNotExist) {
-		var text string
-		text, err = callKeyring(ctx, readTimeout, state, func(account string) (string, error) { return keyring.Get(service, account) })
-		if err == nil {
-			key, err = hex.DecodeString(text)
-		}
+		key, err = loadFromKeyring(ctx, state)
 	}
 	if err == nil && len(key) == 0 {
 		err = errors.New("it is empty")
@@ -51,15 +52,42 @@ func Load(ctx context.Context, state string) ([]byte, error) {
 	return key, nil
 }
 
+func loadFromKeyring(ctx context.Context, state string) ([]byte, error) {
+	account, err := filepath.Abs(state)
+	if err != nil {
+		return nil, err
+	}
+	recorded, _ := os.ReadFile(filepath.Join(state, accountFile)) // releases up to 0.7 record none
+	text, err := callKeyring(ctx, readTimeout, cmp.Or(string(recorded), account), func(account string) (string, error) {
+		return keyring.Get(service, account)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	key, err := hex.DecodeString(text)
+	if err == nil && string(recorded) != account {
+		_ = saveToKeyring(ctx, state, key) // the next call tries again
+	}
+	return key, err
+}
+
+func saveToKeyring(ctx context.Context, state string, key []byte) error {
+	account, err := callKeyring(ctx, writeTimeout, state, func(account string) (string, error) {
+		return account, keyring.Set(service, account, hex.EncodeToString(key))
+	})
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(state, accountFile), []byte(account))
+}
+
 // Save stores a key. A folder that has a key file keeps it, because it may also be synced
 // without a desktop session.
 func Save(ctx context.Context, state string, key []byte) error {
 	file := filepath.Join(state, fileName)
 	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-		set := func(account string) (string, error) {
-			return "", keyring.Set(service, account, hex.EncodeToString(key))
-		}
-		if _, err := callKeyring(ctx, writeTimeout, state, set); err == nil {
+		if err := saveToKeyring(ctx, state, key); err == nil {
 			return nil
 		}
 	}

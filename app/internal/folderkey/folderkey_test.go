@@ -69,3 +69,31 @@ func TestLockedKeyringTimesOut(t *testing.T) {
 		}
 	})
 }
+
+func TestKeyFollowsDataFolder(t *testing.T) {
+	mockKeyring(t, "", nil)
+	ctx := t.Context()
+	original, copied := t.TempDir(), t.TempDir()
+	moved := filepath.Join(t.TempDir(), "moved")
+	wantKey := func(state string) {
+		t.Helper()
+		if got, err := Load(ctx, state); string(got) != "key" {
+			t.Fatalf("got %q, %v", got, err)
+		}
+	}
+
+	// Release 0.7 records no account.
+	if err := errors.Join(Save(ctx, original, []byte("key")), os.Remove(filepath.Join(original, accountFile))); err != nil {
+		t.Fatal(err)
+	}
+	wantKey(original)
+
+	if err := os.CopyFS(copied, os.DirFS(original)); err != nil {
+		t.Fatal(err)
+	}
+	wantKey(copied)
+	if err := errors.Join(Delete(ctx, copied), os.Rename(original, moved)); err != nil {
+		t.Fatal(err)
+	}
+	wantKey(moved)
+}
