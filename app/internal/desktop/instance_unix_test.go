@@ -171,3 +171,24 @@ func TestWindowStartsWithoutSocket(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestWindowOfCopyKeepsOriginalSocket(t *testing.T) {
+	original, copied := deepFolder(t), deepFolder(t)
+	for _, folder := range []string{original, copied} {
+		inst, err := acquireInstance(folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer inst.Close()
+
+		if folder == original {
+			if err := os.CopyFS(copied, os.DirFS(original)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+
+	if err := activate(original); err != nil {
+		t.Error(err)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -35,9 +36,9 @@ type instanceSocket struct {
 }
 
 // newInstanceSocket prepares a location for the socket. The caller holds the window lock,
-// so any existing socket is stale.
+// so an existing socket is stale, or belongs to the window of the folder's original.
 func newInstanceSocket(folder string) (*instanceSocket, error) {
-	if stale, err := socketPath(folder); err == nil {
+	if stale, err := socketPath(folder); err == nil && !isOthers(stale, folder) {
 		if err := appstate.Remove(stale); err != nil {
 			return nil, err
 		}
@@ -67,6 +68,21 @@ func newInstanceSocket(folder string) (*instanceSocket, error) {
 		return s, nil
 	}
 	return nil, errs
+}
+
+// isOthers reports whether a window listens on a socket outside the data folder. The path file was
+// then copied with the folder.
+func isOthers(socket, folder string) bool {
+	if filepath.Dir(socket) == folder {
+		return false
+	}
+
+	conn, err := net.DialTimeout("unix", socket, activateTimeout)
+	if err != nil {
+		return false
+	}
+	_ = conn.Close() // nothing was sent
+	return true
 }
 
 // remove deletes the socket and any private directory and path file.
