@@ -188,13 +188,18 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/browse/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/problem/**", "!${config-path}/internal/recovery/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/browse/**", "!${config-path}/internal/datafolder/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/problem/**", "!${config-path}/internal/recovery/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
         appstate:
           list-mode: lax
           files: ["${config-path}/internal/appstate/**", "!$test"]
           allow: [hearth/relay/durable$]
+          deny: [{pkg: hearth}]
+        datafolder:
+          list-mode: lax
+          files: ["${config-path}/internal/datafolder/**", "!$test"]
+          allow: [hearth/internal, hearth/relay/durable$]
           deny: [{pkg: hearth}]
         browse:
           list-mode: lax

@@ -74,7 +74,7 @@ type alertsListCommand struct {
 // Run lists the alerts, and then the warnings about their delivery.
 func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 	var alerts []console.Alert
-	err := server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) (err error) {
+	err := server.WithOwner(ctx, c.FolderFlag, server.Maintain, func(o admin.Owner) (err error) {
 		alerts, err = currentAlerts(ctx, o)
 		return err
 	})

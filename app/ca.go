@@ -48,6 +48,9 @@ func (c caCommand) readCA(ctx context.Context, folder string) (string, error) {
 		return "", err
 	}
 	if client == nil {
+		if err := remote.RefuseLeftover(folder); err != nil {
+			return "", err
+		}
 		if config.HasDatabase(folder) {
 			c.WarnOfService()
 		}

@@ -138,7 +138,7 @@ type channelsListCommand struct {
 
 // Run lists the channels.
 func (c channelsListCommand) Run(ctx context.Context, out io.Writer) error {
-	r, err := listResources(ctx, c.FolderFlag)
+	r, err := listResources(ctx, c.FolderFlag, server.Read)
 	if err != nil {
 		return err
 	}

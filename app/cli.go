@@ -114,7 +114,7 @@ func run(args []string, out, errs io.Writer) int {
 	defer stop()
 
 	command.BindTo(ctx, (*context.Context)(nil))
-	err = runAsOwner(command)
+	err = runAsOwner(ctx, command)
 	_, printed := errors.AsType[*terminal.PrintedError](err)
 	switch {
 	case err == nil:

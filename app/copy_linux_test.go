@@ -28,9 +28,7 @@ func TestCopyOfRelay(t *testing.T) {
 	linkPrints("msg=connected")
 
 	stopGracefully(t, relay)
-	if out, err := exec.Command("cp", "-a", home.Folder+"/.", attic.Folder).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	copyFiles(t, home.Folder+"/.", attic.Folder)
 	relay, homePrints := startShared(home)
 	other, atticPrints := startShared(attic)
 	homePrints(warning)

@@ -86,7 +86,7 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 		return false, terminal.WithHint(fmt.Errorf("the relay on %s is running", folder), "stop it first, or erase the stream in its window")
 	}
 
-	err = server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	err = server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		e, err := o.PreviewErasure(ctx, name)
 		if errors.Is(err, console.ErrNotFound) {
 			erased, err := o.ErasedStreams(ctx)

@@ -82,6 +82,9 @@ func (c importCommand) openImporter(ctx context.Context, folder string) (into co
 		return client, client.Close, nil
 	}
 
+	if err := remote.RefuseLeftover(folder); err != nil {
+		return nil, nil, err
+	}
 	if err := server.PrepareFolder(ctx, c.FolderFlag); err != nil {
 		return nil, nil, err
 	}

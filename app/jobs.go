@@ -54,7 +54,7 @@ func (c jobsAddCommand) Validate() error {
 // Run adds a job. Only the cron line goes to standard output.
 func (c jobsAddCommand) Run(ctx context.Context, out io.Writer) error {
 	spec := jobs.Spec{Name: strings.TrimSpace(c.Name), Limit: jobs.Limit(c.Every), Channel: c.Channel}
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		hook, err := jobs.Add(ctx, o, spec)
 		if err != nil {
 			return err
@@ -123,7 +123,7 @@ type jobsDeleteCommand struct {
 
 // Run deletes a job.
 func (c jobsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		hook, err := jobs.Find(ctx, o, c.Name)
 		if err != nil {
 			return err

@@ -81,7 +81,7 @@ type keysListCommand struct {
 
 // Run lists the keys.
 func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
-	keys, err := listKeys(ctx, c.FolderFlag)
+	keys, err := listKeys(ctx, c.FolderFlag, server.Read)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
 // editKey calls edit for the key with the given ID or label, and returns that key as it was.
 func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o admin.Owner, id string) error) (console.Key, error) {
 	// Editing migrates the database of a stopped relay, so a mistyped key fails before that.
-	keys, err := listKeys(ctx, f)
+	keys, err := listKeys(ctx, f, server.Configure)
 	if err != nil {
 		return console.Key{}, err
 	}
@@ -199,8 +199,8 @@ func findKey(keys []console.Key, text string) (found console.Key, ok bool) {
 	return found, ok
 }
 
-func listKeys(ctx context.Context, f config.FolderFlag) (keys []console.Key, err error) {
-	err = server.WithOwner(ctx, f, server.Read, func(o admin.Owner) error {
+func listKeys(ctx context.Context, f config.FolderFlag, mode server.Mode) (keys []console.Key, err error) {
+	err = server.WithOwner(ctx, f, mode, func(o admin.Owner) error {
 		keys, err = o.Keys(ctx)
 		return err
 	})

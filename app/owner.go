@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"os"
 	"slices"
 
@@ -13,7 +14,7 @@ import (
 
 // runAsOwner runs a command. Under root, every command with a --data flag runs as the
 // owner of that folder.
-func runAsOwner(command *kong.Context) error {
+func runAsOwner(ctx context.Context, command *kong.Context) error {
 	for _, flag := range command.Flags() {
 		if flag.Name != "data" {
 			continue
@@ -29,6 +30,7 @@ func runAsOwner(command *kong.Context) error {
 		if os.Geteuid() != caller && flag.Target.String() != "" {
 			flag.Target.SetString(folder) // the owner has another "~/", and may lack access to "."
 		}
+		noteFolder(ctx, folder)
 	}
 	err := command.Run()
 	if hint := runas.Hint(err); hint != "" {

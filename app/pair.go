@@ -55,10 +55,7 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		return err
 	}
 	if client == nil {
-		return terminal.WithHint(
-			fmt.Errorf("no relay is running on %s", folder),
-			c.NoRelayHint(`start it with "hearth serve --share", or choose another data folder with --data`),
-		)
+		return remote.NotRunning(folder, c.NoRelayHint(`start it with "hearth serve --share", or choose another data folder with --data`))
 	}
 	defer client.Close()
 	p, err := client.StartPairing(ctx, console.PairingRequest{Space: c.Space, Access: c.Access, Admin: c.Admin})

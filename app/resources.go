@@ -60,7 +60,7 @@ type secretsListCommand struct {
 
 // Run lists the names of the secrets.
 func (c secretsListCommand) Run(ctx context.Context, out io.Writer) error {
-	r, err := listResources(ctx, c.FolderFlag)
+	r, err := listResources(ctx, c.FolderFlag, server.Read)
 	if err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ type secretsDeleteCommand struct {
 
 // Run deletes a secret.
 func (c secretsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
-	r, err := listResources(ctx, c.FolderFlag)
+	r, err := listResources(ctx, c.FolderFlag, server.Configure)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ type allowlistListCommand struct {
 
 // Run lists the allowed addresses.
 func (c allowlistListCommand) Run(ctx context.Context, out io.Writer) error {
-	r, err := listResources(ctx, c.FolderFlag)
+	r, err := listResources(ctx, c.FolderFlag, server.Read)
 	if err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ type allowlistDeleteCommand struct {
 
 // Run removes an address.
 func (c allowlistDeleteCommand) Run(ctx context.Context, out io.Writer) error {
-	r, err := listResources(ctx, c.FolderFlag)
+	r, err := listResources(ctx, c.FolderFlag, server.Configure)
 	if err != nil {
 		return err
 	}
@@ -158,8 +158,8 @@ func (c allowlistDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 
 func printRow(t io.Writer, text string) { fmt.Fprintln(t, terminal.Printable(text)) }
 
-func listResources(ctx context.Context, f config.FolderFlag) (r console.Resources, err error) {
-	err = server.WithOwner(ctx, f, server.Read, func(o admin.Owner) error {
+func listResources(ctx context.Context, f config.FolderFlag, mode server.Mode) (r console.Resources, err error) {
+	err = server.WithOwner(ctx, f, mode, func(o admin.Owner) error {
 		r, err = o.Resources(ctx)
 		return err
 	})

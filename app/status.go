@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/datafolder"
 	"hearth/internal/problem"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
@@ -87,7 +88,7 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	if c.AcceptIdentity {
-		err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return o.AcceptIdentity(ctx) })
+		err := server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error { return o.AcceptIdentity(ctx) })
 		if err != nil {
 			return err
 		}
@@ -103,6 +104,7 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 // print prints the status, and returns its problems.
 func (c statusCommand) print(ctx context.Context, out io.Writer, folder string) (problem.List, error) {
 	own := foldermanager.Problems(folder)
+	own = append(own, problem.OfCopy(datafolder.Original(folder))...)
 	if linked := remote.FindLink(ctx, folder); linked != nil {
 		return c.printLink(ctx, out, folder, linked, own)
 	}

@@ -2,12 +2,8 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/foldermanager"
@@ -20,9 +16,7 @@ import (
 // hasOnlyFolders reports whether a data folder has synced folders or phones, and no trace of a relay
 // or link. A relay that has lost its database must not look healthy.
 func hasOnlyFolders(folder string) bool {
-	_, err := os.Lstat(filepath.Join(folder, remote.LinkFileName))
-	linked := !errors.Is(err, fs.ErrNotExist)
-	if linked || config.HasDatabase(folder) || config.HasRunRelay(folder) {
+	if config.HasLink(folder) || config.HasDatabase(folder) || config.HasRunRelay(folder) {
 		return false
 	}
 	return foldermanager.HasFoldersOrPhones(folder)

@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/internal/datafolder"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
 )
 
-// InUseError reports that another process has locked the data folder.
+// InUseError reports that another process has locked the data folder or its database.
 type InUseError struct {
 	Dir string
 }
@@ -18,6 +19,14 @@ type InUseError struct {
 func (e *InUseError) Error() string {
 	return fmt.Sprintf("the data in %s is in use by another Hearth: stop it, or choose another data folder", e.Dir)
 }
+
+// databaseInUseError is an [*InUseError] whose message names the linked database.
+type databaseInUseError struct {
+	*datadir.DatabaseInUseError
+	dir string
+}
+
+func (e databaseInUseError) Unwrap() error { return &InUseError{Dir: e.dir} }
 
 // FolderError reports that the data folder cannot be used.
 type FolderError struct {
@@ -37,8 +46,10 @@ func (e *FolderError) Unwrap() error { return e.Err }
 
 // lockError converts a failure to lock dir to this package's error types.
 func lockError(ctx context.Context, dir string, err error) error {
-	switch {
-	case errors.Is(err, datadir.ErrInUse):
+	switch database, linked := errors.AsType[*datadir.DatabaseInUseError](err); {
+	case linked:
+		return databaseInUseError{DatabaseInUseError: database, dir: dir}
+	case errors.Is(err, datafolder.ErrInUse):
 		return &InUseError{Dir: dir}
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

@@ -86,7 +86,7 @@ func (r *Relay) abandon() error {
 	}
 
 	r.cancel()
-	return errors.Join(closeErr, r.lock.Unlock())
+	return errors.Join(closeErr, r.lock.Close())
 }
 
 // openStorage opens the identity, the certificates, the database and the blobs.

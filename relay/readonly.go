@@ -5,8 +5,6 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/gofrs/flock"
-
 	"hearth/internal/admin"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -26,7 +24,7 @@ type storeView = consoleservice.StoreView
 type ReadOnlyRelay struct {
 	storeView
 	reader  *sqlite.Reader
-	lock    *flock.Flock
+	lock    *datadir.Locks
 	dir     string
 	blobs   *transfer.LiveBlobs
 	backups *backup.Manager

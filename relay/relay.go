@@ -16,14 +16,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/gofrs/flock"
-
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/consoleservice"
+	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
@@ -87,7 +86,7 @@ type Options struct {
 type Relay struct {
 	dir            string
 	options        Options
-	lock           *flock.Flock
+	lock           *datadir.Locks
 	identity       access.Identity
 	certificates   *sharing.Certificates
 	sharing        *sharing.Service

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gofrs/flock"
-
 	"hearth/internal/bucket"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
@@ -145,7 +143,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		}
 		defer o.Source.Close()
 	}
-	var lock *flock.Flock
+	var lock *datadir.Locks
 	if _, err := os.Stat(dir); err == nil { // a missing folder is created only for a valid backup
 		if lock, err = datadir.Lock(ctx, dir); err != nil {
 			return Restored{}, lockError(ctx, dir, err)

@@ -116,7 +116,7 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 		r.saveSuspects()
 	}
 	r.liveBlobs.Close()
-	return errors.Join(r.store.Close(), r.lock.Unlock())
+	return errors.Join(r.store.Close(), r.lock.Close())
 }
 
 // stopServer shuts s down gracefully and closes the connections that remain after

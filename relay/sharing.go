@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"os"
 	"path/filepath"
 
 	"hearth/relay/access"
@@ -63,11 +64,16 @@ func CA(ctx context.Context, dir string) (_ string, err error) {
 	if _, err := datadir.FindDatabase(dir); err != nil {
 		return "", err
 	}
-	lock, err := datadir.Lock(ctx, dir)
+
+	lockFolder := datadir.Lock
+	if _, err := os.Stat(filepath.Join(dir, datadir.CAFile)); err == nil { // the folder may be a read-only snapshot
+		lockFolder = datadir.LockShared
+	}
+	lock, err := lockFolder(ctx, dir)
 	if err != nil {
 		return "", lockError(ctx, dir, err)
 	}
-	defer func() { err = errors.Join(err, lock.Unlock()) }()
+	defer func() { err = errors.Join(err, lock.Close()) }()
 	certificates, err := openCertificates(dir, "", "")
 	if err != nil {
 		return "", err

@@ -95,3 +95,14 @@ type DatabaseRepairer interface {
 	// computer, and otherwise "".
 	RepairCommand(restoreIdentity bool) (string, error)
 }
+
+// DatabaseLocator is a restorer that knows the file which a restore or a repair replaces.
+type DatabaseLocator interface {
+	// LinkedDatabase returns the file to which the database is a symbolic link, or "".
+	LinkedDatabase() string
+}
+
+// LinkedDatabaseNote precedes a restore or a repair of a database that is a symbolic link to target.
+func LinkedDatabaseNote(target string) string {
+	return "The database is a symbolic link to " + target + ". Replacing that file changes every data folder that links to it."
+}

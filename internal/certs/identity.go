@@ -61,6 +61,13 @@ func Pinned(pin string) *tls.Config {
 	}
 }
 
+// Unpinned is like [Pinned], but accepts any server. Use it only to learn a [PeerID].
+func Unpinned() *tls.Config {
+	c := Pinned("")
+	c.VerifyConnection = nil
+	return c
+}
+
 // PeerID returns the relay ID of a connection's server, or "" if it has no Ed25519 key.
 // Only the first certificate counts, because the handshake proves only its key.
 func PeerID(state tls.ConnectionState) string {

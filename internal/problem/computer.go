@@ -114,3 +114,11 @@ func OfPhones(source interface{ Phones() ([]admin.Phone, error) }, away bool) (l
 	}
 	return l
 }
+
+// OfCopy returns the problem of a data folder that is a copy of the folder original, unless that is "".
+func OfCopy(original string) (l List) {
+	if original != "" {
+		l.add(CopiedFolder, "This data folder is a copy of "+original+".", "")
+	}
+	return l
+}

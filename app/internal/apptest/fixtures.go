@@ -3,8 +3,10 @@ package apptest
 
 import (
 	"log/slog"
+	"testing"
 
 	"hearth/app/internal/config"
+	"hearth/internal/datafolder"
 )
 
 // LoginEntry is an in-memory autostart entry.
@@ -29,3 +31,13 @@ func Settings(folder string, saved config.File) config.Settings {
 
 // DiscardLogger returns a logger that drops all records.
 func DiscardLogger() *slog.Logger { return slog.New(slog.DiscardHandler) }
+
+// LockFolder holds the lock of a data folder until the test ends, so that its run file counts.
+func LockFolder(t *testing.T, folder string) {
+	t.Helper()
+	lock, err := datafolder.Lock(t.Context(), folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = lock.Close() }) // the folder is removed next
+}

@@ -92,7 +92,7 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 		}
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithOwner(ctx, c.FolderFlag, c.mode(), func(o admin.Owner) error {
 		switch {
 		case c.DeleteOthers:
 			return c.deleteOthers(ctx, o, out)
@@ -101,6 +101,15 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 		}
 		return explainOldRelay(c.backUp(ctx, o, out))
 	})
+}
+
+// mode returns [server.Read] for a single backup to a named folder, which rescues a linked computer's leftover data.
+func (c Backup) mode() server.Mode {
+	namesFolder := c.Folder != "" && !bucket.IsURL(c.Folder)
+	if namesFolder && !c.DeleteOthers && c.change() == (console.BackupChange{}) {
+		return server.Read
+	}
+	return server.Configure
 }
 
 // folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data

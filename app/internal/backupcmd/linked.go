@@ -3,10 +3,13 @@ package backupcmd
 import (
 	"context"
 	"fmt"
+	"os"
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/datafolder"
 	"hearth/internal/escape"
 )
 
@@ -31,4 +34,12 @@ func RefuseIfLinked(ctx context.Context, folder string, command func(restore.Ser
 		fmt.Errorf("this command needs the relay %s to be stopped, so it cannot run on a linked computer", escape.Quote(linked.State.Relay)),
 		"on the relay's computer, stop the relay and run: "+command(restore.Remote(settings.Folder.Value)),
 	)
+}
+
+// noteReplacedData precedes a restore or a repair. It says if the data is leftover, or outside the data folder.
+func noteReplacedData(folder string) {
+	remote.NoteLeftover(folder)
+	if target := datafolder.LinkedDatabase(folder); target != "" {
+		terminal.PrintWarning(os.Stderr, admin.LinkedDatabaseNote(target))
+	}
 }

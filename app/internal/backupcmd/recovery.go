@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/recovery"
+	"hearth/relay/client"
 	"hearth/relay/console"
 )
 
@@ -55,6 +56,8 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
+	nameDefaultRelay(data)
+
 	var r recoveryReport
 	if r.Coverage, err = folderrelay.Coverage(ctx, data); err != nil {
 		return err
@@ -65,6 +68,13 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	return r.print(out, c.JSON)
+}
+
+// nameDefaultRelay says if the coverage of a data folder comes from the default data folder's relay.
+func nameDefaultRelay(data string) {
+	if folderrelay.RelayFolder(data) != data {
+		fmt.Fprintln(os.Stderr, terminal.Printable(folderrelay.DescribeRelay(client.Relay{}, data)))
+	}
 }
 
 // recoveryFlags are the flags of the commands that choose a key.
@@ -80,7 +90,7 @@ func (f recoveryFlags) confirm(ctx context.Context, warning, question string) er
 }
 
 func (f recoveryFlags) setRecipient(ctx context.Context, publicKey string) error {
-	return server.WithOwner(ctx, f.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithOwner(ctx, f.FolderFlag, server.Configure, func(o admin.Owner) error {
 		_, err := o.Change(ctx, console.Change{BackupChange: console.BackupChange{BackupRecipient: &publicKey}})
 		return err
 	})
@@ -195,6 +205,8 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
+	nameDefaultRelay(data)
 
 	var before recoveryReport
 	if before.Coverage, err = folderrelay.Coverage(ctx, data); err != nil {

@@ -32,7 +32,7 @@ Examples:
 
 // Run records a copy of the file that the relay warns of.
 func (c recoveryConfirmCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
 		if err != nil && !errors.Is(err, console.ErrNotFound) { // an earlier relay does not warn
 			return err
@@ -81,7 +81,7 @@ func recordCopy(ctx context.Context, f config.FolderFlag, path, publicKey string
 		return err
 	}
 
-	err = server.WithOwner(ctx, f, server.Read, func(o admin.Owner) error { return o.RecordRecoveryCopy(ctx, file) })
+	err = server.WithOwner(ctx, f, server.Configure, func(o admin.Owner) error { return o.RecordRecoveryCopy(ctx, file) })
 	if errors.Is(err, console.ErrNotFound) { // an earlier relay does not warn
 		return nil
 	}

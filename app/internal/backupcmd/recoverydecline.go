@@ -33,7 +33,7 @@ Examples:
 
 // Run declines the folders, or none if a name is unknown.
 func (c recoveryDeclineCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
 		if errors.Is(err, console.ErrNotFound) {
 			return errors.New("the relay names no folders, because it runs an earlier version of Hearth")

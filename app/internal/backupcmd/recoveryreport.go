@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"hearth/app/internal/config"
@@ -65,7 +63,7 @@ func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag) erro
 		return err
 	}
 	if linkIsStopped(ctx, data) {
-		return errors.New(`the link is not running: resume it with "hearth link"`)
+		return errors.New(`the link is not running: resume it with "hearth link", or end it with "hearth link --disconnect"`)
 	}
 
 	return server.WithOwner(ctx, f, server.Read, func(o admin.Owner) error {
@@ -95,7 +93,7 @@ func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag) erro
 // linkIsStopped reports whether a data folder's relay is on another computer and out of reach.
 // Any data of its own then belongs to another relay.
 func linkIsStopped(ctx context.Context, data string) bool {
-	if _, err := os.Stat(filepath.Join(data, remote.LinkFileName)); err != nil {
+	if !config.HasLink(data) {
 		return false
 	}
 

@@ -60,12 +60,13 @@ func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 	var result repairResult
 	var stoppedErr error
 	if !running {
+		noteReplacedData(folder)
 		identities, stoppedErr = c.repairStopped(ctx, out, folder, identities, &result)
 	}
 
 	// Blobs are repaired even if the database is not.
 	var v console.Verification
-	err = server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) (err error) {
+	err = server.WithOwner(ctx, c.FolderFlag, server.Maintain, func(o admin.Owner) (err error) {
 		v, result.Repair, err = c.repairBlobs(ctx, out, o, identities)
 		return err
 	})

@@ -111,6 +111,7 @@ func (c Restore) run(ctx context.Context, out io.Writer) error {
 		if err := server.PrepareFolder(ctx, c.FolderFlag); err != nil {
 			return err
 		}
+		noteReplacedData(folder)
 	}
 
 	bar := terminal.NewProgressBar(os.Stderr)

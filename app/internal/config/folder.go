@@ -13,6 +13,7 @@ import (
 	"github.com/adrg/xdg"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/datafolder"
 	"hearth/internal/input"
 )
 
@@ -66,12 +67,18 @@ func DefaultFolder() string {
 // HasDatabase reports whether a data folder has a relay's database. It is true in case of
 // doubt, as for an unreadable folder or a link to an unmounted disk.
 func HasDatabase(folder string) bool {
-	_, err := os.Lstat(filepath.Join(folder, "hearth.db"))
+	_, err := os.Lstat(filepath.Join(folder, datafolder.DatabaseFile))
 	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// HasLink reports whether a data folder is linked to a relay on another computer. The link need not run.
+func HasLink(folder string) bool {
+	_, err := os.Lstat(filepath.Join(folder, datafolder.LinkFile))
+	return err == nil
 }
 
 // HasRunRelay reports whether a relay or link has ever run on a data folder.
 func HasRunRelay(folder string) bool {
-	_, err := os.Stat(filepath.Join(folder, "hearth.lock"))
+	_, err := os.Stat(filepath.Join(folder, datafolder.LockFile))
 	return err == nil
 }

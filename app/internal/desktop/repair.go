@@ -9,12 +9,20 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/internal/admin"
 	"hearth/internal/cause"
+	"hearth/internal/datafolder"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )
 
-var _ admin.DatabaseRepairer = restorer{} // the window finds it in ui.Options.Restorer
+// The window finds these in ui.Options.Restorer.
+var (
+	_ admin.DatabaseRepairer = restorer{}
+	_ admin.DatabaseLocator  = restorer{}
+)
+
+// LinkedDatabase implements [admin.DatabaseLocator].
+func (r restorer) LinkedDatabase() string { return datafolder.LinkedDatabase(r.folder) }
 
 // RepairDatabase implements [admin.DatabaseRepairer].
 func (r restorer) RepairDatabase(ctx context.Context, recoveryFile string, request admin.DatabaseRepairRequest) (result admin.DatabaseRepair, err error) {

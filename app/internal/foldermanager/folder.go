@@ -132,7 +132,8 @@ func (f *folder) run(ctx context.Context, r request) {
 	Retry(ctx, f.state, sync, func(err error) time.Duration {
 		RecordStatus(f.state, f.options.Dir, foldersync.Status{Phase: foldersync.Retrying, Err: err})
 		f.fail(err)
-		if IsOffline(err) || errors.Is(err, foldersync.ErrMissing) || errors.Is(err, folderrelay.ErrOtherRelay) {
+		isElsewhere := errors.Is(err, folderrelay.ErrOtherRelay) || errors.Is(err, foldersync.ErrCopy)
+		if IsOffline(err) || errors.Is(err, foldersync.ErrMissing) || isElsewhere {
 			return reopenInterval
 		}
 
@@ -316,6 +317,8 @@ func (f *folder) fail(err error) {
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
 			"Files that left the folder while it was syncing count as deleted, and History restores them"
+	case errors.Is(err, foldersync.ErrCopy):
+		message += ". To sync from this copy instead, quit Hearth on the original data folder and rename that folder"
 	case errors.Is(err, foldersync.ErrDataFull), errors.Is(err, cause.ErrNoMmap):
 	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
 		message += ". To start over, remove the folder here and join it again"

@@ -237,6 +237,7 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 
 func TestLinkedComputerUsesItsDeviceName(t *testing.T) {
 	data := t.TempDir()
+	apptest.LockFolder(t, data)
 	check(t, remote.RunFile{Name: "NAS", Link: true}.Write(data))
 	name := folderrelay.DeviceName(data)
 	for _, want := range []string{"Laptop", "Work laptop"} {

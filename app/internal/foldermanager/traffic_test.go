@@ -77,6 +77,7 @@ func TestMeteredOnlyAwayFromHome(t *testing.T) {
 	check(t, err)
 	defer m.Close()
 	f := m.newFolder(savedFolder{Dir: t.TempDir()})
+	apptest.LockFolder(t, data)
 
 	for name, tt := range map[string]struct {
 		run        remote.RunFile

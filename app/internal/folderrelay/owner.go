@@ -1,6 +1,7 @@
 package folderrelay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,8 @@ func WithCleanup(ctx context.Context, o foldersync.Options, relayData string, do
 		return err
 	}
 	if relay == nil {
-		return fmt.Errorf("%w, and no relay is running on %s", foldersync.ErrNotOwner, relayData)
+		stopped := cmp.Or(remote.RefuseLeftover(relayData), fmt.Errorf("no relay is running on %s", relayData))
+		return fmt.Errorf("%w, and %w", foldersync.ErrNotOwner, stopped)
 	}
 	defer relay.Close()
 

@@ -14,7 +14,6 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/appstate"
 	"hearth/internal/locate"
-	"hearth/internal/netkit"
 	"hearth/internal/problem"
 	"hearth/relay/client"
 )
@@ -102,7 +101,7 @@ func otherLocalRelays(data string) (relays []client.Relay, err error) {
 		case config.HasRunRelay(RelayFolder(data)):
 			relay, _, _ = runningRelay(RelayFolder(data)) // a stopped relay has no URL
 		default:
-			relay.URL = fmt.Sprintf("http://127.0.0.1:%d", netkit.RelayPort)
+			relay.URL = defaultURL
 		}
 
 		u, err := url.Parse(relay.URL)

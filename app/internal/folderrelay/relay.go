@@ -5,10 +5,7 @@ package folderrelay
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"strings"
 
 	"hearth/app/internal/config"
@@ -17,38 +14,29 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
 	"hearth/internal/appstate"
+	"hearth/internal/netkit"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 )
 
-// pinFile, in the state directory, holds the [remote.RunFile.Upstream] of the folder's relay.
-const pinFile = "upstream"
+// defaultURL is the address of the zero [client.Relay].
+var defaultURL = fmt.Sprintf("http://127.0.0.1:%d", netkit.RelayPort)
 
 // RelayFile is the file in the state directory that holds the [client.Relay] that the flags of "hearth sync" have chosen.
 const RelayFile = "relay.json"
 
-// ErrOtherRelay means that a link has started, ended or changed since the last sync.
-var ErrOtherRelay = errors.New("this computer now uses a different relay than the folder, or other data on it")
-
 // LocalRelay returns an [foldersync.Options.Relay] for the relay or link that runs on a data folder.
-// It pins the first relay in the existing directory state, and returns [ErrOtherRelay] for
-// any other, which would look wiped and receive the whole folder. A pass cannot cross over
-// either, because the token changes with the relay.
+// It pins the first relay in the existing directory state, and returns [ErrOtherRelay] for any other.
 func LocalRelay(data, state string) func() (client.Relay, error) {
-	return func() (client.Relay, error) {
-		relay, upstream, err := runningRelay(data)
-		if err != nil {
-			return client.Relay{}, err
-		}
-		file := filepath.Join(state, pinFile)
-		pinned, err := durable.ReadFile(file)
-		if errors.Is(err, fs.ErrNotExist) {
-			err = durable.WriteFile(file, []byte(upstream))
-		} else if err == nil && string(pinned) != upstream {
-			err = ErrOtherRelay
-		}
-		return relay, err
+	return func() (client.Relay, error) { return pinnedRelay(data, state, pinOwn) }
+}
+
+// pinnedRelay checks the relay or link that runs on a data folder against the pin in state. A relay has the pin relayPin.
+func pinnedRelay(data, state, relayPin string) (client.Relay, error) {
+	relay, upstream, err := runningRelay(data)
+	if err != nil {
+		return client.Relay{}, err
 	}
+	return relay, checkPin(state, cmp.Or(upstream, relayPin), relay.URL)
 }
 
 // runningRelay returns the relay or link that runs on a data folder, and its [remote.RunFile.Upstream].
@@ -65,16 +53,38 @@ func runningRelay(data string) (relay client.Relay, upstream string, err error) 
 
 // FindRelay returns an [foldersync.Options.Relay] for the chosen URL, else for the relay or link of
 // [RelayFolder], else for the default port. It never falls back from a stopped relay to another one.
+// Without a chosen URL, it pins the relay as [LocalRelay] does.
 func FindRelay(chosen client.Relay, data, state string) func() (client.Relay, error) {
 	folder := RelayFolder(data)
-	if chosen.URL != "" || !config.HasRunRelay(folder) {
+	switch {
+	case chosen.URL != "":
 		return func() (client.Relay, error) { return chosen, nil }
+	case !config.HasRunRelay(folder):
+		return func() (client.Relay, error) { return chosen, checkPortPin(state, defaultURL) }
+	}
+
+	relayPin := pinOwn
+	if folder != data {
+		relayPin = pinDefaultFolder
 	}
 	return func() (client.Relay, error) {
-		relay, err := LocalRelay(folder, state)()
+		relay, err := pinnedRelay(folder, state, relayPin)
 		relay.AccessKey = cmp.Or(chosen.AccessKey, relay.AccessKey)
 		return relay, err
 	}
+}
+
+// DescribeRelay returns a sentence that names the relay of [FindRelay], or "" for the data folder's own relay or link.
+func DescribeRelay(chosen client.Relay, data string) string {
+	switch folder := RelayFolder(data); {
+	case chosen.URL != "":
+		return "Using the relay at " + chosen.URL + "."
+	case folder != data:
+		return "Using the relay of the data folder " + folder + ", because no relay has run on " + data + "."
+	case !config.HasRunRelay(data):
+		return "Using the relay at " + defaultURL + ", because no relay has run on " + data + "."
+	}
+	return ""
 }
 
 // UsesToken reports whether [FindRelay] gives a folder the token of a running relay or link.
@@ -83,9 +93,10 @@ func UsesToken(data, state string) bool {
 	return chosen.URL == "" && chosen.AccessKey == "" && config.HasRunRelay(RelayFolder(data))
 }
 
-// RelayFolder returns data, unless a relay or link has run only on the default data folder.
+// RelayFolder returns data, unless it holds no relay or link, and one has run on the default data folder.
 func RelayFolder(data string) string {
-	if !config.HasRunRelay(data) && config.HasRunRelay(config.DefaultFolder()) {
+	hasRelay := config.HasRunRelay(data) || config.HasDatabase(data) || config.HasLink(data) // a copy may lack the lock file
+	if !hasRelay && config.HasRunRelay(config.DefaultFolder()) {
 		return config.DefaultFolder()
 	}
 	return data
@@ -132,21 +143,4 @@ func DeviceName(data string) func() string {
 		credentials, _ := link.Load(data)
 		return credentials.Name
 	}
-}
-
-// UnpinRelay lets [LocalRelay] accept the next relay that it finds.
-func UnpinRelay(state string) error { return appstate.Remove(filepath.Join(state, pinFile)) }
-
-// RepinToLocal makes [LocalRelay] accept the data folder's own relay for the folders that are
-// pinned to upstream. Call it after that relay was restored there.
-func RepinToLocal(data, upstream string) error {
-	folders, err := foldersync.List(data)
-	for _, f := range folders {
-		file := filepath.Join(f.StateDir(), pinFile)
-		pinned, _ := durable.ReadFile(file) // LocalRelay reports the error
-		if string(pinned) == upstream {
-			err = errors.Join(err, durable.WriteFile(file, nil))
-		}
-	}
-	return err
 }

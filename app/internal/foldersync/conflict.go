@@ -195,14 +195,14 @@ func withTree(data, dir string, do func(*index, *tree) error) error {
 	return do(x, t)
 }
 
-// openSynced opens a synced folder, unless it is missing or has been replaced.
+// openSynced opens a synced folder, unless it is missing, replaced or synced by another data folder.
 func openSynced(data, dir string, x *index) (*tree, error) {
 	state := StateDir(data, dir)
 	m, err := readState(state)
 	if err != nil {
 		return nil, err
 	}
-	if err := m.check(dir); err != nil {
+	if err := m.check(state, dir); err != nil {
 		return nil, err
 	}
 

@@ -25,6 +25,7 @@ type Folder struct {
 	options Options
 	state   string // see StateDir
 	marker  marker
+	owner   string // see [markerFile.Owner]
 	lock    *flock.Flock
 	db      *index
 	relay   client.Relay
@@ -95,12 +96,16 @@ func Check(o Options) (stream string, known bool, err error) {
 		return "", false, err
 	}
 
-	found, err := readMarker(dir)
+	file, err := readMarkerFile(dir)
 	if err != nil {
 		return "", false, err
 	}
 
+	found := file.marker
 	if found.Device == saved.Device {
+		if err := file.checkOwner(state); err != nil {
+			return "", false, err
+		}
 		found = saved // Open completes an interrupted move
 	}
 
@@ -124,7 +129,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 
 	o.Stream = stream
 	f := &Folder{
-		options: o, state: StateDir(o.Data, o.Dir), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
+		options: o, state: StateDir(o.Data, o.Dir), owner: ownerPath(o.Data), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
 		damagedBlobs: make(map[client.BlobID]bool),
 		runID:        newRun(), crashPoint: func() {},
 	}
@@ -223,7 +228,7 @@ func (f *Folder) join(ctx context.Context) (err error) {
 	}
 
 	f.marker = marker{Stream: f.options.Stream, Device: rand.Uint64()} //nolint:gosec // unique, not secret
-	if err := f.marker.write(f.options.Dir); err != nil {
+	if err := f.marker.write(f.options.Dir, f.owner); err != nil {
 		return err
 	}
 
@@ -241,7 +246,20 @@ func firstEntry(ctx context.Context, stream *client.Stream) (entry, error) {
 	return entry{}, nil
 }
 
-func (f *Folder) checkMarker() error { return f.marker.check(f.options.Dir) }
+// checkMarker is stricter than [marker.check]: it also stops for a new owner that this process
+// cannot see, as from within a container.
+func (f *Folder) checkMarker() error {
+	found, err := readMarkerFile(f.options.Dir)
+	if err != nil {
+		return err
+	}
+
+	hasOtherOwner := len(found.Owner) > 0 && string(found.Owner) != f.owner
+	if found.marker != f.marker || hasOtherOwner {
+		return markerChanged(f.options.Dir)
+	}
+	return nil
+}
 
 // connect opens the stream, or reopens it if the relay's address or access key has changed.
 func (f *Folder) connect(ctx context.Context) error {

@@ -2,7 +2,7 @@ package foldersync
 
 import "time"
 
-// relocate records the folder's path.
+// relocate records the folder's path in the state, and the data folder's path in the marker.
 func (f *Folder) relocate() error {
 	dir := f.options.Dir
 	r := readRemembered(f.state)
@@ -12,7 +12,24 @@ func (f *Folder) relocate() error {
 			return err
 		}
 	}
+
+	if err := f.claimMarker(); err != nil { // this changes the fingerprint
+		return err
+	}
 	return r.record(dir)
+}
+
+// claimMarker makes this data folder the marker's owner, after a move or an upgrade.
+func (f *Folder) claimMarker() error {
+	found, err := readMarkerFile(f.options.Dir)
+	if err != nil || found.marker != f.marker || string(found.Owner) == f.owner {
+		return err
+	}
+
+	if f.marker.write(f.options.Dir, f.owner) != nil { // a read-only or full folder can still send its files
+		f.owner = string(found.Owner)
+	}
+	return nil
 }
 
 // dropOutdatedBases treats missing and older files as in a join. A folder that

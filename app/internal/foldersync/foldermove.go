@@ -130,7 +130,7 @@ func (f *Folder) completeMove() error {
 	if err := f.forgetStream(); err != nil {
 		return err
 	}
-	return f.marker.write(f.options.Dir)
+	return f.marker.write(f.options.Dir, f.owner)
 }
 
 // openTarget opens or creates a stream that continues one of the streams in from.

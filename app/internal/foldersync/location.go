@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"hearth/internal/datafolder"
 )
 
 // fingerprint returns a value that survives a rename of dir, but not a copy. It is empty if
@@ -50,15 +52,7 @@ func StateDir(data, dir string) string {
 
 // sameDir reports whether two paths name one directory. On macOS, they can differ in case and
 // Unicode form.
-func sameDir(a, b string) bool {
-	if a == b {
-		return true
-	}
-
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
-}
+func sameDir(a, b string) bool { return a == b || datafolder.SameFile(a, b) }
 
 // Rel returns the path of name within dir, however either is spelled, and whether it lies within.
 // name need not exist.

@@ -112,7 +112,7 @@ func TestNesting(t *testing.T) {
 	check(t, os.Rename(a.path("moved"), b.o.Dir))
 
 	// An earlier release has accepted a folder around b, and recorded no path.
-	check(t, marker{Stream: "outer", Device: 1}.write(filepath.Dir(b.o.Dir)))
+	check(t, marker{Stream: "outer", Device: 1}.write(filepath.Dir(b.o.Dir), ""))
 	check(t, os.Remove(filepath.Join(StateDir(b.o.Data, b.o.Dir), pathsFile)))
 	b.reopen()
 	b.reopen()

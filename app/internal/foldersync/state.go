@@ -2,7 +2,6 @@ package foldersync
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -39,88 +38,10 @@ const (
 	cleanupLock = "cleanup.lock"
 )
 
-const maxMarkerSize = 4096 // bytes
-
 // minStateSpace is the number of free bytes below which a disk counts as full. A failed write leaves a little.
 const minStateSpace = 1 << 20
 
 var notStreamName = lazyregexp.New(`[^a-z0-9_.]+`)
-
-// marker ties a folder to its state. A missing file counts as deleted only while both
-// hold the same marker.
-type marker struct {
-	Stream string `json:"stream"`
-	Device uint64 `json:"device,string"` // random; identifies this copy in version vectors
-}
-
-// readMarker reads a folder's marker. It returns the zero marker for invalid content.
-func readMarker(dir string) (m marker, err error) {
-	data, err := readSmallFile(filepath.Join(dir, markerName), maxMarkerSize)
-	if errors.Is(err, fs.ErrNotExist) {
-		return m, fmt.Errorf("%w: %s has no %s", ErrMissing, dir, markerName)
-	}
-	if err == nil && json.Unmarshal(data, &m) != nil {
-		m = marker{}
-	}
-	return m, err
-}
-
-// savedMarker is the copy of a marker in the state directory. Without the checksum, a damaged name
-// would pass for an interrupted move, and replace the intact name in the folder.
-type savedMarker struct {
-	Stream   string `json:"stream"`
-	Device   uint64 `json:"device,string"`
-	Checksum uint32 `json:"stream_crc32,omitzero"` // 0.6 and earlier write none
-}
-
-func (m marker) checksum() uint32 { return crc32.ChecksumIEEE([]byte(m.Stream)) }
-
-// save puts the copy of m in a state directory.
-func (m marker) save(state string) error {
-	return appstate.WriteJSON(state, markerCopy, savedMarker{Stream: m.Stream, Device: m.Device, Checksum: m.checksum()})
-}
-
-// readState returns the marker that a state directory expects, or [ErrNotSynced].
-func readState(state string) (marker, error) {
-	var saved savedMarker
-	found, err := appstate.ReadRequired(state, markerCopy, &saved)
-	m := marker{Stream: saved.Stream, Device: saved.Device}
-	switch {
-	case err != nil:
-		return m, fmt.Errorf("%w: %w", ErrState, err)
-	case !found:
-		return marker{}, ErrNotSynced
-	case saved.Checksum != 0 && saved.Checksum != m.checksum():
-		return marker{}, fmt.Errorf("%w: %s is %w", ErrState, filepath.Join(state, markerCopy), appstate.ErrCorrupt)
-	}
-	return m, nil
-}
-
-// write puts m in a folder. It does not follow a link in the marker's place.
-func (m marker) write(dir string) error {
-	name := filepath.Join(dir, markerName)
-	if info, err := os.Lstat(name); err == nil && !info.Mode().IsRegular() {
-		if err := appstate.Remove(name); err != nil {
-			return err
-		}
-	}
-	return appstate.WriteJSON(dir, markerName, m)
-}
-
-// SavedStream returns the stream that a state directory names, or "" if it has none.
-func SavedStream(state string) string {
-	m, _ := readState(state) // Open reports the error
-	return m.Stream
-}
-
-// check verifies that dir is still the folder that m describes.
-func (m marker) check(dir string) error {
-	found, err := readMarker(dir)
-	if err == nil && found != m {
-		return fmt.Errorf("%w, or it was replaced: %s has changed", ErrInUse, filepath.Join(dir, markerName))
-	}
-	return err
-}
 
 // Resolve makes name absolute and follows the links in the part of it that exists.
 func Resolve(name string) string {
@@ -224,7 +145,7 @@ func removeDatabases(state string, names ...string) (err error) {
 }
 
 // Forget deletes the state and the marker of a folder that is not open. It keeps the
-// files and the stream. It returns [ErrNotSynced] if there is no state.
+// files, the stream, and a marker that another data folder uses. It returns [ErrNotSynced] if there is no state.
 func Forget(data, dir string) error {
 	state := StateDir(data, dir)
 	lock, err := lockState(state, lockFile)
@@ -239,7 +160,7 @@ func Forget(data, dir string) error {
 
 	// Each step runs even if an earlier one failed.
 	var markerErr error
-	if m, invalid := readState(state); invalid == nil && m.check(dir) == nil {
+	if m, invalid := readState(state); invalid == nil && m.check(state, dir) == nil {
 		markerErr = os.Remove(filepath.Join(dir, markerName))
 	}
 

@@ -55,7 +55,7 @@ func openView(s *Served) (*view, error) {
 
 	v := &view{state: state, patience: s.patience, index: x, tree: t, rules: ignoreRules{admitsScratch: true}}
 	v.stamps = v.readStamps()
-	err = m.check(dir) // the open tree keeps the disk mounted
+	err = m.check(state, dir) // the open tree keeps the disk mounted
 	if err == nil && !x.hasJoined {
 		err = errJoining
 	}

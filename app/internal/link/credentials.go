@@ -53,6 +53,9 @@ func Load(folder string) (Credentials, error) {
 	return c, nil
 }
 
+// upstream returns the [remote.RunFile.Upstream].
+func (c Credentials) upstream() string { return c.RelayID + "/" + c.Space }
+
 func (c Credentials) save(folder string) error {
 	if err := appstate.WriteJSON(folder, fileName, c); err != nil {
 		return fmt.Errorf("cannot save the link: %w", err)

@@ -126,7 +126,7 @@ func (l *Link) Start(c Credentials) error {
 	signal.Ignore(syscall.SIGPIPE) // keep running if the reader of the log exits
 	url := config.ListenerAddr(l.listener).URL()
 	run := remote.RunFile{
-		Link: true, Upstream: c.RelayID + "/" + c.Space, Name: c.RelayName, URL: url, URLs: []string{url},
+		Link: true, Upstream: c.upstream(), Name: c.RelayName, URL: url, URLs: []string{url},
 		PID: os.Getpid(), Token: l.token, AdminToken: l.adminToken, Started: time.Now(), Window: l.window,
 	}
 	if err := run.Write(l.folder); err != nil {
@@ -135,6 +135,8 @@ func (l *Link) Start(c Credentials) error {
 	if err := c.save(l.folder); err != nil {
 		return err
 	}
+	server.NoteStart(l.folder, l.log)
+
 	l.run = &run
 	l.saved.Store(&c)
 	l.status.Store(&status{

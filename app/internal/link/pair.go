@@ -11,6 +11,7 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/certs"
+	"hearth/internal/datafolder"
 	"hearth/internal/locate"
 	"hearth/internal/macos"
 	"hearth/internal/netkit"
@@ -29,7 +30,8 @@ func Pair(ctx context.Context, folder, code, address string, own locate.OwnRelay
 
 	request := pairing.Request{Link: true}
 	old, err := Load(folder)
-	if err == nil && target.Code.Matches(old.RelayID) {
+	isCopy := datafolder.Original(folder) != "" // the original still needs the old key
+	if err == nil && !isCopy && target.Code.Matches(old.RelayID) {
 		request.Previous = cmp.Or(old.AdminKey, old.Key)
 	}
 

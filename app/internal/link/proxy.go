@@ -40,6 +40,10 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Access-Control-Expose-Headers", "*") // the relay does not see the origin
 	}
 	c := l.saved.Load()
+	if r.URL.Path == "/health" {
+		w.Header().Set(remote.UpstreamHeader, c.upstream())
+	}
+
 	authorization := r.Header.Values("Authorization")
 	keyless := len(authorization) == 0
 	command := hasToken(r, l.token)

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"time"
 
+	"hearth/internal/appstate"
+	"hearth/internal/cause"
+	"hearth/internal/datafolder"
 	"hearth/relay/consolehttp"
 )
 
@@ -38,13 +41,33 @@ func (e *LinkedError) client() *consolehttp.Client {
 }
 
 // AttachRunning returns a client for the relay on a data folder, or nil if the relay is
-// stopped. It detects a stale run file: a process that has taken over the port rejects
-// the token. It returns a [*LinkedError] if a link runs on the folder.
+// stopped or does not respond. It returns a [*LinkedError] if a link runs on the folder.
 func AttachRunning(ctx context.Context, folder string) (*consolehttp.Client, *RunFile, error) {
 	run, err := ReadRunFile(folder)
 	if err != nil || run == nil {
 		return nil, nil, err
 	}
+	return attach(ctx, run)
+}
+
+// FindUnlocked returns a folder's run file if its process still answers, but does not hold the
+// folder's lock. The folder is then a copy, or its file system does not share locks.
+func FindUnlocked(ctx context.Context, folder string) *RunFile {
+	run := appstate.ReadOptional[*RunFile](folder, RunFileName, nil)
+	if running, err := datafolder.IsRunning(folder); run == nil || running || err != nil {
+		return nil
+	}
+
+	client, _, err := attach(ctx, run)
+	if client != nil {
+		_ = client.Close() // cannot fail
+	} else if !cause.Has[*LinkedError](err) {
+		return nil
+	}
+	return run
+}
+
+func attach(ctx context.Context, run *RunFile) (*consolehttp.Client, *RunFile, error) {
 	if run.Link {
 		return nil, nil, checkLink(ctx, run)
 	}

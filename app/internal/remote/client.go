@@ -37,6 +37,9 @@ const (
 	maxBackoff = 2 * time.Second
 )
 
+// StartHint is the usual advice if a data folder has no running relay.
+const StartHint = `start a relay with "hearth serve", or choose another data folder with --data`
+
 // errNoResponse means that the address in the run file was silent for attachTimeout.
 var errNoResponse = errors.New("does not respond")
 
@@ -77,10 +80,7 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 		return nil, err
 	}
 	if client == nil {
-		return nil, terminal.WithHint(
-			fmt.Errorf("no relay is running on %s", folder),
-			f.NoRelayHint(`start a relay with "hearth serve", resume a link with "hearth link", or choose another data folder with --data`),
-		)
+		return nil, NotRunning(folder, f.NoRelayHint(StartHint))
 	}
 	return f.NewClient(folder), client.Close()
 }
@@ -151,7 +151,7 @@ func (c *Client) Endpoint() (baseURL string, header http.Header, err error) {
 	return run.URL + reflexhttp.Prefix, header, nil
 }
 
-// ErrNotRunning reports that the data folder has no run file.
+// ErrNotRunning reports that no relay or link runs on the data folder.
 var ErrNotRunning = errors.New("not running")
 
 // Do sends one request and returns the response body. It returns an [*UnavailableError]

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/testutil/needtest"
 )
@@ -20,6 +21,7 @@ func TestConnectReportsSilentProcess(t *testing.T) {
 	defer listener.Close()
 
 	folder := t.TempDir()
+	apptest.LockFolder(t, folder)
 	for _, link := range []bool{false, true} {
 		run := RunFile{URL: "http://" + listener.Addr().String(), Token: "token", Link: link}
 		if err := run.Write(folder); err != nil {

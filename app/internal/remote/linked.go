@@ -9,16 +9,20 @@ import (
 	"net/http"
 
 	"hearth/internal/admin"
+	"hearth/internal/datafolder"
 	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
 
 // LinkFileName is the file in the data folder that holds a link's credentials, with mode 0600.
-const LinkFileName = "link.json"
+const LinkFileName = datafolder.LinkFile
 
 // LinkStatePath is the route at which a link reports its [LinkState].
 const LinkStatePath = consolehttp.Prefix + "link"
+
+// UpstreamHeader holds the [RunFile.Upstream] in a link's response to /health.
+const UpstreamHeader = "Hearth-Upstream"
 
 // LinkState is the state of a link, with its relay's last report.
 type LinkState struct {
@@ -42,8 +46,7 @@ func (*LinkedError) Hint() string {
 	return "run this command on the relay's computer, or stop the link to use this computer's own data"
 }
 
-// checkLink returns a [*LinkedError] if the link in the run file responds, and nil if the
-// file is stale.
+// checkLink returns a [*LinkedError] if the link in the run file responds, and otherwise nil.
 func checkLink(ctx context.Context, run *RunFile) error {
 	probe, cancel := context.WithTimeout(ctx, attachTimeout)
 	defer cancel()

@@ -10,13 +10,13 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/appstate"
+	"hearth/internal/datafolder"
 )
 
 // RunFileName is the name of the run file in the data folder.
-const RunFileName = "run.json"
+const RunFileName = datafolder.RunFile
 
-// RunFile records how to reach the relay running on a data folder. After a crash
-// it is stale: its address does not respond or rejects the token.
+// RunFile records how to reach the relay or link that runs on a data folder.
 type RunFile struct {
 	Name    string    `json:"name"`
 	Open    bool      `json:"open"` // open to the network
@@ -45,10 +45,15 @@ type RunFile struct {
 // OwnerToken returns the token for a request that needs the owner's rights.
 func (r RunFile) OwnerToken() string { return cmp.Or(r.AdminToken, r.Token) }
 
-// ReadRunFile reads a data folder's run file. It returns nil if the file is missing.
+// ReadRunFile returns the run file of the process that runs on a data folder, or nil if there is
+// no such process. It ignores the file that a crash has left, or that was copied with the folder.
 func ReadRunFile(folder string) (*RunFile, error) {
 	var r RunFile
-	found, err := appstate.ReadRequired(folder, RunFileName, &r)
+	found, err := datafolder.IsRunning(folder)
+	if found {
+		found, err = appstate.ReadRequired(folder, RunFileName, &r)
+	}
+
 	switch {
 	case err == nil && !found:
 		return nil, nil
@@ -58,7 +63,7 @@ func ReadRunFile(folder string) (*RunFile, error) {
 			"run the command as that user (or with sudo), or choose another data folder with --data",
 		)
 	case err != nil:
-		return nil, fmt.Errorf("read the run file: %w", err)
+		return nil, fmt.Errorf("cannot tell whether Hearth is running on %s: %w", folder, err)
 	}
 	return &r, nil
 }

@@ -2,8 +2,6 @@ package restore
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
@@ -51,7 +49,7 @@ func backupSettings(ctx context.Context, folder string) (values console.Values, 
 		return values, offsite.Bucket
 	}
 
-	if _, err := os.Stat(filepath.Join(folder, remote.LinkFileName)); err == nil { // its settings are not the relay's
+	if config.HasLink(folder) { // its settings are not the relay's
 		return values, b
 	}
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
+	"hearth/internal/datafolder"
 	"hearth/internal/problem"
 	"hearth/relay/access"
 	"hearth/relay/console"
@@ -16,6 +17,9 @@ import (
 func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
 	o, err := srv.Service.Overview(ctx)
 	o.Warnings = append(o.Warnings, srv.node.Warnings()...)
+	for _, p := range problem.OfCopy(datafolder.Original(srv.folder)) {
+		o.Warnings = append(o.Warnings, p.Warning())
+	}
 	if srv.problems != nil {
 		for _, p := range srv.problems().Summaries() {
 			if !slices.Contains(o.Warnings, p.Warning()) {

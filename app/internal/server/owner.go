@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"sync"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
@@ -21,12 +21,16 @@ import (
 // Mode selects how [WithOwner] opens a stopped relay.
 type Mode int
 
-// Modes.
+// Modes. Only Read and Maintain may use the leftover data of a linked computer.
 const (
-	Read   Mode = iota // for admin.Reader, backup settings and channel tests; the database is not modified
-	Edit               // for admin.Editor, admin.Inbox and action settings
-	Create             // like Edit, and creates a missing data folder
+	Read      Mode = iota // for admin.Reader and channel tests; the database is not modified
+	Configure             // like Read, for a command that changes settings, runs a backup plan or prepares an edit
+	Edit                  // for admin.Editor, admin.Inbox and action settings
+	Maintain              // like Edit, for a command that only repairs or lists
+	Create                // like Edit, and creates a missing data folder
 )
+
+func (m Mode) allowsLeftover() bool { return m == Read || m == Maintain }
 
 // WithOwner calls do with the relay of a data folder. A running relay supports every
 // operation. A stopped one supports those of mode and cannot start until do returns.
@@ -36,24 +40,30 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 	if err != nil {
 		return err
 	}
-	client, _, err := remote.AttachOwner(ctx, folder)
+	client, run, err := remote.AttachOwner(ctx, folder)
 	if err != nil {
 		return err
 	}
 
 	if client != nil {
 		defer client.Close()
+		if run.Link && !mode.allowsLeftover() {
+			noteLinkedRelay(folder, run.Name)
+		}
 		owner, _ := admin.Adapt(client)
 		return do(owner)
 	}
 
-	if _, err := os.Stat(filepath.Join(folder, remote.LinkFileName)); err == nil {
-		fmt.Fprintln(os.Stderr, `hearth: the link is not running, so this command uses this computer's own data; resume it with "hearth link"`)
+	if mode.allowsLeftover() && config.HasDatabase(folder) {
+		remote.NoteLeftover(folder)
+	} else if err := remote.RefuseLeftover(folder); err != nil {
+		return err
 	}
+
 	switch mode {
-	case Read:
+	case Read, Configure:
 		return readStopped(ctx, f, folder, do)
-	case Edit: // fail as a reader does if the folder has no data
+	case Edit, Maintain: // fail as a reader does if the folder has no data
 		err = readStopped(ctx, f, folder, func(admin.Owner) error { return nil })
 	case Create:
 		err = PrepareFolder(ctx, f)
@@ -69,6 +79,16 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 		}
 		return do(&stoppedEditor{StoppedEditor: keys.(admin.StoppedEditor), notRunning: newNotRunning(f, folder), folder: folder})
 	})
+}
+
+// linkNote limits the note to one per command.
+var linkNote sync.Once
+
+// noteLinkedRelay names the relay that a command changes, if the linked folder also has a relay of its own.
+func noteLinkedRelay(folder, name string) {
+	if config.HasDatabase(folder) {
+		linkNote.Do(func() { fmt.Fprintf(os.Stderr, "hearth: this command uses the linked relay %s\n", escape.Quote(name)) })
+	}
 }
 
 // PrepareFolder must precede a command that may create a relay's database without starting
@@ -87,7 +107,7 @@ func PrepareFolder(ctx context.Context, f config.FolderFlag) error {
 func readStopped(ctx context.Context, f config.FolderFlag, folder string, do func(admin.Owner) error) error {
 	data, err := relay.OpenReadOnly(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
-		return terminal.WithHint(fmt.Errorf("no relay data in %s", folder), f.NoRelayHint(startHint))
+		return terminal.WithHint(fmt.Errorf("no relay data in %s", folder), f.NoRelayHint(remote.StartHint))
 	}
 	if err != nil {
 		return err
@@ -100,20 +120,18 @@ func readStopped(ctx context.Context, f config.FolderFlag, folder string, do fun
 	return errors.Join(err, data.Close())
 }
 
-const startHint = `start a relay with "hearth serve", or choose another data folder with --data`
-
 // notRunning fails every operation. It embeds Owner one level deeper than the other fields
 // of a stopped relay, so it supplies only the methods that they lack.
 type notRunning struct{ admin.Owner }
 
 func newNotRunning(f config.FolderFlag, folder string) notRunning {
 	owner, _ := admin.Adapt(consolehttp.NewClient(func() (url, token string, err error) {
-		return "", "", terminal.WithHint(fmt.Errorf("no relay is running on %s", folder), f.NoRelayHint(startHint))
+		return "", "", remote.NotRunning(folder, f.NoRelayHint(remote.StartHint))
 	}))
 	return notRunning{owner}
 }
 
-// stoppedReader is a stopped relay in mode Read.
+// stoppedReader is a stopped relay in mode Read or Configure.
 type stoppedReader struct {
 	admin.Reader
 	notRunning
@@ -193,7 +211,7 @@ func (r *stoppedReader) Change(ctx context.Context, change console.Change) (stri
 	return config.BackupSummary(s.BackupPlan()), nil
 }
 
-// stoppedEditor is a stopped relay in mode Edit or Create.
+// stoppedEditor is a stopped relay in mode Edit, Maintain or Create.
 type stoppedEditor struct {
 	admin.StoppedEditor
 	notRunning

@@ -32,6 +32,7 @@ type Server struct {
 	admin.Service // Server adds the operations that need settings or listeners
 
 	relay      *relay.Relay
+	folder     string
 	log        *slog.Logger
 	logs       *LogBuffer
 	login      *autostart.Manager
@@ -93,10 +94,13 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	NoteStart(s.Folder.Value, o.Logger)
+
 	n = mdns.NewNode(r.ID(), s.Folder.Value, o.Logger)
 	srv := &Server{
 		Service:  r.Console().(admin.Service),
 		relay:    r,
+		folder:   s.Folder.Value,
 		log:      o.Logger,
 		logs:     o.Logs,
 		login:    o.Login,
@@ -111,10 +115,6 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		srv.problems = func() problem.List { return o.Problems(s.Folder.Value) }
 	}
 	srv.close = sync.OnceValue(srv.stop)
-	// An existing run file was left by a crash.
-	if err := remote.RemoveRunFile(s.Folder.Value); err != nil {
-		return nil, errors.Join(err, srv.Close())
-	}
 	if err := srv.checkCA(ctx, values); err != nil {
 		return nil, errors.Join(err, srv.Close())
 	}

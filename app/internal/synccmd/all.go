@@ -122,7 +122,7 @@ func (c *Sync) keepSyncing(ctx context.Context, data, dir string, p *printer) {
 		status := foldersync.Status{Phase: foldersync.Retrying, Err: err}
 		recordStatus(data, foldersync.StateDir(data, dir), dir, status)
 		p.printStatus(status)
-		if errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrInUse) {
+		if errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrInUse) || errors.Is(err, foldersync.ErrCopy) {
 			return listInterval
 		}
 		return failureInterval

@@ -81,6 +81,7 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 	if c.NoWeekly {
 		return setWeekly(out, s.state, nil)
 	}
+	s.nameRelay(out)
 
 	purge, err := folderPaths(dir, c.Purge)
 	if err != nil {

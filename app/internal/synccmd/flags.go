@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"strings"
 
 	"hearth/app/internal/config"
@@ -34,6 +36,8 @@ type session struct {
 	foldersync.Options
 	state  string
 	chosen client.Relay // an empty URL means the local relay
+
+	relayNote string // names the relay, unless the command line does
 
 	recoveryFile   *recovery.File // from --identity
 	filePassphrase string         // from --passphrase-file
@@ -65,11 +69,21 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 	}
 	s.Computer = folderrelay.DeviceName(folderrelay.RelayFolder(data))
 	s.Relay = folderrelay.FindRelay(s.chosen, data, s.state)
+	if f.Relay == "" || f.Relay == localRelay {
+		s.relayNote = folderrelay.DescribeRelay(s.chosen, data)
+	}
 	if f.PassphraseFile != "" {
 		s.Passphrase, err = terminal.ReadSecret(f.PassphraseFile)
 		s.filePassphrase = s.Passphrase
 	}
 	return s, err
+}
+
+// nameRelay says which relay the command uses, if that is not the relay of the data folder.
+func (s *session) nameRelay(w io.Writer) {
+	if s.relayNote != "" {
+		fmt.Fprintln(w, terminal.Printable(s.relayNote))
+	}
 }
 
 // save remembers the relay and the stream's key, so that later runs need no flags.
@@ -95,6 +109,7 @@ var hints = []struct {
 	{foldersync.ErrMissing, `mount the folder, or sync it at its new path. Files that were removed before it went missing count as deleted: ` +
 		`see "hearth history DIR --changes". To start over, ` + startOver},
 	{foldersync.ErrNested, `choose another folder, or first run "hearth sync --forget DIR" for the other one`},
+	{foldersync.ErrCopy, `pass that data folder to --data. To sync from this data folder instead, stop Hearth on that one and rename it`},
 	{foldersync.ErrInUse, `pause the folder in the window, or stop the other "hearth sync" or the service hearth-sync`},
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
 	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local". Left-off directories are not uploaded`},

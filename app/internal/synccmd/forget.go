@@ -2,6 +2,7 @@ package synccmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -20,6 +21,11 @@ func (c *Sync) forget(ctx context.Context, data string, out io.Writer) error {
 	state := foldersync.StateDir(data, c.Dir)
 	if err := foldersync.Forget(data, c.Dir); err != nil {
 		return err
+	}
+
+	if errors.Is(listErr, foldersync.ErrCopy) {
+		fmt.Fprintf(out, "This copy of the data folder has forgotten %s. The original data folder still syncs it.\n", terminal.Printable(c.Dir))
+		return folderkey.Delete(ctx, state)
 	}
 
 	fmt.Fprintf(out, "%s is no longer synced. The files on this computer and the folder on the relay are kept. "+

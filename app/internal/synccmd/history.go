@@ -210,6 +210,7 @@ func (c *History) restore(ctx context.Context, data, dir, name string, out io.Wr
 	if err != nil {
 		return err
 	}
+	s.nameRelay(os.Stderr)
 	if err := s.askIfNeeded(ctx, true); err != nil {
 		return err
 	}

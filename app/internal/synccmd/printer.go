@@ -39,6 +39,7 @@ type printer struct {
 	upToDate  bool
 	result    string // how the last summary began
 	failure   string
+	relayNote string
 	recovered time.Time
 	warnings  map[string]bool
 	announced map[int]int // the files of each mass change, by its number

@@ -134,6 +134,11 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) (err error) {
 	defer s.printer.clear()
 	c.applyHold(s)
 
+	if s.relayNote != p.relayNote { // --all opens a folder again after each failure
+		p.relayNote = s.relayNote
+		s.nameRelay(out)
+	}
+
 	weekly := folderrelay.Weekly{RelayData: folderrelay.RelayFolder(data), OnResult: s.printer.printWeekly}
 	defer weekly.Wait()
 	ctx, cancel := context.WithCancel(ctx)

@@ -5,14 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"hearth/internal/admin"
+	"hearth/internal/datafolder"
 	"hearth/relay/backup"
 	"hearth/relay/console"
-	"hearth/relay/durable"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/reflex/rules"
@@ -43,10 +41,7 @@ func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamName) (
 
 	backups := sv.backups.State()
 	e := admin.Erasure{Entries: s.Head, Bytes: s.Bytes, BackupFolder: backups.Folder, BeforeRestore: asides}
-	database := filepath.Join(sv.dir, datadir.DatabaseFile)
-	if target, err := durable.Resolve(database); err == nil && target != database {
-		e.LinkedDatabase = target
-	}
+	e.LinkedDatabase = datafolder.LinkedDatabase(sv.dir)
 	for _, a := range blobDirs {
 		e.Bytes += a.Bytes
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/datafolder"
 	"hearth/internal/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/durable"
@@ -16,7 +17,7 @@ import (
 
 // Names of the files in a data folder.
 const (
-	DatabaseFile   = "hearth.db"
+	DatabaseFile   = datafolder.DatabaseFile
 	BlobsDir       = "blobs"              // may be a link to another disk; absent until first used
 	AdoptedFile    = "adopted-blobs.json" // the blobs that the latest restore kept for the old data
 	BlobStoreFile  = "blob-store"         // the location of the bucket that holds the blobs, once it is checked
@@ -26,8 +27,7 @@ const (
 	FetchesFile    = "fetches.json"
 	UnsentFile     = "unsent.json"  // the problems that a channel has not accepted
 	SuspectsFile   = "corrupt.json" // what the next start verifies first
-	lockFile       = "hearth.lock"
-	IdentityFile   = "identity.pem"
+	IdentityFile   = datafolder.IdentityFile
 	AcceptedFile   = "accepted-id.json" // see AcceptedID
 	CAFile         = "ca-key.pem"       // the local CA with its private key; absent until first used
 

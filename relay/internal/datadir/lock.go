@@ -3,6 +3,7 @@ package datadir
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -10,67 +11,108 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/relay/durable"
+	"hearth/internal/datafolder"
+	"hearth/internal/input"
 )
 
-// ErrInUse reports that another process holds the lock.
-var ErrInUse = errors.New("data folder is in use")
+// sharedLockTimeout is how long a read-only command waits for a stopping relay. It is
+// slightly longer than a shutdown can take.
+const sharedLockTimeout = 6 * time.Second
 
-const (
-	// lockTimeout is how long a starting relay waits for read-only commands to finish.
-	lockTimeout = 2 * time.Second
+// DatabaseInUseError reports that a process on another data folder has locked the linked database.
+type DatabaseInUseError struct{ Link, Target string }
 
-	// sharedLockTimeout is how long a read-only command waits for a stopping relay. It is
-	// slightly longer than a shutdown can take.
-	sharedLockTimeout = 6 * time.Second
+func (e *DatabaseInUseError) Error() string {
+	return fmt.Sprintf("%s is a symbolic link to %s, which another Hearth is using: stop that Hearth, "+
+		"or replace the symbolic link with a copy of the database", e.Link, e.Target)
+}
 
-	lockRetryDelay = 20 * time.Millisecond
-)
+// Locks holds the lock of a data folder, and the lock of its database if that is a symbolic link.
+type Locks struct{ folder, database *flock.Flock }
 
-// Lock creates dir if needed and locks it exclusively, because a relay assumes that it is
-// the only writer. The lock is released when the process exits. Lock returns ErrInUse if
-// the folder stays locked.
-func Lock(ctx context.Context, dir string) (*flock.Flock, error) {
-	if err := durable.MakeDataFolder(dir); err != nil {
-		return nil, err
+// Close releases the locks.
+func (l *Locks) Close() (err error) {
+	if l.database != nil { // first, because the next process waits longer for the folder
+		err = l.database.Close()
 	}
-	info, err := os.Stat(dir)
+	return errors.Join(err, l.folder.Close())
+}
+
+// Lock creates dir if needed, and locks it and its database exclusively, because a relay assumes
+// that it is the only writer. It returns [datafolder.ErrInUse] or a [*DatabaseInUseError] if either
+// stays locked.
+func Lock(ctx context.Context, dir string) (*Locks, error) {
+	folder, err := datafolder.Lock(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	if !info.IsDir() {
-		return nil, errors.New("not a folder")
-	}
-	path, err := durable.Resolve(filepath.Join(dir, lockFile))
-	if err != nil {
-		return nil, err
-	}
-	lock := flock.New(path, flock.SetPermissions(0o600))
-	ctx, cancel := context.WithTimeoutCause(ctx, lockTimeout, ErrInUse)
-	defer cancel()
-	if _, err := lock.TryLockContext(ctx, lockRetryDelay); err != nil {
-		return nil, lockError(ctx, err)
-	}
-	return lock, nil
+	return lockDatabase(ctx, dir, folder, false)
 }
 
-// lockError returns the context's cause if it is done, and err otherwise.
-func lockError(ctx context.Context, err error) error {
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	return err
-}
-
-// LockShared keeps relays from starting on dir. It succeeds without locking if the lock
-// file is missing, as in a copied folder. It returns ErrInUse if a relay is running.
-func LockShared(ctx context.Context, dir string) (*flock.Flock, error) {
-	lock := flock.New(filepath.Join(dir, lockFile), flock.SetFlag(os.O_RDONLY))
-	ctx, cancel := context.WithTimeoutCause(ctx, sharedLockTimeout, ErrInUse)
-	defer cancel()
-	_, err := lock.TryRLockContext(ctx, lockRetryDelay)
+// LockShared keeps relays from starting on dir or its database. It succeeds without locking if a
+// lock file is missing, as in a copied folder. It returns the errors of [Lock] if a relay is running.
+func LockShared(ctx context.Context, dir string) (*Locks, error) {
+	folder := flock.New(filepath.Join(dir, datafolder.LockFile), flock.SetFlag(os.O_RDONLY))
+	err := datafolder.Acquire(ctx, sharedLockTimeout, folder.TryRLockContext)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, lockError(ctx, err)
+		return nil, err
 	}
-	return lock, nil
+	return lockDatabase(ctx, dir, folder, true)
+}
+
+// lockDatabase adds the lock of a linked database to the lock of its folder, which it releases on
+// error. It locks a file beside the link's target, because a restore replaces the target itself.
+func lockDatabase(ctx context.Context, dir string, folder *flock.Flock, shared bool) (*Locks, error) {
+	link := filepath.Join(dir, DatabaseFile)
+	target := followLinks(link)
+	path := databaseLockPath(target)
+	if target == link || datafolder.SameFile(path, folder.Path()) {
+		return &Locks{folder: folder}, nil
+	}
+
+	// A missing target is on a disk that is not mounted, or in the midst of a restore.
+	flag := os.O_RDONLY
+	if _, err := os.Stat(target); err == nil && !shared {
+		flag |= os.O_CREATE
+	}
+	database := flock.New(path, flock.SetFlag(flag), flock.SetPermissions(0o600))
+	try := database.TryLockContext
+	if shared {
+		try = database.TryRLockContext
+	}
+
+	err := datafolder.Acquire(ctx, datafolder.LockTimeout, try)
+	if errors.Is(err, datafolder.ErrInUse) {
+		err = &DatabaseInUseError{Link: link, Target: target}
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, errors.Join(err, folder.Close())
+	}
+	return &Locks{folder: folder, database: database}, nil
+}
+
+// databaseLockPath returns the lock file of a database. A link may lead to the database of another
+// data folder, so the usual name gets the lock of that folder.
+func databaseLockPath(database string) string {
+	if filepath.Base(database) == DatabaseFile {
+		return filepath.Join(filepath.Dir(database), datafolder.LockFile)
+	}
+	return database + ".lock"
+}
+
+// followLinks returns the end of the chain of symbolic links that starts at path. The end need not exist.
+func followLinks(path string) string {
+	const maxLinks = 40 // as in Linux; opening the file reports a loop
+	for range maxLinks {
+		next, err := os.Readlink(path)
+		if err != nil {
+			break
+		}
+		if !filepath.IsAbs(next) {
+			parent, _ := input.EvalSymlinks(filepath.Dir(path)) // Readlink has just passed through it
+			next = filepath.Join(parent, next)
+		}
+		path = next
+	}
+	return path
 }

@@ -21,6 +21,7 @@ type preview struct {
 	console.RestorePreview
 	folders  []admin.BackupFolder // empty if unknown
 	replaces string               // see [RestoreDialog]
+	database string               // the target of a linked database, or ""
 
 	hasRecoveryFile bool
 }
@@ -28,6 +29,10 @@ type preview struct {
 // load verifies a backup and lists its folders. A restore does not depend on that list.
 func (p *preview) load(ctx context.Context, r console.Restorer, request console.RestoreRequest, progress func(done, total uint64)) (err error) {
 	p.RestorePreview, err = r.PreviewRestore(ctx, request, progress)
+	if locator, ok := r.(admin.DatabaseLocator); ok {
+		p.database = locator.LinkedDatabase()
+	}
+
 	reader, ok := r.(admin.BackupReader)
 	if err != nil || !ok {
 		return err
@@ -55,7 +60,7 @@ func (p preview) content(offer fyne.CanvasObject) fyne.CanvasObject {
 	newer := widgets.NewMessage(theme.ColorNameWarning)
 	newer.SetOrHide(p.newerNote())
 
-	page := widgets.Page(text(p.verdict()), sourceWarning(p.SourceNotes), newer)
+	page := widgets.Page(text(p.verdict()), sourceWarning(p.SourceNotes), newer, databaseWarning(p.database))
 	if offer != nil {
 		page.Add(offer)
 		page.Add(widgets.Bold("If you restore the incomplete backup anyway:"))
@@ -88,6 +93,15 @@ func sourceWarning(notes []string) fyne.CanvasObject {
 	warning := widgets.NewMessage(theme.ColorNameWarning)
 	if len(notes) > 0 {
 		warning.SetOrHide("This may not be the newest backup: " + oneLine(strings.TrimSuffix(strings.Join(notes, "; "), ".")) + ".")
+	}
+	return warning
+}
+
+// databaseWarning names the target of a linked database. It is hidden if there is none.
+func databaseWarning(target string) fyne.CanvasObject {
+	warning := widgets.NewMessage(theme.ColorNameWarning)
+	if target != "" {
+		warning.SetOrHide(oneLine(admin.LinkedDatabaseNote(target)))
 	}
 	return warning
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
+	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -74,4 +75,26 @@ func TestRepairLeadsToRestoreOrCommand(t *testing.T) {
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), f.command)
 	uitest.WantNoText(t, h.Dialog(), "Start repair")
+}
+
+// linkedDatabase is a relay whose database is a symbolic link.
+type linkedDatabase struct {
+	*fakeRepairer
+	bucketRestorer
+}
+
+func (linkedDatabase) LinkedDatabase() string { return "/mnt/ssd/hearth.db" }
+
+func TestLinkedDatabaseIsNamedFirst(t *testing.T) {
+	h := screentest.New(t)
+	relay := linkedDatabase{fakeRepairer: &fakeRepairer{}}
+	RepairDialog{Env: h.Env, Window: h.Frame, Repairer: relay, OnStart: func() {}, OnFinish: func(bool) {}}.Open(false)
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "symbolic link to /mnt/ssd/hearth.db")
+
+	var p preview
+	if err := p.load(t.Context(), relay, console.RestoreRequest{Bucket: sampleBucket}, nil); err != nil {
+		t.Fatal(err)
+	}
+	uitest.WantText(t, p.content(nil), "symbolic link to /mnt/ssd/hearth.db")
 }

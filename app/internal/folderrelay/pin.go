@@ -1,0 +1,125 @@
+package folderrelay
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"path/filepath"
+	"strings"
+
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/remote"
+	"hearth/internal/appstate"
+	"hearth/internal/cause"
+	"hearth/internal/certs"
+	"hearth/relay/access"
+	"hearth/relay/client"
+	"hearth/relay/durable"
+)
+
+// pinFile, in the state directory, ties a folder to its relay. Any other relay would look wiped and
+// receive the whole folder. A pass cannot cross over either, because it checks the pin again before
+// it uploads to a wiped relay.
+//
+// A data folder's relay is pinned by its place, so its folders follow a restore that changes its ID.
+// Any relay can take the default port, so that pin has the ID. The pin of a link is its
+// [remote.RunFile.Upstream].
+const pinFile = "upstream"
+
+const (
+	pinOwn           = ""               // the relay of the folder's own data folder
+	pinDefaultFolder = "default folder" // see [RelayFolder]
+	pinPort          = "port "          // the result of identify follows
+)
+
+// ErrOtherRelay means that the relay differs from the relay of the last sync.
+var ErrOtherRelay = errors.New("this computer now uses a different relay than the folder, or other data on it")
+
+// checkPortPin is checkPin for the relay or link that answers at url, the default port.
+func checkPortPin(state, url string) error {
+	upstream, err := identify(url)
+	if err != nil {
+		return err
+	}
+	return checkPin(state, pinPort+upstream, url)
+}
+
+// checkPin saves current, the pin of the relay at url, unless the folder is pinned to another relay.
+func checkPin(state, current, url string) error {
+	file := filepath.Join(state, pinFile)
+	pinned, err := durable.ReadFile(file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return err
+	case string(pinned) == current:
+		return nil
+	default:
+		if err := checkSameRelay(string(pinned), current, url); err != nil {
+			return err
+		}
+	}
+	return durable.WriteFile(file, []byte(current))
+}
+
+// checkSameRelay returns [ErrOtherRelay] unless two different pins are two ways to one relay.
+func checkSameRelay(pinned, current, url string) (err error) {
+	was, wasOnPort := strings.CutPrefix(pinned, pinPort)
+	is, isOnPort := strings.CutPrefix(current, pinPort)
+	switch {
+	case pinned == pinOwn && (isOnPort || current == pinDefaultFolder):
+		return nil // the own relay has moved there, or a release up to 0.7 has written the pin
+	case pinned == pinPort && isOnPort:
+		return nil // a link of a release up to 0.7 does not name its relay
+	case wasOnPort && (current == pinOwn || current == pinDefaultFolder):
+		is, err = identify(url)
+	}
+
+	if err == nil && (was != is || was == "") {
+		return ErrOtherRelay
+	}
+	return err
+}
+
+// identify returns the ID and the space of the relay at a loopback URL, in the form of a
+// [remote.RunFile.Upstream]. It returns "" for a server that names no relay.
+func identify(url string) (string, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), reportTimeout)
+	defer cancel()
+
+	dialer := tls.Dialer{Config: certs.Unpinned()}
+	conn, err := dialer.DialContext(ctx, "tcp", strings.TrimPrefix(url, "http://"))
+	if err == nil {
+		defer conn.Close()
+		return certs.PeerID(conn.(*tls.Conn).ConnectionState()) + "/" + access.DefaultSpace, nil
+	}
+	if !cause.Has[tls.RecordHeaderError](err) {
+		return "", fmt.Errorf("%w: %w", client.ErrUnavailable, err)
+	}
+
+	status, header := send(ctx, client.Relay{URL: url}, http.MethodGet, "/health") // a link serves no TLS
+	if status == 0 {
+		return "", fmt.Errorf("%w: %s does not answer", client.ErrUnavailable, url)
+	}
+	return header.Get(remote.UpstreamHeader), nil
+}
+
+// UnpinRelay lets [LocalRelay] and [FindRelay] accept the next relay that they find.
+func UnpinRelay(state string) error { return appstate.Remove(filepath.Join(state, pinFile)) }
+
+// RepinToLocal makes [LocalRelay] accept the data folder's own relay for the folders that are
+// pinned to upstream. Call it after that relay was restored there.
+func RepinToLocal(data, upstream string) error {
+	folders, err := foldersync.List(data)
+	for _, f := range folders {
+		file := filepath.Join(f.StateDir(), pinFile)
+		pinned, _ := durable.ReadFile(file) // LocalRelay reports the error
+		if string(pinned) == upstream {
+			err = errors.Join(err, durable.WriteFile(file, []byte(pinOwn)))
+		}
+	}
+	return err
+}
