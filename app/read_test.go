@@ -182,6 +182,7 @@ func withoutScan(t *testing.T, folder string) string {
 	t.Cleanup(proxy.Close)
 
 	other := t.TempDir()
+	apptest.LockFolder(t, other)
 	runFile.URL = proxy.URL
 	if err := runFile.Write(other); err != nil {
 		t.Fatal(err)

@@ -39,14 +39,16 @@ func recordedPath(dir string) string {
 // recorded path holds another folder of the same relay. Otherwise it counts as moved.
 func Original(dir string) string {
 	path := recordedPath(dir)
-	if !filepath.IsAbs(path) || SameFile(path, dir) {
+	if !filepath.IsAbs(path) || SameFile(dir, path) {
 		return ""
 	}
 
-	for _, relayOf := range []func(dir string) []byte{ownRelay, linkedRelay} {
-		if relay := relayOf(dir); len(relay) > 0 && bytes.Equal(relay, relayOf(path)) {
-			return path
-		}
+	same := func(relayOf func(dir string) []byte) bool {
+		relay := relayOf(dir)
+		return len(relay) > 0 && bytes.Equal(relay, relayOf(path))
+	}
+	if (same(ownRelay) || same(linkedRelay)) && !IsView(dir, path) {
+		return path
 	}
 	return ""
 }
@@ -73,6 +75,20 @@ func LinkedDatabase(dir string) string {
 		return ""
 	}
 	return target
+}
+
+// IsView reports whether own is the folder other, seen through a FUSE pool or a share. [SameFile]
+// cannot tell, so IsView creates a file in own for a moment. A read-only folder counts as different.
+func IsView(own, other string) bool {
+	probe, err := os.CreateTemp(own, ".probe-")
+	if err != nil {
+		return false
+	}
+	_ = probe.Close() // it is empty
+	defer func() { _ = os.Remove(probe.Name()) }()
+
+	_, err = os.Lstat(filepath.Join(other, filepath.Base(probe.Name())))
+	return err == nil
 }
 
 // SameFile reports whether two paths lead to one existing file or folder.

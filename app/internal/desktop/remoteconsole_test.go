@@ -20,7 +20,6 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/relay/console"
-	"hearth/relay/consolehttp"
 )
 
 // The remote console returns the same data as the in-process one.
@@ -153,7 +152,7 @@ func TestRemoteConsoleReconnects(t *testing.T) {
 	}
 }
 
-// A crashed service leaves a run file with an unreachable address.
+// A crashed service leaves a run file, which does not count.
 func TestRemoteConsoleAfterCrash(t *testing.T) {
 	folder := t.TempDir()
 	if err := (remote.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", apptest.FreePort(t)), Token: "x"}).Write(folder); err != nil {
@@ -162,8 +161,8 @@ func TestRemoteConsoleAfterCrash(t *testing.T) {
 	a := newRemoteConsole(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
 	defer a.Close()
 	_, err := a.Overview(t.Context())
-	if _, ok := errors.AsType[*consolehttp.UnreachableError](err); !ok {
-		t.Errorf("got %v, want an UnreachableError", err)
+	if !errors.Is(err, errNoService) {
+		t.Errorf("got %v, want %v", err, errNoService)
 	}
 	if run, err := findService(t.Context(), folder); run != nil || err != nil {
 		t.Errorf("findService = %+v, %v, want nil", run, err)

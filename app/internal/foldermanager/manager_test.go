@@ -88,6 +88,7 @@ func (f *fixture) another() *fixture {
 	data := f.t.TempDir()
 	run, err := remote.ReadRunFile(f.data)
 	check(f.t, err)
+	apptest.LockFolder(f.t, data)
 	check(f.t, run.Write(data))
 	other.start(data)
 	return other

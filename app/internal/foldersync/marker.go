@@ -62,7 +62,9 @@ func (m markerFile) checkOwner(state string) error {
 	if owner == "" || sameDir(original, state) {
 		return nil
 	}
-	if saved, err := readState(original); err == nil && saved.Device == m.Device {
+
+	saved, err := readState(original)
+	if err == nil && saved.Device == m.Device && !datafolder.IsView(state, original) {
 		return fmt.Errorf("%w: %s", ErrCopy, owner)
 	}
 	return nil

@@ -96,5 +96,6 @@ func TestLinkedDatabaseIsNamedFirst(t *testing.T) {
 	if err := p.load(t.Context(), relay, console.RestoreRequest{Bucket: sampleBucket}, nil); err != nil {
 		t.Fatal(err)
 	}
-	uitest.WantText(t, p.content(nil), "symbolic link to /mnt/ssd/hearth.db")
+	h.Frame.SetContent(p.content(nil))
+	uitest.WantText(t, h.Frame.Content(), "symbolic link to /mnt/ssd/hearth.db")
 }
