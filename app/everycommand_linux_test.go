@@ -148,6 +148,7 @@ var trials = []trial{
 	{effect: recovers, line: "restore $backups --force"},
 	{effect: recovers, line: "backup $empty"},
 	{effect: changes, line: "backup", may: addsBackup},
+	{effect: changes, line: "backup $backups", may: addsBackup},
 	{effect: changes, line: "backup --every 1d --keep 1", may: addsBackup},
 	{effect: changes, line: "backup $empty --every 1d"},
 	{effect: changes, line: "backup --delete-others --yes"},
@@ -286,6 +287,7 @@ func newOriginals(t *testing.T) *originals {
 
 	o.link.Run(0, "", "sync", o.linkNotes, "--stream", "notes", "--once", "--yes", "--passphrase-file", filepath.Join(o.files, "passphrase"))
 	o.setUp(o.relay, "backup $backups --every 1d --keep 4", "backup")
+	copyFiles(t, filepath.Join(o.relay.Folder, config.FileName), o.link.Folder)
 	return o
 }
 

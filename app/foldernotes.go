@@ -20,16 +20,19 @@ func noteFolder(ctx context.Context, folder string) {
 		}
 	}
 
-	if original := datafolder.Original(folder); original != "" {
-		database := datafolder.LinkedDatabase(folder)
-		if database != "" && database == datafolder.LinkedDatabase(original) {
-			terminal.PrintWarning(os.Stderr, fmt.Sprintf("%s is a copy of %s, and both use the database %s", folder, original, database))
-		}
+	if database, original := datafolder.SharedFile(folder, datafolder.DatabaseFile); database != "" {
+		terminal.PrintWarning(os.Stderr, fmt.Sprintf("%s is a copy of %s, and both use the database %s", folder, original, database))
+	}
+	if datafolder.Original(folder) != "" {
 		return
 	}
 
 	if run := remote.FindUnlocked(ctx, folder); run != nil {
+		risk := "If that Hearth does run on this folder, the file system does not share locks"
+		if database := datafolder.LinkedDatabase(folder); database != "" {
+			risk = "That Hearth may use the same database, " + database
+		}
 		terminal.PrintWarning(os.Stderr, fmt.Sprintf("this command treats %s as a stopped copy, because the Hearth at %s (process %d) does not hold its lock. "+
-			"If that Hearth does run on this folder, the file system does not share locks: stop Hearth before you change anything", folder, run.URL, run.PID))
+			"%s: stop Hearth before you change anything", folder, run.URL, run.PID, risk))
 	}
 }

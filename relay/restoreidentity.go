@@ -11,6 +11,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/clock"
+	"hearth/internal/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
@@ -97,6 +98,9 @@ func readIdentityKey(ctx context.Context, source backup.RepairSource) (key []byt
 // replaceIdentityKey writes the identity file, and returns the new path of the earlier file, if any.
 // It renames that file, which may be unreadable, once the disk has accepted the key.
 func replaceIdentityKey(dir string, key []byte) (kept string, err error) {
+	if err := datafolder.CheckUnshared(dir, datadir.IdentityFile); err != nil {
+		return "", err
+	}
 	path, err := durable.Resolve(filepath.Join(dir, datadir.IdentityFile))
 	if err != nil {
 		return "", err

@@ -3,6 +3,7 @@
 package datafolder
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -63,6 +64,7 @@ func Lock(ctx context.Context, dir string) (*flock.Flock, error) {
 			return nil, err
 		}
 		removeErr := appstate.Remove(filepath.Join(dir, RunFile))
+		removeErr = cmp.Or(errors.Unwrap(removeErr), removeErr) // the folder is at fault, not this file
 		if err := errors.Join(removeErr, lock.Unlock()); err != nil {
 			return nil, err
 		}

@@ -67,16 +67,6 @@ func linkedRelay(dir string) []byte {
 	return []byte(appstate.ReadOptional[link](dir, LinkFile, nil).RelayID)
 }
 
-// LinkedDatabase returns the file to which the database in dir is a symbolic link, or "".
-func LinkedDatabase(dir string) string {
-	path := filepath.Join(dir, DatabaseFile)
-	target, err := durable.Resolve(path)
-	if err != nil || target == path {
-		return ""
-	}
-	return target
-}
-
 // IsView reports whether own is the folder other, seen through a FUSE pool or a share. [SameFile]
 // cannot tell, so IsView creates a file in own for a moment. A read-only folder counts as different.
 func IsView(own, other string) bool {

@@ -143,7 +143,7 @@ var Catalog = []Kind{
 	{LinkDown, Warning, StatusOnly, "not connected", "This computer is not connected to its relay.", ""},
 	{other, Warning, Devices, "needs attention", "The relay has a warning.", ""},
 
-	{CopiedFolder, Notice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys, and a running relay repeats the original's automations. To use only this copy, stop the original and rename its data folder."},
+	{CopiedFolder, Notice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys, and a running relay repeats the original's automations. To use only this copy, stop the original, rename its data folder, and restart this copy."},
 	{BackupDiskAway, Notice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup."},
 	{NoLANAddress, Notice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens."},
 	{NotAnnounced, Notice, 0, "not announced", "The relay is not announced, so devices cannot find it.", ""},

@@ -1,6 +1,7 @@
 package backupcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,8 +16,10 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/datafolder"
 	"hearth/internal/escape"
 	"hearth/internal/input"
+	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -92,7 +95,7 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 		}
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, c.mode(), func(o admin.Owner) error {
+	return server.WithOwner(ctx, c.FolderFlag, c.mode(data), func(o admin.Owner) error {
 		switch {
 		case c.DeleteOthers:
 			return c.deleteOthers(ctx, o, out)
@@ -103,13 +106,20 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// mode returns [server.Read] for a single backup to a named folder, which rescues a linked computer's leftover data.
-func (c Backup) mode() server.Mode {
+// mode returns [server.Read] for a single backup to a named folder, which rescues a linked computer's
+// leftover data. A backup to the plan's own folder is no rescue, because it deletes older backups.
+func (c Backup) mode(data string) server.Mode {
 	namesFolder := c.Folder != "" && !bucket.IsURL(c.Folder)
-	if namesFolder && !c.DeleteOthers && c.change() == (console.BackupChange{}) {
-		return server.Read
+	if !namesFolder || c.DeleteOthers || c.change() != (console.BackupChange{}) {
+		return server.Configure
 	}
-	return server.Configure
+
+	settings, _ := config.Load(config.ForFolder(data)) // the backup reports the error
+	planned := cmp.Or(settings.BackupPlan().Folder, relay.BackupFolder(data))
+	if datafolder.SameFile(c.Folder, planned) {
+		return server.Configure
+	}
+	return server.Read
 }
 
 // folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data

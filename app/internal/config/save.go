@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/datafolder"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 )
@@ -32,6 +33,10 @@ func (s Settings) Save(change console.Change) (previous File, err error) {
 // Write atomically replaces the settings file of a data folder. Unchanged values keep
 // their spelling, such as "1d" or "~/backups".
 func (f File) Write(folder string) error {
+	if err := datafolder.CheckUnshared(folder, FileName); err != nil {
+		return err
+	}
+
 	members := make(map[string]json.RawMessage)
 	maps.Copy(members, f.members)
 	original := File{members: f.members}

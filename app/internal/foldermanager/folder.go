@@ -318,7 +318,7 @@ func (f *folder) fail(err error) {
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
 			"Files that left the folder while it was syncing count as deleted, and History restores them"
 	case errors.Is(err, foldersync.ErrCopy):
-		message += ". To sync from this copy instead, quit Hearth on the original data folder and rename that folder"
+		message += ". To sync from this copy instead, quit Hearth on the other copy, and rename that copy"
 	case errors.Is(err, foldersync.ErrDataFull), errors.Is(err, cause.ErrNoMmap):
 	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
 		message += ". To start over, remove the folder here and join it again"

@@ -38,17 +38,17 @@ const (
 // ErrOtherRelay means that the relay differs from the relay of the last sync.
 var ErrOtherRelay = errors.New("this computer now uses a different relay than the folder, or other data on it")
 
-// checkPortPin is checkPin for the relay or link that answers at url, the default port.
-func checkPortPin(state, url string) error {
-	upstream, err := identify(url)
+// checkPortPin is checkPin for the relay or link that answers on the default port.
+func checkPortPin(state, accessKey string) error {
+	upstream, err := identify(defaultURL)
 	if err != nil {
 		return err
 	}
-	return checkPin(state, pinPort+upstream, url)
+	return checkPin(state, pinPort+upstream, client.Relay{URL: defaultURL, AccessKey: accessKey})
 }
 
-// checkPin saves current, the pin of the relay at url, unless the folder is pinned to another relay.
-func checkPin(state, current, url string) error {
+// checkPin saves current, the pin of relay, unless the folder is pinned to another relay.
+func checkPin(state, current string, relay client.Relay) error {
 	file := filepath.Join(state, pinFile)
 	pinned, err := durable.ReadFile(file)
 	switch {
@@ -58,7 +58,7 @@ func checkPin(state, current, url string) error {
 	case string(pinned) == current:
 		return nil
 	default:
-		if err := checkSameRelay(string(pinned), current, url); err != nil {
+		if err := checkSameRelay(state, string(pinned), current, relay); err != nil {
 			return err
 		}
 	}
@@ -66,22 +66,34 @@ func checkPin(state, current, url string) error {
 }
 
 // checkSameRelay returns [ErrOtherRelay] unless two different pins are two ways to one relay.
-func checkSameRelay(pinned, current, url string) (err error) {
+func checkSameRelay(state, pinned, current string, relay client.Relay) (err error) {
 	was, wasOnPort := strings.CutPrefix(pinned, pinPort)
 	is, isOnPort := strings.CutPrefix(current, pinPort)
 	switch {
 	case pinned == pinOwn && (isOnPort || current == pinDefaultFolder):
-		return nil // the own relay has moved there, or a release up to 0.7 has written the pin
+		return checkHasStream(state, relay) // the own relay may have moved there, or release 0.7 has written the pin
 	case pinned == pinPort && isOnPort:
 		return nil // a link of a release up to 0.7 does not name its relay
 	case wasOnPort && (current == pinOwn || current == pinDefaultFolder):
-		is, err = identify(url)
+		is, err = identify(relay.URL)
 	}
 
 	if err == nil && (was != is || was == "") {
 		return ErrOtherRelay
 	}
 	return err
+}
+
+// checkHasStream returns [ErrOtherRelay] if a relay lacks the stream of the folder with a state.
+func checkHasStream(state string, relay client.Relay) error {
+	path := "/v1/streams/" + foldersync.SavedStream(state) + "/entries?limit=1"
+	switch status, _ := send(context.Background(), relay, http.MethodGet, path); {
+	case status == http.StatusOK:
+		return nil
+	case status == 0 || status >= http.StatusInternalServerError:
+		return fmt.Errorf("%w: %s does not answer", client.ErrUnavailable, relay.URL)
+	}
+	return ErrOtherRelay
 }
 
 // identify returns the ID and the space of the relay at a loopback URL, in the form of a

@@ -36,7 +36,7 @@ func pinnedRelay(data, state, relayPin string) (client.Relay, error) {
 	if err != nil {
 		return client.Relay{}, err
 	}
-	return relay, checkPin(state, cmp.Or(upstream, relayPin), relay.URL)
+	return relay, checkPin(state, cmp.Or(upstream, relayPin), relay)
 }
 
 // runningRelay returns the relay or link that runs on a data folder, and its [remote.RunFile.Upstream].
@@ -46,7 +46,8 @@ func runningRelay(data string) (relay client.Relay, upstream string, err error) 
 		return client.Relay{}, "", err
 	}
 	if run == nil {
-		return client.Relay{}, "", fmt.Errorf("%w: no relay or link is running on %s", client.ErrUnavailable, data)
+		stopped := cmp.Or(remote.RefuseLeftover(data), fmt.Errorf("no relay or link is running on %s", data))
+		return client.Relay{}, "", fmt.Errorf("%w: %w", client.ErrUnavailable, stopped)
 	}
 	return client.Relay{URL: run.URL, AccessKey: run.Token}, run.Upstream, nil
 }
@@ -60,7 +61,7 @@ func FindRelay(chosen client.Relay, data, state string) func() (client.Relay, er
 	case chosen.URL != "":
 		return func() (client.Relay, error) { return chosen, nil }
 	case !config.HasRunRelay(folder):
-		return func() (client.Relay, error) { return chosen, checkPortPin(state, defaultURL) }
+		return func() (client.Relay, error) { return chosen, checkPortPin(state, chosen.AccessKey) }
 	}
 
 	relayPin := pinOwn

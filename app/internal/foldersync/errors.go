@@ -17,7 +17,7 @@ import (
 var (
 	ErrMissing     = errors.New("the folder is missing or not mounted")
 	ErrInUse       = errors.New("another Hearth process is syncing this folder")
-	ErrCopy        = errors.New("this data folder is a copy, and its original syncs the directory") // the original's path follows
+	ErrCopy        = errors.New("another copy of this data folder syncs the directory") // its path follows
 	ErrNotSynced   = errors.New("not a synced folder")
 	ErrOtherStream = errors.New("the folder belongs to another stream")
 	ErrNested      = errors.New("synced folders cannot contain each other")

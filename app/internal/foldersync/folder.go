@@ -101,7 +101,7 @@ func Check(o Options) (stream string, known bool, err error) {
 		return "", false, err
 	}
 
-	found := file.marker
+	found := file.marker()
 	if found.Device == saved.Device {
 		if err := file.checkOwner(state); err != nil {
 			return "", false, err
@@ -255,7 +255,7 @@ func (f *Folder) checkMarker() error {
 	}
 
 	hasOtherOwner := len(found.Owner) > 0 && string(found.Owner) != f.owner
-	if found.marker != f.marker || hasOtherOwner {
+	if found.marker() != f.marker || hasOtherOwner {
 		return markerChanged(f.options.Dir)
 	}
 	return nil

@@ -22,7 +22,7 @@ func (f *Folder) relocate() error {
 // claimMarker makes this data folder the marker's owner, after a move or an upgrade.
 func (f *Folder) claimMarker() error {
 	found, err := readMarkerFile(f.options.Dir)
-	if err != nil || found.marker != f.marker || string(found.Owner) == f.owner {
+	if err != nil || found.marker() != f.marker || string(found.Owner) == f.owner {
 		return err
 	}
 

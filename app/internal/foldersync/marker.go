@@ -29,14 +29,17 @@ type marker struct {
 // markerFile is the marker in a folder. A copy of the data folder has the same marker and a lock of
 // its own, so only the folder can say which of the two syncs it.
 type markerFile struct {
-	marker
-	Owner []byte `json:"owner,omitempty"` // the path of that data folder, which need not be text; 0.7 and earlier write none
+	Stream string `json:"stream"`
+	Device uint64 `json:"device,string"`
+	Owner  []byte `json:"owner,omitempty"` // the path of that data folder, which need not be text; 0.7 and earlier write none
 }
+
+func (m markerFile) marker() marker { return marker{Stream: m.Stream, Device: m.Device} }
 
 // readMarker reads a folder's marker. It returns the zero marker for invalid content.
 func readMarker(dir string) (marker, error) {
 	file, err := readMarkerFile(dir)
-	return file.marker, err
+	return file.marker(), err
 }
 
 func readMarkerFile(dir string) (m markerFile, err error) {
@@ -50,22 +53,24 @@ func readMarkerFile(dir string) (m markerFile, err error) {
 	return m, err
 }
 
-// checkOwner returns [ErrCopy] while another data folder owns the marker, and still has the same
-// state. Otherwise the data folder of state is the owner, or has been moved.
+// checkOwner returns [ErrCopy] while another data folder has the same state, and owns the marker.
+// If the owner has gone, an original comes before its copy. Otherwise the data folder was moved.
 func (m markerFile) checkOwner(state string) error {
-	owner := string(m.Owner)
-	if owner == "" {
-		owner = datafolder.Original(filepath.Dir(filepath.Dir(state)))
-	}
-
-	original := filepath.Join(owner, statesDir, filepath.Base(state))
-	if owner == "" || sameDir(original, state) {
+	data := filepath.Dir(filepath.Dir(state))
+	if sameDir(string(m.Owner), data) {
 		return nil
 	}
 
-	saved, err := readState(original)
-	if err == nil && saved.Device == m.Device && !datafolder.IsView(state, original) {
-		return fmt.Errorf("%w: %s", ErrCopy, owner)
+	for _, other := range []string{string(m.Owner), datafolder.Original(data)} {
+		if other == "" {
+			continue
+		}
+
+		otherState := filepath.Join(other, statesDir, filepath.Base(state))
+		saved, err := readState(otherState)
+		if err == nil && saved.Device == m.Device && !datafolder.IsView(state, otherState) {
+			return fmt.Errorf("%w: %s", ErrCopy, other)
+		}
 	}
 	return nil
 }
@@ -117,7 +122,7 @@ func (m marker) write(dir, owner string) error {
 			return err
 		}
 	}
-	return appstate.WriteJSON(dir, markerName, markerFile{marker: m, Owner: []byte(owner)})
+	return appstate.WriteJSON(dir, markerName, markerFile{Stream: m.Stream, Device: m.Device, Owner: []byte(owner)})
 }
 
 // SavedStream returns the stream that a state directory names, or "" if it has none.
@@ -132,7 +137,7 @@ func (m marker) check(state, dir string) error {
 	if err != nil {
 		return err
 	}
-	if found.marker != m {
+	if found.marker() != m {
 		return markerChanged(dir)
 	}
 	return found.checkOwner(state)

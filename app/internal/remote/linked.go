@@ -43,7 +43,7 @@ func (e *LinkedError) Error() string {
 
 // Hint suggests a fix.
 func (*LinkedError) Hint() string {
-	return "run this command on the relay's computer, or stop the link to use this computer's own data"
+	return `run this command on the relay's computer. To use this computer's own data, stop the link and run "hearth link --disconnect"`
 }
 
 // checkLink returns a [*LinkedError] if the link in the run file responds, and otherwise nil.

@@ -62,6 +62,8 @@ func ReadRunFile(folder string) (*RunFile, error) {
 			fmt.Errorf("the relay on %s belongs to another user: %w", folder, err),
 			"run the command as that user (or with sudo), or choose another data folder with --data",
 		)
+	case errors.Is(err, appstate.ErrCorrupt):
+		return nil, terminal.WithHint(err, "restart Hearth, which writes the file again")
 	case err != nil:
 		return nil, fmt.Errorf("cannot tell whether Hearth is running on %s: %w", folder, err)
 	}

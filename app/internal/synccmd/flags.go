@@ -109,7 +109,7 @@ var hints = []struct {
 	{foldersync.ErrMissing, `mount the folder, or sync it at its new path. Files that were removed before it went missing count as deleted: ` +
 		`see "hearth history DIR --changes". To start over, ` + startOver},
 	{foldersync.ErrNested, `choose another folder, or first run "hearth sync --forget DIR" for the other one`},
-	{foldersync.ErrCopy, `pass that data folder to --data. To sync from this data folder instead, stop Hearth on that one and rename it`},
+	{foldersync.ErrCopy, `pass that data folder to --data. To sync from this data folder instead, stop Hearth on the other folder, and rename that folder`},
 	{foldersync.ErrInUse, `pause the folder in the window, or stop the other "hearth sync" or the service hearth-sync`},
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
 	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local". Left-off directories are not uploaded`},

@@ -24,7 +24,7 @@ func (c *Sync) forget(ctx context.Context, data string, out io.Writer) error {
 	}
 
 	if errors.Is(listErr, foldersync.ErrCopy) {
-		fmt.Fprintf(out, "This copy of the data folder has forgotten %s. The original data folder still syncs it.\n", terminal.Printable(c.Dir))
+		fmt.Fprintf(out, "This copy of the data folder has forgotten %s. The other copy still syncs it.\n", terminal.Printable(c.Dir))
 		return folderkey.Delete(ctx, state)
 	}
 

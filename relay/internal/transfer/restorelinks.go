@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hearth/internal/datafolder"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 )
@@ -24,6 +25,12 @@ func (r *RestoreJob) stagingPath(name string) (string, error) {
 	path := filepath.Join(r.dir, name)
 	if datadir.IsMount(path) { // a committed restore could not finish, and the relay would not start
 		return "", fmt.Errorf("cannot replace %s, because it is a mount: mount its folder instead", path)
+	}
+
+	if name != datadir.DatabaseFile { // a shared database is one relay, and the caller has named it
+		if err := datafolder.CheckUnshared(r.dir, name); err != nil {
+			return "", err
+		}
 	}
 
 	entry := filepath.Join(r.stagingDir(), name)
