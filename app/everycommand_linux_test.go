@@ -190,6 +190,8 @@ func TestEveryCommandOnCopy(t *testing.T) {
 	o.relay.Run(0, "", "append", "log", onlyOriginal)
 	worked := make(map[string]bool)
 
+	o.link.Run(0, "uses the linked relay", "keys", "add", "watch")
+
 	t.Log("on a stopped copy of the relay")
 	for _, c := range trials {
 		_, ok := o.try(c, copyOf(t, relay), o.relayNotes)

@@ -106,7 +106,7 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// mode returns [server.Read] for a single backup to a named folder, which rescues a linked computer's
+// mode returns [server.Rescue] for a single backup to a named folder, which rescues a linked computer's
 // leftover data. A backup to the plan's own folder is no rescue, because it deletes older backups.
 func (c Backup) mode(data string) server.Mode {
 	namesFolder := c.Folder != "" && !bucket.IsURL(c.Folder)
@@ -119,7 +119,7 @@ func (c Backup) mode(data string) server.Mode {
 	if datafolder.SameFile(c.Folder, planned) {
 		return server.Configure
 	}
-	return server.Read
+	return server.Rescue
 }
 
 // folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data

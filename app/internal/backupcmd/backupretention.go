@@ -3,6 +3,7 @@ package backupcmd
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"hearth/app/internal/terminal"
@@ -47,6 +48,11 @@ func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) 
 	}
 	if loss == "" {
 		return nil
+	}
+
+	offsite, _ := o.Offsite(ctx) // an earlier release does not tell
+	if slices.Contains(offsite.Foreign, cmp.Or(to, plan.Folder)) {
+		loss = "Another copy of this relay owns these backups, so the following applies only after a takeover. " + loss
 	}
 	return terminal.WarnAndConfirm(ctx, c.Yes, loss+" You cannot get them back.", "Keep fewer backups?")
 }

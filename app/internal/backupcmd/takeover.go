@@ -6,10 +6,12 @@ import (
 	"io"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/datafolder"
 	"hearth/relay/console"
 )
 
@@ -40,18 +42,25 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	t := admin.Takeover{Force: c.Force}
-	if c.Place != "" && !bucket.IsURL(c.Place) {
-		data, err := c.Path()
-		if err != nil {
+	data, err := c.Path()
+	if err != nil {
+		return err
+	}
+	if original := datafolder.Original(data); original != "" && remote.FindLink(ctx, data) == nil {
+		warning := "this data folder is a copy of " + original + ", whose backups and linked blobs it can then delete"
+		if err := terminal.WarnAndConfirm(ctx, false, warning, "Take over?"); err != nil {
 			return err
 		}
+	}
+
+	t := admin.Takeover{Force: c.Force}
+	if c.Place != "" && !bucket.IsURL(c.Place) {
 		if t.Folder, err = folderOnRelay(ctx, data, c.Place); err != nil {
 			return err
 		}
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Rescue, func(o admin.Owner) error {
 		saved, err := o.Offsite(ctx)
 		if err != nil {
 			return err

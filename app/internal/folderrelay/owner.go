@@ -67,7 +67,7 @@ func WithCleanup(ctx context.Context, o foldersync.Options, relayData string, do
 // findSpace returns the space that holds the folder's stream. It compares identities,
 // because the folder may use another space's key, or another relay with a stream of its name.
 func findSpace(ctx context.Context, owner admin.Owner, o foldersync.Options) (string, error) {
-	stream, identity, err := foldersync.SyncedStream(o.Data, o.Dir)
+	stream, identity, err := foldersync.SyncedStream(foldersync.StateDir(o.Data, o.Dir))
 	if err != nil {
 		return "", err
 	}

@@ -1,6 +1,7 @@
 package folderrelay
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -84,16 +85,28 @@ func checkSameRelay(state, pinned, current string, relay client.Relay) (err erro
 	return err
 }
 
-// checkHasStream returns [ErrOtherRelay] if a relay lacks the stream of the folder with a state.
+// checkHasStream returns [ErrOtherRelay] unless a relay has the very stream that a folder has synced.
 func checkHasStream(state string, relay client.Relay) error {
-	path := "/v1/streams/" + foldersync.SavedStream(state) + "/entries?limit=1"
-	switch status, _ := send(context.Background(), relay, http.MethodGet, path); {
-	case status == http.StatusOK:
-		return nil
-	case status == 0 || status >= http.StatusInternalServerError:
-		return fmt.Errorf("%w: %s does not answer", client.ErrUnavailable, relay.URL)
+	name, identity, err := foldersync.SyncedStream(state)
+	if err != nil {
+		return err
 	}
-	return ErrOtherRelay
+	stream, err := client.OpenPlain(relay, name)
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+
+	ctx, cancel := context.WithTimeoutCause(context.Background(), reportTimeout, client.ErrUnavailable)
+	defer cancel()
+	head, err := stream.Head(ctx)
+	if err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	if head.ID == nil || *head.ID != identity {
+		return ErrOtherRelay
+	}
+	return nil
 }
 
 // identify returns the ID and the space of the relay at a loopback URL, in the form of a

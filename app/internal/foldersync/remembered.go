@@ -81,9 +81,9 @@ func (r Remembered) hasLeft() bool {
 // StateDir returns the directory that holds the folder's state.
 func (r Remembered) StateDir() string { return r.state }
 
-// SyncedStream returns the name of a folder's stream, and its identity as of the last sync.
-func SyncedStream(data, dir string) (string, protocol.Identity, error) {
-	x, m, err := openHistory(data, dir)
+// SyncedStream returns the name of the stream of a state directory, and its identity as of the last sync.
+func SyncedStream(state string) (string, protocol.Identity, error) {
+	x, m, err := openState(state, readRemembered(state).Dir)
 	if err != nil {
 		return "", protocol.Identity{}, err
 	}

@@ -21,16 +21,17 @@ import (
 // Mode selects how [WithOwner] opens a stopped relay.
 type Mode int
 
-// Modes. Only Read and Maintain may use the leftover data of a linked computer.
+// Modes. Only Read, Rescue and Maintain may use the leftover data of a linked computer.
 const (
 	Read      Mode = iota // for admin.Reader and channel tests; the database is not modified
+	Rescue                // like Read, for a takeover or a single backup
 	Configure             // like Read, for a command that changes settings, runs a backup plan or prepares an edit
 	Edit                  // for admin.Editor, admin.Inbox and action settings
 	Maintain              // like Edit, for a command that only repairs or lists
 	Create                // like Edit, and creates a missing data folder
 )
 
-func (m Mode) allowsLeftover() bool { return m == Read || m == Maintain }
+func (m Mode) allowsLeftover() bool { return m == Read || m == Rescue || m == Maintain }
 
 // WithOwner calls do with the relay of a data folder. A running relay supports every
 // operation. A stopped one supports those of mode and cannot start until do returns.
@@ -47,7 +48,7 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 
 	if client != nil {
 		defer client.Close()
-		if run.Link && !mode.allowsLeftover() {
+		if run.Link && mode != Read {
 			noteLinkedRelay(folder, run.Name)
 		}
 		owner, _ := admin.Adapt(client)
@@ -61,7 +62,7 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 	}
 
 	switch mode {
-	case Read, Configure:
+	case Read, Rescue, Configure:
 		return readStopped(ctx, f, folder, do)
 	case Edit, Maintain: // fail as a reader does if the folder has no data
 		err = readStopped(ctx, f, folder, func(admin.Owner) error { return nil })
@@ -131,7 +132,7 @@ func newNotRunning(f config.FolderFlag, folder string) notRunning {
 	return notRunning{owner}
 }
 
-// stoppedReader is a stopped relay in mode Read or Configure.
+// stoppedReader is a stopped relay in mode Read, Rescue or Configure.
 type stoppedReader struct {
 	admin.Reader
 	notRunning

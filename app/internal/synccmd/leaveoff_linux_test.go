@@ -38,7 +38,7 @@ func TestFailedBackupAndForgetAskInTerminal(t *testing.T) {
 	if err := c.forget(t.Context(), data, io.Discard); !errors.Is(err, errDeclined) {
 		t.Fatalf("a declined removal: %v", err)
 	}
-	_, _, err := foldersync.SyncedStream(data, dir)
+	_, _, err := foldersync.SyncedStream(foldersync.StateDir(data, dir))
 	check(t, err)
 	check(t, c.forget(t.Context(), data, io.Discard))
 }
