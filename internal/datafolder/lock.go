@@ -1,5 +1,5 @@
-// Package datafolder tells a data folder from its copies: it finds out whether a process runs on
-// the folder, and which folder is its original. A relay and a link use it alike.
+// Package datafolder locks a data folder for a relay or a link, reports whether a process runs on
+// the folder, and finds the original of a copied folder.
 package datafolder
 
 import (

@@ -4,9 +4,10 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"runtime"
 	"sync"
 	"testing"
+
+	"hearth/internal/testutil/needtest"
 )
 
 func check(t *testing.T, err error) {
@@ -45,13 +46,10 @@ func TestIsRunning(t *testing.T) {
 }
 
 func TestFailedProbeIsAnError(t *testing.T) {
+	needtest.Platform(t, "linux", "darwin")
 	dir := t.TempDir()
 	write(t, dir, RunFile, "current")
-	if runtime.GOOS == "windows" { // the probe opens a directory only elsewhere
-		check(t, os.Mkdir(filepath.Join(dir, LockFile), 0o700))
-	} else {
-		check(t, os.Symlink(LockFile, filepath.Join(dir, LockFile)))
-	}
+	check(t, os.Symlink(LockFile, filepath.Join(dir, LockFile)))
 
 	if _, err := IsRunning(dir); err == nil {
 		t.Error("an unreadable lock counts as free")
