@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"hearth/internal/appstate"
 	"hearth/internal/bucket"
+	"hearth/internal/datafolder"
 	"hearth/relay/protocol"
 )
 
@@ -69,7 +69,7 @@ func SaveDamage(dir string, offsite bool, blobs []protocol.BlobID) error {
 // ignores a backup that the relay's last listing of its destination lacks.
 func ReportToStopped(dir, place, name string, blobs []protocol.BlobID) error {
 	cache := appstate.ReadOptional[listingCache](dir, listingCacheName(place), nil)
-	if cache.Folder != place && !sameFolder(cache.Folder, place) {
+	if cache.Folder != place && !datafolder.SameFile(cache.Folder, place) {
 		return nil
 	}
 
@@ -152,13 +152,7 @@ func (p Plan) isPlace(place string) bool {
 	if p.remote() {
 		return place == p.Bucket.URL
 	}
-	return sameFolder(p.Folder, place)
-}
-
-func sameFolder(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+	return datafolder.SameFile(p.Folder, place)
 }
 
 // loadDamage reads the saved damage once the plan has a destination. mgr.mu must be held.

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/datafolder"
 )
 
 // serviceFolder is the data folder of the system service. Tests set it with the linker.
@@ -25,9 +26,7 @@ func (f FolderFlag) missesService() bool {
 		return false
 	}
 
-	service, _ := os.Stat(serviceFolder) // SameFile is false for nil
-	own, _ := os.Stat(DefaultFolder())
-	return !os.SameFile(service, own)
+	return !datafolder.SameFile(serviceFolder, DefaultFolder())
 }
 
 func serviceHint() string {

@@ -22,8 +22,8 @@ const (
 // marker ties a folder to its state. A missing file counts as deleted only while both
 // hold the same marker.
 type marker struct {
-	Stream string `json:"stream"`
-	Device uint64 `json:"device,string"` // random; identifies this copy in version vectors
+	Stream string
+	Device uint64 // random; identifies this copy in version vectors
 }
 
 // markerFile is the marker in a folder. A copy of the data folder has the same marker and a lock of
