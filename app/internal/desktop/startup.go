@@ -100,7 +100,7 @@ func (s *startup) usePort(ctx context.Context, port uint16) error {
 		return err
 	}
 	addr := config.ListenAddr{Addr: settings.ListenAddr().Addr, Port: port}
-	if err := tryListen(ctx, addr); err != nil {
+	if err := server.CheckListen(ctx, addr); err != nil {
 		return err
 	}
 	switch {
@@ -159,17 +159,9 @@ func nextFreePort(ctx context.Context, addr config.ListenAddr, phonePort uint16)
 			addr.Port = config.DefaultPort - 1
 		}
 		addr.Port++
-		if addr.Port != phonePort && tryListen(ctx, addr) == nil {
+		if addr.Port != phonePort && server.CheckListen(ctx, addr) == nil {
 			return int(addr.Port)
 		}
 	}
 	return 0
-}
-
-func tryListen(ctx context.Context, addr config.ListenAddr) error {
-	l, err := server.ListenAt(ctx, addr)
-	if err != nil {
-		return err
-	}
-	return l.Close()
 }

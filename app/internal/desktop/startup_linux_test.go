@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/adrg/xdg"
 	"github.com/alecthomas/kong"
 
+	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/phones"
 	"hearth/internal/admin"
@@ -61,6 +63,21 @@ func TestTakenPortIsRefused(t *testing.T) {
 	}
 	if _, err := s.Retry(t.Context(), console.Remedy{Port: port}); err == nil {
 		t.Error("the taken port is accepted")
+	}
+}
+
+// A relay on a network address needs its port on loopback too.
+func TestSuggestedPortIsFreeOnLoopback(t *testing.T) {
+	home, _ := apptest.NewNamespaces(t)
+	taken := config.ListenAddr{Addr: netip.MustParseAddr(apptest.HomeAddr), Port: 3000}
+	other, err := apptest.InNamespace(home, func() (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:3001") })
+	check(t, err)
+	defer other.Close()
+
+	got, err := apptest.InNamespace(home, func() (int, error) { return nextFreePort(t.Context(), taken, 0), nil })
+	check(t, err)
+	if got != 3002 {
+		t.Errorf("port %d is suggested, want 3002", got)
 	}
 }
 

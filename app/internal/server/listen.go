@@ -23,7 +23,14 @@ func listen(ctx context.Context, p config.ListenAddr) ([]net.Listener, error) {
 	if p.IsLoopback() || p.IsWildcard() {
 		return []net.Listener{first}, nil
 	}
+
 	second, err := ListenAt(ctx, config.ListenAddr{Addr: config.Loopback, Port: config.ListenerAddr(first).Port})
+	if p.Port == 0 && errors.Is(err, errAddrInUse) {
+		// The system picked a port that is free only on p's address. While first is open, the
+		// system picks a different port.
+		defer first.Close()
+		return listen(ctx, p)
+	}
 	if err != nil {
 		return nil, errors.Join(err, first.Close())
 	}
@@ -50,6 +57,13 @@ func ListenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
 	return l, nil
 }
 
+// CheckListen fails if a relay cannot listen on p.
+func CheckListen(ctx context.Context, p config.ListenAddr) error {
+	listeners, err := listen(ctx, p)
+	closeAll(listeners)
+	return err
+}
+
 // CheckFirstStart fails if p is not available for the first relay or link of a data folder. Call it before
 // locking the folder. The lock file would make synced folders leave the relay that has the port, such
 // as the system service.
@@ -57,10 +71,7 @@ func CheckFirstStart(ctx context.Context, folder string, p config.ListenAddr) er
 	if config.HasRunRelay(folder) {
 		return nil
 	}
-
-	listeners, err := listen(ctx, p)
-	closeAll(listeners)
-	return err
+	return CheckListen(ctx, p)
 }
 
 // portInUseError reports that another process is listening on the port.
