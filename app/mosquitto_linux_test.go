@@ -13,6 +13,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/porttest"
 )
 
 // mqttRecipe is a computer with a relay and a Mosquitto broker on loopback.
@@ -27,7 +28,7 @@ func startMosquitto(t *testing.T) mqttRecipe {
 	needtest.Program(t, "jq")
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 
-	m := mqttRecipe{startRecipes(t), strconv.Itoa(apptest.FreePort(t))}
+	m := mqttRecipe{startRecipes(t), strconv.Itoa(porttest.Reserve(t))}
 	m.shell(`printf 'listener %s 127.0.0.1\nallow_anonymous true\n' "$1" >mosquitto.conf`, m.port)
 	m.background("broker.log", "mosquitto -v -c mosquitto.conf")
 	m.wantLog("broker.log", 1, " running")

@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/client"
 )
 
@@ -28,7 +29,7 @@ func TestRead(t *testing.T) {
 		}
 	}
 	folder := t.TempDir()
-	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(apptest.FreePort(t))}), server.Options{Logger: apptest.DiscardLogger()})
+	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
 	check(err)
 	defer srv.Close()
 	runFile, err := remote.ReadRunFile(folder)
@@ -112,7 +113,7 @@ func TestReadAltered(t *testing.T) {
 		}
 	}
 	folder := t.TempDir()
-	settings := apptest.Settings(folder, config.File{Port: new(apptest.FreePort(t))})
+	settings := apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))})
 	options := server.Options{Logger: apptest.DiscardLogger()}
 
 	srv, err := server.Start(t.Context(), settings, options)

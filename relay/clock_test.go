@@ -4,7 +4,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"hearth/internal/clock"
 	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/porttest"
 	"hearth/internal/testutil/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -250,15 +250,12 @@ func (c *clockTest) retries() {
 // An alert keeps waiting for its channel at the usual pace, and a new one shows the wall
 // clock.
 func (c *clockTest) alerts() {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	c.must(err)
-	c.must(listener.Close())
 	c.options.Automations.Actions.Channels = map[string]actions.Channel{
-		"phone": {Type: "ntfy", URL: "http://" + listener.Addr().String(), Topic: "home"},
+		"phone": {Type: "ntfy", URL: "http://" + porttest.ReserveAddr(c.t).String(), Topic: "home"},
 	}
 	c.reopen()
 	const spec = `{"name":"alert","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify","params":{"title":"A","channels":["phone"]}}}`
-	_, err = c.console.PutRule(c.t.Context(), inSpace("home"), spec)
+	_, err := c.console.PutRule(c.t.Context(), inSpace("home"), spec)
 	c.must(err)
 	c.publish("a")
 	c.jump(func() { c.publish("a") })

@@ -4,24 +4,10 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"syscall"
 	"testing"
-
-	"hearth/app/internal/config"
 )
-
-// FreePort returns a loopback port that is currently unused.
-func FreePort(t *testing.T) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return int(config.ListenerAddr(l).Port)
-}
 
 // WantReachable checks that a relay responds at url or, if want is false, that the
 // connection is refused.

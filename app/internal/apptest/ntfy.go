@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/porttest"
 )
 
 // Ntfy is a real ntfy server on loopback.
@@ -38,7 +39,7 @@ func StartNtfy(t *testing.T) Ntfy {
 func NewNtfy(t *testing.T) Ntfy {
 	t.Helper()
 	needtest.Target(t, "interop", os.Getenv("HEARTH_NTFY"))
-	return Ntfy{URL: fmt.Sprintf("http://127.0.0.1:%d", FreePort(t))}
+	return Ntfy{URL: fmt.Sprintf("http://127.0.0.1:%d", porttest.Reserve(t))}
 }
 
 // Start runs the server until the test ends.

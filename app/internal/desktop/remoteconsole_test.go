@@ -19,6 +19,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/console"
 )
 
@@ -75,7 +76,7 @@ func TestRemoteConsoleChange(t *testing.T) {
 	defer stop()
 	apptest.WantSignal(t, changed)
 
-	theme, port := console.ThemeDark, apptest.FreePort(t)
+	theme, port := console.ThemeDark, porttest.Reserve(t)
 	for _, c := range []console.Change{
 		{Name: new("Küche")}, {DesktopChange: console.DesktopChange{Theme: &theme}}, {Port: &port}, {Open: new(true)}, {Open: new(false)},
 	} {
@@ -155,7 +156,7 @@ func TestRemoteConsoleReconnects(t *testing.T) {
 // A crashed service leaves a run file, which does not count.
 func TestRemoteConsoleAfterCrash(t *testing.T) {
 	folder := t.TempDir()
-	if err := (remote.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", apptest.FreePort(t)), Token: "x"}).Write(folder); err != nil {
+	if err := (remote.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", porttest.Reserve(t)), Token: "x"}).Write(folder); err != nil {
 		t.Fatal(err)
 	}
 	a := newRemoteConsole(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})

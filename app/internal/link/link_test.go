@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
@@ -93,7 +94,7 @@ func TestBlobs(t *testing.T) {
 
 func TestRelayRestart(t *testing.T) {
 	t.Parallel()
-	folder, port := t.TempDir(), apptest.FreePort(t)
+	folder, port := t.TempDir(), porttest.Reserve(t)
 	srv := startRelay(t, folder, port)
 	l := startLink(t, pairWith(t, srv), config.File{})
 	waitFor(t, l, console.LinkConnected)
@@ -144,7 +145,7 @@ func TestImpostorGetsNoRequest(t *testing.T) {
 
 func TestReinstalledRelay(t *testing.T) {
 	t.Parallel()
-	port := apptest.FreePort(t)
+	port := porttest.Reserve(t)
 	srv := startRelay(t, t.TempDir(), port)
 	c := pairWith(t, srv)
 	check(t, srv.Close())

@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/certs"
 	"hearth/internal/locate"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/console"
 )
 
@@ -58,11 +59,7 @@ func TestOutage(t *testing.T) {
 }
 
 func TestPairingWithClosedPortNamesFirewall(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	check(t, err)
-	check(t, listener.Close())
-
-	_, err = Pair(t.Context(), t.TempDir(), "1234-5678", listener.Addr().String(), locate.OwnRelay{})
+	_, err := Pair(t.Context(), t.TempDir(), "1234-5678", porttest.ReserveAddr(t).String(), locate.OwnRelay{})
 	if hint := terminal.Hint(err); !strings.Contains(hint, "firewall") {
 		t.Errorf("got %v with the hint %q", err, hint)
 	}

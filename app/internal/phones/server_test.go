@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/testutil/porttest"
 	"hearth/internal/testutil/waittest"
 )
 
@@ -195,7 +196,7 @@ func (h *home) certificate(c *tls.Config) *x509.Certificate {
 
 func TestBusyPortIsReportedAndRetried(t *testing.T) {
 	h := newHome(t)
-	busy, err := net.Listen("tcp", "127.0.0.1:0")
+	busy, err := net.Listen("tcp", porttest.ReserveAddr(t).String())
 	check(t, err)
 	defer busy.Close()
 

@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
+	"hearth/internal/testutil/porttest"
 )
 
 // portOwner finds the listening process over IPv4 and IPv6, and none for a free port.
 func TestPortOwner(t *testing.T) {
-	for _, address := range []string{"127.0.0.1:0", "[::1]:0"} {
+	for _, host := range []string{"127.0.0.1", "[::1]"} {
+		address := fmt.Sprintf("%s:%d", host, porttest.Reserve(t))
 		l, err := net.Listen("tcp", address)
 		if err != nil {
 			t.Fatal(err)

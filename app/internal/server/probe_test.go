@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/console"
 )
 
@@ -37,7 +37,7 @@ func TestProbeAddress(t *testing.T) {
 		srv.State().URL:                                  {console.OutcomeGood, "A relay responded."},
 		" " + srv.State().URL + "/ ":                     {console.OutcomeGood, "A relay responded."},
 		strings.TrimPrefix(srv.State().URL, "http://"):   {console.OutcomeGood, "A relay responded."},
-		fmt.Sprintf("127.0.0.1:%d", apptest.FreePort(t)): {console.OutcomeBad, "No response: "},
+		fmt.Sprintf("127.0.0.1:%d", porttest.Reserve(t)): {console.OutcomeBad, "No response: "},
 		degraded.URL:                           {console.OutcomeGood, "A relay responded."},
 		other.URL:                              {console.OutcomeBad, "not a relay"},
 		redirect.URL:                           {console.OutcomeBad, "302 Found"},

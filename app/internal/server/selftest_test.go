@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/discovery"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/console"
 )
 
@@ -81,7 +81,7 @@ func TestProbeAnnounced(t *testing.T) {
 		{config.ListenerAddr(srv.listeners[0]).Port, console.OutcomeGood, "The relay responds"},
 		{config.ListenerAddr(other.listeners[0]).Port, console.OutcomeBad, "Another server responds"},
 		{config.ListenerAddr(web.Listener).Port, console.OutcomeBad, "Another server responds"},
-		{uint16(apptest.FreePort(t)), console.OutcomeBad, "No response"},
+		{uint16(porttest.Reserve(t)), console.OutcomeBad, "No response"},
 	} {
 		checks := srv.probeAnnounced(t.Context(), announced, test.port)
 		if len(checks) != 1 || checks[0].Outcome != test.outcome || !strings.HasPrefix(checks[0].Detail, test.detail) {

@@ -21,13 +21,14 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/discovery"
 	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/console"
 )
 
 // A port change moves the listener and updates the settings and the run file.
 func TestChangePort(t *testing.T) {
-	srv := startServer(t, config.File{Port: new(apptest.FreePort(t))})
-	old, port := srv.State().URL, apptest.FreePort(t)
+	srv := startServer(t, config.File{Port: new(porttest.Reserve(t))})
+	old, port := srv.State().URL, porttest.Reserve(t)
 	summary := mustChange(t, srv, console.Change{Port: &port})
 	url := fmt.Sprintf("http://127.0.0.1:%d", port)
 	if !strings.Contains(summary, url) {
@@ -46,7 +47,7 @@ func TestChangePort(t *testing.T) {
 
 // A port that is in use is reported and the old port is kept.
 func TestChangePortInUse(t *testing.T) {
-	srv := startServer(t, config.File{Port: new(apptest.FreePort(t))})
+	srv := startServer(t, config.File{Port: new(porttest.Reserve(t))})
 	before := srv.State()
 	other, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -324,7 +325,7 @@ func startServer(t *testing.T, saved config.File) *Server {
 func startServerWith(t *testing.T, o config.Overrides, saved config.File) *Server {
 	t.Helper()
 	if saved.Port == nil && o.Listen.Value == nil {
-		saved.Port = new(apptest.FreePort(t)) // the default port may be in use
+		saved.Port = new(porttest.Reserve(t)) // the default port may be in use
 	}
 	if err := saved.Write(o.Folder.Value); err != nil {
 		t.Fatal(err)
@@ -433,12 +434,12 @@ func readSaved(t *testing.T, srv *Server) config.File {
 
 // A stopped server neither saves a change nor listens again.
 func TestChangeAfterClose(t *testing.T) {
-	srv := startServer(t, config.File{Port: new(apptest.FreePort(t))})
+	srv := startServer(t, config.File{Port: new(porttest.Reserve(t))})
 	before := readSaved(t, srv)
 	if err := srv.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := srv.Change(t.Context(), console.Change{Port: new(apptest.FreePort(t))}); err == nil || !strings.Contains(err.Error(), "stopping") {
+	if _, err := srv.Change(t.Context(), console.Change{Port: new(porttest.Reserve(t))}); err == nil || !strings.Contains(err.Error(), "stopping") {
 		t.Errorf("got %v, want an error that the relay is stopping", err)
 	}
 	if diff := cmp.Diff(before.Port, readSaved(t, srv).Port); diff != "" {

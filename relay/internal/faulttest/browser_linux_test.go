@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/porttest"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -65,7 +65,7 @@ func TestBrowserFollows(t *testing.T) {
 	}))
 	defer foreign.Close()
 
-	dir, address := t.TempDir(), freeAddress(t)
+	dir, address := t.TempDir(), porttest.ReserveAddr(t).String()
 	t.Setenv(envServeAddr, address)
 	t.Setenv(envServeOrigins, pages.URL)
 	p := startProcess(t, dir)
@@ -166,19 +166,4 @@ func publishUntil(t *testing.T, stop *atomic.Bool, program ...string) (seqs []st
 		t.Errorf("publisher: %v", err)
 	}
 	return seqs
-}
-
-// freeAddress returns an unused loopback address below the ephemeral port range, so that
-// reconnecting clients cannot take it while the relay is down.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	for range 100 {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 20000+rand.IntN(10000)))
-		if err == nil {
-			defer l.Close()
-			return l.Addr().String()
-		}
-	}
-	t.Fatal("no free port")
-	return ""
 }
