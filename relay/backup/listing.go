@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/internal/datafolder"
 	"hearth/internal/diskspace"
 	"hearth/internal/input"
 )
 
 const (
 	// databaseName is the database in the data folder. It may be a link to another disk.
-	databaseName = "hearth.db"
+	databaseName = datafolder.DatabaseFile
 
 	// comparisonWait is the time after which a recheck no longer waits for its comparison.
 	comparisonWait = 5 * time.Second

@@ -9,14 +9,14 @@ import (
 	"path/filepath"
 	"reflect"
 
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/internal/appstate"
+	"hearth/internal/datafolder"
 	"hearth/internal/pairing"
 	"hearth/relay/durable"
 )
 
-const fileName = remote.LinkFileName
+const fileName = datafolder.LinkFile
 
 // ErrNotLinked reports that a data folder has no credentials.
 var ErrNotLinked = terminal.WithHint(

@@ -9,14 +9,10 @@ import (
 	"net/http"
 
 	"hearth/internal/admin"
-	"hearth/internal/datafolder"
 	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
-
-// LinkFileName is the file in the data folder that holds a link's credentials, with mode 0600.
-const LinkFileName = datafolder.LinkFile
 
 // LinkStatePath is the route at which a link reports its [LinkState].
 const LinkStatePath = consolehttp.Prefix + "link"

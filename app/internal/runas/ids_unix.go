@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+
+	"hearth/internal/datafolder"
 )
 
 // noGroup is a group that owns no files.
@@ -73,7 +75,7 @@ func isRootRelay(folder string) bool {
 			return false
 		}
 	}
-	return files["hearth.db"] && files["hearth.lock"]
+	return files[datafolder.DatabaseFile] && files[datafolder.LockFile]
 }
 
 func switchTo(to *account, folder string, reversible bool) error {
