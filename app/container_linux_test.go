@@ -148,7 +148,7 @@ func TestContainerRoot(t *testing.T) {
 
 	stick := "STICK=" + newStick(t)
 	var command string
-	for _, step := range guideStep.FindAllStringSubmatch(readText(t, "../docs/container.md"), -1) {
+	for _, step := range guideStep.FindAllStringSubmatch(readText(t, "../docs/relay/container.md"), -1) {
 		command = step[2]
 		if command != "pair" { // it waits for a device
 			nas.Env = []string{stick, "VOLUME=" + step[1]}

@@ -170,7 +170,7 @@ func TestMosquittoSensors(t *testing.T) {
 
 func TestMosquittoCommand(t *testing.T) {
 	m := startMosquitto(t)
-	page, err := os.ReadFile("../docs/recipes.md")
+	page, err := os.ReadFile("../docs/automations/recipes.md")
 	m.check(err)
 	settings := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(string(page))[1]
 	m.killRelay()

@@ -23,11 +23,11 @@ var (
 
 func TestReadmeTranscript(t *testing.T) { checkTranscript(t, "../README.md") }
 
-func TestScriptingTranscript(t *testing.T) { checkTranscript(t, "../docs/scripting.md") }
+func TestScriptingTranscript(t *testing.T) { checkTranscript(t, "../docs/apps/command-line.md") }
 
 func TestProtocolTranscript(t *testing.T) {
 	needtest.Program(t, "curl")
-	checkTranscript(t, "../docs/protocol.md")
+	checkTranscript(t, "../docs/protocol/v1.md")
 }
 
 // checkTranscript checks that the commands of a page print what it shows, on a new relay.

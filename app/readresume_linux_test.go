@@ -88,7 +88,7 @@ const appendLong = "printf '%0400d\\n' $(seq 3000) | hearth append notes -"
 // The manual's job sees every entry, or stops and says why.
 func TestResumingJob(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "docs", "scripting.md"))
+	page, err := os.ReadFile(filepath.Join("..", "docs", "apps", "command-line.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

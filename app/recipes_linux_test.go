@@ -28,7 +28,7 @@ var (
 	serviceHost = regexp.MustCompile(`homeassistant\.local:8123|192\.168\.[\d.:]+`)
 )
 
-// recipes is a computer on which a test pastes sections of docs/recipes.md.
+// recipes is a computer on which a test pastes sections of docs/automations/recipes.md.
 type recipes struct {
 	t         *testing.T
 	dir       string // data folder and working directory
@@ -91,7 +91,7 @@ func (r *recipes) shell(script string, args ...string) string {
 
 // blocks returns the commands of a section, after the old and new strings in edits.
 func (r *recipes) blocks(title string, edits ...string) (blocks []string) {
-	page, err := os.ReadFile("../docs/recipes.md")
+	page, err := os.ReadFile("../docs/automations/recipes.md")
 	r.check(err)
 	_, section, _ := strings.Cut(string(page), "\n## "+title+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")

@@ -359,7 +359,7 @@ func newAlbum(t *testing.T, c apptest.Computer) album {
 	if status != http.StatusOK {
 		t.Fatalf("append: status %d: %q", status, response)
 	}
-	a.identity = response[3:19] // as in docs/blobs.md
+	a.identity = response[3:19] // as in docs/protocol/blobs.md
 	return a
 }
 

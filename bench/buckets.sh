@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: buckets.sh [-mb N] [-rounds N] [-only files|events] HEARTH WEED SCRATCH_DIR
 # Benchmarks off-site backups beside restic, and content in a bucket beside the
-# local store. docs/performance.md describes the method. Run it under confine.sh.
+# local store. docs/reference/performance.md describes the method. Run it under confine.sh.
 set -euo pipefail
 export LC_ALL=C
 

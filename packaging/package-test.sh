@@ -386,7 +386,7 @@ server() {
 	ok "each package replaces the other, and the unit stays enabled"
 }
 
-# late_disk moves the data as docs/always-on.md describes, and mounts its disk after the unit's start.
+# late_disk moves the data as docs/relay/server.md describes, and mounts its disk after the unit's start.
 late_disk() {
 	inside systemctl stop hearth
 	inside mkdir /mnt/usb /root/disk
@@ -448,7 +448,7 @@ linked() {
 	rm "$root/var/lib/hearth/settings.json"
 }
 
-# nas installs the headless program as docs/always-on.md describes.
+# nas installs the headless program as docs/relay/server.md describes.
 nas() {
 	tar --extract --directory "$root/root" --strip-components=1 --file "$headless"
 	inside userdel hearth

@@ -55,7 +55,7 @@ func (s *mockSwitch) received() []string {
 	return slices.Clone(s.commands)
 }
 
-// recipeTest runs a rule of docs/recipes.md on a fake clock, from noon in Berlin. Its sensor
+// recipeTest runs a rule of docs/automations/recipes.md on a fake clock, from noon in Berlin. Its sensor
 // reports over a WebSocket that stays open while the computer sleeps.
 type recipeTest struct {
 	t       *testing.T
@@ -156,7 +156,7 @@ func (r *recipeTest) write(frame string) {
 
 // apply installs the definitions of a section, after the old and new strings in edits.
 func (r *recipeTest) apply(title string, edits ...string) {
-	page, err := os.ReadFile("../docs/recipes.md")
+	page, err := os.ReadFile("../docs/automations/recipes.md")
 	r.must(err)
 	_, text, _ := strings.Cut(string(page), "\n## "+title+"\n")
 	_, text, _ = strings.Cut(text, "<<'END'\n")

@@ -22,5 +22,5 @@ fi
 
 echo "Hearth needs Go $needed or later; found $found.
 Install it from https://go.dev/dl/ and put its bin folder first on the PATH.
-For a small computer such as a Raspberry Pi, build on another computer: see docs/always-on.md." >&2
+For a small computer such as a Raspberry Pi, build on another computer: see docs/relay/server.md." >&2
 exit 1

@@ -21,7 +21,7 @@ func (v *mainWindow) navigate(l shell.Link) {
 	case shell.ToOverview:
 		v.showScreen(v.overview)
 	case shell.ToAppGuide:
-		v.openManual(manual.FindPage("app-guide"))
+		v.openManual(manual.FindPage("apps/go"))
 	case shell.ToStreams:
 		v.showTitle(streamsTitle)
 	case shell.ToRefusals:

@@ -133,7 +133,7 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 
 // Each kind of problem appears on the surfaces that it declares, on no others, and in the docs.
 func TestProblemsReachTheirSurfaces(t *testing.T) {
-	docs, err := os.ReadFile("../docs/alert-reference.md")
+	docs, err := os.ReadFile("../docs/reference/problems.md")
 	if err != nil {
 		t.Fatal(err)
 	}

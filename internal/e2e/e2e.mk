@@ -49,8 +49,8 @@ soak: ## Check for data loss after SOAK_KILLS kills, SOAK_SEEDS series of SOAK_S
 
 screenshots: build test-deps ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
 	scripts/confine.sh scripts/screenshots.sh bin/hearth bin/screenshots
-	cp bin/screenshots/overview.png docs/window.png
-	cp bin/screenshots/events.png docs/events.png
+	cp bin/screenshots/overview.png docs/images/window.png
+	cp bin/screenshots/events.png docs/images/events.png
 	$(GO_TEST) $(CONFINED) -count 1 -run 'Guide$$' $(WINDOW) -pictures '$(CURDIR)/docs/images'
 
 .PHONY: interop interop-phones soak screenshots

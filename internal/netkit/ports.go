@@ -1,6 +1,6 @@
 package netkit
 
-// Hearth's ports. The table in docs/network.md lists them for users.
+// Hearth's ports. The table in docs/reference/network.md lists them for users.
 const (
 	// RelayPort is the default TCP port of a relay, and of a link to it.
 	RelayPort = 2451

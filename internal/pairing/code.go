@@ -1,5 +1,5 @@
 // Package pairing implements the exchange that gives a new device its access key: the long and
-// the short code, the messages and the client. docs/pairing.md specifies the protocol.
+// the short code, the messages and the client. docs/protocol/pairing.md specifies the protocol.
 package pairing
 
 import (

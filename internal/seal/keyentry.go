@@ -36,7 +36,7 @@ const MaxLaterKeys = 8
 // KDF holds Argon2id parameters.
 type KDF struct{ MemoryKiB, Passes, Lanes uint32 }
 
-// DefaultKDF holds the parameters that docs/entries.md prescribes for writers.
+// DefaultKDF holds the parameters that docs/protocol/entries.md prescribes for writers.
 var DefaultKDF = KDF{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4}
 
 // Validate checks the bounds of the format. They prevent weak locks, and limit the work that

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// vectors is the content of docs/entry-vectors.json, which docs/entries.md describes.
+// vectors is the content of docs/entry-vectors.json, which docs/protocol/entries.md describes.
 type vectors struct {
 	Passphrase, Key, Device string
 

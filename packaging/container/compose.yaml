@@ -1,4 +1,4 @@
-# A relay for the devices on the LAN. See docs/container.md.
+# A relay for the devices on the LAN. See docs/relay/container.md.
 services:
   hearth:
     build:

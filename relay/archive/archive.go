@@ -1,5 +1,5 @@
 // Package archive reads and writes the streaming, self-verifying file format of exports
-// and backups. The format is specified in docs/archive-format.md.
+// and backups. The format is specified in docs/protocol/archive.md.
 package archive
 
 import (

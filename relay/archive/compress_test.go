@@ -18,7 +18,7 @@ import (
 	"hearth/relay/store"
 )
 
-// The limits in docs/archive-format.md.
+// The limits in docs/protocol/archive.md.
 const (
 	maxBody      = 16_842_752
 	maxExpansion = 100

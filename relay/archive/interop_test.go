@@ -24,7 +24,7 @@ type readResult struct {
 	Bad     string
 }
 
-// A Python reader that implements docs/archive-format.md accepts and rejects the same
+// A Python reader that implements docs/protocol/archive.md accepts and rejects the same
 // archives and finds the same streams.
 func TestFormatAsDocumented(t *testing.T) {
 	python := needtest.Python(t)

@@ -121,13 +121,13 @@ func TestRestoreRecipeSurvivesLostStateFile(t *testing.T) {
 }
 
 func TestManualShowsTestedCode(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/client.md")
+	manual, err := os.ReadFile("../../docs/apps/go.md")
 	must(err)
 	recipe, err := os.ReadFile("recipe_test.go")
 	must(err)
 
 	_, code, _ := strings.Cut(string(recipe), "\n)\n\n")
 	if !strings.Contains(string(manual), "```go\n"+code+"```") {
-		t.Error("the recipe in docs/client.md differs from recipe_test.go")
+		t.Error("the recipe in docs/apps/go.md differs from recipe_test.go")
 	}
 }

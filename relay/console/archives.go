@@ -7,7 +7,7 @@ import (
 )
 
 // Archives exports and imports streams as self-verifying files. See
-// docs/archive-format.md.
+// docs/protocol/archive.md.
 type Archives interface {
 	// Export writes the streams and their blobs to an archive and verifies them. Each stream
 	// is read up to the head it has when the export starts. Export fails if a stream is

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Limits of the blob routes (docs/blobs.md).
+// Limits of the blob routes (docs/protocol/blobs.md).
 const (
 	// MaxBlob is the size of the largest blob, in bytes.
 	MaxBlob = 16 << 20

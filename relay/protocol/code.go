@@ -9,7 +9,7 @@ import (
 // Code is the machine-readable reason for a refusal.
 type Code string
 
-// Standard codes of protocol v1 (docs/protocol.md, "Refusals").
+// Standard codes of protocol v1 (docs/protocol/v1.md, "Refusals").
 const (
 	BadRequest           Code = "bad_request"
 	StreamNotFound       Code = "stream_not_found"

@@ -2,7 +2,7 @@ package protocol
 
 import "time"
 
-// Limits fixed by protocol v1 (docs/protocol.md). Clients rely on these exact values.
+// Limits fixed by protocol v1 (docs/protocol/v1.md). Clients rely on these exact values.
 const (
 	// MaxBody is the largest request body, in bytes.
 	MaxBody = 16 << 20

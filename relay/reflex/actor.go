@@ -11,7 +11,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Actor kinds (docs/events.md, "The envelope").
+// Actor kinds (docs/protocol/events.md, "The envelope").
 const (
 	User          = "user"           // a person
 	Agent         = "agent"          // a run's action

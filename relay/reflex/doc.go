@@ -12,5 +12,5 @@
 package reflex
 
 // Protocol is the name of the protocol, and of its WebSocket subprotocol
-// (docs/events.md, "Following").
+// (docs/protocol/events.md, "Following").
 const Protocol = "reflexr.v1"

@@ -18,7 +18,7 @@ import (
 // RejectionType is the machine-readable reason for a rejection.
 type RejectionType string
 
-// Rejection types (docs/events.md, "Refusals"). The first six are standard; the rest are
+// Rejection types (docs/protocol/events.md, "Refusals"). The first six are standard; the rest are
 // extensions.
 const (
 	NotFound            RejectionType = "not_found"
@@ -38,7 +38,7 @@ const (
 	Internal            RejectionType = "internal"           // not caused by the client
 )
 
-// statuses maps each rejection type to its HTTP status (docs/events.md, "Refusals").
+// statuses maps each rejection type to its HTTP status (docs/protocol/events.md, "Refusals").
 var statuses = map[RejectionType]int{
 	NotFound:            404,
 	InvalidState:        409,

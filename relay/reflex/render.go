@@ -89,7 +89,7 @@ func (s renderedEntry) clone() renderedEntry {
 	return s
 }
 
-// Fragments that turn an envelope into an event frame (docs/events.md, "Following"). The
+// Fragments that turn an envelope into an event frame (docs/protocol/events.md, "Following"). The
 // cursor is an extension.
 const (
 	framePrefix  = `{"type":"event",`

@@ -143,7 +143,7 @@ type Tick struct {
 }
 
 // ReservedEvents maps each event type that only the relay may publish to a struct with
-// its other fields (docs/runs.md, "Automation events").
+// its other fields (docs/reference/runs.md, "Automation events").
 func ReservedEvents() map[string]any {
 	return map[string]any{
 		"rule_fired":        RuleFired{},

@@ -17,7 +17,7 @@ const (
 	resultType         = "command_result"
 )
 
-// Hello is a subscriber's first frame (docs/events.md, "Following").
+// Hello is a subscriber's first frame (docs/protocol/events.md, "Following").
 type Hello struct {
 	Type           string    `json:"type,omitempty" jsonschema:"enum=hello"`
 	Protocol       string    `json:"protocol" jsonschema:"enum=reflexr.v1"`
@@ -42,7 +42,7 @@ type Welcome struct {
 	Cursor string `json:"cursor,omitempty"` // the cursor at the head; omitted if the stream is empty
 }
 
-// Envelope is an event with its metadata (docs/events.md, "The envelope").
+// Envelope is an event with its metadata (docs/protocol/events.md, "The envelope").
 type Envelope struct {
 	Seq           uint64     `json:"seq" jsonschema:"minimum=1"`              // the position in the stream, consecutive from 1
 	ID            string     `json:"id" jsonschema:"minLength=1"`             // the event ID, unique within the stream

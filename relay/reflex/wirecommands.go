@@ -5,7 +5,7 @@ import (
 )
 
 // RetryRun retries a dead-lettered, waiting, held or running run immediately
-// (docs/events.md, "Commands"). A running attempt ends as superseded.
+// (docs/protocol/events.md, "Commands"). A running attempt ends as superseded.
 type RetryRun struct {
 	Type  string `json:"type" jsonschema:"enum=retry_run"`
 	RunID string `json:"run_id" jsonschema:"minLength=1,maxLength=256"`

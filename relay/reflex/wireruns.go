@@ -6,7 +6,7 @@ import (
 )
 
 // Run is the execution of a rule's action for one firing, across all attempts
-// (docs/runs.md).
+// (docs/reference/runs.md).
 type Run struct {
 	ID            string          `json:"id"` // also the firing ID
 	Rule          string          `json:"rule"`

@@ -9,7 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Envelope is an event as it is stored and served (docs/events.md, "The envelope"). Its
+// Envelope is an event as it is stored and served (docs/protocol/events.md, "The envelope"). Its
 // canonical form is a JSON object without whitespace, with the members in this order. The
 // publisher's JSON is preserved byte for byte.
 type Envelope struct {

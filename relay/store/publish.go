@@ -68,7 +68,7 @@ type Published struct {
 }
 
 // AppendOutcome appends the JSON outcome that the publisher receives
-// (docs/events.md, "Commands").
+// (docs/protocol/events.md, "Commands").
 func (p Published) AppendOutcome(dst []byte) []byte {
 	dst = strconv.AppendUint(append(dst, `{"type":"published","seq":`...), p.Seq, 10)
 	dst = AppendID(append(dst, `,"id":`...), p.ID)

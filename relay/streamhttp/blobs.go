@@ -15,7 +15,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// The routes of this file are described in docs/blobs.md.
+// The routes of this file are described in docs/protocol/blobs.md.
 
 // blobStream returns the stream that the path names.
 func (x *request) blobStream() (s blobstore.Stream, err error) {

@@ -1,5 +1,5 @@
 // Package streamhttp serves relay protocol v1 over HTTP: it decodes a request, calls the
-// store and encodes the result. docs/protocol.md describes the protocol; quoted names in
+// store and encodes the result. docs/protocol/v1.md describes the protocol; quoted names in
 // comments are its sections.
 package streamhttp
 

@@ -79,7 +79,7 @@ func TestAllowedOrigin(t *testing.T) {
 	}
 }
 
-// The advertised limits match docs/protocol.md.
+// The advertised limits match docs/protocol/v1.md.
 func TestLimits(t *testing.T) {
 	r := start(t)
 	got := decode[limits](t, r.do(t, http.MethodGet, "/v1/limits?x=1", nil, nil).body)

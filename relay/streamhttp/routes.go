@@ -9,7 +9,7 @@ type endpoint struct {
 	action Action
 }
 
-// router serves the routes of docs/protocol.md ("Requests") and docs/blobs.md.
+// router serves the routes of docs/protocol/v1.md ("Requests") and docs/protocol/blobs.md.
 var router = httpkit.NewRouter("", map[string]endpoint{
 	"GET /v1/streams/{stream_id}/entries":  {(*request).read, Read},
 	"POST /v1/streams/{stream_id}/entries": {(*request).write, Write},

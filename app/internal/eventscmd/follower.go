@@ -24,7 +24,7 @@ const (
 	// maxFrame limits a frame, in bytes. It fits a 16 MiB opaque entry in base64.
 	maxFrame = 32 << 20
 
-	// Close codes for permanent failures (docs/events.md, "Following").
+	// Close codes for permanent failures (docs/protocol/events.md, "Following").
 	closedBadHello  = 4400
 	closedForbidden = 4403
 

@@ -13,7 +13,7 @@ import (
 // Every rule, schedule and setting in the automation docs is valid.
 func TestAutomationDocs(t *testing.T) {
 	var pages []byte
-	for _, name := range []string{"automations.md", "rules.md", "schedules.md", "automation-settings.md"} {
+	for _, name := range []string{"automations/first-rule.md", "reference/rules.md", "reference/settings.md"} {
 		page, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", name))
 		if err != nil {
 			t.Fatal(err)

@@ -63,11 +63,11 @@ func TestBrowseEncryptedStream(t *testing.T) {
 	d.waitForText("Unlock")
 }
 
-// The search, the period, the chart and "Go to" of docs/browsing.md work by keyboard. The test sets the
+// The search, the period, the chart and "Go to" of docs/relay/browsing.md work by keyboard. The test sets the
 // clock, so it does not run in parallel.
 func TestBrowsingGuide(t *testing.T) {
 	network, _ := apptest.NewNamespaces(t)
-	r := newReader(t, network, "browsing.md")
+	r := newReader(t, network, "relay/browsing.md")
 	publishWeek(r)
 	r.open("--name", "Hearth at home")
 	r.waitForText("Last backup")

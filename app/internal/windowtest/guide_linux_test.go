@@ -86,11 +86,11 @@ func (r reader) blocks(language string) (blocks []string) {
 	return blocks
 }
 
-// The commands and the program of docs/app-guide.md run as printed.
+// The commands and the program of docs/apps/go.md run as printed.
 func TestAppGuide(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
-	r := newReader(t, network, "app-guide.md")
+	r := newReader(t, network, "apps/go.md")
 	r.open("--name", "Shelf")
 	r.choose("Run the relay on this computer")
 	r.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1100,520")
@@ -121,7 +121,7 @@ func TestAppGuide(t *testing.T) {
 	r.waitForText("Mark all as seen")
 }
 
-// Two computers follow docs/guide.md, and a third replaces the lost relay.
+// Two computers follow docs/getting-started.md, and a third replaces the lost relay.
 func TestHouseholdGuide(t *testing.T) {
 	needtest.Target(t, "screenshots", *pictures) // other tests cover these steps
 	t.Parallel()
@@ -130,8 +130,8 @@ func TestHouseholdGuide(t *testing.T) {
 	disk := newBackupDisk(t)
 
 	homeNet, laptopNet := apptest.NewNamespaces(t)
-	home := newReader(t, homeNet, "guide.md")
-	laptop := newReader(t, laptopNet, "guide.md")
+	home := newReader(t, homeNet, "getting-started.md")
+	laptop := newReader(t, laptopNet, "getting-started.md")
 	f := &folderPair{t: t, home: home.home + "/Documents", guest: laptop.home + "/Documents", want: map[string]string{}}
 	f.check(os.MkdirAll(f.home+"/Taxes", 0o700))
 	for _, name := range []string{"Budget.ods", "Lease.pdf", "Taxes/Receipts.pdf", "Taxes/Return.pdf", "Taxes/Salary.pdf"} {
@@ -182,7 +182,7 @@ func TestHouseholdGuide(t *testing.T) {
 
 	home.stop()
 	f.write(f.guest, "Letter.odt", "written after the backup")
-	spare := newReader(t, homeNet, "guide.md")
+	spare := newReader(t, homeNet, "getting-started.md")
 	f.check(os.Rename(home.home+"/recovery.txt", spare.home+"/recovery.txt"))
 	f.home = spare.home + "/Documents"
 	spare.openAs("Spare", disk)

@@ -18,13 +18,13 @@ import (
 	"hearth/app/internal/apptest"
 )
 
-// A phone in another namespace follows docs/phones.md: it reads the QR code from the screen, pairs,
+// A phone in another namespace follows docs/folders/phones.md: it reads the QR code from the screen, pairs,
 // gets a file, and loses access when it is revoked.
 func TestPhoneGuide(t *testing.T) {
 	t.Parallel()
 	const passphrase = "correct horse battery staple"
 	homeNet, phoneNet := apptest.NewNamespaces(t)
-	home := newReader(t, homeNet, "phones.md")
+	home := newReader(t, homeNet, "folders/phones.md")
 	home.check(os.Mkdir(home.home+"/Documents", 0o700))
 	home.check(os.WriteFile(home.home+"/Documents/list.txt", []byte("milk"), 0o600))
 

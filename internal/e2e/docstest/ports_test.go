@@ -36,7 +36,7 @@ func readPorts(t *testing.T, name string, pattern *regexp.Regexp) (ports []strin
 
 func TestPortTable(t *testing.T) {
 	declared := readPorts(t, portsFile, portConstant)
-	documented := readPorts(t, "docs/network.md", portRow)
+	documented := readPorts(t, "docs/reference/network.md", portRow)
 	if !slices.Equal(documented, declared) {
 		t.Errorf("the table has the ports %v, but %s declares %v", documented, portsFile, declared)
 	}

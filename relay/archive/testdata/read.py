@@ -1,4 +1,4 @@
-"""Verify archives against docs/archive-format.md, independently of the Go code.
+"""Verify archives against docs/protocol/archive.md, independently of the Go code.
 
 Prints one JSON line per file with its streams or the reason it is invalid.
 """

@@ -17,7 +17,7 @@ import (
 // maxRelated limits the causes and the effects listed in a chain.
 const maxRelated = 100
 
-// Event types that have a specific role in a chain (docs/runs.md, "Automation events").
+// Event types that have a specific role in a chain (docs/reference/runs.md, "Automation events").
 const (
 	ruleFired  = "rule_fired"
 	runStarted = "run_started"

@@ -8,7 +8,7 @@ import (
 	"hearth/relay/store"
 )
 
-// command runs a command (docs/events.md, "Commands"). Refusals are also sent as command
+// command runs a command (docs/protocol/events.md, "Commands"). Refusals are also sent as command
 // results, with the command ID if it could be decoded.
 func (x *request) command() error {
 	var frame reflex.Frame

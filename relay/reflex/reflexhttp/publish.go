@@ -9,7 +9,7 @@ import (
 )
 
 // publish appends events atomically and responds with their positions
-// (docs/events.md, "Publishing").
+// (docs/protocol/events.md, "Publishing").
 func (x *request) publish() error {
 	body, err := x.body(maxBody)
 	if err != nil {

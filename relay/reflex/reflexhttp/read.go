@@ -21,7 +21,7 @@ const (
 	paramResumeCursor = "resume_cursor"
 )
 
-// read responds with a page of events (docs/events.md, "Reading").
+// read responds with a page of events (docs/protocol/events.md, "Reading").
 func (x *request) read() error {
 	q, err := readQuery(x.r.URL.RawQuery)
 	if err != nil {

@@ -14,7 +14,7 @@ type endpoint struct {
 }
 
 // routes lists the routes of reflexr.v1 and Hearth's extensions for workers, rule history,
-// types and schemas (docs/events.md, docs/workers.md).
+// types and schemas (docs/protocol/events.md, docs/protocol/workers.md).
 var routes = map[string]endpoint{
 	"GET /streams/{stream_id}/live":                      {(*request).live, Follow},
 	"POST /streams/{stream_id}/commands":                 {(*request).command, Command},

@@ -18,7 +18,7 @@ const (
 	maxVersions = reflex.DefaultRuns
 )
 
-// rules lists the installed rules (docs/events.md, "Rules and runs").
+// rules lists the installed rules (docs/protocol/events.md, "Rules and runs").
 func (x *request) rules() error {
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
 		list, err := x.handler.options.Service.Rules(ctx, c)
@@ -63,7 +63,7 @@ func (x *request) watchedStreams() error {
 	})
 }
 
-// ruleStatuses lists the status of each rule in a stream (docs/events.md, "Rules and runs").
+// ruleStatuses lists the status of each rule in a stream (docs/protocol/events.md, "Rules and runs").
 func (x *request) ruleStatuses() error {
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
 		list, err := x.handler.options.Service.RuleStatuses(ctx, c, x.stream)
@@ -123,7 +123,7 @@ func (x *request) dryRun() error {
 	return x.respondLarge(r)
 }
 
-// schedules lists the schedules and their ticks (docs/events.md, "Rules and runs").
+// schedules lists the schedules and their ticks (docs/protocol/events.md, "Rules and runs").
 func (x *request) schedules() error {
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
 		list, err := x.handler.options.Service.Schedules(ctx, c, time.Now())

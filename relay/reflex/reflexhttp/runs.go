@@ -15,7 +15,7 @@ const (
 	paramCheckpoint = "checkpoint"
 )
 
-// runs lists the runs of a stream, newest first (docs/events.md, "Rules and runs").
+// runs lists the runs of a stream, newest first (docs/protocol/events.md, "Rules and runs").
 func (x *request) runs() error {
 	q := parseQuery(x.r.URL.RawQuery, paramRule, paramScope, paramStatus, paramHeld, paramBefore, paramLimit)
 	filter := reflex.RunQuery{Rule: q.text(paramRule), Scope: q.text(paramScope), Status: q.Values[paramStatus], Held: q.flag(paramHeld, "true")}
@@ -29,7 +29,7 @@ func (x *request) runs() error {
 	})
 }
 
-// run responds with a run and its attempts (docs/events.md, "Rules and runs").
+// run responds with a run and its attempts (docs/protocol/events.md, "Rules and runs").
 func (x *request) run() error {
 	q := parseQuery(x.r.URL.RawQuery, paramCheckpoint)
 	whole := q.flag(paramCheckpoint, "whole")
@@ -42,7 +42,7 @@ func (x *request) run() error {
 	})
 }
 
-// deadLetters lists the dead letters of a stream, newest first (docs/events.md, "Rules and runs").
+// deadLetters lists the dead letters of a stream, newest first (docs/protocol/events.md, "Rules and runs").
 func (x *request) deadLetters() error {
 	q := parseQuery(x.r.URL.RawQuery, paramRule, paramBefore, paramLimit)
 	filter := reflex.DeadLetterQuery{Rule: q.text(paramRule)}

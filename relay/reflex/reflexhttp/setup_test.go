@@ -83,7 +83,7 @@ type (
 	}
 )
 
-// statuses maps rejection types to HTTP statuses (docs/events.md, "Refusals").
+// statuses maps rejection types to HTTP statuses (docs/protocol/events.md, "Refusals").
 var statuses = map[string]int{
 	"not_found": 404, "invalid_state": 409, "validation_failed": 422, "depth_exceeded": 422, "forbidden": 403,
 	"unsupported_protocol": 400, "unauthorized": 401, "method_not_allowed": 405, "too_large": 413,

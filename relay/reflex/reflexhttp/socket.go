@@ -19,7 +19,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Application close codes (docs/events.md, "Following").
+// Application close codes (docs/protocol/events.md, "Following").
 const (
 	closeBadHello     websocket.StatusCode = 4400
 	closeUnauthorized websocket.StatusCode = 4401

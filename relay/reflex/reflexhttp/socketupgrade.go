@@ -19,7 +19,7 @@ import (
 	"hearth/relay/store"
 )
 
-// live opens a WebSocket that follows a stream (docs/events.md, "Following").
+// live opens a WebSocket that follows a stream (docs/protocol/events.md, "Following").
 func (x *request) live() error { return x.upgrade(nil) }
 
 // upgradeUnauthenticated upgrades a request that failed authentication, and reports

@@ -18,7 +18,7 @@ const (
 	idleTimeout = 4 * pingInterval
 
 	// stallTimeout is how long a live client may read nothing before it is closed with
-	// code 4429 (docs/events.md, "Following").
+	// code 4429 (docs/protocol/events.md, "Following").
 	stallTimeout = 10 * time.Second
 
 	// A batch of events keeps its memory reservation only while the client reads

@@ -1,4 +1,4 @@
-// Package reflexmcp serves reflexr.v1 over the Model Context Protocol (docs/mcp.md).
+// Package reflexmcp serves reflexr.v1 over the Model Context Protocol (docs/apps/mcp.md).
 // Commands and reads are tools; runs are resources that support subscriptions.
 //
 // # Sessions

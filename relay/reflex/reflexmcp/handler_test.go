@@ -30,7 +30,7 @@ func TestToolsAreDescribed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../../docs/mcp.md")
+	page, err := os.ReadFile("../../../docs/apps/mcp.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestToolsAreDescribed(t *testing.T) {
 			t.Errorf("%s: openWorldHint is %t, want %t", tool.Name, got, startsActions)
 		}
 		if !strings.Contains(string(page), "`"+tool.Name+"`") {
-			t.Errorf("docs/mcp.md does not mention %s", tool.Name)
+			t.Errorf("docs/apps/mcp.md does not mention %s", tool.Name)
 		}
 		for _, schema := range []any{tool.InputSchema, tool.OutputSchema} {
 			c := jsonschema.NewCompiler()

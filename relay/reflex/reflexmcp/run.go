@@ -10,7 +10,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// runTemplate describes the run resources (docs/mcp.md, "Runs as resources").
+// runTemplate describes the run resources (docs/apps/mcp.md, "Runs as resources").
 var runTemplate = &mcp.ResourceTemplate{
 	Name: "run", Title: "Rule run", URITemplate: scheme + "{tenant_id}/{stream_id}/runs/{run_id}", MIMEType: "application/json",
 	Description: "The status, attempts, errors and steps of a run. Subscribe to be notified of changes. " +

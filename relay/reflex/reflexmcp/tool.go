@@ -99,7 +99,7 @@ var (
 	destructiveRepeat = effect{destructive: true}
 )
 
-// tools lists the tools of reflexr.v1 and Hearth's extensions (docs/mcp.md, "Tools").
+// tools lists the tools of reflexr.v1 and Hearth's extensions (docs/apps/mcp.md, "Tools").
 var tools = []tool{
 	{
 		name: "publish_event", title: "Publish an event", effect: additive, openWorld: true,

@@ -14,7 +14,7 @@ import (
 
 const exampleWidth = 140
 
-// termExamples is the table of terms in docs/browsing.md, in brief.
+// termExamples is the table of terms in docs/relay/browsing.md, in brief.
 var termExamples = []struct{ term, meaning string }{
 	{`attic`, "the word, anywhere"},
 	{`"front door"`, "the phrase"},

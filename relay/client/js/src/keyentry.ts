@@ -1,4 +1,4 @@
-// A key entry is a stream key locked with a passphrase, then its sealed generation; see docs/entries.md.
+// A key entry is a stream key locked with a passphrase, then its sealed generation; see docs/protocol/entries.md.
 
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js'
 import { argon2idAsync } from '@noble/hashes/argon2.js'

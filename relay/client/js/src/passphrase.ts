@@ -1,4 +1,4 @@
-// Unlocks a stream whose passphrase another client has changed; see docs/entries.md.
+// Unlocks a stream whose passphrase another client has changed; see docs/protocol/entries.md.
 
 import { equal } from './bytes.js'
 import type { Cursor, Entry } from './chain.js'

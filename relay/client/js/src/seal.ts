@@ -1,4 +1,4 @@
-// The encrypted formats of items and pieces; see docs/entries.md.
+// The encrypted formats of items and pieces; see docs/protocol/entries.md.
 
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js'
 import { sha256 } from '@noble/hashes/sha2.js'

@@ -1,4 +1,4 @@
-// Follows a stream on the relay's live socket; see docs/events.md.
+// Follows a stream on the relay's live socket; see docs/protocol/events.md.
 
 import { type Cursor, formatCursor, type LinkedEntry, verify } from './chain.js'
 import { Notifier } from './notifier.js'

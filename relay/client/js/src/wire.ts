@@ -1,4 +1,4 @@
-// Decodes the relay's responses; see docs/protocol.md. A malformed one is `unavailable`, because a captive portal sends those.
+// Decodes the relay's responses; see docs/protocol/v1.md. A malformed one is `unavailable`, because a captive portal sends those.
 
 import { decode } from 'cborg'
 import type { LinkedEntry } from './chain.js'

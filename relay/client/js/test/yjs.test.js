@@ -344,7 +344,7 @@ for (const when of ['before', 'after']) {
 }
 
 test("the manual's index syncs a note that was added offline", async (t) => {
-  const manual = await readFile(join(import.meta.dirname, '../../../../docs/javascript.md'), 'utf8')
+  const manual = await readFile(join(import.meta.dirname, '../../../../docs/apps/javascript.md'), 'utf8')
   const [, sample] = /## Many documents.*?```js\n(.*?)```/s.exec(manual)
   const runSample = runInThisContext(`async ({ open, HearthProvider, Y, url, accessKey, passphrase }) => { ${sample}; return notes }`)
 

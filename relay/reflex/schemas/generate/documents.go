@@ -25,7 +25,7 @@ type document struct {
 	events map[string]any
 
 	// strict forbids unknown fields, as the relay does in requests. Responses may gain
-	// fields (docs/events.md, "The envelope").
+	// fields (docs/protocol/events.md, "The envelope").
 	strict bool
 }
 

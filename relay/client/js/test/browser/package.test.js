@@ -47,7 +47,7 @@ test('the tarball syncs Node and two profiles through an offline spell, a killed
   })
 
   await t.test("the manual's program runs", async () => {
-    const manual = await readFile(join(root, '../../../docs/javascript.md'), 'utf8')
+    const manual = await readFile(join(root, '../../../docs/apps/javascript.md'), 'utf8')
     await writeFile(join(project, 'notes.js'), /```js\n(.*?)```/s.exec(manual)[1])
 
     const env = [`RELAY=${relay.url}`, `KEY=${options.accessKey}`, `PASSPHRASE=${passphrase}`]

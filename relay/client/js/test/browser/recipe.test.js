@@ -1,4 +1,4 @@
-// Follows the steps of "Try the example on two devices" in docs/javascript.md.
+// Follows the steps of "Try the example on two devices" in docs/apps/javascript.md.
 
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
@@ -16,7 +16,7 @@ async function enter(page, address) {
 }
 
 test("the manual shows the example's editor", async () => {
-  const manual = await readFile(join(example, '../../../../docs/javascript.md'), 'utf8')
+  const manual = await readFile(join(example, '../../../../docs/apps/javascript.md'), 'utf8')
   assert.ok(manual.includes(await readFile(join(example, 'editor.js'), 'utf8')))
 })
 
