@@ -38,7 +38,9 @@ func testEmulated(t *testing.T, emulated, native string) {
 	laptop := apptest.NewComputer(t, native, laptopNet)
 
 	relay, _ := startShared(pi)
-	replayTranscript(t, "../README.md", pi.Folder, "ip netns exec "+piNet+" "+emulated)
+	readme := newReplay(t, "ip netns exec "+piNet+" "+emulated)
+	readme.data = pi.Folder
+	readme.follow("../README.md")
 
 	// qemu-user lacks the socket options for mDNS.
 	_, linkPrints := laptop.Start("link", pairingCode(t, pi), "--relay", apptest.HomeAddr)

@@ -7,28 +7,16 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	"hearth/app/internal/foldersync"
+	"hearth/internal/testutil/ttytest"
 )
 
 // useTerminal makes standard input a terminal, and returns its keyboard.
 func useTerminal(t *testing.T) io.Writer {
-	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	check(t, err)
-	check(t, unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0))
-	n, err := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
-	check(t, err)
-	tty, err := os.OpenFile(fmt.Sprint("/dev/pts/", n), os.O_RDWR|unix.O_NOCTTY, 0)
-	check(t, err)
-
+	keyboard, tty := ttytest.Open(t)
 	stdin := os.Stdin
 	os.Stdin = tty
-	t.Cleanup(func() {
-		os.Stdin = stdin
-		tty.Close()
-		keyboard.Close()
-	})
+	t.Cleanup(func() { os.Stdin = stdin })
 	return keyboard
 }
 

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/testutil/ttytest"
 )
 
 // commandTimeout ends a command that hangs.
@@ -133,7 +135,7 @@ func (h *household) confirm(meanwhile func(shown string), args ...string) {
 	ctx, cancel := context.WithTimeout(h.t.Context(), commandTimeout)
 	defer cancel()
 
-	keyboard, terminal := h.openTerminal()
+	keyboard, terminal := ttytest.Open(h.t)
 	defer keyboard.Close()
 	defer terminal.Close()
 
@@ -165,17 +167,6 @@ func (h *household) confirm(meanwhile func(shown string), args ...string) {
 	if err != nil && (h.flips == 0 || cmd.ProcessState.ExitCode() != 1) {
 		h.t.Fatalf("hearth %s: %v\n%s", strings.Join(args, " "), err, shown)
 	}
-}
-
-func (h *household) openTerminal() (keyboard, terminal *os.File) {
-	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	h.check(err)
-	h.check(unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0))
-	n, err := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
-	h.check(err)
-	terminal, err = os.OpenFile(fmt.Sprint("/dev/pts/", n), os.O_RDWR|unix.O_NOCTTY, 0)
-	h.check(err)
-	return keyboard, terminal
 }
 
 // relay is a running relay.

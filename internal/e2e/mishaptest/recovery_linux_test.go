@@ -32,7 +32,7 @@ func TestFireAfterFlippedBit(t *testing.T) {
 // createRecoveryFile encrypts the later backups, and covers the folder.
 func (h *household) createRecoveryFile() {
 	h.run("recovery", "create", recoveryFile, "--data", relayData, "--yes")
-	h.identity = []string{"--identity", recoveryFile}
+	h.identity = []string{"--recovery-file", recoveryFile}
 }
 
 // restoreCommand returns a restore with the recovery file, if the household has one.
