@@ -83,7 +83,7 @@ func TestAdministratorCommands(t *testing.T) {
 	laptop.Run(0, "on the relay", "backup")
 	blobs, _ := filepath.Glob(filepath.Join(nas.Folder, "blobs", "*", "*", "*"))
 	write(blobs[0], "damaged")
-	laptop.Run(1, "never gets the recovery file", "verify", "--repair", "--identity", filepath.Join(files, "pass"))
+	laptop.Run(1, "never gets the recovery file", "verify", "--repair", "--recovery-file", filepath.Join(files, "pass"))
 	laptop.Run(0, "photos in family: 1 blob", "verify", "--repair")
 	if err := os.Remove(filepath.Join(photos, "old")); err != nil {
 		t.Fatal(err)

@@ -86,7 +86,9 @@ func (l *partialLine) add(word string) {
 
 func (l *partialLine) addFlag(word string) {
 	for _, flag := range l.flags() {
-		if word == "--"+flag.Name && !flag.IsBool() {
+		name := strings.TrimPrefix(word, "--")
+		isNamed := name == flag.Name || slices.Contains(flag.Aliases, name)
+		if isNamed && !flag.IsBool() {
 			l.pending = flag
 		}
 	}

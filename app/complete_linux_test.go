@@ -24,6 +24,7 @@ func TestCompletionInShells(t *testing.T) {
 		{"keys add 'my app' --access=w\t", "keys|add|my app|--access=write"},
 		{"sync --relay http://a:1 My\tx", "sync|--relay|http://a:1|My Notes/x"},
 		{"status --data=My\tx", "status|--data=My Notes/x"},
+		{"restore --recovery-file My\\ k\t", "restore|--recovery-file|My key.txt"},
 		{"restore --identity My\\ k\t", "restore|--identity|My key.txt"},
 		{"history 'My Notes'/\t", "history|My Notes/Küche.md"},
 		{"read rec\t", "read|rec"},

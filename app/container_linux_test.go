@@ -161,7 +161,7 @@ func TestContainerRoot(t *testing.T) {
 
 	nas.Env = []string{stick, "VOLUME=/media/usb"}
 	nas.Run(0, "verified", "backup", "--at", "03:00", "/backups")
-	nas.Run(0, "", "restore", "--dry-run", "--identity", "/media/usb/recovery.txt", "/backups")
+	nas.Run(0, "", "restore", "--dry-run", "--recovery-file", "/media/usb/recovery.txt", "/backups")
 
 	if !strings.Contains(readText(t, root, "etc/ssl/certs/ca-certificates.crt"), "BEGIN CERTIFICATE") {
 		t.Error("the image has no CA certificates")

@@ -54,5 +54,5 @@ func TestAdministratorBacksUpOffsite(t *testing.T) {
 		t.Fatal(err)
 	}
 	nas.Run(0, "backed up", "backup", share)
-	laptop.Run(0, "intact", "restore", share, "--dry-run", "--identity", recoveryFile)
+	laptop.Run(0, "intact", "restore", share, "--dry-run", "--recovery-file", recoveryFile)
 }

@@ -58,7 +58,7 @@ func TestRootRunsAsOwner(t *testing.T) {
 			"$HEARTH" backup --every 24h --recipient $RECIPIENT --endpoint $ENDPOINT s3://home/sudo
 			echo $IDENTITY >private/key
 			find data -mindepth 1 -delete
-			"$HEARTH" restore --identity private/key --endpoint $ENDPOINT s3://home/sudo
+			"$HEARTH" restore --recovery-file private/key --endpoint $ENDPOINT s3://home/sudo
 			unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
 			"$HEARTH" takeover
 			"$HEARTH" backup --endpoint $ENDPOINT s3://home/sudo`,

@@ -335,7 +335,7 @@ func TestSeaweedFSMultipartArchive(t *testing.T) {
 	withKey(fromBucket).Run(0, "restored", s.restore()...)
 	s.kill()
 	fromFile := s.newComputer("10.78.0.3")
-	fromFile.Run(0, "restored", "restore", files[0], "--identity", s.recoveryFile)
+	fromFile.Run(0, "restored", "restore", files[0], "--recovery-file", s.recoveryFile)
 	for _, c := range []apptest.Computer{fromBucket, fromFile} {
 		relay, _ := startShared(c)
 		s.wantJoin(c, "entries", treeSums(t, inEntries))

@@ -111,7 +111,7 @@ func (s site) backup(flags ...string) []string {
 
 // restore returns the arguments that restore the newest off-site backup.
 func (s site) restore() []string {
-	return []string{"restore", backupsURL, "--endpoint", s.endpoint(), "--identity", s.recoveryFile}
+	return []string{"restore", backupsURL, "--endpoint", s.endpoint(), "--recovery-file", s.recoveryFile}
 }
 
 // wantJoin joins a stream from a new directory, compares its files and returns it.

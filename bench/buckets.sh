@@ -120,7 +120,7 @@ measure_backups() {
 
 	for program in "${programs[@]}"; do
 		case $program in
-		hearth) timed restore hearth "$hearth" restore s3://bench/hearth-local --identity ../key.txt --data hearth/local ;;
+		hearth) timed restore hearth "$hearth" restore s3://bench/hearth-local --recovery-file ../key.txt --data hearth/local ;;
 		restic) timed restore restic restic restore latest --target restic ;;
 		esac
 		diff --recursive --brief --exclude=tmp --exclude=hearth-blobs local/blobs "$program/local/blobs"

@@ -11,7 +11,8 @@ import (
 )
 
 // header starts a recovery file. An update recognizes its lines by their text, so add a line
-// that changes to formerHeader.
+// that changes to formerHeader. The commands use --identity, the name of --recovery-file that
+// every release knows, because a rescue may have only an older program.
 var header = []string{
 	"# Hearth recovery file. Encrypted backups cannot be restored without it.",
 	"# With a backup or an access key, it also opens the synced folders that it covers.",

@@ -47,7 +47,7 @@ func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	identities, err := restore.ReadKeys(c.Identity)
+	identities, err := restore.ReadKeys(c.RecoveryFile)
 	if err != nil {
 		return err
 	}
@@ -218,7 +218,7 @@ func (c Verify) checkRunning(ctx context.Context, folder string) (bool, error) {
 	switch {
 	case c.AcceptLoss || c.RestoreIdentity:
 		return true, terminal.WithHint(errors.New("--accept-loss and --restore-identity need a stopped relay"), hint+", or choose Repair in its window")
-	case c.Identity != "":
+	case c.RecoveryFile != "":
 		return true, terminal.WithHint(errors.New("a running relay never gets the recovery file"), hint)
 	}
 	return true, nil

@@ -156,7 +156,7 @@ func searchAdvice(unread []admin.UnreadBackup) string {
 
 	switch {
 	case encrypted:
-		return "to search the encrypted backups, pass their recovery file with --identity"
+		return "to search the encrypted backups, pass their recovery file with --recovery-file"
 	case unreachable:
 		return "connect the unreadable backups and repeat the command, or name another backup with --from"
 	}

@@ -33,9 +33,9 @@ type Restore struct {
 	File *string `arg:"" optional:"" name:"source" help:"Backup, backup folder or s3://BUCKET/PREFIX[/NAME] (default: the places that the recovery file names)." type:"path"`
 	bucketFlags
 	readFlags
-	Identity string `help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are." placeholder:"FILE" type:"path"`
-	Force    bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
-	List     bool   `help:"Only list the backups in the source's place, newest first."`
+	RecoveryFile string `aliases:"identity" help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are." placeholder:"FILE" type:"path"`
+	Force        bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
+	List         bool   `help:"Only list the backups in the source's place, newest first."`
 }
 
 // Help returns the detailed help text.
@@ -60,19 +60,19 @@ Existing data is never removed: it is moved to before-restore-TIME in the data f
 
 Examples:
 
-  hearth restore --identity key.txt
-  hearth restore --identity key.txt --list
+  hearth restore --recovery-file key.txt
+  hearth restore --recovery-file key.txt --list
   hearth restore /mnt/nas/hearth/hearth-20261130T081500Z.backup
-  hearth restore --identity key.txt --endpoint https://s3.example.com s3://my-bucket/hearth
-  hearth restore --identity key.txt /mnt/nas/hearth --dry-run
-  hearth restore --identity key.txt --to ~/Rescued --stream Notes --path Letters/tax.odt`
+  hearth restore --recovery-file key.txt --endpoint https://s3.example.com s3://my-bucket/hearth
+  hearth restore --recovery-file key.txt /mnt/nas/hearth --dry-run
+  hearth restore --recovery-file key.txt --to ~/Rescued --stream Notes --path Letters/tax.odt`
 }
 
 // Validate refuses flags that do not go together.
 func (c Restore) Validate() error {
 	switch {
-	case c.File == nil && c.Identity == "":
-		return errors.New("name a backup, a backup folder or a bucket, or pass the recovery file with --identity")
+	case c.File == nil && c.RecoveryFile == "":
+		return errors.New("name a backup, a backup folder or a bucket, or pass the recovery file with --recovery-file")
 	case c.File != nil && *c.File == "": // an unset shell variable must not choose another backup
 		return errors.New("the backup's path is empty")
 	case c.List && (c.Force || c.readOnly()):
@@ -228,7 +228,7 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but check the settings, keys and rules")
 	}
 	if slices.ContainsFunc(result.Streams, func(s relay.RestoredStream) bool { return s.Name == recovery.Stream && s.Fate == relay.FateNew }) {
-		fmt.Fprintf(t, "folders\tstart the relay, and join each with: hearth sync DIR --identity %s\n", terminal.Printable(cmp.Or(c.reusableIdentity(), recoveryFileWord)))
+		fmt.Fprintf(t, "folders\tstart the relay, and join each with: hearth sync DIR --recovery-file %s\n", terminal.Printable(cmp.Or(c.reusableRecoveryFile(), recoveryFileWord)))
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -245,7 +245,7 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 
 // request returns what the arguments select.
 func (c Restore) request(folder string) (r console.RestoreRequest, err error) {
-	r.RecoveryFile = c.Identity
+	r.RecoveryFile = c.RecoveryFile
 	switch {
 	case c.File == nil: // the recovery file has the address
 		key := bucket.Config{}.OrEnvironment()
@@ -291,12 +291,12 @@ func (c Restore) explainKey(err error) error {
 	switch {
 	case !ok:
 		return err
-	case c.Identity == "":
-		return terminal.WithHint(err, "pass the recovery file with --identity")
+	case c.RecoveryFile == "":
+		return terminal.WithHint(err, "pass the recovery file with --recovery-file")
 	case locked.Err == nil:
-		return fmt.Errorf("%s: %w: it is empty", c.Identity, backup.ErrKeyFile)
+		return fmt.Errorf("%s: %w: it is empty", c.RecoveryFile, backup.ErrKeyFile)
 	}
-	return terminal.WithHint(err, "pass that file instead of "+c.Identity)
+	return terminal.WithHint(err, "pass that file instead of "+c.RecoveryFile)
 }
 
 // printStreamChanges lists how the restore affects each stream.

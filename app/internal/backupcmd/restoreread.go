@@ -147,7 +147,7 @@ func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase stri
 		locked := err
 		s.Passphrase, err = terminal.AskSecret(ctx, "Passphrase: ")
 		if errors.Is(err, terminal.ErrNoTerminal) {
-			return e, terminal.WithHint(locked, "pass it with --passphrase-file, or a recovery file that covers the folder with --identity")
+			return e, terminal.WithHint(locked, "pass it with --passphrase-file, or a recovery file that covers the folder with --recovery-file")
 		}
 		if err != nil {
 			return e, err
@@ -246,7 +246,7 @@ func (c Restore) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFold
 	printSource(t, b)
 	fmt.Fprintf(t, "checked\t%s, %s and all blobs\n", terminal.Plural(uint64(b.Streams), "stream", "streams"), terminal.Plural(b.Entries, "entry", "entries"))
 	if b.Encrypted {
-		fmt.Fprintf(t, "key\t%s decrypts the backup\n", terminal.Printable(c.Identity))
+		fmt.Fprintf(t, "key\t%s decrypts the backup\n", terminal.Printable(c.RecoveryFile))
 	}
 	printDamage(t, b)
 	if b.MissingPlaces != "" {

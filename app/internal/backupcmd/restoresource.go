@@ -161,7 +161,7 @@ func printNewer(table io.Writer, newer console.NewerBackups) {
 
 // commandFor returns this command for another backup, without --force.
 func (c Restore) commandFor(folder string, r console.RestoreRequest) string {
-	r.RecoveryFile = c.reusableIdentity()
+	r.RecoveryFile = c.reusableRecoveryFile()
 	command := restore.Service{GOOS: runtime.GOOS, Program: "hearth", Folder: folder}.Command(r)
 	add := func(flag, value string) { command += " " + flag + " " + escape.ShellWord(runtime.GOOS, value) }
 
@@ -186,10 +186,10 @@ func (c Restore) commandFor(folder string, r console.RestoreRequest) string {
 	return command
 }
 
-// reusableIdentity returns the recovery file's path for a later command, or a placeholder for a pipe.
-func (c Restore) reusableIdentity() string {
-	if strings.HasPrefix(c.Identity, "/dev/fd/") || strings.HasPrefix(c.Identity, "/proc/self/") || c.Identity == "/dev/stdin" {
+// reusableRecoveryFile returns the recovery file's path for a later command, or a placeholder for a pipe.
+func (c Restore) reusableRecoveryFile() string {
+	if strings.HasPrefix(c.RecoveryFile, "/dev/fd/") || strings.HasPrefix(c.RecoveryFile, "/proc/self/") || c.RecoveryFile == "/dev/stdin" {
 		return recoveryFileWord
 	}
-	return c.Identity
+	return c.RecoveryFile
 }

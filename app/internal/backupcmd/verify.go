@@ -29,9 +29,9 @@ type Verify struct {
 	Space  string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
 	JSON   bool   `help:"Print JSON."`
 
-	Repair   bool   `help:"Repair the blobs, and a stopped relay's database, from the backups."`
-	From     string `help:"Also search this backup folder or file on the relay's computer, or s3://BUCKET/PREFIX instead of the off-site bucket." placeholder:"BACKUP" type:"path"`
-	Identity string `help:"Recovery file for encrypted backups. The relay must be stopped." placeholder:"FILE" type:"path"`
+	Repair       bool   `help:"Repair the blobs, and a stopped relay's database, from the backups."`
+	From         string `help:"Also search this backup folder or file on the relay's computer, or s3://BUCKET/PREFIX instead of the off-site bucket." placeholder:"BACKUP" type:"path"`
+	RecoveryFile string `aliases:"identity" help:"Recovery file for encrypted backups. The relay must be stopped." placeholder:"FILE" type:"path"`
 	bucketFlags
 
 	AcceptLoss      bool `help:"Repair the database even if that loses data that no readable backup holds."`
@@ -62,7 +62,7 @@ Examples:
   hearth verify notes
   hearth verify --repair
   hearth verify --repair --from /media/stick/hearth
-  hearth verify --repair --identity recovery.txt --restore-identity
+  hearth verify --repair --recovery-file recovery.txt --restore-identity
   hearth verify notes --space notes --repair --give-up
   hearth verify --json --data /srv/hearth`
 }
@@ -72,8 +72,8 @@ var errCorrupt = errors.New("the data is corrupt")
 
 // Validate refuses flags that only a repair uses.
 func (c Verify) Validate() error {
-	if !c.Repair && (c.From != "" || c.Identity != "" || c.bucketFlags != bucketFlags{}) {
-		return errors.New("--from, --identity, --endpoint and --region need --repair")
+	if !c.Repair && (c.From != "" || c.RecoveryFile != "" || c.bucketFlags != bucketFlags{}) {
+		return errors.New("--from, --recovery-file, --endpoint and --region need --repair")
 	}
 	if !c.Repair && (c.AcceptLoss || c.RestoreIdentity) {
 		return errors.New("--accept-loss and --restore-identity need --repair")

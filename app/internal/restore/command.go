@@ -35,7 +35,7 @@ var unitPattern = lazyregexp.New(`(?m)/(hearth[\w@.-]*\.service)$`)
 func (s Service) Command(r console.RestoreRequest) string {
 	command := s.quote(s.Program) + " restore --data " + s.quote(s.Folder)
 	if r.RecoveryFile != "" {
-		command += " --identity " + s.quote(r.RecoveryFile)
+		command += " --recovery-file " + s.quote(r.RecoveryFile)
 	}
 	if r.Bucket.Endpoint != "" {
 		command += " --endpoint " + s.quote(r.Bucket.Endpoint)

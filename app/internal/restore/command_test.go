@@ -27,7 +27,7 @@ func TestCommand(t *testing.T) {
 func TestCommandForBucketOmitsKey(t *testing.T) {
 	s := Service{GOOS: "linux", Program: "/bin/hearth", Folder: "/data", Cgroup: "0::/system.slice/hearth.service\n"}
 	b := console.Bucket{URL: "s3://home/a b", Endpoint: "http://127.0.0.1:9000", Region: "r", KeyID: "id", Secret: "hidden"}
-	const want = "sudo --preserve-env=AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY /bin/hearth restore --data /data --identity /key " +
+	const want = "sudo --preserve-env=AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY /bin/hearth restore --data /data --recovery-file /key " +
 		"--endpoint 'http://127.0.0.1:9000' --region r 's3://home/a b'"
 	if got := strings.Split(s.Command(console.RestoreRequest{Bucket: b, RecoveryFile: "/key"}), "\n")[1]; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -37,7 +37,7 @@ func TestCommandForBucketOmitsKey(t *testing.T) {
 func TestCommandForPowerShell(t *testing.T) {
 	s := Service{GOOS: "windows", Program: `C:\My Apps\hearth.exe`, Folder: `C:\$data`}
 	got := s.Command(console.RestoreRequest{File: `D:\it's.age`, RecoveryFile: `E:\it’s.txt`})
-	if want := `& 'C:\My Apps\hearth.exe' restore --data 'C:\$data' --identity 'E:\it’’s.txt' 'D:\it''s.age'`; got != want {
+	if want := `& 'C:\My Apps\hearth.exe' restore --data 'C:\$data' --recovery-file 'E:\it’’s.txt' 'D:\it''s.age'`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

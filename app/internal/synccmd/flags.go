@@ -39,7 +39,7 @@ type session struct {
 
 	relayNote string // names the relay, unless the command line does
 
-	recoveryFile   *recovery.File // from --identity
+	recoveryFile   *recovery.File // from --recovery-file
 	filePassphrase string         // from --passphrase-file
 	unsealed       bool           // Key came from the recovery file, and is not stored yet
 	printer        *printer
@@ -97,7 +97,7 @@ func (s *session) save(ctx context.Context, key []byte) (err error) {
 
 const (
 	startOver = `run "hearth sync --forget DIR", then sync again; this deletes no files`
-	forgotten = `If you forgot it, use "hearth sync DIR --identity RECOVERY_FILE". If no such file covers the folder, first run ` +
+	forgotten = `If you forgot it, use "hearth sync DIR --recovery-file RECOVERY_FILE". If no such file covers the folder, first run ` +
 		`"hearth recovery add FILE" or "hearth recovery create FILE" on a computer that still syncs it`
 	sameData = `use the same --data as for "hearth sync"; if the folder has a new path, sync it there first`
 )

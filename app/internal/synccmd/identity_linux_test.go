@@ -31,7 +31,7 @@ func TestJoinByRecoveryFileAsksInTerminal(t *testing.T) {
 	path, _ := chooseRecoveryFile(t, data)
 	keyboard := useTerminal(t)
 
-	c := Sync{Dir: t.TempDir(), Stream: stream, Once: true, Identity: path}
+	c := Sync{Dir: t.TempDir(), Stream: stream, Once: true, RecoveryFile: path}
 	for _, answer := range []string{"n", "y"} {
 		fmt.Fprintln(keyboard, answer)
 		var out strings.Builder

@@ -13,7 +13,7 @@ import (
 )
 
 // rejoin follows a move without its passphrase.
-const rejoin = `run "hearth sync --forget DIR", then "hearth sync DIR --identity RECOVERY_FILE"; this deletes no files`
+const rejoin = `run "hearth sync --forget DIR", then "hearth sync DIR --recovery-file RECOVERY_FILE"; this deletes no files`
 
 // move moves the folder to a new stream and passphrase.
 func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
@@ -68,7 +68,7 @@ func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream 
 	fmt.Fprintf(out, "The folder has moved to the stream %q, with a new passphrase.\n", stream)
 	fmt.Fprintln(out, `If nobody in your household moved it, do not follow: "hearth history DIR" still restores your files on this computer.`)
 	if s.recoveryFile != nil {
-		return terminal.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --identity, or "+rejoin)
+		return terminal.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --recovery-file, or "+rejoin)
 	}
 
 	passphrase, err := s.newPassphrase(ctx)

@@ -34,7 +34,7 @@ func isKeyRefused(data, state string, err error) bool {
 
 // mayBeMistyped reports whether a flag may have caused err. At a terminal, the user sees that.
 func (c *Sync) mayBeMistyped(err error) bool {
-	hasFlag := cmp.Or(c.Stream, c.Relay, c.AccessKeyFile, c.PassphraseFile, c.Identity) != ""
+	hasFlag := cmp.Or(c.Stream, c.Relay, c.AccessKeyFile, c.PassphraseFile, c.RecoveryFile) != ""
 	return hasFlag && !errors.Is(err, foldersync.ErrMissing)
 }
 

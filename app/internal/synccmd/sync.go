@@ -29,7 +29,7 @@ type Sync struct {
 	Stream string `help:"The stream that holds the folder (default: as last time, else the folder's name)." placeholder:"NAME"`
 	Flags
 	Traffic
-	Identity         string   `help:"Join with the recovery file instead of the passphrase." type:"path" placeholder:"FILE"`
+	RecoveryFile     string   `aliases:"identity" help:"Join with the recovery file instead of the passphrase." type:"path" placeholder:"FILE"`
 	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE" type:"size"`
 	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
 	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
@@ -52,7 +52,7 @@ Examples:
 
   hearth sync ~/Notes --stream notes
   hearth sync ~/Notes --once
-  hearth sync ~/Notes --identity hearth-recovery.txt
+  hearth sync ~/Notes --recovery-file hearth-recovery.txt
   hearth sync ~/Photos --leave-off Videos --once
   hearth sync --all
   hearth sync ~/Notes --move-to notes-2`
@@ -70,8 +70,8 @@ func (c *Sync) Validate(k *kong.Context) error {
 		return errors.New("--leave-off and --bring-back cannot be used with --forget or --directories")
 	case c.RecoveryFileLost && c.MoveTo == nil:
 		return errors.New("--recovery-file-lost needs --move-to")
-	case c.Identity != "" && c.PassphraseFile != "" && c.MoveTo == nil:
-		return errors.New("use either --identity or --passphrase-file")
+	case c.RecoveryFile != "" && c.PassphraseFile != "" && c.MoveTo == nil:
+		return errors.New("use either --recovery-file or --passphrase-file")
 	}
 	return nil
 }
@@ -226,8 +226,8 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 	if slices.ContainsFunc(s.leaveOff, func(dir string) bool { return slices.Contains(s.bringBack, dir) }) {
 		return nil, false, errors.New("--leave-off and --bring-back name the same directory")
 	}
-	if c.Identity != "" {
-		if s.recoveryFile, err = readRecoveryFile(c.Identity); err != nil {
+	if c.RecoveryFile != "" {
+		if s.recoveryFile, err = readRecoveryFile(c.RecoveryFile); err != nil {
 			return nil, false, err
 		}
 	}

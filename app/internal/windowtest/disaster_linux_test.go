@@ -126,7 +126,7 @@ func TestRecoverFromDisaster(t *testing.T) {
 	h.setUpAndDestroy(apptest.NewComputer(t, guiBinary(t), homeNet), apptest.NewComputer(t, guiBinary(t), guestNet))
 
 	plain := t.TempDir()
-	h.withKey(d.Computer).Run(0, "", "restore", "--identity", h.recoveryFile, "--to", plain)
+	h.withKey(d.Computer).Run(0, "", "restore", "--recovery-file", h.recoveryFile, "--to", plain)
 	h.wantFiles(plain)
 
 	h.writeFile(d.Folder, config.FileName, "{}") // as after "Start Hearth when I log in"
@@ -175,6 +175,6 @@ func TestRecoverFromDisaster(t *testing.T) {
 	h.addFolder(d.Computer, t.TempDir(), "Later")
 	d.Run(0, "backed up", "backup", h.bucket.URL)
 	plain = t.TempDir()
-	h.withKey(d.Computer).Run(0, "", "restore", "--identity", h.recoveryFile, "--to", plain)
+	h.withKey(d.Computer).Run(0, "", "restore", "--recovery-file", h.recoveryFile, "--to", plain)
 	h.wantFiles(plain)
 }
