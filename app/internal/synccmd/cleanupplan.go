@@ -37,7 +37,7 @@ func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMark
 	}
 
 	if !plan.Removes() {
-		fmt.Fprintln(out, "Nothing to remove. To select earlier versions or deleted files, use --keep PERIOD or --purge PATH.")
+		fmt.Fprintln(out, c.nothingToRemove())
 		return
 	}
 
@@ -117,4 +117,15 @@ func printPaths(out io.Writer, paths []string) {
 	for _, path := range paths {
 		fmt.Fprintln(out, " ", terminal.Printable(path))
 	}
+}
+
+// nothingToRemove advises only the flags that the user has not given.
+func (c *Cleanup) nothingToRemove() string {
+	switch {
+	case c.Keep != nil:
+		return "Nothing to remove yet."
+	case len(c.Purge) > 0:
+		return "Nothing to remove."
+	}
+	return "Nothing to remove. To select earlier versions or deleted files, use --keep PERIOD or --purge PATH."
 }
