@@ -83,6 +83,9 @@ uninstall: ## Remove Hearth from PREFIX and keep its data
 schemas: ## Regenerate the JSON Schemas, OpenAPI document and MCP tool list
 	go generate ./relay/reflex/schemas
 
+commands: ## Regenerate the manual's reference of commands from their help
+	$(GO_TEST) -count 1 -run CommandReference ./app -update-commands
+
 clean: ## Remove build output; tools stay in ~/.cache/hearth-build
 	rm -rf bin dist .cache $(JS)/{,bench/}{dist,node_modules}
 
@@ -206,7 +209,7 @@ test/no-race: test-long ;
 test/race-short: test-race ;
 test/internal/mishaptest: test/internal/e2e/mishaptest ;
 
-.PHONY: check-go run build manual install uninstall schemas clean help test-deps test lint typecheck-windows \
+.PHONY: check-go run build manual install uninstall schemas commands clean help test-deps test lint typecheck-windows \
 	$(FULL) test-race test-all compat compat-quick release-check fuzz check
 
 include relay/client/js/js.mk internal/e2e/e2e.mk packaging/packaging.mk bench/bench.mk

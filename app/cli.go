@@ -27,49 +27,49 @@ const (
 )
 
 // commandLine is the command-line grammar, with one field per command. A heading tag starts
-// a group on the first help page.
+// a group on the first help page, and a page tag names the command's page in the manual.
 type commandLine struct {
-	Window  windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" help:"${window}"`
-	Serve   serveCommand   `cmd:"" help:"Run the relay without a window."`
-	Status  statusCommand  `cmd:"" help:"Show the relay's status."`
-	Pair    pairCommand    `cmd:"" help:"Show a code that connects another device."`
-	Link    linkCommand    `cmd:"" help:"Use another computer's relay on localhost."`
-	Find    findCommand    `cmd:"" help:"Find relays on the network."`
-	Keys    keysCommand    `cmd:"" help:"Manage access keys."`
-	CA      caCommand      `cmd:"" name:"ca" help:"Print the certificate of the relay's local CA."`
-	Version versionCommand `cmd:"" help:"Print the version."`
+	Window  windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" page:"relay/window" help:"${window}"`
+	Serve   serveCommand   `cmd:"" page:"relay/server" help:"Run the relay without a window."`
+	Status  statusCommand  `cmd:"" page:"relay/monitoring" help:"Show the relay's status."`
+	Pair    pairCommand    `cmd:"" page:"relay/devices" help:"Show a code that connects another device."`
+	Link    linkCommand    `cmd:"" page:"relay/devices" help:"Connect this computer to a relay on another computer."`
+	Find    findCommand    `cmd:"" page:"relay/devices" help:"Find relays on the network."`
+	Keys    keysCommand    `cmd:"" page:"reference/access" help:"Manage access keys."`
+	CA      caCommand      `cmd:"" name:"ca" page:"reference/network" help:"Print the certificate of the relay's local CA."`
+	Version versionCommand `cmd:"" page:"upgrading" help:"Print the version."`
 
-	Streams streamsCommand    `cmd:"" heading:"Streams for apps" help:"List the streams, or the entries of one."`
-	Append  eventscmd.Append  `cmd:"" help:"Append entries to a stream."`
-	Read    eventscmd.Read    `cmd:"" help:"Print or search the entries or events of a stream."`
-	Publish eventscmd.Publish `cmd:"" help:"Publish events to a stream."`
-	Follow  eventscmd.Follow  `cmd:"" help:"Print the events of a stream as they arrive."`
-	Types   eventscmd.Types   `cmd:"" help:"Manage event type schemas."`
-	Export  exportCommand     `cmd:"" help:"Export streams to a self-verifying file."`
-	Import  importCommand     `cmd:"" help:"Import streams from an exported file."`
-	Erase   eraseCommand      `cmd:"" help:"Erase a stream and free its space."`
-	MCP     mcpCommand        `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
+	Streams streamsCommand    `cmd:"" heading:"Streams for apps" page:"apps/command-line" help:"List the streams, or the entries of one."`
+	Append  eventscmd.Append  `cmd:"" page:"apps/command-line" help:"Append entries to a stream."`
+	Read    eventscmd.Read    `cmd:"" page:"apps/command-line" help:"Print or search the entries or events of a stream."`
+	Publish eventscmd.Publish `cmd:"" page:"protocol/events" help:"Publish events to a stream."`
+	Follow  eventscmd.Follow  `cmd:"" page:"protocol/events" help:"Print the events of a stream as they arrive."`
+	Types   eventscmd.Types   `cmd:"" page:"protocol/events" help:"Manage event type schemas."`
+	Export  exportCommand     `cmd:"" page:"reference/backups" help:"Export streams to a self-verifying file."`
+	Import  importCommand     `cmd:"" page:"reference/backups" help:"Import streams from an exported file."`
+	Erase   eraseCommand      `cmd:"" page:"folders/free-space" help:"Erase a stream and free its space."`
+	MCP     mcpCommand        `cmd:"" name:"mcp" page:"apps/mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 
-	Alerts    alertsCommand      `cmd:"" heading:"Alerts and automations" help:"List or dismiss alerts."`
-	Channels  channelsCommand    `cmd:"" help:"Manage the channels that send alerts to phones."`
-	Jobs      jobsCommand        `cmd:"" help:"Get alerts when a cron job fails or does not run."`
-	Hooks     hooksCommand       `cmd:"" help:"Manage incoming webhooks."`
-	Rules     rulescmd.Rules     `cmd:"" help:"Manage automation rules."`
-	Runs      rulescmd.Runs      `cmd:"" help:"Manage automation runs."`
-	Schedules rulescmd.Schedules `cmd:"" help:"Manage schedules."`
-	Secrets   secretsCommand     `cmd:"" help:"Manage the secrets that rules may send."`
-	Allowlist allowlistCommand   `cmd:"" help:"Manage the private addresses that rules may call."`
+	Alerts    alertsCommand      `cmd:"" heading:"Alerts and automations" page:"automations/alerts" help:"List or dismiss alerts."`
+	Channels  channelsCommand    `cmd:"" page:"automations/alerts" help:"Manage the channels that send alerts to phones."`
+	Jobs      jobsCommand        `cmd:"" page:"automations/recipes" help:"Get alerts when a cron job fails or does not run."`
+	Hooks     hooksCommand       `cmd:"" page:"automations/webhooks" help:"Manage incoming webhooks."`
+	Rules     rulescmd.Rules     `cmd:"" page:"automations/first-rule" help:"Manage automation rules."`
+	Runs      rulescmd.Runs      `cmd:"" page:"reference/runs" help:"Manage automation runs."`
+	Schedules rulescmd.Schedules `cmd:"" page:"reference/rules" help:"Manage schedules."`
+	Secrets   secretsCommand     `cmd:"" page:"automations/webhooks" help:"Manage the secrets that rules may send."`
+	Allowlist allowlistCommand   `cmd:"" page:"automations/webhooks" help:"Manage the private addresses that rules may call."`
 
-	Sync    synccmd.Sync    `cmd:"" heading:"Folders" help:"Keep a folder equal on several computers."`
-	History synccmd.History `cmd:"" help:"List or restore the versions of a synced file."`
-	Cleanup synccmd.Cleanup `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
-	Phones  phonesCommand   `cmd:"" help:"Let phones browse and upload to synced folders."`
+	Sync    synccmd.Sync    `cmd:"" heading:"Folders" page:"folders/sync" help:"Keep a folder equal on several computers."`
+	History synccmd.History `cmd:"" page:"folders/history" help:"List or restore the versions of a synced file."`
+	Cleanup synccmd.Cleanup `cmd:"" page:"folders/free-space" help:"Free up the space of a synced folder's earlier versions."`
+	Phones  phonesCommand   `cmd:"" page:"folders/phones" help:"Let phones browse and upload to synced folders."`
 
-	Backup   backupcmd.Backup   `cmd:"" heading:"Backups" help:"Create or schedule backups."`
-	Restore  backupcmd.Restore  `cmd:"" help:"Restore a backup."`
-	Recovery backupcmd.Recovery `cmd:"" help:"Create the recovery file, or show what it covers."`
-	Verify   backupcmd.Verify   `cmd:"" help:"Verify the integrity of stored data."`
-	Takeover backupcmd.Takeover `cmd:"" help:"Let a restored or copied relay continue the backups."`
+	Backup   backupcmd.Backup   `cmd:"" heading:"Backups" page:"backups/back-up" help:"Create or schedule backups."`
+	Restore  backupcmd.Restore  `cmd:"" page:"backups/restore" help:"Restore a backup."`
+	Recovery backupcmd.Recovery `cmd:"" page:"backups/recovery-file" help:"Create the recovery file, or show what it covers."`
+	Verify   backupcmd.Verify   `cmd:"" page:"backups/repair" help:"Verify the integrity of stored data."`
+	Takeover backupcmd.Takeover `cmd:"" page:"reference/backups" help:"Let a restored or copied relay continue the backups."`
 }
 
 // newParser returns the parser of the command line. It calls exit only for --help, and then continues.
@@ -105,8 +105,7 @@ func run(args []string, out, errs io.Writer) int {
 		return exitOK
 	}
 	if err != nil {
-		err = suggestCommand(parser, args, err)
-		terminal.PrintError(errs, terminal.WithHint(err, `run "hearth --help" for usage`))
+		terminal.PrintError(errs, explainUsage(parser, args, err))
 		return exitUsage
 	}
 

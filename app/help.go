@@ -15,14 +15,16 @@ const helpIntro = `Usage: hearth <command> [flags]
 
 Hearth is a home relay. Devices find it on the LAN, and apps sync through its
 ordered, hash-chained streams. It also runs automations and syncs folders.
+
+Start here:
+  ` + firstExample + `
+  hearth pair                    show a code for another computer
+  hearth link CODE               enter that code on the other computer
+  hearth append demo "buy milk"  write to a stream, on either computer
+  hearth read demo               read the stream
 `
 
 const helpEnd = `
-Examples:
-  hearth serve --share                             run the relay for the LAN
-  hearth sync ~/Notes                              sync a folder with the relay
-  hearth backup /mnt/usb --every 1d --incremental  back up the relay every day
-
 Flags override the environment, which overrides settings.json.
 Run "hearth help <command>" for its subcommands, flags and examples.
 `
@@ -31,8 +33,8 @@ const noManual = "not installed. Its pages are in the folder docs of Hearth's so
 
 // printHelp prints the help of the selected command, or else the first page.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
-	if ctx.Selected() != nil {
-		return kong.DefaultHelpPrinter(options, ctx)
+	if command := ctx.Selected(); command != nil {
+		return printCommandHelp(options, ctx, command)
 	}
 
 	var page strings.Builder
@@ -50,6 +52,24 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	return err
 }
 
+func printCommandHelp(options kong.HelpOptions, ctx *kong.Context, command *kong.Node) error {
+	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
+		return err
+	}
+
+	page := manualPage(command)
+	_, err := fmt.Fprintln(ctx.Stdout, "\nManual:", cmp.Or(manual.FindPage(page), "docs/"+page+".md in Hearth's source"))
+	return err
+}
+
+// manualPage returns the name of a command's page. A subcommand has the page of its group.
+func manualPage(command *kong.Node) string {
+	for !command.Tag.Has("page") {
+		command = command.Parent
+	}
+	return command.Tag.Get("page")
+}
+
 // expandAlias rewrites "help" and "--version" in the first argument to what the grammar knows.
 func expandAlias(args []string) []string {
 	if len(args) == 0 {
@@ -63,21 +83,4 @@ func expandAlias(args []string) []string {
 		return append([]string{"version"}, args[1:]...)
 	}
 	return args
-}
-
-// suggestCommand adds similar commands to the error about a mistyped one. Kong suggests none where
-// a default command takes the argument, so this removes the defaults from the parser.
-func suggestCommand(parser *kong.Kong, args []string, err error) error {
-	_ = kong.Visit(parser.Model.Node, func(v kong.Visitable, next kong.Next) error {
-		if node, ok := v.(*kong.Node); ok {
-			node.DefaultCmd = nil
-		}
-		return next(nil)
-	})
-
-	trace, traceErr := kong.Trace(parser, args)
-	if traceErr == nil && trace.Error != nil && strings.HasPrefix(trace.Error.Error(), err.Error()) {
-		return trace.Error
-	}
-	return err
 }

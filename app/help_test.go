@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"reflect"
 	"slices"
 	"strings"
@@ -56,4 +57,20 @@ func TestHelpReachesEveryCommand(t *testing.T) {
 		}
 	}
 	visit(nil, reflect.TypeFor[commandLine]())
+}
+
+func TestRecoveryFileAlias(t *testing.T) {
+	for _, command := range [][]string{{"restore"}, {"sync", "dir"}, {"verify", "--repair"}} {
+		parser, err := newParser(io.Discard, io.Discard, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, err := parser.Parse(append(command, "--identity", "key.txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := ctx.Selected().Target.FieldByName("RecoveryFile").String(); !strings.HasSuffix(got, "key.txt") {
+			t.Errorf("%s: the recovery file is %q", command, got)
+		}
+	}
 }

@@ -32,7 +32,7 @@ type linkCommand struct {
 
 // Help returns the detailed help text.
 func (linkCommand) Help() string {
-	return `Pairs with the relay that issued the code, stores the access key in the data folder, and serves that relay on localhost until it is interrupted. Apps, "hearth publish" and "hearth follow" then work as if the relay ran on this computer.
+	return `Pairs with the relay that issued the code, stores the access key in the data folder, and serves that relay on localhost until it is interrupted. Apps and commands then work as if the relay ran on this computer.
 
 Get a code on the relay's computer with "hearth pair", or with Add device in the window.
 

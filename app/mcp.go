@@ -17,9 +17,7 @@ type mcpCommand struct {
 func (mcpCommand) Help() string {
 	return `Speaks the Model Context Protocol on standard input and output and forwards requests to the local relay as its owner. Configure your MCP client to run the command "hearth" with the argument "mcp".
 
-It can start before the relay. If the relay restarts, the next call reconnects.
-
-Clients that support HTTP can connect directly to /mcp on the relay.`
+It can start before the relay. If the relay restarts, the next call reconnects. Clients that support HTTP can connect directly to /mcp on the relay.`
 }
 
 // Run serves the agent until it disconnects or ctx is canceled.

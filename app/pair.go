@@ -33,7 +33,7 @@ type pairCommand struct {
 
 // Help returns the detailed help text.
 func (pairCommand) Help() string {
-	return `Shows eight digits and a long code, and waits until a device has used either. Earlier releases need the long code. The code works once and for ten minutes; interrupting the command cancels it. The relay must be running and shared.
+	return `Shows eight digits and a long code, and waits until a device has used either. The code works once and for ten minutes; interrupting the command cancels it. The relay must be running and shared.
 
 While it waits, it tests the network, and prints any failed check and the rule for the relay's firewall on standard error.
 
@@ -132,7 +132,7 @@ var shortCodeEnds = map[console.ShortCodeEnd]string{
 
 // Scripts read the long code from the first line.
 const pairingInstructions = `Pairing code: %[1]s
-Use that long code only with Hearth 0.4 or earlier, or if the digits fail.
+Use that long code only if the digits fail.
 
 On the other computer, choose %[2]s in Hearth, and enter:
 

@@ -32,10 +32,10 @@ func (phonesCommand) Help() string {
 
 Examples:
 
-  hearth phones add "Anna's phone" ~/Photos ~/Notes
+  hearth phones add "my phone" ~/Photos ~/Notes
   hearth phones add tablet ~/Photos --read-only --http
   hearth phones add tablet    # only a new code
-  hearth phones password "Anna's phone"
+  hearth phones password "my phone"
   hearth phones revoke tablet`
 }
 

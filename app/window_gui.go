@@ -10,7 +10,10 @@ import (
 	"hearth/app/internal/desktop"
 )
 
-const windowSummary = "Run the relay and open its window (the default command)."
+const (
+	windowSummary = "Run the relay and open its window (the default command)."
+	firstExample  = "hearth                         start the relay and open its window"
+)
 
 // Run shows the window until the user quits or ctx is canceled.
 func (c windowCommand) Run(ctx context.Context, command *kong.Context) error {

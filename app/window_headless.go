@@ -8,7 +8,10 @@ import (
 	"hearth/app/internal/terminal"
 )
 
-const windowSummary = `This build has no window. Use "hearth serve".`
+const (
+	windowSummary = `This build has no window. Use "hearth serve".`
+	firstExample  = "hearth serve --share           start the relay for your network"
+)
 
 // Run fails, because headless builds have no window.
 func (windowCommand) Run() error {

@@ -48,21 +48,13 @@ type Backup struct {
 
 // Help returns the detailed help text.
 func (Backup) Help() string {
-	return `Writes a backup to one timestamped file. The file is read back and verified before older backups are deleted. A running relay keeps serving meanwhile; the data of a stopped relay is read directly. On an administrator's computer, the folder is an absolute path on the relay.
+	return `Writes a backup to one file, which is read back and verified before older backups are deleted. The relay may be running or stopped. The destination is a folder that exists on the relay's computer, or a bucket. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 
---every, --at, the --keep flags, --recipient and --incremental are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
+--every, --at, the --keep flags, --recipient and --incremental are saved as settings, together with the destination. Run "hearth recovery create FILE" first, which encrypts all later backups.
 
-With --keep-weekly or --keep-monthly, --keep N also keeps the first backup of each of the last N days, so many backups today do not displace yesterday's backup. The current day, week and month count. A backup that is missed at the time of --at runs as soon as possible, and the later backups keep their times. If lower numbers delete backups that the saved plan keeps, the command says so, and asks in a terminal.
-
-The backups of a lost database, and the backups that are newer than a restored backup, may hold the last copy of some data. They stay until you restore one or pass --delete-others. In a folder that another copy of the relay owns, the command deletes no backup; see "hearth takeover".
+Warning: an unencrypted backup omits the relay's identity key and secrets. An incremental backup needs the folder backup-blobs beside it, so copy or move the backup folder as a whole.
 
 The exit code is 1 if the backup lacks content or its bucket puts it at risk. Its file is kept.
-
-With --incremental, a backup copies only the content of synced folders that is new. It needs the folder backup-blobs beside it, so copy or move the backup folder as a whole.
-
-"hearth recovery create FILE" sets the recipient, which applies to the folder and the bucket. Without a recipient, anyone who has a backup can read it, so the backup omits the relay's identity key and the secrets in its settings. A relay that is restored from it elsewhere gets a new identity key.
-
-A bucket is a second destination with its own schedule. Its backups are incremental and need a recipient. The key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and is stored as a secret if there is a schedule. An interrupted backup resumes.
 
 Examples:
 
@@ -70,7 +62,6 @@ Examples:
   hearth backup /media/stick
   hearth backup --every 24h --incremental /mnt/nas/hearth
   hearth backup --incremental --at 03:00 --keep-weekly 4 --keep-monthly 12 /mnt/nas/hearth
-  hearth backup --every 24h --incremental --keep 14 --recipient age1… /mnt/nas/hearth
   hearth backup --every 24h --recipient age1… --endpoint https://s3.example.com s3://my-bucket/hearth`
 }
 

@@ -33,22 +33,20 @@ type Restore struct {
 	File *string `arg:"" optional:"" name:"source" help:"Backup, backup folder or s3://BUCKET/PREFIX[/NAME] (default: the places that the recovery file names)." type:"path"`
 	bucketFlags
 	readFlags
-	RecoveryFile string `aliases:"identity" help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are." placeholder:"FILE" type:"path"`
+	RecoveryFile string `aliases:"identity" help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are. Also named --identity." placeholder:"FILE" type:"path"`
 	Force        bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
 	List         bool   `help:"Only list the backups in the source's place, newest first."`
 }
 
 // Help returns the detailed help text.
 func (Restore) Help() string {
-	return `Verifies a backup and restores it. The relay must be stopped.
+	return `Verifies a backup and restores it. The relay must be stopped. A backup folder or a bucket means its newest backup. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Existing data is never removed: it is moved to before-restore-TIME in the data folder.
 
-A backup folder or a bucket means its newest backup. If that backup is damaged or omits a stream, the command names the best other backup. If the backups there are of several databases, the command lists them and needs a name. Without a source, it takes the newest backup that it can reach in the places that the recovery file names. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
+--list, --dry-run and --to restore nothing, so they also work beside a running relay. --dry-run checks the whole backup. --to writes the current files of each synced folder into a directory, and replaces no file.
 
---list, --dry-run and --to restore nothing, so they work beside a running relay and on a linked computer. --dry-run reads the whole backup, lists the folders that would open, and exits with 1 if anything is damaged or missing, or if this computer's relay backs up to a place that the recovery file lacks. --to writes each folder's current files into a directory of its name. It replaces no file, can be repeated, and exits with 1 if it leaves out a file or a folder.
+The exit code of --dry-run is 1 if anything is damaged or missing, or if the relay backs up to a place that the recovery file lacks. The exit code of --to is 1 if it leaves out a file or a folder.
 
-An incremental backup needs the folder backup-blobs beside it. A backup with missing or damaged blobs requires --force, which restores everything else and keeps what is left of them.
-
-Existing data is never removed: it is moved to before-restore-TIME in the data folder. If it is newer than the backup or differs from it, the restore requires --force. Each stream is listed with one of these results:
+Output: each stream is listed with one of these results.
 
   same       unchanged; readers are unaffected
   forward    the backup has more entries; readers are unaffected

@@ -31,7 +31,7 @@ type Verify struct {
 
 	Repair       bool   `help:"Repair the blobs, and a stopped relay's database, from the backups."`
 	From         string `help:"Also search this backup folder or file on the relay's computer, or s3://BUCKET/PREFIX instead of the off-site bucket." placeholder:"BACKUP" type:"path"`
-	RecoveryFile string `aliases:"identity" help:"Recovery file for encrypted backups. The relay must be stopped." placeholder:"FILE" type:"path"`
+	RecoveryFile string `aliases:"identity" help:"Recovery file for encrypted backups. The relay must be stopped. Also named --identity." placeholder:"FILE" type:"path"`
 	bucketFlags
 
 	AcceptLoss      bool `help:"Repair the database even if that loses data that no readable backup holds."`
@@ -44,17 +44,13 @@ type Verify struct {
 
 // Help returns the detailed help text.
 func (Verify) Help() string {
-	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Without --repair, nothing is changed.
+	return `Checks the database, the hash chain of each stream and the hash of each blob. The relay may be running or stopped. Without --repair, nothing is changed. To check a backup instead, use "hearth restore --dry-run".
 
-With --repair, it takes damaged entries and blobs from the backup folder and the off-site bucket. It uses only copies with the right hash, and changes no backup. To verify a backup, use hearth restore --dry-run.
+--repair takes damaged entries and blobs from the backup folder and the off-site bucket. To repair the database, stop the relay first. The repair keeps the damaged file. If it would lose anything, it lists the loss and asks.
 
-To repair the database, stop the relay first. The repair builds a new database, and keeps the damaged file. If it would lose anything, it lists the loss, and goes on only after a confirmation or with --accept-loss. With a stream's name, it refuses any loss outside that stream. It compares the result with the newest backup, and at a terminal it asks for the recovery file if that backup is encrypted.
+Warning: --give-up deletes the damaged blobs of an app's stream for good. Use it only if no backup and no device has them. The relay must run. For a synced folder, use "hearth cleanup DIR --give-up" instead.
 
-No app need upload a lost blob again, so --give-up deletes those of one app's stream, after asking. The relay must run. For a synced folder, use hearth cleanup DIR --give-up instead.
-
-The exit code is 0 if all data is intact, or has been repaired, also with an accepted loss. It is 1 if any data is still corrupt or a repair has failed, and 2 for invalid arguments. Each corrupt stream is listed with its first bad position.
-
-A running relay verifies while it serves. It stops serving corrupt streams; the others keep working. The data of a stopped relay is read directly.
+The exit code is 0 if all data is intact, or has been repaired, also with an accepted loss. It is 1 if any data is still corrupt or a repair has failed, and 2 for invalid arguments.
 
 Examples:
 
@@ -62,7 +58,7 @@ Examples:
   hearth verify notes
   hearth verify --repair
   hearth verify --repair --from /media/stick/hearth
-  hearth verify --repair --recovery-file recovery.txt --restore-identity
+  hearth verify --repair --recovery-file recovery.txt
   hearth verify notes --space notes --repair --give-up
   hearth verify --json --data /srv/hearth`
 }

@@ -26,13 +26,11 @@ type Append struct {
 
 // Help returns the detailed help text.
 func (Append) Help() string {
-	return `Appends entries through the relay or link running on the data folder, and prints the position of each once it is on disk. An entry cannot be changed or deleted.
-
-Without --passphrase-file, entries are not encrypted. The command never mixes plain and encrypted entries in a stream, and never writes to a synced folder's stream.
-
-Standard input is text with lines of up to 4 MiB. Empty lines are skipped. Bytes that are not UTF-8 are stored as they are, with one warning. A binary file needs --whole.
+	return `Appends entries through the relay or link running on the data folder, and prints the position of each once it is on disk. An entry cannot be changed or deleted. Without --passphrase-file, entries are not encrypted.
 
 The first failure stops the command, which then says how far it got. The command waits out a relay outage, but does not send a plain entry again if the relay may have stored it.
+
+Input: standard input is text with lines of up to 4 MiB. Empty lines are skipped. Bytes that are not UTF-8 are stored as they are, with one warning. A binary file needs --whole.
 
 ` + writeExitHelp + `
 

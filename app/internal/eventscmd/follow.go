@@ -28,15 +28,13 @@ type Follow struct {
 
 // Help returns the detailed help text.
 func (Follow) Help() string {
-	return `Prints the existing events of a stream, then new ones as they arrive. Each line is a JSON object with the position, ID, time, actor, cause and event. Opaque entries appear as events of type "entry", with their data in base64. With --passphrase-file, that data is decrypted; key entries and entries that do not open are skipped.
+	return `Prints the existing events of a stream, then new ones as they arrive. It exits when it is interrupted, its output is closed, or --once has printed all events. To print entries as text, or to resume in a later run, use "hearth read".
 
 If the relay becomes unreachable, the command waits and resumes without gaps or duplicates. If the stream's history has changed, such as after a restore, it reports this on standard error and starts from the beginning.
 
-The command exits when it is interrupted, its output is closed, or --once has printed all events. The exit code is then 0. It is 1 after an error, and 2 for invalid arguments. An interrupted --once is no success: it says how far it got, and ends by the signal, or with 1 on Windows.
+Output: each line is a JSON object with the position, ID, time, actor, cause and event. Opaque entries appear as events of type "entry", with their data in base64. With --passphrase-file, that data is decrypted; key entries and entries that do not open are skipped.
 
-To print entries as text, or to resume in a later run, see "hearth read --help".
-
-System events are published to the stream _relay.
+The exit code is 0 at a normal end, 1 after an error, and 2 for invalid arguments. An interrupted --once is no success: it says how far it got, and ends by the signal, or with 1 on Windows.
 
 Examples:
 

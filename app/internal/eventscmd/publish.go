@@ -39,17 +39,15 @@ type Publish struct {
 
 // Help returns the detailed help text.
 func (Publish) Help() string {
-	return `Publishes events through the relay running on the data folder. An event is a JSON object with a type. Use {"event": …, "id": …} to set its ID, or {"events": [{"event": …}, …]} to publish several events atomically.
-
-Standard input may hold any number of these, with or without line breaks between them. They are published in order as they arrive. The first rejected event stops the command; events before it are published.
-
-Publishing resumes after a relay outage; no event is published twice.
-
-Once an event is on disk, the command prints its position and ID, followed by "duplicate" if the ID already existed.
-
-` + writeExitHelp + `
+	return `Publishes events through the relay running on the data folder. Publishing resumes after a relay outage, and no event is published twice. The first rejected event stops the command; the events before it are published.
 
 In a program started by a rule, HEARTH_RUN identifies the run. It is recorded as the cause of the events, so that rules cannot trigger each other forever.
+
+Input: an event is a JSON object with a type. Use {"event": …, "id": …} to set its ID, or {"events": [{"event": …}, …]} to publish several events atomically. Standard input may hold any number of these objects, with or without line breaks between them.
+
+Output: once an event is on disk, the command prints its position and ID, followed by "duplicate" if the ID already existed.
+
+` + writeExitHelp + `
 
 Examples:
 

@@ -58,9 +58,7 @@ func (f *timeFlag) Decode(ctx *kong.DecodeContext) error {
 
 // Help returns the detailed help text.
 func (Read) Help() string {
-	return `Prints the content of each entry or event on a line, oldest first. In a pipe or file the bytes are exact, so use --json if entries can contain line breaks. At a terminal, control characters are escaped.
-
-An encrypted stream is decrypted and searched on this computer.
+	return `Prints the content of each entry or event on a line, oldest first. In a pipe or file the bytes are exact, so use --json if entries can contain line breaks. At a terminal, control characters are escaped. An encrypted stream is decrypted and searched on this computer.
 
 With --cursor-file, each run continues where the previous run ended. --last, --since and --after apply only if the file is missing. A kill can repeat entries, but skips none.
 

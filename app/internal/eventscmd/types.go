@@ -17,7 +17,7 @@ import (
 
 // Types is the "hearth types" command group.
 type Types struct {
-	List   typesListCommand   `cmd:"" help:"List the types that have a schema."`
+	List   typesListCommand   `cmd:"" default:"withargs" help:"List the types that have a schema (default)."`
 	Show   typesShowCommand   `cmd:"" help:"Print the schema of a type."`
 	Add    typesAddCommand    `cmd:"" help:"Add or replace the schema of a type."`
 	Delete typesDeleteCommand `cmd:"" help:"Delete the schema of a type."`

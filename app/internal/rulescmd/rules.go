@@ -18,7 +18,7 @@ import (
 // Rules is the "hearth rules" command group.
 type Rules struct {
 	Apply       rulesApplyCommand       `cmd:"" help:"Create or update rules and schedules from files."`
-	List        rulesListCommand        `cmd:"" help:"List rules and their status in each stream."`
+	List        rulesListCommand        `cmd:"" default:"withargs" help:"List rules and their status in each stream (default)."`
 	Show        rulesShowCommand        `cmd:"" help:"Print a rule's definition."`
 	Test        rulesTestCommand        `cmd:"" help:"Dry-run the rules in a file against existing events."`
 	Explain     rulesExplainCommand     `cmd:"" help:"Explain how a rule evaluated an event."`
@@ -37,7 +37,7 @@ type Rules struct {
 
 // Help returns the detailed help text.
 func (Rules) Help() string {
-	return `A rule runs an action when events in a stream match a condition. Rules are written in YAML or JSON, stored by the relay, and take effect without a restart. The manual's page "Rules" is the reference, and "hearth help" says where the manual is.
+	return `A rule runs an action when events in a stream match a condition. Rules are written in YAML or JSON, stored by the relay, and take effect without a restart.
 
 Examples:
 

@@ -15,7 +15,7 @@ import (
 
 // Runs is the "hearth runs" command group.
 type Runs struct {
-	List   runsListCommand   `cmd:"" help:"List runs, newest first."`
+	List   runsListCommand   `cmd:"" default:"withargs" help:"List runs, newest first (default)."`
 	Show   runsShowCommand   `cmd:"" help:"Print a run with its attempts."`
 	Retry  runsRetryCommand  `cmd:"" help:"Retry runs now."`
 	Skip   runsSkipCommand   `cmd:"" help:"Skip runs, unblocking later runs in the same scope."`

@@ -15,7 +15,7 @@ import (
 // Schedules is the "hearth schedules" command group.
 type Schedules struct {
 	Apply  schedulesApplyCommand  `cmd:"" help:"Create or update schedules and rules from files."`
-	List   schedulesListCommand   `cmd:"" help:"List the schedules with their next ticks."`
+	List   schedulesListCommand   `cmd:"" default:"withargs" help:"List the schedules with their next ticks (default)."`
 	Delete schedulesDeleteCommand `cmd:"" help:"Delete schedules."`
 
 	// Former name, kept for compatibility.

@@ -32,7 +32,7 @@ type History struct {
 
 // Help returns the command's detailed help.
 func (*History) Help() string {
-	return `Without flags, it lists the versions of a file or the files of a directory, as of the last sync. A restore is a change like any other, so it can be undone. An expired version was removed by "hearth cleanup", or with the stream from before a move, and cannot be restored.
+	return `Without flags, it lists the versions of a file or the files of a directory, as of the last sync. A restore is a change like any other, so it reaches all computers and can be undone. If no sync is running, the command syncs once. An expired version was removed by "hearth cleanup", or with the stream from before a move, and cannot be restored.
 
 Examples:
 

@@ -29,7 +29,7 @@ type Sync struct {
 	Stream string `help:"The stream that holds the folder (default: as last time, else the folder's name)." placeholder:"NAME"`
 	Flags
 	Traffic
-	RecoveryFile     string   `aliases:"identity" help:"Join with the recovery file instead of the passphrase." type:"path" placeholder:"FILE"`
+	RecoveryFile     string   `aliases:"identity" help:"Join with the recovery file instead of the passphrase. Also named --identity." type:"path" placeholder:"FILE"`
 	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE" type:"size"`
 	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
 	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`

@@ -44,6 +44,7 @@ func TestCommandsAndFlags(t *testing.T) {
 		args := append(strings.Fields(command), "--help")
 		got := options.FindAllString(current.run(t, args...), -1)
 		for _, option := range options.FindAllString(released.run(t, args...), -1) {
+			option = strings.Replace(option, "--identity", "--recovery-file", 1) // now an alias, which TestRecoveryFileAlias covers
 			if !slices.Contains(got, option) {
 				t.Errorf("hearth %s lost %s", command, strings.TrimSpace(option))
 			}
