@@ -15,6 +15,9 @@ import (
 	"github.com/yuin/goldmark/text"
 )
 
+// replayComment starts a direction for the test that replays a page's commands.
+const replayComment = "<!-- replay:"
+
 var (
 	markdown    = goldmark.New(goldmark.WithExtensions(extension.Table))
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
@@ -29,13 +32,22 @@ func (s *site) writeMarkdown(source string) error {
 	document := markdown.Parser().Parse(text.NewReader(data))
 
 	var title string
+	var headings []entry
 	used := make(anchors)
 	for _, node := range descendants(document) {
 		switch node := node.(type) {
 		case *ast.Heading:
 			heading := plainText(node, data)
 			title = cmp.Or(title, heading)
-			node.SetAttributeString("id", used.add(heading))
+			anchor := used.add(heading)
+			node.SetAttributeString("id", anchor)
+			if node.Level == 2 {
+				headings = append(headings, entry{heading, anchor})
+			}
+		case *ast.HTMLBlock:
+			if bytes.Contains(node.Lines().Value(data), []byte(replayComment)) {
+				node.Parent().RemoveChild(node.Parent(), node)
+			}
 		case *ast.Image:
 			target := path.Join(path.Dir(source), string(node.Destination))
 			node.Destination = []byte(s.include(source, target))
@@ -48,7 +60,7 @@ func (s *site) writeMarkdown(source string) error {
 	if err := markdown.Renderer().Render(&body, data, document); err != nil {
 		return err
 	}
-	return s.writePage(source, title, body.Bytes())
+	return s.writePage(source, title, headings, body.Bytes())
 }
 
 // rewriteLink points a relative link into the manual. A link into the source becomes text.

@@ -21,14 +21,15 @@ const contents = "docs/README.md"
 //go:embed hearth.css
 var stylesheet []byte
 
-// frame takes the title, the stylesheet's URL, the first page's URL, the version and the body.
+// frame takes the title, the stylesheet's URL, the sidebar and the body.
 const frame = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>%s · Hearth</title>
 <link rel="stylesheet" href="%s">
-<nav><a href="%s">Contents</a> Hearth %s</nav>
+<nav>
+%s</nav>
 <main>
 %s</main>
 </html>
@@ -40,12 +41,18 @@ type site struct {
 	repository fs.FS
 	version    string
 	dir        string
+	groups     []group
 	sources    []string // the paths in the repository that pages have linked to so far
 }
 
 // generate writes the contents page to dir, with everything that its links reach.
 func generate(repository fs.FS, version, dir string) error {
-	s := &site{repository: repository, version: version, dir: dir, sources: []string{contents}}
+	groups, err := readGroups(repository)
+	if err != nil {
+		return err
+	}
+
+	s := &site{repository: repository, version: version, dir: dir, groups: groups, sources: []string{contents}}
 	for i := 0; i < len(s.sources); i++ { //nolint:intrange // A page adds sources.
 		source := s.sources[i]
 
@@ -126,13 +133,12 @@ func (s *site) writeListing(source string) error {
 	if err != nil {
 		return err
 	}
-	return s.writePage(source, path.Base(source), body.Bytes())
+	return s.writePage(source, path.Base(source), nil, body.Bytes())
 }
 
-func (s *site) writePage(source, title string, body []byte) error {
+func (s *site) writePage(source, title string, headings []entry, body []byte) error {
 	style := relativeURL(source, manual.Stylesheet)
-	index := relativeURL(source, manual.Index)
-	page := fmt.Appendf(nil, frame, html.EscapeString(title), style, index, s.version, body)
+	page := fmt.Appendf(nil, frame, html.EscapeString(title), style, s.sidebar(source, headings), body)
 	return s.writeFile(outputPath(source), page, 0o644)
 }
 

@@ -88,8 +88,8 @@ func TestManualIsComplete(t *testing.T) {
 
 func TestRendering(t *testing.T) {
 	repository := fstest.MapFS{
-		contents:                 {Data: []byte("# A & B\n[page](design/a.md#größe-1) [*the* code](../app/main.go) [demo](examples/demo)")},
-		"docs/design/a.md":       {Data: []byte("# Größe\n## Größe\n## [It's](../README.md) `--a_b`?\n\n| a |\n|---|\n| ![b](../b.png) |\n")},
+		contents:                 {Data: []byte("# A & B\n[page](design/a.md#größe-1) [*the* code](../app/main.go) [demo](examples/demo)\n## Parts\n- [A & more](design/a.md), in short")},
+		"docs/design/a.md":       {Data: []byte("# Größe\n## Größe\n## [It's](../README.md) `--a_b`?\n\n<!-- replay: true -->\n| a |\n|---|\n| ![b](../b.png) |\n")},
 		"docs/b.png":             {Data: []byte("picture")},
 		"docs/examples/demo/run": {Data: []byte("cat <in")},
 	}
@@ -109,6 +109,13 @@ func TestRendering(t *testing.T) {
 				t.Errorf("%s lacks %q:\n%s", name, want, files[name])
 			}
 		}
+	}
+
+	const sidebar = `<details open><summary>Parts</summary><ul>
+<li><strong aria-current="page">A &amp; more</strong><ul>
+<li><a href="#größe-1">Größe</a></li>`
+	if page := files["docs/design/a.html"]; !strings.Contains(page, sidebar) || strings.Contains(page, "<!--") {
+		t.Errorf("the page lacks its sidebar, or has a comment:\n%s", page)
 	}
 
 	delete(repository, "docs/b.png")
