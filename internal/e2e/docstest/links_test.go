@@ -23,7 +23,7 @@ var (
 func readPages(t *testing.T) map[string]string {
 	t.Helper()
 	pages := make(map[string]string)
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "bench/*.md", "bench/*/*.md", "relay/client/js/*.md"} {
 		names, err := fs.Glob(repository, pattern)
 		if err != nil || len(names) == 0 {
 			t.Fatalf("no page matches %s: %v", pattern, err)

@@ -8,6 +8,8 @@ import (
 )
 
 var (
+	codeFolders = []string{"app", "bench", "discovery", "internal", "relay", "scripts", "ui"}
+
 	testFunction = regexp.MustCompile(`\nfunc ((?:Test|Fuzz|Benchmark)\w+)\(`)
 
 	// A name after "=" is a pattern for a flag or variable, and may be only a prefix.
@@ -40,7 +42,7 @@ func readTestNames(t *testing.T) map[string]bool {
 		return err
 	}
 
-	for _, dir := range []string{"app", "bench", "discovery", "internal", "relay", "scripts", "ui"} {
+	for _, dir := range codeFolders {
 		if err := fs.WalkDir(repository, dir, visit); err != nil {
 			t.Fatal(err)
 		}
