@@ -26,7 +26,7 @@ type channelsCommand struct {
 
 // Help returns the detailed help text.
 func (channelsCommand) Help() string {
-	return `A channel sends the alerts of rules and Hearth's own problems to your phone, through ntfy or Gotify. Changes apply at once. Topics and tokens are never shown. The relay may be running or stopped.
+	return `A channel sends the alerts of rules and Hearth's own problems to your phone, through ntfy or Gotify. Changes apply at once. Topics and tokens are never shown, and an update keeps them if its URL omits them and names the same server. The relay may be running or stopped.
 
 Examples:
 

@@ -13,8 +13,7 @@ import (
 
 const helpIntro = `Usage: hearth <command> [flags]
 
-Hearth is a home relay. Devices find it on the LAN, and apps sync through its
-ordered, hash-chained streams. It also runs automations and syncs folders.
+Hearth is a home relay. Apps, folders and automations sync through its streams.
 
 Start here:
   ` + firstExample + `
@@ -25,7 +24,6 @@ Start here:
 `
 
 const helpEnd = `
-Flags override the environment, which overrides settings.json.
 Run "hearth help <command>" for its subcommands, flags and examples.
 `
 

@@ -27,6 +27,8 @@ type hooksCommand struct {
 func (hooksCommand) Help() string {
 	return `A hook is a secret URL that publishes each request to one stream, with the payload under "data". A job can add /start, /fail or its exit status to the URL. The relay may be running or stopped.
 
+--type-field and --id-field also read the query. --rate is also the largest burst.
+
 Examples:
 
   hearth hooks add nightly --stream jobs --local

@@ -25,6 +25,8 @@ type serveCommand struct {
 func (serveCommand) Help() string {
 	return `When the relay is ready, it prints "listening on URL" for each address, starting with the local one. An interrupt or termination signal stops it gracefully; a second signal stops it immediately.
 
+Flags override the environment, which overrides settings.json.
+
 Examples:
 
   hearth serve                               for apps on this computer

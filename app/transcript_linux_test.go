@@ -27,7 +27,8 @@ var (
 	varying = regexp.MustCompile(`\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d)?)?|\d{8}T\d{6}(\.\d+)?Z|` +
 		`\b[\d.]+ [kMGT]?B\b|\b[\d.]+m?s\b|[0-9a-f]{8,}|age1\w+`)
 
-	padding = regexp.MustCompile(` {2,}`)
+	padding  = regexp.MustCompile(` {2,}`)
+	trailing = regexp.MustCompile(` +\n`)
 )
 
 // step is a command with its output, a file with its content, or a hidden directive.
@@ -81,7 +82,7 @@ func matchesOutput(shown, got string) bool {
 	normalize := func(text string) string {
 		text = varying.ReplaceAllString(text, "#")
 		text = padding.ReplaceAllString(text, "  ")
-		return strings.ReplaceAll(text, " \n", "\n")
+		return trailing.ReplaceAllString(text, "\n")
 	}
 
 	pattern := regexp.QuoteMeta(normalize(shown))

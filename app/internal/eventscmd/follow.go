@@ -30,7 +30,7 @@ type Follow struct {
 func (Follow) Help() string {
 	return `Prints the existing events of a stream, then new ones as they arrive. It exits when it is interrupted, its output is closed, or --once has printed all events. To print entries as text, or to resume in a later run, use "hearth read".
 
-If the relay becomes unreachable, the command waits and resumes without gaps or duplicates. If the stream's history has changed, such as after a restore, it reports this on standard error and starts from the beginning.
+If the relay becomes unreachable, the command waits and resumes without gaps or duplicates. If the stream's history has changed, such as after a restore, it reports this on standard error and starts from the beginning. On a corrupt stream it waits for the repair, unless --once is given.
 
 Output: each line is a JSON object with the position, ID, time, actor, cause and event. Opaque entries appear as events of type "entry", with their data in base64. With --passphrase-file, that data is decrypted; key entries and entries that do not open are skipped.
 

@@ -33,9 +33,9 @@ type rulesApplyCommand struct{ applyFlags }
 func (rulesApplyCommand) Help() string {
 	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete".
 
-If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. An absence rule keeps counting from the last matching event.
+If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event.
 
-Input: a file is YAML or JSON. It holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
+Input: a file is YAML or JSON, in UTF-8 or UTF-16, and all files together have at most 16 MiB. A file holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
 
 Examples:
 

@@ -26,6 +26,8 @@ type Runs struct {
 func (Runs) Help() string {
 	return `Each time a rule fires, it starts a run. The run is retried until it succeeds, or until it fails permanently and becomes a dead letter.
 
+The exit code is 1 if the relay refuses to retry, skip or cancel one of several runs. The command still handles the other runs.
+
 Examples:
 
   hearth runs list --status dead_lettered

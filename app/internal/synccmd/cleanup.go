@@ -35,7 +35,9 @@ type Cleanup struct {
 
 // Help returns the command's detailed help.
 func (*Cleanup) Help() string {
-	return `Run it on the relay's computer or an administrator's, while the relay runs. It shows what it removes, asks first, and removes nothing else. All computers can keep syncing. Only --give-up affects current files.
+	return `Run it on the relay's computer or an administrator's, while the relay runs. It shows what it removes, asks first, and removes nothing else. All computers can keep syncing. Only --give-up affects current files. Without a terminal, it needs --yes.
+
+Warning: a clean-up cannot be undone. In --keep, m means minutes, so write 180d or "6 months", and not 6m.
 
 Examples:
 

@@ -34,6 +34,8 @@ type History struct {
 func (*History) Help() string {
 	return `Without flags, it lists the versions of a file or the files of a directory, as of the last sync. A restore is a change like any other, so it reaches all computers and can be undone. If no sync is running, the command syncs once. An expired version was removed by "hearth cleanup", or with the stream from before a move, and cannot be restored.
 
+Input: a time is 2026-03-14, "2026-03-14 09:30", "14 Mar 09:30", "yesterday 18:00", 3pm, or an age such as 3d, in which m means minutes.
+
 Examples:
 
   hearth history ~/Notes --changes
