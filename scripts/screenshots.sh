@@ -131,6 +131,9 @@ sync_folders() {
 	echo "[${list%,}]" >"$data/folders.json"
 }
 
+mkdir "$scratch/home"
+env -u XDG_CONFIG_HOME -u XDG_DATA_HOME HOME="$scratch/home" dbus-run-session "${0%/*}/screenshot-tray.sh" "$hearth" "$folder/tray.png"
+
 for theme in light dark; do
 	suffix=
 	[[ $theme == light ]] || suffix=-dark

@@ -48,9 +48,10 @@ soak: ## Check for data loss after SOAK_KILLS kills, SOAK_SEEDS series of SOAK_S
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_DAMAGE_ALL=1 $(GO_TEST) -count 1 -timeout 3h -v -run '^TestDamage$$' $(MISHAPS)
 
 screenshots: build test-deps ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
+	scripts/apt-install.sh xfce4-panel
 	scripts/confine.sh scripts/screenshots.sh bin/hearth bin/screenshots
 	cp bin/screenshots/overview.png docs/images/window.png
-	cp bin/screenshots/events.png docs/images/events.png
+	cp bin/screenshots/{events,tray}.png docs/images
 	$(GO_TEST) $(CONFINED) -count 1 -run 'Guide$$' $(WINDOW) -pictures '$(CURDIR)/docs/images'
 
 .PHONY: interop interop-phones soak screenshots

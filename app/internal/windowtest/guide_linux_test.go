@@ -24,11 +24,15 @@ type reader struct {
 
 func newReader(t *testing.T, namespace, guide string) reader {
 	t.Helper()
+	return reader{desktop: newDesktop(t, namespace)}.turnTo(guide)
+}
+
+// turnTo returns the reader of another page at the same desktop.
+func (r reader) turnTo(guide string) reader {
+	r.t.Helper()
 	page, err := os.ReadFile("../../../docs/" + guide)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return reader{newDesktop(t, namespace), string(page)}
+	r.check(err)
+	return reader{r.desktop, string(page)}
 }
 
 func (r reader) check(err error) {
@@ -121,7 +125,46 @@ func TestAppGuide(t *testing.T) {
 	r.waitForText("Mark all as seen")
 }
 
-// Two computers follow docs/getting-started.md, and a third replaces the lost relay.
+// Two computers follow docs/getting-started.md.
+func TestGettingStartedGuide(t *testing.T) {
+	t.Parallel()
+	homeNet, laptopNet := apptest.NewNamespaces(t)
+	home := newReader(t, homeNet, "getting-started.md")
+	laptop := newReader(t, laptopNet, "getting-started.md")
+
+	home.openAs("Desktop", t.TempDir())
+	home.picture("welcome.png", "Start Hearth when I log in")
+	home.choose("Run the relay on this computer")
+	home.waitForText("Running normally")
+
+	home.session.closeWindow(t)
+	home.choose("Keep running")
+	home.session.wantVisible(t, false, "Keep running hides the window")
+	home.waitForTray("Open Hearth")
+	home.tray.click("Open Hearth")
+	home.session.wantVisible(t, true, "the tray shows the window")
+
+	home.choose("Add device…")
+	home.picture("add-device.png", "Valid once")
+	laptop.openAs("Laptop", t.TempDir())
+	laptop.picture("connect.png", "Desktop")
+	laptop.connect("Desktop", home.readCode())
+	laptop.waitForText("Connected to")
+	home.choose("Close")
+
+	transcripts := laptop.blocks("console")
+	laptop.typeCommands(laptopNet, transcripts[0])
+	home.choose("Streams")
+	home.click("shopping")
+	home.picture("streams.png", "apples")
+
+	laptop.typeCommands(laptopNet, transcripts[1])
+	home.choose("Refusals")
+	home.picture("refusals.png", "epoch_behind")
+	home.choose("Mark all as seen")
+}
+
+// Two computers follow the pages on folders and backups, and a third replaces the lost relay.
 func TestHouseholdGuide(t *testing.T) {
 	needtest.Target(t, "screenshots", *pictures) // other tests cover these steps
 	t.Parallel()
@@ -130,8 +173,8 @@ func TestHouseholdGuide(t *testing.T) {
 	disk := newBackupDisk(t)
 
 	homeNet, laptopNet := apptest.NewNamespaces(t)
-	home := newReader(t, homeNet, "getting-started.md")
-	laptop := newReader(t, laptopNet, "getting-started.md")
+	home := newReader(t, homeNet, "folders/sync.md")
+	laptop := newReader(t, laptopNet, "folders/sync.md")
 	f := &folderPair{t: t, home: home.home + "/Documents", guest: laptop.home + "/Documents", want: map[string]string{}}
 	f.check(os.MkdirAll(f.home+"/Taxes", 0o700))
 	for _, name := range []string{"Budget.ods", "Lease.pdf", "Taxes/Receipts.pdf", "Taxes/Return.pdf", "Taxes/Salary.pdf"} {
@@ -141,8 +184,8 @@ func TestHouseholdGuide(t *testing.T) {
 	}
 
 	home.openAs("Desktop", disk)
-	home.picture("welcome.png", "Start Hearth when I log in")
-	home.choose("Run the relay on this computer", "Sync a folder", "Documents")
+	home.runRelay()
+	home.choose("Sync a folder", "Documents")
 	home.waitForText("The first sync uploads")
 	home.fill(passphrase, passphrase)
 	home.picture("add-folder.png", "The first sync uploads")
@@ -150,10 +193,8 @@ func TestHouseholdGuide(t *testing.T) {
 	home.waitForText("Up to date")
 	home.waitForDialogToClose()
 
-	home.choose("Add device…")
-	home.picture("add-device.png", "Valid once")
+	home.click("Add device")
 	laptop.openAs("Laptop", disk)
-	laptop.picture("connect.png", "Desktop")
 	laptop.connect("Desktop", home.readCode())
 	laptop.waitForText("Not on this computer")
 	laptop.click("Join…")
@@ -161,8 +202,9 @@ func TestHouseholdGuide(t *testing.T) {
 	laptop.fill(passphrase)
 	laptop.choose("Join")
 	f.waitUntilEqual("joining")
-	home.choose("Close")
+	home.clickLast("Close")
 
+	home = home.turnTo("backups/back-up.md")
 	home.click("Backups")
 	home.choose("Change folder…")
 	home.waitForText("Choose")
@@ -175,6 +217,7 @@ func TestHouseholdGuide(t *testing.T) {
 	home.picture("backups.png", "Running normally")
 
 	f.check(os.RemoveAll(f.guest + "/Taxes"))
+	home = home.turnTo("folders/history.md")
 	home.choose("Folders", "History")
 	home.picture("history.png", "3 deleted in Taxes")
 	home.choose("Undo this change", "Restore files", "Done")
@@ -182,7 +225,7 @@ func TestHouseholdGuide(t *testing.T) {
 
 	home.stop()
 	f.write(f.guest, "Letter.odt", "written after the backup")
-	spare := newReader(t, homeNet, "getting-started.md")
+	spare := newReader(t, homeNet, "backups/restore.md")
 	f.check(os.Rename(home.home+"/recovery.txt", spare.home+"/recovery.txt"))
 	f.home = spare.home + "/Documents"
 	spare.openAs("Spare", disk)

@@ -9,11 +9,11 @@ import (
 	"hearth/app/internal/apptest"
 )
 
-// readmeCommand matches a command of the README, without the program's name.
-var readmeCommand = regexp.MustCompile(`(?m)^\$ bin/hearth (.*)`)
+// pageCommand matches a command of a transcript, without the program's name.
+var pageCommand = regexp.MustCompile(`(?m)^\$ (?:bin/)?hearth (.*)`)
 
-// A newcomer follows the README: the window shows what its commands cause, and a second computer
-// finds the relay by name and pairs. TestReadmeTranscript checks what the commands print.
+// A newcomer follows the README in its order: a second computer finds the relay by name and pairs,
+// and the window shows what the commands cause.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	homeNet, guestNet := apptest.NewNamespaces(t)
@@ -21,32 +21,37 @@ func TestReadme(t *testing.T) {
 	guest := newDesktop(t, guestNet)
 
 	home.open("--name", "Shelf")
-	home.waitForText("Welcome to Hearth")
+	home.choose("Run the relay on this computer")
+	home.waitForText("Running normally")
 
-	for _, match := range readmeCommand.FindAllStringSubmatch(home.page, -1) {
-		shell := apptest.CommandIn(homeNet, "sh", "-c", `"$0" `+match[1], guiBinary(t))
-		shell.Dir = "../../.."
-		shell.Env = append(os.Environ(), "HEARTH_DATA="+home.Folder, "HEARTH_KEYRING=off")
+	home.choose("Add device…")
+	guest.open()
+	guest.connect("Shelf", home.readCode())
+	home.waitForText("is connected")
+	guest.waitForText("Connected to Shelf")
+	home.clickLast("Close")
 
-		out, err := shell.CombinedOutput()
-		if refused := strings.Contains(string(out), "epoch_behind"); (err != nil) != refused {
-			t.Fatalf("%s: %v\n%s", match[0], err, out)
-		}
-	}
-
+	home.typeCommands(homeNet, home.page)
+	guest.Run(0, "buy milk", "read", "demo")
 	home.waitForText("Ding dong")
 	home.choose("Streams")
 	home.click("demo")
 	home.waitForText("buy milk")
 	home.choose("Refusals")
 	home.waitForText("epoch_behind")
+}
 
-	home.click("Overview")
-	home.click("Add device")
-	home.click("Start sharing")
-	guest.open()
-	guest.connect("Shelf", home.readCode())
-	home.waitForText("is connected")
-	guest.waitForText("Connected to Shelf")
-	guest.Run(0, "buy milk", "read", "demo")
+// typeCommands runs the commands of a transcript at the top of the clone. TestTranscripts checks what they print.
+func (r reader) typeCommands(namespace, transcript string) {
+	r.t.Helper()
+	for _, match := range pageCommand.FindAllStringSubmatch(transcript, -1) {
+		shell := apptest.CommandIn(namespace, "sh", "-c", `"$0" `+match[1], guiBinary(r.t))
+		shell.Dir = "../../.."
+		shell.Env = append(os.Environ(), "HEARTH_DATA="+r.Folder, "HEARTH_KEYRING=off")
+
+		out, err := shell.CombinedOutput()
+		if refused := strings.Contains(string(out), "epoch_behind"); (err != nil) != refused {
+			r.t.Fatalf("%s: %v\n%s", match[0], err, out)
+		}
+	}
 }
