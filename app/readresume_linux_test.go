@@ -100,21 +100,21 @@ func TestResumingJob(t *testing.T) {
 	h := newReaderHome(t)
 	head := 0
 	add := func(n int) {
-		h.run(0, fmt.Sprintf("seq %d %d | hearth append notes -", head+1, head+n))
+		h.run(0, fmt.Sprintf("seq %d %d | hearth append todo -", head+1, head+n))
 		head += n
 	}
 	wantAll := func() {
 		t.Helper()
 		h.run(0, job)
-		h.run(0, fmt.Sprintf("seq %d >want; sort -nu notes.txt | cmp - want", head))
+		h.run(0, fmt.Sprintf("seq %d >want; sort -nu todo.txt | cmp - want", head))
 	}
 	wantStop := func(reason string) {
 		t.Helper()
-		before := h.run(0, "cat notes.cursor notes.txt")
+		before := h.run(0, "cat todo.cursor todo.txt")
 		if out := h.run(1, job); !strings.Contains(out, reason) {
 			t.Errorf("got %q, want %q", out, reason)
 		}
-		if h.run(0, "cat notes.cursor notes.txt") != before {
+		if h.run(0, "cat todo.cursor todo.txt") != before {
 			t.Errorf("%s: the job has changed its files", reason)
 		}
 	}
@@ -147,7 +147,7 @@ func TestResumingJob(t *testing.T) {
 		wantStop(reason)
 	}
 
-	h.run(0, "rm notes.cursor")
+	h.run(0, "rm todo.cursor")
 	wantAll()
 }
 

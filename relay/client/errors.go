@@ -25,6 +25,7 @@ var (
 
 var (
 	// ErrWrongPassphrase means that neither the passphrase nor the key opens the stream.
+	// If [Stream.Reset] returns it, open the stream with a new state file.
 	ErrWrongPassphrase = errors.New("wrong passphrase or stream key")
 
 	// ErrRevoked means that the access key is revoked, expired, unknown or missing.

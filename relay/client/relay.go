@@ -17,7 +17,8 @@ import (
 const discoverTime = 2 * time.Second
 
 // Relay describes how to reach a relay. The zero value is the relay or link on this
-// computer's default port.
+// computer's default port. For a relay with a certificate that the system trusts, set only URL
+// and AccessKey.
 type Relay struct {
 	URL string `json:"url,omitempty"`
 

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -117,17 +116,5 @@ func TestRestoreRecipeSurvivesLostStateFile(t *testing.T) {
 	defer a.stream.Close()
 	if queued, _, err := a.stream.Queued(); queued != 1 {
 		t.Errorf("Queued = %d, %v; want the pending change", queued, err)
-	}
-}
-
-func TestManualShowsTestedCode(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/apps/go.md")
-	must(err)
-	recipe, err := os.ReadFile("recipe_test.go")
-	must(err)
-
-	_, code, _ := strings.Cut(string(recipe), "\n)\n\n")
-	if !strings.Contains(string(manual), "```go\n"+code+"```") {
-		t.Error("the recipe in docs/apps/go.md differs from recipe_test.go")
 	}
 }

@@ -1,9 +1,3 @@
-// Package client reads and writes end-to-end encrypted streams on a relay. Its entries are
-// compatible with the Rust crate efema.
-//
-// An app calls [Open], queues its changes with [Stream.Push] and runs [Stream.Sync], which
-// delivers the entries of all devices in one order. [Pair] obtains access to a relay on
-// another computer.
 package client
 
 import (
@@ -28,6 +22,12 @@ type Options struct {
 
 	// State is the path of the file for this stream's cursor and queue. It is created if
 	// needed. If State is empty, both are kept in memory and lost on Close.
+	//
+	// The file is a SQLite database with mode 0600. It also holds the device's ID, but neither
+	// the stream key nor plaintext. Use one file per stream and device, and never copy it.
+	// Open refuses a file from a newer version of this package. It also refuses a file that has
+	// been emptied, which it recognizes by the ".lock" file beside it. Deleting the state file
+	// starts over, without its unsent items.
 	State string
 
 	// Passphrase is used byte for byte, without trimming or Unicode normalization.
@@ -49,28 +49,38 @@ type Options struct {
 	Initial [][]byte
 
 	// FixedPassphrase declares that the app never calls [Stream.ChangePassphrase]. A wrong
-	// passphrase is then refused without searching the stream for a newer one.
+	// passphrase is then refused without searching the stream for a newer one. That search
+	// downloads the whole stream.
 	FixedPassphrase bool
 
 	// Epoch is the version of the app's item format. Writing in a higher epoch makes devices
-	// with a lower one stop with [ErrNewerEpoch].
+	// with a lower one stop with [ErrNewerEpoch]. An epoch cannot be taken back, even while
+	// its items are still queued.
 	Epoch uint32
 
 	// Upgrade converts an item that an earlier version of the app has queued, from the format of
 	// epoch to that of Epoch. It is called only after the relay has refused the item for its epoch.
 	// An error, or a result above [MaxItem], stops sending and keeps the queue. Upgrade may be
 	// called again for the same item, and must not use the Stream.
+	//
+	// The item may be several versions old. Upgrade cannot drop it, so convert an obsolete item
+	// to one that the app ignores. Each queued Push of the old version costs one refused request.
 	Upgrade func(epoch uint32, item []byte) ([]byte, error)
 
 	// CheckFirst makes [Stream.Sync] pull before it sends, which costs one more request. It then
 	// reports a restored relay while the new items are still queued, instead of appending them
 	// ahead of the lost items. Save [Stream.Unsent] before calling [Stream.Reset].
+	// It does not affect [Stream.Flush], so pull before calling that.
 	CheckFirst bool
 
 	// SkipForeign keeps a writer without the key from ending the stream. Entries that fail
 	// authentication are delivered with [Entry.Foreign] set, and items are written in the
 	// stream's epoch if that is higher than Epoch. [ErrNewerEpoch] then never occurs, so the
 	// items must carry their own version. It requires FixedPassphrase.
+	//
+	// Key entries after the first are foreign too. Acknowledge a foreign entry like any other.
+	// Upgrade should use the item's own version, because its epoch may be the stream's. A copy
+	// of a real entry still authenticates, so applying an item again must always be harmless.
 	SkipForeign bool
 
 	// KDF applies to new passphrases. The default is 64 MiB, 3 passes and 4 lanes.

@@ -1,4 +1,6 @@
 // Example is an encrypted chat. It sends each line of its input and prints the lines of all devices.
+//
+// Set PASSPHRASE, and run it in two terminals, each with its own -state file.
 package main
 
 import (

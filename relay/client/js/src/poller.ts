@@ -1,4 +1,5 @@
 // A browser opens only six connections to a relay, so all streams of a page share one long poll.
+// Tabs do not share it: six tabs without sockets use all of the browser's HTTP/1.1 connections, and edits then wait.
 
 import { type Cursor, formatCursor } from './chain.js'
 import { hasCode } from './errors.js'

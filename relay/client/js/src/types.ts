@@ -10,10 +10,18 @@ export interface Options {
   stream: string
   /**
    * Creates a missing stream. Otherwise `open` fails with `not_found`. With a complete `key`, this
-   * also works offline: the stream is created or joined once it syncs.
+   * also works offline: the stream is created or joined once it syncs. `open` then waits 3 seconds for a silent relay.
+   * Until it syncs, the stream starts empty, also without its `initial` items.
+   *
+   * If the relay's stream of that name has another key, the status shows `wrong_passphrase`, and the items stay in the store.
+   * To merge them, open the stream with your `key` and its `passphrase`, and use the new `stream.key` from then on.
    */
   create?: boolean | undefined
-  /** Used byte for byte, without trimming or Unicode normalization. */
+  /**
+   * Used byte for byte, without trimming or Unicode normalization. A changed or wrong passphrase makes `open` download
+   * the whole stream, to look for later key entries. Once a new passphrase has opened a store, only that passphrase opens
+   * it offline. If a restore undoes the change, new devices need the old passphrase until a Go device has reset the stream.
+   */
   passphrase?: string | undefined
   /** A stored `stream.key`, or its first 32 bytes. It is tried first, and skips Argon2id. Many streams can share one key. */
   key?: Uint8Array | undefined
@@ -22,15 +30,23 @@ export interface Options {
   /**
    * The version of the app's item format, from 0 to 2^32 - 1. The stream writes in this epoch, and stops
    * with `newer_epoch` before newer data. Without it, the app receives every item, and nothing can stop it.
+   * Such an app writes in the stream's epoch as it has last learned it, and its snapshots have epoch 0.
+   * An updated tab also stops the old tabs that share its store.
    */
   epoch?: number | undefined
   /**
    * Converts an item that an earlier version has queued, from the format of its epoch to the current one. It is
    * synchronous, and must always give the same result. That result is sent only after the relay has refused the item for its epoch.
    * If it throws or returns more than 16 MB, sending stops and the queue stays. It requires `epoch`.
+   * The status then shows `handler` or `too_large`, and reading goes on. It cannot drop an item, so convert an obsolete
+   * item to one that the app ignores. The relay stores each item once, but `apply` can get it in both formats.
    */
   upgrade?: ((epoch: number, item: Uint8Array) => Uint8Array) | undefined
-  /** Holds the local copy and the queue. The default is IndexedDB; in Node, pass `fileStore(dir)`. */
+  /**
+   * Holds the local copy and the queue, as ciphertext. The default is the IndexedDB database `hearth/STREAM`, and
+   * `indexedDBStore(prefix)` separates relays or users. In Node, pass `fileStore(dir)`. A copy of that directory works
+   * as another device, but both devices may send the items that were queued.
+   */
   store?: Store | undefined
 }
 
@@ -45,7 +61,7 @@ export interface Options {
 export interface Handler {
   /** Merges items into the state. The items that this Stream pushes arrive once they are read back. */
   apply(items: Uint8Array[], epoch?: number): void
-  /** Merges a result of `save` into the state. Without it, a new device reads the whole stream. */
+  /** Merges a result of `save` into the state. Without it, a new device reads the whole stream. With it, also set `missing`. */
   load?(snapshot: Uint8Array, epoch?: number): void
   /** Returns the whole state. It must return undefined while a local change is not pushed. It requires `load`. */
   save?(): Uint8Array | undefined
@@ -61,9 +77,9 @@ export interface Handler {
   upgrade?(epoch: number, item: Uint8Array): Uint8Array
 }
 
-/** The state of a stream's connection and queue. */
+/** The state of a stream's connection and queue. It is not reactive, so in Vue, copy it into a `ref` in a `status` listener. */
 export interface Status {
-  /** The stream has read to the relay's head, and follows it. */
+  /** The stream has read to the relay's head, and follows it. If the relay falls silent, this stays true for about a minute. */
   readonly online: boolean
   /** The number of items, of all tabs, that have not been read back from the relay. */
   readonly queued: number
@@ -107,7 +123,7 @@ export interface Stream {
    */
   flush(): Promise<void>
 
-  /** Reconnects now, also after an error that stopped the stream. */
+  /** Reconnects now, also after an error that stopped the stream. The browser's `online` and `offline` events reconnect too. */
   retry(): void
 
   /**
@@ -117,6 +133,14 @@ export interface Stream {
    * Without that function, it puts the local items that the relay lacks in front of the queue, and rejects
    * with `handler` if only a snapshot has some of them. Equal items count separately.
    * If it fails, the store is unchanged. It requires `sync`.
+   *
+   * Resent items follow whatever was written since the restore. A reset skips the items that another device's
+   * reset has sent, but an item can be stored twice:
+   *
+   * - Two devices reset at once, and the second reads the relay before the first has sent its items.
+   * - A Go or Rust app, a handler with `missing`, or a client before 0.7 has sent the lost item again.
+   * - The relay lost the item before its writer had read it back, and another device resends it before the writer retries.
+   * - The restore falls between the client's check of its cursor and its write. The reset repeats that write after the lost items.
    */
   reset(options?: ResetOptions): Promise<void>
 

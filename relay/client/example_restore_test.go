@@ -11,7 +11,18 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Change is one edit. Its random ID tells a repeated change from a new change.
+// This recipe survives a restore of the relay. It loses nothing and keeps the order, even if the
+// app is killed at any step.
+//
+// Open the stream with CheckFirst, call Load, and then call Run. After ErrNotFound or ErrReplaced,
+// ask the user whether this is the right relay, and then call Recover and Run. Add waits while
+// Recover runs.
+//
+// The recipe searches and saves whole lists. An app with many thousands of changes should keep
+// them in a database, indexed by ID.
+
+// Change is one edit. Its random ID tells a repeated change from a new change. A comparison of
+// the text alone would drop a lost change that equals an earlier change.
 type Change struct{ ID, Text string }
 
 // Data is what the app stores. The user sees Log, and then Pending.
