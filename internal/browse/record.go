@@ -1,8 +1,3 @@
-// Package browse reads, searches, decrypts and saves the entries or events of a stream.
-//
-// The window and the commands iterate with a [Reader]. The relay answers each of the reader's
-// bounded scans with a [Collector]. An unlocked reader fetches every entry and matches in its
-// own process, so the relay learns neither the key nor the words.
 package browse
 
 import (

@@ -142,6 +142,8 @@ func (f fixture) seedBlob() string {
 	return path
 }
 
+// Every route admits only the credentials of its policy. The test fails if a route table gains a
+// route without a policy.
 func TestRouteAccess(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{RequireKeys: true})
 	declared, listed := declaredRoutes(t), slices.Concat(slices.Collect(maps.Values(routes))...)

@@ -1,4 +1,8 @@
 // Package fetches records how far each access key has fetched each stream.
+//
+// Reads, long polls and WebSockets are fetches. The owner's browsing, a read without data and a
+// lookup of the stream's key are not, so a device that only writes gets no row. The apps of a linked
+// computer share its key and so its row, and all clients without a key share one row.
 package fetches
 
 import (

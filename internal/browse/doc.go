@@ -1,0 +1,47 @@
+// Package browse reads, searches, decrypts and saves the entries or events of a stream.
+//
+// The window and the commands iterate with a [Reader]. The relay answers each of the reader's
+// bounded scans with a [Collector]. An unlocked reader fetches every entry and matches in its
+// own process, so the relay learns neither the key nor the words.
+//
+// # Terms
+//
+// A record ([Record]) is an entry or an event. Its content is the event without its envelope, the
+// decrypted item, or else the stored bytes. A row ([Row]) is the content as one short line.
+//
+// A document is content with its recognized syntax: JSON, CBOR, text or binary. A field is one
+// value in a document. Its path joins the nested names with dots, as in ENERGY.Power.
+//
+// A query ([Query]) selects records by search, type, actor, time and position. A match is a record
+// that the query selects.
+//
+// A search is the text that the user types. It consists of words and terms, which must all hold. A
+// word may occur anywhere in a path or value. A term is a phrase in quotes, or a test of a field
+// such as celsius>30. A condition evaluates one term.
+//
+// A scan is one request to the relay, which examines a bounded range of positions. A page ([Page])
+// is one step of a reader's iteration, and holds decoded matches of a scan.
+//
+// The prefilter rules out most records by their bytes, without parsing them. A candidate is a
+// record that has passed the prefilter, and that the matcher tests in full.
+//
+// Folded text has one letter case and composed accents. A search compares only folded text.
+//
+// A reader is unlocked if it has the stream's key. A key entry holds that key, encrypted with a
+// passphrase; an item is an entry that the key encrypts.
+//
+// # Which field a term tests
+//
+// A term tests the field whose whole path is the term's name. Only if there is no such field does
+// it test the fields whose paths end with the name. So room=attic does not match
+// {"room":"hall","door":{"room":"attic"}}. There are two exceptions:
+//
+//   - A term with a number passes over a whole path that holds a word. So power>100 matches
+//     {"POWER":"ON","ENERGY":{"Power":120}}.
+//   - JSON with a comma or bracket matches at any depth, because a copied line does not show its
+//     depth. So `"id": 2,` matches {"id":1,"box":{"id":2}}, and `"id": 2` does not.
+//
+// In a list, one matching element is enough. In a record without the field, the term is a phrase
+// of whole words. celsius=21 matches the number 21.0, but version=1.10 does not match the string
+// "1.1". The operators < and > also compare a string such as "21.5".
+package browse
