@@ -2,6 +2,7 @@
 # Usage: bundle-macos.sh PROGRAM MANUAL BUNDLE
 # Creates a macOS application bundle. On a Mac, it also signs the bundle ad hoc, because macOS
 # ties the local network permission to the signature. Works with macOS's bash 3.2.
+# That signature is enough on the Mac that built the bundle. To offer a download, sign and notarize it.
 set -euo pipefail
 
 contents=$3/Contents
