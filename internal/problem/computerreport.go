@@ -44,6 +44,9 @@ type MassChangeLister interface {
 
 // ComputerReport tells a relay about the folders and phones of another data folder on its
 // computer. It names nothing. Release 0.5 sends and reads only Codes.
+//
+// A report uses the folder's access key, and needs write access. If the relay refuses that key,
+// it refuses the report too, and does not learn of the problem.
 type ComputerReport struct {
 	Source      string   `json:"source"`                 // the [HashID] of the data folder
 	Codes       []string `json:"codes,omitempty"`        // the current problems

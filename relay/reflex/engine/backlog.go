@@ -12,6 +12,9 @@ import (
 
 // Backlog implements [reflex.Service.Backlog]. All streams share one byte and time budget. The
 // error is a *[rules.InvalidError] or comes from the store.
+//
+// No events wait for a rule whose condition was changed while it was off. Neither do they wait
+// in an existing stream for a rule that starts now and has never been on.
 func (a *Analyst) Backlog(ctx context.Context, c reflex.Caller, rule string, next []byte) (reflex.Backlog, error) {
 	list, err := a.store.RuleHistory(ctx, c.Space, rule, 0, 1)
 	if err != nil {

@@ -2,12 +2,78 @@
 // its state and an envelope determine the next state and the firings. Time comes from the
 // envelopes; the package reads no clock.
 //
-// The model follows reflexr.v1. [Rule.Evaluate] passes an envelope through filter,
-// dedupe, pattern and throttle, using the state of its scope. Windows are half-open: an
-// event exactly one window old is outside. The size of a rule and its cost per event are
-// limited. Exceeding the cost fails that rule for that event.
+// # Terms
 //
-// [Parse] reads a rule from JSON, [FromYAML] converts YAML to JSON, and
-// [Rule.MarshalJSON] writes a rule with all defaults. [Schedule] computes tick times,
-// including across daylight saving changes.
+// An envelope ([Envelope]) is an event with its position and its time in a stream.
+//
+// A rule ([Rule]) has a condition and an action. The condition ([When]) has four stages. The
+// filter selects envelopes, dedupe drops repeated envelopes, the pattern decides when the rule
+// fires, and the throttle drops firings that are too frequent.
+//
+// A scope is the group of envelopes that have the same values in the rule's scope fields. A
+// [State] is what the rule remembers about one scope, and a [Memory] stores the states. A member
+// ([Member]) is an envelope that is part of a match that is not complete yet.
+//
+// A firing ([Firing]) is one complete match. A failure ([Failure]) is an envelope that the rule
+// could not evaluate. A warning ([Diagnostics]) points at a likely mistake, and changes no result.
+//
+// A deadline is the time at which an absence fires or a wait ends. It passes when an envelope
+// with that time or a later time arrives. A grace period postpones a deadline after the relay
+// was off, because no device could report meanwhile.
+//
+// The progress ([Progress]) is the rule's position in a stream. A reset discards the states and
+// begins a new generation, after an edit of the condition or for a replay. A rebuild is a replay
+// that recomputes the states silently, without firings. A refire is a replay that fires again.
+//
+// A schedule ([Schedule]) computes the times of ticks, also across daylight saving changes.
+//
+// # State rules
+//
+// A state rule has the pattern [Holds], which rule files call "state". A report is an envelope
+// that passes its filter. A scope is active between a start and an end. A wait is the time for
+// which Is must hold before a start, or Until before an end. So a scope is in one of four phases:
+// idle, starting (inactive, with a wait), active, or ending (active, with a wait).
+//
+// A reset carries the states of such a rule over, and two marks keep a rebuild from repeating or
+// losing a firing. A scope is unfired ([State.Unfired]) if a rebuild suppressed its start. It
+// owes an end ([OwedEnd]) if its start had fired before the replay began.
+//
+// The table lists the transitions. Is and Until are tested on a report, and a missing Until means
+// that Is is false. Other input keeps the phase: a repeated report does not restart a wait, and a
+// report with an unknown result is ignored. [Holds.Fire] selects which of the firings happen.
+//
+//	Phase     Input                                           Next      Fires
+//
+//	idle      Is is true, and For is 0                        active    start
+//	idle      Is is true, and For is not 0                    starting
+//	starting  Is is false                                     idle
+//	starting  the deadline passes                             active    start
+//	active    Until is true, and UntilFor is 0                idle      end
+//	active    Until is true, and UntilFor is not 0            ending
+//	ending    Until is false                                  active
+//	ending    the deadline passes                             idle      end
+//
+//	After an edit, Retest tests the last report again. A wait keeps its beginning.
+//	starting  Is is false or unknown, or the filter fails     idle
+//	active    Until is true                                   ending
+//	active    the filter fails, and Fire is "both"            ending
+//	ending    Until is false                                  active
+//
+//	After a replay, the marks fire what the replay has suppressed.
+//	active    unfired; Is is true, and Until is not           active    start
+//	idle      owes an end; the replay is over                 idle      end
+//	starting  owes an end; a report or the deadline arrives   as above  end, first
+//
+// A scope that owes an end and is active after the replay drops the mark, and does not repeat its
+// start. If Fire is "start", an end during the replay drops the mark, so the next start is a new
+// one. An unfired scope fires its end even if its start never fires.
+//
+// # Evaluation
+//
+// The model follows reflexr.v1. [Rule.Evaluate] passes an envelope through the stages, using the
+// state of its scope. Windows are half-open: an event exactly one window old is outside. The size
+// of a rule and its cost per event are limited. Exceeding the cost fails that rule for that event.
+//
+// [Parse] reads a rule from JSON, [FromYAML] converts YAML to JSON, and [Rule.MarshalJSON] writes
+// a rule with all defaults.
 package rules
