@@ -1,6 +1,47 @@
 // Package foldersync keeps a folder equal on several computers through an encrypted stream, which
 // also holds its history. See docs/design/sync.md for the entry format and the merge rules.
 //
+// # Terms
+//
+// The log is the folder's stream, and the index holds its versions in a local SQLite database. The
+// index lies in the folder's state directory, within the data folder. The marker is a file in the
+// synced folder that ties the folder to that state.
+//
+// A version (type record) is one state of a path: a file, a directory or a deletion. Its vector
+// names its ancestors. A path's head is the version on which all readers of the log agree. Its base
+// is the version from which this computer's file derives. A merge reconciles the file, the base and
+// the head.
+//
+// A chunk is a part of a file's content, named by its hash. A piece is an encrypted chunk in a
+// blob, and a span is adjacent pieces that one request reads. A writer announces a blob in the log
+// after storing it, and a clean-up retires it in the log before deleting it. A version that has
+// lost a chunk in that way is expired. A purge marks content that no computer may upload again.
+//
+// A pass is one sync of a folder, and repeats rounds. A round pulls the log, scans the folder and
+// merges each path at most once. A task is a path that needs a merge, and the backlog holds the
+// tasks that a round has left for later.
+//
+// A job is the upload or download of one large file. A transfer (transfer.go) is a goroutine that
+// runs jobs of one direction. The type transfers (transfers.go) holds a folder's jobs, and decides
+// when a transfer starts. A follower is a download that starts just before the current one ends.
+// A line is the connection to one relay, and its windows limit the bytes in flight.
+//
+// The timeline is the log in memory, and a step is a version in it. A change is the steps that one
+// computer synced at one time. A burst is a series of deletions and overwrites by one computer, and
+// a large burst is a mass change. A rewind restores an earlier state of a path.
+//
+// To leave a directory off is to exclude it on this computer only. An eviction deletes its files
+// here, after reading them back from the relay. Custody is what the relay has of some content.
+//
+// A move copies the folder to a new stream with a new key, and ends the earlier stream. A reset
+// forgets the log after a move or a restore of the relay. A former head is a head from before the
+// reset that this computer cannot send from its own files, and a replay logs it again. A namesake
+// is a deleted file with the base name of a former head, and may be all that is left of that file.
+//
+// To seal a folder's key is to encrypt it to the recovery file, which then covers the folder.
+// seal.go writes sealed keys, and sealed.go opens them with the recovery file. (Where a chunk or a
+// piece is sealed, the word means encryption with the folder's key.)
+//
 // # The engine
 //
 // Each of these parts refers only to those below it.

@@ -26,7 +26,7 @@ const idFile = "phone-id"
 
 // folder is a synced folder that phones know.
 type folder struct {
-	Name   string `json:"name"` // in URLs; never changes
+	Name   string `json:"name"` // in URLs; never changes, because apps delete what they no longer see
 	Title  string `json:"title"`
 	ID     string `json:"id"`
 	Stream string `json:"stream"`
