@@ -1,6 +1,3 @@
-// Package backup keeps scheduled backups of a relay in a folder, which may be on an
-// intermittently mounted share, or in an S3-compatible bucket. Each backup is one archive file and is listed only after
-// it has been read back and verified. Incremental backups share a folder of blobs.
 package backup
 
 import (

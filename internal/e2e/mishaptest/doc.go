@@ -2,6 +2,15 @@
 // the real program through a seeded series of edits, syncs, backups and mishaps, and damages
 // each kind of file that the program stores. It imports none of Hearth's packages.
 //
+// The oracle tracks which contents Hearth must still return. It also requires that:
+//
+//   - a file that was current in a restored backup stays current under some name, unless somebody
+//     has deleted or replaced it;
+//   - two computers that report success have the same files, apart from those that they leave off
+//     or report;
+//   - a computer leaves off only what its user has asked for;
+//   - "restore --to" writes the files as they were at the time of the backup.
+//
 // The package contains only tests. HEARTH_BIN names the program. HEARTH_MISHAP_SEEDS,
 // HEARTH_MISHAP_STEPS and HEARTH_DAMAGE_ALL lengthen the tests, as "make soak" does.
 package mishaptest

@@ -50,6 +50,9 @@ type pageDamage struct {
 }
 
 // TestRepairEachPage damages a household's database, and compares each repair with a restore.
+// It allows two exceptions. After damage to a pair of pages, a restore may give more entries if
+// the repair has shown the loss and kept the backups. A state rule may repeat a start if its
+// stream is lost, or if its states and its events are lost together.
 func TestRepairEachPage(t *testing.T) {
 	needtest.NoRace(t, "heavy work in one goroutine")
 	needtest.Env(t, "HEARTH_BIN")

@@ -1,5 +1,3 @@
-// Package transfer moves data between archives and a relay: it exports and
-// imports streams and restores backups.
 package transfer
 
 import (

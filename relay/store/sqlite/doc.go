@@ -5,6 +5,29 @@
 // a pool of connections. Each row holds a segment of entries in wire encoding, so pages
 // need no re-encoding. Triggers keep streams append-only.
 //
+// # Terms
+//
+// A segment is one row of consecutive entries of a stream, with one writer and one time.
+//
+// The head is the last position that readers see. The tail is the last position that is stored.
+// They differ while a large batch is incomplete. The tail cache is unrelated: it holds the newest
+// entries up to the head.
+//
+// An operation is one write, and a group is the operations of one transaction. A large operation
+// takes several steps, one per transaction. A refusal rejects one operation before it has changed
+// anything; any other error rolls the group back.
+//
+// The dedup index finds a repeated batch or event ID by a part of its hash. New keys wait in the
+// dedup buffer until a flush moves them to the index in sorted order.
+//
+// The inventory lists the blobs of each stream. Their content is outside the database.
+//
+// The lineage lists the database's timelines. A restore, an erasure or a repair with a loss starts
+// a new timeline, and backups are pruned only within a lineage.
+//
+// In a [Repair], a gap is a range of a stream's entries that is unreadable or altered. A cut ends
+// the stream before a gap that no backup fills.
+//
 // Some table names differ from the terms used in the code:
 //
 //   - run holds segments

@@ -117,6 +117,7 @@ func TestCorruptionAtEveryAlignment(t *testing.T) {
 	}
 }
 
+// A WAL with a zeroed header before its frames is refused.
 func TestZeroedWALHeader(t *testing.T) {
 	check := walChecker(t)
 	wal := walImage{}.after(t, "CREATE TABLE t (v)").after(t, smallCommits...).wal
