@@ -198,7 +198,7 @@ type State struct {
 func (s State) Exists() bool { return s.Head > 0 }
 
 // Differs reports whether the identity or head differs from a cursor. For a nil cursor,
-// it reports whether the stream exists (docs/protocol/v1.md, "Requests").
+// it reports whether the stream exists (docs/protocol/v1.md, "Long poll").
 func (s State) Differs(from *protocol.Cursor) bool {
 	if from == nil {
 		return s.Exists()

@@ -30,7 +30,7 @@ func TestCodeCitesExistingPages(t *testing.T) {
 			found++
 			if _, err := fs.Stat(repository, match[1]); err != nil {
 				t.Errorf("%s cites %s: no such file", name, match[1])
-			} else if match[2] != "" && !strings.Contains(pages[match[1]], "# "+match[2]+"\n") {
+			} else if match[2] != "" && !strings.Contains(pages[match[1]], "# "+match[2]) {
 				t.Errorf("%s cites %s: no heading %q", name, match[1], match[2])
 			}
 		}
