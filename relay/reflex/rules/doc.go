@@ -12,7 +12,7 @@
 //
 // A scope is the group of envelopes that have the same values in the rule's scope fields. A
 // [State] is what the rule remembers about one scope, and a [Memory] stores the states. A member
-// ([Member]) is an envelope that is part of a match that is not complete yet.
+// ([Member]) is an envelope in a match that is not complete yet, or a state rule's last report.
 //
 // A firing ([Firing]) is one complete match. A failure ([Failure]) is an envelope that the rule
 // could not evaluate. A warning ([Diagnostics]) points at a likely mistake, and changes no result.
@@ -21,9 +21,10 @@
 // with that time or a later time arrives. A grace period postpones a deadline after the relay
 // was off, because no device could report meanwhile.
 //
-// The progress ([Progress]) is the rule's position in a stream. A reset discards the states and
-// begins a new generation, after an edit of the condition or for a replay. A rebuild is a replay
-// that recomputes the states silently, without firings. A refire is a replay that fires again.
+// The progress ([Progress]) is the rule's position in a stream. A reset begins a new generation,
+// after an edit of the condition or for a replay. It discards the states, although absences and
+// state rules can continue. A rebuild is a replay that recomputes the states silently, without
+// firings. A refire is a replay that fires again.
 //
 // A schedule ([Schedule]) computes the times of ticks, also across daylight saving changes.
 //
