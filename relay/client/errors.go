@@ -81,6 +81,9 @@ var codeErrors = map[protocol.Code]error{
 // maxRetrySeconds caps the delay that a relay can request.
 const maxRetrySeconds = 300
 
+// maxMessage limits the characters of a refusal's message. A link's advice for an unreachable relay must fit.
+const maxMessage = 1000
+
 // refusalError is an error response from the relay or a proxy.
 type refusalError struct {
 	status  int
@@ -95,7 +98,7 @@ func newRefusal(status int, body []byte) *refusalError {
 	if decoder.Unmarshal(body, &p) != nil || p.Code == "" {
 		p = protocol.Problem{Message: fmt.Sprintf("HTTP %d %s", status, http.StatusText(status))}
 	}
-	e := &refusalError{status: status, message: escape.StripControls(fmt.Sprintf("%.300s", p.Message)), kind: codeErrors[p.Code]}
+	e := &refusalError{status: status, message: escape.StripControls(fmt.Sprintf("%.*s", maxMessage, p.Message)), kind: codeErrors[p.Code]}
 	if p.Retry != nil {
 		e.retry = time.Duration(min(*p.Retry, maxRetrySeconds)) * time.Second
 	}

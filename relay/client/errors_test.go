@@ -1,0 +1,26 @@
+package client
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"hearth/relay/protocol"
+)
+
+// A link's advice has several sentences, and a hostile relay's message has no end.
+func TestLongRefusalMessage(t *testing.T) {
+	for length, want := range map[int]int{600: 600, 100_000: maxMessage} {
+		body, err := cbor.Marshal(protocol.Problem{Code: "internal", Message: strings.Repeat("é", length)})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		text := newRefusal(http.StatusBadGateway, body).Error()
+		if got := strings.Count(text, "é"); got != want {
+			t.Errorf("%d of %d characters remain, want %d", got, length, want)
+		}
+	}
+}
