@@ -30,6 +30,8 @@ type jobsCommand struct {
 func (jobsCommand) Help() string {
 	return `A job reports each run with curl. You get an alert when it fails, when it is late, and when it works again. The relay must be running.
 
+A job is late after --every and a margin. The margin is 5 minutes if --every is below an hour, 15 minutes below a day, 2 hours below a week, 3 hours below 28 days, and otherwise 2 days.
+
 Examples:
 
   hearth jobs add backup --every 1d --channel phone

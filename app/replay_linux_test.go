@@ -24,9 +24,6 @@ var (
 	inspection = regexp.MustCompile(`^\S*hearth (alerts|status|runs|runs list|jobs|channels|rules explain .*)$`)
 
 	errorLine = regexp.MustCompile(`(?m)(^|\] |: )hearth: `)
-
-	// warnings turns the messages that look like errors, but do not fail a command, into plain text.
-	warnings = strings.NewReplacer("hearth: skipped", "", "hearth: warning", "")
 )
 
 // The commands of each page print what the page shows, on a new relay.
@@ -141,7 +138,8 @@ func (r *replay) compare(command, shown string) {
 		got, err = r.run(command, typed)
 	}
 
-	if !matchesOutput(want, got) || (err != nil) != errorLine.MatchString(warnings.Replace(got)) {
+	printsError := errorLine.MatchString(strings.ReplaceAll(got, "hearth: skipped", "")) // a skipped file is only a warning
+	if !matchesOutput(want, got) || (err != nil) != printsError {
 		r.t.Fatalf("$ %s\n%s\nResult: %v. The page shows:\n%s", command, got, err, shown)
 	}
 }

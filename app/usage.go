@@ -16,6 +16,7 @@ var expectedCommands = map[string]string{
 	"hearth devices":      `"hearth keys" lists the devices, "hearth pair" adds a computer, and "hearth phones" manages phones`,
 	"hearth folders":      `"hearth sync DIR" adds a folder, "hearth streams" lists the folders' streams, and "hearth status" shows their problems`,
 	"hearth settings":     `settings are in settings.json in the data folder, which "hearth status" names; "hearth help serve" lists their flags`,
+	"hearth revoke":       `"hearth keys revoke NAME" locks out a computer or an app, and "hearth phones revoke NAME" a phone`,
 	"hearth rules delete": `to remove a rule, run "hearth rules archive NAME"`,
 	"hearth keys delete":  `to remove an access key, run "hearth keys revoke NAME"`,
 }
