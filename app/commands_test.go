@@ -122,7 +122,8 @@ func writeCommand(w io.Writer, command *kong.Node) {
 }
 
 func formatRow(name string, value *kong.Value) string {
-	return fmt.Sprintf("| `%s` | %s |\n", strings.ReplaceAll(name, "|", `\|`), escapeMarkdown(kong.DefaultHelpValueFormatter(value)))
+	meaning := escapeMarkdown(kong.DefaultHelpValueFormatter(value))
+	return "| `" + strings.ReplaceAll(name, "|", `\|`) + "` | " + meaning + " |\n"
 }
 
 func formatFlag(f *kong.Flag) string {

@@ -15,7 +15,7 @@ import (
 //	<!-- replay: damage STREAM POSITION -->    flip a bit of an entry while the relay is stopped
 //	<!-- replay: COMMANDS -->                  run a shell script, such as one that creates sample files
 var (
-	pagePart = regexp.MustCompile("(?ms)^ *<!-- replay:\\s(.*?)\\s-->$|^( *)```(\\w*)\n(.*?)^ *```$")
+	pagePart = regexp.MustCompile("(?ms)^ *<!-- replay:\\s(.*?)\\s-->$|^( *)```(\\w*)\n(.*?\n) *```$")
 
 	// prompted matches a command, which a backslash continues.
 	prompted = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n`)

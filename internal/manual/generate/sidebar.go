@@ -82,5 +82,5 @@ func listHeadings(headings []entry) string {
 }
 
 func listItem(title, url string) string {
-	return fmt.Sprintf("<li><a href=\"%s\">%s</a></li>\n", html.EscapeString(url), html.EscapeString(title))
+	return `<li><a href="` + html.EscapeString(url) + `">` + html.EscapeString(title) + "</a></li>\n"
 }

@@ -46,19 +46,19 @@
 //	Phase     Input                                           Next      Fires
 //
 //	idle      Is is true, and For is 0                        active    start
-//	idle      Is is true, and For is not 0                    starting
-//	starting  Is is false                                     idle
+//	idle      Is is true, and For is not 0                    starting  nothing
+//	starting  Is is false                                     idle      nothing
 //	starting  the deadline passes                             active    start
 //	active    Until is true, and UntilFor is 0                idle      end
-//	active    Until is true, and UntilFor is not 0            ending
-//	ending    Until is false                                  active
+//	active    Until is true, and UntilFor is not 0            ending    nothing
+//	ending    Until is false                                  active    nothing
 //	ending    the deadline passes                             idle      end
 //
 //	After an edit, Retest tests the last report again. A wait keeps its beginning.
-//	starting  Is is false or unknown, or the filter fails     idle
-//	active    Until is true                                   ending
-//	active    the filter fails, and Fire is "both"            ending
-//	ending    Until is false                                  active
+//	starting  Is is false or unknown, or the filter fails     idle      nothing
+//	active    Until is true                                   ending    nothing
+//	active    the filter fails, and Fire is "both"            ending    nothing
+//	ending    Until is false                                  active    nothing
 //
 //	After a replay, the marks fire what the replay has suppressed.
 //	active    unfired; Is is true, and Until is not           active    start
