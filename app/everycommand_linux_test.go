@@ -2,11 +2,15 @@ package main
 
 import (
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/apptest"
 )
 
 // effect says what a command does to the data in its folder.
@@ -173,6 +177,14 @@ func TestEveryCommandOnCopy(t *testing.T) {
 	worked := make(map[string]bool)
 
 	o.link.Run(0, "uses the linked relay", "keys", "add", "watch")
+
+	// The relay saves its refusals seconds later. Wait until it has saved a last refusal, and thus those of the setup.
+	o.relay.Run(0, "", "append", "last-refusal", "new", "--epoch", "1")
+	o.relay.Run(1, "epoch_behind", "append", "last-refusal", "old", "--epoch", "0")
+	apptest.Eventually(t, "the original has saved its refusals", func() bool {
+		saved, _ := os.ReadFile(filepath.Join(o.relay.Folder, "refusals.json")) // it may not exist yet
+		return strings.Contains(string(saved), "last-refusal")
+	})
 
 	t.Log("on a stopped copy of the relay")
 	for _, c := range trials {
