@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 
-	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 )
@@ -221,36 +220,5 @@ func (c *History) restore(ctx context.Context, data, dir, name string, out io.Wr
 		return c.rewind(ctx, s.Options, name, out)
 	}
 
-	kept, err := foldersync.Restore(ctx, s.Options, name, *c.Restore)
-	if kept != "" {
-		fmt.Fprintf(out, "Unsynced changes are kept as %s.\n", terminal.Printable(kept))
-	}
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(out, "Restored version %d of %s.\n", *c.Restore, terminal.Printable(name))
-
-	// The file is back, so the command succeeds even if the relay does not take the change.
-	if err := sendRestored(ctx, s); err != nil {
-		terminal.PrintWarning(os.Stderr, "other computers may get the file only at the next sync, because this sync failed: "+err.Error())
-	}
-	return nil
-}
-
-// sendRestored syncs the folder once, unless a running sync will find the restored file.
-func sendRestored(ctx context.Context, s *session) error {
-	stopReports := foldermanager.StartReports(ctx, s.Data)
-	defer stopReports()
-
-	s.OnStatus = func(status foldersync.Status) { recordStatus(s.Data, s.state, s.Dir, status) }
-	folder, err := foldersync.Open(ctx, s.Options)
-	if errors.Is(err, foldersync.ErrInUse) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-
-	_, err = folder.Sync(ctx)
-	return errors.Join(err, folder.Close())
+	return c.restoreFile(ctx, s, name, out)
 }
