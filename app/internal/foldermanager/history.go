@@ -57,8 +57,8 @@ func (m *Manager) Restore(ctx context.Context, dir string, v console.FileVersion
 	if err != nil {
 		return "", err
 	}
-	kept, err = foldersync.Restore(m.limited(ctx), o, v.Path, v.Number)
-	return kept, reword(err)
+	result, err := foldersync.Restore(m.limited(ctx), o, v.Path, v.Number)
+	return result.Kept, reword(err)
 }
 
 // Details implements [admin.Folders].

@@ -10,29 +10,36 @@ import (
 	"hearth/internal/admin"
 )
 
+// RestoreResult describes the restore of one file.
+type RestoreResult struct {
+	Kept    string // the path of the conflict copy, if any; set even with an error
+	MovedTo string // the folder's new stream, if a move has ended this stream
+}
+
 // Restore writes a version from [History] to its path, where the next sync finds it like
 // any edit. If the file holds content that the relay cannot return, Restore keeps that as a
-// conflict copy and returns the copy's path. It works during a sync. No sync looks into a
-// left-off directory, so there Restore also logs the version.
-func Restore(ctx context.Context, o Options, name string, number int) (kept string, err error) {
+// conflict copy. It works during a sync. No sync looks into a left-off directory, so there
+// Restore also logs the version.
+func Restore(ctx context.Context, o Options, name string, number int) (result RestoreResult, err error) {
 	r, err := openRewind(ctx, o, admin.Rewind{Path: name, Version: number})
 	if err != nil {
-		return "", err
+		return result, err
 	}
 	defer r.Close()
 
 	if len(r.expired) > 0 {
-		return "", fmt.Errorf("version %d of %s has expired or was purged: the relay no longer has its content", number, name)
+		return result, fmt.Errorf("version %d of %s has expired or was purged: the relay no longer has its content", number, name)
 	}
 
-	kept, err = r.restore(ctx, r.selection.wanted[name])
+	result.MovedTo = r.movedTo
+	result.Kept, err = r.restore(ctx, r.selection.wanted[name])
 	if err != nil || r.movedTo != "" {
-		return kept, err
+		return result, err
 	}
 	if err := r.logIfLeftOff(ctx, name); err != nil {
-		return kept, fmt.Errorf("%s is restored on this computer only; repeat the restore: %w", name, err)
+		return result, fmt.Errorf("%s is restored on this computer only; repeat the restore: %w", name, err)
 	}
-	return kept, nil
+	return result, nil
 }
 
 // logIfLeftOff logs the restore of a file if it is in a left-off directory.

@@ -65,3 +65,10 @@ func (c *Sync) syncAndRecord(ctx context.Context, data string, p *printer) error
 	}
 	return err
 }
+
+// reportStatus makes the sync that follows a restore record its status, and reports that status until stop is called.
+func reportStatus(ctx context.Context, o *foldersync.Options) (stop func()) {
+	state := foldersync.StateDir(o.Data, o.Dir)
+	o.OnStatus = func(s foldersync.Status) { recordStatus(o.Data, state, o.Dir, s) }
+	return foldermanager.StartReports(ctx, o.Data)
+}

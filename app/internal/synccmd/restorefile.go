@@ -7,22 +7,15 @@ import (
 	"io"
 	"os"
 
-	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 )
 
 // restoreFile writes an earlier version of a file, and sends it to the other computers.
 func (c *History) restoreFile(ctx context.Context, s *session, name string, out io.Writer) error {
-	plan, err := foldersync.PlanRewind(ctx, s.Options, admin.Rewind{Path: name, Version: *c.Restore})
-	if err != nil {
-		return err
-	}
-
-	kept, err := foldersync.Restore(ctx, s.Options, name, *c.Restore)
-	if kept != "" {
-		fmt.Fprintf(out, "Unsynced changes are kept as %s.\n", terminal.Printable(kept))
+	result, err := foldersync.Restore(ctx, s.Options, name, *c.Restore)
+	if result.Kept != "" {
+		fmt.Fprintf(out, "Unsynced changes are kept as %s.\n", terminal.Printable(result.Kept))
 	}
 	if err != nil {
 		return err
@@ -30,25 +23,24 @@ func (c *History) restoreFile(ctx context.Context, s *session, name string, out 
 	fmt.Fprintf(out, "Restored version %d of %s.\n", *c.Restore, terminal.Printable(name))
 
 	// A thief may have emptied and moved the folder, and a sync would apply those deletions here.
-	if plan.MovedTo != "" {
-		fmt.Fprintf(out, "The folder has moved to the stream %q, so the file is restored on this computer only.\n", plan.MovedTo)
+	if result.MovedTo != "" {
+		fmt.Fprintf(out, "The folder has moved to the stream %q, so the file is restored on this computer only.\n", result.MovedTo)
 		return nil
 	}
 
 	// The file is back, so the command succeeds even if the relay does not take the change.
-	if err := sendRestored(ctx, s); err != nil {
+	if err := sendRestored(ctx, s.Options); err != nil {
 		terminal.PrintWarning(os.Stderr, "other computers may get the file only at the next sync, because this sync failed: "+err.Error())
 	}
 	return nil
 }
 
 // sendRestored syncs the folder once, unless a running sync will find the restored file.
-func sendRestored(ctx context.Context, s *session) error {
-	stopReports := foldermanager.StartReports(ctx, s.Data)
+func sendRestored(ctx context.Context, o foldersync.Options) error {
+	stopReports := reportStatus(ctx, &o)
 	defer stopReports()
 
-	s.OnStatus = func(status foldersync.Status) { recordStatus(s.Data, s.state, s.Dir, status) }
-	folder, err := foldersync.Open(ctx, s.Options)
+	folder, err := foldersync.Open(ctx, o)
 	if errors.Is(err, foldersync.ErrInUse) {
 		return nil
 	}

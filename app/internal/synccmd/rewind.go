@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
@@ -98,11 +97,9 @@ func (c *History) rewind(ctx context.Context, o foldersync.Options, name string,
 	case c.To != nil:
 		plan, err = foldersync.CopyEarlier(ctx, o, w, *c.To, progress)
 	case c.Yes:
-		stopReports := foldermanager.StartReports(ctx, o.Data)
+		stopReports := reportStatus(ctx, &o)
 		defer stopReports()
 
-		state := foldersync.StateDir(o.Data, o.Dir)
-		o.OnStatus = func(s foldersync.Status) { recordStatus(o.Data, state, o.Dir, s) } // called if no sync runs
 		plan, err = foldersync.Rewind(ctx, o, w, progress)
 	default:
 		plan, err = foldersync.PlanRewind(ctx, o, w)
