@@ -113,12 +113,7 @@ func (c containerFiles) install(t *testing.T, root string) (program string) {
 // newStick returns a folder on another file system than the test's other files.
 func newStick(t *testing.T) string {
 	t.Helper()
-	stick, err := os.MkdirTemp("/dev/shm", "stick") //nolint:usetesting // It must be on another file system.
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(stick) })
-
+	stick := apptest.OtherDisk(t)
 	if err := os.Chown(stick, 1000, 1000); err != nil {
 		t.Fatal(err)
 	}

@@ -56,13 +56,8 @@ type replay struct {
 
 func newReplay(t *testing.T, program string) *replay {
 	t.Helper()
-	r := &replay{t: t, program: program, home: t.TempDir()}
+	r := &replay{t: t, program: program, home: t.TempDir(), disk: apptest.OtherDisk(t)}
 	r.data = r.home + "/.local/share/hearth"
-
-	disk, err := os.MkdirTemp("/dev/shm", "disk") //nolint:usetesting // backups need another file system than the data
-	r.check(err)
-	t.Cleanup(func() { _ = os.RemoveAll(disk) })
-	r.disk = disk
 
 	docs, err := filepath.Abs("../docs")
 	r.check(errors.Join(err, os.Symlink(docs, r.home+"/docs")))

@@ -77,7 +77,7 @@ func TestBrowsingGuide(t *testing.T) {
 		}
 	}
 
-	r.Run(0, "", "backup", "--every", "1d", newBackupDisk(t))
+	r.Run(0, "", "backup", "--every", "1d", apptest.OtherDisk(t))
 
 	r.press("ctrl+2")
 	r.waitForText("cellar")

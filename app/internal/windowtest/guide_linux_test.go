@@ -170,7 +170,7 @@ func TestHouseholdGuide(t *testing.T) {
 	t.Parallel()
 
 	const passphrase = "correct horse battery staple"
-	disk := newBackupDisk(t)
+	disk := apptest.OtherDisk(t)
 
 	homeNet, laptopNet := apptest.NewNamespaces(t)
 	home := newReader(t, homeNet, "folders/sync.md")
@@ -238,14 +238,4 @@ func TestHouseholdGuide(t *testing.T) {
 	spare.choose("Join")
 	f.waitUntilEqual("the restore")
 	spare.Run(0, "/mnt/hearth-", "backup") // only the folder's owner uses this name
-}
-
-func newBackupDisk(t *testing.T) string {
-	t.Helper()
-	disk, err := os.MkdirTemp("/dev/shm", "disk") //nolint:usetesting // backups need another file system than the data
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(disk) })
-	return disk
 }
