@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 )
@@ -77,7 +78,7 @@ func (c Follow) follow(ctx context.Context, out io.Writer, f *follower) (err err
 			return err
 		}
 	}
-	return printUntilClosed(ctx, out, !c.Once, func(ctx context.Context) error { return f.run(ctx, c.Last) })
+	return terminal.PrintUntilClosed(ctx, out, !c.Once, func(ctx context.Context) error { return f.run(ctx, c.Last) })
 }
 
 // run follows the stream. If last is not nil, it starts with the last *last events.

@@ -99,7 +99,7 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 	relay, err := c.Connect(ctx)
 	if err == nil {
 		defer relay.Close()
-		err = printUntilClosed(ctx, out, c.Follow, func(ctx context.Context) error { return c.read(ctx, relay, p, q) })
+		err = terminal.PrintUntilClosed(ctx, out, c.Follow, func(ctx context.Context) error { return c.read(ctx, relay, p, q) })
 	}
 	if err != nil && ctx.Err() != nil {
 		return p.interrupted()

@@ -101,7 +101,7 @@ func (o *positionOutput) write(ctx context.Context, text []byte) error {
 	ctx, cancel := withGracePeriod(ctx)
 	defer cancel()
 	_, err := interruptible(ctx, func() (int, error) { return o.out.Write(text) })
-	if !isBrokenPipe(err) {
+	if !terminal.IsBrokenPipe(err) {
 		return err
 	}
 

@@ -1,4 +1,4 @@
-package eventscmd
+package terminal
 
 import (
 	"errors"
@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// isBrokenPipe reports whether a write failed because the pipe has no reader.
-func isBrokenPipe(err error) bool {
+// IsBrokenPipe reports whether a write failed because the pipe has no reader.
+func IsBrokenPipe(err error) bool {
 	return errors.Is(err, windows.ERROR_NO_DATA) || errors.Is(err, windows.ERROR_BROKEN_PIPE) ||
 		errors.Is(err, windows.ERROR_PIPE_NOT_CONNECTED)
 }

@@ -1,6 +1,6 @@
 //go:build unix
 
-package eventscmd
+package terminal
 
 import (
 	"errors"
@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// isBrokenPipe reports whether a write failed because the pipe has no reader.
-func isBrokenPipe(err error) bool { return errors.Is(err, unix.EPIPE) }
+// IsBrokenPipe reports whether a write failed because the pipe has no reader.
+func IsBrokenPipe(err error) bool { return errors.Is(err, unix.EPIPE) }
 
 // onReaderClosed calls fn when f is a pipe and its last reader closes it. Otherwise an
 // idle writer would notice only on its next write. The caller must call stop.
