@@ -56,7 +56,7 @@ func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor)
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
 
-	keys, err := keyring.Open(ctx, s, func(keyring.Change, console.Key) {})
+	keys, err := keyring.Open(ctx, s, keyring.LoadAddresses(dir, nil), func(keyring.Change, console.Key) {})
 	if err != nil {
 		return err
 	}

@@ -65,9 +65,11 @@ func (r *Relay) onSilentDevice(key console.Key) {
 // Keys lists the access keys, like [console.Devices].
 func (r *ReadOnlyRelay) Keys(ctx context.Context) ([]console.Key, error) {
 	stored, err := r.reader.AccessKeys(ctx)
+	addresses := keyring.LoadAddresses(r.dir, nil)
 	list := make([]console.Key, len(stored))
 	for i, key := range stored {
 		list[i] = keyring.Describe(key)
+		list[i].Address = addresses.Of(list[i].ID)
 	}
 	return list, err
 }

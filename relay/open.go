@@ -142,7 +142,8 @@ func (r *Relay) openStorage(ctx context.Context) error {
 func (r *Relay) openServices(ctx context.Context, requestGuard *guard.Guard) (err error) {
 	o := r.options
 
-	r.keys, err = keyring.Open(ctx, r.store, r.onKeyChange)
+	r.keyAddresses = keyring.LoadAddresses(r.dir, o.Logger)
+	r.keys, err = keyring.Open(ctx, r.store, r.keyAddresses, r.onKeyChange)
 	if err != nil {
 		return err
 	}

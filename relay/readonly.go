@@ -85,8 +85,10 @@ func (r *ReadOnlyRelay) Activity(context.Context) (console.Activity, error) {
 	return telemetry.NoActivity(), nil
 }
 
-// Refusals implements [console.Relay]. The list is empty.
-func (r *ReadOnlyRelay) Refusals(context.Context) ([]console.Refusal, error) { return nil, nil }
+// Refusals implements [console.Relay]. It returns the list that the relay has saved.
+func (r *ReadOnlyRelay) Refusals(context.Context) ([]console.Refusal, error) {
+	return telemetry.SavedRefusals(r.dir, nil), nil
+}
 
 // Changes implements [console.Relay]. The channel never receives a value.
 func (r *ReadOnlyRelay) Changes() (changed <-chan struct{}, stop func()) {

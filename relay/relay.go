@@ -95,6 +95,7 @@ type Relay struct {
 	liveBlobs      *transfer.LiveBlobs
 	blobs          *blobstore.Service
 	keys           *keyring.Keyring
+	keyAddresses   *keyring.Addresses
 	hooks          *hooks.Registry
 	hub            *notify.Hub
 	backups        *backup.Manager

@@ -39,6 +39,13 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		Open: r.open.Load, OpenGrant: r.openGrant.Load, Shared: r.shared.Load, KeysRequired: r.requireKeys.Load,
 		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport, Foreign: guard.IsForeign,
 	}
+	showKey := func(c access.Client, key string) (access.Client, error) {
+		c, err := auth.Show(c, key)
+		if err == nil {
+			r.keyAddresses.Note(c)
+		}
+		return c, err
+	}
 	r.initAutomation(reading)
 	r.streams = streamhttp.New(streamhttp.Options{
 		Store: r.store, Hub: r.hub, Observer: r.observer, Bodies: bodies, Pages: reading, Sending: sending,
@@ -48,7 +55,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	})
 	r.events = reflexhttp.New(reflexhttp.Options{
 		Service:  r.automation.service,
-		Observer: r.observer.Reflex(), Show: auth.Show, Bodies: bodies, Pages: reading, Sending: sending,
+		Observer: r.observer.Reflex(), Show: showKey, Bodies: bodies, Pages: reading, Sending: sending,
 	})
 	r.mcp = reflexmcp.New(reflexmcp.Options{
 		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.observer.ToolCalled, Refuse: r.events.Refuse,
@@ -74,7 +81,9 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		}
 	}
 	dispatch := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if c, _ := access.FromContext(req.Context()); c.Key == "" && r.open.Load() && !r.requireKeys.Load() && requestGuard.IsPublic(c.Remote) {
+		c, _ := access.FromContext(req.Context())
+		r.keyAddresses.Note(c)
+		if c.Key == "" && r.open.Load() && !r.requireKeys.Load() && requestGuard.IsPublic(c.Remote) {
 			r.observer.ReportPublicClient(c.Remote)
 		}
 		switch {

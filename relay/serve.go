@@ -39,6 +39,7 @@ func (r *Relay) Serve(l net.Listener) error {
 	server := &http.Server{
 		Handler:                      r,
 		ConnContext:                  httpkit.ConnContext,
+		ConnState:                    httpkit.WatchHandshakes(r.onUnusedConnection),
 		DisableGeneralOptionsHandler: true, // it would answer OPTIONS * with an empty response
 		ReadHeaderTimeout:            headerTimeout,
 		IdleTimeout:                  idleTimeout,
@@ -113,6 +114,7 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 	if r.CheckPath() == nil { // or these files belong to another relay
 		r.observer.SaveRefusals()
 		r.fetches.Save()
+		r.keyAddresses.Save(r.options.Logger)
 		r.saveSuspects()
 	}
 	r.liveBlobs.Close()

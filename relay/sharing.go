@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"os"
 	"path/filepath"
 
+	"hearth/internal/cause"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/transfer"
 )
@@ -28,8 +31,24 @@ func (r *Relay) SetName(name string) { r.sharing.SetRelayName(name) }
 func (r *Relay) newSharing() *sharing.Service {
 	return sharing.New(sharing.Options{
 		RelayID: r.ID(), RelayName: r.options.Name, Certificates: r.certificates, AddKey: r.keys.Pair, Changed: r.hub.Nudge,
-		Enabled: r.onNetwork,
+		Enabled: r.onNetwork, Unfinished: r.onUnfinishedPairing,
 	})
+}
+
+func (r *Relay) onUnfinishedPairing(from netip.Addr) {
+	if !r.closing.Load() {
+		r.observer.RefusedEarly(from, cause.PairingUnfinished, "the device sent digits, but asked for no key", nil)
+	}
+}
+
+// onUnusedConnection records a TLS connection without a request, if that may be a failure.
+func (r *Relay) onUnusedConnection(h httpkit.Handshake) {
+	if r.closing.Load() {
+		return
+	}
+	if reason := r.certificates.Diagnose(h); reason != "" {
+		r.observer.RefusedEarly(h.Client, cause.TLSFailed, reason, h.Err)
+	}
 }
 
 func (r *Relay) onNetwork() bool { return r.shared.Load() || r.open.Load() }

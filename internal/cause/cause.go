@@ -9,6 +9,7 @@ package cause
 const (
 	IncompleteBody = "body is incomplete"
 	UnknownHook    = "no hook has this URL"
+	UnknownPath    = "path not found"
 	Erased         = "was erased, and its name is blocked"
 	NotAdmin       = "is not an administrator"
 	WrongCode      = "the pairing code is wrong"
@@ -22,6 +23,23 @@ const (
 	CorruptPage    = "database disk image is malformed" // from SQLite
 	CorruptStream  = " is corrupt at position "
 	UncheckedBlobs = "Some blobs cannot be checked: "
+)
+
+// Codes of the refusals that precede a request. No client receives them.
+const (
+	TLSFailed         = "tls_failed"
+	PairingUnfinished = "pairing_unfinished"
+)
+
+// Causes of [TLSFailed].
+const (
+	Closed         = "closed the connection"
+	OtherName      = "the certificate is valid only for"
+	CertificateAge = "not valid at the client's time"
+	Untrusted      = "rejected the certificate"
+	OwnCertificate = "from tls_cert"
+	NoCertificate  = "the relay has no certificate"
+	Incompatible   = "offered no supported"
 )
 
 // Phrases of the network test, by which pairing selects its results.

@@ -12,6 +12,8 @@ const (
 	DatabaseFailing = "database_failing"
 	DiskFull        = "disk_full"
 	DiskLow         = "disk_low"
+	QuotaFull       = "quota_full"
+	QuotaLow        = "quota_low"
 	IdentityChanged = "identity_changed"
 	Exposed         = "exposed"
 	BackupFailed    = "backup_failed"
@@ -80,6 +82,8 @@ type Kind struct {
 	Advice   string // empty if it depends on the cause
 }
 
+const raiseQuota = `Raise or remove the quota under "quotas" in settings.json, and restart Hearth.`
+
 // Catalog lists every kind of problem in display order, most severe first. It must not be modified.
 //
 // Each kind follows four rules:
@@ -99,6 +103,8 @@ var Catalog = []Kind{
 	{IdentityChanged, Critical, everywhere, "identity changed", "The relay's identity key has changed.", "A repair takes the earlier key from an encrypted backup. If you meant to replace the key, or have no such backup, accept the new key and pair your devices again."},
 	{Exposed, Critical, everywhere, "open to the internet", "The relay can be used from the internet without a key.", ""},
 
+	{QuotaFull, Warning, everywhere, "quota used up", "A storage quota is used up.", "The relay refuses the writes that do not fit; stored data is safe. " + raiseQuota},
+	{QuotaLow, Warning, Devices | Channels, "quota nearly used up", "A storage quota is nearly used up.", raiseQuota},
 	{DiskLow, Warning, Devices | Channels, "low disk space", "The relay's disk is full or nearly full.", "Free up space on the relay. Uploads stop when about 270 MB are left."},
 	{console.WarningBlobsLost, Warning, Devices | Channels, "stored files missing", "Some stored files are missing or corrupt.", ""},
 	{console.WarningBlobsOffline, Warning, Devices | ChannelsLater, "stored files unavailable", "The relay cannot find its stored files.", ""},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,6 +21,20 @@ type Explanation struct {
 
 	Routine bool // the refusal is part of normal operation and needs no person
 }
+
+// A template explains the refusals with a code. See expand for the placeholders.
+//
+// The relay merges the refusals that have the same explanation, apart from their numbers. So a cause
+// needs {reason} if the messages of its code differ.
+type template struct {
+	code               string
+	when               func(Refusal) bool // nil matches all refusals with the code
+	title, cause, hint string
+	routine            bool
+}
+
+// templates lists all templates. The first that matches is used.
+var templates = slices.Concat(requestTemplates, connectionTemplates)
 
 // Explain explains a refusal. An unknown code gets a generic explanation that
 // quotes the refusal's message.
@@ -46,7 +61,7 @@ func Explain(r Refusal) Explanation {
 }
 
 func explainCode(r Refusal) Explanation {
-	for _, e := range explanations {
+	for _, e := range templates {
 		if e.code == r.Code && (e.when == nil || e.when(r)) {
 			return Explanation{Title: expand(e.title, r), What: expand(e.cause, r), Todo: e.hint, Routine: e.routine}
 		}
@@ -65,9 +80,10 @@ func expand(template string, r Refusal) string {
 	if r.Stream != "" {
 		stream = "“" + foldername.Readable(r.Stream) + "”"
 	}
-	var reason, limit, quota string
+	var reason, latest, limit, quota string
 	if r.Message != "" {
 		reason = " Reason: " + strings.TrimRight(r.Message, ".") + "."
+		latest = " Latest reason: " + strings.TrimRight(r.Message, ".") + "."
 	}
 	if r.Limit > 0 {
 		limit, quota = " of "+humanize.IBytes(r.Limit), " of "+humanize.Bytes(r.Limit)
@@ -77,6 +93,7 @@ func expand(template string, r Refusal) string {
 		"{code}", cmp.Or(r.Code, "(none)"),
 		"{epoch}", strconv.FormatUint(uint64(r.Epoch), 10),
 		"{head}", formatNumber(r.Head),
+		"{latest}", latest,
 		"{limit}", limit,
 		"{position}", formatNumber(r.Position),
 		"{quota}", quota,

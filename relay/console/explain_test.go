@@ -13,7 +13,7 @@ import (
 // without details.
 func TestEveryCodeIsExplained(t *testing.T) {
 	unknown := console.Explain(console.Refusal{Code: "no_such_code"})
-	var codes []string
+	codes := []string{"tls_failed", "pairing_unfinished"}
 	for _, code := range protocol.Codes() {
 		codes = append(codes, string(code))
 	}
@@ -96,8 +96,9 @@ func TestRoutineRefusals(t *testing.T) {
 		{console.Refusal{Code: "bad_request", Stream: "notes", Folder: true}, "folder “notes”", false},
 		{console.Refusal{Code: "busy"}, "busy", true},
 		{console.Refusal{Code: "busy", Hook: "nightly"}, "hook “nightly”", false},
-		{console.Refusal{Code: "not_found", Key: "a1b2c3d4"}, "feature", true},
-		{console.Refusal{Code: "not_found"}, "unknown URL", false},
+		{console.Refusal{Code: "not_found", Key: "a1b2c3d4", Message: "path not found"}, "unknown URL", false},
+		{console.Refusal{Code: "not_found", Message: "path not found"}, "unknown URL", false},
+		{console.Refusal{Code: "not_found", Key: "a1b2c3d4", Message: `no rule "bell"`}, "does not have", false},
 		{console.Refusal{Code: "unauthorized", Key: "a1b2c3d4", Message: "this key has expired"}, "key was refused", false},
 	} {
 		if e := console.Explain(test.refusal); !strings.Contains(e.Title, test.title) || e.Routine != test.routine {

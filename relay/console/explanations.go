@@ -12,6 +12,7 @@ const (
 	hintAhead    = "Restore a newer backup if you have one. Otherwise the app decides what to resend."
 	hintDiverged = "Make the app read the stream again from the start. Data that only its device has is still on that device."
 	hintCopy     = "Stop any app that writes to the stream, then start the copy again. It resumes where it stopped."
+	hintMissing  = "No action needed if it was removed on purpose. Otherwise check the app's settings."
 	hintUnknown  = "Update Hearth for an explanation."
 	hintNone     = "No action needed."
 )
@@ -44,14 +45,8 @@ func saying(text string) func(Refusal) bool {
 	return func(r Refusal) bool { return strings.Contains(r.Message, text) }
 }
 
-// explanations holds the templates for each refusal code. The first matching row
-// is used. See expand for the placeholders.
-var explanations = []struct {
-	code               string
-	when               func(Refusal) bool // nil matches all refusals with the code
-	title, cause, hint string
-	routine            bool
-}{
+// requestTemplates explains the codes of both protocols.
+var requestTemplates = []template{
 	{
 		code:    "bad_request",
 		when:    func(r Refusal) bool { return r.Folder && strings.Contains(r.Message, cause.IncompleteBody) },
@@ -95,37 +90,38 @@ var explanations = []struct {
 	},
 	{
 		code:  "not_found",
-		when:  func(r Refusal) bool { return r.Stream != "" },
-		title: "An app asked for something that is not in {stream}.",
-		cause: "The requested item does not exist.{reason}",
-		hint:  "No action needed if it was removed on purpose. Otherwise check the app's settings.",
-	},
-	{
-		code:  "not_found",
 		when:  saying(cause.UnknownHook),
 		title: "A sender used a wrong hook URL.",
 		cause: "The URL is mistyped, or its hook was deleted. Nothing was published.",
-		hint:  "Correct the URL in the sender's settings, or create a new hook in Automations.",
+		hint:  "Correct the URL in the sender's settings, or create a new hook in Automations or with “hearth hooks add”.",
 	},
 	{
-		code:    "not_found",
-		when:    func(r Refusal) bool { return r.Key != "" },
-		title:   "A device asked for a feature that this relay lacks.",
-		cause:   "It may run a newer version of Hearth, which works without the feature.",
-		hint:    "No action needed. If an app fails, check its address.",
-		routine: true,
+		// Hearth's own clients never probe a path that a relay of this version lacks: the
+		// headers of /v1/limits announce the optional routes. So no unknown path is routine.
+		code:  "not_found",
+		when:  saying(cause.UnknownPath),
+		title: "A client requested an unknown URL.",
+		cause: "Hearth does not serve that path. Nothing was stored.",
+		hint:  "Correct the URL in the app or script. The paths of entries start with /v1/, of events with /reflex/v1/, and of hooks with " + HookPrefix + ".",
 	},
 	{
 		code:  "not_found",
-		title: "A client requested an unknown URL.",
-		cause: "Hearth does not serve that path. The client may be a browser, or an app or job with a wrong address.",
-		hint:  "If an app or job fails, check its address. A hook's path starts with " + HookPrefix + ".",
+		when:  func(r Refusal) bool { return r.Stream != "" },
+		title: "An app asked for something that is not in {stream}.",
+		cause: "The requested item does not exist.{reason}",
+		hint:  hintMissing,
+	},
+	{
+		code:  "not_found",
+		title: "An app asked for something that the relay does not have.",
+		cause: "The requested item does not exist.{reason}",
+		hint:  hintMissing,
 	},
 	{
 		code:  "validation_failed",
 		title: "An app sent invalid data.",
 		cause: "Nothing was stored.{reason}",
-		hint:  "Update the app. If you wrote it, see the error response for details.",
+		hint:  "Update the app. If you wrote it, correct the data; the error response has the details.",
 	},
 	{
 		code:  "invalid_state",
@@ -142,14 +138,14 @@ var explanations = []struct {
 	{
 		code:  "unsupported_protocol",
 		title: "An app uses an unsupported protocol.",
-		cause: "This relay does not support the requested protocol or version.",
+		cause: "This relay does not support the requested protocol or version.{reason}",
 		hint:  "Update the app or Hearth.",
 	},
 	{
 		code:  "method_not_allowed",
 		title: "An app used the wrong HTTP method.",
-		cause: "The URL exists, but does not support that method.",
-		hint:  "Update the app.",
+		cause: "The URL exists, but does not support that method.{reason}",
+		hint:  "Update the app. If you wrote it, send an allowed method.",
 	},
 	{
 		code:  "stream_replaced",
@@ -178,32 +174,32 @@ var explanations = []struct {
 	{
 		code:  "too_large",
 		title: "A request was too large.",
-		cause: "It exceeded the size limit{limit}. Nothing was stored.",
+		cause: "It exceeded the size limit{limit}. Nothing was stored.{reason}",
 		hint:  "Most apps retry with smaller requests. If this one keeps failing, update it.",
 	},
 	{
 		code:  "unsupported_media_type",
 		title: "A client sent an unsupported format.",
-		cause: "The relay does not accept the request's content type.",
-		hint:  "If this is your app, check that it supports this kind of relay.",
+		cause: "The relay does not accept the request's content type.{reason}",
+		hint:  "Update the app. If you wrote it, correct its Content-Type header.",
 	},
 	{
 		code:  "internal",
 		title: "The relay had an internal error.",
-		cause: "The app is not at fault. Previously acknowledged data is safe.",
+		cause: "The app is not at fault. Previously acknowledged data is safe.{reason}",
 		hint:  "Check the relay's log. The usual cause is a full or failing disk.",
 	},
 	{
 		code:  "host_refused",
 		title: "A request used an unknown host name.",
-		cause: "The relay accepts only known host names, so that websites cannot reach it through your browser.",
+		cause: "The relay accepts only known host names, so that websites cannot reach it through your browser.{latest}",
 		hint:  "If the name is yours, add it to “hosts” in settings.json in the data folder and restart Hearth. Otherwise no action is needed.",
 	},
 	{
 		code:    "origin_refused",
 		title:   "A website tried to use this relay through a browser.",
-		cause:   "The page received no data.{reason}",
-		hint:    "If the page is yours, give it its own access key on the Devices screen. For events, add its origin to “allowed_origins” in settings.json instead. Otherwise no action is needed.",
+		cause:   "The page received no data. All websites share this row.{latest}",
+		hint:    "If the page is yours, give it its own access key, on the Devices screen or with “hearth keys add”. For events, add its origin to “allowed_origins” in settings.json instead. Otherwise no action is needed.",
 		routine: true,
 	},
 	{
@@ -218,7 +214,7 @@ var explanations = []struct {
 		when:    saying(cause.NotAdmin),
 		title:   "A computer that is no administrator tried to manage the relay.",
 		cause:   "Its window does this until it learns that the permission has ended.",
-		hint:    "No action needed. To allow it, turn on Administrator on the Devices screen.",
+		hint:    "No action needed. To allow it, turn on Administrator on the Devices screen, or run “hearth keys admin”.",
 		routine: true,
 	},
 	{
@@ -237,7 +233,7 @@ var explanations = []struct {
 	{
 		code:  "https_required",
 		title: "A request used an unencrypted connection.",
-		cause: "This relay requires HTTPS from other computers.",
+		cause: "Nothing was read or stored.{reason}",
 		hint:  "Use the relay's https address in the app.",
 	},
 	{
@@ -245,7 +241,7 @@ var explanations = []struct {
 		when:    saying(cause.WrongCode),
 		title:   "A computer entered a wrong pairing code.",
 		cause:   "The code was mistyped, expired or already used. The computer got no access.",
-		hint:    hintNone,
+		hint:    "If the computer is yours, enter a new code from Add device or “hearth pair”. Otherwise no action is needed.",
 		routine: true,
 	},
 	{
@@ -265,9 +261,9 @@ var explanations = []struct {
 	},
 	{
 		code:  "unauthorized",
-		title: "An unknown device was refused.",
-		cause: "It tried to {action} without a valid key.",
-		hint:  "If the device is yours, add it on the Devices screen. Otherwise no action is needed.",
+		title: "A client without a valid key was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "If the device is yours, give it a key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
 	},
 	{
 		code:  "wrong_kind",
@@ -297,7 +293,7 @@ var explanations = []struct {
 	{
 		code:    "busy",
 		title:   "The relay was busy.",
-		cause:   "Too many large requests arrived at once. This one was refused; nothing was lost.",
+		cause:   "It refused this request for now. Nothing was lost.{reason}",
 		hint:    "Apps retry automatically. If this happens often, sync fewer devices at a time.",
 		routine: true,
 	},
@@ -311,6 +307,6 @@ var explanations = []struct {
 		code:  "quota_exceeded",
 		title: "A storage quota is used up.",
 		cause: "A write was refused because it would exceed the space's quota{quota}. Existing data can still be read.",
-		hint:  "Raise or remove the space's quota in settings.json, then restart Hearth.",
+		hint:  "Raise or remove the space's quota under “quotas” in settings.json, then restart Hearth.",
 	},
 }

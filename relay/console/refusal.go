@@ -24,7 +24,7 @@ const SyncUserAgent = "hearth-sync"
 // code are zero.
 type Refusal struct {
 	Code    string
-	Status  int    // HTTP status
+	Status  int    // HTTP status; 0 if the client failed before its request
 	Message string // message sent to the client
 	Action  Action
 	Space   string // empty if the client was not authenticated
@@ -34,10 +34,16 @@ type Refusal struct {
 	Hook    string `json:",omitempty"` // name of the incoming webhook, if any
 	Folder  bool   `json:",omitempty"` // the client is Hearth's sync, so Stream holds a folder
 
+	// The request, if the client sent one and the relay is recent enough to record it. Path is
+	// percent-encoded, and has at most 200 bytes. It lacks the query, and anything that may be a token.
+	Method string `json:",omitempty"`
+	Path   string `json:",omitempty"`
+
 	Position uint64 // position of the client's cursor
 	Head     uint64 // the stream's head
 	Epoch    uint32 // the stream's epoch
 	Limit    uint64 // the exceeded limit, in bytes
+	Used     uint64 `json:",omitempty"` // the bytes that count toward the exceeded quota
 
 	First time.Time // first occurrence
 	Last  time.Time // last occurrence

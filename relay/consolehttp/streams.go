@@ -145,10 +145,13 @@ type Refused struct {
 	Key      string         `json:"key,omitempty"`
 	Hook     string         `json:"hook,omitempty"`
 	Folder   bool           `json:"folder,omitempty"`
+	Method   string         `json:"method,omitempty"`
+	Path     string         `json:"path,omitempty"`
 	Position uint64         `json:"position,omitempty"`
 	Head     uint64         `json:"head,omitempty"`
 	Epoch    uint32         `json:"epoch,omitempty"`
 	Limit    uint64         `json:"limit,omitempty"`
+	Used     uint64         `json:"used,omitempty"`
 	First    time.Time      `json:"first,omitzero"`
 	Last     time.Time      `json:"last,omitzero"`
 	Times    int            `json:"times"`

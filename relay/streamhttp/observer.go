@@ -53,4 +53,6 @@ type Refusal struct {
 	Err      error // the cause; hidden from the client for internal errors
 
 	UserAgent string // not validated
+	Method    string // not validated
+	Path      string // percent-encoded; it may hold a token
 }

@@ -95,6 +95,8 @@ func (x *request) record(err error) protocol.Problem {
 		Err:      err,
 
 		UserAgent: x.r.UserAgent(),
+		Method:    x.r.Method,
+		Path:      x.r.URL.EscapedPath(),
 	})
 	return p
 }

@@ -38,7 +38,7 @@ func (svc *Service) Messages(ctx context.Context, list problem.List) (messages [
 	return messages
 }
 
-// incidents returns all rules, streams or mass changes that have a problem, whose text names only a
+// incidents returns all rules, streams, spaces or mass changes that have a problem, whose text names only a
 // few. It leaves out what it cannot read, because a failing database is a problem of its own.
 func (svc *Service) incidents(ctx context.Context, code string) (list []systemevents.Incident) {
 	add := func(id, name string) {
@@ -70,6 +70,12 @@ func (svc *Service) incidents(ctx context.Context, code string) (list []systemev
 			d := outbox.DeliveryOf(&runs[i])
 			if len(d.Undelivered()) > 0 {
 				add(runs[i].Space+"/"+runs[i].Rule, runs[i].Rule)
+			}
+		}
+	case problem.QuotaFull, problem.QuotaLow:
+		for _, space := range svc.relay.QuotaSpaces {
+			if p, _ := svc.quotaProblem(space); p.Code == code {
+				add(space, space)
 			}
 		}
 	case problem.MassChange:

@@ -3,7 +3,6 @@ package consoleservice
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"hearth/internal/admin"
@@ -78,8 +77,7 @@ func (svc *Service) storageWarnings(o console.Overview, readErr error) (warnings
 // refusedSince reports whether a recent request was refused with code after the time of a cure.
 // A start is a cure, because it has opened the database and written to the disk.
 func (svc *Service) refusedSince(code protocol.Code, cured time.Time) bool {
-	return slices.ContainsFunc(svc.relay.Observer.Refusals(), func(r console.Refusal) bool {
-		recent := r.Last.After(svc.relay.Started) && time.Since(r.Last) < failureAge
-		return r.Code == string(code) && recent && r.Last.After(cured)
-	})
+	at := svc.relay.Observer.LastRefusal(code, "").Last
+	recent := at.After(svc.relay.Started) && time.Since(at) < failureAge
+	return recent && at.After(cured)
 }

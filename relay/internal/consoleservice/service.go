@@ -33,6 +33,7 @@ type Relay struct {
 	Dir               string // data folder
 	Started           time.Time
 	Context           context.Context // cancelled when shutdown begins
+	QuotaSpaces       []string        // the spaces that have a quota, sorted
 
 	Hub      *notify.Hub
 	Backups  *backup.Manager
@@ -115,6 +116,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	o.Warnings = append(LossWarnings(ctx, svc.dir, svc.Store.Reader), o.Warnings...)
 	o.Warnings = append(o.Warnings, svc.undeliveredWarnings(ctx)...)
 	o.Warnings = append(o.Warnings, svc.waitingWarnings(ctx)...)
+	o.Warnings = append(o.Warnings, svc.quotaWarnings()...)
 	o.Warnings = append(o.Warnings, svc.reported.warnings()...)
 	o.Name = svc.relay.Name
 	o.Started = svc.relay.Started

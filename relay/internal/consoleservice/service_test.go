@@ -181,8 +181,14 @@ func TestConsoleShowsRefusals(t *testing.T) {
 		t.Fatalf("refusals %+v, %v", got, err)
 	}
 	for i, want := range []console.Refusal{
-		{Code: "stream_not_found", Status: 404, Action: console.ActionRead, Space: "default", Stream: "tasks", Client: "127.0.0.1", Times: 1},
-		{Code: "epoch_behind", Status: 409, Action: console.ActionWrite, Space: "default", Stream: "notes", Client: "127.0.0.1", Epoch: 5, Times: 3},
+		{
+			Code: "stream_not_found", Status: 404, Action: console.ActionRead, Space: "default", Stream: "tasks", Client: "127.0.0.1", Times: 1,
+			Method: "GET", Path: "/v1/streams/tasks/entries",
+		},
+		{
+			Code: "epoch_behind", Status: 409, Action: console.ActionWrite, Space: "default", Stream: "notes", Client: "127.0.0.1", Epoch: 5, Times: 3,
+			Method: "POST", Path: "/v1/streams/notes/entries",
+		},
 	} {
 		want.Message, want.First, want.Last = got[i].Message, got[i].First, got[i].Last
 		if diff := cmp.Diff(want, got[i]); diff != "" {
@@ -208,8 +214,8 @@ func TestRefusalsAreBounded(t *testing.T) {
 			t.Fatalf("status %d, %v", status, err)
 		}
 	}
-	if got, err = srv.Console().Refusals(t.Context()); err != nil || len(got) != 256 {
-		t.Fatalf("got %d items, %v; want 256", len(got), err)
+	if got, err = srv.Console().Refusals(t.Context()); err != nil || len(got) != 48 {
+		t.Fatalf("got %d items, %v; want the 48 of one client", len(got), err)
 	}
 }
 

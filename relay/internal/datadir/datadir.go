@@ -24,6 +24,7 @@ const (
 	folderIDFile   = "folder-id"          // see FolderID
 	folderStatFile = "folder-id.json"     // what the file system last reported about folder-id
 	AlertsFile     = "alerts.json"
+	AddressesFile  = "addresses.json" // the last address of each access key
 	FetchesFile    = "fetches.json"
 	UnsentFile     = "unsent.json"  // the problems that a channel has not accepted
 	SuspectsFile   = "corrupt.json" // what the next start verifies first

@@ -156,7 +156,10 @@ func (s *Handler) publishRequest(ctx context.Context, h *hook, r *request) ([]re
 func (s *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 	rejection := reflex.Reject(err)
 	rejection.Message, rejection.Errors = access.Redact(rejection.Message), nil // both can quote the request
-	refusal := reflexhttp.Refusal{Visitor: access.Anonymous(r), Action: reflexhttp.Publish, Rejection: rejection, Err: err}
+	refusal := reflexhttp.Refusal{
+		Visitor: access.Anonymous(r), Action: reflexhttp.Publish, Rejection: rejection, Err: err,
+		Method: r.Method, Path: r.URL.EscapedPath(),
+	}
 	if h, _ := s.options.Registry.find(r.URL.Path); h != nil {
 		h.setLastRefusal(rejection.Message)
 		refusal.Visitor.Space, refusal.Stream, refusal.Hook = h.spec.Space, h.spec.Stream, h.spec.Name

@@ -7,27 +7,19 @@ import (
 	"net"
 	"net/http"
 	"sync"
-	"time"
 
-	"hearth/internal/netkit"
 	"hearth/relay/guard"
 )
 
 // maxRecord is the most plaintext in a TLS record, in bytes.
 const maxRecord = 16 << 10
 
-// OptionalTLS is [netkit.OptionalTLS] with connections that support [SendCoalesced].
-func OptionalTLS(l net.Listener, config *tls.Config, timeout time.Duration) net.Listener {
-	startTLS := func(conn net.Conn) net.Conn { return tls.Server(&coalescingConn{Conn: conn}, config) }
-	return netkit.OptionalTLS(l, startTLS, timeout)
-}
-
 type connKey struct{}
 
 // ConnContext is for [http.Server.ConnContext], with a listener from [OptionalTLS].
 func ConnContext(ctx context.Context, conn net.Conn) context.Context {
 	if secure, ok := conn.(*tls.Conn); ok {
-		return context.WithValue(ctx, connKey{}, secure.NetConn())
+		return context.WithValue(ctx, connKey{}, &secure.NetConn().(*tlsTransport).coalescingConn)
 	}
 	return ctx
 }

@@ -8,11 +8,13 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"hearth/internal/cause"
 )
 
 // Errors of [Router.Match].
 var (
-	ErrNotFound = errors.New("path not found")
+	ErrNotFound = errors.New(cause.UnknownPath)
 	ErrBadPath  = errors.New("the path must be percent-encoded UTF-8")
 )
 

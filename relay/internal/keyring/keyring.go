@@ -45,9 +45,10 @@ const (
 
 // Keyring implements [console.Devices]. It is safe for concurrent use.
 type Keyring struct {
-	store   Store
-	changed func(Change, console.Key)
-	grants  sync.Map // access.Digest to *access.Grant; lookups must not wait for mu
+	store     Store
+	addresses *Addresses
+	changed   func(Change, console.Key)
+	grants    sync.Map // access.Digest to *access.Grant; lookups must not wait for mu
 
 	mu      sync.Mutex // held during writes to the store
 	entries []*entry   // oldest first
@@ -65,12 +66,12 @@ type entry struct {
 
 // Open loads the keys in s. The keyring calls changed after each change, with its lock
 // held.
-func Open(ctx context.Context, s Store, changed func(Change, console.Key)) (*Keyring, error) {
+func Open(ctx context.Context, s Store, addresses *Addresses, changed func(Change, console.Key)) (*Keyring, error) {
 	keys, err := s.AccessKeys(ctx)
 	if err != nil {
 		return nil, err
 	}
-	k := &Keyring{store: s, changed: changed}
+	k := &Keyring{store: s, addresses: addresses, changed: changed}
 	for _, key := range keys {
 		k.insert(key)
 	}
@@ -118,6 +119,7 @@ func (k *Keyring) Keys(context.Context) ([]console.Key, error) {
 		waiting := e.updateUsage()
 		list[i] = Describe(e.key)
 		list[i].Waiting = waiting
+		list[i].Address = k.addresses.Of(e.id)
 	}
 	return list, nil
 }
@@ -329,7 +331,8 @@ func (k *Keyring) isIdle() bool {
 	return true
 }
 
-// Run saves usage and unsaved revocations periodically, and once more when ctx ends.
+// Run saves usage and unsaved revocations periodically, and once more when ctx ends. The caller
+// then saves the addresses.
 func (k *Keyring) Run(ctx context.Context, logger *slog.Logger) {
 	ticker := time.NewTicker(saveInterval)
 	defer ticker.Stop()
@@ -349,6 +352,9 @@ func (k *Keyring) Run(ctx context.Context, logger *slog.Logger) {
 		k.mu.Unlock()
 		if err != nil {
 			logger.WarnContext(ctx, "saving access keys failed", "error", err)
+		}
+		if running {
+			k.addresses.Save(logger)
 		}
 	}
 }

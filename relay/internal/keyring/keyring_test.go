@@ -38,7 +38,7 @@ func setUp(t *testing.T) (*Keyring, *faultyStore, console.NewKey) {
 	}
 	t.Cleanup(func() { db.Close() })
 	s := &faultyStore{Store: db}
-	k, err := Open(t.Context(), s, func(Change, console.Key) {})
+	k, err := Open(t.Context(), s, LoadAddresses(t.TempDir(), nil), func(Change, console.Key) {})
 	if err != nil {
 		t.Fatal(err)
 	}

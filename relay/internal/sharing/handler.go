@@ -38,6 +38,7 @@ func (s *Service) Handler(next http.Handler, refuse guard.Refuser) http.Handler 
 		var err error
 		switch {
 		case r.URL.Path == pairing.Path:
+			s.stopAwaiting(access.Anonymous(r).Remote) // a failure now has its own refusal
 			err = s.servePair(w, r)
 		case r.URL.Path == pairing.ShortPath:
 			err = s.serveShortCode(w, r)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,7 +31,8 @@ type Options struct {
 	Certificates *Certificates
 	Enabled      func() bool // reports whether the relay accepts network clients
 	AddKey       func(context.Context, keyring.Device) (keyring.Paired, error)
-	Changed      func() // must not block
+	Changed      func()           // must not block
+	Unfinished   func(netip.Addr) // receives a device that has not finished pairing in time
 }
 
 // Service implements [console.Sharing]. Pairing codes exist only in memory.
@@ -41,6 +43,7 @@ type Service struct {
 	mu       sync.Mutex
 	offers   map[string]*offer // by ID
 	failures failureLimiter
+	awaited  map[netip.Addr]*time.Timer // the devices that have sent digits
 }
 
 // offer is a pairing code that the owner has created.
@@ -56,7 +59,7 @@ type offer struct {
 
 // New returns a service without pairing codes.
 func New(o Options) *Service {
-	s := &Service{options: o, offers: make(map[string]*offer)}
+	s := &Service{options: o, offers: make(map[string]*offer), awaited: make(map[netip.Addr]*time.Timer)}
 	s.SetRelayName(o.RelayName)
 	return s
 }

@@ -7,6 +7,7 @@ import (
 
 	"hearth/internal/cause"
 	"hearth/internal/pairing"
+	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
@@ -43,6 +44,7 @@ func (s *Service) serveShortCode(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	s.awaitDevice(access.Anonymous(r).Remote)
 	respond(w, response)
 	return nil
 }

@@ -4,7 +4,6 @@ package telemetry
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"path/filepath"
 	"sync/atomic"
@@ -21,6 +20,7 @@ import (
 
 // Observer records the requests of all APIs. It is safe for concurrent use.
 type Observer struct {
+	store        Store
 	logger       *slog.Logger
 	metrics      *metrics
 	changed      func()
@@ -37,18 +37,20 @@ type Observer struct {
 	saveFailed    bool
 }
 
-// Store supplies the totals for the storage metrics.
+// Store supplies the totals for the storage metrics, and the details of refusals.
 type Store interface {
 	Totals(ctx context.Context) (store.Totals, error)
 	BlobStreams(ctx context.Context) ([]blobstore.Usage, error)
+	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
+	Quota(space string) (limit, used uint64, ok bool)
 }
 
 // New returns an Observer for the store s in the data folder dir. It reports
 // refusals to events and calls changed when the console should refresh.
 func New(dir string, s Store, events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
-	o := &Observer{logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
-	o.refusalFile = filepath.Join(dir, "refusals.json")
-	o.loadRefusals()
+	o := &Observer{store: s, logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
+	o.refusalFile = filepath.Join(dir, refusalFileName)
+	o.refusals.load(SavedRefusals(dir, logger))
 	o.registerGauges(dir, s)
 	return o
 }
@@ -69,6 +71,12 @@ func (o *Observer) StreamHour(now time.Time, ref store.Ref) console.Hour {
 
 // Refusals returns the recent refusals, newest first.
 func (o *Observer) Refusals() []console.Refusal { return o.refusals.recent() }
+
+// LastRefusal returns the latest refusal with a code, even if the list has dropped it, or the zero
+// value. Only [protocol.QuotaExceeded] takes a space.
+func (o *Observer) LastRefusal(code protocol.Code, space string) console.Refusal {
+	return o.refusals.last(kind{string(code), space})
+}
 
 // RefusalCount returns the number of refusals since startup.
 func (o *Observer) RefusalCount() uint64 { return o.refusals.count() }
@@ -91,33 +99,6 @@ func readLevel(count int, err error) slog.Level {
 		return slog.LevelDebug
 	}
 	return slog.LevelInfo
-}
-
-// recordRefusal records a refusal. cause is logged and may hold details that the client
-// did not receive.
-func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console.Refusal, cause error) {
-	o.metrics.refusals.WithLabelValues(r.Code).Inc()
-	level := slog.LevelInfo
-	if r.Code == string(protocol.Internal) {
-		level = slog.LevelError
-	}
-	if isKeylessPage(v, r) {
-		level = slog.LevelDebug
-		v.Space = "" // raises no event and lists no device
-		r.Code = string(protocol.OriginRefused)
-		r.Folder = false
-	}
-	r.Stream = truncateName(r.Stream) // client input: bounded here, quoted by the logger
-	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", clientAddr(v)), slog.String("action", string(r.Action)),
-		slog.String("stream", r.Stream), slog.String("code", r.Code), slog.String("error", access.Redact(fmt.Sprint(cause))))
-	now := time.Now()
-	r.Space, r.Client, r.Key = v.Space, clientAddr(v), v.Key
-	r.Message = access.Redact(r.Message)
-	r.First, r.Last, r.Times = now, now, 1
-	o.refusals.add(r)
-	o.activity.recordRefusal(now, r)
-	o.systemEvents.ReportRefusal(v, r.Code, string(r.Action), r.Stream)
-	o.changed()
 }
 
 // clientAddr returns the client's IP address, or "" if it is unknown.

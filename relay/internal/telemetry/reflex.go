@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"net/http"
 	"time"
 
 	"hearth/relay/access"
@@ -121,6 +122,7 @@ func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
 	out := console.Refusal{
 		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message,
 		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
+		Method: r.Method, Path: r.Path,
 	}
 	// The console shows the guard's code, which is more specific than the rejection.
 	if e, ok := errors.AsType[*guard.RefusedError](r.Err); ok {
@@ -148,6 +150,9 @@ func (o *Observer) ToolCalled(ctx context.Context, v access.Client, c reflexmcp.
 		v.Grant.AddTraffic(len(c.Result))
 	}
 	if c.Rejection != nil {
-		o.Reflex().Refused(ctx, reflexhttp.Refusal{Visitor: v, Action: action, Stream: c.Stream, Rejection: c.Rejection, Err: c.Err})
+		o.Reflex().Refused(ctx, reflexhttp.Refusal{
+			Visitor: v, Action: action, Stream: c.Stream, Rejection: c.Rejection, Err: c.Err,
+			Method: http.MethodPost, Path: reflexmcp.Path,
+		})
 	}
 }

@@ -3,7 +3,7 @@ package telemetry
 import (
 	"context"
 	"encoding/json"
-	"path/filepath"
+	"log/slog"
 	"time"
 
 	"hearth/internal/appstate"
@@ -17,15 +17,14 @@ const (
 	// the file. An even number of seconds shares the wake-ups of the relay's other polls.
 	refusalSaveInterval = 4 * time.Second
 
-	// maxSavedMessage limits a saved message, which may quote client input, in bytes.
-	maxSavedMessage = 1 << 10
+	refusalFileName = "refusals.json"
 )
 
-// loadRefusals restores the saved list. An unreadable file must not stop the relay.
-func (o *Observer) loadRefusals() {
-	dir, name := filepath.Split(o.refusalFile)
-	list := appstate.ReadOptional[[]console.Refusal](dir, name, o.logger)
-	o.refusals.list = list[:min(len(list), maxRefusals)]
+// SavedRefusals returns the list that the relay of the data folder dir has saved. An unreadable file
+// must not stop the relay, so it counts as empty. The logger may be nil.
+func SavedRefusals(dir string, logger *slog.Logger) []console.Refusal {
+	list := appstate.ReadOptional[[]console.Refusal](dir, refusalFileName, logger)
+	return list[:min(len(list), maxRefusals)]
 }
 
 // Run saves new refusals periodically until ctx is done.
@@ -47,13 +46,7 @@ func (o *Observer) SaveRefusals() {
 	if count == o.savedRefusals {
 		return
 	}
-	list := o.refusals.recent()
-	for i := range list {
-		if message := list[i].Message; len(message) > maxSavedMessage {
-			list[i].Message = message[:maxSavedMessage] + "…"
-		}
-	}
-	data, err := json.Marshal(list)
+	data, err := json.Marshal(o.refusals.recent())
 	if err == nil {
 		err = durable.WriteFile(o.refusalFile, data)
 	}

@@ -25,7 +25,7 @@ func TestRefusalsSurviveCrash(t *testing.T) {
 		before := openObserver(dir)
 		refusal := console.Refusal{Code: "bad_request", First: time.Now(), Last: time.Now(), Times: 1}
 		for i := range maxRefusals + 10 {
-			refusal.Stream = strconv.Itoa(i)
+			refusal.Key = strconv.Itoa(i)
 			before.refusals.add(refusal)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), refusalSaveInterval+time.Second)
@@ -51,7 +51,7 @@ func TestCorruptRefusalFileIsReplaced(t *testing.T) {
 	o := openObserver(dir)
 	o.refusals.add(console.Refusal{Message: strings.Repeat("x", 4<<20)})
 	o.SaveRefusals()
-	if list := openObserver(dir).Refusals(); len(list) != 1 || len(list[0].Message) != maxSavedMessage+len("…") {
+	if list := openObserver(dir).Refusals(); len(list) != 1 || len(list[0].Message) != maxMessage+len("…") {
 		t.Errorf("got %d refusals, want one with a shortened message", len(list))
 	}
 }

@@ -3,51 +3,160 @@ package telemetry
 import (
 	"slices"
 	"sync"
+	"time"
 
+	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
 
-// maxRefusals limits the list of recent refusals to about 100 kB.
-const maxRefusals = 256
+const (
+	// maxRefusals limits the list of recent refusals to about 400 kB.
+	maxRefusals = 256
 
-// refusalLog holds recent refusals. Repeats share an item, so that one retrying client
+	// maxMessage limits a message, which may quote client input, in bytes.
+	maxMessage = 1 << 10
+)
+
+// rowLimits keeps one script, one client or all strangers together from filling the list. Each
+// limit counts the rows that are related to a new row, and the narrowest limit comes first.
+var rowLimits = []struct {
+	rows    int
+	related func(a, b *row) bool
+}{
+	{16, isSameMistake},
+	{48, func(a, b *row) bool { return a.sender == b.sender }},
+	{96, func(a, b *row) bool { return a.sender.isKeyless() && b.sender.isKeyless() }},
+	{maxRefusals, func(_, _ *row) bool { return true }},
+}
+
+// isSameMistake reports whether a and b differ in little but their reasons. The path of a client that was not
+// admitted does not count, because a scanner or an image on a web page can ask for any path.
+func isSameMistake(a, b *row) bool {
+	samePath := a.Path == b.Path || a.Space == ""
+	return a.sender == b.sender && a.Code == b.Code && samePath
+}
+
+// A sender is known by its key or its hook, or else by its address.
+type sender struct{ key, hook, address string }
+
+func (s sender) isKeyless() bool { return s.key == "" && s.hook == "" }
+
+// A row is a refusal with its repeats.
+type row struct {
+	console.Refusal
+	sender  sender
+	id      rowID
+	routine bool
+}
+
+// rowID is equal for the refusals that share a row.
+type rowID struct {
+	request     console.Refusal
+	explanation console.Explanation
+}
+
+func newRow(r console.Refusal) *row {
+	r.Message = escape.Abbreviate(r.Message, maxMessage)
+	s := sender{key: r.Key, hook: r.Hook}
+	if s.isKeyless() {
+		s.address = r.Client
+	}
+	return &row{Refusal: r, sender: s, id: idOf(r), routine: console.Explain(r).Routine}
+}
+
+// idOf tells refusals apart by their client, their request and the reason that the owner reads.
+func idOf(r console.Refusal) rowID {
+	// Any website can cause these two codes, with any request.
+	switch protocol.Code(r.Code) {
+	case protocol.OriginRefused:
+		return rowID{request: console.Refusal{Code: r.Code, Hook: r.Hook}}
+	case protocol.HostRefused:
+		return rowID{request: console.Refusal{Code: r.Code, Hook: r.Hook, Client: r.Client}}
+	default:
+	}
+
+	// These numbers change while an app retries.
+	r.Position, r.Head, r.Used = 0, 0, 0
+	explanation := console.Explain(r)
+
+	r.Message = ""
+	r.First, r.Last, r.Times = time.Time{}, time.Time{}, 0
+	return rowID{r, explanation}
+}
+
+// kind groups the refusals that indicate one problem of the relay.
+type kind struct{ code, space string }
+
+func kindOf(r console.Refusal) kind {
+	if r.Code == string(protocol.QuotaExceeded) {
+		return kind{r.Code, r.Space}
+	}
+	return kind{code: r.Code}
+}
+
+// refusalLog holds recent refusals. Repeats share a row, so that one retrying client
 // does not evict the others.
 type refusalLog struct {
-	mu    sync.Mutex
-	list  []console.Refusal // newest first
-	total uint64
+	mu     sync.Mutex
+	rows   []*row // newest first
+	latest map[kind]console.Refusal
+	total  uint64
+}
+
+// load restores a saved list, which is newest first.
+func (l *refusalLog) load(saved []console.Refusal) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.latest = make(map[kind]console.Refusal)
+	for _, r := range slices.Backward(saved) {
+		l.insert(newRow(r))
+	}
 }
 
 // add records a refusal whose First, Last and Times describe a single occurrence.
-func (r *refusalLog) add(refusal console.Refusal) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.total++
-	if at := slices.IndexFunc(r.list, func(known console.Refusal) bool { return isRepeat(known, refusal) }); at >= 0 {
-		refusal.First = r.list[at].First
-		refusal.Times += r.list[at].Times
-		r.list = slices.Delete(r.list, at, at+1)
+func (l *refusalLog) add(r console.Refusal) {
+	added := newRow(r)
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.total++
+	l.insert(added)
+}
+
+// insert makes added the newest row. The caller holds l.mu.
+func (l *refusalLog) insert(added *row) {
+	if i := slices.IndexFunc(l.rows, func(r *row) bool { return r.id == added.id }); i >= 0 {
+		added.First = l.rows[i].First
+		added.Times += l.rows[i].Times
+		l.rows = slices.Delete(l.rows, i, i+1)
 	}
-	r.list = slices.Insert(r.list, 0, refusal)
-	if len(r.list) > maxRefusals {
-		r.list = r.list[:maxRefusals]
+	l.rows = slices.Insert(l.rows, 0, added)
+	l.latest[kindOf(added.Refusal)] = added.Refusal
+
+	for _, limit := range rowLimits {
+		l.trim(limit.rows, func(r *row) bool { return limit.related(added, r) })
 	}
 }
 
-// isRepeat reports whether a and b have the same client, request, code and cause, so that a
-// routine refusal does not hide another.
-func isRepeat(a, b console.Refusal) bool {
-	// Any website can cause these, with any stream and action.
-	if a.Code == b.Code && a.Hook == b.Hook {
-		if a.Code == string(protocol.OriginRefused) || a.Code == string(protocol.HostRefused) && a.Client == b.Client {
-			return true
+// trim drops a row of a group that exceeds limit: its oldest routine row, or else its oldest row.
+func (l *refusalLog) trim(limit int, inGroup func(*row) bool) {
+	count := 0
+	drop := 0
+	for i, r := range l.rows {
+		if !inGroup(r) {
+			continue
+		}
+		count++
+		if count == 1 || r.routine || !l.rows[drop].routine {
+			drop = i
 		}
 	}
 
-	return a.Code == b.Code && a.Action == b.Action && a.Space == b.Space && a.Stream == b.Stream && a.Client == b.Client && a.Key == b.Key &&
-		a.Hook == b.Hook && console.Explain(a).Title == console.Explain(b).Title
+	if count > limit {
+		l.rows = slices.Delete(l.rows, drop, drop+1)
+	}
 }
 
 // isKeylessPage reports whether a web page was refused that showed neither a known key nor a
@@ -58,15 +167,25 @@ func isKeylessPage(v access.Client, r console.Refusal) bool {
 }
 
 // recent returns the refusals, newest first.
-func (r *refusalLog) recent() []console.Refusal {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.Clone(r.list)
+func (l *refusalLog) recent() (list []console.Refusal) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, r := range l.rows {
+		list = append(list, r.Refusal)
+	}
+	return list
+}
+
+// last returns the latest refusal of a kind.
+func (l *refusalLog) last(k kind) console.Refusal {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.latest[k]
 }
 
 // count returns the number of refusals since startup.
-func (r *refusalLog) count() uint64 {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.total
+func (l *refusalLog) count() uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.total
 }

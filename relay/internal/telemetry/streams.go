@@ -80,6 +80,7 @@ func (o *Observer) Refused(ctx context.Context, r streamhttp.Refusal) {
 	out := console.Refusal{
 		Code: string(r.Problem.Code), Status: r.Status, Message: r.Problem.Message,
 		Action: console.Action(r.Action), Stream: r.Stream, Position: r.Position,
+		Method: r.Method, Path: r.Path,
 		Folder: r.UserAgent == console.SyncUserAgent && r.Stream != "",
 	}
 	if r.Problem.Head != nil {

@@ -55,4 +55,7 @@ type Refusal struct {
 	Hook      string // name of the incoming webhook, if any
 	Rejection *reflex.Rejection
 	Err       error // the cause; hidden from the client for internal errors
+
+	Method string // not validated
+	Path   string // percent-encoded; it may hold a token
 }

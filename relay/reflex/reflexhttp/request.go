@@ -101,6 +101,7 @@ func (x *request) record(err error) *reflex.Rejection {
 	r := reflex.Reject(err)
 	x.handler.options.Observer.Refused(x.r.Context(), Refusal{
 		Visitor: x.client, Action: x.action, Stream: x.stream, Rejection: r, Err: err,
+		Method: x.r.Method, Path: x.r.URL.EscapedPath(),
 	})
 	return r
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -55,6 +56,7 @@ type socket struct {
 	handler     *Handler
 	client      access.Client
 	stream      string // from the path, not validated
+	path        string // of the upgrade request
 	withoutData bool
 	bodies      guard.Room // the client's shares of the memory budgets
 	sending     guard.Room
@@ -178,6 +180,7 @@ func (s *socket) record(action Action, err error) *reflex.Rejection {
 	if cause := s.ctx.Err(); cause == nil || !errors.Is(err, cause) {
 		s.handler.options.Observer.Refused(s.ctx, Refusal{
 			Visitor: s.client, Action: action, Stream: s.stream, Rejection: r, Err: err,
+			Method: http.MethodGet, Path: s.path,
 		})
 	}
 	return r

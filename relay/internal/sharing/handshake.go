@@ -1,0 +1,71 @@
+package sharing
+
+import (
+	"cmp"
+	"crypto/tls"
+	"errors"
+	"net"
+	"strings"
+
+	"hearth/internal/cause"
+	"hearth/internal/certs"
+	"hearth/relay/internal/httpkit"
+)
+
+// incompatibilities names what a hello lacks, by the text of the error. Package tls has no types for these errors.
+var incompatibilities = []struct{ text, lacks string }{
+	{"unsupported versions", "version"},
+	{"no cipher suite", "cipher"},
+	{"no key exchanges", "key exchange"},
+	{"signature algorithms", "signature algorithm"},
+	{"application protocols", "HTTP version"},
+}
+
+// unreadableAlert is the error for an alert from OpenSSL, which lacks the encryption that TLS 1.3 expects.
+const unreadableAlert = "bad record MAC"
+
+// Diagnose returns the likely reason why a client sent no request after its TLS hello, or "" if that
+// is normal. The reason quotes no input of the client, so a client cannot cause many different reasons.
+func (c *Certificates) Diagnose(h httpkit.Handshake) string {
+	if h.ServerName == certs.IdentityName { // a search for a relay tries every candidate
+		return ""
+	}
+	for _, i := range incompatibilities {
+		if h.Err != nil && strings.Contains(h.Err.Error(), i.text) {
+			return "the client " + cause.Incompatible + " " + i.lacks
+		}
+	}
+
+	certificate, err := c.choose(&tls.ClientHelloInfo{ServerName: h.ServerName})
+	if err != nil {
+		return cause.NoCertificate + ": " + err.Error()
+	}
+
+	var otherName string
+	if certificate.Leaf.VerifyHostname(cmp.Or(h.ServerName, h.Local.WithZone("").String())) != nil {
+		otherName = ", and " + cause.OtherName + " " + strings.Join(c.Names(), " and ")
+	}
+
+	alert, rejected := receivedAlert(h.Err)
+	switch {
+	case h.Err == nil && otherName == "": // browsers open spare connections
+		return ""
+	case !rejected:
+		return "the client " + cause.Closed + otherName
+	case strings.Contains(alert, "expired"):
+		return "the certificate is " + cause.CertificateAge
+	case c.custom != nil && !strings.EqualFold(h.ServerName, c.host):
+		return "the client " + cause.Untrusted + " " + cause.OwnCertificate + otherName
+	}
+	return "the client " + cause.Untrusted + otherName
+}
+
+// receivedAlert reports whether the client has aborted the handshake with an alert, and returns its text.
+func receivedAlert(err error) (text string, ok bool) {
+	op, ok := errors.AsType[*net.OpError](err)
+	if !ok {
+		return "", false
+	}
+	text = op.Err.Error()
+	return text, op.Op == "remote error" || strings.Contains(text, unreadableAlert)
+}

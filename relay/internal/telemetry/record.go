@@ -1,0 +1,116 @@
+package telemetry
+
+import (
+	"context"
+	"log/slog"
+	"net/netip"
+	"strings"
+	"time"
+
+	"hearth/internal/cause"
+	"hearth/internal/escape"
+	"hearth/internal/lazyregexp"
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/protocol"
+)
+
+// Limits of a refusal's client input, in bytes.
+const (
+	maxMethod = 20
+	maxPath   = 200
+)
+
+// tokenPattern matches the parts of a token, even of one that is mistyped or lacks its prefix.
+var tokenPattern = lazyregexp.New(`[0-9a-fA-F]{8,}`)
+
+// RefusedEarly records the failure of a client that has sent no request. The code is
+// [cause.TLSFailed] or [cause.PairingUnfinished]. Only the log gets err, which may be nil.
+func (o *Observer) RefusedEarly(from netip.Addr, code, message string, err error) {
+	r := console.Refusal{Code: code, Message: message, Action: console.ActionOther}
+	o.recordRefusal(context.Background(), access.Client{Remote: from}, r, err)
+}
+
+// recordRefusal records a refusal. err is logged and may hold details that the client
+// did not receive.
+func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console.Refusal, err error) {
+	o.metrics.refusals.WithLabelValues(r.Code).Inc()
+
+	level := slog.LevelInfo
+	switch {
+	case isKeylessPage(v, r):
+		level = slog.LevelDebug
+		v.Space = "" // raises no event and lists no device
+		r.Code = string(protocol.OriginRefused)
+		r.Folder = false
+	case r.Code == cause.TLSFailed:
+		level = slog.LevelDebug // any scanner causes these
+	case r.Code == string(protocol.Internal):
+		level = slog.LevelError
+	case r.Code == string(protocol.QuotaExceeded):
+		_, r.Used, _ = o.store.Quota(v.Space)
+	}
+
+	now := time.Now()
+	r.Space, r.Client, r.Key = v.Space, clientAddr(v), v.Key
+	r.First, r.Last, r.Times = now, now, 1
+
+	detail := r.Message
+	if err != nil {
+		detail = err.Error()
+	}
+	detail = maskQuotes(detail, r)
+	r = o.withoutTokens(ctx, r)
+
+	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", r.Client), slog.String("action", string(r.Action)),
+		slog.String("method", r.Method), slog.String("path", r.Path), slog.String("stream", r.Stream),
+		slog.String("code", r.Code), slog.String("error", detail))
+	o.refusals.add(r)
+	o.activity.recordRefusal(now, r)
+	o.systemEvents.ReportRefusal(v, r.Code, string(r.Action), r.Stream)
+	o.changed()
+}
+
+// withoutTokens limits the client's input in r, and masks what may be a token in it.
+func (o *Observer) withoutTokens(ctx context.Context, r console.Refusal) console.Refusal {
+	if tokenPattern().MatchString(r.Stream) && !o.namesStream(ctx, r) {
+		r.Stream = mask(r.Stream)
+	}
+	r.Stream = strings.Clone(truncateName(r.Stream))
+	r.Message = maskQuotes(r.Message, r)
+	r.Method = shorten(mask(r.Method), maxMethod)
+	r.Path = shorten(mask(r.Path), maxPath)
+	return r
+}
+
+// namesStream reports whether r.Stream is a name and no misplaced token. The window links to such a stream.
+func (o *Observer) namesStream(ctx context.Context, r console.Refusal) bool {
+	if r.Folder || r.Hook != "" {
+		return true
+	}
+	if r.Space == "" { // an unknown client must not cause reads
+		return false
+	}
+	states, err := o.store.Heads(ctx, r.Space, []string{r.Stream})
+	return err == nil && states[0].Head > 0
+}
+
+func mask(text string) string { return tokenPattern().ReplaceAllString(text, "…") }
+
+// maskQuotes masks the credentials in text, and its quotes of what mask hides in the request of r. It keeps other long numbers.
+func maskQuotes(text string, r console.Refusal) string {
+	return tokenPattern().ReplaceAllStringFunc(access.Redact(text), func(digits string) string {
+		if strings.Contains(r.Path, digits) || strings.Contains(r.Method, digits) {
+			return "…"
+		}
+		return digits
+	})
+}
+
+// shorten returns at most limit bytes of text, which share no memory with a long request.
+func shorten(text string, limit int) string {
+	if len(text) > limit {
+		return escape.Truncate(text, limit-len("…")) + "…"
+	}
+	return strings.Clone(text)
+}
