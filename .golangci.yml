@@ -188,7 +188,7 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/browse/**", "!${config-path}/internal/datafolder/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/problem/**", "!${config-path}/internal/recovery/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/browse/**", "!${config-path}/internal/datafolder/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/problem/**", "!${config-path}/internal/recovery/**", "!${config-path}/internal/refusal/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
         appstate:
@@ -206,9 +206,9 @@ linters:
           files: ["${config-path}/internal/browse/**", "!$test"]
           allow: [hearth/internal, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/protocol$, hearth/relay/store$]
           deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
-        jobs:
+        jobs-and-refusal:
           list-mode: lax
-          files: ["${config-path}/internal/jobs/**", "!$test"]
+          files: ["${config-path}/internal/jobs/**", "${config-path}/internal/refusal/**", "!$test"]
           allow: [hearth/internal, hearth/relay/console$]
           deny: [{pkg: hearth}]
         locate:

@@ -41,8 +41,8 @@ type deviceRow struct {
 	key               console.Key
 	cells             *widgets.Row
 	admin             *widget.Check
-	fetches           *widgets.Label
-	fetchLine         *fyne.Container
+	address, fetches  *widgets.Label
+	details           *fyne.Container
 	controls, content *fyne.Container
 }
 
@@ -64,10 +64,12 @@ func newDeviceRow(toggleAdmin, edit, revoke func(console.Key)) *deviceRow {
 		widgets.NewButton("Revoke…", func() { revoke(r.key) }),
 	)
 
+	r.address = widgets.Caption("")
 	r.fetches = widgets.Caption("")
 	r.fetches.Truncate = true
-	r.fetchLine = widgets.NewContainer(layout.NewCustomPaddedLayout(-style.SmallGap, style.SmallGap, style.Gap, style.Gap), r.fetches)
-	r.content = widgets.VBox(0, widget.NewSeparator(), withControls(r.cells, r.controls), r.fetchLine)
+	r.details = widgets.NewContainer(layout.NewCustomPaddedLayout(-style.SmallGap, style.SmallGap, style.Gap, style.Gap),
+		widgets.HBoxGrow(style.Gap, 1, r.address, r.fetches))
+	r.content = widgets.VBox(0, widget.NewSeparator(), withControls(r.cells, r.controls), r.details)
 	return r
 }
 
@@ -87,14 +89,16 @@ func (r *deviceRow) set(k console.Key, own bool, now time.Time) {
 	r.cells.Set(state)
 }
 
-// setFetches shows how far the device has fetched its streams, which are sorted furthest behind first.
-func (r *deviceRow) setFetches(fetches []admin.Fetch, now time.Time) {
+// setDetails shows the device's last address, and how far it has fetched its streams, which are sorted furthest behind first.
+func (r *deviceRow) setDetails(fetches []admin.Fetch, now time.Time) {
 	color := style.ColorMuted
 	if len(fetches) > 0 && fetches[0].Behind() > 0 {
 		color = theme.ColorNamePrimary
 	}
 	r.fetches.SetColored(format.DeviceFetches(fetches, now), color)
-	r.fetchLine.Hidden = len(fetches) == 0
+	r.address.Set(r.key.Address)
+	r.address.Hidden = r.key.Address == ""
+	r.details.Hidden = len(fetches) == 0 && r.address.Hidden
 }
 
 func (r *deviceRow) showAdmin() {

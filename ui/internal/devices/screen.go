@@ -207,7 +207,7 @@ func (v *Screen) render() {
 	v.rows, v.lines.Objects = v.rows[:n], v.lines.Objects[:n]
 	for i, row := range v.rows {
 		row.set(v.keys[i], v.isOwn(v.keys[i]), v.env.Now())
-		row.setFetches(v.fetches[v.keys[i].ID], v.env.Now())
+		row.setDetails(v.fetches[v.keys[i].ID], v.env.Now())
 	}
 	v.adminNote.Hidden = !slices.ContainsFunc(v.keys, canAdminister)
 	v.table.Hidden, v.empty.Hidden, v.more.Hidden = n == 0, n > 0, n == len(v.keys)

@@ -2,12 +2,13 @@ package refusals
 
 import (
 	"fmt"
-	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/cause"
+	"hearth/internal/refusal"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -51,17 +52,18 @@ func newRefusalRow(navigate func(shell.Link)) *refusalRow {
 	return r
 }
 
-func (r *refusalRow) set(refusal console.Refusal, isNew bool, env *shell.Env) {
-	r.refusal = refusal
-	e := console.Explain(refusal)
+func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
+	r.refusal = shown
+	e := console.Explain(shown)
 	codeColor, chipColor, textColor := theme.ColorNamePrimary, style.ColorTint, theme.ColorNameForeground
 	if e.Routine {
 		codeColor, chipColor, textColor = style.ColorMuted, theme.ColorNameBackground, style.ColorMuted
 	}
 
-	r.code.SetColored(refusal.Code, codeColor)
+	r.code.SetColored(shown.Code, codeColor)
 	r.chip.SetFill(chipColor)
-	r.status.Set(fmt.Sprintf("status %d", refusal.Status))
+	r.status.Set(fmt.Sprintf("status %d", shown.Status))
+	r.status.Hidden = shown.Status == 0
 	switch {
 	case e.Routine:
 		r.newMark.SetColored("routine", style.ColorMuted)
@@ -73,7 +75,7 @@ func (r *refusalRow) set(refusal console.Refusal, isNew bool, env *shell.Env) {
 	r.title.Style.TextStyle.Bold = !e.Routine
 	r.title.SetColored(e.Title, textColor)
 	r.explanation.SetColored(e.What+" "+e.Todo, textColor)
-	button, _, ok := remedy(refusal)
+	button, _, ok := remedy(shown)
 	r.fixButton.SetText(button)
 	r.fixButton.Hidden = !ok || e.Routine
 	r.refreshTimes(env)
@@ -81,17 +83,9 @@ func (r *refusalRow) set(refusal console.Refusal, isNew bool, env *shell.Env) {
 
 func (r *refusalRow) refreshTimes(env *shell.Env) { r.meta.Set(requestSummary(r.refusal, env)) }
 
-// requestSummary formats the client, action, time and count of a refusal.
+// requestSummary formats the time and the details of a refusal.
 func requestSummary(r console.Refusal, env *shell.Env) string {
-	parts := []string{r.Client}
-	if r.Key != "" {
-		parts = append(parts, env.DeviceName(r.Key))
-	}
-	parts = append(parts, console.Doing(r), format.Ago(r.Last, env.Now()))
-	if r.Times > 1 {
-		parts = append(parts, format.Plural(r.Times, "time", "times"))
-	}
-	return strings.Join(parts, " · ")
+	return format.Ago(r.Last, env.Now()) + " · " + refusal.Details(r, env.Keys, env.Now())
 }
 
 // remedy returns a label and link if the window has a place to resolve the refusal.
@@ -105,11 +99,11 @@ func remedy(r console.Refusal) (button string, to shell.Link, ok bool) {
 			}
 			return "Open stream", to, true
 		}
-	case "unauthorized":
+	case "unauthorized", cause.PairingUnfinished:
 		return "View devices", shell.Link{To: shell.ToDevices}, true
 	case "internal":
 		return "View log", shell.Link{To: shell.ToLog}, true
-	case "storage_full":
+	case "storage_full", "quota_exceeded":
 		return "Open data folder", shell.Link{To: shell.ToFolder}, true
 	}
 	return "", shell.Link{}, false

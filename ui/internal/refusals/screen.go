@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/refusal"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -138,7 +139,7 @@ func (v *Screen) markSeen() {
 func (v *Screen) applyFilter() {
 	v.shown = v.shown[:0]
 	for _, r := range v.All {
-		if v.filter.matches(r, v.env.DeviceName(r.Key)) {
+		if v.filter.matches(r, refusal.Device(r, v.env.Keys)) {
 			v.shown = append(v.shown, r)
 		}
 	}

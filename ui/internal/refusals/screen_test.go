@@ -67,18 +67,19 @@ func TestRefusalsFilterAndMore(t *testing.T) {
 }
 
 func TestRequestSummary(t *testing.T) {
-	now := time.Now()
+	first := time.Date(2026, 5, 1, 8, 55, 0, 0, time.Local)
+	now := first.AddDate(0, 0, 2)
 	for _, test := range []struct {
 		refusal console.Refusal
 		want    string
 	}{
 		{
 			console.Refusal{Client: "192.0.2.7", Action: console.ActionWrite, Stream: "notes", Last: now, Times: 1},
-			"192.0.2.7 · write to notes · just now",
+			"just now · 192.0.2.7 · write to notes",
 		},
 		{
-			console.Refusal{Client: "192.0.2.7", Key: "a1b2c3d4", Action: console.ActionWait, Stream: "notes", Last: now.Add(-2 * time.Hour), Times: 1200},
-			"192.0.2.7 · key a1b2c3d4 · wait for notes · 2 h ago · 1,200 times",
+			console.Refusal{Client: "192.0.2.7", Key: "a1b2c3d4", Action: console.ActionWait, Stream: "notes", Last: now.Add(-2 * time.Hour), First: first, Times: 1200},
+			"2 h ago · key a1b2c3d4 (192.0.2.7) · wait for notes · 1,200 times since 2026-05-01 08:55",
 		},
 	} {
 		if got := requestSummary(test.refusal, &shell.Env{Now: func() time.Time { return now }}); got != test.want {

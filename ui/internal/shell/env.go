@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/admin"
+	"hearth/internal/refusal"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )
@@ -128,17 +129,7 @@ func (e *Env) AboutRelay(text string) string {
 
 // DeviceName returns the name of the key with the given ID. A key of another relay, as in
 // imported entries, is shown by its ID. It returns "" for an empty ID.
-func (e *Env) DeviceName(id string) string {
-	if id == "" {
-		return ""
-	}
-	for i := range e.Keys {
-		if e.Keys[i].ID == id {
-			return e.Keys[i].Name
-		}
-	}
-	return "key " + id
-}
+func (e *Env) DeviceName(id string) string { return refusal.Name(id, e.Keys) }
 
 // ChangeSettings saves a change in the background, passes the new values and the relay's
 // reply to onSaved, and reloads the window.
