@@ -29,15 +29,16 @@ const (
 // commandLine is the command-line grammar, with one field per command. A heading tag starts
 // a group on the first help page, and a page tag names the command's page in the manual.
 type commandLine struct {
-	Window  windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" page:"relay/window" help:"${window}"`
-	Serve   serveCommand   `cmd:"" page:"relay/server" help:"Run the relay without a window."`
-	Status  statusCommand  `cmd:"" page:"relay/monitoring" help:"Show the relay's status."`
-	Pair    pairCommand    `cmd:"" page:"relay/devices" help:"Show a code that connects another device."`
-	Link    linkCommand    `cmd:"" page:"relay/devices" help:"Connect this computer to a relay on another computer."`
-	Find    findCommand    `cmd:"" page:"relay/devices" help:"Find relays on the network."`
-	Keys    keysCommand    `cmd:"" page:"reference/access" help:"Manage access keys."`
-	CA      caCommand      `cmd:"" name:"ca" page:"reference/network" help:"Print the certificate of the relay's local CA."`
-	Version versionCommand `cmd:"" page:"upgrading" help:"Print the version."`
+	Window   windowCommand   `cmd:"" heading:"Relay and devices" default:"withargs" page:"relay/window" help:"${window}"`
+	Serve    serveCommand    `cmd:"" page:"relay/server" help:"Run the relay without a window."`
+	Status   statusCommand   `cmd:"" page:"relay/monitoring" help:"Show the relay's status."`
+	Refusals refusalsCommand `cmd:"" page:"relay/refusals" help:"Show why the relay has turned devices and apps away."`
+	Pair     pairCommand     `cmd:"" page:"relay/devices" help:"Show a code that connects another device."`
+	Link     linkCommand     `cmd:"" page:"relay/devices" help:"Connect this computer to a relay on another computer."`
+	Find     findCommand     `cmd:"" page:"relay/devices" help:"Find relays on the network."`
+	Keys     keysCommand     `cmd:"" page:"reference/access" help:"Manage access keys."`
+	CA       caCommand       `cmd:"" name:"ca" page:"reference/network" help:"Print the certificate of the relay's local CA."`
+	Version  versionCommand  `cmd:"" page:"upgrading" help:"Print the version."`
 
 	Streams streamsCommand    `cmd:"" heading:"Streams for apps" page:"apps/command-line" help:"List the streams, or the entries of one."`
 	Append  eventscmd.Append  `cmd:"" page:"apps/command-line" help:"Append entries to a stream."`

@@ -127,6 +127,7 @@ var trials = []trial{
 	{effect: reads, line: "phones add ben $notes --yes"},
 	{effect: reads, line: "phones revoke anna"},
 
+	{effect: reads, line: "refusals"},
 	{effect: reads, line: "verify"},
 	{effect: recovers, line: "verify --repair"},
 	{effect: reads, line: "restore $backups --list"},

@@ -12,7 +12,6 @@ import (
 )
 
 const helpIntro = `Usage: hearth <command> [flags]
-
 Hearth is a home relay. Apps, folders and automations sync through its streams.
 
 Start here:

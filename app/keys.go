@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,7 +87,7 @@ func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	keys = slices.DeleteFunc(keys, func(k console.Key) bool { return !c.All && !k.Revoked.IsZero() })
-	const header = "ID\tLABEL\tSPACE\tACCESS\tRATE\tLAST SEEN\tTRAFFIC\tSTATUS"
+	const header = "ID\tLABEL\tSPACE\tACCESS\tRATE\tLAST SEEN\tTRAFFIC\tADDRESS\tSTATUS"
 	return terminal.PrintList(out, c.JSON, keys, `No keys. Create one with "hearth keys add LABEL".`, header, func(t io.Writer, k console.Key) {
 		rate := "-"
 		if k.Rate > 0 {
@@ -96,8 +97,8 @@ func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
 		if k.Admin {
 			level = "admin"
 		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", k.ID, terminal.Printable(k.Name), k.Space, level, rate,
-			terminal.FormatTime(k.LastSeen), terminal.FormatSize(k.Traffic), keyStatus(k))
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", k.ID, terminal.Printable(k.Name), k.Space, level, rate,
+			terminal.FormatTime(k.LastSeen), terminal.FormatSize(k.Traffic), terminal.Printable(cmp.Or(k.Address, "-")), keyStatus(k))
 	})
 }
 

@@ -200,7 +200,11 @@ func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
 			line("network", "closed: this computer only")
 		}
 		line("polls", "%d waiting", o.Waiting)
-		line("refused", "%d since start", o.Refused)
+		if o.Refused > 0 {
+			line("refused", `%d since start; "hearth refusals" says why`, o.Refused)
+		} else {
+			line("refused", "0 since start")
+		}
 	} else {
 		line("relay", "not running")
 	}

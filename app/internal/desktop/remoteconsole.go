@@ -38,16 +38,7 @@ var (
 // newRemoteConsole returns the console of the relay on a data folder. The caller must
 // close it.
 func newRemoteConsole(folder string, login *autostart.Manager) *remoteConsole {
-	return &remoteConsole{consolehttp.NewClient(func() (url, token string, err error) {
-		run, err := remote.ReadRunFile(folder)
-		if err == nil && run == nil {
-			err = errNoService
-		}
-		if err != nil {
-			return "", "", err
-		}
-		return run.URL, run.Token, nil
-	}), login}
+	return &remoteConsole{remote.Track(folder, errNoService), login}
 }
 
 // Settings returns the relay's settings and the local start-at-login setting.

@@ -50,6 +50,21 @@ func AttachRunning(ctx context.Context, folder string) (*consolehttp.Client, *Ru
 	return attach(ctx, run)
 }
 
+// Track returns a client for the relay or link that runs on a data folder. It reads the run file for
+// each request, because a restart changes the token. While nothing runs, requests fail with notRunning.
+func Track(folder string, notRunning error) *consolehttp.Client {
+	return consolehttp.NewClient(func() (url, token string, err error) {
+		run, err := ReadRunFile(folder)
+		if err != nil {
+			return "", "", err
+		}
+		if run == nil {
+			return "", "", notRunning
+		}
+		return run.URL, run.Token, nil
+	})
+}
+
 // FindUnlocked returns a folder's run file if its process still answers, but does not hold the
 // folder's lock. The folder is then a copy, or its file system does not share locks.
 func FindUnlocked(ctx context.Context, folder string) *RunFile {

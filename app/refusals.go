@@ -1,0 +1,213 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/refusal"
+	"hearth/relay/console"
+	"hearth/relay/consolehttp"
+)
+
+// followInterval is how often --follow looks for new refusals. A row that repeats faster is printed only once in that time.
+const followInterval = time.Second
+
+type refusalsCommand struct {
+	config.FolderFlag
+	Follow bool `help:"Print the list oldest first, and then each refusal that occurs or repeats."`
+	JSON   bool `help:"Print JSON. With --follow, print one object on each line."`
+}
+
+// Help returns the detailed help text.
+func (refusalsCommand) Help() string {
+	return `Each refusal names the device, the request and what to do. The list is the same as in the window, newest first. A refusal that is marked as routine needs no action.
+
+The command works on the relay's computer, and on a linked computer that is an administrator. Without --follow, the relay may be stopped.
+
+Examples:
+
+  hearth refusals
+  hearth refusals --follow
+  hearth refusals --json | jq '.[] | select(.routine | not)'`
+}
+
+// refusalJSON is an element of the --json output.
+type refusalJSON struct {
+	Code    string    `json:"code"`
+	Status  int       `json:"status,omitempty"`
+	Routine bool      `json:"routine"`
+	Title   string    `json:"title"`
+	Cause   string    `json:"cause"`
+	Advice  string    `json:"advice"`
+	Message string    `json:"message"`
+	Address string    `json:"address"`
+	Device  string    `json:"device,omitempty"`
+	Key     string    `json:"key_id,omitempty"`
+	Hook    string    `json:"hook,omitempty"`
+	Method  string    `json:"method,omitempty"`
+	Path    string    `json:"path,omitempty"`
+	Space   string    `json:"space,omitempty"`
+	Stream  string    `json:"stream,omitempty"`
+	First   time.Time `json:"first"`
+	Last    time.Time `json:"last"`
+	Times   int       `json:"times"`
+	Details string    `json:"details"`
+}
+
+func newRefusalJSON(r console.Refusal, keys []console.Key) refusalJSON {
+	e := console.Explain(r)
+	return refusalJSON{
+		Code: r.Code, Status: r.Status, Message: r.Message,
+		Routine: e.Routine, Title: e.Title, Cause: e.What, Advice: e.Todo,
+		Address: r.Client, Device: refusal.Name(r.Key, keys), Key: r.Key, Hook: r.Hook,
+		Method: r.Method, Path: r.Path, Space: r.Space, Stream: r.Stream,
+		First: r.First, Last: r.Last, Times: r.Times,
+		Details: refusal.Details(r, keys, time.Now()),
+	}
+}
+
+// String returns the refusal for people. Only its first line is not indented.
+func (r refusalJSON) String() string {
+	heading := terminal.FormatTime(r.Last) + "  " + r.Code
+	if r.Routine {
+		heading += " (routine)"
+	}
+
+	lines := []string{heading + "  " + r.Title, r.Details, r.Cause, r.Advice}
+	for i, line := range lines {
+		lines[i] = terminal.Printable(line)
+	}
+	return strings.Join(lines, "\n    ")
+}
+
+// listRefusals returns the refusals, newest first.
+func listRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
+	refusals, err := o.Refusals(ctx)
+	if err != nil {
+		return nil, err
+	}
+	keys, _ := o.Keys(ctx) // a failing database costs only the names
+
+	list := make([]refusalJSON, len(refusals))
+	for i, r := range refusals {
+		list[i] = newRefusalJSON(r, keys)
+	}
+	return list, nil
+}
+
+// Run lists or follows the refusals.
+func (c refusalsCommand) Run(ctx context.Context, out io.Writer) error {
+	if c.Follow {
+		err := terminal.PrintUntilClosed(ctx, out, true, func(ctx context.Context) error { return c.follow(ctx, out) })
+		if ctx.Err() != nil {
+			return nil
+		}
+		return err
+	}
+
+	var list []refusalJSON
+	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) (err error) {
+		list, err = listRefusals(ctx, o)
+		return err
+	})
+	switch {
+	case err != nil:
+		return err
+	case c.JSON:
+		return terminal.PrintJSON(out, list)
+	case len(list) == 0:
+		_, err := fmt.Fprintln(out, "No refusals.")
+		return err
+	}
+
+	for _, r := range list {
+		if err := c.print(out, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c refusalsCommand) print(out io.Writer, r refusalJSON) error {
+	if c.JSON {
+		return terminal.PrintJSONLine(out, r)
+	}
+	_, err := fmt.Fprintln(out, r)
+	return err
+}
+
+// follow prints the refusals of a running relay until ctx is done. It waits for a relay that restarts or is out of reach.
+func (c refusalsCommand) follow(ctx context.Context, out io.Writer) error {
+	folder, err := c.Path()
+	if err != nil {
+		return err
+	}
+	client := remote.Track(folder, remote.NotRunning(folder, c.NoRelayHint(remote.StartHint)))
+	defer client.Close()
+	owner, _ := admin.Adapt(client)
+
+	list, err := listRefusals(ctx, owner)
+	if err != nil {
+		return err
+	}
+
+	var printed []refusalJSON
+	for {
+		for _, r := range slices.Backward(list) {
+			if slices.ContainsFunc(printed, r.isSame) {
+				continue
+			}
+			if err := c.print(out, r); err != nil {
+				return err
+			}
+		}
+
+		printed = list
+		list, err = awaitRefusals(ctx, owner)
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// isSame reports whether both rows end with the same occurrence.
+func (r refusalJSON) isSame(other refusalJSON) bool {
+	sameRequest := r.Address == other.Address && r.Path == other.Path && r.Code == other.Code
+	return sameRequest && r.Times == other.Times && r.Last.Equal(other.Last)
+}
+
+// awaitRefusals pauses, and then returns the list as soon as the relay answers.
+func awaitRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
+	for failures := 0; ; failures++ {
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(followInterval):
+		}
+
+		list, err := listRefusals(ctx, o)
+		refused, ok := errors.AsType[*consolehttp.Refusal](err)
+		denied := ok && (refused.Status == http.StatusUnauthorized || refused.Status == http.StatusForbidden)
+		switch {
+		case err == nil && failures > 0:
+			fmt.Fprintln(os.Stderr, "hearth: the relay is back")
+			return list, nil
+		case err == nil, denied, ctx.Err() != nil:
+			return list, err
+		case failures == 0:
+			fmt.Fprintln(os.Stderr, "hearth: waiting for the relay:", terminal.Printable(err.Error()))
+		}
+	}
+}
