@@ -81,12 +81,16 @@ func GenerateCA(host string) ([]byte, error) {
 
 // caTemplate describes a CA certificate that is constrained to host and allows maxPathLen
 // intermediates below it.
+//
+// The constraints are not critical, although RFC 5280 requires that: Mbed TLS does not implement
+// them, and cannot parse a certificate with an unknown critical extension. A client that implements
+// them enforces them either way.
 func caTemplate(name, host string, maxPathLen int) *x509.Certificate {
 	return &x509.Certificate{
 		Subject:   pkix.Name{CommonName: name},
 		NotBefore: caNotBefore, NotAfter: caNotAfter,
 		IsCA: true, MaxPathLen: maxPathLen, MaxPathLenZero: maxPathLen == 0, KeyUsage: x509.KeyUsageCertSign,
-		PermittedDNSDomainsCritical: true, PermittedDNSDomains: []string{host}, ExcludedIPRanges: allAddresses,
+		PermittedDNSDomains: []string{host}, ExcludedIPRanges: allAddresses,
 	}
 }
 

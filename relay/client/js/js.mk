@@ -33,7 +33,7 @@ test-node: ## Test the JavaScript client in Node, and with the Go client
 	$(GO_TEST) $(ISOLATE) -count 1 -run 'JavaScript|GoContinues' $(INTEROP_PACKAGE) -args -hearth "$$HEARTH_BIN" -js '$(CURDIR)/$(JS)'
 
 test-browser: ## Test the JavaScript client and the page for phones in Chromium
-	@scripts/apt-install.sh chromium
+	@scripts/apt-install.sh chromium libnss3-tools openssl
 	scripts/isolate.sh --network npm --prefix $(JS) run test:browser
 
 build-js: $(JS_MODULES)
