@@ -47,7 +47,9 @@ func TestPairAndFollowOverTLS(t *testing.T) {
 	code, _ := pairing.ParseCode(p.Code)
 	addr := strings.TrimPrefix(srv.URL, "http://")
 	grant, err := pairing.Pair(ctx, addr, code, pairing.Request{Name: "laptop"})
-	if want := (pairing.Grant{Key: grant.Key, Name: "laptop", Space: "default", Access: "read", RelayID: srv.ID(), RelayName: "Test"}); grant != want {
+	info, _ := srv.Sharing().ShareInfo(ctx)
+	want := pairing.Grant{Key: grant.Key, Name: "laptop", Space: "default", Access: "read", RelayID: srv.ID(), RelayName: "Test", CA: info.CA}
+	if grant != want {
 		t.Fatalf("grant %+v, %v", grant, err)
 	}
 	if p, _ = srv.Sharing().Pairing(ctx, p.ID); p.State != console.PairingDone || p.Device != "laptop" {
@@ -58,9 +60,8 @@ func TestPairAndFollowOverTLS(t *testing.T) {
 		t.Errorf("second use: %v", err)
 	}
 
-	info, _ := srv.Sharing().ShareInfo(ctx)
 	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM([]byte(info.CA))
+	roots.AppendCertsFromPEM([]byte(grant.CA))
 	client, _ := tlsClient(t, srv, &tls.Config{RootCAs: roots})
 	srv.Publish(t, "home", "door.opened")
 	ws, _, err := websocket.Dial(ctx, "wss://"+srv.ServerName()+"/reflex/v1/streams/home/live", &websocket.DialOptions{

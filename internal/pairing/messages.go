@@ -30,6 +30,10 @@ type Grant struct {
 	// AdminKey is a link's administrator key, which has the owner's rights while the device is an
 	// administrator. Older relays send none.
 	AdminKey string `json:"admin_key,omitempty"`
+
+	// CA is the certificate of the relay's local CA as PEM, for clients that cannot pin the identity.
+	// It is empty if the relay is older, cannot read its CA, or would exceed [MaxMessageBytes].
+	CA string `json:"ca,omitempty"`
 }
 
 // ShortRequest asks for the long code. It is the first message of CPace.

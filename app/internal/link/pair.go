@@ -43,6 +43,8 @@ func Pair(ctx context.Context, folder, code, address string, own locate.OwnRelay
 	if err != nil {
 		return Credentials{}, withPairingHint(runtime.GOOS, err)
 	}
+
+	c.CA = "" // a link pins the identity, and a saved CA would outlast its replacement
 	if manual, err := locate.ParseAddress(address); err == nil && manual == c.Address {
 		c.Manual = manual
 	}

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"crypto/tls"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,6 +17,7 @@ import (
 
 	"hearth/internal/certs"
 	"hearth/internal/clock"
+	"hearth/internal/pairing"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
@@ -98,6 +100,23 @@ func (c *Certificates) CA() (_ *certs.CA, err error) {
 	return c.ca, nil
 }
 
+// withCA adds the CA to a grant if it can. The code is already spent, so the device must get its key
+// even if the CA is unreadable, or too large for the limit that clients read.
+func (c *Certificates) withCA(grant pairing.Grant) pairing.Grant {
+	ca, err := c.CA()
+	if err != nil {
+		c.log.Warn("a device has paired without the CA", "error", err)
+		return grant
+	}
+
+	grant.CA = ca.PEM()
+	encoded, _ := json.Marshal(grant) // strings always encode
+	if len(encoded) >= pairing.MaxMessageBytes {
+		grant.CA = ""
+	}
+	return grant
+}
+
 func (c *Certificates) loadCA() (*certs.CA, error) {
 	text, err := durable.ReadFile(c.caPath)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -108,7 +127,7 @@ func (c *Certificates) loadCA() (*certs.CA, error) {
 	}
 	ca, err := certs.ParseCA(text)
 	if err != nil {
-		return nil, fmt.Errorf("%w; restore the file, or move it away and install the new CA on your devices", err)
+		return nil, fmt.Errorf(`%w; restore the file, or run "hearth ca --replace" and install the new CA on your devices`, err)
 	}
 	if ca.Host() == c.host {
 		return ca, nil

@@ -75,10 +75,11 @@ func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	respond(w, pairing.Grant{
+	grant := pairing.Grant{
 		Key: key.Secret, Name: key.Name, Space: key.Space, Access: string(key.Access),
 		RelayID: s.options.RelayID, RelayName: *s.relayName.Load(), AdminKey: key.AdminSecret,
-	})
+	}
+	respond(w, s.options.Certificates.withCA(grant))
 	return nil
 }
 

@@ -33,6 +33,7 @@ func newFixture(t *testing.T) *fixture {
 	f := new(fixture)
 	f.Service = New(Options{
 		RelayID: strings.Repeat("ab", 32), Enabled: func() bool { return !f.disabled }, Changed: func() {},
+		Certificates: &Certificates{ca: sampleCA},
 		AddKey: func(context.Context, keyring.Device) (keyring.Paired, error) {
 			f.keys++
 			return keyring.Paired{}, f.storeErr
