@@ -36,6 +36,9 @@ func TestAdministratorCommands(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if saved.CA != "" {
+		t.Error("the link has saved a CA that it never uses")
+	}
 
 	files, photos, backups := t.TempDir(), t.TempDir(), t.TempDir()
 	rule := write(filepath.Join(files, "rule.json"), `{"name":"bell","streams":["door"],"when":{"filter":{"kind":"on","types":["ring"]}},"then":{"action":"worker"}}`)
@@ -46,6 +49,7 @@ func TestAdministratorCommands(t *testing.T) {
 		{0, " admin ", "keys list"},
 		{0, `"code"`, "pair --json"},
 		{0, "BEGIN CERTIFICATE", "ca"},
+		{1, "run this command on the relay's computer", "ca --replace --yes"},
 		{0, nas.Folder, "status"},
 		{0, `"relay": {`, "status --json"},
 		{0, "efema_", "link --print-key"},

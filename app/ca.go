@@ -14,23 +14,40 @@ import (
 
 type caCommand struct {
 	config.FolderFlag
+	Replace bool `help:"Replace the CA with a new CA, which your devices must then install."`
+	Yes     bool `help:"With --replace, do not ask for confirmation."`
 }
 
 // Help returns the detailed help text.
 func (caCommand) Help() string {
 	return `Browsers and other apps need this certificate to trust the relay over HTTPS; "hearth link" does not. The CA is valid only for the relay's own .local name. Its private key is never printed.
 
+Use --replace if the private key has leaked, or if a device with Mbed TLS cannot load the CA. It works only on the relay's computer, while the relay is running or stopped. It says which clients are affected, asks for confirmation, and keeps the old CA in the data folder.
+
 Examples:
 
-  hearth ca > hearth-ca.crt`
+  hearth ca > hearth-ca.crt
+  hearth ca --replace`
 }
 
-// Run prints the CA certificate of a running or stopped relay.
+// Validate checks the combination of flags.
+func (c caCommand) Validate() error {
+	if c.Yes && !c.Replace {
+		return errors.New("--yes needs --replace")
+	}
+	return nil
+}
+
+// Run prints or replaces the CA certificate of a running or stopped relay.
 func (c caCommand) Run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
+	if c.Replace {
+		return c.replace(ctx, out, folder)
+	}
+
 	text, err := c.readCA(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
 		return terminal.WithHint(err, c.NoRelayHint(`start a relay with "hearth serve --share", or choose another data folder with --data`))

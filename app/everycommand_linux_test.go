@@ -48,6 +48,7 @@ var trials = []trial{
 	{effect: changes, line: "status --accept-identity"},
 	{effect: refused, line: "pair --json"}, // no copy is shared
 	{effect: changes, line: "ca"},
+	{effect: changes, line: "ca --replace --yes"},
 	{effect: reads, line: "link --listen 127.0.0.1:0"},
 	{effect: reads, line: "link --print-key"},
 	{effect: reads, line: "keys list"},

@@ -13,7 +13,7 @@ func (r *Relay) newConsole() *consoleservice.Service {
 	return consoleservice.New(consoleservice.Relay{
 		ID: r.ID(), Name: r.options.Name, Version: r.options.Version, Dir: r.dir, Started: r.started, Context: r.ctx,
 		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor, Blobs: r.blobs,
-		Offsite: r.offsite, Live: r.liveBlobs, Fetches: r.fetches, QuotaSpaces: slices.Sorted(maps.Keys(r.options.Quotas)),
+		Offsite: r.offsite, Live: r.liveBlobs, Fetches: r.fetches, CA: r.certificates, QuotaSpaces: slices.Sorted(maps.Keys(r.options.Quotas)),
 		Editor:   consoleservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
 		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Delivered: r.automation.retryChannels},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},

@@ -82,6 +82,14 @@ func (e stoppedEditor) EraseStream(ctx context.Context, stream console.StreamRef
 	return transfer.Erase(ctx, e.dir, e.Store, store.Ref(stream))
 }
 
+func (e stoppedEditor) ReplaceCA(ctx context.Context) (admin.ReplacedCA, error) {
+	certificates, err := openCertificates(e.dir, "", "")
+	if err != nil {
+		return admin.ReplacedCA{}, err
+	}
+	return certificates.ReplaceCA(ctx)
+}
+
 func (e stoppedEditor) ServerName(tlsCert, tlsKey string) (string, error) {
 	certificates, err := openCertificates(e.dir, tlsCert, tlsKey)
 	if err != nil {

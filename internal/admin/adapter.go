@@ -41,6 +41,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		Scanner:        part[Scanner](c, client, new(bool)),
 		Backlogs:       part[Backlogs](c, client, new(bool)),
 		Blobs:          part[Blobs](c, client, new(bool)),
+		CAReplacer:     part[CAReplacer](c, client, new(bool)),
 		FetchLister:    part[FetchLister](c, client, new(bool)),
 		Repairer:       part[Repairer](c, client, new(bool)),
 		Protector:      part[Protector](c, client, new(bool)),
@@ -76,6 +77,7 @@ type adapter struct {
 	Scanner
 	Backlogs
 	Blobs
+	CAReplacer
 	FetchLister
 	Repairer
 	Protector

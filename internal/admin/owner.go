@@ -36,6 +36,7 @@ type Service interface {
 	Inbox
 	Backlogs
 	Blobs
+	CAReplacer
 	Repairer
 
 	console.ActionTester
@@ -103,6 +104,7 @@ type Reader interface {
 type StoppedEditor interface {
 	Editor
 	Inbox
+	CAReplacer
 	Repairer
 
 	// Verify is like that of a running relay: it records which blobs are lost.

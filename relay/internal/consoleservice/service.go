@@ -52,6 +52,7 @@ type Relay struct {
 	Syncs    *SyncMonitor
 	Editor   Editor
 	Sharing  console.Sharing
+	CA       admin.CAReplacer
 	Inbox    admin.Inbox
 	Tester   ActionTester
 
@@ -76,6 +77,7 @@ type Service struct {
 	StoreView
 	Editor
 	ActionTester
+	admin.CAReplacer
 	admin.Inbox
 	console.Sharing
 	relay     Relay
@@ -101,6 +103,7 @@ func New(r Relay) *Service {
 		ActionTester: r.Tester,
 		Inbox:        r.Inbox,
 		Sharing:      r.Sharing,
+		CAReplacer:   r.CA,
 		relay:        r,
 		uptime:       &r.Syncs.uptime,
 		reported:     loadReports(r.Dir),

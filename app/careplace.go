@@ -1,0 +1,77 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/relay/console"
+)
+
+const replaceCAEffects = `Browsers, phones, scripts, sensors and webhook senders that trust the old CA cannot connect until you install the new CA on them.
+Linked computers, paired Go apps, the folder page for phones and clients of your own certificate are not affected.
+Make a new backup afterwards, because restoring an older encrypted backup brings the old CA back.
+`
+
+// replace replaces the CA of a running or stopped relay, after a confirmation.
+func (c caCommand) replace(ctx context.Context, out io.Writer, folder string) error {
+	if err := c.checkReplaceable(ctx, folder); err != nil {
+		return err
+	}
+
+	fmt.Fprint(os.Stderr, replaceCAEffects)
+	if err := c.confirm(ctx); err != nil {
+		return err
+	}
+
+	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return replaceCA(ctx, out, o) })
+}
+
+// replaceCA replaces a relay's CA and prints the next steps.
+func replaceCA(ctx context.Context, out io.Writer, relay admin.CAReplacer) error {
+	replaced, err := relay.ReplaceCA(ctx)
+	if errors.Is(err, console.ErrNotFound) {
+		return terminal.WithHint(errors.New("the running relay is too old to replace its CA"), "restart the relay with this version of Hearth, and try again")
+	}
+	if err != nil {
+		return err
+	}
+
+	if replaced.OldFile != "" {
+		fmt.Fprintf(out, "The old CA and its private key are in %s.\n", terminal.Printable(replaced.OldFile))
+	}
+	_, err = fmt.Fprintln(out, `The relay has a new CA. Install the output of "hearth ca" on your devices, and run "hearth backup".`)
+	return err
+}
+
+// checkReplaceable fails if folder has no relay data, or belongs to a linked computer.
+func (c caCommand) checkReplaceable(ctx context.Context, folder string) error {
+	linked := remote.FindLink(ctx, folder)
+	if linked != nil {
+		return linked
+	}
+
+	// The relay stays free to start while the user reads the question.
+	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(admin.Owner) error { return nil })
+}
+
+func (c caCommand) confirm(ctx context.Context) error {
+	if c.Yes {
+		return nil
+	}
+
+	yes, err := terminal.Confirm(ctx, "Replace the CA?")
+	if errors.Is(err, terminal.ErrNoTerminal) {
+		return terminal.WithHint(fmt.Errorf("the CA was not replaced: %w", err), "pass --yes to replace it without confirmation")
+	}
+	if err == nil && !yes {
+		return errors.New("the CA was not replaced")
+	}
+	return err
+}

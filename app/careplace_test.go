@@ -1,0 +1,27 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"hearth/internal/admin"
+	"hearth/relay/consolehttp"
+)
+
+func TestReplaceCAOfOlderRelay(t *testing.T) {
+	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		consolehttp.Refuse(w, &consolehttp.Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "no such route"})
+	}))
+	defer older.Close()
+	client := consolehttp.NewClient(consolehttp.At(older.URL, ""))
+	defer client.Close()
+
+	owner, _ := admin.Adapt(client)
+	err := replaceCA(t.Context(), io.Discard, owner)
+	if err == nil || !strings.Contains(err.Error(), "too old") {
+		t.Errorf("got %v, want an error about the relay's age", err)
+	}
+}
