@@ -16,12 +16,14 @@ interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
 interop screenshots: export HEARTH_BIN := $(CURDIR)/bin/hearth
 
 # INTEROP is an optional folder of further Rust clients; see scripts/interop.sh.
-interop: build build-js test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, Mosquitto, SeaweedFS, rclone and Joplin; needs root
+interop: build build-js test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, Mosquitto, MicroPython, SeaweedFS, rclone and Joplin; needs root
 	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout 30m
 	$(if $(INTEROP),scripts/interop.sh bin/hearth $(INTEROP))
 	ntfy=$$(scripts/conda-tool.sh ntfy 2.21.0 ntfy HEARTH_NTFY) && \
 		HEARTH_NTFY=$$ntfy $(GO_TEST) -count 1 -run Ntfy ./app/internal/server $(WINDOW)
 	HEARTH_MOSQUITTO_DIR='$(CURDIR)/.cache/servers' $(GO_TEST) -count 1 -run Mosquitto ./app
+	micropython=$$(scripts/conda-tool.sh micropython 1.29 micropython HEARTH_MICROPYTHON) && \
+		HEARTH_MICROPYTHON=$$micropython $(GO_TEST) -count 1 -run MicroPython ./app
 	weed=$$($(FIND_WEED)) && rclone=$$($(FIND_RCLONE)) && \
 		HEARTH_WEED=$$weed HEARTH_RCLONE=$$rclone $(GO_TEST) -count 1 -run SeaweedFS ./app
 	$(MAKE) --no-print-directory interop-phones
