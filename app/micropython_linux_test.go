@@ -77,6 +77,9 @@ func TestMicroPythonSensor(t *testing.T) {
 
 	relay.Run(0, "new CA", "ca", "--replace", "--yes")
 	want(s, "not correctly signed by the trusted CA")
+	apptest.Eventually(t, "a refusal names the cause", func() bool {
+		return strings.Contains(string(relay.Run(0, "", "refusals")), "has an earlier CA")
+	})
 	s.ca = relay.Run(0, "", "ca")
 	want(s, "published event 2")
 }

@@ -92,7 +92,7 @@ func TestTenMistakes(t *testing.T) {
 
 	startShared(nas)
 	local, localPrints := nas.Start("refusals", "--follow", "--json")
-	nas.Run(1, "", "publish", "typo", `{"type":"a"}`, "--key", "wrong")
+	_ = apptest.CommandIn(laptopNet, curl, "--noproxy", "*", linked+"/v1/streams/typo/entries").Run() // the row is the result
 	followerPrints("typo")
 	localPrints(`"stream":"typo"`)
 	_ = local.Process.Signal(syscall.SIGINT) // Wait reports an earlier exit

@@ -37,6 +37,8 @@ const (
 	OtherName      = "the certificate is valid only for"
 	CertificateAge = "not valid at the client's time"
 	Untrusted      = "rejected the certificate"
+	Browser        = "a browser"
+	OldCA          = "the relay's CA is too old for Mbed TLS"
 	OwnCertificate = "from tls_cert"
 	NoCertificate  = "the relay has no certificate"
 	Incompatible   = "offered no supported"

@@ -120,6 +120,9 @@ func ParseCA(text []byte) (*CA, error) {
 // Host returns the name that the CA is constrained to.
 func (ca *CA) Host() string { return ca.issuer.Leaf.PermittedDNSDomains[0] }
 
+// HasCriticalConstraints reports whether the CA is of an earlier release, whose certificates Mbed TLS cannot parse.
+func (ca *CA) HasCriticalConstraints() bool { return ca.issuer.Leaf.PermittedDNSDomainsCritical }
+
 // PEM returns the root certificate, which clients install.
 func (ca *CA) PEM() string { return string(encodePEM(ca.root)) }
 

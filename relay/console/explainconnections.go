@@ -49,6 +49,22 @@ var connectionTemplates = []template{
 		routine: true,
 	},
 	{
+		// Any website can cause this, so it must raise no warning.
+		code:    cause.TLSFailed,
+		when:    saying(cause.Browser),
+		title:   "A browser does not trust the relay's certificate.",
+		cause:   "It does this even after its warning was accepted, and when a website tries to reach the relay.{reason}",
+		hint:    "No action needed unless your page fails. Then use the certificate's name in its URL, and install the relay's CA, which “hearth ca” prints.",
+		routine: true,
+	},
+	{
+		code:  cause.TLSFailed,
+		when:  saying(cause.OldCA),
+		title: "A client rejected the relay's certificate.",
+		cause: "It probably lacks the relay's CA, uses another name, or has Mbed TLS, as an ESP32 does.{reason}",
+		hint:  "Use the relay's .local name, and " + hintCA + ". Only for Mbed TLS, first run “hearth ca --replace”.",
+	},
+	{
 		code:  cause.TLSFailed,
 		when:  saying(cause.CertificateAge),
 		title: "A client finds the relay's certificate expired.",
@@ -60,7 +76,7 @@ var connectionTemplates = []template{
 		when:  saying(cause.OtherName),
 		title: "A client rejected the relay's certificate.",
 		cause: "It probably uses an IP address or another name.{reason}",
-		hint:  "Use the certificate's name in the app's URL, or as its TLS server name. Unless the certificate is your own, also " + hintCA + ".",
+		hint:  "Use the certificate's name in the app's URL, or as its TLS server name. Unless the certificate is your own, the app also needs the CA from “hearth ca”.",
 	},
 	{
 		code:  cause.TLSFailed,

@@ -5,10 +5,14 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"time"
 
 	"hearth/internal/netkit"
 )
+
+// encryptedHello is the TLS extension encrypted_client_hello. Chromium and Firefox send it in every hello, and libraries do not.
+const encryptedHello = 0xfe0d
 
 // OptionalTLS is [netkit.OptionalTLS] with connections that support [SendCoalesced] and [WatchHandshakes].
 func OptionalTLS(l net.Listener, config *tls.Config, timeout time.Duration) net.Listener {
@@ -17,6 +21,7 @@ func OptionalTLS(l net.Listener, config *tls.Config, timeout time.Duration) net.
 		transport := hello.Conn.(*tlsTransport)
 		transport.sentHello = true
 		transport.serverName = hello.ServerName
+		transport.browser = slices.Contains(hello.Extensions, encryptedHello)
 		return nil, nil
 	}
 
@@ -32,6 +37,7 @@ type tlsTransport struct {
 	coalescingConn
 	sentHello   bool
 	serverName  string // from the hello
+	browser     bool
 	sentRequest bool
 }
 
@@ -40,6 +46,7 @@ type Handshake struct {
 	Client     netip.Addr
 	Local      netip.Addr // the address that the client has reached
 	ServerName string     // not validated; empty if the client used an address
+	Browser    bool       // the hello looks like that of Chromium or Firefox
 	Err        error      // nil if the handshake was complete
 }
 
@@ -64,6 +71,7 @@ func WatchHandshakes(unused func(Handshake)) func(net.Conn, http.ConnState) {
 			Client:     addrOf(conn.RemoteAddr()),
 			Local:      addrOf(conn.LocalAddr()),
 			ServerName: transport.serverName,
+			Browser:    transport.browser,
 			Err:        secure.Handshake(), //nolint:noctx // returns the saved result
 		})
 	}

@@ -52,12 +52,19 @@ func (c *Certificates) Diagnose(h httpkit.Handshake) string {
 		return ""
 	case !rejected:
 		return "the client " + cause.Closed + otherName
+	case h.Browser:
+		return cause.Browser + " " + cause.Untrusted + otherName
 	case strings.Contains(alert, "expired"):
 		return "the certificate is " + cause.CertificateAge
 	case c.custom != nil && !strings.EqualFold(h.ServerName, c.host):
 		return "the client " + cause.Untrusted + " " + cause.OwnCertificate + otherName
 	}
-	return "the client " + cause.Untrusted + otherName
+
+	reason := "the client " + cause.Untrusted + otherName
+	if ca, err := c.CA(); err == nil && ca.HasCriticalConstraints() {
+		reason += "; " + cause.OldCA
+	}
+	return reason
 }
 
 // receivedAlert reports whether the client has aborted the handshake with an alert, and returns its text.

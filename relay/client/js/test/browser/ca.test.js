@@ -58,3 +58,15 @@ test("Chromium trusts the relay's CA only for the relay's name", async (t) => {
   assert.equal(own.status(), 200)
   await assert.rejects(page.goto(await serveAs(t, relay, 'router.local')), /ERR_CERT_INVALID/)
 })
+
+test("a browser without the relay's CA causes only routine refusals", async (t) => {
+  const { relay } = await relayWithKey(t, { share: true })
+  const page = await (await startProfile(t, [])).newPage()
+  await assert.rejects(page.goto(`https://127.0.0.1:${new URL(relay.url).port}/health`), /ERR_CERT/)
+
+  let refusals = []
+  while (!refusals.some((r) => r.title.startsWith('A browser')) && refusals.every((r) => r.routine)) {
+    refusals = JSON.parse(await relay.run('refusals', '--json'))
+  }
+  assert.deepEqual(refusals.filter((r) => !r.routine), [])
+})
