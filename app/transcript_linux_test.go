@@ -24,7 +24,7 @@ var (
 	question = regexp.MustCompile(`(?m)(\[y/N\] |type its name: )(.*)\n|^.*[Pp]assphrase:$`)
 
 	// varying matches what differs between runs: dates, times, sizes, durations, IDs and keys.
-	varying = regexp.MustCompile(`\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d)?)?|\d{8}T\d{6}(\.\d+)?Z|` +
+	varying = regexp.MustCompile(`\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d)?)?|since (\d{4}-\d\d-\d\d )?\d\d:\d\d|\d{8}T\d{6}(\.\d+)?Z|` +
 		`\b[\d.]+ [kMGT]?B\b|\b[\d.]+m?s\b|[0-9a-f]{8,}|age1\w+`)
 
 	padding  = regexp.MustCompile(` {2,}`)
