@@ -166,7 +166,7 @@ func (r *repair) showResult(report admin.Report, err error) {
 	switch {
 	case err == nil:
 		done := widgets.PrimaryButton("Close", r.dialog.Close)
-		r.dialog.Show(widgets.Page(widgets.ScrolledUpTo(maxBodyHeight, reportPage(report)), widgets.ButtonRow(done)), done)
+		r.dialog.Show(widgets.Page(widgets.ScrolledUpTo(bodyHeight(r.Window), reportPage(report)), widgets.ButtonRow(done)), done)
 	case errors.Is(err, context.Canceled):
 		r.ask(text("Repair cancelled. Your data is unchanged."), retry)
 	case r.recoveryFile != "":
@@ -186,7 +186,7 @@ func (r *repair) ask(body fyne.CanvasObject, action *widgets.Button, others ...f
 		focus = cancel
 	}
 
-	page := widgets.Page(widgets.ScrolledUpTo(maxBodyHeight-rowHeight, body))
+	page := widgets.Page(widgets.ScrolledUpTo(bodyHeight(r.Window)-rowHeight, body))
 	if len(others) > 0 {
 		page.Add(widgets.HBoxLeft(others...))
 	}

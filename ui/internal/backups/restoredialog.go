@@ -21,8 +21,11 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// maxBodyHeight keeps a page's buttons inside a window of 800×600.
-const maxBodyHeight = 420
+// bodyHeight returns the height at which a page's body scrolls, so that its buttons stay inside w.
+func bodyHeight(w fyne.Window) float32 {
+	const most, frame = 420, 150 // the frame has the title, one line and the buttons
+	return min(most, w.Canvas().Size().Height-frame)
+}
 
 // RestoreDialog finds a backup, previews it and restores it. For a service, it shows the command.
 type RestoreDialog struct {
@@ -292,7 +295,7 @@ func (d *RestoreDialog) showPage(r console.RestoreRequest, body fyne.CanvasObjec
 		focus = cancel
 	}
 
-	d.dialog.Show(widgets.Page(name, widgets.ScrolledUpTo(maxBodyHeight, body), d.buttonRow(cancel, action)), focus)
+	d.dialog.Show(widgets.Page(name, widgets.ScrolledUpTo(bodyHeight(d.window), body), d.buttonRow(cancel, action)), focus)
 }
 
 // buttons returns the last row of a form.

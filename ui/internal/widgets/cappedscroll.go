@@ -19,3 +19,18 @@ func (l cappedLayout) MinSize([]fyne.CanvasObject) fyne.Size {
 }
 
 func (cappedLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
+
+// scrolledIfShort asks for the full height of o, and scrolls o if it gets less. Unlike [Scrolled],
+// it leaves the wheel to the lists in o.
+func scrolledIfShort(o fyne.CanvasObject) fyne.CanvasObject {
+	return NewContainer(fullHeightLayout{content: o}, NewScroll(o))
+}
+
+type fullHeightLayout struct {
+	gutterLayout
+	content fyne.CanvasObject
+}
+
+func (l fullHeightLayout) MinSize([]fyne.CanvasObject) fyne.Size {
+	return l.content.MinSize().AddWidthHeight(0, 1) // a rounding error would show the scroll bar
+}

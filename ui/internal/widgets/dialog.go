@@ -25,6 +25,7 @@ type Dialog struct {
 var openDialogs = map[fyne.CanvasObject]*Dialog{}
 
 // ShowDialog opens a modal dialog of at least the given size. Each button closes it before it acts.
+// The content scrolls if the window is too short for it.
 func ShowDialog(w fyne.Window, title string, size fyne.Size, content fyne.CanvasObject, buttons ...*Button) *Dialog {
 	d := &Dialog{}
 	d.OnEscape = d.Hide
@@ -36,7 +37,7 @@ func ShowDialog(w fyne.Window, title string, size fyne.Size, content fyne.Canvas
 	}
 	foot := NewContainer(TopMargin(12), ButtonRow(row))
 	foot.Hidden = len(buttons) == 0
-	frame := container.NewBorder(Bold(title), foot, nil, nil, NewContainer(TopMargin(style.SmallGap), content))
+	frame := container.NewBorder(Bold(title), foot, nil, nil, NewContainer(TopMargin(style.SmallGap), scrolledIfShort(content)))
 
 	d.popUp = widget.NewModalPopUp(Padded(frame, style.Gap, style.Gap), w.Canvas())
 	d.resize(size)

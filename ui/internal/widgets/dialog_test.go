@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"fyne.io/fyne/v2"
+
 	"hearth/ui/internal/uitest"
 )
 
@@ -20,5 +22,20 @@ func TestLongMessageFitsDialog(t *testing.T) {
 			t.Errorf("%s: the text has a height of %v and needs %v", name, got, want)
 		}
 		CloseTopDialog(w.Canvas())
+	}
+}
+
+func TestTallDialogScrollsToItsButtons(t *testing.T) {
+	w := uitest.NewWindow(t)
+	size := fyne.NewSize(680, 540)
+	w.Resize(size)
+
+	save := NewButton("Save", func() {})
+	d := NewPagedDialog(w, "Title", 440, func() {})
+	d.Open()
+	d.Show(Page(NewParagraph(strings.Repeat("line\n", 60), ""), ButtonRow(save)), nil)
+	ScrollByKey(w.Canvas(), fyne.KeyEnd)
+	if bottom := absoluteY(save) + save.Size().Height; bottom > size.Height {
+		t.Errorf("the button ends at %v, below the window", bottom)
 	}
 }
