@@ -58,10 +58,10 @@ func TestPhonesFitSmallWindow(t *testing.T) {
 	h.ServePhones(dirs...).Added = []admin.Phone{{PhoneRequest: request, Problem: strings.Repeat("a long problem ", 20)}}
 
 	s := openWindow(t, h, Options{})
-	s.Frame.Resize(fyne.NewSize(800, 600))
+	s.Frame.Resize(smallWindow)
 	wantFit := func(what string, o fyne.CanvasObject) {
 		t.Helper()
-		if got := o.MinSize(); got.Width > 800 || got.Height > 600 {
+		if got := o.MinSize(); got.Width > smallWindow.Width || got.Height > smallWindow.Height {
 			t.Errorf("%s needs %v", what, got)
 		}
 	}
@@ -69,7 +69,7 @@ func TestPhonesFitSmallWindow(t *testing.T) {
 
 	s.window.showTitle(devicesTitle)
 	s.Reload()
-	wantFit("Devices", s.window.content)
+	s.fits("Devices")
 
 	s.window.addDialog.Update(console.Overview{Open: true})
 	s.window.addDevice()

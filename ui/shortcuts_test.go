@@ -83,6 +83,16 @@ func TestShortcutsFitSmallWindow(t *testing.T) {
 	}
 }
 
+func TestShortcutsScrollInShortWindow(t *testing.T) {
+	s := newFixture(t)
+	size := fyne.NewSize(smallWindow.Width, 480) // too short for the list
+	s.Frame.Resize(size)
+	s.window.showHelp()
+	if faults := uitest.Overlaps(s.Dialog(), size); len(faults) > 0 {
+		t.Error(faults)
+	}
+}
+
 // The numbers follow the sidebar from the top, in every role.
 func TestNumberKeys(t *testing.T) {
 	for linked, want := range map[bool]string{

@@ -23,12 +23,17 @@ func newShrinkingRow(space float32, labels []*widgets.Label, objects ...fyne.Can
 	return widgets.NewContainer(shrinkingRow{widgets.HBoxLayout{Space: space}, labels}, objects...)
 }
 
+// missingWidth returns how much more than its minimum width a label needs for its whole text.
+func missingWidth(label *widgets.Label) float32 {
+	text := fyne.MeasureText(label.Text, theme.Size(label.SizeName), label.Style)
+	return text.Width + 1 - label.MinSize().Width // one more against rounding
+}
+
 func (r shrinkingRow) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	spare := max(0, size.Width-r.MinSize(objects).Width)
 	extra := make(map[fyne.CanvasObject]float32)
 	for _, label := range r.labels {
-		text := fyne.MeasureText(label.Text, theme.Size(label.SizeName), label.Style)
-		extra[label] = min(spare, text.Width+1-label.MinSize().Width) // one more against rounding
+		extra[label] = min(spare, missingWidth(label))
 		spare -= extra[label]
 	}
 

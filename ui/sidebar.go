@@ -12,10 +12,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const (
-	sidebarWidth = 176
-	quitTitle    = "Quit"
-)
+const quitTitle = "Quit"
 
 // sidebar lists the screens.
 type sidebar struct {
@@ -28,7 +25,7 @@ func newSidebar(screens []shell.Screen, onSelect func(shell.Screen), onQuit func
 	s := &sidebar{items: make(map[string]*sidebarItem)}
 	name := widgets.Bold("Hearth")
 	name.SizeName = theme.SizeNameSubHeadingText
-	top := widgets.VBox(4, widgets.Padded(widgets.HBox(10, newLogo(24), name), 10, 10))
+	top := widgets.VBox(4, widgets.NewContainer(brandLayout{}, newLogo(24), name))
 	foot := widgets.VBox(0)
 
 	for _, screen := range screens {
@@ -46,8 +43,8 @@ func newSidebar(screens []shell.Screen, onSelect func(shell.Screen), onQuit func
 	quit.setSelected(false) // sets the icon
 	foot.Add(quit.Clickable)
 
-	list := widgets.Padded(container.NewBorder(top, foot, nil, nil), style.SmallGap, style.SmallGap)
-	s.content = widgets.NewPanel(style.ColorSurface, style.ColorNone, 0, widgets.FixedWidth(sidebarWidth, list))
+	list := widgets.NewContainer(sidebarMargins{}, container.NewBorder(top, foot, nil, nil))
+	s.content = widgets.NewPanel(style.ColorSurface, style.ColorNone, 0, list)
 	return s
 }
 
@@ -90,10 +87,7 @@ var sidebarIcons = map[string]fyne.ThemeIconName{
 
 func newSidebarItem(title string, tapped func()) *sidebarItem {
 	i := &sidebarItem{icon: widget.NewIcon(nil), title: widgets.NewLabel(title, theme.ColorNameForeground), badge: widgets.NewBadge()}
-	i.Clickable = widgets.NewClickable(widgets.NewContainer(
-		widgets.FixedHeight(34),
-		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 1, i.icon, i.title, i.badge.Panel), style.SmallGap, 0),
-	), tapped)
+	i.Clickable = widgets.NewClickable(widgets.NewContainer(&itemLayout{item: i}, i.icon, i.title, i.badge.Panel), tapped)
 	return i
 }
 
@@ -106,25 +100,4 @@ func (i *sidebarItem) setSelected(selected bool) {
 	i.icon.SetResource(theme.NewColoredResource(theme.Icon(sidebarIcons[i.title.Text]), icon))
 	i.title.Style.Bold, i.title.Color = selected, text
 	i.title.Refresh()
-}
-
-// sidebarLayout arranges the sidebar, a separator and the content without gaps.
-type sidebarLayout struct{}
-
-func (sidebarLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	a, b, c := objects[0].MinSize(), objects[1].MinSize(), objects[2].MinSize()
-	return fyne.NewSize(a.Width+b.Width+c.Width, max(a.Height, c.Height))
-}
-
-func (sidebarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	x := float32(0)
-	for i, o := range objects {
-		width := o.MinSize().Width
-		if i == len(objects)-1 {
-			width = size.Width - x
-		}
-		o.Move(fyne.NewPos(x, 0))
-		o.Resize(fyne.NewSize(width, size.Height))
-		x += width
-	}
 }

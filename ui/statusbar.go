@@ -75,11 +75,12 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	b.showRelay("", "")
 
 	health := widgets.HBox(6, b.dot, b.state, b.issuesLink)
-	relay := newShrinkingRow(12, []*widgets.Label{b.lanAddress, b.name}, b.name, b.lanAddress, b.copyLAN.Button, health)
+	relayLabels := []*widgets.Label{b.lanAddress, b.name}
+	relay := newShrinkingRow(headlineGap, relayLabels, b.name, b.lanAddress, b.copyLAN.Button)
 	access := newShrinkingRow(6, []*widgets.Label{b.address, b.access}, b.access, b.address, b.copy.Button)
 	lines := widgets.VBox(0,
-		widgets.NewContainer(widgets.FixedHeight(26), relay),
-		widgets.NewContainer(widgets.FixedHeight(26), access),
+		widgets.NewContainer(&headlineLayout{labels: relayLabels}, relay, health),
+		widgets.NewContainer(widgets.FixedHeight(statusLineHeight), access),
 	)
 	b.bar = widgets.Padded(widgets.HBoxGrow(12, 0, lines, b.action), style.Gap, 8)
 	b.fixButton = widgets.NewButton("", func() { b.navigate(b.fixLink) })

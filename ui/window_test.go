@@ -36,7 +36,7 @@ func openWindow(t testing.TB, h *screentest.Harness, o Options) *fixture {
 	return &fixture{h, w}
 }
 
-// Every screen fits 800x600, even with long names.
+// Every screen fits the small window, even with long names.
 func TestSmallWindow(t *testing.T) {
 	s := newFixture(t)
 	s.Write("a-name-that-is-as-long-as-a-name-may-be-which-is-64-characters.0", "one")
@@ -48,13 +48,13 @@ func TestSmallWindow(t *testing.T) {
 	urls := slices.Repeat([]string{"https://hearth-0123abcd.local:24510"}, 12)
 	urls = append(urls, "https://[2001:db8:1111:2222:3333:4444:5555:6666]:24510")
 	s.window.statusBar.show(console.Overview{Name: strings.Repeat("W", 63), Open: true, URLs: urls}, make([]shell.Issue, 12))
-	if got := s.window.content.MinSize(); got.Width > 800 {
+	if got := s.window.content.MinSize(); got.Width > smallWindow.Width {
 		t.Errorf("the status bar needs %v", got)
 	}
 	for _, screen := range s.window.screens {
 		s.window.showScreen(screen)
 		s.Reload()
-		if got := s.window.content.MinSize(); got.Width > 800 || got.Height > 600 {
+		if got := s.window.content.MinSize(); got.Width > smallWindow.Width || got.Height > smallWindow.Height {
 			t.Errorf("%s needs %v", screen.Title(), got)
 		}
 	}

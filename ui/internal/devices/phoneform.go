@@ -30,7 +30,7 @@ const (
 	folderListHeight = 120
 
 	// maxFolderLen is the number of characters of a path that fit beside its checkbox.
-	maxFolderLen = 48
+	maxFolderLen = 44
 )
 
 // phoneForm asks what a phone may do.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
@@ -36,7 +35,7 @@ func newSystemEventSettings(onChange func(muted []console.SystemEventKind)) *sys
 	v := &systemEventSettings{
 		checks: make(map[console.SystemEventKind]*widget.Check), onChange: onChange,
 	}
-	kinds := container.NewGridWithColumns(2)
+	kinds := widgets.VBox(0)
 	for _, kind := range systemEventOptions {
 		v.checks[kind.Value] = widgets.NewCheck(kind.Name, func(on bool) { v.onSwitch(kind.Value, on) })
 		kinds.Add(widgets.HBoxLeft(v.checks[kind.Value]))

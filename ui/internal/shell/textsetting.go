@@ -35,6 +35,7 @@ func NewTextSetting(onChange func()) *TextSetting {
 		onChange()
 	})
 	s.fixed.Selectable = true
+	s.fixed.Wrapping = fyne.TextWrapBreak
 	s.fixed.Hide()
 	s.Stack = container.NewStack(s.Entry, widgets.Unindented(s.fixed))
 	return s

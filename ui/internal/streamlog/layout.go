@@ -129,11 +129,16 @@ func (l *toolbarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 }
 
 // shareLine divides a line between the period and the other menus. If the period leaves them too
-// little room, it takes the whole line, and they share the next.
+// little room, it takes the whole line, and they share the next. Menus that are too many for one
+// line stand in pairs.
 func (l *toolbarLayout) shareLine(line, others float32) (periodWidth, otherWidth float32) {
 	share := func(width, count float32) float32 { return (width+style.SmallGap)/count - style.SmallGap }
 
 	equal := share(line, others+1)
+	if equal < minMenuWidth {
+		equal = share(line, 2)
+	}
+
 	periodWidth = l.period.width()
 	if periodWidth <= equal || others == 0 {
 		return equal, equal
