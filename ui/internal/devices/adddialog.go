@@ -102,7 +102,7 @@ func (d *AddDialog) start() {
 		return
 	}
 	d.step = stepCode
-	d.codePage = newCodePage(d.phoneHint(), d.permissions.content, d.obstacles.content, d.renewCode, d.showPairing)
+	d.codePage = newCodePage(d.pathHeadings(), d.permissions.content, d.obstacles.content, d.renewCode, d.showPairing)
 	height := d.window.Canvas().Size().Height - codeFrameHeight
 	d.codeFrame = widgets.Page(widgets.ScrolledUpTo(height, d.codePage.content), widgets.ButtonRow(
 		widgets.NewButton("Test the network", d.testNetwork),
@@ -114,25 +114,26 @@ func (d *AddDialog) start() {
 	d.obstacles.startTest()
 }
 
-// phoneHint leads to the dialog for phones, which need neither sharing nor this code.
-func (d *AddDialog) phoneHint() fyne.CanvasObject {
+// pathHeadings names the two paths. The first leads to the dialog for phones, which need neither
+// sharing nor this code. The second is the rest of the page.
+func (d *AddDialog) pathHeadings() fyne.CanvasObject {
 	add := widgets.NewButton(addPhoneLabel, func() {
 		d.Close()
 		d.env.Navigate(shell.Link{To: shell.ToDevices})
 		d.phone.add()
 	})
-	row := widgets.HBoxGrow(style.SmallGap, 0, paragraph("Is it a phone or a tablet?"), add)
+	row := widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("A phone or a tablet"), add)
 
-	hint := widgets.VBox(style.SmallGap, row, widget.NewSeparator())
-	hint.Hidden = d.phone == nil
-	return hint
+	headings := widgets.VBox(style.SmallGap, row, widget.NewSeparator(), widgets.Bold("A computer"))
+	headings.Hidden = d.phone == nil
+	return headings
 }
 
 func (d *AddDialog) askToShare() {
 	d.setStep(stepShare)
 	failure := widgets.NewMessage(theme.ColorNameError)
 	page := widgets.Page(
-		d.phoneHint(),
+		d.pathHeadings(),
 		paragraph("Other devices can connect once you share this relay on your network. Each device needs its own access key, and its traffic is encrypted. "+
 			shell.NameVisibleNote),
 		failure,
