@@ -72,6 +72,7 @@ func (v *mainWindow) updateFolders() {
 	if v.folders == nil {
 		return
 	}
+	v.chooseFirstScreen()
 	if v.shows(v.folders) {
 		v.folders.Update()
 	}

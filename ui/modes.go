@@ -125,9 +125,10 @@ func (m *modeSwitcher) enter(local console.Console) {
 	switch {
 	case next.linked && m.mode.linked:
 		v.showTitle(m.main.currentScreen().Title())
+		v.chooseUntil = m.main.chooseUntil
 	case next.linked:
 		m.state.Welcomed = true
-		v.showTitle(foldersTitle)
+		v.chooseUntil = v.env.Now().Add(folderListWait)
 	case !m.state.Welcomed && m.connect != nil && m.options.Service == "":
 		v.unused = true // until the first reload
 		v.showWelcome(m.restore, m.openConnect)

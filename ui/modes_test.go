@@ -36,11 +36,15 @@ func (l *fakeLink) DeviceStatus() admin.DeviceStatus { return l.report }
 // newModes returns a switcher without background updates, because Fyne's test driver has no
 // UI thread, and a function that reloads its window.
 func newModes(h *screentest.Harness, l console.Link) (m *modeSwitcher, reload func()) {
+	return newModesWithFolders(h, l, &screentest.FakeFolders{})
+}
+
+func newModesWithFolders(h *screentest.Harness, l console.Link, folders console.Folders) (m *modeSwitcher, reload func()) {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)
 	h.T.Cleanup(runner.Group.Wait)
-	m = newModeSwitcher(fyne.CurrentApp(), h.Frame, runner, screentest.DefaultSettings, Options{Link: l, Folders: &screentest.FakeFolders{}})
+	m = newModeSwitcher(fyne.CurrentApp(), h.Frame, runner, screentest.DefaultSettings, Options{Link: l, Folders: folders})
 	m.enter(l.Console())
 	return m, func() {
 		runner.Group.Wait()
@@ -55,8 +59,8 @@ func TestModeSwitch(t *testing.T) {
 	m, reload := newModes(h, l)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Connected to shelf", "http://127.0.0.1:2451")
-	if got := m.main.currentScreen().Title(); got != foldersTitle {
-		t.Errorf("a linked window starts on %s, want Folders", got)
+	if got := m.main.currentScreen().Title(); got != overviewTitle {
+		t.Errorf("a linked window without folders starts on %s, want Overview", got)
 	}
 
 	l.Local = h.Env.Console
@@ -89,9 +93,9 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 			t.Errorf("got the shortcuts %s, want %s", got, want)
 		}
 	}
-	wantKeys("123RQF1")
-	if n := len(m.main.sidebar.items); n != 3 {
-		t.Errorf("got %d screens, want Overview, Folders and Settings", n)
+	wantKeys("1234RQF1")
+	if n := len(m.main.sidebar.items); n != 4 {
+		t.Errorf("got %d screens, want Overview, Streams, Folders and Settings", n)
 	}
 	m.main.navigate(shell.Link{To: shell.ToDevices})
 	reload()
@@ -126,7 +130,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	l.remote = nil
 	m.followLink()
 	reload()
-	wantKeys("123RQF1")
+	wantKeys("1234RQF1")
 	if got := m.main.currentScreen().Title(); got != overviewTitle {
 		t.Errorf("got %s in place of Devices, want Overview", got)
 	}

@@ -80,3 +80,17 @@ func TestPhonesFitSmallWindow(t *testing.T) {
 	s.TapDialog("Save and show code") // adds an error
 	wantFit("Add phone", dialog())
 }
+
+func TestAddDeviceNamesBothPaths(t *testing.T) {
+	h := screentest.New(t)
+	h.Relay.SetShared(true)
+	h.ServePhones("/Photos")
+	s := openWindow(t, h, Options{})
+
+	s.window.addDevice()
+	uitest.WantText(t, s.Dialog(), "A phone or a tablet Add phone… A computer Other devices can connect")
+
+	s.window.addDialog.Update(console.Overview{Shared: true})
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "A phone or a tablet Add phone… A computer", "An administrator can browse streams and refusals")
+}

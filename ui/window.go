@@ -69,6 +69,7 @@ type mainWindow struct {
 	phones         problem.List
 	folderProblems int
 	rechecked      time.Time // see recheckIfDue
+	chooseUntil    time.Time // see chooseFirstScreen
 
 	desktop     *desktopIntegration // nil until attachDesktop
 	staleThemes staleThemes
@@ -142,6 +143,7 @@ func (v *mainWindow) showScreen(s shell.Screen) {
 		v.folders.CloseHistory()
 	}
 	v.endWelcome()
+	v.chooseUntil = time.Time{}
 
 	v.current.Store(int32(slices.Index(v.screens, s)))
 	v.sidebar.selectItem(s.Title())

@@ -32,6 +32,8 @@ func TestAdministerNAS(t *testing.T) {
 	laptop.open()
 	laptop.connect("Shelf", pairing.Code)
 	laptop.waitForText("Connected to Shelf")
+	laptop.waitForText("Latest refusals") // Overview, because there is no folder to join
+	laptop.press("ctrl+4")
 	laptop.waitForText("No synced folders yet")
 	laptop.click("Add folder")
 	laptop.clickLast("Documents")

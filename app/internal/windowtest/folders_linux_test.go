@@ -35,6 +35,8 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	f.check(json.Unmarshal(home.Run(0, "code", "pair", "--json"), &pairing))
 	guest.connect("Shelf", pairing.Code)
 	guest.waitForTray("Shelf: connected")
+	guest.waitForText("Connected to Shelf")
+	guest.press("ctrl+3") // Folders
 
 	home.click("Folders")
 	home.click("Add folder")

@@ -18,7 +18,7 @@ import (
 )
 
 // adminNote says what an administrator may do.
-const adminNote = "An administrator can manage devices, backups, automations and settings, and delete the earlier versions of files."
+const adminNote = "An administrator can browse streams and refusals, manage devices, backups, automations and settings, and delete the earlier versions of files."
 
 // maxRelayNameLen leaves room for an IPv6 address beside the name.
 const maxRelayNameLen = 24

@@ -263,7 +263,7 @@ func (v *Screen) toggleAdmin(key console.Key) {
 		text := adminNote + " Anyone who uses “" + key.Name + "” can then do so."
 		widgets.Confirm(v.window, "Make this device an administrator?", text, "Make administrator", answer)
 	case v.isOwn(key):
-		text := "“" + key.Name + "” is this computer. It keeps syncing, but can no longer manage the relay." + ownAdvice
+		text := "“" + key.Name + "” is this computer. It keeps syncing, but can no longer browse streams and refusals or manage the relay." + ownAdvice
 		widgets.Confirm(v.window, "Stop being an administrator?", text, "Turn off", answer)
 	default:
 		v.setAdmin(key, false)

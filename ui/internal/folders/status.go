@@ -98,6 +98,11 @@ func joinable(source console.Folders) []admin.RelayFolder {
 	return nil
 }
 
+// Any reports whether this computer has a folder, or can join one.
+func Any(source console.Folders) bool {
+	return len(source.List()) > 0 || len(joinable(source)) > 0
+}
+
 func describeUnjoined(f admin.RelayFolder) string {
 	if f.Dir != "" {
 		return "Managed by hearth sync"

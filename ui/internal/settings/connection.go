@@ -16,7 +16,8 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const administratorAdvice = "To manage devices, backups and automations here, turn on Administrator for this computer under Devices on the relay. " +
+const administratorAdvice = "To browse streams and refusals, and to manage devices, backups and automations here, " +
+	"turn on Administrator for this computer under Devices on the relay. " +
 	"If the relay has no window, run “hearth pair --admin” on it, and pair again."
 
 // connectionPage is the Connection tab of a linked computer. It sends no request to the relay.
