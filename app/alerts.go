@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/escape"
+	"hearth/internal/problem"
 	"hearth/relay/console"
 )
 
@@ -28,7 +29,7 @@ type alertsCommand struct {
 
 // Help returns the detailed help text.
 func (alertsCommand) Help() string {
-	return `Rules raise alerts with the notify action. The list is the same as on Overview, newest first. The relay may be running or stopped. A running relay also warns, on standard error, about alerts that have not reached a channel.
+	return `Rules raise alerts with the notify action. The list is the same as on Overview, newest first. The relay may be running or stopped. A running relay also warns, on standard error, about alerts that have not reached a channel, and about quotas that are nearly used up.
 
 Examples:
 
@@ -71,7 +72,7 @@ type alertsListCommand struct {
 	JSON bool `help:"Print JSON."`
 }
 
-// Run lists the alerts, and then the warnings about their delivery.
+// Run lists the alerts, and then the warnings about their delivery and about quotas.
 func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 	var alerts []console.Alert
 	err := server.WithOwner(ctx, c.FolderFlag, server.Maintain, func(o admin.Owner) (err error) {
@@ -88,7 +89,8 @@ func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
 		overview, err := o.Overview(ctx)
 		for _, w := range overview.Warnings {
-			if w.Code == console.WarningAlertsWaiting || w.Code == console.WarningAlertsUndelivered {
+			switch w.Code {
+			case console.WarningAlertsWaiting, console.WarningAlertsUndelivered, problem.QuotaFull, problem.QuotaLow:
 				terminal.PrintWarning(os.Stderr, w.Title+" "+w.Advice)
 			}
 		}

@@ -106,3 +106,18 @@ func TestTenMistakes(t *testing.T) {
 	}
 	laptop.Run(1, "hearth keys admin", "refusals")
 }
+
+func TestFullQuotaIsReported(t *testing.T) {
+	t.Parallel()
+	home, _ := apptest.NewNamespaces(t)
+	nas := apptest.NewComputer(t, headlessBinary(t), home)
+	if err := os.WriteFile(filepath.Join(nas.Folder, "settings.json"), []byte(`{"quotas": {"notes": "1 kB"}}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	startShared(nas)
+
+	nas.Run(1, "quota_exceeded", "append", "s", strings.Repeat("0", 1001), "--space", "notes")
+	nas.Run(1, "quota_full", "status", "--check")
+	nas.Run(0, "“notes” uses 0 B of its quota of 1.0 kB", "alerts")
+	nas.Run(0, "of the space “notes”", "refusals")
+}

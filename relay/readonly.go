@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 
 	"hearth/internal/admin"
@@ -87,7 +88,7 @@ func (r *ReadOnlyRelay) Activity(context.Context) (console.Activity, error) {
 
 // Refusals implements [console.Relay]. It returns the list that the relay has saved.
 func (r *ReadOnlyRelay) Refusals(context.Context) ([]console.Refusal, error) {
-	return telemetry.SavedRefusals(r.dir, nil), nil
+	return telemetry.SavedRefusals(r.dir, slog.Default()), nil
 }
 
 // Changes implements [console.Relay]. The channel never receives a value.

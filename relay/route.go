@@ -60,6 +60,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	r.mcp = reflexmcp.New(reflexmcp.Options{
 		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.observer.ToolCalled, Refuse: r.events.Refuse,
 		Streams: r.store, Bodies: bodies, Pages: reading, Sending: sending,
+		Record: func(req *http.Request, err error) { r.streams.Record(req, err) },
 	})
 	r.authorizeAdmin = func(req *http.Request) error {
 		if v, ok := access.FromContext(req.Context()); ok && v.Owner {

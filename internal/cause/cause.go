@@ -13,6 +13,8 @@ const (
 	Erased         = "was erased, and its name is blocked"
 	NotAdmin       = "is not an administrator"
 	WrongCode      = "the pairing code is wrong"
+	PairingName    = "pairing requires a direct TLS connection with the server name "
+	ReadOnly       = "this key is read-only"
 	Revoked        = "this key was revoked"
 	PageNeedsKey   = `a web page needs an access key: create one with "hearth keys add"`
 	Unreachable    = " is unreachable at "

@@ -3,6 +3,7 @@ package access
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -72,7 +73,11 @@ func (d *Door) Enter(r *http.Request) (Client, error) {
 	// Check credentials even when none are required, so that a client notices a wrong
 	// key.
 	if credentials := r.Header.Values("Authorization"); len(credentials) > 0 {
-		v, err = d.Show(v, bearerToken(credentials))
+		token := bearerToken(credentials)
+		v, err = d.Show(v, token)
+		if token == "" && errors.Is(err, errUnknownKey) {
+			err = errNotBearer
+		}
 	} else {
 		v, err = d.admitKeyless(v, r)
 	}

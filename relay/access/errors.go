@@ -21,10 +21,11 @@ var (
 	ErrRevoked error = &UnauthorizedError{cause.Revoked + ": pair the device again, or ask the relay's owner for a new key"}
 
 	// ErrReadOnly is the refusal of a write with a read-only key.
-	ErrReadOnly error = &ForbiddenError{"this key is read-only: ask the relay's owner for a key with write access"}
+	ErrReadOnly error = &ForbiddenError{cause.ReadOnly + ": ask the relay's owner for a key with write access"}
 
 	errExpired    = &UnauthorizedError{"this key has expired: pair the device again, or ask the relay's owner for a new key"}
 	errUnknownKey = &UnauthorizedError{"unknown key: correct it, or ask the relay's owner for a new key"}
+	errNotBearer  = &UnauthorizedError{`malformed Authorization header: send it once, as "Bearer", a space and the key`}
 	errNoKey      = &UnauthorizedError{"this relay requires a key: pair the device, or ask the relay's owner for a key"}
 	errNotPinned  = &UnauthorizedError{"an administrator's key is valid only through the link on its computer"}
 	errLocalOnly  = &ForbiddenError{"this relay accepts local clients only: its owner can share it with the network"}

@@ -98,6 +98,7 @@ func expand(template string, r Refusal) string {
 		"{position}", formatNumber(r.Position),
 		"{quota}", quota,
 		"{reason}", reason,
+		"{space}", r.Space,
 		"{stream}", stream,
 	).Replace(template)
 }

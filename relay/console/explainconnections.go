@@ -37,7 +37,7 @@ var connectionTemplates = []template{
 		},
 		title:   "A client connected under another name, and sent no request.",
 		cause:   "A network scan does this, and so does an app that checks the certificate's name.{reason}",
-		hint:    "No action needed unless an app fails. Then use the certificate's name in its URL, and " + hintCA + ".",
+		hint:    "No action needed unless an app fails. Then make the app use the certificate's name, and " + hintCA + ".",
 		routine: true,
 	},
 	{
@@ -62,7 +62,7 @@ var connectionTemplates = []template{
 		when:  saying(cause.OldCA),
 		title: "A client rejected the relay's certificate.",
 		cause: "It probably lacks the relay's CA, uses another name, or has Mbed TLS, as an ESP32 does.{reason}",
-		hint:  "Use the relay's .local name, and " + hintCA + ". Only for Mbed TLS, first run “hearth ca --replace”.",
+		hint:  "Make the device use the relay's .local name, and " + hintCA + ". Only for Mbed TLS, first run “hearth ca --replace”.",
 	},
 	{
 		code:  cause.TLSFailed,

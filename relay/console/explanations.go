@@ -213,22 +213,29 @@ var requestTemplates = []template{
 		code:    "forbidden",
 		when:    saying(cause.NotAdmin),
 		title:   "A computer that is no administrator tried to manage the relay.",
-		cause:   "Its window does this until it learns that the permission has ended.",
+		cause:   "It ran a command that needs the permission, or its window had not learned that the permission has ended.",
 		hint:    "No action needed. To allow it, turn on Administrator on the Devices screen, or run “hearth keys admin”.",
 		routine: true,
 	},
 	{
 		code:  "forbidden",
-		when:  func(r Refusal) bool { return r.Key == "" },
+		when:  saying(cause.ReadOnly),
+		title: "A device may only read.",
+		cause: "Its key does not allow it to {action}.",
+		hint:  "To allow this, give the device a key with write access. Otherwise no action is needed.",
+	},
+	{
+		code:  "forbidden",
 		title: "A client was denied access.",
 		cause: "It tried to {action}.{reason}",
 		hint:  "If the client is yours, fix the cause given in the reason. Otherwise no action is needed.",
 	},
 	{
-		code:  "forbidden",
-		title: "A device lacks permission.",
-		cause: "Its key does not allow it to {action}.{reason}",
-		hint:  "To allow this, give the device a key with more permissions. Otherwise no action is needed.",
+		code:  "https_required",
+		when:  saying(cause.PairingName),
+		title: "An app tried to pair through the wrong connection.",
+		cause: "It got no key.{reason}",
+		hint:  "Pair with “hearth link”, or make the app send that server name to the relay's own port.",
 	},
 	{
 		code:  "https_required",
@@ -257,13 +264,20 @@ var requestTemplates = []template{
 		when:  func(r Refusal) bool { return r.Key != "" },
 		title: "A device's key was refused.",
 		cause: "It tried to {action}.{reason}",
-		hint:  "If the device should have access, add it again. Otherwise no action is needed.",
+		hint:  "If the device should have access, give it a new key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+	},
+	{
+		code:  "unauthorized",
+		when:  func(r Refusal) bool { return strings.Contains(r.Path, "hook_") }, // the prefix of a hook's token
+		title: "A sender used a wrong hook URL.",
+		cause: "The path has a hook's token, but does not start with " + HookPrefix + ". Nothing was published.",
+		hint:  "Correct the URL in the sender's settings.",
 	},
 	{
 		code:  "unauthorized",
 		title: "A client without a valid key was refused.",
 		cause: "It tried to {action}.{reason}",
-		hint:  "If the device is yours, give it a key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+		hint:  "If the device is yours, correct its key, or give it a key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
 	},
 	{
 		code:  "wrong_kind",
@@ -288,7 +302,7 @@ var requestTemplates = []template{
 		code:  "rate_limited",
 		title: "A device is sending too many requests.",
 		cause: "It was asked to retry later. Other devices are not affected.",
-		hint:  "No action needed after a short burst. If it continues, check the apps on that device.",
+		hint:  "No action needed after a short burst. If it continues, slow its apps down, or give it a new key with a higher rate.",
 	},
 	{
 		code:    "busy",
@@ -306,7 +320,7 @@ var requestTemplates = []template{
 	{
 		code:  "quota_exceeded",
 		title: "A storage quota is used up.",
-		cause: "A write was refused because it would exceed the space's quota{quota}. Existing data can still be read.",
+		cause: "A write was refused because it would exceed the quota{quota} of the space “{space}”. Existing data can still be read.",
 		hint:  "Raise or remove the space's quota under “quotas” in settings.json, then restart Hearth.",
 	},
 }

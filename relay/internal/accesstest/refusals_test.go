@@ -46,6 +46,7 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 		{"POST " + house + "/events", "{", "", "JSON"},
 		{"DELETE " + notes, "", "method", "GET"},
 		{"POST /hooks/door", "", "hook URL", "mistyped"},
+		{"POST /mcp", "{x", "malformed", "malformed payload"},
 		{"GET /admin/overview", "", "key was refused", "owner token"},
 	} {
 		for range 3 {
@@ -59,6 +60,16 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 		if e.Routine || !strings.Contains(e.Title, test.title) || !strings.Contains(e.What, test.cause) {
 			t.Errorf("%s: got %+v, want %q and %q", test.target, e, test.title, test.cause)
 		}
+	}
+
+	f.want(f.do("", "GET /v1/limits", "", "Authorization", key), 401, "Bearer")
+	if r := f.refusals()[0]; !strings.Contains(console.Explain(r).What, `"Bearer"`) {
+		t.Errorf("a key without its scheme: got %+v", r)
+	}
+	f.SetShared(true)
+	f.do("", "POST /pair", "{}")
+	if r := f.refusals()[0]; !strings.Contains(console.Explain(r).Todo, "server name") {
+		t.Errorf("pairing: got %+v", r)
 	}
 
 	f.readUntil(f.follow(nil, "wrong"), "never sent")
@@ -78,6 +89,7 @@ func TestRefusalsHideTokens(t *testing.T) {
 		"POST /hook/hook_" + token:                                   "/hook/hook_…",
 		"POST /hooks/" + token[:8] + "x" + token[9:]:                 "/hooks/…x…",
 		"POST /hooks/" + token[:7]:                                   "/hooks/0123456",
+		"GET /v1/limits%3Fkey=secret":                                "/v1/limits%3F…",
 		"GET /v1/limit?key=secret":                                   "/v1/limit",
 		"GET /v1/streams/" + token + "/entries":                      "/v1/streams/…/entries",
 		"GET /v1/streams/" + strings.Repeat(token, 9) + "/entries":   "/v1/streams/…/entries",

@@ -89,7 +89,7 @@ func (s *Service) readBody(w http.ResponseWriter, r *http.Request) ([]byte, erro
 	case !s.options.Enabled():
 		return nil, refusal(protocol.Forbidden, errNotShared.Error())
 	case r.TLS == nil || r.TLS.ServerName != certs.IdentityName:
-		return nil, refusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName)
+		return nil, refusal(protocol.HTTPSRequired, cause.PairingName+certs.IdentityName)
 	case r.Method != http.MethodPost:
 		w.Header().Set("Allow", http.MethodPost)
 		return nil, refusal(protocol.MethodNotAllowed, "pairing requires POST")

@@ -24,6 +24,9 @@ const (
 // tokenPattern matches the parts of a token, even of one that is mistyped or lacks its prefix.
 var tokenPattern = lazyregexp.New(`[0-9a-fA-F]{8,}`)
 
+// escapedQuery matches a query that a client has escaped into its path.
+var escapedQuery = lazyregexp.New(`(%3[fF]).+`)
+
 // RefusedEarly records the failure of a client that has sent no request. The code is
 // [cause.TLSFailed] or [cause.PairingUnfinished]. Only the log gets err, which may be nil.
 func (o *Observer) RefusedEarly(from netip.Addr, code, message string, err error) {
@@ -79,7 +82,7 @@ func (o *Observer) withoutTokens(ctx context.Context, r console.Refusal) console
 	r.Stream = strings.Clone(truncateName(r.Stream))
 	r.Message = maskQuotes(r.Message, r)
 	r.Method = shorten(mask(r.Method), maxMethod)
-	r.Path = shorten(mask(r.Path), maxPath)
+	r.Path = shorten(mask(escapedQuery().ReplaceAllString(r.Path, "$1…")), maxPath)
 	return r
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
+	"slices"
 	"time"
 
 	"hearth/internal/appstate"
@@ -21,9 +22,10 @@ const (
 )
 
 // SavedRefusals returns the list that the relay of the data folder dir has saved. An unreadable file
-// must not stop the relay, so it counts as empty. The logger may be nil.
+// must not stop the relay, so it counts as empty.
 func SavedRefusals(dir string, logger *slog.Logger) []console.Refusal {
 	list := appstate.ReadOptional[[]console.Refusal](dir, refusalFileName, logger)
+	list = slices.DeleteFunc(list, func(r console.Refusal) bool { return r.Code == "" })
 	return list[:min(len(list), maxRefusals)]
 }
 

@@ -49,7 +49,7 @@ func TestCorruptRefusalFileIsReplaced(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := openObserver(dir)
-	o.refusals.add(console.Refusal{Message: strings.Repeat("x", 4<<20)})
+	o.refusals.add(console.Refusal{Code: "bad_request", Message: strings.Repeat("x", 4<<20)})
 	o.SaveRefusals()
 	if list := openObserver(dir).Refusals(); len(list) != 1 || len(list[0].Message) != maxMessage+len("…") {
 		t.Errorf("got %d refusals, want one with a shortened message", len(list))

@@ -24,7 +24,7 @@ type Shared interface {
 	Share(r *http.Request) guard.Room
 }
 
-// Options configure a Handler. All fields but Streams are required.
+// Options configure a Handler. All fields but Streams and Record are required.
 type Options struct {
 	Service *reflex.Service
 	Streams StreamLister // without it, list_streams is rejected
@@ -36,6 +36,9 @@ type Options struct {
 
 	// Refuse records and responds to a refused HTTP request.
 	Refuse func(w http.ResponseWriter, r *http.Request, cause error)
+
+	// Record records a malformed request, to which the handler has already responded.
+	Record func(r *http.Request, cause error)
 
 	// Memory budgets for request bodies, for pages being read from the store, and for
 	// data being sent.

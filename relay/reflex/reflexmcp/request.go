@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"sync/atomic"
 
 	"hearth/internal/input"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
+	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 )
 
@@ -90,10 +92,27 @@ func (x *request) serve() error {
 	}
 	x.response = &responseWriter{ResponseWriter: x.w, agent: x.agent, cancel: cancel}
 	transport.ServeHTTP(x.response, r)
+	x.recordMalformed()
 	if !x.response.headerSent.Load() {
 		return v.Grant.Err() // the transport does not answer a cancelled request
 	}
 	return nil
+}
+
+// recordMalformed records a message that the transport has refused. Its other refusals are
+// normal: they tell a client that a session has ended, or that there is no event stream.
+func (x *request) recordMalformed() {
+	record := x.handler.options.Record
+	if record == nil || x.r.Method != http.MethodPost || x.response.errorText == "" {
+		return
+	}
+
+	switch x.response.status {
+	case http.StatusBadRequest:
+		record(x.r, &guard.RefusedError{Code: string(protocol.BadRequest), Message: x.response.errorText})
+	case http.StatusUnsupportedMediaType:
+		record(x.r, &guard.RefusedError{Code: string(protocol.UnsupportedMediaType), Message: x.response.errorText})
+	}
 }
 
 // checkBatch rejects a body with too many messages. It leaves syntax errors to the
@@ -125,6 +144,9 @@ type responseWriter struct {
 	agent      string
 	headerSent atomic.Bool
 	cancel     func() // cancels the request when a write fails
+
+	status    int
+	errorText string // the body, if [http.Error] has written it
 }
 
 func (w *responseWriter) finishHeader() {
@@ -136,12 +158,16 @@ func (w *responseWriter) finishHeader() {
 // WriteHeader implements [http.ResponseWriter].
 func (w *responseWriter) WriteHeader(status int) {
 	w.finishHeader()
+	w.status = status
 	w.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements [http.ResponseWriter].
 func (w *responseWriter) Write(p []byte) (int, error) {
 	w.finishHeader()
+	if w.status >= http.StatusBadRequest && strings.HasPrefix(w.Header().Get("Content-Type"), "text/plain") {
+		w.errorText = strings.TrimSpace(string(p))
+	}
 	if err := guard.Send(w.ResponseWriter, p); err != nil {
 		w.cancel()
 		return 0, err

@@ -150,7 +150,7 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 			return "Details", shell.Link{To: shell.ToStream, Stream: p.Stream}
 		}
 		return "Details", shell.Link{To: shell.ToStreams}
-	case problem.DiskFull, problem.DiskLow:
+	case problem.DiskFull, problem.DiskLow, problem.QuotaFull, problem.QuotaLow:
 		if h.Linked {
 			return "View folders", shell.Link{To: shell.ToSyncedFolders}
 		}
