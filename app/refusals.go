@@ -111,7 +111,7 @@ func listRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
 func (c refusalsCommand) Run(ctx context.Context, out io.Writer) error {
 	if c.Follow {
 		err := terminal.PrintUntilClosed(ctx, out, true, func(ctx context.Context) error { return c.follow(ctx, out) })
-		if ctx.Err() != nil {
+		if errors.Is(err, context.Canceled) { // an interrupt is the normal end
 			return nil
 		}
 		return err

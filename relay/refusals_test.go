@@ -25,7 +25,8 @@ func TestUnfinishedPairingIsRefusal(t *testing.T) {
 			r := httptest.NewRequest(http.MethodPost, "https://"+certs.IdentityName+path, strings.NewReader(string(body)))
 			r.RemoteAddr = from + ":1"
 			w := httptest.NewRecorder()
-			if c.ServeHTTP(w, r); w.Code != http.StatusOK {
+			c.ServeHTTP(w, r)
+			if w.Code != http.StatusOK {
 				c.t.Fatalf("%s: %s", path, w.Body)
 			}
 		}

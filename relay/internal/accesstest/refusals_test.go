@@ -3,6 +3,7 @@ package accesstest
 import (
 	"fmt"
 	"log/slog"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -73,11 +74,11 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 	}
 
 	f.readUntil(f.follow(nil, "wrong"), "never sent")
-	if r := f.refusals()[0]; r.Method != "GET" || r.Path != house+"/live" {
+	if r := f.refusals()[0]; r.Method != http.MethodGet || r.Path != house+"/live" {
 		t.Errorf("socket: got %+v", r)
 	}
 	f.do("", "POST /mcp", strings.Replace(mcpPublish, "house", "_relay", 1), f.session("")...)
-	if r := f.refusals()[0]; r.Method != "POST" || r.Path != "/mcp" {
+	if r := f.refusals()[0]; r.Method != http.MethodPost || r.Path != "/mcp" {
 		t.Errorf("tool: got %+v", r)
 	}
 }
