@@ -68,8 +68,8 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		}
 	}()
 	info, err := client.ShareInfo(ctx)
-	if err != nil {
-		return err
+	if err != nil { // pairing needs no CA
+		terminal.PrintWarning(os.Stderr, err.Error())
 	}
 	if c.JSON {
 		return terminal.PrintJSON(out, struct {
@@ -145,6 +145,10 @@ The code works once and for ten minutes. Waiting for the device...
 
 // connectionAdvice says how to test the connection to a relay with the given welcome page.
 func connectionAdvice(pageURL string) string {
+	if pageURL == "" {
+		return `"hearth status" shows the relay's addresses.`
+	}
+
 	page, err := url.Parse(pageURL)
 	if err != nil || net.ParseIP(page.Hostname()).IsLoopback() {
 		return "The relay has no LAN address. Check its network connection."

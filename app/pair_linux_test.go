@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -77,4 +79,20 @@ func mistype(code string) string {
 		return "3" + code[1:]
 	}
 	return "2" + code[1:]
+}
+
+// A shared relay does not start with a corrupt CA, but an open relay does.
+func TestPairWithCorruptCA(t *testing.T) {
+	t.Parallel()
+	nasNet, laptopNet := apptest.NewNamespaces(t)
+	nas, laptop := apptest.NewComputer(t, headlessBinary(t), nasNet), apptest.NewComputer(t, headlessBinary(t), laptopNet)
+	if err := os.WriteFile(filepath.Join(nas.Folder, "ca-key.pem"), []byte("corrupt"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, relayPrints := nas.Start("serve", "--open")
+	relayPrints("listening on")
+
+	code := jsonField(nas.Run(0, "warning: cannot use the local CA", "pair", "--json"), "code")
+	_, linkPrints := laptop.Start("link", code, "--relay", apptest.HomeAddr)
+	linkPrints("msg=connected")
 }
