@@ -54,7 +54,7 @@ func TestTenMistakes(t *testing.T) {
 	direct := "--cacert " + ca + " " + untrusted
 	mistakes := []struct{ curl, request, cure string }{
 		{asJSON + "-d {} " + linked + "/reflex/v1/streams/house/event", "POST /reflex/v1/streams/house/event", "Correct the URL"},
-		{asJSON + "-d {} " + linked + events, "POST " + events, "correct the data"},
+		{asJSON + "-d {} " + linked + events, "POST " + events, "correct the request"},
 		{"-d {} " + linked + events, "POST " + events, "Content-Type"},
 		{"-X DELETE " + linked + events, "DELETE " + events, "allowed method"},
 		{"http://" + apptest.HomeAddr + ":2451/v1/limits", "GET /v1/limits", "https address"},

@@ -6,7 +6,11 @@ import (
 	"hearth/internal/cause"
 )
 
-const hintCA = "give it the relay's CA, which “hearth ca” prints"
+// Hints shared by several templates.
+const (
+	hintCA     = "give it the relay's CA, which “hearth ca” prints"
+	hintIssuer = "Unless the certificate is your own, that is the CA which “hearth ca” prints."
+)
 
 // connectionTemplates explains the failures that precede a request. The relay can only infer their causes.
 var connectionTemplates = []template{
@@ -37,7 +41,7 @@ var connectionTemplates = []template{
 		},
 		title:   "A client connected under another name, and sent no request.",
 		cause:   "A network scan does this, and so does an app that checks the certificate's name.{reason}",
-		hint:    "No action needed unless an app fails. Then make the app use the certificate's name, and " + hintCA + ".",
+		hint:    "No action needed unless an app fails. Then make the app use the certificate's name, and trust its issuer. " + hintIssuer,
 		routine: true,
 	},
 	{
@@ -45,7 +49,7 @@ var connectionTemplates = []template{
 		when:    saying(cause.Closed),
 		title:   "A client left during the TLS handshake.",
 		cause:   "A network scan or a weak connection does this, and so do some apps that do not trust the certificate.",
-		hint:    "No action needed unless an app fails. Then " + hintCA + ".",
+		hint:    "No action needed unless an app fails. Then make the app trust the certificate's issuer. " + hintIssuer,
 		routine: true,
 	},
 	{
@@ -54,7 +58,7 @@ var connectionTemplates = []template{
 		when:    saying(cause.Browser),
 		title:   "A browser does not trust the relay's certificate.",
 		cause:   "It does this even after its warning was accepted, and when a website tries to reach the relay.{reason}",
-		hint:    "No action needed unless your page fails. Then use the certificate's name in its URL, and install the relay's CA, which “hearth ca” prints.",
+		hint:    "No action needed unless your page fails. Then use the certificate's name in its URL, and make the browser trust its issuer. " + hintIssuer,
 		routine: true,
 	},
 	{
@@ -76,7 +80,7 @@ var connectionTemplates = []template{
 		when:  saying(cause.OtherName),
 		title: "A client rejected the relay's certificate.",
 		cause: "It probably uses an IP address or another name.{reason}",
-		hint:  "Use the certificate's name in the app's URL, or as its TLS server name. Unless the certificate is your own, the app also needs the CA from “hearth ca”.",
+		hint:  "Use the certificate's name in the app's URL, or as its TLS server name. The app must also trust the issuer. " + hintIssuer,
 	},
 	{
 		code:  cause.TLSFailed,

@@ -121,7 +121,7 @@ var requestTemplates = []template{
 		code:  "validation_failed",
 		title: "An app sent invalid data.",
 		cause: "Nothing was stored.{reason}",
-		hint:  "Update the app. If you wrote it, correct the data; the error response has the details.",
+		hint:  "Update the app. If you wrote it, correct the request; the error response has the details.",
 	},
 	{
 		code:  "invalid_state",
