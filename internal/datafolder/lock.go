@@ -24,6 +24,7 @@ const (
 	LinkFile     = "link.json"
 	DatabaseFile = "hearth.db"
 	IdentityFile = "identity.pem"
+	CAFile       = "ca-key.pem"
 )
 
 // ErrInUse reports that another process holds a lock.

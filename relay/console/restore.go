@@ -55,6 +55,9 @@ type RestoreSummary struct {
 	// A backup does not hold the flag --share.
 	NotShared bool `json:"not_shared,omitempty"`
 
+	// ChangedCA reports that the relay has kept its identity, but got another CA from the backup.
+	ChangedCA bool `json:"changed_ca,omitempty"`
+
 	// Affected counts the streams that lose entries, except for system events.
 	Affected int `json:"affected"`
 

@@ -175,6 +175,9 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 	if result.PairAgain {
 		fmt.Fprintln(t, "devices\tmust pair again or install the new CA; only encrypted backups keep the relay's identity")
 	}
+	if summary.ChangedCA {
+		fmt.Fprintln(t, "CA\tis the backup's, which devices may not trust; to keep the replaced CA, copy ca-key.pem back from the old data before you start")
+	}
 	if summary.NotShared {
 		fmt.Fprintln(t, "sharing\tis off in the settings, but the backup has access keys of devices; to admit them, start with: hearth serve --share")
 	}

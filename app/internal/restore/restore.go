@@ -2,6 +2,7 @@
 package restore
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
 	"hearth/internal/appstate"
+	"hearth/internal/datafolder"
 	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/console"
@@ -84,7 +86,15 @@ func Summarize(result relay.Restored, folder string) console.RestoreSummary {
 	saved, err := config.ReadFile(folder)
 	shared := saved.Share != nil && *saved.Share || saved.Open != nil && *saved.Open
 	summary.NotShared = err == nil && !shared && result.ActiveKeys > 0
+	summary.ChangedCA = result.ID == result.OldID && result.Aside != "" && hasOtherCA(folder, result.Aside)
 	return summary
+}
+
+// hasOtherCA reports whether both folders have a CA, and these differ.
+func hasOtherCA(folder, other string) bool {
+	a, errA := os.ReadFile(filepath.Join(folder, datafolder.CAFile))
+	b, errB := os.ReadFile(filepath.Join(other, datafolder.CAFile))
+	return errA == nil && errB == nil && !bytes.Equal(a, b)
 }
 
 // Last returns the summary of the latest restore, or the zero value if none can be read.

@@ -30,7 +30,7 @@ const (
 	SuspectsFile   = "corrupt.json" // what the next start verifies first
 	IdentityFile   = datafolder.IdentityFile
 	AcceptedFile   = "accepted-id.json" // see AcceptedID
-	CAFile         = "ca-key.pem"       // the local CA with its private key; absent until first used
+	CAFile         = datafolder.CAFile  // the local CA with its private key; absent until first used
 
 	// SettingsFile belongs to the program. The relay backs it up, restores it and reads blob_store.
 	SettingsFile = "settings.json"

@@ -41,6 +41,9 @@ func (n *RestoreNote) Load() (show func()) {
 	}
 	s := n.env.Restorer.LastRestore()
 	note := strings.TrimSpace("The backup from " + format.DateTime(s.Made) + " was restored on " + format.DateTime(s.Restored) + ". " + consequences(s))
+	if s.ChangedCA {
+		note += " The relay has the backup's CA again, which your devices may not trust. To undo that, quit Hearth and copy ca-key.pem back from the replaced data."
+	}
 	if s.NotShared {
 		note += " The restored settings admit no devices; if yours cannot connect, turn on “Share on this network”."
 	}
