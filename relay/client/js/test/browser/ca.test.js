@@ -68,5 +68,8 @@ test("a browser without the relay's CA causes only routine refusals", async (t) 
   while (!refusals.some((r) => r.title.startsWith('A browser')) && refusals.every((r) => r.routine)) {
     refusals = JSON.parse(await relay.run('refusals', '--json'))
   }
-  assert.deepEqual(refusals.filter((r) => !r.routine), [])
+  assert.deepEqual(
+    refusals.filter((r) => !r.routine),
+    [],
+  )
 })
