@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"net/netip"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -132,11 +133,13 @@ func TestAllowedOrigin(t *testing.T) {
 	}
 }
 
-// Refusals reach the console with their action, stream and client.
+// Refusals reach the console with their action, stream, client and path.
 func TestRefusalsAreRecorded(t *testing.T) {
 	h := start(t)
 	h.publish(t, "house", `{"type":"a"}`)
 	h.post(t, "house", `{"type":"tick"}`)
+	h.post(t, "house", `{"type":"tick"}`)
+	h.command(t, "house", publishFrame("c2", `{"type":"tick"}`))
 	h.command(t, "house", publishFrame("c1", `{"type":"tick"}`))
 	h.command(t, "house", `{`)
 	h.do(t, http.MethodGet, eventsOf("house"), http.Header{"Origin": {"https://evil.example"}}, nil)
@@ -146,18 +149,19 @@ func TestRefusalsAreRecorded(t *testing.T) {
 	}
 	var got []string
 	for _, r := range list {
-		got = append(got, strings.Join([]string{r.Code, string(r.Action), r.Stream, r.Space, r.Client}, " "))
+		got = append(got, strings.Join([]string{r.Code, string(r.Action), r.Stream, r.Space, r.Client, path.Base(r.Path)}, " "))
 		if r.Code == "forbidden" && r.Times != 2 {
 			t.Errorf("got %+v, want a count of 2", r)
 		}
 	}
 	want := []string{
-		"origin_refused read house  127.0.0.1",
-		"validation_failed write house default 127.0.0.1",
-		"forbidden write house default 127.0.0.1",
+		"origin_refused read house  127.0.0.1 events",
+		"validation_failed write house default 127.0.0.1 commands",
+		"forbidden write house default 127.0.0.1 commands",
+		"forbidden write house default 127.0.0.1 events",
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want the three refusals, newest first", got)
+		t.Errorf("got %q, want the four refusals, newest first", got)
 	}
 	activity, err := h.Console().Activity(t.Context())
 	if err != nil {
@@ -169,7 +173,7 @@ func TestRefusalsAreRecorded(t *testing.T) {
 		m.Entries += minute.Entries
 		m.Refused += minute.Refused
 	}
-	if m.Writes != 1 || m.Entries != 1 || m.Refused != 4 {
-		t.Errorf("got %+v, want 1 write, 1 entry and 4 refusals", m)
+	if m.Writes != 1 || m.Entries != 1 || m.Refused != 6 {
+		t.Errorf("got %+v, want 1 write, 1 entry and 6 refusals", m)
 	}
 }

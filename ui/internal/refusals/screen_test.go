@@ -242,7 +242,7 @@ func TestCausesFromRelay(t *testing.T) {
 	request(console.HookPrefix+"mistyped", "")
 	want("wrong hook URL", 1)
 	request("/v1/limits", "mistyped")
-	want("unknown device", 2)
+	want("without a valid key", 2)
 
 	p, err := s.Env.Console.StartPairing(t.Context(), console.PairingRequest{})
 	if err != nil {
