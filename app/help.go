@@ -12,6 +12,7 @@ import (
 )
 
 const helpIntro = `Usage: hearth <command> [flags]
+
 Hearth is a home relay. Apps, folders and automations sync through its streams.
 
 Start here:
@@ -22,8 +23,7 @@ Start here:
   hearth read demo               read the stream
 `
 
-const helpEnd = `
-Run "hearth help <command>" for its subcommands, flags and examples.
+const helpEnd = `Run "hearth help <command>" for its subcommands, flags and examples.
 `
 
 const noManual = "not installed. Its pages are in the folder docs of Hearth's source."
