@@ -63,11 +63,16 @@ func newRow(r console.Refusal) *row {
 	if s.isKeyless() {
 		s.address = r.Client
 	}
-	return &row{Refusal: r, sender: s, id: idOf(r), routine: console.Explain(r).Routine}
+
+	// These numbers change while an app retries, and never decide whether a refusal is routine.
+	stable := r
+	stable.Position, stable.Head, stable.Used = 0, 0, 0
+	explanation := console.Explain(stable)
+	return &row{Refusal: r, sender: s, id: idOf(stable, explanation), routine: explanation.Routine}
 }
 
-// idOf tells refusals apart by their client, their request and the reason that the owner reads.
-func idOf(r console.Refusal) rowID {
+// idOf identifies a refusal by its client, its request and its explanation.
+func idOf(r console.Refusal, explanation console.Explanation) rowID {
 	// Any website can cause these two codes, with any request.
 	switch protocol.Code(r.Code) {
 	case protocol.OriginRefused:
@@ -76,10 +81,6 @@ func idOf(r console.Refusal) rowID {
 		return rowID{request: console.Refusal{Code: r.Code, Hook: r.Hook, Client: r.Client}}
 	default:
 	}
-
-	// These numbers change while an app retries.
-	r.Position, r.Head, r.Used = 0, 0, 0
-	explanation := console.Explain(r)
 
 	r.Message = ""
 	r.First, r.Last, r.Times = time.Time{}, time.Time{}, 0
