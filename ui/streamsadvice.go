@@ -11,7 +11,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// streamsAdvice stands for Streams on a linked computer that is no administrator, and says how
+// streamsAdvice replaces Streams on a linked computer that is not an administrator, and says how
 // to become one. It sends no request to the relay.
 type streamsAdvice struct {
 	link    console.Link

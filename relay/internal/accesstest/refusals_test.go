@@ -116,7 +116,7 @@ func TestRefusalsHideTokens(t *testing.T) {
 		t.Errorf("the log lacks the request: %s", all)
 	}
 
-	// The name of a stream that exists is no token, and the window links to that stream.
+	// The name of a stream that exists is not a token, and the window links to that stream.
 	f.want(f.do("", "POST /v1/streams/day-20260501/entries", batch("a")), 200, "")
 	f.do("", "POST /reflex/v1/streams/day-20260501/events", `{"type":"a"}`)
 	if r := f.refusals()[0]; r.Stream != "day-20260501" {
