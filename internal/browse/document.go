@@ -7,8 +7,9 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"github.com/fxamacker/cbor/v2"
 	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/internal/cbordiag"
 )
 
 // maxCBOR is the size in bytes of the largest CBOR that is decoded, as in package render.
@@ -40,7 +41,7 @@ func parse(content []byte) document {
 	}
 
 	if len(content) <= maxCBOR {
-		if notation, err := cbor.Diagnose(content); err == nil {
+		if notation, err := cbordiag.Notation(content); err == nil {
 			return document{syntaxCBOR, []byte(notation)}
 		}
 	}

@@ -7,8 +7,7 @@ import (
 	"encoding/json"
 	"unicode/utf8"
 
-	"github.com/fxamacker/cbor/v2"
-
+	"hearth/internal/cbordiag"
 	"hearth/internal/escape"
 )
 
@@ -55,7 +54,7 @@ func Views(data []byte) []View {
 		return []View{{KindJSON, text, cut}}
 	}
 	// The library allows 32 levels and 131,072 elements per level.
-	if notation, err := cbor.Diagnose(data); err == nil {
+	if notation, err := cbordiag.Notation(data); err == nil {
 		text, cut := indent(notation)
 		views = append(views, View{KindCBOR, text, cut})
 	}
