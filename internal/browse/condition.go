@@ -14,17 +14,19 @@ type condition struct {
 	term
 	names, values word
 	operand       decimal
-	numeric       bool    // operand is valid
-	anyDepth      bool    // a whole path does not hide the nested fields of that name
+	numeric       bool // operand is valid
+	date          date
+	isDate        bool    // the term orders by date
+	emptyValue    string  // see term.empty
 	phrase        *phrase // the term itself, or its meaning for an entry without the field
 
 	normalizer normalizer
 	walker     walker
 }
 
-// newCondition prepares a term. A fragment of JSON may have been copied from any depth.
-func newCondition(t term, fragment bool) *condition {
-	c := &condition{term: t, names: newWord(t.name), values: newWord(t.value), anyDepth: t.member && fragment}
+// newCondition prepares a term.
+func newCondition(t term) *condition {
+	c := &condition{term: t, names: newWord(t.name), values: newWord(t.value)}
 	if t.operator == "" {
 		c.phrase = newPhrase(false, t.value)
 		return c
@@ -32,10 +34,17 @@ func newCondition(t term, fragment bool) *condition {
 
 	c.phrase = newPhrase(true, t.typed, t.unspaced)
 	c.operand, c.numeric = t.number()
+	if t.orders() {
+		c.date, c.isDate = parseDate([]byte(t.value))
+	}
+	c.emptyValue = t.empty()
 	c.normalizer = newNormalizer(t.name + t.value)
 	c.walker.indexes = !t.member && strings.Contains(t.name, "[")
 	return c
 }
+
+// comparable reports whether the term's value is a number, or a date after < or >.
+func (c *condition) comparable() bool { return c.numeric || c.isDate }
 
 // holds tests a candidate. Only JSON is also looked up in an event's envelope.
 func (c *condition) holds(e *candidate) bool {
@@ -58,14 +67,35 @@ func (c *condition) holds(e *candidate) bool {
 	case inEnvelope && mayBeElsewhere && c.lookUp(envelope).accepted:
 		return true
 	default:
-		return !result.found && c.phrase.occursIn(e.content)
+		return !result.found && c.phrase.occursIn(e.content) && !c.namesObject(e.content)
 	}
+}
+
+// passingFields returns the indexes of the fields that pass the test, and whether d has the field.
+func (c *condition) passingFields(d document) (indexes []int, found bool) {
+	if c.operator == "" {
+		return nil, false
+	}
+
+	result := c.lookUp(d)
+	i := 0
+	c.walker.walk(d, func(f field) bool {
+		if named, whole := c.isNamed(f); whole || named && !result.whole {
+			if accepted, _ := c.accepts(f); accepted != (c.operator == "!=") {
+				indexes = append(indexes, i)
+			}
+		}
+		i++
+		return true
+	})
+	return indexes, result.found
 }
 
 // lookup is the result of testing the fields of one name.
 type lookup struct {
 	found    bool
 	accepted bool // some value passes the test, which for != is equality
+	whole    bool // only fields whose whole path is the name count
 }
 
 // lookUp tests the field whose whole path is the name, or else all fields whose paths end with it.
@@ -74,6 +104,10 @@ type lookup struct {
 func (c *condition) lookUp(d document) lookup {
 	var all, whole lookup
 	c.walker.walk(d, func(f field) bool {
+		if c.emptyValue != "" && c.containsPath(f) { // a list of objects has no field of its own
+			whole = lookup{found: true, whole: true}
+		}
+
 		named, isWhole := c.isNamed(f)
 		if !named {
 			return true
@@ -82,7 +116,7 @@ func (c *condition) lookUp(d document) lookup {
 		accepted, sameKind := c.accepts(f)
 		all = lookup{found: true, accepted: all.accepted || accepted}
 		if isWhole && (sameKind || f.null) {
-			whole = lookup{found: true, accepted: accepted}
+			whole = lookup{found: true, accepted: accepted, whole: true}
 		}
 		return !whole.accepted
 	})
@@ -119,6 +153,17 @@ func (c *condition) isNamed(f field) (named, whole bool) {
 	return named, whole
 }
 
+// containsPath reports whether a field lies within the object whose whole path is the term's name.
+func (c *condition) containsPath(f field) bool {
+	start := f.path[:min(len(f.path), utf8.UTFMax*(len(c.name)+1))]
+	return c.normalizer.test(start, func(path []byte) bool {
+		return slices.ContainsFunc(c.names, func(name []byte) bool {
+			rest, ok := bytes.CutPrefix(path, name)
+			return ok && bytes.HasPrefix(rest, []byte("."))
+		})
+	})
+}
+
 // mayEndWith rules out most paths by their last byte.
 func (c *condition) mayEndWith(last byte) bool {
 	for _, name := range c.names {
@@ -143,29 +188,37 @@ func (c *condition) namesObject(d document) (found bool) {
 	return found
 }
 
-// accepts tests a field's value. sameKind is false if the term has a number and the field has none.
+// accepts tests a field's value. sameKind is false if the term has a number or date, and the field has none.
 func (c *condition) accepts(f field) (accepted, sameKind bool) {
-	if !c.numeric {
-		isScalar := f.quoted || len(f.value) > 0
-		return isScalar && !c.orders() && c.normalizer.test(f.value, c.values.equals), true
+	switch {
+	case c.isDate:
+		d, ok := parseDate(f.value)
+		return ok && c.allows(d.compare(c.date)), ok
+	case c.numeric:
+		n, ok := parseDecimal(escape.StripColors(f.value))
+		spelled := c.orders() || !f.quoted || ok && c.normalizer.test(f.value, c.values.equals)
+		return ok && spelled && c.allows(n.compare(c.operand)), ok
+	case c.orders():
+		return false, true
+	case f.empty != "":
+		return f.empty == c.emptyValue, true
+	default:
+		return c.normalizer.test(f.value, c.values.equals), true
 	}
+}
 
-	n, ok := parseDecimal(escape.StripColors(f.value))
-	if !ok {
-		return false, false
-	}
-
-	order := n.compare(c.operand)
+// allows reports whether the result of a comparison passes the test, which for != is equality.
+func (c *condition) allows(order int) bool {
 	switch c.operator {
 	case "<":
-		return order < 0, true
+		return order < 0
 	case "<=":
-		return order <= 0, true
+		return order <= 0
 	case ">":
-		return order > 0, true
+		return order > 0
 	case ">=":
-		return order >= 0, true
+		return order >= 0
 	default:
-		return order == 0 && (!f.quoted || c.normalizer.test(f.value, c.values.equals)), true
+		return order == 0
 	}
 }

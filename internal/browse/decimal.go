@@ -3,6 +3,7 @@ package browse
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"strconv"
 )
 
@@ -91,4 +92,31 @@ func (d decimal) compare(other decimal) int {
 		}
 	}
 	return d.sign * cmp.Compare(len(a), len(b))
+}
+
+// append appends the one spelling of d, which has an exponent only if it saves many zeros.
+func (d decimal) append(dst []byte) []byte {
+	const maxZeros = 20
+	if d.sign == 0 {
+		return append(dst, '0')
+	}
+	if d.sign < 0 {
+		dst = append(dst, '-')
+	}
+
+	digits := bytes.ReplaceAll(d.digits, []byte("."), nil)
+	count := int64(len(digits))
+	switch {
+	case d.exponent < -maxZeros || d.exponent > count+maxZeros:
+		return fmt.Appendf(dst, "%se%d", digits, d.exponent-count)
+	case d.exponent <= 0:
+		dst = append(dst, "0."...)
+		dst = append(dst, bytes.Repeat([]byte("0"), int(-d.exponent))...)
+		return append(dst, digits...)
+	case d.exponent < count:
+		return fmt.Appendf(dst, "%s.%s", digits[:d.exponent], digits[d.exponent:])
+	default:
+		dst = append(dst, digits...)
+		return append(dst, bytes.Repeat([]byte("0"), int(d.exponent-count))...)
+	}
 }

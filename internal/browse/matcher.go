@@ -27,9 +27,8 @@ type matcher struct {
 	numbers []numberFilter
 
 	text       *wordMatcher
-	words      *wordMatcher
+	words      []*wordMatcher
 	conditions []*condition
-	copied     *copyMatcher // nil if the search cannot be mistaken
 }
 
 // newMatcher returns nil if both text and search are blank.
@@ -42,19 +41,19 @@ func newMatcher(text, search string) (*matcher, error) {
 	}
 
 	s := parseSearch(search)
-	m := &matcher{text: newWordMatcher(splitWords(text), text), words: newWordMatcher(s.words, search)}
+	m := &matcher{text: newWordMatcher(plainText{text, splitWords(text)}, text)}
 	m.text.normalizer.colors = true // scripts may select lines by their color
 	m.prefilter = newPrefilter(slices.Concat(m.text.words, newWords(s.required())))
 
+	for _, plain := range s.plain {
+		m.words = append(m.words, newWordMatcher(plain, search))
+	}
 	for _, t := range s.terms {
-		c := newCondition(t, s.fragment)
+		c := newCondition(t)
 		m.conditions = append(m.conditions, c)
 		if f, ok := newNumberFilter(c); ok {
 			m.numbers = append(m.numbers, f)
 		}
-	}
-	if len(s.terms) > 0 && len(strings.Fields(search)) > 1 {
-		m.copied = newCopyMatcher(strings.TrimSpace(search), len(s.words) > 0)
 	}
 	return m, nil
 }
@@ -86,53 +85,8 @@ func (m *matcher) match(e *candidate) bool {
 
 	for _, c := range m.conditions {
 		if !c.holds(e) {
-			return m.copied != nil && m.copied.match(e)
+			return false
 		}
 	}
-	return m.words.match(e)
-}
-
-// copyMatcher finds the entry from which a search was copied, if the copy only looks like terms.
-// The row "level info · message set level=debug" contradicts its own entry.
-type copyMatcher struct {
-	signs    string  // the search's quotes and operators
-	fields   string  // the search as whole fields of a row
-	sentence *phrase // the search as a part of one value; nil if it has only terms
-}
-
-func newCopyMatcher(search string, hasWords bool) *copyMatcher {
-	m := &copyMatcher{fields: fieldSeparator + search + fieldSeparator}
-	for _, sign := range `"=<>` {
-		if strings.ContainsRune(search, sign) {
-			m.signs += string(sign)
-		}
-	}
-	if hasWords {
-		m.sentence = newPhrase(true, search)
-	}
-	return m
-}
-
-func (m *copyMatcher) match(e *candidate) bool {
-	if !m.hasSign(e.content) {
-		return false
-	}
-	if m.sentence != nil && m.sentence.occursIn(e.content) {
-		return true
-	}
-
-	row := Record{ID: e.id, Content: e.data}.Row()
-	return strings.Contains(fieldSeparator+row.String()+fieldSeparator, m.fields)
-}
-
-// hasSign reports whether a name or value of d may have one of the signs. That spares most
-// entries the formatting of their row.
-func (m *copyMatcher) hasSign(d document) bool {
-	for _, sign := range []byte(m.signs) {
-		isSyntax := sign == '"' && d.syntax != syntaxText
-		if !isSyntax && bytes.IndexByte(d.source, sign) >= 0 {
-			return true
-		}
-	}
-	return bytes.IndexByte(d.source, '\\') >= 0
+	return !slices.ContainsFunc(m.words, func(w *wordMatcher) bool { return !w.match(e) })
 }

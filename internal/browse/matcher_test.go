@@ -3,7 +3,6 @@ package browse
 import (
 	"encoding/json"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -208,22 +207,10 @@ func TestOnlyIHasCasesOutsideASCII(t *testing.T) {
 	}
 }
 
-func TestHighlights(t *testing.T) {
-	got := Highlights("İÜche attic", `"iüc", che TT`)
-	if want := [][2]int{{0, 7}, {9, 11}}; !reflect.DeepEqual(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
-
-	got = Highlights("a true, b true, c 31, Jul 10 10", `b=true c>3 "jul 10"`)
-	if want := [][2]int{{8, 14}, {16, 17}, {22, 28}}; !reflect.DeepEqual(got, want) {
-		t.Errorf("terms: got %v, want %v", got, want)
-	}
-}
-
 func TestRowKeepsAccentsWithTheirLetters(t *testing.T) {
 	record := entry("x" + strings.Repeat("e\u0301", maxRowLen))
 	row := record.Row().String()
-	if !finds(t, record, row) || len(Highlights(row, "xe\u0301")) != 1 {
+	if !finds(t, record, row) || !strings.HasPrefix(highlighted(record, "xe\u0301"), "<xé>é") {
 		t.Errorf("the row %q does not find its entry, or has no highlight", row)
 	}
 }

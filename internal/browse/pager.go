@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"hearth/internal/admin"
@@ -24,6 +26,8 @@ type pager struct {
 	remaining int // matches
 	actors    actorCache
 	skipped   func(position uint64)
+	userData  bool
+	named     []string // the types and folded words of the query, which can select the relay's own events
 
 	first, last uint64           // the whole range; 0 before the first scan
 	ahead       *readAhead       // nil before the second scan, and unless parallel is set
@@ -42,6 +46,12 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(), KeyEntries: q.keyEntries,
 	}
 
+	if q.UserData {
+		p.userData = true
+		words := strings.ToLower(q.Text + " " + strings.Join(parseSearch(q.Search).required(), " "))
+		p.named = slices.Concat(q.Types, splitWords(words))
+	}
+
 	if err := p.setText(ctx, q.Text, q.Search); err != nil {
 		return nil, err
 	}
@@ -55,7 +65,7 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 // setText decides where the words are matched. Those for an encrypted stream are never sent.
 func (p *pager) setText(ctx context.Context, text, search string) error {
 	m, err := newMatcher(text, search)
-	if err != nil || m == nil {
+	if err != nil || m == nil && !p.userData {
 		return err
 	}
 	if p.reader.Unlocked() {
@@ -212,10 +222,7 @@ func (p *pager) decodePending(ctx context.Context) (Page, error) {
 		page.Last = record.Position
 		size += len(record.Content)
 
-		if p.matcher != nil && record.State == Unreadable && p.skipped != nil {
-			p.skipped(record.Position)
-		}
-		if p.matcher != nil && (record.State != Decrypted || !p.matcher.matchEntry(record.Content)) {
+		if !p.accepts(&record) {
 			continue
 		}
 		if p.preview {
@@ -227,6 +234,25 @@ func (p *pager) decodePending(ctx context.Context) (Page, error) {
 
 	page.Last = p.pending.Last
 	return page, nil
+}
+
+// accepts applies the parts of the query that the scan has not applied.
+func (p *pager) accepts(r *Record) bool {
+	if p.matcher == nil && !p.userData {
+		return true
+	}
+	if r.State == Unreadable && p.reader.Unlocked() && p.skipped != nil {
+		p.skipped(r.Position)
+	}
+
+	switch {
+	case !r.State.readable():
+		return false
+	case p.userData && r.IsRelayEvent() && !slices.Contains(p.named, r.Type):
+		return false
+	default:
+		return p.matcher == nil || p.matcher.matchEntry(r.Content)
+	}
 }
 
 // decode converts a match to a record. It fetches the rest of a large entry if that is needed.

@@ -54,6 +54,13 @@ type Query struct {
 	Preview       bool      // the start of a large entry is enough, as for a row
 	Parallel      bool      // scans may run ahead, on two of the relay's cores
 
+	// UserData omits key entries, and the relay's own events unless Types or Search names their type.
+	// A locked stream then gives [ErrLocked].
+	UserData bool
+
+	// LatestBy names a field, and keeps only the newest match of each of its values. It implies UserData.
+	LatestBy string
+
 	// Skipped, if set, receives the entries that a search passes over because the key does not open them.
 	Skipped func(position uint64)
 
@@ -70,6 +77,10 @@ type Page struct {
 // Pages iterates over the matches among the entries that exist when it starts. It yields at
 // least one page or an error, and stops after an error.
 func (r *Reader) Pages(ctx context.Context, q Query) iter.Seq2[Page, error] {
+	if q.LatestBy != "" {
+		return r.latestPages(ctx, q)
+	}
+
 	return func(yield func(Page, error) bool) {
 		p, err := newPager(ctx, r, q)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/eventtype"
 	"hearth/internal/seal"
 	"hearth/relay/console"
 	"hearth/relay/store"
@@ -65,6 +66,9 @@ func stateOf(data []byte) State {
 }
 
 func (r Record) isEvent() bool { return r.ID != "" }
+
+// IsRelayEvent reports whether the relay has published the record itself, as it does rule_fired.
+func (r Record) IsRelayEvent() bool { return eventtype.IsReserved(r.Type) }
 
 func newRecord(m admin.ScanMatch) Record {
 	return Record{

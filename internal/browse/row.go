@@ -33,8 +33,10 @@ type Row []Span
 
 // Span is a part of a row.
 type Span struct {
-	Text string
-	Dim  bool // a name, a separator, or the description of unreadable content
+	Text        string
+	Dim         bool // a name, a separator, or the description of unreadable content
+	Match       bool // see [Record.Highlighted]
+	StartsField bool // the span is the first of a field, with its separator
 }
 
 func (r Row) String() string {
@@ -46,16 +48,18 @@ func (r Row) String() string {
 }
 
 // Row returns the record's text or fields, or else a description with its size.
-func (r Record) Row() Row {
-	d := r.preview().document()
+func (r Record) Row() Row { return r.row(r.preview().document(), nil) }
+
+// row formats the record's document, and marks the fields with the sorted indexes in passed.
+func (r Record) row(d document, passed []int) Row {
 	if d.syntax == syntaxBinary {
 		return Row{{Text: r.describe(), Dim: true}}
 	}
 
 	if d.syntax != syntaxText {
-		fields := rowFields(d, r.isEvent())
+		fields := rowFields(d, r.isEvent(), passed)
 		if len(fields) > 0 || r.isEvent() {
-			return joinFields(fields)
+			return joinFields(skipToMatch(fields))
 		}
 	}
 
@@ -66,7 +70,7 @@ func (r Record) Row() Row {
 	case text == "":
 		return Row{{Text: "white space", Dim: true}}
 	default:
-		return Row{{Text: text}}
+		return Row{{Text: text, Match: len(passed) > 0}}
 	}
 }
 
@@ -94,14 +98,24 @@ func (r Record) describe() string {
 	return what + ", " + humanize.Bytes(uint64(size))
 }
 
-type rowField struct{ name, value string }
+type rowField struct {
+	name, value string
+	passed      bool
+}
 
-// rowFields lists the first fields that have a value. It omits an event's type, which has its own
-// column. The members of "data", where hooks put the payload, replace a later "body", which repeats them.
-func rowFields(d document, isEvent bool) []rowField {
+func (f rowField) length() int {
+	return utf8.RuneCountInString(fieldSeparator + f.name + " " + f.value)
+}
+
+// rowFields lists the first fields that have a value, at least up to the first index in passed. It omits
+// an event's type, which has its own column. The members of "data", where hooks put the payload, replace
+// a later "body", which repeats them.
+func rowFields(d document, isEvent bool, passed []int) []rowField {
 	var fields []rowField
 	hasData := false
+	index := -1
 	new(walker).walk(d, func(f field) bool {
+		index++
 		if f.null || len(f.value) == 0 {
 			return true
 		}
@@ -115,8 +129,9 @@ func rowFields(d document, isEvent bool) []rowField {
 			hasData = true
 		}
 
-		fields = append(fields, rowField{name, line(f.value, maxValueLen)})
-		return len(fields) < maxRowFields
+		_, isPassed := slices.BinarySearch(passed, index)
+		fields = append(fields, rowField{name: name, value: line(f.value, maxValueLen), passed: isPassed})
+		return len(fields) < maxRowFields || len(passed) > 0 && index < passed[0]
 	})
 
 	if isEvent {
@@ -137,27 +152,53 @@ func (f rowField) rank() int {
 	}
 }
 
+// skipToMatch replaces fields by an ellipsis if the first field that has passed a test would be beyond
+// the row's end. The row keeps its first field, and the fields just before the match.
+func skipToMatch(fields []rowField) []rowField {
+	match := slices.IndexFunc(fields, func(f rowField) bool { return f.passed })
+	if match < 2 || slices.ContainsFunc(joinFields(fields), func(s Span) bool { return s.Match }) {
+		return fields
+	}
+
+	ellipsis := rowField{value: "…"}
+	room := maxRowLen - fields[0].length() - ellipsis.length()
+	kept := match
+	for kept > 2 && fields[kept-1].length() < room {
+		kept--
+		room -= fields[kept].length()
+	}
+	return slices.Replace(fields, 1, kept, ellipsis)
+}
+
 // joinFields formats fields as in "room attic · tags a, b", until the row is full.
 func joinFields(fields []rowField) Row {
 	var row Row
 	length := 0
 	for i, f := range fields {
-		label := strings.TrimLeft(f.name+" ", " ")
-		switch {
-		case i > 0 && f.name == fields[i-1].name:
-			label = ", "
-		case i > 0:
-			label = fieldSeparator + label
-		}
-
 		if length >= maxRowLen {
 			return append(row, Span{Text: " …", Dim: true})
 		}
-		if label != "" {
-			row = append(row, Span{Text: label, Dim: true})
+
+		separator := fieldSeparator
+		label := strings.TrimLeft(f.name+" ", " ")
+		switch {
+		case i == 0:
+			separator = ""
+		case f.name == fields[i-1].name:
+			separator = ", "
+			label = ""
 		}
-		row = append(row, Span{Text: f.value})
-		length += utf8.RuneCountInString(label + f.value)
+
+		spans := Row{{Text: separator + label, Dim: true}, {Text: f.value}}
+		if f.passed {
+			spans = Row{{Text: separator, Dim: true}, {Text: label, Dim: true, Match: true}, {Text: f.value, Match: true}}
+		}
+		spans = slices.DeleteFunc(spans, func(s Span) bool { return s.Text == "" })
+		if len(spans) > 0 {
+			spans[0].StartsField = true
+		}
+		row = append(row, spans...)
+		length += utf8.RuneCountInString(separator + label + f.value)
 	}
 	return row
 }

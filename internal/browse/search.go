@@ -1,17 +1,43 @@
 package browse
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"hearth/internal/lazyregexp"
 )
 
-// search is a parsed [Query.Search]. All of its words and terms must hold.
+// partSeparator separates parts of a search that are parsed by themselves. No argument of a command
+// can contain it, and older relays take it for punctuation.
+const partSeparator = "\x00"
+
+// JoinSearches returns the search whose matches are in all searches.
+func JoinSearches(searches []string) string {
+	isBlank := func(text string) bool { return strings.TrimSpace(text) == "" }
+	return strings.Join(slices.DeleteFunc(slices.Clone(searches), isBlank), partSeparator)
+}
+
+// search is a parsed [Query.Search]. All of its words and terms must hold, each by itself.
 type search struct {
-	words    []string
-	terms    []term
-	fragment bool // it has commas or brackets between its terms, as copied JSON does
+	plain      []plainText
+	terms      []term
+	unfinished string // the first test that lacks its value
+}
+
+// plainText is text without white space that is not a term. Most such texts are one word.
+type plainText struct {
+	typed string
+	words []string
+}
+
+func (s search) words() []string {
+	var words []string
+	for _, text := range s.plain {
+		words = append(words, text.words...)
+	}
+	return words
 }
 
 // term is a phrase, or a test of a field. Its strings keep their escapes.
@@ -21,6 +47,7 @@ type term struct {
 	value    string // without quotes
 	quoted   bool   // the value had quotes
 	member   bool   // it is written as JSON
+	anyDepth bool   // it is a member with a comma or bracket, which may have been copied from any depth
 
 	// typed is the whole test of a field, and unspaced lacks the spaces around the operator.
 	typed, unspaced string
@@ -34,6 +61,15 @@ func (t term) number() (decimal, bool) {
 	return parseDecimal([]byte(t.value))
 }
 
+// empty returns [] or {} if the term's value is an empty list or object, and otherwise "".
+func (t term) empty() string {
+	value := strings.Join(strings.Fields(t.value), "")
+	if t.quoted || value != "[]" && value != "{}" {
+		return ""
+	}
+	return value
+}
+
 func (t term) orders() bool { return strings.ContainsAny(t.operator, "<>") }
 
 // Parts of the grammar. A comma between digits stays in a value, or celsius>21,5 would mean
@@ -43,15 +79,17 @@ const (
 	quotedPattern = `"(?:[^"\\]|\\.)*"`
 	namePattern   = `(?:\[\d+\]|[^"=!<>` + punctuation + `])+`
 	valuePattern  = `(?:\d+(?:,\d+)+|[^"` + punctuation + `])+`
+	closedPattern = `\[[^\]]*\]|\{[^}]*\}|\([^)]*\)`
 	barePattern   = `[^"` + punctuation + `]+`
 	tagsPattern   = `(?:\d+\()*` // of CBOR
 )
 
 var (
 	comparisonSyntax = lazyregexp.New(`^(` + quotedPattern + `|` + namePattern + `)` + spacePattern +
-		`(!=|[=<>]=?)` + spacePattern + `(` + quotedPattern + `|` + valuePattern + `)?`)
+		`(!=|[=<>]=?)` + spacePattern + `(` + quotedPattern + `|` + closedPattern + `|` + valuePattern + `)?`)
 	memberSyntax = lazyregexp.New(`^(` + quotedPattern + `)` + spacePattern + `:` + spacePattern +
-		tagsPattern + `(` + quotedPattern + `|[{\[]_?|` + barePattern + `)?`)
+		tagsPattern + `(` + quotedPattern + `|\[\s*\]|\{\s*\}|[{\[]_?|` + barePattern + `)?`)
+	memberEnd     = lazyregexp.New(`^\)*` + spacePattern + `[,}\]]`)
 	elementSyntax = lazyregexp.New(`^` + tagsPattern + `(` + quotedPattern + `|` + barePattern + `)`)
 	phraseSyntax  = lazyregexp.New(`^` + quotedPattern)
 
@@ -61,7 +99,7 @@ var (
 
 // parser splits a search into terms. Any other text counts as words, so no search is invalid.
 type parser struct {
-	search
+	*search
 	rest  string
 	open  []bracket
 	other []byte // the text between the terms
@@ -69,8 +107,9 @@ type parser struct {
 
 // bracket is an open object or list of a search.
 type bracket struct {
-	path string // empty if it is unknown
-	list bool
+	path  string // empty if it is unknown
+	list  bool
+	start string // the search from the member that has opened a list
 }
 
 // parseSearch returns no terms for a text beyond maxText, which newMatcher refuses.
@@ -79,16 +118,29 @@ func parseSearch(text string) search {
 		return search{}
 	}
 
-	p := parser{rest: text, open: []bracket{{}}}
+	var s search
+	for part := range strings.SplitSeq(text, partSeparator) {
+		s.parsePart(part)
+	}
+	return s
+}
+
+// parsePart adds the words and terms of text. Text that has only punctuation is taken literally.
+func (s *search) parsePart(text string) {
+	before := len(s.plain) + len(s.terms)
+	p := parser{search: s, rest: text, open: []bracket{{}}}
 	for p.rest != "" {
 		p.rest = p.rest[p.next():]
 	}
 
-	p.words = splitAtSeparators(string(p.other))
-	if len(p.words) == 0 && len(p.terms) == 0 {
-		p.words = splitWords(text)
+	for typed := range strings.FieldsSeq(string(p.other)) {
+		if words := splitAtSeparators(typed); len(words) > 0 {
+			s.plain = append(s.plain, plainText{typed, words})
+		}
 	}
-	return p.search
+	if len(s.plain)+len(s.terms) == before {
+		s.plain = append(s.plain, plainText{text, splitWords(text)})
+	}
 }
 
 // next parses the start of the remaining text, and returns its length. The methods for each kind
@@ -103,12 +155,15 @@ func (p *parser) next() int {
 
 	text := otherSyntax().FindString(p.rest)
 	switch {
+	case strings.ContainsAny(text, "{[") && p.top().list:
+		element := p.top()
+		element.list = strings.Contains(text, "[")
+		p.open = append(p.open, element)
 	case strings.ContainsAny(text, "{["):
 		p.open = append(p.open, bracket{})
 	case text == "}" || text == "]":
 		p.open = p.open[:max(1, len(p.open)-1)]
 	}
-	p.fragment = p.fragment || strings.ContainsAny(text, "{}[],")
 	p.other = append(p.other, text...)
 	return len(text)
 }
@@ -127,18 +182,20 @@ func (p *parser) member() int {
 	}
 
 	value := match[2]
-	opens := strings.IndexAny(value, "{[") == 0
-	if opens {
-		p.open = append(p.open, bracket{path: path, list: value[0] == '['})
-		p.fragment = true
-	}
+	bracketed := strings.IndexAny(value, "{[") == 0
+	opens := bracketed && !strings.ContainsAny(value, "}]")
 
 	t := term{value: name, member: true}
 	if value != "" && !opens {
 		t = term{name: path, operator: "=", member: true, typed: match[0], unspaced: match[1] + ":" + value}
 		t.value, t.quoted = cutQuotes(value)
+		t.anyDepth = bracketed || len(p.open) > 1 || memberEnd().MatchString(p.rest[len(match[0]):])
 	}
 	p.terms = append(p.terms, t)
+
+	if opens {
+		p.open = append(p.open, bracket{path: path, list: value[0] == '[', start: p.rest})
+	}
 	return len(match[0])
 }
 
@@ -152,7 +209,10 @@ func (p *parser) element() int {
 		return 0
 	}
 
-	t := term{name: p.top().path, operator: "=", member: true, typed: match[0], unspaced: match[0]}
+	// In a text, the element counts only after the list's name.
+	start := p.top().start
+	typed := start[:len(start)-len(p.rest)+len(match[0])]
+	t := term{name: p.top().path, operator: "=", member: true, anyDepth: true, typed: typed, unspaced: string(compact([]byte(typed)))}
 	t.value, t.quoted = cutQuotes(match[1])
 	p.terms = append(p.terms, t)
 	return len(match[0])
@@ -172,6 +232,10 @@ func (p *parser) comparison() int {
 	isMarkup := operator == "<" && strings.Contains(value, ">")
 	if name == "" || isArrow || isMarkup {
 		return 0
+	}
+
+	if value == "" && len(match[0]) == len(p.rest) {
+		p.unfinished = cmp.Or(p.unfinished, strings.TrimSpace(match[0]))
 	}
 
 	// The value is not typed yet, a row has cut it, or it starts with an escaped quote.
@@ -225,5 +289,5 @@ func (s search) required() []string {
 			texts = append(texts, t.value)
 		}
 	}
-	return append(splitAtSeparators(strings.Join(texts, " ")), s.words...)
+	return append(splitAtSeparators(strings.Join(texts, " ")), s.words()...)
 }

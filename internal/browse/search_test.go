@@ -63,8 +63,24 @@ var searchTests = []struct {
 	},
 	{
 		event(`{"type":"log","level":"info","message":"now set level=debug","ping":"<1ms"}`),
-		[]string{"message now set level=debug · level info", "set level=debug", "ping <1ms", `"level=debug"`, "lev=…"},
-		[]string{"level=debug", "level = debug", "log level=debug"},
+		[]string{`message "now set level=debug" · level info`, `ping "<1ms"`, `"level=debug"`, "lev=…"},
+		[]string{"level=debug", "level = debug", "log level=debug", "set level=debug"},
+	},
+	{entry(`{"level":"info","msg":"set level=error failed"}`), nil, []string{"level=error", "failed level=error", "level=error failed"}},
+	{entry(`{"id":1,"box":{"id":2},"by":"Smith"}`), []string{`"id": 2, Smith`, "\"id\": 2\n }"}, []string{`"id": 2 Smith,`, `"id": 2 Smith`}},
+	{entry(`{"type":"load","y":3,"id":1}`), []string{`"load": [`}, []string{`"load": [3]`, `"load": []`, `"load": [{"id": 1}]`}},
+	{entry(`{"load":[3,[4],{"id":1}],"o":{}}`), []string{`"load": [3, [4], {"id": 1}]`, "load!=[]", `"o": {}`, "o={}"}, []string{`"load": []`, "load=[]", "load=[3]", "o=[]"}},
+	{entry(`{"tags":[],"text":"[]"}`), []string{`"tags": [ ]`, "tags=[]", "text=[]"}, []string{"tags!=[]", `tags="[]"`, "tags={}"}},
+	{entry(`{"tags":[{"text":"a"}],"quoted":{"tags":[]}}`), []string{"tags!=[]", "quoted.tags=[]"}, []string{"tags=[]"}},
+	{entry(`got {"load":[3,4]} user=(none)`), []string{`"load": [3, 4]`, "user=(none)"}, []string{`"load": [5]`, "user!=(none)"}},
+	{entry("\xa1\x67celsius\xfa\x41\xf0\xcc\xcd"), []string{"celsius=30.1", "celsius<=30.1"}, []string{"celsius>30.1"}},
+	{
+		event(`{"type":"t","due":"2026-12-31","at":"2027-01-01T00:30:00.5+01:00","local":"2027-01-01 10:00","n":20270101}`),
+		[]string{
+			"due<2027-01-01", "due>=2026-12-31T23:00", "at>=2027-01-01", "at<=2027-01-01", "at<2026-12-31T23:31Z", "at>2027-01-01T00:30",
+			"at>2027-01-01T00:00+0100", `local>"2027-01-01 09:59:59"`, "local<2027-01-01T10:01-08", "due=2026-12-31",
+		},
+		[]string{"due>2026-12-31", "at>2027-01-01", "at<2027-01-01", "at>2027-01-01T00:00Z", "n>2026-01-01", "due<2027-13-01", "due>2026"},
 	},
 	{entry("\x1b[36mport\x1b[0m=80\x1b[1m80"), []string{"port=8080", "8080", `"t=8"`}, []string{"36m", "port=80"}},
 	{event(`{"type":"t","m":"\u001b[31mre\u001b[0md"}`), []string{"red", "m=red", `"m": "\u001b[31mre\u001b[0md"`}, []string{"31m"}},
@@ -92,11 +108,24 @@ func TestSearch(t *testing.T) {
 }
 
 func TestHints(t *testing.T) {
-	for search, want := range map[string]bool{
-		"celsius>21,5": true, "a battery <= 10%": true, "celsius>21.5, a": false, "celsius>": false, "a=b": false, `"a>b"`: false, "a -> b <c>": false,
+	for search, want := range map[string]string{
+		"celsius>21,5": `"21,5" is not a number`, "a battery <= 10%": `"10%" is not a number`, "due<2027-13-01": "2027-01-31",
+		"room=attic AND celsius>14": "Leave out AND,", "a=1 OR a=2": "OR is searched as a word", "x -attic": "as in room!=attic.",
+		"NOT room=attic": "write room!=attic.", "room:attic": "Instead of room:attic, write room=attic.", "celsius:>30": "write celsius>30.",
+		".room=attic": "write room=attic.", "room='attic'": `write room="attic".`, "room=“bedroom 1” a": `write room="bedroom 1".`,
+		"room=bedroom 1 a>2": `write room="bedroom 1".`, "celsius=>30": "write celsius>=30.", "a <> b": "write a!=b.", "a===1": "write a=1.",
+		"tags=[a, b]": "as in tags=a.", "room=att*": "the word att.", JoinSearches([]string{"a=1", "b:2"}): "write b=2.",
+
+		"celsius>21.5, a": "", "celsius>": "", "a=b": "", `"a>b"`: "", "a -> b <c>": "", "due<2027-01-01": "", `"salt AND pepper"`: "",
+		"15:30 -5 http://nas": "", `"room": "attic"`: "", "tags=[]": "", "room=attic celsius>30": "", JoinSearches([]string{"a=b", "c"}): "",
 	} {
-		if got := SearchHint(search); (got != "") != want {
+		if got := SearchHint(search); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("the hint for %q is %q", search, got)
+		}
+	}
+	for search, want := range map[string]bool{JoinSearches([]string{"room=", "a>1"}): true, "a>1x": true, "room:attic a<2027-01-01": false} {
+		if got := SearchWarning(search); (got != "") != want {
+			t.Errorf("the warning for %q is %q", search, got)
 		}
 	}
 	for text, want := range map[string]bool{`{"a" : 1}`: true, `"a" b: 1`: false, "a=1": false} {
@@ -159,7 +188,7 @@ func plainTerm(fields []plainField, name, operator, value string) bool {
 	case whole != nil:
 		all = whole
 	case all == nil:
-		return hasPhrase || isObject && operator == "!="
+		return hasPhrase && !isObject || isObject && operator == "!="
 	}
 	return slices.Contains(all, true) != (operator == "!=")
 }
@@ -213,11 +242,16 @@ func TestTermsAgreeWithPlainMatcher(t *testing.T) {
 func TestCopiedSearchFindsItsRecord(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		_, record := drawRecord(t)
+		copies := []string{record.Text()}
 		if rapid.Bool().Draw(t, "text") {
 			record = entry("a " + drawText(t) + drawText(t))
+			copies = []string{record.Text()}
 		}
 
-		copies := []string{record.Row().String(), record.Text()}
+		// A row does not quote its values, so they can look like terms.
+		if row := record.Row().String(); !strings.ContainsAny(row, `"=<>`) {
+			copies = append(copies, row)
+		}
 		for _, data := range [][]byte{record.Content, record.Data} {
 			pane := render.Views(data)[0].Text
 			lines := strings.Split(pane, "\n")
@@ -315,10 +349,16 @@ func FuzzSearch(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, search, data string) {
-		if hint := SearchHint(search); hint != escape.TerminalLine(hint) {
+		if hint := SearchHint(search) + SearchWarning(search); hint != escape.TerminalLine(hint) {
 			t.Errorf("unsafe hint %q", hint)
 		}
-		Highlights(data, search)
+		record := entry(data)
+		if row := record.Highlighted(search).String(); row != escape.TerminalLine(row) {
+			t.Errorf("unsafe row %q", row)
+		}
+		if _, err := NewGroups(search).Add(record); err != nil {
+			t.Error(err)
+		}
 
 		m, err := newMatcher("", search)
 		if err != nil && len(search) <= maxText {

@@ -14,6 +14,8 @@ type field struct {
 	value  []byte // without quotes and escapes; empty for an empty object or array
 	quoted bool   // the value is a string
 	null   bool
+	inList bool   // some name of its path holds a list
+	empty  string // [] or {}, for an empty list or object
 }
 
 // recentPath returns the path. Of a long path, it returns only the names that the previous field
@@ -40,7 +42,8 @@ type walker struct {
 type level struct {
 	pathLen int
 	array   bool
-	count   int // values so far
+	inList  bool // this or an outer level is an array
+	count   int  // values so far
 }
 
 // walk calls visit for each field until it returns false. Text and binary content are one field.
@@ -69,6 +72,14 @@ func (w *walker) walk(d document, visit func(field) bool) {
 			continue
 		}
 		f := field{path: w.path, shared: w.shared, value: value, quoted: token[0] == '"', null: string(token) == "null"}
+		f.inList = w.top().inList
+		switch token[0] {
+		case ']':
+			f.empty = "[]"
+		case '}':
+			f.empty = "{}"
+		}
+
 		w.shared = len(w.path)
 		if !visit(f) {
 			return
@@ -81,7 +92,7 @@ func (w *walker) consume(token []byte, next byte) (value []byte, ok bool) {
 	switch c := token[0]; {
 	case c == '{' || c == '[':
 		w.beginValue()
-		w.levels = append(w.levels, level{pathLen: len(w.path), array: c == '['})
+		w.levels = append(w.levels, level{pathLen: len(w.path), array: c == '[', inList: c == '[' || w.top().inList})
 	case c == '}' || c == ']':
 		empty := w.top().count == 0
 		w.cutPath()

@@ -27,9 +27,9 @@ type wordMatcher struct {
 	missing    []word
 }
 
-// newWordMatcher returns a matcher for some words of a search.
-func newWordMatcher(words []string, search string) *wordMatcher {
-	m := &wordMatcher{words: newWords(words), tags: tagSyntax().FindAll([]byte(search), -1), normalizer: newNormalizer(search)}
+// newWordMatcher returns a matcher for a part of a search.
+func newWordMatcher(text plainText, search string) *wordMatcher {
+	m := &wordMatcher{words: newWords(text.words), tags: tagSyntax().FindAll([]byte(text.typed), -1), normalizer: newNormalizer(text.typed)}
 	for _, reading := range slices.Concat(m.words...) {
 		m.overlap = max(m.overlap, utf8.UTFMax*len(reading))
 	}

@@ -102,7 +102,7 @@ func (w word) alwaysContains(part []byte) bool {
 // wanted values of a [Query.Search], sorted and merged.
 func Highlights(text, search string) [][2]int {
 	s := parseSearch(search)
-	wanted := s.words
+	wanted := s.words()
 	for _, t := range s.terms {
 		switch t.operator {
 		case "":

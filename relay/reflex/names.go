@@ -1,11 +1,11 @@
 package reflex
 
 import (
-	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"hearth/internal/eventtype"
 	"hearth/relay/protocol"
 )
 
@@ -13,20 +13,8 @@ import (
 // name.
 const MaxTypeName = 128
 
-// reservedTypes lists the event types that only the relay may publish, sorted.
-var reservedTypes = []string{
-	"feedback_given",
-	"rule_archived", "rule_due", "rule_errored", "rule_fired", "rule_installed", "rule_reset",
-	"run_cancelled", "run_dead_lettered", "run_progressed", "run_requeued", "run_retrying",
-	"run_skipped", "run_started", "run_succeeded",
-	"tick",
-}
-
 // IsReservedType reports whether only the relay may publish events of this type.
-func IsReservedType(name string) bool {
-	_, ok := slices.BinarySearch(reservedTypes, name)
-	return ok
-}
+func IsReservedType(name string) bool { return eventtype.IsReserved(name) }
 
 // ValidStream reports whether name is a valid stream name or [RelayStream].
 func ValidStream(name string) bool { return checkStream(name) == nil }

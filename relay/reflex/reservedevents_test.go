@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/eventtype"
 )
 
 func TestReservedEventsMatchReservedTypes(t *testing.T) {
-	if diff := cmp.Diff(reservedTypes, slices.Sorted(maps.Keys(ReservedEvents()))); diff != "" {
-		t.Errorf("(-reservedTypes +ReservedEvents)\n%s", diff)
+	if diff := cmp.Diff(eventtype.Reserved, slices.Sorted(maps.Keys(ReservedEvents()))); diff != "" {
+		t.Errorf("(-eventtype.Reserved +ReservedEvents)\n%s", diff)
 	}
 }

@@ -1,0 +1,140 @@
+package browse
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf16"
+
+	"hearth/internal/escape"
+	"hearth/internal/lazyregexp"
+)
+
+// maxTermValue is the length in bytes of the longest value that gets a term.
+const maxTermValue = 400
+
+var (
+	plainName  = lazyregexp.New(`^[\pL\pN_.-]*[\pL\pN_]$`)
+	plainValue = lazyregexp.New(`^[\pL\pN_.:/+@-]+$`)
+	listIndex  = lazyregexp.New(`\[\d+\]`)
+)
+
+// Field is a field of a record, as a menu offers it.
+type Field struct {
+	Name    string // for [Record.Number] and [NewGroups]; safe to display
+	Value   string // shortened; safe to display
+	Numeric bool   // a chart can show it
+	IsText  bool   // it is a string, and not a number
+	InList  bool   // it cannot be a group, because it is a list, an object or in a list
+
+	literal string // the value in a term; empty if it is too long
+}
+
+// Fields lists the record's first fields. Text has none, unless it is a bare number.
+func (r Record) Fields() []Field {
+	var fields []Field
+	r.preview().walkIndexed(func(f field) bool {
+		_, numeric := chartValue(f.value)
+		name := string(f.name())
+		hasName := len(f.path) > 0 || numeric
+		if !hasName || len(name) > maxPathLen || name != escape.TerminalLine(name) {
+			return true
+		}
+
+		fields = append(fields, Field{
+			Name: name, Value: f.label(), Numeric: numeric, IsText: f.quoted && !numeric,
+			InList: f.inList || f.empty != "", literal: f.literal(),
+		})
+		return len(fields) < maxRowFields
+	})
+	return fields
+}
+
+// Term returns the term that compares the field with its value by the operator = or !=. For a list,
+// the term tests every element. The result is empty if the value is too long.
+func (f Field) Term(operator string) string {
+	name := f.Name
+	if f.InList {
+		unindexed := strings.TrimPrefix(listIndex().ReplaceAllString(name, ""), ".")
+		if unindexed != "" && !strings.Contains(unindexed, "[") && name[0] != '.' {
+			name = unindexed
+		}
+	}
+	return formatTerm(name, operator, f.literal)
+}
+
+func formatTerm(name, operator, literal string) string {
+	if !plainName().MatchString(name) {
+		name = quote(name)
+	}
+
+	term := name + operator + literal
+	if literal == "" || len(term) > maxText {
+		return ""
+	}
+	return term
+}
+
+// AddTerm appends a term to a search, unless the search has it. After an unfinished term, it puts
+// the term first, because the term would otherwise complete it.
+func AddTerm(search, term string) string {
+	wanted := parseSearch(term).terms
+	search = strings.TrimSpace(search)
+	for _, text := range []string{search, search + " " + term} {
+		for _, t := range parseSearch(text).terms {
+			if len(wanted) == 1 && t == wanted[0] {
+				return strings.TrimSpace(text)
+			}
+		}
+	}
+	return term + " " + search
+}
+
+// label returns the value as a menu or a group shows it.
+func (f field) label() string {
+	if f.empty != "" {
+		return f.empty
+	}
+	if text := line(f.value, maxValueLen); text != "" {
+		return text
+	}
+	return quote(escape.Abbreviate(string(f.value), maxNameLen)) // empty, or white space
+}
+
+// literal returns the value as a term spells it, or "" if it is too long.
+func (f field) literal() string {
+	value := escape.StripColors(f.value)
+	n, isNumber := parseDecimal(value)
+	switch {
+	case len(value) > maxTermValue:
+		return ""
+	case f.empty != "":
+		return f.empty
+	case isNumber && !f.quoted:
+		return string(n.append(nil))
+	case isNumber && string(n.append(nil)) != string(value): // "007" is not 7
+		return quote(string(value))
+	case plainValue().Match(value):
+		return string(value)
+	default:
+		return quote(string(value))
+	}
+}
+
+// quote returns text as a JSON string that is safe to display.
+func quote(text string) string {
+	quoted := []byte{'"'}
+	for _, r := range text {
+		switch {
+		case r == '"' || r == '\\':
+			quoted = append(quoted, '\\', byte(r))
+		case unicode.IsPrint(r):
+			quoted = append(quoted, string(r)...)
+		default:
+			for _, unit := range utf16.AppendRune(nil, r) {
+				quoted = fmt.Appendf(quoted, `\u%04x`, unit)
+			}
+		}
+	}
+	return string(append(quoted, '"'))
+}

@@ -1,0 +1,181 @@
+package browse
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hearth/internal/escape"
+	"hearth/internal/lazyregexp"
+)
+
+// maxGroups limits the values of a field that are grouped.
+const maxGroups = 10_000
+
+// ErrTooManyValues means that a field has more than maxGroups values.
+var ErrTooManyValues = errors.New("the field has more than 10,000 values; group by another field, such as the device's name")
+
+var digitRun = lazyregexp.New(`\d+`)
+
+// Group holds the matches that have one value in a field. Values are equal if a term cannot tell
+// them apart, as with Attic and attic, or 21 and 21.0.
+type Group struct {
+	Key    string // identifies the value; empty for the matches without a value
+	Value  string // shortened; safe to display
+	Term   string // finds the group's matches; empty if the value is missing or too long
+	Count  uint64
+	Newest uint64 // a position
+
+	// These fields sort the groups.
+	number   decimal
+	isNumber bool
+	sortKey  string
+}
+
+// Groups counts records by their value in one field. It is not safe for concurrent use.
+type Groups struct {
+	field  *condition
+	groups map[string]*Group // by Key
+	values int               // groups with a value
+	key    []byte
+}
+
+// NewGroups returns no groups yet, for a field that is named as in a term.
+func NewGroups(name string) *Groups {
+	return &Groups{field: newCondition(term{name: name, operator: "="}), groups: make(map[string]*Group)}
+}
+
+// Add counts a record, and returns its group. Records may arrive in any order.
+func (g *Groups) Add(r Record) (*Group, error) {
+	g.key = g.key[:0]
+	g.visitValue(r, g.setKey)
+
+	group := g.groups[string(g.key)]
+	if group == nil {
+		group = g.newGroup(r)
+		if group.Key != "" && g.values == maxGroups {
+			return nil, ErrTooManyValues
+		}
+		g.insert(group)
+	}
+
+	group.Count++
+	group.Newest = max(group.Newest, r.Position)
+	return group, nil
+}
+
+// visitValue visits the field whose whole path is the name, or else the first field whose path ends
+// with the name. It can visit both, and then the second visit counts. The argument ok is false for a
+// list or an object.
+func (g *Groups) visitValue(r Record, visit func(f field, ok bool)) {
+	if !r.State.readable() || g.field.name == "" {
+		return
+	}
+
+	found := false
+	w := &g.field.walker
+	w.walk(r.document(), func(f field) bool {
+		named, whole := g.field.isNamed(f)
+		if whole || named && !found {
+			found = true
+			visit(f, f.empty == "" && (!f.inList || w.indexes))
+		}
+		return !whole
+	})
+}
+
+func (g *Groups) setKey(f field, ok bool) {
+	g.key = g.key[:0]
+	if !ok {
+		return
+	}
+
+	g.key = append(g.key, '=') // an empty string is a value too
+	if n, isNumber := parseDecimal(f.value); isNumber && !f.quoted {
+		g.key = n.append(g.key)
+	} else {
+		g.key = appendFolded(g.key, escape.StripColors(f.value))
+	}
+
+	if len(g.key) > maxTermValue {
+		sum := sha256.Sum256(g.key)
+		g.key = append(g.key[:0], sum[:]...)
+	}
+}
+
+// newGroup returns an empty group for the record whose key is g.key.
+func (g *Groups) newGroup(r Record) *Group {
+	group := &Group{Key: string(g.key)}
+	if group.Key == "" {
+		return group
+	}
+
+	g.visitValue(r, func(f field, _ bool) {
+		group.Value = f.label()
+		group.Term = formatTerm(g.field.name, "=", f.literal())
+	})
+	group.number, group.isNumber = parseDecimal([]byte(group.Value))
+
+	// Its length precedes each number, so that "room 2" comes before "room 10".
+	folded := string(appendFolded(nil, []byte(group.Value)))
+	group.sortKey = digitRun().ReplaceAllStringFunc(folded, func(n string) string { return fmt.Sprintf("%03d%s", len(n), n) })
+	return group
+}
+
+func (g *Groups) insert(group *Group) {
+	g.groups[group.Key] = group
+	if group.Key != "" {
+		g.values++
+	}
+}
+
+// Merge adds the groups of other records. It changes nothing if it fails.
+func (g *Groups) Merge(other *Groups) error {
+	values := g.values
+	for key := range other.groups {
+		if key != "" && g.groups[key] == nil {
+			values++
+		}
+	}
+	if values > maxGroups {
+		return ErrTooManyValues
+	}
+
+	for key, added := range other.groups {
+		group := g.groups[key]
+		if group == nil {
+			g.insert(new(*added))
+			continue
+		}
+		group.Count += added.Count
+		group.Newest = max(group.Newest, added.Newest)
+	}
+	return nil
+}
+
+// Sorted returns the numbers in their order, then the other values, and then the group without a value.
+func (g *Groups) Sorted() []Group {
+	sorted := make([]Group, 0, len(g.groups))
+	for _, group := range g.groups {
+		sorted = append(sorted, *group)
+	}
+
+	slices.SortFunc(sorted, func(a, b Group) int {
+		return cmp.Or(a.rank()-b.rank(), a.number.compare(b.number), strings.Compare(a.sortKey, b.sortKey), strings.Compare(a.Key, b.Key))
+	})
+	return sorted
+}
+
+func (g Group) rank() int {
+	switch {
+	case g.isNumber:
+		return 0
+	case g.Key != "":
+		return 1
+	default:
+		return 2
+	}
+}
