@@ -19,6 +19,9 @@ import (
 // has its own key, so each event still takes its own database row.
 const sensors = 32
 
+// devices is the number of values of the field sensor.id.
+const devices = 50
+
 // reading returns an event. A few are from the hot garage.
 func reading(i int) string {
 	rooms := []string{"attic", "Kitchen", "living room", "Büro", "guest room"}
@@ -28,7 +31,7 @@ func reading(i int) string {
 		room = "Garage"
 		celsius = 60
 	}
-	return fmt.Sprintf(`{"type":"temperature","room":%q,"celsius":%.1f,"sensor":{"battery":%d}}`, room, celsius, i%100)
+	return fmt.Sprintf(`{"type":"temperature","room":%q,"celsius":%.1f,"sensor":{"id":"th-%d","battery":%d}}`, room, celsius, i%devices, i%100)
 }
 
 func writeReadings(path string, count int) error {

@@ -153,14 +153,14 @@ func memory(ctx context.Context, r *relay) error {
 		return err
 	}
 
-	for _, format := range []string{"--json", "--csv"} {
+	for _, flag := range []string{"--json", "--csv", "--latest-by=sensor.id"} {
 		start := time.Now()
-		commandPeak, relayPeak, err := r.peaks(ctx, "read", "singles", "--search", "temperature", format)
+		commandPeak, relayPeak, err := r.peaks(ctx, "read", "singles", "--search", "temperature", flag)
 		if err != nil {
 			return err
 		}
 		fmt.Printf("everything matches, %s: %.1f s, adds %.0f MiB to the command and %.0f MiB to the relay (goal: 50)\n",
-			format, time.Since(start).Seconds(), commandPeak-commandBase, relayPeak-relayBase)
+			flag, time.Since(start).Seconds(), commandPeak-commandBase, relayPeak-relayBase)
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 // csvColumns selects the columns of "hearth read --csv". It leaves the time and the writer unconverted.
 const csvColumns = `json_extract(line, '$.seq'), json_extract(line, '$.ts'), json_extract(line, '$.event.type'),
 	json_extract(line, '$.actor.name'), json_extract(line, '$.event.room'), json_extract(line, '$.event.celsius'),
-	json_extract(line, '$.event.sensor.battery')`
+	json_extract(line, '$.event.sensor.id'), json_extract(line, '$.event.sensor.battery')`
 
 func search(ctx context.Context, r *relay) error {
 	// A relay verifies all streams from ten seconds after its start, which would slow the later rounds.
@@ -37,6 +37,7 @@ func search(ctx context.Context, r *relay) error {
 			{"--search=garage", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%garage%'"}},
 			{"--search=celsius>59.9", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.celsius') > 59.9"}},
 			{"--csv", largeEvents + 1, 3, []string{"-csv", "SELECT 'header'", "SELECT " + csvColumns + " FROM " + stream}},
+			{"--latest-by=sensor.id", devices, rounds, []string{"SELECT line, max(rowid) FROM " + stream + " GROUP BY json_extract(line, '$.event.sensor.id')"}},
 		} {
 			s, err := medians(work.rounds,
 				printing(ctx, r, work.lines, r.program, "read", stream, work.flag),
