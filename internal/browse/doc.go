@@ -17,7 +17,10 @@
 //
 // A search is the text that the user types. It consists of words and terms, which must all hold. A
 // word may occur anywhere in a path or value. A term is a phrase in quotes, or a test of a field
-// such as celsius>30. A condition evaluates one term.
+// such as celsius>30. A JSON member with its brackets and comma is one term. A condition evaluates
+// one term.
+//
+// A group ([Group]) holds the matches that have one value in a field.
 //
 // A scan is one request to the relay, which examines a bounded range of positions. A page ([Page])
 // is one step of a reader's iteration, and holds decoded matches of a scan.
@@ -30,6 +33,11 @@
 // A reader is unlocked if it has the stream's key. A key entry holds that key, encrypted with a
 // passphrase; an item is an entry that the key encrypts.
 //
+// # Laws
+//
+// A record matches if each word and each complete term matches by itself. Their order does not
+// matter. A record with the field a never matches both a=b and a!=b. A property test holds each law.
+//
 // # Which field a term tests
 //
 // A term tests the field whose whole path is the term's name. Only if there is no such field does
@@ -38,10 +46,10 @@
 //
 //   - A term with a number passes over a whole path that holds a word. So power>100 matches
 //     {"POWER":"ON","ENERGY":{"Power":120}}.
-//   - JSON with a comma or bracket matches at any depth, because a copied line does not show its
+//   - A member with a comma or bracket matches at any depth, because a copied line does not show its
 //     depth. So `"id": 2,` matches {"id":1,"box":{"id":2}}, and `"id": 2` does not.
 //
 // In a list, one matching element is enough. In a record without the field, the term is a phrase
 // of whole words. celsius=21 matches the number 21.0, but version=1.10 does not match the string
-// "1.1". The operators < and > also compare a string such as "21.5".
+// "1.1". The operators < and > also compare a string such as "21.5", and ISO 8601 dates.
 package browse

@@ -33,8 +33,9 @@ type Read struct {
 	Until          *timeFlag `help:"End at this time. A day includes all of it." placeholder:"TIME" xor:"endless,resumed"`
 	After          *string   `help:"Start after this position." placeholder:"N"`
 	Last           *uint     `help:"Print only the last N of the existing matches." placeholder:"N"`
-	Follow         bool      `help:"Wait for new entries, and print them as they arrive." xor:"endless,columns"`
-	CursorFile     *string   `help:"Start after the cursor in this file, and save the new cursor there." type:"path" placeholder:"FILE" xor:"resumed"`
+	LatestBy       *string   `help:"Print only the newest match of each value of this field, such as room." placeholder:"FIELD" xor:"live,stored"`
+	Follow         bool      `help:"Wait for new entries, and print them as they arrive." xor:"endless,columns,live"`
+	CursorFile     *string   `help:"Start after the cursor in this file, and save the new cursor there." type:"path" placeholder:"FILE" xor:"resumed,stored"`
 	PassphraseFile string    `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
 	JSON           bool      `help:"Print JSON lines with position, time and writer." xor:"format"`
 	CSV            bool      `help:"Print CSV with one column for each field." xor:"format,columns"`
@@ -72,6 +73,7 @@ Examples:
 
   hearth read notes --passphrase-file passphrase.txt
   hearth read house --search 'room=attic celsius>30' --last 10
+  hearth read house --search 'battery<10' --latest-by room
   hearth read house --since yesterday --until yesterday --csv > house.csv
   hearth read log --follow --last 10
   hearth read log --cursor-file log.cursor >> log.txt`
@@ -89,7 +91,7 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 
 	p := c.newPrinter(out, cli.Stderr)
 	q.Skipped = p.warnSkipped
-	if hint := browse.SearchHint(q.Search); hint != "" {
+	if hint := browse.SearchWarning(q.Search); hint != "" {
 		p.warnf("%s", hint)
 	}
 	if browse.HasQuotedName(q.Text) {
@@ -137,11 +139,38 @@ func (c Read) read(ctx context.Context, relay *remote.Client, p *printer, q brow
 	if !reader.Unlocked() && os.Getenv("GOGC") == "" { // unlocking leaves a large heap
 		debug.SetGCPercent(readGCPercent)
 	}
-	return p.printAll(ctx, reader, q)
+	if err := p.printAll(ctx, reader, q); err != nil {
+		return err
+	}
+	c.explainEmpty(p, q)
+	return nil
+}
+
+// explainEmpty names a likely slip if nothing has matched. It is silent for a job with a cursor file,
+// and for --last 0, which expect no matches.
+func (c Read) explainEmpty(p *printer, q browse.Query) {
+	expected := c.CursorFile != nil || c.Last != nil && *c.Last == 0
+	if expected || p.records > 0 {
+		return
+	}
+
+	switch hint := browse.SearchHint(q.Search); {
+	case hint != "" && hint != browse.SearchWarning(q.Search):
+		p.warnf("nothing matches. %s", hint)
+	case hint == "" && q.LatestBy != "":
+		p.warnf("no match has a value in the field %s; a list or an object is not a value", escape.Quote(q.LatestBy))
+	}
 }
 
 func (c Read) query(now time.Time) (browse.Query, error) {
-	q := browse.Query{Search: strings.Join(c.Search, " "), Text: strings.Join(c.Match, " "), Parallel: true}
+	q := browse.Query{Search: browse.JoinSearches(c.Search), Text: strings.Join(c.Match, " "), Parallel: true}
+	if c.LatestBy != nil {
+		if *c.LatestBy == "" {
+			return q, errors.New("--latest-by needs the name of a field")
+		}
+		q.LatestBy = *c.LatestBy
+	}
+
 	if c.After != nil {
 		position, err := input.Position(*c.After)
 		if err != nil {

@@ -27,6 +27,7 @@ type printer struct {
 
 	position atomic.Uint64 // all matches up to here are written; unused for CSV
 	lines    countingWriter
+	records  uint64 // matches so far
 
 	// All entries in this range that do not open have had their warning.
 	firstSkipped, lastSkipped uint64
@@ -50,7 +51,8 @@ func (c Read) newPrinter(out, warnings io.Writer) *printer {
 // printAll prints the matches of q.
 func (p *printer) printAll(ctx context.Context, r *browse.Reader, q browse.Query) error {
 	if p.csv {
-		_, err := r.Save(ctx, &p.lines, browse.CSV, q, nil)
+		count, err := r.Save(ctx, &p.lines, browse.CSV, q, nil)
+		p.records += count
 		return err
 	}
 
@@ -84,6 +86,7 @@ func (p *printer) printPage(r *browse.Reader, page browse.Page) error {
 		return err
 	}
 
+	p.records += uint64(len(page.Records))
 	p.position.Store(max(p.position.Load(), page.Last))
 	return nil
 }

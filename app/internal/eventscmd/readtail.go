@@ -41,10 +41,14 @@ func (t *tail) run(ctx context.Context) error {
 	}
 	t.printer.position.Store(t.cursor.Seq)
 
-	for {
+	for first := true; ; first = false {
 		if err := t.printToHead(ctx); err != nil || !t.command.Follow {
 			return err
 		}
+		if first {
+			t.command.explainEmpty(t.printer, t.query)
+		}
+
 		if err := w.wait(ctx); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -43,6 +44,11 @@ func TestReadOutput(t *testing.T) {
 		if got := current.on(released.data).run(t, "read", "list", "--search", search); got != want {
 			t.Errorf("%s printed %q with the released relay, want %q", search, got, want)
 		}
+	}
+
+	latest := current.on(released.data).run(t, "read", "list", "--search", "room=", "--search", "attic", "--latest-by", "room")
+	if !strings.HasSuffix(latest, `{"room":"attic"}`+"\n") {
+		t.Errorf("--latest-by printed %q with the released relay", latest)
 	}
 
 	const query = `{"stream": {"space": "default", "name": "house"}, "text": "door", "backward": true, "limit": 2}`
