@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -9,7 +10,9 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"hearth/app/internal/apptest"
@@ -52,7 +55,7 @@ func TestRead(t *testing.T) {
 		runInFolder(folder, `publish house {"events":[`+strings.Repeat(`{"event":{"type":"a"}},`, 600)+`{"event":{"type":"b"}}]}`)
 	}
 
-	oldFolder := withoutScan(t, folder)
+	oldFolder, _ := withoutScan(t, folder)
 
 	const attic = `{"type":"entry","room":"attic","c":-1.5}` + "\n"
 	const unlocked = "notes --passphrase-file right "
@@ -104,6 +107,92 @@ func TestRead(t *testing.T) {
 	}
 }
 
+// After a passphrase change, only the first command fetches the entries that follow the change.
+func TestChangedPassphraseIsSearchedOnce(t *testing.T) {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	folder := t.TempDir()
+	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
+	check(err)
+	defer srv.Close()
+	runFile, err := remote.ReadRunFile(folder)
+	check(err)
+
+	diary, err := client.Open(t.Context(), client.Options{
+		Relay: client.Relay{URL: runFile.URL}, Stream: "diary", Passphrase: "first", Create: true,
+		KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}, DisableCompression: true,
+	})
+	check(err)
+	defer diary.Close()
+
+	// Large entries lie on both sides of each key entry.
+	t.Chdir(t.TempDir())
+	passphrases := []string{"second", "third"}
+	items := slices.Repeat([][]byte{make([]byte, 200)}, 1500)
+	check(diary.Push(items...))
+	check(diary.Flush(t.Context()))
+	for _, passphrase := range passphrases {
+		check(os.WriteFile(passphrase, []byte(passphrase), 0o600))
+		check(diary.ChangePassphrase(t.Context(), passphrase))
+		check(diary.Push(items...))
+		check(diary.Flush(t.Context()))
+	}
+
+	linked, received := withoutScan(t, folder)
+	fetch := func(args, passphrase string) int64 {
+		t.Helper()
+		received.Store(0)
+		out, code := runInFolder(linked, args+" --passphrase-file "+passphrase)
+		if code != exitOK {
+			t.Fatalf("%s: exit code %d, output %.300q", args, code, out)
+		}
+		return received.Load()
+	}
+
+	const limit = 100_000
+	const idleRead = "read diary --cursor-file cursor --last 0"
+	for _, passphrase := range passphrases {
+		if n := fetch(idleRead, passphrase); n <= limit {
+			t.Fatalf("the search for the %s passphrase has fetched only %d bytes", passphrase, n)
+		}
+	}
+	for _, args := range []string{idleRead, "append diary x", "follow diary --once --last 0"} {
+		for _, passphrase := range passphrases {
+			if n := fetch(args, passphrase); n > limit {
+				t.Errorf("%s with the %s passphrase has fetched %d bytes, want at most %d", args, passphrase, n, limit)
+			}
+		}
+	}
+}
+
+// countingListener counts the bytes that its connections send.
+type countingListener struct {
+	net.Listener
+	sent *atomic.Int64
+}
+
+func (l countingListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return countingConn{conn, l.sent}, nil
+}
+
+type countingConn struct {
+	net.Conn
+	sent *atomic.Int64
+}
+
+func (c countingConn) Write(p []byte) (int, error) {
+	c.sent.Add(int64(len(p)))
+	return c.Conn.Write(p)
+}
+
 // An altered entry or event is not printed, although no verification has found it yet.
 func TestReadAltered(t *testing.T) {
 	check := func(err error) {
@@ -132,7 +221,7 @@ func TestReadAltered(t *testing.T) {
 	srv, err = server.Start(t.Context(), settings, options)
 	check(err)
 	defer srv.Close()
-	linked := withoutScan(t, folder)
+	linked, _ := withoutScan(t, folder)
 
 	for _, stream := range []string{"notes", "house"} {
 		for _, test := range []struct {
@@ -163,7 +252,8 @@ func runInFolder(folder, args string) (string, int) {
 }
 
 // withoutScan returns a data folder whose run file leads to the relay of folder, but without the scan.
-func withoutScan(t *testing.T, folder string) string {
+// received counts the bytes that commands on that folder receive.
+func withoutScan(t *testing.T, folder string) (other string, received *atomic.Int64) {
 	t.Helper()
 	runFile, err := remote.ReadRunFile(folder)
 	if err != nil {
@@ -179,14 +269,17 @@ func withoutScan(t *testing.T, folder string) string {
 	mux.HandleFunc("/admin/scan", func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, `{"code":"not_found"}`, http.StatusNotFound)
 	})
-	proxy := httptest.NewServer(mux)
+	received = new(atomic.Int64)
+	proxy := httptest.NewUnstartedServer(mux)
+	proxy.Listener = countingListener{proxy.Listener, received}
+	proxy.Start()
 	t.Cleanup(proxy.Close)
 
-	other := t.TempDir()
+	other = t.TempDir()
 	apptest.LockFolder(t, other)
 	runFile.URL = proxy.URL
 	if err := runFile.Write(other); err != nil {
 		t.Fatal(err)
 	}
-	return other
+	return other, received
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 
 	"hearth/internal/seal"
@@ -15,6 +16,16 @@ var (
 	ErrNotEncrypted    = errors.New("the stream is not encrypted")
 	ErrWrongPassphrase = errors.New("wrong passphrase")
 )
+
+// KeyHinter is a [Source] that remembers where key entries are, because its search for them
+// fetches every later entry. The hints may be wrong.
+type KeyHinter interface {
+	// HintedKeyEntries iterates over the data at up to [seal.MaxLaterKeys] saved positions.
+	HintedKeyEntries(ctx context.Context) iter.Seq[[]byte]
+
+	// SaveKeyHint saves the position of a key entry that a passphrase has opened.
+	SaveKeyHint(position uint64)
+}
 
 // Encrypted reports whether the stream starts with a key entry.
 func (r *Reader) Encrypted(ctx context.Context) (bool, error) {
@@ -32,7 +43,7 @@ func (r *Reader) Unlocked() bool { return r.key != nil }
 func (r *Reader) Key() *seal.Key { return r.key }
 
 // Unlock returns a new reader that decrypts the stream. It accepts the first passphrase and
-// the latest changed ones, and writes nothing.
+// the latest changed ones, and writes nothing to the stream.
 func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error) {
 	record, err := r.recordAt(ctx, 1, true)
 	if err != nil {
@@ -44,6 +55,9 @@ func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error)
 	}
 
 	key := first.Unlock(passphrase)
+	if key == nil {
+		key = r.unlockHinted(ctx, first, passphrase)
+	}
 	if key == nil {
 		key, err = r.unlockLater(ctx, first, passphrase)
 		if err != nil {
@@ -57,6 +71,26 @@ func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error)
 	unlocked := *r
 	unlocked.key = key
 	return &unlocked, nil
+}
+
+// unlockHinted tries the passphrase on the key entries that the source remembers, and returns nil
+// if it opens none.
+func (r *Reader) unlockHinted(ctx context.Context, first seal.KeyEntry, passphrase string) *seal.Key {
+	hinter, ok := r.source.(KeyHinter)
+	if !ok {
+		return nil
+	}
+
+	for data := range hinter.HintedKeyEntries(ctx) {
+		entry, err := seal.ParseKeyEntry(data)
+		if err != nil || !entry.SameKey(first) {
+			continue
+		}
+		if key := entry.Unlock(passphrase); key != nil {
+			return key
+		}
+	}
+	return nil
 }
 
 // unlockLater tries the passphrase on the newest key entries that hold the same key as first.
@@ -75,6 +109,9 @@ func (r *Reader) unlockLater(ctx context.Context, first seal.KeyEntry, passphras
 			return nil, err
 		}
 		if key := entry.Unlock(passphrase); key != nil {
+			if hinter, ok := r.source.(KeyHinter); ok {
+				hinter.SaveKeyHint(record.Position)
+			}
 			return key, nil
 		}
 

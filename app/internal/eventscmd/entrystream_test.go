@@ -28,6 +28,7 @@ func TestWriterIsNotListedAsReader(t *testing.T) {
 	defer app.Close()
 	check(app.ChangePassphrase(t.Context(), "changed"))
 	check(r.append(r.open("changed"), "two"))
+	check(r.append(r.open("changed"), "three")) // uses the key hint
 
 	owner, _ := admin.Adapt(r.Console())
 	list, err := owner.Fetches(t.Context(), admin.StreamName{})
