@@ -153,7 +153,7 @@ func (a *appender) createEncrypted(ctx context.Context, items protocol.Entries) 
 	return written, nil
 }
 
-func (a *appender) warn(text string) { printWriteWarning(a.stream.relay.Stderr, text) }
+func (a *appender) warn(text string) { terminal.PrintWarning(a.stream.relay.Stderr, text) }
 
 // createdMeanwhile reports whether err refuses a first batch because the stream exists by now.
 func (a *appender) createdMeanwhile(err error) bool {

@@ -3,7 +3,6 @@ package eventscmd
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/signal"
@@ -106,8 +105,6 @@ func (o *positionOutput) write(ctx context.Context, text []byte) error {
 	}
 
 	o.closed = true
-	printWriteWarning(os.Stderr, "the output is closed; the rest of the input is still stored")
+	terminal.PrintWarning(os.Stderr, "the output is closed; the rest of the input is still stored")
 	return nil
 }
-
-func printWriteWarning(w io.Writer, text string) { fmt.Fprintln(w, "hearth: warning:", text) }
