@@ -15,7 +15,7 @@ import (
 
 // Append is the "hearth append" command.
 type Append struct {
-	writeFlags
+	connectFlags
 	Stream         string  `arg:"" name:"stream" help:"Stream to append to. The first entry creates it."`
 	Text           *string `arg:"" optional:"" name:"text" type:"bytes" help:"The entry, or - to read one entry per line from standard input."`
 	Whole          bool    `help:"Store all of standard input as one entry of up to 4 MiB, byte for byte."`

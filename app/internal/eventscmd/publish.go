@@ -30,7 +30,7 @@ const (
 
 // Publish is the "hearth publish" command.
 type Publish struct {
-	writeFlags
+	connectFlags
 	Stream string `arg:"" name:"stream" help:"Stream to publish to. The first event creates it."`
 	Event  string `arg:"" name:"json" help:"The event as JSON, or - to read events from standard input."`
 	ID     string `help:"Event ID. The event is not published again if the stream already has this ID." placeholder:"ID"`

@@ -25,7 +25,7 @@ const readGCPercent = 200
 
 // Read is the "hearth read" command.
 type Read struct {
-	remote.Flags
+	connectFlags
 	Stream         string    `arg:"" name:"stream" help:"Stream to read."`
 	Search         []string  `help:"Print only entries that match all these terms: words, quoted phrases, or fields as in 'room=attic celsius>30'." placeholder:"TERMS" sep:"none" xor:"filter"`
 	Match          []string  `help:"Like --search, but with words only." placeholder:"WORDS" sep:"none" xor:"filter"`
@@ -98,7 +98,7 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 		p.warnf("--match finds each word anywhere in an entry; use --search for a field with exactly that value")
 	}
 
-	relay, err := c.Connect(ctx)
+	relay, err := c.connect(ctx)
 	if err == nil {
 		defer relay.Close()
 		err = terminal.PrintUntilClosed(ctx, out, c.Follow, func(ctx context.Context) error { return c.read(ctx, relay, p, q) })

@@ -10,7 +10,6 @@ import (
 	"syscall"
 	"time"
 
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 )
 
@@ -21,19 +20,6 @@ const confirmTimeout = 2 * time.Second
 const writeExitHelp = `The exit code is 0 if all input is stored, 1 after a failure, and 2 for invalid arguments. ` +
 	`An interrupted command says how far it got, and ends by the same signal, or with 1 on Windows. ` +
 	`A closed output does not stop the command.`
-
-// writeFlags holds the flags that append and publish share.
-type writeFlags struct {
-	remote.Flags
-	Wait bool `help:"If the relay or link is not running yet, wait for it instead of failing."`
-}
-
-func (f writeFlags) connect(ctx context.Context) (*remote.Client, error) {
-	if f.Wait {
-		return f.Await(ctx)
-	}
-	return f.Connect(ctx)
-}
 
 // writeResult returns the error of a command whose work has ended with err, and adds the lines of
 // progress to its hint. An interrupt counts even if the work is done, so that a script stops.

@@ -1,0 +1,20 @@
+package eventscmd
+
+import (
+	"context"
+
+	"hearth/app/internal/remote"
+)
+
+// connectFlags holds the flags that append, publish and read share.
+type connectFlags struct {
+	remote.Flags
+	Wait bool `help:"If the relay or link is not running yet, wait for it instead of failing."`
+}
+
+func (f connectFlags) connect(ctx context.Context) (*remote.Client, error) {
+	if f.Wait {
+		return f.Await(ctx)
+	}
+	return f.Connect(ctx)
+}
