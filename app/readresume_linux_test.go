@@ -11,9 +11,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
+	"hearth/app/internal/apptest"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -85,17 +87,25 @@ func (h *readerHome) pause(command string) (cmd *exec.Cmd, finish func() (out, e
 // appendLong appends 3,000 entries, of which a pipe holds less than a page.
 const appendLong = "printf '%0400d\\n' $(seq 3000) | hearth append notes -"
 
-// The manual's job sees every entry, or stops and says why.
-func TestResumingJob(t *testing.T) {
-	t.Parallel()
+// manualScript returns the first script in the manual that uses a flag.
+func manualScript(t *testing.T, flag string) string {
+	t.Helper()
 	page, err := os.ReadFile(filepath.Join("..", "docs", "apps", "command-line.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	job := regexp.MustCompile("#!/bin/sh\n[^`]*--cursor-file[^`]*").FindString(string(page))
-	if job == "" {
-		t.Fatal("the manual has no job")
+
+	script := regexp.MustCompile("#!/bin/sh\n[^`]*" + flag + "[^`]*").FindString(string(page))
+	if script == "" {
+		t.Fatalf("the manual has no script with %s", flag)
 	}
+	return script
+}
+
+// The manual's job sees every entry, or stops and says why.
+func TestResumingJob(t *testing.T) {
+	t.Parallel()
+	job := manualScript(t, "--cursor-file")
 
 	h := newReaderHome(t)
 	head := 0
@@ -149,6 +159,75 @@ func TestResumingJob(t *testing.T) {
 
 	h.run(0, "rm todo.cursor")
 	wantAll()
+}
+
+// slowWorker replaces the work in the manual's job. It stalls at entry N while the file hold.N exists.
+const slowWorker = `while read -r n; do
+	while [ -e "hold.$n" ]; do : >"stalled.$n"; sleep 0.01; done
+	echo "$n" >>todo.txt
+done <"$work/entries"`
+
+// The manual's live job skips nothing, although it is stopped with a backlog.
+func TestLiveJob(t *testing.T) {
+	t.Parallel()
+	live := manualScript(t, "--follow")
+	job := regexp.MustCompile("(?m)^.*# replace this line.*$").ReplaceAllLiteralString(manualScript(t, "--cursor-file"), slowWorker)
+
+	h := newReaderHome(t)
+	if err := os.WriteFile(filepath.Join(h.dir, "todo.sh"), []byte(job), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	start := func() (stop func(syscall.Signal)) {
+		cmd := h.command(live)
+		cmd.Stderr = t.Output()
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+
+		var once sync.Once
+		stop = func(signal syscall.Signal) {
+			once.Do(func() {
+				syscall.Kill(-cmd.Process.Pid, signal)
+				cmd.Wait()
+			})
+		}
+		t.Cleanup(func() { stop(syscall.SIGKILL) })
+		return stop
+	}
+	await := func(condition string) {
+		t.Helper()
+		apptest.Eventually(t, condition, func() bool { return h.command(condition).Run() == nil })
+	}
+	awaitCursor := func(position int) {
+		t.Helper()
+		await(fmt.Sprintf(`grep '^%d\.' todo.cursor`, position))
+		h.run(0, fmt.Sprintf("seq %d >want; sort -nu todo.txt | cmp - want", position))
+	}
+
+	// The job is stopped in its first backlog.
+	h.run(0, "touch hold.9; seq 50 | hearth append todo -")
+	stop := start()
+	await("test -e stalled.9")
+	stop(syscall.SIGTERM)
+	h.run(0, "rm hold.9")
+	stop = start()
+	awaitCursor(50)
+
+	// It is killed among live entries.
+	h.run(0, "touch hold.60; seq 51 70 | hearth append todo -")
+	await("test -e stalled.60")
+	stop(syscall.SIGKILL)
+	h.run(0, "rm hold.60")
+	start()
+	awaitCursor(70)
+
+	// An entry that arrives during the work does not wait for another entry.
+	h.run(0, "touch hold.71; hearth append todo 71")
+	await("test -e stalled.71")
+	h.run(0, "hearth append todo 72; rm hold.71")
+	awaitCursor(72)
 }
 
 func TestKilledReadSkipsNothing(t *testing.T) {

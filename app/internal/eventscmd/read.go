@@ -61,11 +61,13 @@ func (f *timeFlag) Decode(ctx *kong.DecodeContext) error {
 func (Read) Help() string {
 	return `Prints the content of each entry or event on a line, oldest first. In a pipe or file the bytes are exact, so use --json if entries can contain line breaks. At a terminal, control characters are escaped. An encrypted stream is decrypted and searched on this computer.
 
-With --cursor-file, each run continues where the previous run ended. --last, --since and --after apply only if the file is missing. A kill can repeat entries or cut the last line short, but skips none. With --follow, the file is created only once the stream exists, so leave out those three flags if a job must see all of a new stream.
+With --cursor-file, each run continues where the previous run ended. --last, --since and --after apply only if the file is missing. A kill can repeat entries or cut the last line short, but skips none in an output file. With --follow, the file is created only once the stream exists, so leave out those three flags if a job must see all of a new stream.
 
 Input: a time is 15:00, yesterday 15:00, 2026-12-28, RFC 3339, an age such as 2h, @1798603335, or the English output of date. --since and --until include their own time.
 
-Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content".
+Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content".
+
+Warning: the cursor passes an entry as soon as a pipe has taken it. If the next program stops, the next run skips the entries that it had not processed. The manual shows a job that skips nothing, also for live entries.
 
 The exit code is 0 also if nothing matches or the output is closed. It is 1 after an error, such as a missing or corrupt stream, an invalid cursor file, or a history that a restore has changed. It is 2 for unknown or conflicting flags. An interrupted command says how far it got, and ends by the signal, or with 1 on Windows.
 
@@ -90,6 +92,7 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 	}
 
 	p := c.newPrinter(out, cli.Stderr)
+	c.checkOutput(p)
 	q.Skipped = p.warnSkipped
 	if hint := browse.SearchWarning(q.Search); hint != "" {
 		p.warnf("%s", hint)
