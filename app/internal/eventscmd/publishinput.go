@@ -13,6 +13,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/sync/semaphore"
 
+	"hearth/app/internal/terminal"
 	"hearth/internal/input"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -110,6 +111,10 @@ func readInput(ctx context.Context, from io.Reader) *inputQueue {
 			} else if syntaxErr, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
 				at, err = syntaxErr.ByteOffset, explainSyntax(d, syntaxErr)
 			}
+			if err == nil && text.Kind() == '[' {
+				at -= int64(len(text))
+				err = errArray
+			}
 			var v inputValue
 			if err == nil {
 				v, err = ids.parseValue(text)
@@ -145,6 +150,12 @@ func explainSyntax(d *jsontext.Decoder, err *jsontext.SyntacticError) error {
 	}
 	return input.JSONSyntaxError(text, err.ByteOffset-d.InputOffset())
 }
+
+// errArray reports a JSON array in place of an event.
+var errArray = terminal.WithHint(
+	errors.New("a JSON array starts here, but each event must be an object"),
+	`to publish its elements, pipe the input through jq -c '.[]'`,
+)
 
 // errTooLarge reports a value that exceeds the relay's body limit.
 var errTooLarge = fmt.Errorf("the next value exceeds the limit of %d bytes", protocol.MaxBody)
