@@ -13,8 +13,8 @@ const missingTypeMessage = `"type" is missing: an event needs a string, such as 
 
 // DecodePublication decodes the body of POST events: {"event":…,"id"?},
 // {"events":[{"event":…,"id"?}…],"correlation_id"?}, or a bare event, recognized by
-// its type. It modifies body, and the result aliases it. Errors are returned as a
-// *Rejection.
+// its type. The list can hold bare events too. It modifies body, and the result aliases
+// it. Errors are returned as a *Rejection.
 func DecodePublication(body []byte) (Publication, error) {
 	d, err := newDecoder(body)
 	if err != nil {
@@ -67,7 +67,7 @@ func (d *decoder) events() (p Publication) {
 		switch name := d.Name(); string(name) {
 		case "events":
 			d.enter("events", 0)
-			p.Events = d.eventList()
+			p.Events, p.bare = d.eventList()
 			d.leave()
 		case "correlation_id":
 			p.CorrelationID = d.id("correlation_id")
@@ -78,18 +78,33 @@ func (d *decoder) events() (p Publication) {
 	return p
 }
 
-func (d *decoder) eventList() []NewEvent {
-	list := []NewEvent{}
+// eventList reads a list of events, and returns the indexes of the bare events too.
+func (d *decoder) eventList() (list []NewEvent, bare []int) {
+	list = []NewEvent{}
 	d.list("a list", MaxEvents, "events", func(i int) {
 		d.enter("", i)
-		var e NewEvent
-		if d.expectObject() {
-			e = d.newEvent()
-		}
-		list = append(list, e)
+		e, isBare := d.listItem()
 		d.leave()
+
+		list = append(list, e)
+		if isBare {
+			bare = append(bare, i)
+		}
 	})
-	return list
+	return list, bare
+}
+
+// listItem reads a bare or wrapped event.
+func (d *decoder) listItem() (e NewEvent, isBare bool) {
+	if !d.expectObject() {
+		return NewEvent{}, false
+	}
+
+	isBare, _, _ = d.peekForm()
+	if isBare {
+		return NewEvent{Event: d.event()}, true
+	}
+	return d.newEvent(), false
 }
 
 // newEvent reads an event with its optional ID.

@@ -39,6 +39,20 @@ func nestedEvent(levels int) string {
 	return `{"type":"x","in":` + strings.Repeat(`[`, levels-1) + strings.Repeat(`]`, levels-1) + `}`
 }
 
+// In a list as at the top, a type makes an object the event itself, with all its fields.
+func TestBareEventsInList(t *testing.T) {
+	p := mustDecode(t, `{"events":[{ "n": 1, "type": "a" },{"event":{"type":"b"},"id":"e2"},{"event":{"type":"x"},"id":"field","type":"c"}]}`)
+
+	var got []string
+	for _, e := range p.Events {
+		got = append(got, e.ID+string(e.Event.JSON))
+	}
+	want := []string{`{"type":"a","n":1}`, `e2{"type":"b"}`, `{"type":"c","event":{"type":"x"},"id":"field"}`}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("events (-want +got):\n%s", diff)
+	}
+}
+
 func TestBadPublications(t *testing.T) {
 	long := strings.Repeat("x", 257)
 	for _, c := range []struct {
@@ -85,7 +99,9 @@ func TestBadPublications(t *testing.T) {
 		{"events is an object", `{"events":{"type":"x"}}`, []string{"list_type events"}},
 		{"events is null", `{"events":null}`, []string{"list_type events"}},
 		{"list item is a number", `{"events":[{"event":{"type":"x"}},7]}`, []string{"model_type events/1"}},
-		{"list item is a bare event", `{"events":[{"type":"x"}]}`, []string{"extra_forbidden events/0/type", "missing events/0/event"}},
+		{"list item has a numeric type", `{"events":[{"type":7}]}`, []string{"extra_forbidden events/0/type", "missing events/0/event"}},
+		{"list item has an empty type", `{"events":[{"type":""}]}`, []string{"string_too_short events/0/type"}},
+		{"too deep in a bare list item", `{"events":[` + nestedEvent(65) + `]}`, []string{"too_deep events/0/in/" + strings.Repeat("0/", 62) + "0"}},
 		{"both event and events", `{"events":[],"event":{"type":"x"}}`, []string{"extra_forbidden event"}},
 		{"the chain has NUL", `{"events":[],"correlation_id":"\u0000"}`, []string{"value_error correlation_id"}},
 		{"too deep", nestedEvent(65), []string{"too_deep in/" + strings.Repeat("0/", 62) + "0"}},

@@ -56,6 +56,10 @@ func TestSchemaValidation(t *testing.T) {
 			"in a list", `{"events":[{"event":{"type":"x"}},{"event":{"type":"reading","room":"","degrees":1}}]}`,
 			[]string{"pattern events/1/event/room"},
 		},
+		{
+			"bare in a list", `{"events":[{"type":"reading","room":"","degrees":1},{"event":{"type":"reading","room":"","degrees":1}}]}`,
+			[]string{"pattern events/0/room", "pattern events/1/event/room"},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			before, _ := p.read(t, "notes", reflex.Query{})

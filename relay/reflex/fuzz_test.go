@@ -61,6 +61,7 @@ var fuzzSeeds = []string{
 	` { "n" : [ 1e400 , -0.0 , 12345678901234567890.10 ] , "type" : "x" , "s" : "\u00e4\"\\\/" } `,
 	`{"event":{"\u0074ype":"a\"b"},"id":"\u0061"}`,
 	`{"events":[{"event":{"type":"x"},"id":""},{"id":null,"event":{"a":{},"type":"y","b":[]}}],"correlation_id":"c"}`,
+	`{"events":[{"id":"a","event":{"type":"x"},"type":"y"},{"event":{"type":"z"},"id":"b"},{ "type": "z" }]}`,
 	`{"type":7,"event":{"type":"x"}}`, `{"type":"x","type":"y"}`, `[]`, "{\"type\":\"\xff\"}", nestedEvent(64), nestedEvent(66),
 	publishFrame("7", smallEvent), ` { "command" : { "event" : { "a" : 1 , "type" : "x" } , "type" : "publish" , "id" : "b" } , "command_id" : "\u0037" } `,
 	`{"command_id":"7","command":{"type":"retry_run","run_id":"r"}}`,
@@ -99,6 +100,9 @@ func FuzzDecodePublication(f *testing.F) {
 		}
 		for i, e := range p.Events {
 			in := events[i].(map[string]any)
+			if in["type"] != nil {
+				in = map[string]any{"event": in}
+			}
 			checkEvent(t, e.Event, in["event"])
 			if id, _ := in["id"].(string); id != e.ID {
 				t.Errorf("got ID %q, want %q", e.ID, id)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"hearth/relay/access"
@@ -115,6 +116,10 @@ func (p Publication) loc(i int) []string {
 		return []string{"event"}
 	case formCommand:
 		return []string{"command", "event"}
+	}
+
+	if _, isBare := slices.BinarySearch(p.bare, i); isBare {
+		return []string{"events", strconv.Itoa(i)}
 	}
 	return []string{"events", strconv.Itoa(i), "event"}
 }

@@ -101,6 +101,7 @@ type Publication struct {
 	CorrelationID string     `json:"correlation_id,omitempty" jsonschema:"nullable,maxLength=256"` // the chain to join; by default each event starts a new chain
 
 	form form
+	bare []int // the ascending indexes of the events that a list holds without a wrapper
 }
 
 // form is the shape of a publish request. It determines the paths in field errors.

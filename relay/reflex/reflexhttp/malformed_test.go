@@ -58,7 +58,7 @@ var malformed = []struct {
 	{"id with events", `{"events":[],"id":"e1"}`, []string{"id"}, "extra_forbidden"},
 	{"events is an object", `{"events":{"event":{"type":"a"}}}`, []string{"events"}, "list_type"},
 	{"null for a list", `{"events":null}`, []string{"events"}, "list_type"},
-	{"a bare event in a list", `{"events":[{"type":"a"}]}`, []string{"events", "0", "type"}, "extra_forbidden"},
+	{"a numeric type in a list", `{"events":[{"type":1}]}`, []string{"events", "0", "type"}, "extra_forbidden"},
 	{"number in events", `{"events":[{"event":{"type":"a"}},1]}`, []string{"events", "1"}, "model_type"},
 	{"numeric correlation_id", `{"events":[],"correlation_id":1}`, []string{"correlation_id"}, "string_type"},
 

@@ -65,7 +65,7 @@ func eventOperations() []Operation {
 		{
 			Method: http.MethodPost, Path: "/streams/{stream_id}/events", ID: "publish",
 			Summary: "Publish events",
-			Description: "Send one event, bare or wrapped in {\"event\": …}, or a list, which is appended atomically and in order. " +
+			Description: "Send one event, bare or wrapped in {\"event\": …}, or a list of such events, which is appended atomically and in order. " +
 				"A duplicate id returns the existing position and appends nothing, so retries are safe. " +
 				"To record a running run as the cause of the events, set the " + RunHeader + " header to " +
 				"stream_id/run_id.",

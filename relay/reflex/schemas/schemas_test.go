@@ -91,6 +91,7 @@ var messages = []message{
 			`{"event":{"type":"door.opened"},"id":"a"}`,
 			`{"events":[{"event":{"type":"x"},"id":"a"},{"event":{"type":"y"}}],"correlation_id":"b"}`,
 			`{"events":[]}`,
+			`{"events":[{"type":"x","id":7},{"event":{"type":"y"}}]}`,
 			`{"type":"door.opened","event":{"door":"front"},"events":7}`,
 		},
 	},

@@ -50,6 +50,9 @@ func (r *reflector) refine(name string, definition *jsonschema.Schema) {
 		set("rule", r.reflect(reflect.TypeFor[rules.Rule]()))
 		set("provenance", &jsonschema.Schema{OneOf: []*jsonschema.Schema{{Type: "object"}, {Type: "null"}}})
 		set("actor", r.reflect(reflect.TypeFor[reflex.Actor]()))
+	case "Publication":
+		events, _ := definition.Properties.Get("events")
+		events.Items = r.oneOf(typesOf[any](reflex.NewEvent{}, reflex.Event{}))
 	case "Definitions":
 		set("rules", &jsonschema.Schema{Type: "array", Items: r.reflect(reflect.TypeFor[rules.Rule]())})
 		set("schedules", &jsonschema.Schema{Type: "array", Items: r.reflect(reflect.TypeFor[rules.Schedule]())})
