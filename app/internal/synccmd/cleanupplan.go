@@ -16,7 +16,7 @@ func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMark
 		fmt.Fprintf(out, "To expire: %s replaced or deleted before %s.\n", countVersions(plan.Expired), terminal.FormatTime(plan.Before))
 	}
 	if c.Keep != nil && *c.Keep >= time.Minute && *c.Keep < time.Hour {
-		fmt.Fprintln(os.Stderr, "hearth: warning: this period is only minutes long; for months, give days, such as 180d")
+		terminal.PrintWarning(os.Stderr, "this period is only minutes long; for months, give days, such as 180d")
 	}
 
 	printPurge(out, plan)
