@@ -1,6 +1,7 @@
 package browse
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -16,87 +17,87 @@ func HasQuotedName(text string) bool {
 	return slices.ContainsFunc(parseSearch(text).terms, func(t term) bool { return t.member })
 }
 
-// SearchWarning returns advice for a [Query.Search] with a test that lacks a value, or that compares
-// a field with neither a number nor a date, or else "". The advice is safe to display.
+// SearchWarning returns advice for a [Query.Search] that is mistaken even if it has matches, or else "".
+// The advice is safe to display.
 func SearchWarning(search string) string {
-	s := parseSearch(search)
-	if s.unfinished != "" {
-		term := escape.TerminalLine(escape.Abbreviate(s.unfinished, maxNameLen))
-		return fmt.Sprintf("%s has no value, so only its name is searched.", term)
-	}
-	return s.incomparable()
-}
-
-// incomparable returns advice for the first term that orders by neither a number nor a date, or "".
-func (s search) incomparable() string {
-	for _, t := range s.terms {
+	for _, t := range parseSearch(search).terms {
 		if t.orders() && !newCondition(t).comparable() {
-			return fmt.Sprintf("%q is not a number: compare with a number such as 21.5, without a comma or unit, or with a date such as 2027-01-31.",
-				escape.Abbreviate(t.value, maxNameLen))
+			return fmt.Sprintf("%q is not a number or a date: write 21.5 without a comma or unit, or 2027-01-31.", escape.Abbreviate(t.value, maxNameLen))
 		}
 	}
-	return ""
+	return findSlip(misleadingSlips, search)
 }
 
-// slip is a spelling from another search language. In its advice, $1 is the whole slip, and
-// further numbers are its parts.
+// SearchHint returns advice for a [Query.Search] without matches: a likely slip and its right
+// spelling, or else "". The advice is safe to display.
+func SearchHint(search string) string {
+	return cmp.Or(findSlip(foreignSlips, search), SearchWarning(search), findSlip(possibleSlips, search))
+}
+
+// UnfinishedTerm returns the first test in a [Query.Search] that ends without its value, or "".
+// Only the name of such a test is searched.
+func UnfinishedTerm(search string) string { return parseSearch(search).unfinished }
+
+// slip is a mistaken spelling. In its advice, $1 is the whole slip, and further numbers are its parts.
 type slip struct {
 	syntax func() *regexp.Regexp
 	advice string
+}
+
+func newSlip(pattern, advice string) slip {
+	return slip{lazyregexp.New(`^(` + pattern + `)(?:\s|$)`), advice}
 }
 
 // Parts of a slip. A name starts with a letter, or 15:30 would look like room:attic.
 const (
 	slipName  = `[\pL_][\pL\pN_.-]*`
 	slipValue = `(?:` + quotedPattern + `|[^\s"]+)`
+	slipDay   = `\d{4}-\d\d-\d\d`
 )
 
-func newSlip(pattern, advice string) slip {
-	return slip{lazyregexp.New(`^(` + pattern + `)(?:\s|$)`), advice}
-}
-
-var slips = []slip{
+// foreignSlips are the spellings of other search languages.
+var foreignSlips = []slip{
 	newSlip(`AND|and|&&?`, `Leave out $1, which is searched as a word: an entry must match all terms anyway.`),
-	newSlip(`OR|or|\|\|?`, `$1 is searched as a word, and an entry must match all terms: search for each alternative by itself.`),
+	newSlip(`OR|or|\|\|?|`+slipName+`=[^\s"|]+\|\S+`, `There is no OR: instead of $1, search for each alternative by itself.`),
 	newSlip(`(?:[-!]|NOT\s+|not\s+)(`+slipName+`)[=:](`+slipValue+`)`, `Instead of $1, write $2!=$3.`),
-	newSlip(`(?:[-!]|NOT\s+)(\pL\S*)`, `Instead of $1, name the field that must not have this value, as in room!=$2.`),
+	newSlip(`(?:[-!]|NOT\s+)(\pL\S*)`, `If $1 is meant to exclude entries, name their field, as in room!=$2.`),
 	newSlip(`\$?\.(`+slipName+`\s*[!=<>]+\s*`+slipValue+`)`, `Instead of $1, write $2.`),
 	newSlip(`(`+slipName+`):\s*([<>]=?)(`+slipValue+`)`, `Instead of $1, write $2$3$4.`),
-	newSlip(`(`+slipName+`):\s*(`+quotedPattern+`|[^\s"/\\][^\s"]*)`, `Instead of $1, write $2=$3.`),
+	newSlip(`(`+slipName+`):\s*(`+quotedPattern+`|[^\s":/\\]+)`, `If $1 is meant to test a field, write $2=$3.`),
 	newSlip(`(`+slipName+`)\s*=([<>])\s*(`+slipValue+`)`, `Instead of $1, write $2$3=$4.`),
-	newSlip(`(`+slipName+`)\s*(?:<>|!==)\s*(`+slipValue+`)`, `Instead of $1, write $2!=$3.`),
-	newSlip(`(`+slipName+`)\s*===\s*(`+slipValue+`)`, `Instead of $1, write $2=$3.`),
+	newSlip(`(`+slipName+`)\s*<>\s*(`+slipValue+`)`, `Instead of $1, write $2!=$3.`),
 	newSlip(`(`+slipName+`\s*!?==?\s*)?['‘“„]([^'’“”"]*)['’“”]`, `Instead of $1, write $2"$3".`),
-	newSlip(`(`+slipName+`=)\[\s*("[^"]*"|[^\s,\]]+)[^\]]*\]`, `Instead of $1, test each element by itself, as in $2$3.`),
 	newSlip(`(?:`+slipName+`=)?\*?([^\s"*=]+)\*`, `There are no wildcards: instead of $1, search for the word $2.`),
 }
 
-// spacedValue is the least likely slip, because a word may well follow a test.
-var spacedValue = newSlip(`(`+slipName+`=)(\pL[^\s"]*(?: [\pL\pN]+)+)`, `If $1 is one value, write $2"$3".`)
+// misleadingSlips can have matches, but not the wanted matches.
+var misleadingSlips = []slip{
+	newSlip(`(`+slipName+`\s*[<>]=?\s*`+slipDay+`) (\d\d:\d\d\S*)`, `Instead of $1, write ${2}T$3.`),
+	newSlip(`(`+slipName+`!=)`+slipList, `If $1 is meant to test a list, test each element by itself, as in $2$3.`),
+}
+
+const slipList = `\[\s*("[^"]*"|[^\s,\]]+)[^\]]*\]`
+
+// possibleSlips may well be what the user means.
+var possibleSlips = []slip{
+	newSlip(`(`+slipName+`=)`+slipList, `If $1 is meant to test a list, test each element by itself, as in $2$3.`),
+	newSlip(`(`+slipName+`=-?\d+),(\d+)`, `If $1 is meant as a decimal, write $2.$3.`),
+	newSlip(`(`+slipName+`)=(`+slipDay+`)`, `If $2 also holds a time, write $2>=$3 $2<=$3 instead of $1.`),
+	newSlip(`(`+slipName+`=)(\pL[^\s"]*(?: [\pL\pN]+)+)`, `If $1 is one value, write $2"$3".`),
+	newSlip(`(?:`+quotedPattern+`|\S)*,\s*(`+quotedPattern+`:\s*(?:`+quotedPattern+`|[^\s",\[\]{}]+))\s*$`, `If $2 is from a nested object, add a comma after it.`),
+}
 
 // termStart matches the text up to the next term. It passes over text in quotes.
 var termStart = lazyregexp.New(`(?s)^(?:` + quotedPattern + `|\S)*\s*`)
 
-// SearchHint returns advice for a [Query.Search] without matches: a likely slip and its right
-// spelling, or else "". The advice is safe to display.
-func SearchHint(search string) string {
-	text := strings.ReplaceAll(escape.Truncate(search, maxText), partSeparator, "\n")
+// findSlip returns the advice for the first of the slips that starts a term, or "".
+func findSlip(slips []slip, search string) string {
+	search = strings.ReplaceAll(escape.Truncate(search, maxText), partSeparator, "\n")
 	for _, s := range slips {
-		if advice := s.find(text); advice != "" {
-			return advice
-		}
-	}
-	if advice := parseSearch(search).incomparable(); advice != "" {
-		return advice
-	}
-	return spacedValue.find(text)
-}
-
-// find returns the advice for the first term that has the slip, or "".
-func (s slip) find(search string) string {
-	for rest := search; rest != ""; rest = rest[len(termStart().FindString(rest)):] {
-		if match := s.syntax().FindStringSubmatchIndex(rest); match != nil {
-			return escape.TerminalLine(string(s.syntax().ExpandString(nil, s.advice, rest, match)))
+		for rest := search; rest != ""; rest = rest[len(termStart().FindString(rest)):] {
+			if match := s.syntax().FindStringSubmatchIndex(rest); match != nil {
+				return escape.TerminalLine(string(s.syntax().ExpandString(nil, s.advice, rest, match)))
+			}
 		}
 	}
 	return ""

@@ -86,7 +86,7 @@ const (
 
 var (
 	comparisonSyntax = lazyregexp.New(`^(` + quotedPattern + `|` + namePattern + `)` + spacePattern +
-		`(!=|[=<>]=?)` + spacePattern + `(` + quotedPattern + `|` + closedPattern + `|` + valuePattern + `)?`)
+		`([!=]==?|[=<>]=?)` + spacePattern + `(` + quotedPattern + `|` + closedPattern + `|` + valuePattern + `)?`)
 	memberSyntax = lazyregexp.New(`^(` + quotedPattern + `)` + spacePattern + `:` + spacePattern +
 		tagsPattern + `(` + quotedPattern + `|\[\s*\]|\{\s*\}|[{\[]_?|` + barePattern + `)?`)
 	memberEnd     = lazyregexp.New(`^\)*` + spacePattern + `[,}\]]`)
@@ -246,8 +246,11 @@ func (p *parser) comparison() int {
 
 	t := term{name: name, operator: operator, typed: match[0], unspaced: match[1] + operator + value}
 	t.value, t.quoted = cutQuotes(value)
-	if operator == "==" {
+	switch operator {
+	case "==", "===":
 		t.operator = "="
+	case "!==":
+		t.operator = "!="
 	}
 	p.terms = append(p.terms, t)
 	return len(match[0])

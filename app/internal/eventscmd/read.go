@@ -33,7 +33,7 @@ type Read struct {
 	Until          *timeFlag `help:"End at this time. A day includes all of it." placeholder:"TIME" xor:"endless,resumed"`
 	After          *string   `help:"Start after this position." placeholder:"N"`
 	Last           *uint     `help:"Print only the last N of the existing matches." placeholder:"N"`
-	LatestBy       *string   `help:"Print only the newest match of each value of this field, such as room." placeholder:"FIELD" xor:"live,stored"`
+	LatestBy       *string   `help:"After the search, print only the newest match of each value of this field, such as room." placeholder:"FIELD" xor:"live,stored"`
 	Follow         bool      `help:"Wait for new entries, and print them as they arrive." xor:"endless,columns,live"`
 	CursorFile     *string   `help:"Start after the cursor in this file, and save the new cursor there." type:"path" placeholder:"FILE" xor:"resumed,stored"`
 	PassphraseFile string    `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
@@ -75,7 +75,7 @@ Examples:
 
   hearth read notes --passphrase-file passphrase.txt
   hearth read house --search 'room=attic celsius>30' --last 10
-  hearth read house --search 'battery<10' --latest-by room
+  hearth read house --latest-by room
   hearth read house --since yesterday --until yesterday --csv > house.csv
   hearth read log --follow --last 10
   hearth read log --cursor-file log.cursor >> log.txt`
@@ -96,6 +96,9 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 	q.Skipped = p.warnSkipped
 	if hint := browse.SearchWarning(q.Search); hint != "" {
 		p.warnf("%s", hint)
+	}
+	if term := browse.UnfinishedTerm(q.Search); term != "" {
+		p.warnf("%s has no value, so only its name is searched", escape.TerminalLine(term))
 	}
 	if browse.HasQuotedName(q.Text) {
 		p.warnf("--match finds each word anywhere in an entry; use --search for a field with exactly that value")
@@ -161,7 +164,7 @@ func (c Read) explainEmpty(p *printer, q browse.Query) {
 	case hint != "" && hint != browse.SearchWarning(q.Search):
 		p.warnf("nothing matches. %s", hint)
 	case hint == "" && q.LatestBy != "":
-		p.warnf("no match has a value in the field %s; a list or an object is not a value", escape.Quote(q.LatestBy))
+		p.warnf("nothing matches, or no match has a single value in the field %s", escape.Quote(q.LatestBy))
 	}
 }
 
