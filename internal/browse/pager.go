@@ -48,8 +48,7 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 
 	if q.UserData {
 		p.userData = true
-		words := strings.ToLower(q.Text + " " + strings.Join(parseSearch(q.Search).required(), " "))
-		p.named = slices.Concat(q.Types, splitWords(words))
+		p.named = q.namedTypes()
 	}
 
 	if err := p.setText(ctx, q.Text, q.Search); err != nil {
@@ -60,6 +59,17 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 	}
 	err := p.narrowToPeriod(ctx)
 	return p, err
+}
+
+// namedTypes returns the types and folded words of q, which can select the relay's own events.
+func (q Query) namedTypes() []string {
+	words := strings.ToLower(q.Text + " " + strings.Join(parseSearch(q.Search).required(), " "))
+	return slices.Concat(q.Types, splitWords(words))
+}
+
+// SkipsEvent reports whether [Query.UserData] would omit r as one of the relay's own events.
+func (q Query) SkipsEvent(r Record) bool {
+	return r.IsRelayEvent() && !slices.Contains(q.namedTypes(), r.Type)
 }
 
 // setText decides where the words are matched. Those for an encrypted stream are never sent.
