@@ -128,7 +128,7 @@ func (c *chart) newStep(bool) (visit func(browse.Record), apply func()) {
 	}
 	return visit, func() {
 		c.series = series
-		c.line.Set(&c.series)
+		c.line.Set(widgets.NewPlot([]widgets.Line{{Series: &c.series}}))
 	}
 }
 
@@ -146,5 +146,5 @@ func (c *chart) stop() {
 	c.scan.stop()
 	c.scan = nil
 	c.series = widgets.Series{}
-	c.line.Set(&c.series)
+	c.line.Set(widgets.Plot{})
 }

@@ -20,6 +20,11 @@ const (
 	ColorNone      fyne.ThemeColorName = "hearthNone"    // transparent
 )
 
+// LineColors tell the lines of a chart apart. The first is the accent color.
+var LineColors = [...]fyne.ThemeColorName{
+	theme.ColorNamePrimary, "hearthBlue", "hearthGreen", "hearthPurple", "hearthGold", "hearthCyan", "hearthPink", theme.ColorNameForeground,
+}
+
 // Theme uses warm grays and one accent color, and reserves green, amber and red for status.
 // The zero value follows the system's light or dark mode.
 type Theme struct{ Variant console.Theme }
@@ -36,6 +41,13 @@ var palette = map[fyne.ThemeColorName]colorPair{
 	ColorErrorTint: {0xFCEAE8FF, 0x44211DFF},
 	ColorMatch:     {0xFFE49CFF, 0x5E4712FF},
 	ColorNone:      {0, 0},
+
+	"hearthBlue":   {0x1F5FC4FF, 0x6C9EFFFF},
+	"hearthGreen":  {0x2B8A3EFF, 0x69C96FFF},
+	"hearthPurple": {0x7B3FB8FF, 0xB98CF2FF},
+	"hearthGold":   {0xA88400FF, 0xEBD24FFF},
+	"hearthCyan":   {0x0E98ADFF, 0x52D6E0FF},
+	"hearthPink":   {0xD6409FFF, 0xFF8CC6FF},
 
 	theme.ColorNameBackground:          {0xF6F4F1FF, 0x1B1917FF},
 	theme.ColorNameForeground:          {0x26221DFF, 0xECE6DFFF},

@@ -41,6 +41,20 @@ func TestContrast(t *testing.T) {
 	}
 }
 
+// A chart's line has a contrast of 3:1 on a card (WCAG 2.2, 1.4.11), and a color of its own.
+func TestLineColors(t *testing.T) {
+	for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
+		used := map[color.Color]bool{}
+		for _, name := range LineColors {
+			line := Theme{}.Color(name, variant)
+			if got := contrast(line, Theme{}.Color(ColorSurface, variant)); got < 3 || used[line] {
+				t.Errorf("%s: contrast %.1f in variant %d, used twice: %v", name, got, variant, used[line])
+			}
+			used[line] = true
+		}
+	}
+}
+
 // A focused control differs by 1.5:1 from an unfocused one, and its text stays readable.
 func TestFocusContrast(t *testing.T) {
 	for background, text := range map[fyne.ThemeColorName]fyne.ThemeColorName{

@@ -13,7 +13,7 @@ import (
 // chartKeySteps is the largest number of arrow keys that cross a chart.
 const chartKeySteps = 50
 
-// LineChart draws a [Series], and lets the user choose one of its points or drag across a range.
+// LineChart draws a [Plot], and lets the user choose one of its points or drag across a range.
 //
 // Left, Right, Home and End move the cursor, Up and Down move it to the maximum and minimum, and
 // Enter or Space chooses its point. Esc cancels a drag.
@@ -26,10 +26,7 @@ type LineChart struct {
 
 	onSelect func(position uint64)
 
-	points     []point
-	low, high  point
-	byPosition bool // the axis shows positions instead of times
-	boolean    bool
+	Plot
 
 	cursor  int        // index of the point under the pointer or the keyboard; -1 for none
 	marked  point      // has position 0 for none
@@ -47,28 +44,13 @@ func NewLineChart(onSelect func(position uint64)) *LineChart {
 	return c
 }
 
-// Set shows the current values of s.
-func (c *LineChart) Set(s *Series) {
-	points := s.points()
-	if slices.Equal(points, c.points) && c.boolean == s.isBoolean() {
-		return
-	}
-
+// Set replaces the lines.
+func (c *LineChart) Set(plot Plot) {
 	if c.cursor >= 0 {
-		position := c.points[c.cursor].position
-		c.cursor = slices.IndexFunc(points, func(p point) bool { return p.position >= position })
+		cursor := c.points[c.cursor].point
+		c.cursor = slices.IndexFunc(plot.points, func(p linePoint) bool { return p.compare(cursor) >= 0 })
 	}
-	c.points = points
-	c.byPosition = s.byPosition()
-	c.boolean = s.isBoolean()
-	for i, p := range points {
-		if i == 0 || p.value < c.low.value {
-			c.low = p
-		}
-		if i == 0 || p.value > c.high.value {
-			c.high = p
-		}
-	}
+	c.Plot = plot
 	c.Refresh()
 }
 
@@ -92,33 +74,6 @@ func (c *LineChart) markedX() (x int64, ok bool) {
 	return x, first <= x && x <= last
 }
 
-// axis returns the ends of the horizontal axis. The chart must have points.
-func (c *LineChart) axis() (first, last int64) { return c.points[0].x, c.points[len(c.points)-1].x }
-
-// valueRange returns the ends of the vertical axis.
-func (c *LineChart) valueRange() (low, high float64) {
-	if c.boolean {
-		return 0, 1
-	}
-	return c.low.value, c.high.value
-}
-
-// vertices returns the corners of the line. A boolean keeps its value until the next point.
-func (c *LineChart) vertices() []point {
-	if !c.boolean {
-		return c.points
-	}
-
-	var steps []point
-	for i, p := range c.points {
-		if i > 0 && p.value != c.points[i-1].value {
-			steps = append(steps, point{x: p.x, value: c.points[i-1].value})
-		}
-		steps = append(steps, p)
-	}
-	return steps
-}
-
 // locate returns the position of p in a plot of the given size. The chart must have points.
 func (c *LineChart) locate(p point, size fyne.Size) fyne.Position {
 	first, last := c.axis()
@@ -137,16 +92,19 @@ func fraction(value, low, high float64) float32 {
 	return float32((value/2 - low/2) / span)
 }
 
-// nearest returns the index of the point nearest to a position in the widget, or -1. Height counts
-// little: enough to hit a spike, but not to leave the time under the pointer.
+// nearest returns the index of the point nearest to a position in the widget, or -1. With one line,
+// height counts little: enough to hit a spike, but not to leave the time under the pointer.
 func (c *LineChart) nearest(to fyne.Position) int {
-	const heightWeight = 0.1
+	heightWeight := 0.1
+	if len(c.lines) > 1 {
+		heightWeight = 1
+	}
 
 	to = to.Subtract(c.view.plot.Position())
 	best := -1
 	shortest := math.Inf(1)
 	for i, p := range c.points {
-		offset := c.locate(p, c.view.plot.Size()).Subtract(to)
+		offset := c.locate(p.point, c.view.plot.Size()).Subtract(to)
 		if distance := math.Hypot(float64(offset.X), heightWeight*float64(offset.Y)); distance < shortest {
 			best = i
 			shortest = distance
@@ -176,7 +134,7 @@ func (c *LineChart) keyCursor() int {
 	if !ok {
 		return len(c.points) - 1
 	}
-	return slices.IndexFunc(c.points, func(p point) bool { return p.x >= x })
+	return slices.IndexFunc(c.points, func(p linePoint) bool { return p.x >= x })
 }
 
 // Tapped implements fyne.Tappable.

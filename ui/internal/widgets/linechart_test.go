@@ -92,7 +92,7 @@ func TestBooleansAreSteps(t *testing.T) {
 	uitest.WantText(t, c, "true false")
 
 	var got [][2]int64
-	for _, p := range c.vertices() {
+	for _, p := range c.lines[0].strokes[0] {
 		got = append(got, [2]int64{p.x / 1000, int64(p.value)})
 	}
 	if want := [][2]int64{{0, 0}, {1, 0}, {1, 1}, {2, 1}, {2, 0}, {3e6, 0}, {3e6, 1}}; !slices.Equal(got, want) {
@@ -134,7 +134,7 @@ func showChart(t *testing.T, s *Series, onSelect func(time.Time)) *LineChart {
 	c := NewLineChart(func(position uint64) { onSelect(time.Unix(int64(position), 0)) })
 	uitest.NewWindow(t).SetContent(c)
 	c.Resize(fyne.NewSize(700, 104))
-	c.Set(s)
+	c.Set(NewPlot([]Line{{Series: s}}))
 	return c
 }
 
@@ -176,7 +176,7 @@ func TestLineChartLeadsToASpike(t *testing.T) {
 		t.Errorf("Left chose %v, want a time before %v", at, spike)
 	}
 
-	c.Set(new(Series))
+	c.Set(Plot{})
 	chosen = time.Time{}
 	test.Tap(c)
 	if at := press(fyne.KeyHome); !at.IsZero() {

@@ -23,8 +23,8 @@ const (
 	plotDotSize   = 7
 )
 
-// lineChartRenderer draws the line into a raster. The mark, the cursor and the labels lie above
-// it, so that moving them does not draw the line again.
+// lineChartRenderer draws the lines into a raster. The mark, the cursor and the labels lie above
+// it, so that moving them does not draw the lines again.
 type lineChartRenderer struct {
 	chart *LineChart
 
@@ -113,7 +113,7 @@ func (r *lineChartRenderer) refreshOverlay() {
 	r.dot.FillColor = color.Transparent
 	if c.cursor >= 0 {
 		r.dot.FillColor = r.color(theme.ColorNameForeground)
-		center := origin.Add(c.locate(c.points[c.cursor], area))
+		center := origin.Add(c.locate(c.points[c.cursor].point, area))
 		setBounds(r.dot, center.SubtractXY(plotDotSize/2.0, plotDotSize/2.0), fyne.NewSquareSize(plotDotSize))
 	}
 
@@ -166,10 +166,14 @@ func (r *lineChartRenderer) pointerLabel() string {
 	}
 
 	p := c.points[c.cursor]
-	if c.byPosition {
-		return r.valueLabel(p.value) + " at position " + r.xLabel(p.x)
+	label := r.valueLabel(p.value)
+	if name := c.lines[p.line].name; name != "" {
+		label = name + ": " + label
 	}
-	return r.valueLabel(p.value) + " on " + r.xLabel(p.x)
+	if c.byPosition {
+		return label + " at position " + r.xLabel(p.x)
+	}
+	return label + " on " + r.xLabel(p.x)
 }
 
 func (r *lineChartRenderer) xLabel(x int64) string {
@@ -190,30 +194,46 @@ func (r *lineChartRenderer) color(name fyne.ThemeColorName) color.Color {
 	return r.chart.Theme().Color(name, fyne.CurrentApp().Settings().ThemeVariant())
 }
 
-// draw renders the line at a size in pixels.
+// draw renders the lines at a size in pixels.
 func (r *lineChartRenderer) draw(width, height int) image.Image {
 	img := image.NewRGBA(image.Rect(0, 0, width, height))
-	points := r.chart.vertices()
 	area := r.plot.Size()
-	if len(points) == 0 || min(area.Width, area.Height) <= 2*plotInset {
+	if min(area.Width, area.Height) <= 2*plotInset {
 		return img
 	}
 
 	scale := float32(width) / area.Width
+	path := new(vector.Rasterizer)
+	for _, line := range r.chart.lines {
+		path.Reset(width, height)
+		for _, stroke := range line.strokes {
+			r.trace(path, stroke, scale)
+		}
+		path.Draw(img, img.Bounds(), image.NewUniform(r.color(line.color)), image.Point{})
+	}
+	return img
+}
+
+// trace joins points. If they are too close together to be seen, it draws a dot.
+func (r *lineChartRenderer) trace(path *vector.Rasterizer, points []point, scale float32) {
 	pixel := func(p point) fyne.Position {
-		at := r.chart.locate(p, area)
+		at := r.chart.locate(p, r.plot.Size())
 		return fyne.NewPos(at.X*scale, at.Y*scale)
 	}
 
-	path := vector.NewRasterizer(width, height)
-	if len(points) == 1 {
-		addStroke(path, pixel(points[0]), pixel(points[0]), 3*plotLineWidth*scale)
+	var length float64
+	from := pixel(points[0])
+	for _, p := range points[1:] {
+		to := pixel(p)
+		addStroke(path, from, to, plotLineWidth*scale)
+		length += math.Hypot(float64(to.X-from.X), float64(to.Y-from.Y))
+		from = to
 	}
-	for i, p := range points[1:] {
-		addStroke(path, pixel(points[i]), pixel(p), plotLineWidth*scale)
+
+	dotSize := 3 * plotLineWidth * scale
+	if length < float64(dotSize) {
+		addStroke(path, from, from, dotSize)
 	}
-	path.Draw(img, img.Bounds(), image.NewUniform(r.color(theme.ColorNamePrimary)), image.Point{})
-	return img
 }
 
 // addStroke adds the outline of a straight line. A line without length becomes a square.
@@ -247,7 +267,7 @@ func axisValue(value float64) string {
 }
 
 // axisTimes returns the labels for the start, middle and end of the time axis.
-func axisTimes(points []point) [3]string {
+func axisTimes(points []linePoint) [3]string {
 	if len(points) == 0 {
 		return [3]string{1: "No values"}
 	}

@@ -24,7 +24,8 @@ type Series struct {
 
 	count, booleans int
 	batches         int   // groups of consecutive values that share their time
-	latest          int64 // the time of the value added last
+	repeats         int   // values that equal the value added before them
+	latest          point // added last
 }
 
 // Len returns the number of values added.
@@ -37,13 +38,16 @@ func (s *Series) Add(position uint64, t time.Time, value float64) {
 	}
 
 	at := t.UnixMilli()
-	if s.count == 0 || at != s.latest {
+	if s.count == 0 || at != s.latest.at {
 		s.batches++
 	}
-	s.latest = at
+	if s.count > 0 && value == s.latest.value {
+		s.repeats++
+	}
+	s.latest = point{x: at, at: at, value: value, position: position}
 	s.count++
 
-	s.overTime.add(point{x: at, at: at, value: value, position: position})
+	s.overTime.add(s.latest)
 	s.overPosition.add(point{x: int64(position), at: at, value: value, position: position})
 }
 
@@ -63,12 +67,21 @@ func (s *Series) byPosition() bool {
 
 func (s *Series) isBoolean() bool { return s.booleans == s.count }
 
-// points returns the points to draw, from left to right.
-func (s *Series) points() []point {
-	if s.byPosition() {
-		return s.overPosition.points()
+// reportsChanges reports whether the values are a state that is sent when it changes, as by a door.
+func (s *Series) reportsChanges() bool { return s.isBoolean() && 2*s.repeats < s.count }
+
+// strokes returns the points to draw from left to right, divided at outages.
+func (s *Series) strokes(byPosition bool) [][]point {
+	switch {
+	case s.count == 0:
+		return nil
+	case byPosition:
+		return [][]point{s.overPosition.points()}
+	case s.reportsChanges():
+		return [][]point{s.overTime.points()}
+	default:
+		return splitAtOutages(s.overTime.points(), s.overTime.shift)
 	}
-	return s.overTime.points()
 }
 
 type point struct {
