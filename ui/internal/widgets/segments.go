@@ -13,6 +13,10 @@ type Segment struct {
 	Text  string
 	Color fyne.ThemeColorName
 	Fill  fyne.ThemeColorName // of the background; empty for none
+
+	// StartsField marks the first segment of a field. A line that has fields omits text to bring
+	// a filled segment into view.
+	StartsField bool
 }
 
 // Highlight returns segments with a background behind the bytes from start to end of their
@@ -23,9 +27,9 @@ func Highlight(segments []Segment, start, end int, fill fyne.ThemeColorName) []S
 		from := min(max(start, 0), len(s.Text))
 		to := min(max(end, from), len(s.Text))
 		for _, part := range []Segment{
-			{s.Text[:from], s.Color, s.Fill},
-			{s.Text[from:to], theme.ColorNameForeground, fill},
-			{s.Text[to:], s.Color, s.Fill},
+			{Text: s.Text[:from], Color: s.Color, Fill: s.Fill},
+			{Text: s.Text[from:to], Color: theme.ColorNameForeground, Fill: fill},
+			{Text: s.Text[to:], Color: s.Color, Fill: s.Fill},
 		} {
 			if part.Text != "" {
 				out = append(out, part)
@@ -49,7 +53,8 @@ type segmentLine struct {
 func (l *segmentLine) layout(objects []fyne.CanvasObject, segments []Segment, cell *canvas.Text) []fyne.CanvasObject {
 	at := cell.Position()
 	right := at.X + cell.Size().Width
-	for i, s := range segments {
+	measure := func(text string) float32 { return fyne.MeasureText(text, cell.TextSize, cell.TextStyle).Width }
+	for i, s := range revealMatch(segments, cell.Size().Width, measure) {
 		if i == len(l.texts) {
 			l.texts = append(l.texts, canvas.NewText("", color.Transparent))
 			l.fills = append(l.fills, canvas.NewRectangle(color.Transparent))
