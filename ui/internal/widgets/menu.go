@@ -23,7 +23,16 @@ type menu struct {
 
 // ShowMenu opens a menu below anchor. A checked item is highlighted first.
 func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) *widget.PopUp {
-	c := WindowOf(anchor).Canvas()
+	at := fyne.CurrentApp().Driver().AbsolutePositionForObject(anchor).AddXY(0, anchor.Size().Height+2)
+	return showMenu(WindowOf(anchor).Canvas(), at, anchor.Size(), items)
+}
+
+// ShowMenuAt opens a menu at a position in the window that contains o.
+func ShowMenuAt(o fyne.CanvasObject, at fyne.Position, items ...*fyne.MenuItem) *widget.PopUp {
+	return showMenu(WindowOf(o).Canvas(), at, fyne.Size{}, items)
+}
+
+func showMenu(c fyne.Canvas, at fyne.Position, minSize fyne.Size, items []*fyne.MenuItem) *widget.PopUp {
 	list := VBox(0)
 	m := &menu{active: -1, scroll: container.NewVScroll(list)}
 	m.ExtendBaseWidget(m)
@@ -40,8 +49,7 @@ func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) *widget.PopUp {
 	}
 	m.scroll.SetMinSize(fyne.NewSize(0, min(list.MinSize().Height, maxMenuHeight)))
 	m.popup = widget.NewPopUp(m, c)
-	size := m.MinSize().Max(anchor.Size())
-	at := fyne.CurrentApp().Driver().AbsolutePositionForObject(anchor).AddXY(0, anchor.Size().Height+2)
+	size := m.MinSize().Max(minSize)
 	limit := c.Size().Subtract(size).SubtractWidthHeight(style.SmallGap, style.SmallGap)
 	m.popup.Resize(size)
 	m.popup.ShowAtPosition(fyne.NewPos(max(1, min(at.X, limit.Width)), max(1, min(at.Y, limit.Height))))

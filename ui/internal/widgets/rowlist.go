@@ -34,6 +34,11 @@ type RowList struct {
 	// OnActivate is called for Enter, and for a double click on a row. It may be nil.
 	OnActivate func(i int)
 	lastClick  time.Time
+
+	// These may be nil. Set them before the list is shown.
+	OnClick func(i int)                   // called after a click has selected a row
+	OnMenu  func(i int, at fyne.Position) // called for a right click, the Menu key and Shift+F10
+	OnCopy  func(i int)                   // called for Ctrl+C
 }
 
 // RowModel supplies the rows and selection of a RowList. Its methods run on the UI thread.
@@ -56,16 +61,26 @@ func NewRowList(c *Columns, height float32, rows RowModel) *RowList {
 func (l *RowList) Configure(c *Columns, height float32, rows RowModel) {
 	l.rows, l.Height = rows, height
 	l.Length = func() int { return min(rows.Count(), MaxRows) }
-	l.CreateItem = func() fyne.CanvasObject { return NewRow(c, l.Height) }
+	l.CreateItem = func() fyne.CanvasObject {
+		if l.OnMenu != nil {
+			return newMenuRow(l, c)
+		}
+		return NewRow(c, l.Height)
+	}
 	l.UpdateItem = func(i widget.ListItemID, o fyne.CanvasObject) {
+		row, ok := o.(*Row)
+		if !ok {
+			row = o.(*menuRow).use(i)
+		}
+
 		err := RecoverPanic(func() {
 			s := rows.Row(i)
 			s.selected = i == rows.SelectedRow()
 			s.focused = s.selected && l.focused
-			o.(*Row).Set(s)
+			row.Set(s)
 		})
 		if err != nil { // report it in the row instead of opening a dialog per row
-			o.(*Row).Set(RowState{Cells: []string{escape.Sentence(err.Error())}, IsError: true})
+			row.Set(RowState{Cells: []string{escape.Sentence(err.Error())}, IsError: true})
 		}
 	}
 	l.OnSelected = GuardArg(func(i widget.ListItemID) {
@@ -79,8 +94,11 @@ func (l *RowList) click(i int) {
 	l.lastClick = time.Now()
 	l.selectRow(i)
 
-	if double && l.OnActivate != nil {
+	switch {
+	case double && l.OnActivate != nil:
 		l.OnActivate(i)
+	case l.OnClick != nil:
+		l.OnClick(i)
 	}
 }
 
@@ -171,6 +189,10 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 	i := l.rows.SelectedRow()
 	if enter := e.Name == fyne.KeyReturn || e.Name == fyne.KeyEnter; enter && i >= 0 && l.OnActivate != nil {
 		GuardArg(l.OnActivate)(i)
+		return
+	}
+	if isMenuKey(e.Name) && i >= 0 && l.OnMenu != nil {
+		l.openMenuBelow(i)
 		return
 	}
 
