@@ -17,6 +17,7 @@ const (
 	allTime     = "All time"
 	lastHour    = "Last hour"
 	today       = "Today"
+	lastNight   = "Last night"
 	yesterday   = "Yesterday"
 	lastWeek    = "Last 7 days"
 	typedPeriod = "From and to…"
@@ -43,7 +44,7 @@ type periodSelect struct {
 
 func newPeriodSelect(env *shell.Env, onChange func()) *periodSelect {
 	s := &periodSelect{env: env, onChange: onChange}
-	s.menu = widgets.NewDropDown([]string{allTime, lastHour, today, yesterday, lastWeek, typedPeriod}, s.onOption)
+	s.menu = widgets.NewDropDown([]string{allTime, lastHour, today, lastNight, yesterday, lastWeek, typedPeriod}, s.onOption)
 	s.menu.PlaceHolder = allTime
 	s.remove = widgets.NewIconButton("", theme.CancelIcon(), func() {
 		widgets.WindowOf(s.menu).Canvas().Focus(s.menu)
@@ -69,6 +70,9 @@ func presetPeriod(option string, now time.Time) period {
 		return period{since: now.Add(-time.Hour).Truncate(time.Second)}
 	case lastWeek:
 		return period{since: now.Add(-7 * format.Day).Truncate(time.Second)}
+	case lastNight:
+		night, _ := parsePeriod("yesterday 22:00", "06:00", now) // both times are valid
+		return night
 	case today, yesterday:
 		day, _ := parsePeriod(option, option, now) // both words are valid
 		return day
