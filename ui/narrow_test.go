@@ -162,12 +162,12 @@ func TestStreamsFitSmallWindow(t *testing.T) {
 	s.tap("Activity")
 }
 
-// The stream "house" has all four menus.
+// The stream "house" has all five menus.
 func TestStreamMenusFitEachWidth(t *testing.T) {
 	s := openWindow(t, newBusyHarness(t), Options{})
 	s.window.streams.Open(console.StreamRef{Space: "default", Name: "house"}, 0)
 	s.Reload()
-	uitest.WantText(t, s.window.slot, "All time", "All types", "All writers", "Chart")
+	uitest.WantText(t, s.window.slot, "All time", "All types", "All writers", "Chart", "Group by")
 
 	for _, period := range []string{"All time", "Today", "Last 7 days"} {
 		uitest.FindAll[*widgets.DropDown](s.window.slot)[0].SetSelected(period)
@@ -176,6 +176,23 @@ func TestStreamMenusFitEachWidth(t *testing.T) {
 			s.fitsSize(period, size)
 		}
 	}
+}
+
+func TestGroupsFitSmallWindow(t *testing.T) {
+	h := newBusyHarness(t)
+	for room := range strings.FieldsSeq("a b c d e f g h i j") {
+		h.Publish(`{"type":"thermometer.reading","` + longName + `":"` + room + longName + `","celsius":20}`)
+	}
+	s := openWindow(t, h, Options{})
+	s.window.streams.Open(console.StreamRef{Space: "default", Name: "house"}, 0)
+	s.Reload()
+
+	for _, choice := range [][2]string{{"All time", "Last 7 days"}, {"Chart", "celsius"}, {"Group by", "By " + longName}} {
+		uitest.TapText(t, s.window.slot, choice[0])
+		s.TapMenu(choice[1])
+		s.fits(choice[1])
+	}
+	uitest.WantText(t, s.window.slot, "3 other values are not drawn", "10 values of")
 }
 
 func TestBackupsFitSmallWindow(t *testing.T) {

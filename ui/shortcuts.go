@@ -48,6 +48,7 @@ func (v *mainWindow) shortcuts() []shortcut {
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
 		shortcut{"Home, End", "Select the first or last row", "", nil},
+		shortcut{"Shift+F10, " + withModifier("C"), "Open the selected entry's menu, or copy the entry", "", nil},
 		shortcut{"Page up/down, Home, End", "Scroll the page, outside a list or text field", "", nil},
 		shortcut{"Esc", "Cancel a dialog or close the open entry", "", nil},
 		shortcut{"F1 or ?", "Show this list (" + modifierName() + "+F1 while typing)", widgets.HelpKey, v.showHelp},

@@ -1,135 +1,75 @@
 package streamlog
 
 import (
-	"slices"
 	"time"
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/browse"
-	"hearth/relay/console/render"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
-const (
-	// maxChartFields limits the menu. It keeps the fields that rows have shown most recently.
-	maxChartFields = 100
+const noChart = "No chart"
 
-	noChart = "No chart"
-)
-
-// chart draws one numeric or boolean field of the matches.
+// chart draws one numeric or boolean field of the matches, with one line for each group.
 type chart struct {
-	fields []string // of the loaded rows, latest last
-	field  string   // empty while the chart is off
-	scan   *scan    // nil while the chart is off
-	series widgets.Series
+	scan       *scan  // nil while the chart is off
+	groupField string // empty for a single line
+	lines      []widgets.Line
 
-	menu    *widgets.DropDown
+	menu    *fieldSelect
 	line    *widgets.LineChart
+	legend  *legend
 	content *fyne.Container
 }
 
 // newChart returns a chart that is off. It calls onField when the user chooses a field or none,
-// onSelect for a click, and onPeriod for a drag.
-func newChart(onField func(), onSelect func(position uint64), onPeriod func(period)) *chart {
-	c := &chart{line: widgets.NewLineChart(onSelect)}
+// onSelect for a click, onPeriod for a drag, and onGroup for an offered group field.
+func newChart(onField func(), onSelect func(position uint64), onPeriod func(period), onGroup func(field string)) *chart {
+	c := &chart{
+		menu:   newFieldSelect("Chart", noChart, "", onField),
+		line:   widgets.NewLineChart(onSelect),
+		legend: newLegend(onGroup),
+	}
 	c.line.OnPeriod = func(since, until time.Time) { onPeriod(roundedPeriod(since, until)) }
 	c.line.OnPositions = func(first, last uint64) { onPeriod(period{first: first, last: last}) }
 
-	c.menu = widgets.NewDropDown(nil, func(label string) {
-		i := slices.IndexFunc(c.fields, func(field string) bool { return fieldLabel(field) == label })
-		c.field = ""
-		if i >= 0 {
-			c.field = c.fields[i]
-		}
-		onField()
-	})
-	c.menu.PlaceHolder = "Chart"
-	c.content = widgets.NewContainer(widgets.TopMargin(style.SmallGap), widgets.Padded(c.line, style.Gap, 0))
+	body := widgets.HeaderBody(c.legend.content, c.line)
+	c.content = widgets.NewContainer(widgets.TopMargin(style.SmallGap), widgets.Padded(body, style.Gap, 0))
 	return c
 }
 
-func fieldLabel(field string) string { return render.Line(field, format.MaxNoticeLen) }
+// height returns the least height of the chart and its legend at a width.
+func (c *chart) height(width float32) float32 {
+	widgets.WrappedHeight(c.legend.content, width-2*style.Gap)
+	return c.content.MinSize().Height
+}
 
-// reset turns the chart off, and closes and empties its menu, which can list decrypted names.
+// reset turns the chart off, and drops all names and values.
 func (c *chart) reset() {
 	c.stop()
-	c.field = ""
-	c.fields = nil
 	c.line.Mark(0, time.Time{})
-
-	c.menu.CloseMenu()
-	c.menu.Selected = ""
-	c.menu.SetOptions(nil)
-	c.menu.Hide()
-}
-
-// restore chooses a field after a reset, without calling onField.
-func (c *chart) restore(field string) {
-	if field == "" {
-		return
-	}
-
-	c.field = field
-	c.menu.Selected = fieldLabel(field)
-	c.offerFields([]row{{numbers: []string{field}}})
-}
-
-// offerFields adds the numeric fields of rows to the menu.
-func (c *chart) offerFields(rows []row) {
-	known := len(c.fields)
-	for _, r := range rows {
-		for _, field := range r.numbers {
-			if len(c.fields) < known+maxChartFields && !slices.Contains(c.fields, field) {
-				c.fields = append(c.fields, field)
-			}
-		}
-	}
-	if len(c.fields) == known {
-		return
-	}
-	c.fields = c.fields[max(0, len(c.fields)-maxChartFields):]
-
-	options := []string{noChart}
-	for _, field := range c.fields {
-		options = append(options, fieldLabel(field))
-	}
-	slices.Sort(options[1:])
-	c.menu.SetOptions(options)
-	c.menu.Show()
+	c.menu.reset()
 }
 
 // start draws the matches of s, if the chart is on.
-func (c *chart) start(s *scan, head uint64) {
+func (c *chart) start(s *scan, groupField string, head uint64) {
 	c.stop()
-	if c.field != "" {
-		c.scan = s
-		s.newStep = c.newStep
-		s.start(head)
+	if c.menu.field == "" {
+		return
 	}
+
+	c.scan = s
+	c.groupField = groupField
+	s.query.UserData = true
+	s.newStep = newChartData(c.menu.field, groupField, c.show).newStep
+	s.start(head)
 }
 
-// newStep adds to a copy of the series, so that a failed step leaves no trace.
-func (c *chart) newStep(bool) (visit func(browse.Record), apply func()) {
-	series := c.series
-	field := c.field
-
-	visit = func(r browse.Record) {
-		switch value, ok := r.Number(field); {
-		case !ok:
-		case (value == 0 || value == 1) && r.IsBoolean(field):
-			series.AddBoolean(r.Position, r.Time, value)
-		default:
-			series.Add(r.Position, r.Time, value)
-		}
-	}
-	return visit, func() {
-		c.series = series
-		c.line.Set(widgets.NewPlot([]widgets.Line{{Series: &c.series}}))
-	}
+func (c *chart) show(s chartSnapshot) {
+	c.lines = s.lines
+	c.line.Set(s.plot)
+	c.legend.set(s)
 }
 
 func (c *chart) advance(head uint64) {
@@ -145,6 +85,6 @@ func (c *chart) stop() {
 
 	c.scan.stop()
 	c.scan = nil
-	c.series = widgets.Series{}
-	c.line.Set(widgets.Plot{})
+	c.groupField = ""
+	c.show(chartSnapshot{})
 }

@@ -13,17 +13,30 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// Indexes of the columns. Rows keep their widgets, so the log and the groups have the same columns.
 const (
-	// typeColumn is the index of the column with an event's type or an entry's epoch.
-	typeColumn = 2
+	valueColumn  = iota // of a group
+	numberColumn        // a position, or the number of a group's matches
+	timeColumn
+	typeColumn // an event's type, or an entry's epoch
+	contentColumn
+	writerColumn
+	columnCount
+)
 
+const (
 	// minNameWidth fits a usual type or writer, because older rows can have longer names than the sample.
 	minNameWidth = 80
 
 	// maxNameWidth keeps one long name from taking the content's room in a wide window.
 	maxNameWidth = 220
 
+	// minContentWidth fits two short fields. In groups, the time gives way to it.
+	minContentWidth = 150
+
 	minPositionWidth = 46
+	minCountWidth    = 50
+	minValueWidth    = 56
 	minEpochWidth    = 36
 )
 
@@ -60,9 +73,45 @@ func labelWidth(text string) float32 {
 	return fyne.MeasureText(text, theme.TextSize(), fyne.TextStyle{}).Width + 1
 }
 
-// fitColumns sizes the columns for a log of the given width. Type, writer and epoch share the room
-// that remains once the content has half of the width.
+// fitColumns sizes the columns for a log of the given width.
 func (v *View) fitColumns(width float32) {
+	columns := v.logColumns(width)
+	if v.listing != nil && v.listing.groups != nil {
+		v.listing.groups.adaptColumns(columns, width)
+	}
+	if slices.Equal(columns, v.columns.List) {
+		return
+	}
+
+	v.columns.List = columns
+	if v.header != nil {
+		for i, column := range columns {
+			v.header.State.Cells[i] = column.Title
+		}
+		v.header.Refresh()
+	}
+}
+
+// adaptColumns changes the log's columns to show groups.
+func (t *groupTable) adaptColumns(columns []widgets.Column, width float32) {
+	value := &columns[valueColumn]
+	value.Title = fieldLabel(t.field)
+	value.Width = min(max(minValueWidth, t.valueWidth), maxNameWidth, width/4)
+	value.Hidden = false
+
+	columns[numberColumn].Title = "Matches"
+	columns[numberColumn].Width = max(minCountWidth, columns[numberColumn].Width)
+	columns[timeColumn].Title = "Newest"
+	columns[typeColumn].Hidden = true
+	columns[writerColumn].Hidden = true
+
+	used := value.Width + columns[numberColumn].Width + columns[timeColumn].Width + 5*style.Gap
+	columns[timeColumn].Hidden = width-used < minContentWidth
+}
+
+// logColumns returns the columns of the log. Type, writer and epoch share the room that remains
+// once the content has half of the width.
+func (v *View) logColumns(width float32) []widgets.Column {
 	positionWidth := max(minPositionWidth, labelWidth(format.Number(v.stream.Head)))
 	timeWidth := labelWidth("28 May 00:00:00")
 	if v.stream.CreatedAt.Local().Year() != v.env.Now().Year() {
@@ -87,20 +136,12 @@ func (v *View) fitColumns(width float32) {
 		typeOrEpoch = optional("Epoch", s.epochs.varies, minEpochWidth, s.epochs.width)
 	}
 
-	columns := []widgets.Column{
-		{Title: "Position", Width: positionWidth, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
-		{Title: "Time", Width: timeWidth, Color: style.ColorMuted},
-		typeOrEpoch,
-		{Title: "Content", Color: theme.ColorNameForeground},
-		writer,
-	}
-	if slices.Equal(columns, v.columns.List) {
-		return
-	}
-
-	v.columns.List = columns
-	if v.header != nil {
-		v.header.State.Cells[typeColumn] = typeOrEpoch.Title
-		v.header.Refresh()
+	return []widgets.Column{
+		valueColumn:   {Width: minValueWidth, Color: theme.ColorNameForeground, Hidden: true},
+		numberColumn:  {Title: "Position", Width: positionWidth, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+		timeColumn:    {Title: "Time", Width: timeWidth, Color: style.ColorMuted},
+		typeColumn:    typeOrEpoch,
+		contentColumn: {Title: "Content", Color: theme.ColorNameForeground},
+		writerColumn:  writer,
 	}
 }

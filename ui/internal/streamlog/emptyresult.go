@@ -68,7 +68,7 @@ func (e *emptyResult) render(v *View) {
 func (v *View) emptyReason() string {
 	search := v.listing.search
 	switch {
-	case search == nil || v.listing.total() > 0:
+	case search == nil || v.listing.matches() > 0:
 		return ""
 	case errors.Is(search.err, browse.ErrLocked) && v.Kind() == Folder:
 		return "A folder's entries are encrypted. Find its files in the folder's history."

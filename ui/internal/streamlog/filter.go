@@ -62,13 +62,17 @@ func (f *filter) restore(kept keptSearch) {
 }
 
 func (f *filter) set(kept keptSearch) {
-	f.setting = true
-	f.text.SetText(kept.text)
-	f.setting = false
-
+	f.setText(kept.text)
 	f.types.set(kept.types)
 	f.writers.set(kept.writers)
 	f.period.set(kept.period)
+}
+
+// setText replaces the terms without calling onChange.
+func (f *filter) setText(text string) {
+	f.setting = true
+	f.text.SetText(text)
+	f.setting = false
 }
 
 // reset is like clear, but also empties the menus for another stream.

@@ -21,14 +21,16 @@ func (v *View) FocusGoTo() {
 	v.goToField.TypedShortcut(&fyne.ShortcutSelectAll{})
 }
 
-// Reveal clears the search, and opens the entry at a position.
+// Reveal clears the search and the grouping, and opens the entry at a position.
 func (v *View) Reveal(position uint64) {
 	v.filter.clear()
+	v.groupBy.set("")
 	v.restart()
 	v.goToPosition(position)
 }
 
-// goTo opens the entry at a typed position, cursor or time.
+// goTo opens the entry at a typed position, cursor or time. It ends the grouping, because only the
+// log has a place for the entry.
 func (v *View) goTo(text string) {
 	v.cancelGoTo()
 	if strings.TrimSpace(text) == "" {
@@ -37,9 +39,15 @@ func (v *View) goTo(text string) {
 	}
 
 	target, err := input.ParseTarget(text, v.env.Now())
+	if err != nil {
+		v.showError(err)
+		return
+	}
+
+	if v.listing.groups != nil {
+		v.groupBy.choose("")
+	}
 	switch {
-	case err != nil:
-		v.showGoToError(err)
 	case target.Cursor != "":
 		v.goToCursor(target.Cursor)
 	case !target.Time.IsZero():
@@ -103,7 +111,7 @@ func (v *View) lookUp(find func(context.Context, console.Stream) (position uint6
 			v.render()
 			v.env.Reload()
 		}, err
-	}, v.showGoToError)
+	}, v.showError)
 }
 
 // openTarget opens the match that is nearest to the target, as soon as the listing has reached it.
@@ -126,7 +134,7 @@ func (v *View) openTarget() {
 	}
 }
 
-func (v *View) showGoToError(err error) {
+func (v *View) showError(err error) {
 	v.note = format.Error(err)
 	v.render()
 }

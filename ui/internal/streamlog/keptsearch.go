@@ -7,12 +7,13 @@ type keptSearch struct {
 	facets         *facets // has the labels of types and writers
 	period         period
 	chartField     string // empty for no chart
+	groupField     string // empty for no groups
 }
 
 // keepSearch notes the search of the open stream, if it has one.
 func (v *View) keepSearch() {
 	f := v.filter
-	if !isFiltered(f.query()) && v.chart.field == "" {
+	if !isFiltered(f.query()) && v.chart.menu.field == "" && v.groupBy.field == "" {
 		return
 	}
 
@@ -22,7 +23,8 @@ func (v *View) keepSearch() {
 		writers:    f.writers.selection(),
 		facets:     f.facets,
 		period:     f.period.value,
-		chartField: v.chart.field,
+		chartField: v.chart.menu.field,
+		groupField: v.groupBy.field,
 	}
 }
 
@@ -36,5 +38,6 @@ func (v *View) restoreSearch() {
 
 	kept.facets.head = v.stream.Head
 	v.filter.restore(kept)
-	v.chart.restore(kept.chartField)
+	v.chart.menu.set(kept.chartField)
+	v.groupBy.set(kept.groupField)
 }

@@ -19,6 +19,10 @@ const (
 	// minRowsHeight fits three rows. The chart gives way to them.
 	minRowsHeight = 3 * (rowHeight + 1)
 
+	// A chart of several lines grows by up to maxChartGrowth, if that leaves roomyRowsHeight.
+	maxChartGrowth  = 72
+	roomyRowsHeight = 6 * (rowHeight + 1)
+
 	dividerHeight = 8
 )
 
@@ -39,12 +43,18 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	bottom := size.Height - widgets.WrappedHeight(v.footer.content, width)
 	widgets.PlaceRow(v.footer.content, bottom, width, size.Height-bottom)
 
-	chartHeight := v.chart.content.MinSize().Height
+	chartHeight := v.chart.height(width)
 	headingHeight := v.heading.MinSize().Height
 	minPane := widgets.WrappedHeight(v.pane.top, width) + minPaneBody
 	crowded := paneOpen && bottom-y < chartHeight+headingHeight+minRowsHeight+minPane
 	v.chart.content.Hidden = v.chart.scan == nil || crowded
-	y = widgets.PlaceRow(v.chart.content, y, width, chartHeight)
+	if v.chart.groupField != "" && !paneOpen {
+		spare := bottom - y - chartHeight - headingHeight - roomyRowsHeight
+		chartHeight += min(max(spare, 0), maxChartGrowth)
+	}
+	y = widgets.PlaceRow(v.chart.content, y, width, min(chartHeight, bottom-y))
+	v.heading.Hidden = v.chart.content.Visible() && bottom-y < headingHeight // a legend can take several lines
+	v.body.Hidden = v.heading.Hidden
 	y = widgets.PlaceRow(v.heading, y, width, headingHeight)
 
 	height := max(0, bottom-y)
@@ -74,10 +84,11 @@ func (v *View) moveDivider(to fyne.Position) {
 
 // Widths of the controls in the toolbar.
 const (
-	minSearchWidth = 200 // beside the menus; fits two terms
-	goToWidth      = 156
-	menuWidth      = 102 // beside the search field
-	minMenuWidth   = 96  // below it
+	minSearchWidth = 170 // beside the menus; fits two terms
+	fullGoToWidth  = 156
+	minGoToWidth   = 104 // saves a line on a laptop
+	minMenuWidth   = 96
+	maxMenuWidth   = 112 // beside the search field
 )
 
 // toolbarLayout arranges the search field, the "Go to" field and the menus, of which the first is
@@ -99,20 +110,26 @@ func (l *toolbarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	line := size.Width - 2*style.Gap
 
 	others := float32(len(menus) - 1)
-	otherWidth := float32(menuWidth)
-	periodWidth := max(menuWidth, l.period.width())
-	menusWidth := periodWidth + others*(style.SmallGap+otherWidth)
+	goToWidth := float32(fullGoToWidth)
 	searchWidth := line - style.SmallGap - goToWidth
-	if rest := searchWidth - style.SmallGap - menusWidth; rest >= minSearchWidth {
+	otherWidth := min(max(searchWidth/(others+4)-style.SmallGap, minMenuWidth), maxMenuWidth) // the search has three shares
+	periodWidth := max(otherWidth, l.period.width())
+	rest := searchWidth - style.SmallGap - periodWidth - others*(style.SmallGap+otherWidth)
+	switch {
+	case rest >= minSearchWidth:
 		searchWidth = rest
-	} else {
+	case rest+fullGoToWidth-minGoToWidth >= minSearchWidth:
+		searchWidth = rest + fullGoToWidth - minGoToWidth
+		goToWidth = minGoToWidth
+	default:
 		periodWidth, otherWidth = l.shareLine(line, others)
 	}
+	fitGoToHint(goTo.(*widgets.Entry), goToWidth)
 
 	l.extraLines = 0
 	var x float32
 	place := func(o fyne.CanvasObject, width float32) {
-		if x > line {
+		if x+width > line+1 { // allows for rounding
 			x = 0
 			l.extraLines++
 		}
@@ -128,25 +145,37 @@ func (l *toolbarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	}
 }
 
-// shareLine divides a line between the period and the other menus. If the period leaves them too
-// little room, it takes the whole line, and they share the next. Menus that are too many for one
-// line stand in pairs.
+func fitGoToHint(field *widgets.Entry, width float32) {
+	hint := "Go to position or time"
+	if width < fullGoToWidth {
+		hint = "Go to"
+	}
+	if field.PlaceHolder != hint {
+		field.SetPlaceHolder(hint)
+	}
+}
+
+// shareLine divides a line between the period and the other menus. Menus that are too many for one
+// line share two. A long period has fewer menus beside it.
 func (l *toolbarLayout) shareLine(line, others float32) (periodWidth, otherWidth float32) {
 	share := func(width, count float32) float32 { return (width+style.SmallGap)/count - style.SmallGap }
 
-	equal := share(line, others+1)
-	if equal < minMenuWidth {
-		equal = share(line, 2)
+	count := others + 1
+	if share(line, count) < minMenuWidth {
+		count = float32(int(count+1) / 2)
 	}
+	equal := share(line, count)
 
 	periodWidth = l.period.width()
 	if periodWidth <= equal || others == 0 {
 		return equal, equal
 	}
 
-	otherWidth = share(line-periodWidth-style.SmallGap, others)
-	if otherWidth < minMenuWidth {
-		return line, share(line, others)
+	for beside := others; beside >= 1; beside-- {
+		otherWidth = share(line-periodWidth-style.SmallGap, beside)
+		if otherWidth >= minMenuWidth {
+			return periodWidth, otherWidth
+		}
 	}
-	return periodWidth, otherWidth
+	return line, share(line, others)
 }

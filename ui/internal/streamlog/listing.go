@@ -24,11 +24,13 @@ const (
 var errTruncated = errors.New("the stream has fewer entries than expected")
 
 // listing holds the entries that match a query, newest first. It knows the positions of all of
-// them, and loads rows as they are shown. Use it on the UI thread.
+// them, and loads rows as they are shown. With groups, it lists no entries, and its search fills the
+// groups instead. Use it on the UI thread.
 type listing struct {
 	env      *shell.Env
 	reader   *browse.Reader
 	query    browse.Query
+	groups   *groupTable // nil unless the matches are grouped
 	motion   *motion
 	onRows   func([]row) // receives each loaded row
 	onChange func()
@@ -49,11 +51,30 @@ type listing struct {
 func (l *listing) start(head uint64) {
 	l.head, l.top = head, head
 	l.rows = map[uint64]row{}
+
+	search := &scan{env: l.env, reader: l.reader, query: l.query, motion: l.motion, onChange: l.onChange}
 	l.query.Preview = true
-	if isFiltered(l.query) {
-		l.search = &scan{env: l.env, reader: l.reader, query: l.query, motion: l.motion, newStep: l.newSearchStep, onChange: l.onChange}
-		l.search.start(head)
+	switch {
+	case l.groups != nil:
+		search.onChange = l.onGroupStep
+		search.query.UserData = true
+		search.newStep = l.groups.newStep
+	case isFiltered(l.query):
+		search.query.Preview = true
+		search.newStep = l.newSearchStep
+	default:
+		return
 	}
+	l.search = search
+	search.start(head)
+}
+
+// onGroupStep drops the groups at their limit, because their counts stay incomplete.
+func (l *listing) onGroupStep() {
+	if l.search.hasTooManyValues() {
+		l.groups.clear()
+	}
+	l.onChange()
 }
 
 func isFiltered(q browse.Query) bool {
@@ -64,18 +85,19 @@ func isFiltered(q browse.Query) bool {
 
 // newSearchStep collects the positions of matches. It also keeps the first rows, because loading
 // rare matches would repeat the search.
-func (l *listing) newSearchStep(backward bool) (visit func(browse.Record), apply func()) {
+func (l *listing) newSearchStep(backward bool) step {
 	var positions []uint64
 	var rows []row
 	keep := min(pageRows, cachedRows-l.total())
 
-	visit = func(r browse.Record) {
+	visit := func(r browse.Record) error {
 		positions = append(positions, r.Position)
 		if len(rows) < keep {
-			rows = append(rows, newRow(r, l.query.Search))
+			rows = append(rows, newRow(r, l.query))
 		}
+		return nil
 	}
-	return visit, func() {
+	apply := func() {
 		if backward {
 			l.older = append(l.older, positions...)
 		} else {
@@ -87,6 +109,7 @@ func (l *listing) newSearchStep(backward bool) (visit func(browse.Record), apply
 			l.search.stop()
 		}
 	}
+	return step{visit, func() (func(), error) { return apply, nil }}
 }
 
 // advance counts the entries up to head, and lets failed work start again.
@@ -121,6 +144,14 @@ func (l *listing) total() int {
 	return len(l.newer) + len(l.older)
 }
 
+// matches is like total, but also counts grouped matches.
+func (l *listing) matches() int {
+	if l.groups != nil {
+		return l.groups.latest.matches
+	}
+	return l.total()
+}
+
 // match returns the position of the nth newest match, counting from 0.
 func (l *listing) match(n int) uint64 {
 	switch {
@@ -140,6 +171,14 @@ func (l *listing) after(position uint64) int {
 
 // unlisted returns the number of new matches above the first row.
 func (l *listing) unlisted() int { return l.after(l.top) }
+
+// pending returns the number of new matches that the rows or groups do not show yet.
+func (l *listing) pending() int {
+	if l.groups != nil {
+		return l.groups.latest.matches - l.groups.shown.matches
+	}
+	return l.unlisted()
+}
 
 // count returns the number of rows.
 func (l *listing) count() int { return l.total() - l.unlisted() }
@@ -169,6 +208,11 @@ func (l *listing) include(position uint64) {
 
 // follow lists the new matches whose rows are loaded, so that no row flashes empty.
 func (l *listing) follow() {
+	if l.groups != nil {
+		l.groups.follow()
+		return
+	}
+
 	l.top = max(l.top, l.newestLoaded)
 	if l.unlisted() > 0 {
 		l.load(l.match(0))
@@ -234,7 +278,7 @@ func readRows(ctx context.Context, reader *browse.Reader, q browse.Query, want i
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, newRow(r, q.Search))
+		rows = append(rows, newRow(r, q))
 	}
 
 	if len(rows) < want {
@@ -251,7 +295,7 @@ func (l *listing) store(rows []row) {
 
 	l.onRows(rows)
 	for _, r := range rows {
-		r.numbers = nil
+		r.fields = fieldNames{}
 		l.rows[r.Position] = r
 		l.newestLoaded = max(l.newestLoaded, r.Position)
 	}

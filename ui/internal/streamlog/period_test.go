@@ -83,6 +83,14 @@ func (s fixture) dragChart(from, to float32) {
 	s.Drain()
 }
 
+// charted returns the number of values in the chart's lines.
+func (s fixture) charted() (count int) {
+	for _, line := range s.chart.lines {
+		count += line.Series.Len()
+	}
+	return count
+}
+
 // wantMatches checks the rows, the count, the chart and the saved file.
 func (s fixture) wantMatches(want ...uint64) {
 	s.T.Helper()
@@ -92,8 +100,8 @@ func (s fixture) wantMatches(want ...uint64) {
 	s.TapDialog("Close")
 
 	counted := strings.HasPrefix(s.summary(), fmt.Sprint(len(want), " match"))
-	if !counted || saved != len(want) || s.chart.series.Len() != len(want) {
-		s.T.Errorf("got %s, %d saved and %d charted; want %d", s.summary(), saved, s.chart.series.Len(), len(want))
+	if !counted || saved != len(want) || s.charted() != len(want) {
+		s.T.Errorf("got %s, %d saved and %d charted; want %d", s.summary(), saved, s.charted(), len(want))
 	}
 }
 

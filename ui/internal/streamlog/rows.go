@@ -1,10 +1,6 @@
 package streamlog
 
 import (
-	"slices"
-	"strings"
-	"unicode/utf8"
-
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
@@ -20,90 +16,95 @@ const (
 	// exactly; a longer log gets higher rows. See widgets.MaxRows.
 	rowHeight      = 27
 	maxCompactRows = 1 << 21
-
-	// A match that starts after visibleLen characters may be outside its column. Its row then starts
-	// at most contextLen characters before it.
-	visibleLen = 32
-	contextLen = 16
 )
 
 // row is a record without its data.
 type row struct {
 	browse.Record
 	content []widgets.Segment
-	numbers []string // the fields that a chart can show
+	fields  fieldNames
 }
 
-// newRow formats a record, and highlights the words of a search. It parses the record, so call it
-// in the background.
-func newRow(r browse.Record, search string) row {
+// newRow formats a match of q, and highlights what the search found. It parses the record, so call
+// it in the background.
+func newRow(r browse.Record, q browse.Query) row {
 	var content []widgets.Segment
-	text := startNearMatch(r.Row(), search)
-	for _, span := range text {
-		color := theme.ColorNameForeground
+	for i, span := range r.Highlighted(q.Search) {
+		segment := widgets.Segment{Text: span.Text, Color: theme.ColorNameForeground, StartsField: i == 0 || span.StartsField}
 		switch {
+		case span.Match:
+			segment.Fill = style.ColorMatch
 		case r.State == browse.Unreadable:
-			color = theme.ColorNameError
+			segment.Color = theme.ColorNameError
 		case span.Dim:
-			color = style.ColorMuted
+			segment.Color = style.ColorMuted
 		}
-		content = append(content, widgets.Segment{Text: span.Text, Color: color})
-	}
-	for _, word := range browse.Highlights(text.String(), search) {
-		content = widgets.Highlight(content, word[0], word[1], style.ColorMatch)
+		content = append(content, segment)
 	}
 
-	numbers := r.NumericFields()
+	fields := newFieldNames(r, q)
 	r.Data, r.Content = nil, nil
-	return row{Record: r, content: content, numbers: numbers}
-}
-
-// startNearMatch replaces the start of a row with an ellipsis if that brings the first match into view.
-func startNearMatch(text browse.Row, search string) browse.Row {
-	matches := browse.Highlights(text.String(), search)
-	if len(matches) == 0 {
-		return text
-	}
-	before := text.String()[:matches[0][0]]
-	length := utf8.RuneCountInString(before)
-	if length <= visibleLen {
-		return text
-	}
-
-	kept := string([]rune(before)[length-contextLen:])
-	kept = kept[strings.IndexByte(kept, ' ')+1:] // starts at a word
-	skip := len(before) - len(kept)
-	for skip >= len(text[0].Text) {
-		skip -= len(text[0].Text)
-		text = text[1:]
-	}
-
-	text[0].Text = text[0].Text[skip:]
-	return slices.Insert(text, 0, browse.Span{Text: "… ", Dim: true})
+	return row{Record: r, content: content, fields: fields}
 }
 
 // logRows implements widgets.RowModel.
 type logRows View
 
 func (v *logRows) Count() int {
-	if v.listing == nil {
+	switch {
+	case v.listing == nil:
 		return 0
+	case v.listing.groups != nil:
+		return len(v.listing.groups.shown.rows)
+	default:
+		return v.listing.count()
 	}
-	return v.listing.count()
+}
+
+// position returns the position of the entry in row i.
+func (v *logRows) position(i int) uint64 {
+	if groups := v.listing.groups; groups != nil {
+		return groups.shown.rows[i].Newest
+	}
+	return v.listing.position(i)
 }
 
 func (v *logRows) Row(i int) widgets.RowState {
 	if i >= v.Count() { // an index from before the search changed
 		return widgets.RowState{}
 	}
+	if v.listing.groups != nil {
+		return v.groupRow(v.listing.groups.shown.rows[i])
+	}
+
 	position := v.listing.position(i)
 	r, ok := v.listing.row(position)
 	if !ok {
-		return widgets.RowState{Cells: []string{format.Number(position), "…"}}
+		return widgets.RowState{Cells: []string{numberColumn: format.Number(position), timeColumn: "…"}}
 	}
+	return v.entryRow(r)
+}
 
+func (v *logRows) groupRow(g groupRow) widgets.RowState {
+	state := v.entryRow(*g.newest)
+	state.Cells[valueColumn] = groupLabel(g.Group, v.listing.groups.field)
+	state.Cells[numberColumn] = format.Number(g.Count)
+
+	state.Colors = make([]fyne.ThemeColorName, columnCount)
+	state.Colors[numberColumn] = theme.ColorNameForeground
+	if g.Key == "" {
+		state.Colors[valueColumn] = style.ColorMuted
+	}
+	return state
+}
+
+func (v *logRows) entryRow(r row) widgets.RowState {
 	state := widgets.RowState{
-		Cells:    []string{format.Number(position), format.LogTime(r.Time, v.env.Now()), "", "", writerName(v.env, r.Record)},
+		Cells: []string{
+			numberColumn: format.Number(r.Position),
+			timeColumn:   format.LogTime(r.Time, v.env.Now()),
+			writerColumn: writerName(v.env, r.Record),
+		},
 		Segments: r.content,
 	}
 	switch {
@@ -113,7 +114,7 @@ func (v *logRows) Row(i int) widgets.RowState {
 	case v.columns.Shows(typeColumn, v.list.Size().Width):
 		state.Cells[typeColumn] = render.Line(r.Type, format.MaxLineLen)
 		state.Colors = []fyne.ThemeColorName{typeColumn: theme.ColorNameForeground}
-	default:
+	case v.listing.groups == nil: // a group needs the room for its content
 		eventType := widgets.Segment{Text: render.Line(r.Type, format.MaxLineLen) + "  ", Color: theme.ColorNameForeground}
 		state.Segments = append([]widgets.Segment{eventType}, r.content...)
 	}
@@ -130,14 +131,18 @@ func (v *logRows) batchLine(r row) widgets.GroupLine {
 }
 
 func (v *logRows) SelectedRow() int {
-	if v.listing == nil {
+	switch {
+	case v.listing == nil:
 		return -1
+	case v.listing.groups != nil:
+		return v.listing.groups.index(v.pane.position)
+	default:
+		return v.listing.index(v.pane.position)
 	}
-	return v.listing.index(v.pane.position)
 }
 
 func (v *logRows) SelectRow(i int) {
 	v.motion.moved()
 	(*View)(v).cancelGoTo()
-	(*View)(v).openEntry(v.listing.position(i), v.list.ScrollTo)
+	(*View)(v).openEntry(v.position(i), v.list.ScrollTo)
 }

@@ -25,6 +25,9 @@ func (v *View) chooseFormat() {
 // chooseFile asks where to save the matches. A typed extension overrides the suggested format.
 func (v *View) chooseFile(extension string) {
 	title := strings.TrimSuffix(v.footer.save.Text, "…")
+	if v.groupBy.field != "" {
+		title = "Save " + newestOfEach(v.groupBy.field)
+	}
 	if v.Unlocked() {
 		title += ", decrypted"
 	}
@@ -44,7 +47,7 @@ func (v *View) chooseFile(extension string) {
 	})
 }
 
-// save writes the matches to path, which is unchanged on failure.
+// save writes the matches to path, which is unchanged on failure. Of each group, it writes the newest match.
 func (v *View) save(title, path string) {
 	fileFormat := browse.JSONLines
 	if strings.EqualFold(filepath.Ext(path), ".csv") {
@@ -53,6 +56,7 @@ func (v *View) save(title, path string) {
 	reader := v.reader
 	kind := v.kind
 	query := v.filter.query()
+	query.LatestBy = v.groupBy.field
 
 	transfer := shell.Transfer{Title: title, Noun: "Saving", Amount: percent}
 	transfer.Run(v.env, widgets.WindowOf(v.Content), func(ctx context.Context, progress func(done, total uint64)) (string, error) {
@@ -65,12 +69,18 @@ func (v *View) save(title, path string) {
 			return "", shell.WriteError(path, err)
 		}
 
-		result := fmt.Sprintf("Saved %s to\n%s", kind.count(count), path)
+		saved := kind.count(count)
+		if query.LatestBy != "" {
+			saved += ", " + newestOfEach(query.LatestBy) + ","
+		}
+		result := fmt.Sprintf("Saved %s to\n%s", saved, path)
 		if kind == Encrypted && !reader.Unlocked() {
 			result += "\nThe entries are still encrypted. Unlock the stream to save their content."
 		}
 		return result, nil
 	})
 }
+
+func newestOfEach(field string) string { return "the newest match of each " + shortLabel(field) }
 
 func percent(done, total uint64) string { return format.Number(100*done/max(total, 1)) + " %" }

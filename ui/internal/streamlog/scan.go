@@ -20,9 +20,7 @@ type scan struct {
 	query  browse.Query
 	motion *motion
 
-	// newStep returns a function that receives the matches of a step in the background, and a
-	// function that then uses them on the UI thread.
-	newStep  func(backward bool) (visit func(browse.Record), apply func())
+	newStep  func(backward bool) step
 	onChange func()
 
 	head           uint64
@@ -30,6 +28,16 @@ type scan struct {
 	job            *shell.Job
 	stopped        bool
 	err            error // pauses the scan until the next advance
+}
+
+// A step processes some matches of a scan. The steps of a scan never overlap. A step that fails is
+// repeated, so visit must leave no trace.
+type step struct {
+	// visit receives each match in the background.
+	visit func(browse.Record) error
+
+	// finish runs in the background after the last match. Its result runs on the UI thread.
+	finish func() (apply func(), err error)
 }
 
 func (s *scan) start(head uint64) {
@@ -40,13 +48,15 @@ func (s *scan) start(head uint64) {
 // advance extends the scan to head, and retries a failed step.
 func (s *scan) advance(head uint64) {
 	s.head = head
-	if errors.Is(s.err, browse.ErrLocked) { // only another reader helps
+	if errors.Is(s.err, browse.ErrLocked) || s.hasTooManyValues() { // only another reader or query helps
 		return
 	}
 
 	s.err = nil
 	s.step()
 }
+
+func (s *scan) hasTooManyValues() bool { return errors.Is(s.err, browse.ErrTooManyValues) }
 
 // stop ends the scan for good.
 func (s *scan) stop() {
@@ -73,10 +83,15 @@ func (s *scan) step() {
 		q.After, q.Before = s.newest, s.head+1
 	}
 	first := s.scanned() == 0
-	visit, apply := s.newStep(q.Backward)
+	current := s.newStep(q.Backward)
 
 	s.job = s.env.StartJob(func(ctx context.Context) (func(), error) {
-		last, err := s.readStep(ctx, q, first, visit)
+		last, err := s.readStep(ctx, q, first, current.visit)
+		if err != nil {
+			return nil, err
+		}
+
+		apply, err := current.finish()
 		return func() {
 			if q.Backward {
 				s.oldest = last
@@ -104,7 +119,7 @@ func (s *scan) clamp(step browse.Query) browse.Query {
 
 // readStep visits matches for about stepTime, and returns the last scanned position. The first
 // step ends with the first matches, so that they appear at once. It runs in the background.
-func (s *scan) readStep(ctx context.Context, q browse.Query, first bool, visit func(browse.Record)) (uint64, error) {
+func (s *scan) readStep(ctx context.Context, q browse.Query, first bool, visit func(browse.Record) error) (uint64, error) {
 	if !first {
 		s.motion.wait(ctx)
 	}
@@ -115,7 +130,9 @@ func (s *scan) readStep(ctx context.Context, q browse.Query, first bool, visit f
 			return 0, err
 		}
 		for _, record := range page.Records {
-			visit(record)
+			if err := visit(record); err != nil {
+				return 0, err
+			}
 		}
 
 		if page.Done == page.Total {

@@ -180,7 +180,7 @@ func TestChart(t *testing.T) {
 	wantPoints := func(want int) {
 		t.Helper()
 		h.Reload()
-		if got := s.chart.series.Len(); got != want || s.chart.content.Visible() != (want > 0) {
+		if got := s.charted(); got != want || s.chart.content.Visible() != (want > 0) {
 			t.Errorf("got %d points, visible %v; want %d", got, s.chart.content.Visible(), want)
 		}
 	}
@@ -218,14 +218,16 @@ func TestChartOpensTheSpikeInABatch(t *testing.T) {
 	uitest.WantText(t, s.Content, "Event 2")
 }
 
-func TestRowStartsNearALateMatch(t *testing.T) {
-	const note = "für the risotto we need rice, stock and saffron"
-	for search, want := range map[string]string{"SAFFRON": "… stock and saffron", "saffron risotto": "text " + note, "": "text " + note} {
-		row := browse.Row{{Text: "text ", Dim: true}, {Text: note}}
-		if got := startNearMatch(row, search).String(); got != want {
-			t.Errorf("the row for %q is %q, want %q", search, got, want)
-		}
-	}
+func TestRowKeepsItsDevice(t *testing.T) {
+	const whole = "room garden · celsius -2 · humidity 63 · pressure 1013 · linkquality 73 · battery 7"
+	h := screentest.New(t)
+	h.Write("climate", `{"room":"garden","celsius":-2,"humidity":63,"pressure":1013,"linkquality":73,"battery":7}`)
+	s := openLog(h)
+	s.search("battery<10")
+	uitest.WantText(t, s.list, whole)
+
+	s.Frame.Resize(fyne.NewSize(540, 600))
+	uitest.WantText(t, s.list, "room garden … ·", "linkquality 73 · battery 7")
 }
 
 func TestUnlock(t *testing.T) {
@@ -264,7 +266,7 @@ func TestUnlock(t *testing.T) {
 	h.Submit(filepath.Join(t.TempDir(), "late.json"))
 	uitest.WantText(t, h.Dialog(), "Nothing was saved")
 
-	everything := fmt.Sprint(uitest.VisibleText(s.Content), s.pane.text.text, s.chart.fields, spy.queries)
+	everything := fmt.Sprint(uitest.VisibleText(s.Content), s.pane.text.text, s.chart.menu.fields, s.groupBy.fields, spy.queries)
 	if s.Unlocked() || strings.Contains(everything, "milk") || strings.Contains(everything, "litres") {
 		t.Errorf("the window or the relay has plaintext:\n%s", everything)
 	}

@@ -56,13 +56,13 @@ func (f *footer) render(v *View) {
 		f.pause.Text = "Follow"
 		f.pause.Icon = theme.MoveUpIcon()
 	}
-	if n := v.listing.unlisted(); f.paused && n > 0 {
+	if n := v.listing.pending(); f.paused && n > 0 {
 		f.pause.Text = format.Number(n) + " new"
 		f.pause.Importance = widget.HighImportance
 	}
 
-	f.clear.Hidden = v.listing.search == nil
-	f.save.Hidden = v.listing.total() == 0 || v.Kind() == Folder
+	f.clear.Hidden = !isFiltered(v.listing.query)
+	f.save.Hidden = v.listing.matches() == 0 || v.Kind() == Folder
 	f.save.Text = "Save matches…"
 	if v.listing.search == nil {
 		f.save.Text = "Save all…"
@@ -89,11 +89,20 @@ func (k Kind) count(n uint64) string {
 func (v *View) summary() string {
 	search := v.listing.search
 	matches := format.Plural(v.listing.total(), "match", "matches")
+	groups := v.listing.groups
+	if groups != nil {
+		matches = groups.summary()
+	}
+
 	switch {
 	case search == nil || errors.Is(search.err, browse.ErrLocked):
 		return v.kind.count(v.stream.Head)
+	case search.hasTooManyValues():
+		return "Too many values"
 	case search.err != nil || v.stream.Damage != "" && !search.complete():
 		return "The search has failed"
+	case search.complete() && groups != nil:
+		return matches
 	case search.complete():
 		return matches + " in " + v.kind.count(search.scanned())
 	case search.job.Running():
@@ -120,6 +129,8 @@ func (v *View) renderBanner() {
 		v.env.Reload() // this read has found the corruption, and the relay signals no change
 		v.banner.Hidden = true
 		return
+	case errors.Is(err, browse.ErrTooManyValues):
+		v.message.SetColored(format.Error(err), theme.ColorNameWarning)
 	case err != nil && !errors.Is(err, browse.ErrLocked):
 		v.message.SetColored(format.Error(fmt.Errorf("cannot read the stream: %w", err)), theme.ColorNameError)
 	case showsError && busy: // the error stays while the retry runs

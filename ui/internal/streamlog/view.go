@@ -1,5 +1,5 @@
-// Package streamlog implements the log of a stream's entries or events, with its search, chart and
-// the pane for one entry.
+// Package streamlog implements the log of a stream's entries or events, with its search, groups, chart
+// and the pane for one entry.
 package streamlog
 
 import (
@@ -48,13 +48,17 @@ type View struct {
 	folders      map[streamID]bool    // the known folders that this window does not sync
 	unlockDialog *widgets.PagedDialog // may be nil
 
+	menuJob *shell.Job    // loads the entry for its context menu, or to copy it
+	menu    *widget.PopUp // the context menu; may be nil
+
 	goToJob *shell.Job
 	target  uint64 // the position to open once the search reaches it; 0 for none
-	note    string // about the last "Go to"
+	note    string // about the last "Go to" or choice from the context menu
 
 	filter    *filter
 	goToField *widgets.Entry
 	chart     *chart
+	groupBy   *fieldSelect
 	toolbar   *fyne.Container
 	message   *widgets.Paragraph
 	banner    *fyne.Container
@@ -87,12 +91,12 @@ func New(env *shell.Env, onChange func()) *View {
 	v.footer = newFooter(v)
 
 	v.filter = newFilter(env, v.restart)
-	v.chart = newChart(v.restartChart, v.goToPosition, v.filter.period.choose)
+	v.groupBy = newFieldSelect("Group by", noGroups, "By ", v.regroup)
+	v.chart = newChart(v.restartChart, v.openPoint, v.filter.period.choose, v.groupBy.choose)
 	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
-	v.goToField.SetPlaceHolder("Go to position or time")
 	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
 	v.toolbar = widgets.NewContainer(&toolbarLayout{period: v.filter.period},
-		v.filter.text, v.goToField, v.filter.period.content, v.filter.types, v.filter.writers, v.chart.menu)
+		v.filter.text, v.goToField, v.filter.period.content, v.filter.types, v.filter.writers, v.chart.menu, v.groupBy)
 	v.banner = widgets.Padded(v.message, style.Gap, 6)
 
 	v.fitColumns(0)
@@ -100,6 +104,10 @@ func New(env *shell.Env, onChange func()) *View {
 	v.list = widgets.NewRowList(&v.columns, rowHeight, (*logRows)(v))
 	v.list.HideSeparators = true
 	v.list.OnScrolled = widgets.Guard(v.onScrolled)
+	v.list.OnClick = v.openGroup
+	v.list.OnActivate = v.openGroup
+	v.list.OnMenu = v.openMenu
+	v.list.OnCopy = v.copyRow
 	v.body = container.NewStack(v.list.Content(), v.empty.content)
 
 	v.divider = widgets.NewDivider(v.moveDivider)
@@ -149,7 +157,10 @@ func (v *View) Close() {
 	v.goToField.SetText("")
 	v.filter.reset(console.Stream{})
 	v.chart.reset()
+	v.groupBy.reset()
+	v.closeMenu()
 	v.pane.close()
+	v.fitColumns(v.Content.Size().Width) // a title can be a decrypted name
 }
 
 // Advance passes on the latest state of the open stream. It also retries work that has failed.
@@ -227,7 +238,11 @@ func (v *View) restart() {
 	}
 	v.cancelGoTo()
 
-	v.listing = &listing{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onRows: v.onRows, onChange: v.render}
+	query := v.filter.query()
+	v.listing = &listing{env: v.env, reader: v.reader, query: query, motion: &v.motion, onRows: v.onRows, onChange: v.render}
+	if field := v.groupBy.field; field != "" {
+		v.listing.groups = newGroupTable(field, query, v.offerFields)
+	}
 	v.listing.start(v.stream.Head)
 	v.banner.Hidden = true
 	v.list.ScrollToTop()
@@ -240,14 +255,21 @@ func (v *View) restart() {
 
 // onRows receives loaded rows. Rows that scrolling loads do not change the columns.
 func (v *View) onRows(rows []row) {
-	v.chart.offerFields(rows)
+	v.offerFields(rows)
 	if v.list.GetScrollOffset() == 0 || v.sample == (rowSample{}) {
 		v.sample.add(v.env, rows)
 	}
 }
 
+// offerFields adds the fields of rows to the menus of the chart and the groups.
+func (v *View) offerFields(rows []row) {
+	v.chart.menu.offer(rows, func(f fieldNames) []string { return f.numbers })
+	v.groupBy.offer(rows, func(f fieldNames) []string { return f.groups })
+}
+
 func (v *View) restartChart() {
-	v.chart.start(&scan{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onChange: v.render}, v.stream.Head)
+	s := &scan{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onChange: v.render}
+	v.chart.start(s, v.groupBy.field, v.stream.Head)
 	v.render()
 }
 
@@ -275,7 +297,7 @@ func (v *View) onScrolled() {
 
 	// Fyne also scrolls while it lays out the list, so this must not redraw the list itself.
 	v.footer.render(v)
-	if !v.paused() && v.listing.unlisted() > 0 {
+	if !v.paused() && v.listing.pending() > 0 {
 		v.env.Reload()
 	}
 }
@@ -285,10 +307,19 @@ func (v *View) openEntry(position uint64, scroll func(row int)) {
 	v.pane.open(v.reader, v.stream, position, func() {
 		v.chart.line.Mark(v.pane.entry.Position, v.pane.entry.Time)
 		v.render()
-		if i := v.listing.index(position); i >= 0 {
+		if i := (*logRows)(v).SelectedRow(); i >= 0 {
 			scroll(i)
 		}
 	})
+}
+
+// openPoint opens the entry of a point in the chart. Groups stay, so that the chart keeps its lines.
+func (v *View) openPoint(position uint64) {
+	if v.listing.groups == nil {
+		v.goToPosition(position)
+		return
+	}
+	v.openEntry(position, v.list.ScrollTo)
 }
 
 // openRelated opens a cause or effect, also if the search does not list it.

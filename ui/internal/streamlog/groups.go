@@ -1,0 +1,174 @@
+package streamlog
+
+import (
+	"slices"
+	"strings"
+
+	"hearth/internal/browse"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/widgets"
+)
+
+const noGroups = "No groups"
+
+// groupTable holds one row for each value of a field among the matches of a scan.
+type groupTable struct {
+	field  string
+	query  browse.Query
+	onRows func([]row) // receives the first new rows of each step
+
+	// Only the steps use these, in the background.
+	groups *browse.Groups
+	newest map[string]*row // by key
+
+	shown, latest groupSnapshot // differ while the log is paused
+	valueWidth    float32       // of the widest value that was measured
+}
+
+// groupSnapshot is the table after a step. It never changes.
+type groupSnapshot struct {
+	rows    []groupRow
+	values  int
+	matches int
+}
+
+type groupRow struct {
+	browse.Group
+	newest *row
+}
+
+func newGroupTable(field string, q browse.Query, onRows func([]row)) *groupTable {
+	return &groupTable{field: field, query: q, onRows: onRows, groups: browse.NewGroups(field), newest: map[string]*row{}}
+}
+
+// groupLabel returns the value of a group, or says that its matches have none.
+func groupLabel(g browse.Group, field string) string {
+	if g.Key == "" {
+		return "no " + fieldLabel(field)
+	}
+	return g.Value
+}
+
+// newStep counts the matches of a step apart, so that a failed step leaves no trace.
+func (t *groupTable) newStep(backward bool) step {
+	groups := browse.NewGroups(t.field)
+	records := map[string]browse.Record{} // the newest match of each key
+
+	visit := func(r browse.Record) error {
+		g, err := groups.Add(r)
+		if err == nil && g.Newest == r.Position {
+			records[g.Key] = r
+		}
+		return err
+	}
+	finish := func() (func(), error) {
+		if err := t.groups.Merge(groups); err != nil {
+			return nil, err
+		}
+
+		snapshot, added := t.snapshot(records)
+		return func() { t.apply(snapshot, added, backward) }, nil
+	}
+	return step{visit, finish}
+}
+
+// snapshot formats the records that are the newest of their group. It also returns the first of
+// these rows with their fields.
+func (t *groupTable) snapshot(records map[string]browse.Record) (s groupSnapshot, added []row) {
+	for _, g := range t.groups.Sorted() {
+		if record := records[g.Key]; record.Position == g.Newest {
+			r := newRow(record, t.query)
+			if len(added) < pageRows {
+				added = append(added, r)
+			}
+			r.fields = fieldNames{}
+			r.content = withoutFirstField(r.content, t.field+" "+g.Value)
+			t.newest[g.Key] = &r
+		}
+
+		s.rows = append(s.rows, groupRow{g, t.newest[g.Key]})
+		s.matches += int(g.Count)
+		if g.Key != "" {
+			s.values++
+		}
+	}
+	return s, added
+}
+
+// withoutFirstField removes the first of several fields if it has the given text, which the column
+// of values already shows.
+func withoutFirstField(content []widgets.Segment, text string) []widgets.Segment {
+	var first strings.Builder
+	for i, s := range content {
+		if i == 0 || !s.StartsField {
+			first.WriteString(s.Text)
+			continue
+		}
+		if !strings.EqualFold(first.String(), text) {
+			break
+		}
+
+		rest := slices.Clone(content[i:])
+		rest[0].Text = strings.TrimPrefix(s.Text, " · ")
+		return rest
+	}
+	return content
+}
+
+// apply takes the result of a step. Older matches appear at once, and new matches wait for follow.
+func (t *groupTable) apply(s groupSnapshot, added []row, backward bool) {
+	t.latest = s
+	if backward {
+		t.follow()
+	}
+
+	t.onRows(added)
+	for _, r := range s.rows[:min(len(s.rows), pageRows)] {
+		t.valueWidth = max(t.valueWidth, labelWidth(groupLabel(r.Group, t.field)))
+	}
+}
+
+func (t *groupTable) follow() { t.shown = t.latest }
+
+// clear drops the rows.
+func (t *groupTable) clear() {
+	t.latest = groupSnapshot{}
+	t.follow()
+}
+
+// index returns the row whose newest match has a position, or -1.
+func (t *groupTable) index(position uint64) int {
+	if position == 0 {
+		return -1
+	}
+	return slices.IndexFunc(t.shown.rows, func(r groupRow) bool { return r.Newest == position })
+}
+
+// summary is as in "4 values of room in 114 matches".
+func (t *groupTable) summary() string {
+	values := format.Plural(t.shown.values, "value", "values")
+	return values + " of " + shortLabel(t.field) + " in " + format.Plural(t.shown.matches, "match", "matches")
+}
+
+// regroup applies the chosen group field. It closes the open entry, which would pause the groups.
+func (v *View) regroup() {
+	if v.groupBy.field != "" {
+		v.closeEntry()
+	}
+	v.restart()
+}
+
+// openGroup lists the matches of the group in row i. A group without a term stays selected, so the
+// pane shows its newest match.
+func (v *View) openGroup(i int) {
+	if v.listing.groups == nil {
+		return
+	}
+	term := v.listing.groups.shown.rows[i].Term
+	if term == "" || !v.addTerm(term) {
+		return
+	}
+
+	v.closeEntry()
+	v.groupBy.choose("")
+}
