@@ -145,7 +145,7 @@ func FuzzEntry(f *testing.F) {
 				t.Errorf("unsafe row %q", row)
 			}
 		}
-		Highlights(data, search)
+		record.Highlighted(search)
 		csvRows(t, record)
 
 		var saved struct {

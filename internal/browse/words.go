@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -96,47 +95,4 @@ func (w word) findsID(id []byte) bool { return len(w[0]) >= min(minIDPart, len(i
 // alwaysContains reports whether every reading of the word contains part.
 func (w word) alwaysContains(part []byte) bool {
 	return !slices.ContainsFunc(w, func(reading []byte) bool { return !bytes.Contains(reading, part) })
-}
-
-// Highlights returns the byte ranges of a [Row]'s text that hold the words, phrases, names and
-// wanted values of a [Query.Search], sorted and merged.
-func Highlights(text, search string) [][2]int {
-	s := parseSearch(search)
-	wanted := s.words()
-	for _, t := range s.terms {
-		switch t.operator {
-		case "":
-			wanted = append(wanted, t.value)
-		case "=": // as a text has it, and as a row shows a field
-			wanted = append(wanted, t.typed, t.unspaced, t.name, t.name+" "+t.value)
-		default:
-			wanted = append(wanted, t.typed, t.unspaced, t.name)
-		}
-	}
-	words := slices.Concat(newWords(wanted)...)
-
-	// A row is already composed. Its lower case has the same number of characters, but not their sizes.
-	var ranges [][2]int
-	folded, _ := appendLower(nil, []byte(text))
-	remaining := 0 // characters of the current match
-	for start := range text {
-		for _, word := range words {
-			if bytes.HasPrefix(folded, word) {
-				remaining = max(remaining, utf8.RuneCount(word))
-			}
-		}
-		_, size := utf8.DecodeRune(folded)
-		folded = folded[size:]
-		if remaining == 0 {
-			continue
-		}
-
-		remaining--
-		if len(ranges) == 0 || ranges[len(ranges)-1][1] < start {
-			ranges = append(ranges, [2]int{start, start})
-		}
-		_, size = utf8.DecodeRuneInString(text[start:])
-		ranges[len(ranges)-1][1] += size
-	}
-	return ranges
 }
