@@ -63,7 +63,7 @@ func TestBrowseEncryptedStream(t *testing.T) {
 	d.waitForText("Unlock")
 }
 
-// The search, the period, the chart and "Go to" of docs/relay/browsing.md work by keyboard. The test sets the
+// The search, the period, the chart, the groups and "Go to" of docs/relay/browsing.md work. The test sets the
 // clock, so it does not run in parallel.
 func TestBrowsingGuide(t *testing.T) {
 	network, _ := apptest.NewNamespaces(t)
@@ -82,14 +82,27 @@ func TestBrowsingGuide(t *testing.T) {
 	r.press("ctrl+2")
 	r.waitForText("cellar")
 	r.press("ctrl+f")
-	r.typeText("room=attic celsius>10")
+	r.typeText("celsius>10")
 	r.waitForText("Save matches")
-	r.press("Tab", "Tab", "space", "Down", "Down", "Down", "Down", "Return")
+	r.press("Tab", "Tab", "space", "Down", "Down", "Down", "Down", "Down", "Return")
 	r.waitForText("Since")
-	r.press("Tab", "Tab", "Tab", "Tab", "space", "Down", "Down", "Return", "ctrl+g")
+	r.press("Tab", "Tab", "Tab", "Tab", "space", "Down", "Down", "Return")
+	r.choose("Draw one line per room")
+	r.waitForText("values of room")
+	r.picture("browse.png", "kitchen")
+
+	r.press("ctrl+g")
 	r.typeText("yesterday 15:00")
 	r.press("Return")
-	r.picture("browse.png", "Envelope")
+	r.waitForText("Envelope")
+	r.press("ctrl+c")
+	r.waitForClipboard(`"room":"attic"`)
+	r.press("shift+F10")
+	r.choose("Not this value")
+	r.waitForText("room: attic")
+	r.press("Down", "Down", "Return")
+	r.press("ctrl+f", "ctrl+a", "ctrl+c")
+	r.waitForClipboard("celsius>10 room!=attic")
 
 	r.choose("Clear")
 	r.waitForText("cellar")
@@ -110,9 +123,13 @@ func publishWeek(r reader) {
 
 	for age := week; age > 0; age -= 20 * time.Minute {
 		testhook.ClockOffset.Store(int64(-age))
-		swing := 3*math.Sin(age.Hours()*math.Pi/12) + 1.5*math.Sin(age.Hours()/20)
-		const event = `{"event":{"type":"temperature","room":%q,"celsius":%.1f}}`
-		body := fmt.Sprintf(`{"events":[`+event+`,`+event+`]}`, "attic", 16+swing, "cellar", 12+swing/8)
+		var events []string
+		for i, room := range []string{"attic", "bedroom", "cellar", "kitchen"} {
+			swing := 3*math.Sin(age.Hours()*math.Pi/12+float64(i)/3) + 1.5*math.Sin(age.Hours()/20)
+			celsius := []float64{16 + swing, 19 + swing/4, 11 + swing/8, 22.5 + swing/3}[i]
+			events = append(events, fmt.Sprintf(`{"event":{"type":"temperature","room":%q,"celsius":%.1f}}`, room, celsius))
+		}
+		body := `{"events":[` + strings.Join(events, ",") + `]}`
 
 		request := httptest.NewRequestWithContext(ctx, http.MethodPost, "http://127.0.0.1/reflex/v1/streams/house/events", strings.NewReader(body))
 		request.RemoteAddr = "127.0.0.1:40000"
