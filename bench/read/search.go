@@ -19,6 +19,9 @@ const csvColumns = `json_extract(line, '$.seq'), json_extract(line, '$.ts'), jso
 	json_extract(line, '$.actor.name'), json_extract(line, '$.event.room'), json_extract(line, '$.event.celsius'),
 	json_extract(line, '$.event.sensor.id'), json_extract(line, '$.event.sensor.battery')`
 
+// latestQuery sorts only row IDs, which is faster than a GROUP BY that carries the lines.
+const latestQuery = `SELECT line FROM %[1]s WHERE rowid IN (SELECT max(rowid) FROM %[1]s GROUP BY json_extract(line, '$.event.sensor.id'))`
+
 func search(ctx context.Context, r *relay) error {
 	// A relay verifies all streams from ten seconds after its start, which would slow the later rounds.
 	restart := func() error {
@@ -37,7 +40,7 @@ func search(ctx context.Context, r *relay) error {
 			{"--search=garage", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%garage%'"}},
 			{"--search=celsius>59.9", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.celsius') > 59.9"}},
 			{"--csv", largeEvents + 1, 3, []string{"-csv", "SELECT 'header'", "SELECT " + csvColumns + " FROM " + stream}},
-			{"--latest-by=sensor.id", devices, rounds, []string{"SELECT line, max(rowid) FROM " + stream + " GROUP BY json_extract(line, '$.event.sensor.id')"}},
+			{"--latest-by=sensor.id", devices, rounds, []string{fmt.Sprintf(latestQuery, stream)}},
 		} {
 			s, err := medians(work.rounds,
 				printing(ctx, r, work.lines, r.program, "read", stream, work.flag),

@@ -50,12 +50,12 @@ func NewGroups(name string) *Groups {
 
 // Add counts a record, and returns its group. Records may arrive in any order.
 func (g *Groups) Add(r Record) (*Group, error) {
-	g.key = g.key[:0]
-	g.visitValue(r, g.setKey)
+	d := r.document()
+	key := g.keyOf(d)
 
-	group := g.groups[string(g.key)]
+	group := g.groups[string(key)]
 	if group == nil {
-		group = g.newGroup(r)
+		group = g.newGroup(string(key), d)
 		if group.Key != "" && g.values == maxGroups {
 			return nil, ErrTooManyValues
 		}
@@ -67,17 +67,24 @@ func (g *Groups) Add(r Record) (*Group, error) {
 	return group, nil
 }
 
+// keyOf returns the key of a document's group, which is valid until the next call.
+func (g *Groups) keyOf(d document) []byte {
+	g.key = g.key[:0]
+	g.visitValue(d, g.setKey)
+	return g.key
+}
+
 // visitValue visits the field whose whole path is the name, or else the first field whose path ends
 // with the name. It can visit both, and then the second visit counts. The argument ok is false for a
 // list or an object.
-func (g *Groups) visitValue(r Record, visit func(f field, ok bool)) {
-	if !r.State.readable() || g.field.name == "" {
+func (g *Groups) visitValue(d document, visit func(f field, ok bool)) {
+	if d.syntax == syntaxBinary || g.field.name == "" {
 		return
 	}
 
 	found := false
 	w := &g.field.walker
-	w.walk(r.document(), func(f field) bool {
+	w.walk(d, func(f field) bool {
 		named, whole := g.field.isNamed(f)
 		if whole || named && !found {
 			found = true
@@ -106,14 +113,14 @@ func (g *Groups) setKey(f field, ok bool) {
 	}
 }
 
-// newGroup returns an empty group for the record whose key is g.key.
-func (g *Groups) newGroup(r Record) *Group {
-	group := &Group{Key: string(g.key)}
+// newGroup returns an empty group for the value in d.
+func (g *Groups) newGroup(key string, d document) *Group {
+	group := &Group{Key: key}
 	if group.Key == "" {
 		return group
 	}
 
-	g.visitValue(r, func(f field, _ bool) {
+	g.visitValue(d, func(f field, _ bool) {
 		group.Value = f.label()
 		group.Term = formatTerm(g.field.name, "=", f.literal())
 	})

@@ -33,6 +33,8 @@ func (r *Reader) latestPages(ctx context.Context, q Query) iter.Seq2[Page, error
 		all.Limit = 0
 
 		l := latest{groups: NewGroups(q.LatestBy), records: make(map[*Group]Record)}
+		all.newestOf = l.groups
+
 		var progress Page
 		for page, err := range r.Pages(ctx, all) {
 			if err == nil {

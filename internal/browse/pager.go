@@ -26,6 +26,7 @@ type pager struct {
 	remaining int // matches
 	actors    actorCache
 	skipped   func(position uint64)
+	newestOf  *Groups // see Query.newestOf
 	userData  bool
 	named     []string // the types and folded words of the query, which can select the relay's own events
 
@@ -35,7 +36,7 @@ type pager struct {
 }
 
 func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
-	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit, skipped: q.Skipped}
+	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit, skipped: q.Skipped, newestOf: q.newestOf}
 	if q.Limit <= 0 {
 		p.remaining = math.MaxInt
 		_, isRelay := r.source.(console.Relay) // other sources match in this process, page by page
@@ -160,6 +161,10 @@ func (p *pager) scan(ctx context.Context) error {
 		p.query.Before = result.Last
 	} else {
 		p.query.After = result.Last
+	}
+
+	if p.newestOf != nil && p.reader.events {
+		result.Matches = p.newestOf.dropSuperseded(result.Matches)
 	}
 	p.pending = result
 	return nil

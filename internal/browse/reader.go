@@ -65,6 +65,7 @@ type Query struct {
 	Skipped func(position uint64)
 
 	keyEntries bool
+	newestOf   *Groups // if set, an event can be left out if a newer match has its value
 }
 
 // Page is one step of an iteration.
