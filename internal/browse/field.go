@@ -69,7 +69,7 @@ func formatTerm(name, operator, literal string) string {
 	}
 
 	term := name + operator + literal
-	if literal == "" || len(term) > maxText {
+	if literal == "" || len(term) > MaxSearch {
 		return ""
 	}
 	return term

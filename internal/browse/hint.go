@@ -17,7 +17,7 @@ func HasQuotedName(text string) bool {
 	return slices.ContainsFunc(parseSearch(text).terms, func(t term) bool { return t.member })
 }
 
-// SearchWarning returns advice for a [Query.Search] that is mistaken even if it has matches, or else "".
+// SearchWarning returns advice for a [Query.Search] that is very likely mistaken, or else "".
 // The advice is safe to display.
 func SearchWarning(search string) string {
 	for _, t := range parseSearch(search).terms {
@@ -25,8 +25,11 @@ func SearchWarning(search string) string {
 			return fmt.Sprintf("%q is not a number or a date: write 21.5 without a comma or unit, or 2027-01-31.", escape.Abbreviate(t.value, maxNameLen))
 		}
 	}
-	return findSlip(misleadingSlips, search)
+	return MatchWarning(search)
 }
+
+// MatchWarning is the part of [SearchWarning] that says why matches can be wrong.
+func MatchWarning(search string) string { return findSlip(misleadingSlips, search) }
 
 // SearchHint returns advice for a [Query.Search] without matches: a likely slip and its right
 // spelling, or else "". The advice is safe to display.
@@ -92,7 +95,7 @@ var termStart = lazyregexp.New(`(?s)^(?:` + quotedPattern + `|\S)*\s*`)
 
 // findSlip returns the advice for the first of the slips that starts a term, or "".
 func findSlip(slips []slip, search string) string {
-	search = strings.ReplaceAll(escape.Truncate(search, maxText), partSeparator, "\n")
+	search = strings.ReplaceAll(escape.Truncate(search, MaxSearch), partSeparator, "\n")
 	for _, s := range slips {
 		for rest := search; rest != ""; rest = rest[len(termStart().FindString(rest)):] {
 			if match := s.syntax().FindStringSubmatchIndex(rest); match != nil {

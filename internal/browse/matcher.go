@@ -33,8 +33,8 @@ type matcher struct {
 
 // newMatcher returns nil if both text and search are blank.
 func newMatcher(text, search string) (*matcher, error) {
-	if max(utf8.RuneCountInString(text), utf8.RuneCountInString(search)) > maxText {
-		return nil, fmt.Errorf("the search is longer than %d characters", maxText)
+	if max(utf8.RuneCountInString(text), utf8.RuneCountInString(search)) > MaxSearch {
+		return nil, fmt.Errorf("the search is longer than %d characters", MaxSearch)
 	}
 	if strings.TrimSpace(text+search) == "" {
 		return nil, nil

@@ -112,9 +112,9 @@ type bracket struct {
 	start string // the search from the member that has opened a list
 }
 
-// parseSearch returns no terms for a text beyond maxText, which newMatcher refuses.
+// parseSearch returns no terms for a text beyond MaxSearch, which newMatcher refuses.
 func parseSearch(text string) search {
-	if utf8.RuneCountInString(text) > maxText {
+	if utf8.RuneCountInString(text) > MaxSearch {
 		return search{}
 	}
 

@@ -265,7 +265,7 @@ func TestCopiedSearchFindsItsRecord(t *testing.T) {
 
 		for _, text := range copies {
 			hasWords := len(splitAtSeparators(text)) > 0
-			if hasWords && len(text) <= maxText && !searchFinds(t, record, text) {
+			if hasWords && len(text) <= MaxSearch && !searchFinds(t, record, text) {
 				t.Fatalf("%q does not find %q", text, record.Content)
 			}
 		}
@@ -364,7 +364,7 @@ func FuzzSearch(f *testing.F) {
 		}
 
 		m, err := newMatcher("", search)
-		if err != nil && len(search) <= maxText {
+		if err != nil && len(search) <= MaxSearch {
 			t.Fatal(err)
 		}
 		if m == nil {

@@ -10,8 +10,8 @@ import (
 	"hearth/internal/lazyregexp"
 )
 
-// maxText limits the text of a search, in characters. It fits a few rows.
-const maxText = 1000
+// MaxSearch limits the text of a search, in characters. It fits a few rows.
+const MaxSearch = 1000
 
 // minIDPart is the length in bytes from which a word finds a part of an event's ID. Shorter
 // words, such as "bed" or "17", occur in random IDs by chance.

@@ -15,9 +15,6 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// maxSearchLen is the limit of browse.Query.Search, in characters.
-const maxSearchLen = 1000
-
 // menuEntry is what the context menu needs of an entry.
 type menuEntry struct {
 	text                     string // for the clipboard
@@ -141,8 +138,8 @@ func (v *View) narrow(term string) {
 // addTerm writes a term into the search field, or says why it cannot. It does not search.
 func (v *View) addTerm(term string) (ok bool) {
 	search := browse.AddTerm(v.filter.text.Text, term)
-	if utf8.RuneCountInString(search) > maxSearchLen {
-		v.showError(fmt.Errorf("cannot add the term, because a search has at most %s characters; remove another term first", format.Number(maxSearchLen)))
+	if utf8.RuneCountInString(search) > browse.MaxSearch {
+		v.showError(fmt.Errorf("cannot add the term, because a search has at most %s characters; remove another term first", format.Number(browse.MaxSearch)))
 		return false
 	}
 

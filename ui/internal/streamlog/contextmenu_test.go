@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/fyne/v2/test"
 
+	"hearth/internal/browse"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -68,7 +69,7 @@ func TestMenuWritesTerms(t *testing.T) {
 	s.wantSearch(`room="bedroom 1" state!=ok`)
 	s.wantRows(2)
 
-	full := strings.Repeat("low ", maxSearchLen/4)
+	full := strings.Repeat("low ", browse.MaxSearch/4)
 	s.search(full)
 	s.rightClick("hall", "Only this value ›", "room: hall")
 	s.wantSearch(full)

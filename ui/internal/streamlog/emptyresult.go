@@ -21,7 +21,7 @@ var termExamples = []struct{ term, meaning string }{
 	{`room=attic`, "a field with exactly that value"},
 	{`room="bedroom 1"`, "a value with a space"},
 	{`state!=ok`, "a field with another value"},
-	{`celsius>30`, "a number; also <, <= and >="},
+	{`celsius>30`, "a number or date; also <, <= and >="},
 }
 
 // emptyResult explains a search without matches.

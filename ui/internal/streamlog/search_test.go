@@ -67,6 +67,9 @@ func TestSearchByField(t *testing.T) {
 		uitest.WantNoText(t, s.Content, "is not a number")
 	}
 
+	s.search("celsius!=[22]")
+	uitest.WantText(t, s.Content, "as in celsius!=22")
+
 	s.search("celsius>21,5")
 	uitest.WantText(t, s.Content, `"21,5" is not a number`)
 

@@ -120,6 +120,7 @@ func (v *View) renderBanner() {
 	}
 	search := v.listing.search
 	showsError := v.banner.Visible() && v.message.Style.ColorName == theme.ColorNameError
+	warning := browse.MatchWarning(v.listing.query.Search)
 
 	switch {
 	case v.stream.Damage != "": // the status bar reports it, with the Repair button
@@ -136,6 +137,8 @@ func (v *View) renderBanner() {
 	case showsError && busy: // the error stays while the retry runs
 	case v.note != "":
 		v.message.SetColored(v.note, theme.ColorNameWarning)
+	case warning != "" && v.listing.matches() > 0:
+		v.message.SetColored(warning, theme.ColorNameWarning)
 	case search != nil && search.stopped:
 		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
 	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
