@@ -8,7 +8,7 @@ import (
 
 // Highlighted is like [Record.Row], and marks the words of a [Query.Search] and the fields that
 // pass its tests. If the first such field lies beyond the row's end, an ellipsis replaces earlier fields.
-func (r Record) Highlighted(search string) Row {
+func (r Record) Highlighted(search string, layout RowLayout) Row {
 	s := parseSearch(search)
 	d := r.preview().document()
 
@@ -24,7 +24,7 @@ func (r Record) Highlighted(search string) Row {
 	}
 	slices.Sort(passed)
 
-	row := r.row(d, passed)
+	row := r.row(d, passed, layout)
 	return row.mark(findWords(row.String(), slices.Concat(words...)))
 }
 

@@ -61,7 +61,7 @@ const (
 // foreignSlips are the spellings of other search languages.
 var foreignSlips = []slip{
 	newSlip(`AND|and|&&?`, `Leave out $1, which is searched as a word: an entry must match all terms anyway.`),
-	newSlip(`OR|or|\|\|?|`+slipName+`=[^\s"|]+\|\S+`, `There is no OR: instead of $1, search for each alternative by itself.`),
+	newSlip(`OR|or|\|\|?|`+slipName+`=[^\s"|]+\|\S+`, `A search has no alternatives, so "$1" does not work: search for each alternative by itself.`),
 	newSlip(`(?:[-!]|NOT\s+|not\s+)(`+slipName+`)[=:](`+slipValue+`)`, `Instead of $1, write $2!=$3.`),
 	newSlip(`(?:[-!]|NOT\s+)(\pL\S*)`, `If $1 is meant to exclude entries, name their field, as in room!=$2.`),
 	newSlip(`\$?\.(`+slipName+`\s*[!=<>]+\s*`+slipValue+`)`, `Instead of $1, write $2.`),

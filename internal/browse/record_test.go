@@ -145,7 +145,7 @@ func FuzzEntry(f *testing.F) {
 				t.Errorf("unsafe row %q", row)
 			}
 		}
-		record.Highlighted(search)
+		record.Highlighted(search, RowLayout{})
 		csvRows(t, record)
 
 		var saved struct {

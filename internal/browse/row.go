@@ -48,10 +48,10 @@ func (r Row) String() string {
 }
 
 // Row returns the record's text or fields, or else a description with its size.
-func (r Record) Row() Row { return r.row(r.preview().document(), nil) }
+func (r Record) Row() Row { return r.row(r.preview().document(), nil, RowLayout{}) }
 
 // row formats the record's document, and marks the fields with the sorted indexes in passed.
-func (r Record) row(d document, passed []int) Row {
+func (r Record) row(d document, passed []int, layout RowLayout) Row {
 	if d.syntax == syntaxBinary {
 		return Row{{Text: r.describe(), Dim: true}}
 	}
@@ -59,7 +59,7 @@ func (r Record) row(d document, passed []int) Row {
 	if d.syntax != syntaxText {
 		fields := rowFields(d, r.isEvent(), passed)
 		if len(fields) > 0 || r.isEvent() {
-			return joinFields(skipToMatch(fields))
+			return joinFields(skipToMatch(layout.arrange(fields)))
 		}
 	}
 
@@ -100,6 +100,7 @@ func (r Record) describe() string {
 
 type rowField struct {
 	name, value string
+	path        string // empty in a list, or if it is long
 	passed      bool
 }
 
@@ -130,7 +131,11 @@ func rowFields(d document, isEvent bool, passed []int) []rowField {
 		}
 
 		_, isPassed := slices.BinarySearch(passed, index)
-		fields = append(fields, rowField{name: name, value: line(f.value, maxValueLen), passed: isPassed})
+		shown := rowField{name: name, value: line(f.value, maxValueLen), passed: isPassed}
+		if !f.inList && len(f.path) <= maxPathLen {
+			shown.path = string(f.path)
+		}
+		fields = append(fields, shown)
 		return len(fields) < maxRowFields || len(passed) > 0 && index < passed[0]
 	})
 

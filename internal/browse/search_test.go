@@ -110,10 +110,10 @@ func TestSearch(t *testing.T) {
 func TestHints(t *testing.T) {
 	for search, want := range map[string]string{
 		"celsius>21,5": `"21,5" is not a number`, "a battery <= 10%": `"10%" is not a number`, "due<2027-13-01": "2027-01-31",
-		"room=attic AND celsius>14": "Leave out AND,", "a=1 OR a=2": "There is no OR", "x -attic": "as in room!=attic.",
+		"room=attic AND celsius>14": "Leave out AND,", "a=1 OR a=2": "no alternatives", "x -attic": "as in room!=attic.",
 		"NOT room=attic": "write room!=attic.", "room:attic": "room:attic is meant to test a field, write room=attic.", "celsius:>30": "write celsius>30.",
 		".room=attic": "write room=attic.", "room='attic'": `write room="attic".`, "room=“bedroom 1” a": `write room="bedroom 1".`,
-		"room=bedroom 1 a>2": `write room="bedroom 1".`, "celsius=>30": "write celsius>=30.", "a <> b": "write a!=b.", "a=x|y": "There is no OR",
+		"room=bedroom 1 a>2": `write room="bedroom 1".`, "celsius=>30": "write celsius>=30.", "a <> b": "write a!=b.", "a=x|y": "no alternatives",
 		"c=14,5": "write c=14.5.", "at=2027-01-31": "write at>=2027-01-31 at<=2027-01-31 ", "at>2027-01-31 18:00": "write at>2027-01-31T18:00.",
 		"\"v\": \"a b\",\n  \"state\": \"idle\"": `If "state": "idle" is from a nested object`,
 		"tags=[a, b]":                            "as in tags=a.", "room=att*": "the word att.", JoinSearches([]string{"a=1", "b:2"}): "write b=2.",
@@ -356,7 +356,7 @@ func FuzzSearch(f *testing.F) {
 			t.Errorf("unsafe hint %q", hint)
 		}
 		record := entry(data)
-		if row := record.Highlighted(search).String(); row != escape.TerminalLine(row) {
+		if row := record.Highlighted(search, RowLayout{}).String(); row != escape.TerminalLine(row) {
 			t.Errorf("unsafe row %q", row)
 		}
 		if _, err := NewGroups(search).Add(record); err != nil {

@@ -164,7 +164,7 @@ func (c Read) explainEmpty(p *printer, q browse.Query) {
 	case hint != "" && hint != browse.SearchWarning(q.Search):
 		p.warnf("nothing matches. %s", hint)
 	case hint == "" && q.LatestBy != "":
-		p.warnf("nothing matches, or no match has a single value in the field %s", escape.Quote(q.LatestBy))
+		p.warnf("nothing matches, or no match has a value in the field %s; a list or an object is not a value", escape.Quote(q.LatestBy))
 	}
 }
 

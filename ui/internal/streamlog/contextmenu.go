@@ -143,6 +143,6 @@ func (v *View) addTerm(term string) (ok bool) {
 		return false
 	}
 
-	v.filter.setText(search)
+	v.filter.setText(search + " ") // ready for the next term
 	return true
 }

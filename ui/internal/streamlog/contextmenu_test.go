@@ -50,7 +50,7 @@ func (s fixture) press(keys ...fyne.KeyName) {
 
 func (s fixture) wantSearch(want string) {
 	s.T.Helper()
-	if got := s.filter.text.Text; got != want {
+	if got := s.filter.query().Search; got != strings.TrimSpace(want) {
 		s.T.Errorf("the search is %q, want %q", got, want)
 	}
 }

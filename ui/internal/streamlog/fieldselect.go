@@ -41,7 +41,8 @@ func shortLabel(text string) string { return format.ShortenMiddle(text, maxShort
 
 // fieldSelect is a drop-down list of the fields of the loaded rows. It is hidden while it is empty.
 type fieldSelect struct {
-	widgets.DropDown
+	*widgets.DropDown // the window holds this widget, which locates its list by itself
+
 	none     string // the option for no field
 	prefix   string // of the other options
 	onChange func()
@@ -52,20 +53,19 @@ type fieldSelect struct {
 
 func newFieldSelect(placeHolder, none, prefix string, onChange func()) *fieldSelect {
 	s := &fieldSelect{none: none, prefix: prefix, onChange: onChange}
+	s.DropDown = widgets.NewDropDown(nil, s.onOption)
 	s.PlaceHolder = placeHolder
-	s.OnChanged = widgets.GuardArg(s.onOption)
-	s.ExtendBaseWidget(s)
 	return s
 }
 
 func (s *fieldSelect) label(field string) string { return s.prefix + fieldLabel(field) }
 
 func (s *fieldSelect) onOption(option string) {
-	s.field = ""
+	field := ""
 	if i := slices.IndexFunc(s.fields, func(field string) bool { return s.label(field) == option }); i >= 0 {
-		s.field = s.fields[i]
+		field = s.fields[i]
 	}
-	s.onChange()
+	s.choose(field)
 }
 
 // choose selects a field, or none for "".

@@ -2,6 +2,7 @@ package streamlog
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	"hearth/internal/browse"
 	"hearth/internal/input"
@@ -68,9 +69,10 @@ func (f *filter) set(kept keptSearch) {
 	f.period.set(kept.period)
 }
 
-// setText replaces the terms without calling onChange.
+// setText replaces the terms without calling onChange. Typing then continues at their end.
 func (f *filter) setText(text string) {
 	f.setting = true
+	f.text.CursorColumn = utf8.RuneCountInString(text)
 	f.text.SetText(text)
 	f.setting = false
 }

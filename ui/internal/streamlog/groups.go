@@ -2,20 +2,19 @@ package streamlog
 
 import (
 	"slices"
-	"strings"
 
 	"hearth/internal/browse"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/widgets"
 )
 
 const noGroups = "No groups"
 
 // groupTable holds one row for each value of a field among the matches of a scan.
 type groupTable struct {
-	field  string
-	query  browse.Query
-	onRows func([]row) // receives the first new rows of each step
+	field      string
+	chartField string // comes first in each row
+	query      browse.Query
+	onRows     func([]row) // receives the first new rows of each step
 
 	// Only the steps use these, in the background.
 	groups *browse.Groups
@@ -37,8 +36,8 @@ type groupRow struct {
 	newest *row
 }
 
-func newGroupTable(field string, q browse.Query, onRows func([]row)) *groupTable {
-	return &groupTable{field: field, query: q, onRows: onRows, groups: browse.NewGroups(field), newest: map[string]*row{}}
+func newGroupTable(field, chartField string, q browse.Query, onRows func([]row)) *groupTable {
+	return &groupTable{field: field, chartField: chartField, query: q, onRows: onRows, groups: browse.NewGroups(field), newest: map[string]*row{}}
 }
 
 // groupLabel returns the value of a group, or says that its matches have none.
@@ -77,12 +76,11 @@ func (t *groupTable) newStep(backward bool) step {
 func (t *groupTable) snapshot(records map[string]browse.Record) (s groupSnapshot, added []row) {
 	for _, g := range t.groups.Sorted() {
 		if record := records[g.Key]; record.Position == g.Newest {
-			r := newRow(record, t.query)
+			r := newRow(record, t.query, browse.RowLayout{First: t.chartField, Omit: t.field})
 			if len(added) < pageRows {
 				added = append(added, r)
 			}
 			r.fields = fieldNames{}
-			r.content = withoutFirstField(r.content, t.field+" "+g.Value)
 			t.newest[g.Key] = &r
 		}
 
@@ -93,26 +91,6 @@ func (t *groupTable) snapshot(records map[string]browse.Record) (s groupSnapshot
 		}
 	}
 	return s, added
-}
-
-// withoutFirstField removes the first of several fields if it has the given text, which the column
-// of values already shows.
-func withoutFirstField(content []widgets.Segment, text string) []widgets.Segment {
-	var first strings.Builder
-	for i, s := range content {
-		if i == 0 || !s.StartsField {
-			first.WriteString(s.Text)
-			continue
-		}
-		if !strings.EqualFold(first.String(), text) {
-			break
-		}
-
-		rest := slices.Clone(content[i:])
-		rest[0].Text = strings.TrimPrefix(s.Text, " · ")
-		return rest
-	}
-	return content
 }
 
 // apply takes the result of a step. Older matches appear at once, and new matches wait for follow.

@@ -328,3 +328,37 @@ func TestRelayEventsAreSkipped(t *testing.T) {
 	s.choose("Chart", "attempt")
 	s.wantLines(map[string]int{"run_started": 1})
 }
+
+func TestMenusOpenBelowTheirButtons(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("log", `{"room":"attic","celsius":21}`)
+	s := openLog(h)
+
+	driver := fyne.CurrentApp().Driver()
+	for _, menu := range []*fieldSelect{s.groupBy, s.chart.menu} {
+		test.Tap(menu)
+		button := driver.AbsolutePositionForObject(menu.DropDown)
+		list := driver.AbsolutePositionForObject(driver.CanvasForObject(s.Content).Focused().(fyne.CanvasObject))
+		if button.IsZero() || list.Y < button.Y+menu.Size().Height {
+			t.Errorf("the list of %s at %v opens at %v", menu.PlaceHolder, button, list)
+		}
+		menu.CloseMenu()
+	}
+}
+
+func TestGroupShowsTheChartedFieldFirst(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("log", `{"battery":90,"device":{"friendlyName":"attic"},"temperature":21}`)
+	s := openLog(h)
+
+	s.choose("Group by", "By device.friendlyName")
+	s.wantGroups("attic 1: battery 90 · temperature 21")
+	s.choose("Chart", "temperature")
+	s.wantGroups("attic 1: temperature 21 · battery 90")
+
+	s.click(0)
+	test.Type(s.filter.text, "battery>10")
+	if got := s.filter.text.Text; got != "device.friendlyName=attic battery>10" {
+		t.Errorf("typing after a click gives %q", got)
+	}
+}

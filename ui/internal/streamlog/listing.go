@@ -93,7 +93,7 @@ func (l *listing) newSearchStep(backward bool) step {
 	visit := func(r browse.Record) error {
 		positions = append(positions, r.Position)
 		if len(rows) < keep {
-			rows = append(rows, newRow(r, l.query))
+			rows = append(rows, newRow(r, l.query, browse.RowLayout{}))
 		}
 		return nil
 	}
@@ -278,7 +278,7 @@ func readRows(ctx context.Context, reader *browse.Reader, q browse.Query, want i
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, newRow(r, q))
+		rows = append(rows, newRow(r, q, browse.RowLayout{}))
 	}
 
 	if len(rows) < want {

@@ -27,9 +27,9 @@ type row struct {
 
 // newRow formats a match of q, and highlights what the search found. It parses the record, so call
 // it in the background.
-func newRow(r browse.Record, q browse.Query) row {
+func newRow(r browse.Record, q browse.Query, layout browse.RowLayout) row {
 	var content []widgets.Segment
-	for i, span := range r.Highlighted(q.Search) {
+	for i, span := range r.Highlighted(q.Search, layout) {
 		segment := widgets.Segment{Text: span.Text, Color: theme.ColorNameForeground, StartsField: i == 0 || span.StartsField}
 		switch {
 		case span.Match:

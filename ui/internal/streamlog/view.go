@@ -92,11 +92,11 @@ func New(env *shell.Env, onChange func()) *View {
 
 	v.filter = newFilter(env, v.restart)
 	v.groupBy = newFieldSelect("Group by", noGroups, "By ", v.regroup)
-	v.chart = newChart(v.restartChart, v.openPoint, v.filter.period.choose, v.groupBy.choose)
+	v.chart = newChart(v.onChartField, v.openPoint, v.filter.period.choose, v.groupBy.choose)
 	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
 	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
 	v.toolbar = widgets.NewContainer(&toolbarLayout{period: v.filter.period},
-		v.filter.text, v.goToField, v.filter.period.content, v.filter.types, v.filter.writers, v.chart.menu, v.groupBy)
+		v.filter.text, v.goToField, v.filter.period.content, v.filter.types, v.filter.writers, v.chart.menu.DropDown, v.groupBy.DropDown)
 	v.banner = widgets.Padded(v.message, style.Gap, 6)
 
 	v.fitColumns(0)
@@ -241,7 +241,7 @@ func (v *View) restart() {
 	query := v.filter.query()
 	v.listing = &listing{env: v.env, reader: v.reader, query: query, motion: &v.motion, onRows: v.onRows, onChange: v.render}
 	if field := v.groupBy.field; field != "" {
-		v.listing.groups = newGroupTable(field, query, v.offerFields)
+		v.listing.groups = newGroupTable(field, v.chart.menu.field, query, v.offerFields)
 	}
 	v.listing.start(v.stream.Head)
 	v.banner.Hidden = true
@@ -265,6 +265,15 @@ func (v *View) onRows(rows []row) {
 func (v *View) offerFields(rows []row) {
 	v.chart.menu.offer(rows, func(f fieldNames) []string { return f.numbers })
 	v.groupBy.offer(rows, func(f fieldNames) []string { return f.groups })
+}
+
+// onChartField draws the chosen field. The rows of groups show that field first.
+func (v *View) onChartField() {
+	if v.listing.groups != nil {
+		v.restart()
+		return
+	}
+	v.restartChart()
 }
 
 func (v *View) restartChart() {
