@@ -21,11 +21,10 @@ var (
 
 // Field is a field of a record, as a menu offers it.
 type Field struct {
-	Name    string // for [Record.Number] and [NewGroups]; safe to display
-	Value   string // shortened; safe to display
-	Numeric bool   // a chart can show it
-	IsText  bool   // it is a string, and not a number
-	InList  bool   // it cannot be a group, because it is a list, an object or in a list
+	Name   string // for [Record.Number] and [NewGroups]; safe to display
+	Value  string // shortened; safe to display
+	IsText bool   // it is a string, and not a number
+	InList bool   // it cannot be a group, because it is a list, an object or in a list
 
 	literal string // the value in a term; empty if it is too long
 }
@@ -42,7 +41,7 @@ func (r Record) Fields() []Field {
 		}
 
 		fields = append(fields, Field{
-			Name: name, Value: f.label(), Numeric: numeric, IsText: f.quoted && !numeric,
+			Name: name, Value: f.label(), IsText: f.quoted && !numeric,
 			InList: f.inList || f.empty != "", literal: f.literal(),
 		})
 		return len(fields) < maxRowFields
@@ -121,7 +120,8 @@ func (f field) literal() string {
 	}
 }
 
-// quote returns text as a JSON string that is safe to display.
+// quote returns text as a JSON string that is safe to display. Unlike [escape.TerminalLine], it also
+// escapes invisible characters, which a user could not edit in the search field.
 func quote(text string) string {
 	quoted := []byte{'"'}
 	for _, r := range text {

@@ -25,7 +25,7 @@ func FuzzEvent(f *testing.F) {
 		}
 
 		record := eventRecord(match, actorCache{})
-		if row := record.Row().String(); row != escape.TerminalLine(row) {
+		if row := record.Row("", RowLayout{}).String(); row != escape.TerminalLine(row) {
 			t.Errorf("unsafe row %q", row)
 		}
 		record.Text()

@@ -6,9 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// Highlighted is like [Record.Row], and marks the words of a [Query.Search] and the fields that
-// pass its tests. If the first such field lies beyond the row's end, an ellipsis replaces earlier fields.
-func (r Record) Highlighted(search string, layout RowLayout) Row {
+// Row returns the record's text or fields, or else a description with its size. It marks the words
+// of a [Query.Search] and the fields that pass its tests. If the first such field lies beyond the
+// row's end, an ellipsis replaces earlier fields.
+func (r Record) Row(search string, layout RowLayout) Row {
 	s := parseSearch(search)
 	d := r.preview().document()
 
@@ -24,7 +25,7 @@ func (r Record) Highlighted(search string, layout RowLayout) Row {
 	}
 	slices.Sort(passed)
 
-	row := r.row(d, passed, layout)
+	row := r.format(d, passed, layout)
 	return row.mark(findWords(row.String(), slices.Concat(words...)))
 }
 

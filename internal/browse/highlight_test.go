@@ -7,7 +7,7 @@ import (
 
 func highlighted(r Record, search string) string {
 	var b strings.Builder
-	for _, span := range r.Highlighted(search, RowLayout{}) {
+	for _, span := range r.Row(search, RowLayout{}) {
 		if span.Match {
 			span.Text = "<" + span.Text + ">"
 		}

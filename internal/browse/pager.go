@@ -70,7 +70,7 @@ func (q Query) namedTypes() []string {
 
 // SkipsEvent reports whether [Query.UserData] would omit r as one of the relay's own events.
 func (q Query) SkipsEvent(r Record) bool {
-	return r.IsRelayEvent() && !slices.Contains(q.namedTypes(), r.Type)
+	return r.isRelayEvent() && !slices.Contains(q.namedTypes(), r.Type)
 }
 
 // setText decides where the words are matched. Those for an encrypted stream are never sent.
@@ -263,7 +263,7 @@ func (p *pager) accepts(r *Record) bool {
 	switch {
 	case !r.State.readable():
 		return false
-	case p.userData && r.IsRelayEvent() && !slices.Contains(p.named, r.Type):
+	case p.userData && r.isRelayEvent() && !slices.Contains(p.named, r.Type):
 		return false
 	default:
 		return p.matcher == nil || p.matcher.matchEntry(r.Content)

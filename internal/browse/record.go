@@ -67,8 +67,8 @@ func stateOf(data []byte) State {
 
 func (r Record) isEvent() bool { return r.ID != "" }
 
-// IsRelayEvent reports whether the relay has published the record itself, as it does rule_fired.
-func (r Record) IsRelayEvent() bool { return eventtype.IsReserved(r.Type) }
+// isRelayEvent reports whether the relay has published the record itself, as it does rule_fired.
+func (r Record) isRelayEvent() bool { return eventtype.IsReserved(r.Type) }
 
 func newRecord(m admin.ScanMatch) Record {
 	return Record{

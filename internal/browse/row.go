@@ -35,7 +35,7 @@ type Row []Span
 type Span struct {
 	Text        string
 	Dim         bool // a name, a separator, or the description of unreadable content
-	Match       bool // see [Record.Highlighted]
+	Match       bool // see [Record.Row]
 	StartsField bool // the span is the first of a field, with its separator
 }
 
@@ -47,11 +47,8 @@ func (r Row) String() string {
 	return b.String()
 }
 
-// Row returns the record's text or fields, or else a description with its size.
-func (r Record) Row() Row { return r.row(r.preview().document(), nil, RowLayout{}) }
-
-// row formats the record's document, and marks the fields with the sorted indexes in passed.
-func (r Record) row(d document, passed []int, layout RowLayout) Row {
+// format returns the row of the record's document, and marks the fields with the sorted indexes in passed.
+func (r Record) format(d document, passed []int, layout RowLayout) Row {
 	if d.syntax == syntaxBinary {
 		return Row{{Text: r.describe(), Dim: true}}
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// deviceNames are the last names of the fields in which common devices and bridges say which device reports.
-var deviceNames = []string{"room", "door", "device", "device_id", "sensor", "friendlyname", "friendly_name", "entity_id", "topic", "host", "name"}
+// deviceFields are the last names of the fields in which common devices and bridges say which device reports.
+var deviceFields = []string{"room", "door", "device", "device_id", "sensor", "friendlyname", "friendly_name", "entity_id", "topic", "host", "name"}
 
 // RowLayout names fields of a row by their whole path.
 type RowLayout struct {
@@ -38,5 +38,5 @@ func indexOfPath(fields []rowField, path string) int {
 
 func (f rowField) namesDevice() bool {
 	last := f.path[strings.LastIndexByte(f.path, '.')+1:]
-	return slices.Contains(deviceNames, strings.ToLower(last))
+	return slices.Contains(deviceFields, strings.ToLower(last))
 }

@@ -29,7 +29,7 @@ type row struct {
 // it in the background.
 func newRow(r browse.Record, q browse.Query, layout browse.RowLayout) row {
 	var content []widgets.Segment
-	for i, span := range r.Highlighted(q.Search, layout) {
+	for i, span := range r.Row(q.Search, layout) {
 		segment := widgets.Segment{Text: span.Text, Color: theme.ColorNameForeground, StartsField: i == 0 || span.StartsField}
 		switch {
 		case span.Match:
