@@ -220,7 +220,7 @@ func (c *condition) validate(m *mistakes, place string) {
 	if c.needsValue() {
 		m.require(c.value, place, `Enter a value, or "" for empty text.`)
 	}
-	if c.isOrdering() && decimalComma().MatchString(strings.TrimSpace(c.value)) {
+	if c.isOrdering() && decimalComma().MatchString(asciiMinus.Replace(strings.TrimSpace(c.value))) {
 		m.add(place, "Write the number without a comma, such as 21.5 or 1000.")
 	}
 }

@@ -180,6 +180,10 @@ func TestTypedValues(t *testing.T) {
 		`"404"`:       {op: opMatches, value: "404"},
 		`["a",2,"3"]`: {op: opIn, value: `a, 2, "3"`},
 		`false`:       {op: opMissing, value: "left over"},
+		`-12`:         {op: "gt", value: "−12"},
+		`[-1,-2.5]`:   {op: opIn, value: "–1, −2.5"},
+		`"−12"`:       {op: opEqual, value: formatValue(encode("−12"))},
+		`"8–12"`:      {op: opEqual, value: "8–12"},
 	} {
 		if got := string(c.marshal()); !strings.HasSuffix(got, `"value":`+want+"}") {
 			t.Errorf("%+v = %s, want the value %s", c, got, want)

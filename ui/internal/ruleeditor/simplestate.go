@@ -153,8 +153,8 @@ func (s *simpleState) limitsOverlap() bool {
 	if s.endField() != strings.TrimSpace(s.is.field) {
 		return false
 	}
-	start, startErr := strconv.ParseFloat(strings.Trim(s.is.value, `" `), 64)
-	end, endErr := strconv.ParseFloat(strings.Trim(s.until.value, `" `), 64)
+	start, startErr := strconv.ParseFloat(asciiMinus.Replace(strings.Trim(s.is.value, `" `)), 64)
+	end, endErr := strconv.ParseFloat(asciiMinus.Replace(strings.Trim(s.until.value, `" `)), 64)
 	if startErr != nil || endErr != nil {
 		return false
 	}

@@ -164,3 +164,27 @@ func TestTextPairsRoundTrip(t *testing.T) {
 		}
 	}
 }
+
+func TestTypographicMinus(t *testing.T) {
+	s, v := newRuleFixture(t)
+	s.Publish(`{"type":"freezer","t":-4.5}`)
+	v.CreateFor(house, "freezer")
+	s.set("When", "A condition holds")
+
+	f := v.ruleForm.state
+	f.is.field.SetText("t")
+	s.set("Starts if", "is above")
+	f.is.value.SetText("−12,5")
+	uitest.WantText(t, s.row("Starts if"), "without a comma")
+
+	f.is.value.SetText("−12")
+	f.until.value.SetText("–10")
+	uitest.WantText(t, s.row("Ends if"), "overlap")
+
+	f.until.value.SetText("–15")
+	s.Drain()
+	uitest.WantText(t, v.Content, "Would have fired once")
+	if !strings.Contains(v.text, `"value": -12`) || !strings.Contains(v.text, `"value": -15`) {
+		t.Errorf("the limits are not numbers:\n%s", v.text)
+	}
+}

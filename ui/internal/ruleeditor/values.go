@@ -30,11 +30,18 @@ func encode(value any, options ...json.Options) jsontext.Value {
 
 func indent(value any) string { return string(encode(value, jsontext.WithIndent("  "))) }
 
-// parseValue reads typed text as JSON if it is valid JSON, and otherwise as a string.
+// asciiMinus replaces the minus sign U+2212 and the en dash, which pasted numbers often have.
+var asciiMinus = strings.NewReplacer("\u2212", "-", "\u2013", "-")
+
+// parseValue reads typed text as JSON if it is valid JSON, and otherwise as a string. A number
+// may have a typographic minus sign.
 func parseValue(text string) jsontext.Value {
 	text = strings.TrimSpace(text)
 	if value := jsontext.Value(text); value.IsValid() {
 		return value
+	}
+	if number := jsontext.Value(asciiMinus.Replace(text)); number.Kind() == '0' && number.IsValid() {
+		return number
 	}
 	return encode(text)
 }
@@ -42,7 +49,7 @@ func parseValue(text string) jsontext.Value {
 // formatValue is the inverse of parseValue. It quotes a string only if necessary.
 func formatValue(value jsontext.Value) string {
 	var s string
-	if decode(value, &s) && s != "" && isPlain(s) && !jsontext.Value(s).IsValid() {
+	if decode(value, &s) && s != "" && isPlain(s) && !jsontext.Value(asciiMinus.Replace(s)).IsValid() {
 		return s
 	}
 	return string(encode(value))
