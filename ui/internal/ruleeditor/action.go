@@ -75,9 +75,7 @@ func parseAction(then thenJSON) (a action, ok bool) {
 		a.priority = string(a.notify.Priority)
 	case actionPublish:
 		// An empty message differs from none, and the form cannot tell them apart.
-		var before, after any
-		ok = decode(then.Params, &a.publish) && decode(then.Params, &before) && decode(a.marshal().Params, &after) &&
-			slices.Equal(encode(before), encode(after))
+		ok = decode(then.Params, &a.publish) && equalJSON(then.Params, a.marshal().Params)
 	case actionWebhook:
 		w := &a.webhook
 		ok = decode(then.Params, w) && isPlain(w.URL) && slices.Contains(methods, cmp.Or(w.Method, methods[0]))

@@ -224,3 +224,12 @@ func (c *condition) validate(m *mistakes, place string) {
 		m.add(place, "Write the number without a comma, such as 21.5 or 1000.")
 	}
 }
+
+// textTest returns c as a filter, and reports whether c compares its field with text or with a
+// list that has text.
+func (c *condition) textTest() (w whereJSON, ok bool) {
+	if strings.TrimSpace(c.value) == "" || !decode(c.marshal(), &w) {
+		return w, false
+	}
+	return w, slices.Contains(w.Value, '"')
+}

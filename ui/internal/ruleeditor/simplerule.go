@@ -130,7 +130,20 @@ func parseEventRule(space string, text []byte) (*simpleRule, bool) {
 	r.cooldown = formatDuration(throttle.Per)
 	r.expires = formatDuration(r.base.Expires)
 	return r, isPlain(r.name) && streamsOK && scopeOK && actionOK && (throttle == throttleJSON{} || throttle.AtMost == 1) &&
-		r.parseFilter(r.base.When.Filter) && r.parsePattern(r.base.When.Pattern)
+		r.parseWhen(r.base.When)
+}
+
+// parseWhen reports whether the form can show the filter and the pattern.
+func (r *simpleRule) parseWhen(when whenJSON) bool {
+	filter, hasValueFilter := cutValueFilter(when)
+	if !r.parseFilter(filter) || !r.parsePattern(when.Pattern) {
+		return false
+	}
+
+	if r.isState() && !hasValueFilter {
+		r.state.unfiltered = r.state.testsAndWaits()
+	}
+	return true
 }
 
 // parseFilter accepts event types, optionally followed by conditions.
@@ -244,7 +257,7 @@ func (r *simpleRule) marshal() string {
 	}
 	_, doc.Streams = splitStreams(r.streams)
 	doc.Scope.Fields = splitNames(r.groupBy)
-	doc.When.Filter = marshalFilter(r.eventTypes(), r.conditions...)
+	doc.When.Filter = marshalFilter(r.eventTypes(), r.filterTests()...)
 	doc.When.Pattern = r.marshalPattern()
 	if per := strings.TrimSpace(r.cooldown); per != "" && !r.isState() {
 		doc.When.Throttle = throttleJSON{AtMost: 1, Per: per}
@@ -267,15 +280,23 @@ func (r *simpleRule) marshalPattern() patternJSON {
 	}
 }
 
-func marshalFilter(types []string, conditions ...*condition) jsontext.Value {
-	parts := []jsontext.Value{encode(onJSON{"on", types})}
-	if len(conditions) == 0 {
-		return parts[0]
+// filterTests returns the parts of the filter that follow the event types.
+func (r *simpleRule) filterTests() (tests []jsontext.Value) {
+	for _, c := range r.conditions {
+		tests = append(tests, c.marshal())
 	}
-	for _, c := range conditions {
-		parts = append(parts, c.marshal())
+	if filter := r.state.valueFilter(); r.isState() && filter != nil {
+		tests = append(tests, filter)
 	}
-	return encode(allJSON{"all", parts})
+	return tests
+}
+
+func marshalFilter(types []string, tests ...jsontext.Value) jsontext.Value {
+	on := encode(onJSON{"on", types})
+	if len(tests) == 0 {
+		return on
+	}
+	return encode(allJSON{"all", slices.Insert(tests, 0, on)})
 }
 
 // conditionPlace returns the path of c in the source.

@@ -25,6 +25,10 @@ type simpleState struct {
 	fire                 string
 
 	parsed string // the result of tests before any edit
+
+	// unfiltered is the result of testsAndWaits for a stored rule without a value filter. The
+	// rule gains the filter only when the user edits a test or a wait.
+	unfiltered string
 }
 
 // stateJSON holds the fields that only a state pattern has.
@@ -120,11 +124,8 @@ func (s *simpleState) end() *condition {
 // needsEnd reports whether the user must say what ends the state. Otherwise any other text,
 // such as "unavailable", would end it.
 func (s *simpleState) needsEnd() bool {
-	var w whereJSON
-	if strings.TrimSpace(s.is.value) == "" || !decode(s.is.marshal(), &w) {
-		return false
-	}
-	return slices.Contains(w.Value, '"') // text, or a list with text
+	_, isText := s.is.textTest()
+	return isText
 }
 
 func (s *simpleState) marshal() stateJSON {

@@ -20,6 +20,8 @@ var fireNames = []widgets.Option[string]{
 const (
 	optionalEndHint = "Optional. Without a value, the condition ends when it no longer holds."
 	requiredEndHint = "With a value here, other reports such as unavailable do not end the condition."
+	filteredEndHint = "The rule ignores all other values, such as unavailable."
+	notEqualHint    = "“is not” also matches unavailable and unknown. To ignore them, choose “is one of”."
 )
 
 // stateForm is the part of the rule form that edits a simpleState.
@@ -67,11 +69,22 @@ func (v *stateForm) update(recent *samples) {
 		s.until.adapt(s.endField(), recent)
 	}
 
-	hint := optionalEndHint
-	if s.needsEnd() && s.until.op == opEqual {
-		hint = requiredEndHint
+	v.endHint.Set(endHint(s))
+}
+
+// endHint explains what ends the state, and how the rule treats other reports.
+func endHint(s *simpleState) string {
+	switch {
+	case !s.needsEnd():
+		return optionalEndHint
+	case s.valueFilter() != nil:
+		return filteredEndHint
+	case s.is.op == opNotEqual, s.until.op == opNotEqual:
+		return notEqualHint
+	case s.until.op == opEqual:
+		return requiredEndHint
 	}
-	v.endHint.Set(hint)
+	return optionalEndHint
 }
 
 func (v *stateForm) suggest(recent *samples, types, paths []string) {

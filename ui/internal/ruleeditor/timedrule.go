@@ -27,7 +27,7 @@ func joinTimed(rule, schedule string) string {
 
 // tickFilter returns the filter for the ticks of a schedule.
 func tickFilter(name string) jsontext.Value {
-	return marshalFilter([]string{"tick"}, &condition{field: "schedule", op: opEqual, value: string(encode(name))})
+	return marshalFilter([]string{"tick"}, new(condition{field: "schedule", op: opEqual, value: string(encode(name))}).marshal())
 }
 
 func marshalTimedRule(doc ruleJSON, schedule simpleSchedule) string {
@@ -47,7 +47,7 @@ func parseTimedRule(space, text string) (*simpleRule, bool) {
 	s, scheduleOK := parseSchedule(space, string(doc.Schedules[0]))
 	if !ruleOK || !scheduleOK || r.name != s.name || r.streams != s.streams ||
 		r.trigger != triggerEach || r.groupBy != "" || r.cooldown != "" ||
-		!slices.Equal(marshalFilter(splitNames(r.types), r.conditions...), tickFilter(r.name)) {
+		!slices.Equal(marshalFilter(splitNames(r.types), r.filterTests()...), tickFilter(r.name)) {
 		return nil, false
 	}
 	r.trigger, r.schedule, r.types, r.conditions = triggerTime, *s, "", nil

@@ -28,6 +28,12 @@ func encode(value any, options ...json.Options) jsontext.Value {
 	return text
 }
 
+// equalJSON reports whether a and b are valid JSON and differ only in spelling or member order.
+func equalJSON(a, b jsontext.Value) bool {
+	var x, y any
+	return decode(a, &x) && decode(b, &y) && slices.Equal(encode(x), encode(y))
+}
+
 func indent(value any) string { return string(encode(value, jsontext.WithIndent("  "))) }
 
 // asciiMinus replaces the minus sign U+2212 and the en dash, which pasted numbers often have.
