@@ -35,6 +35,8 @@ type ruleForm struct {
 	streams, tickStreams, types, groupBy *widgets.SuggestEntry
 	conditions                           []conditionRow
 	onlyIf                               *row // the conditions follow it
+	cooldown, groupByRow                 *row
+	groupOffer                           *groupOffer
 	state                                *stateForm
 	action                               *actionForm
 }
@@ -56,6 +58,7 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 	addChoice(f.add("Based on", "", r.isState), &r.state.byType, stateSources)
 	hasTypes := func() bool { return f.usesEvents() && !r.isStateByType() }
 	f.types = f.add("Event type", "when.filter", hasTypes).suggestEntry(&r.types, "Such as door.opened")
+	f.groupOffer = newGroupOffer(f.form, f.addGroup)
 	f.state = newStateForm(f.form, r)
 	f.add("How many", "when.pattern.at_least", is(triggerCount)).entry(&r.times, "").shorten()
 	f.add("Within", "when.pattern.within", is(triggerCount)).duration(&r.within, "")
@@ -81,10 +84,12 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 
 	f.action = newActionForm(env, f.form, r, sendTest)
 
-	f.section("Options", "", always)
+	f.section("Options", "", func() bool { return !r.isState() })
 	hasCooldown := func() bool { return f.usesEvents() && !r.isState() }
-	f.add("Cooldown", "when.throttle", hasCooldown).duration(&r.cooldown, "None")
-	f.groupBy = f.add("Group by", "scope", f.usesEvents).suggestEntry(&r.groupBy, "A field whose values are tracked separately")
+	f.cooldown = f.add("Cooldown", "when.throttle", hasCooldown)
+	f.cooldown.duration(&r.cooldown, "None")
+	f.groupByRow = f.add("Group by", "scope", f.usesEvents)
+	f.groupBy = f.groupByRow.suggestEntry(&r.groupBy, "A field whose values are tracked separately")
 	expires := f.add("Expires after", "expires", func() bool { return !r.isState() })
 	expires.duration(&r.expires, "Never")
 	f.add("", "", expires.applies).control.Add(widgets.SmallPrint(expiresHint))
@@ -106,6 +111,23 @@ func (f *ruleForm) addCondition(c *condition) *row {
 	f.rows = slices.Insert(f.rows[:len(f.rows)-1], slices.Index(f.rows, f.onlyIf)+1+len(f.conditions), r.row)
 	f.conditions = append(f.conditions, r)
 	return r.row
+}
+
+// addGroup adds a field to Group by.
+func (f *ruleForm) addGroup(field string) {
+	fields := append(splitNames(f.rule.groupBy), field)
+	f.groupBy.SetText(strings.Join(fields, ", "))
+}
+
+// placeGroupBy moves Group by below the condition of a state, and otherwise to the options.
+func (f *ruleForm) placeGroupBy() {
+	above := f.cooldown
+	if f.rule.isState() {
+		above = f.state.endWait
+	}
+
+	f.rows = slices.DeleteFunc(f.rows, func(r *row) bool { return r == f.groupByRow })
+	f.rows = slices.Insert(f.rows, slices.Index(f.rows, above)+1, f.groupByRow)
 }
 
 // update adapts the form to an edit.
@@ -132,6 +154,7 @@ func (f *ruleForm) update() {
 		}
 	}
 	f.state.update(&f.samples)
+	f.placeGroupBy()
 	f.action.showTextHint(f.rule.trigger)
 	f.action.result.SetOrHide("")
 	f.suggest()
@@ -159,6 +182,7 @@ func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
 		return func() {
 			f.samples = s
 			f.suggest()
+			f.layOut()
 		}, nil
 	}
 }
@@ -180,6 +204,7 @@ func (f *ruleForm) suggest() {
 	offer(f.types, types)
 	f.state.suggest(&f.samples, types, paths)
 	offer(f.groupBy, paths)
+	f.groupOffer.update(f.rule, &f.samples)
 	for _, r := range f.conditions {
 		offer(r.field, paths)
 		offer(r.value, f.samples.values(r.condition.field))

@@ -30,6 +30,7 @@ type stateForm struct {
 	startTypes, endTypes *widgets.SuggestEntry
 	is, until            conditionRow
 	endHint              *widgets.Paragraph
+	endWait              *row // the last row of the condition
 }
 
 func newStateForm(f *form, r *simpleRule) *stateForm {
@@ -44,7 +45,8 @@ func newStateForm(f *form, r *simpleRule) *stateForm {
 	v.endTypes = f.add("Ends with", placeUntil, r.isStateByType).suggestEntry(&s.endTypes, "Such as door.closed")
 	v.until = newConditionRow(f.add("Ends if", placeUntil, byField), &s.until, "The same field")
 	v.until.control.Add(v.endHint)
-	f.add("End after", placeUntilFor, r.isState).duration(&s.endWait, "At once")
+	v.endWait = f.add("End after", placeUntilFor, r.isState)
+	v.endWait.duration(&s.endWait, "At once")
 
 	addChoice(f.add("Fire", "when.pattern.fire", r.isState), &s.fire, fireNames)
 	return v
