@@ -124,6 +124,11 @@ type Trial struct {
 
 	Warning string // probable mistakes, one per line
 	Active  *bool  // whether the last firing starts or ends a state; nil for other patterns
+
+	// Alert is the title and text of a notify action for the last firing, in one line. Without a
+	// firing, it is for the newest event that passes the filter. It is empty if there is no such
+	// event, and from an older relay.
+	Alert string
 }
 
 // TextError lists the validation errors in the text of a rule or schedule.

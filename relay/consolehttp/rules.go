@@ -70,18 +70,19 @@ type Trial struct {
 	Error   string    `json:"error,omitempty"`
 	Warning string    `json:"warning,omitempty"`
 	Active  *bool     `json:"active,omitempty"`
+	Alert   string    `json:"alert,omitempty"`
 }
 
 // TrialOf converts t to its JSON form.
 func TrialOf(t console.Trial) Trial {
-	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error, t.Warning, t.Active}
+	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error, t.Warning, t.Active, t.Alert}
 }
 
 // Console converts t to the console type.
 func (t Trial) Console() console.Trial {
 	return console.Trial{
 		Stream: console.StreamRef(t.Stream), Events: t.Events, Since: t.Since, Fired: t.Fired, Latest: t.Latest, Errors: t.Errors, Error: t.Error,
-		Warning: t.Warning, Active: t.Active,
+		Warning: t.Warning, Active: t.Active, Alert: t.Alert,
 	}
 }
 

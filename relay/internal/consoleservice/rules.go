@@ -169,6 +169,13 @@ func (svc *Service) TryRule(ctx context.Context, in console.StreamRef, text stri
 	for _, w := range d.Warnings() {
 		r.Warnings = append(r.Warnings, w.String())
 	}
+
+	alert, alertWarning := svc.previewAlert(ctx, in, &rule, r.Firings)
+	trial.Alert = render.Line(alert, maxSummaryLen)
+	if alertWarning != "" {
+		r.Warnings = append(r.Warnings, alertWarning)
+	}
+
 	for i, warning := range r.Warnings {
 		r.Warnings[i] = render.Line(warning, maxSummaryLen)
 	}

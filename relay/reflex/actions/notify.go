@@ -91,7 +91,7 @@ func (n notifyAction) message(ctx context.Context, a *attempt) message {
 	name, priorityErr := n.priority.evalString(a.vars)
 	level, nameErr := parsePriority(name)
 	if err := cmp.Or(titleErr, textErr, priorityErr, nameErr); err != nil && a.options.Warn != nil {
-		a.options.Warn(ctx, &a.Run, a.redactor.redact(oneLine(err.Error(), maxExcerpt)))
+		a.options.Warn(ctx, &a.Run, oneLine(a.redactor.redact(err.Error()), maxExcerpt))
 	}
 
 	title = cmp.Or(oneLine(title, maxTitle), a.Run.Rule)

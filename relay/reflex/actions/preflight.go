@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -114,6 +115,38 @@ func (s *Set) Test(ctx context.Context, rule *rules.Rule, in store.Ref, event []
 		return fmt.Sprintf("The server returned %d %s.", result.Status, http.StatusText(result.Status)), nil
 	}
 	return fmt.Sprintf("Sent “%s” to %s.", title, strings.Join(result.Channels, ", ")) + warning, nil
+}
+
+// PreviewAlert returns the alert that a rule would raise for a firing in a stream, as "title:
+// text", and a warning if an expression fails. Both are empty for an action other than notify.
+// It sends and stores nothing, and redacts secrets. It fails if the action is invalid or the
+// firing's events cannot be read.
+func (s *Set) PreviewAlert(ctx context.Context, rule *rules.Rule, in store.Ref, f reflex.Firing) (alert, warning string, err error) {
+	p, err := parse(rule.Then, nil)
+	if err != nil {
+		return "", "", err
+	}
+	notify, ok := p.action.(notifyAction)
+	if !ok {
+		return "", "", nil
+	}
+
+	options := s.options
+	options.Warn = func(_ context.Context, _ *store.RuleRun, text string) { warning = text }
+	run := store.RuleRun{
+		Ref: in, ID: "preview", Rule: rule.Name, Scope: f.Scope, ScopeKey: f.ScopeKey,
+		FiredSeq: f.Seq, Matched: f.Matched, Active: f.Active, CreatedAt: f.At,
+	}
+	a := &attempt{Set: New(options), Task: &Task{Run: run, Rule: rule}, redactor: options.Settings().redactor()}
+	if err := a.bindVariables(ctx, p.usedVars); err != nil {
+		return "", "", a.redactor.redactError(err)
+	}
+
+	// The message's title is already shortened, which could leave a part of a secret.
+	title, _ := notify.title.evalLenient(a.vars)
+	text := notify.message(ctx, a).text
+	alert = a.redactor.redact(cmp.Or(title, rule.Name) + ": " + text)
+	return alert, warning, nil
 }
 
 // sampleLog is a Log that holds one envelope.
