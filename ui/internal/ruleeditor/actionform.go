@@ -34,8 +34,7 @@ var priorities = []widgets.Option[string]{
 }
 
 const (
-	templateHint    = "Insert event fields like {{event.data.door}}"
-	eventTextHint   = "By default, what happened and when. " + templateHint
+	eventTextHint   = "By default, what happened and when. "
 	absenceTextHint = "By default, a sentence like “nightly job has not reported since Thu 03:00.”"
 	endTextHint     = "The all-clear, such as “The door is closed again.”"
 	activeHint      = "The action runs at the start and at the end. Where they differ, write {{ active ? 'on' : 'off' }}."
@@ -47,6 +46,8 @@ type actionForm struct {
 	env        *shell.Env
 	action     *action
 	text       *textArea
+	body       *textArea
+	message    *textArea
 	channels   []string // offered in channelRow
 	channelRow *row
 	testRow    *row
@@ -63,7 +64,7 @@ func newActionForm(env *shell.Env, f *form, r *simpleRule, sendTest func()) *act
 	addChoice(f.section("Then", "", always), &a.kind, actionNames)
 
 	param(actionNotify, "Title", "title").entry(&a.notify.Title, "The rule's name")
-	v.text = param(actionNotify, "Text", "text").textArea(&a.notify.Text, eventTextHint, 2)
+	v.text = param(actionNotify, "Text", "text").textArea(&a.notify.Text, "", 2)
 	f.add("End title", placeEndTitle, r.notifiesTwice).entry(&a.endTitle, "The rule's name")
 	f.add("End text", placeEndText, r.notifiesTwice).textArea(&a.endText, endTextHint, 2)
 	v.channelRow = param(actionNotify, "Also send to", "channels")
@@ -80,10 +81,10 @@ func newActionForm(env *shell.Env, f *form, r *simpleRule, sendTest func()) *act
 	addChoice(method, &a.webhook.Method, options)
 	method.shorten()
 	param(actionWebhook, "Headers", "headers").textArea(&a.headers, "One per line, such as Authorization: Bearer {{secret.token}}", 2)
-	param(actionWebhook, "Body", "body").textArea(&a.body, `Text or JSON, such as {"door": "{{event.data.door}}"}. By default, the run and its events.`, 4)
+	v.body = param(actionWebhook, "Body", "body").textArea(&a.body, "", 4)
 
 	param(actionPublish, "New type", "event").entry(&a.publish.Event.Type, "Such as alarm.raised")
-	param(actionPublish, "Message", "event.message").textArea(&a.publish.Event.Message, templateHint, 2)
+	v.message = param(actionPublish, "Message", "event.message").textArea(&a.publish.Event.Message, "", 2)
 	param(actionPublish, "To stream", "stream").entry(&a.publish.Stream, "The rule's stream")
 
 	f.add("", "", func() bool { return r.firesTwice() && a.kind != actionNotify }).control.Add(widgets.SmallPrint(activeHint))
@@ -111,14 +112,26 @@ func priorityOptions(current string) []widgets.Option[string] {
 	return append(options, widgets.Option[string]{Value: current, Name: format.Shorten(cmp.Or(text, current), format.MaxTitleLen)})
 }
 
-// showTextHint describes the text that an alert has by default.
-func (v *actionForm) showTextHint(t trigger) {
-	hint := eventTextHint
+// showHints describes the defaults of the templates, with an event field as an example.
+func (v *actionForm) showHints(t trigger, field string) {
+	example := "{{" + celField(field) + "}}"
+	fieldHint := "Insert event fields like " + example
+	setHint(v.message, fieldHint)
+
+	name := field[strings.LastIndexByte(field, '.')+1:]
+	setHint(v.body, `Text or JSON, such as {"`+name+`": "`+example+`"}. By default, the run and its events.`)
+
+	textHint := eventTextHint + fieldHint
 	if t == triggerAbsence {
-		hint = absenceTextHint
+		textHint = absenceTextHint
 	}
-	if v.text.PlaceHolder != hint {
-		v.text.SetPlaceHolder(hint)
+	setHint(v.text, textHint)
+}
+
+// setHint sets a placeholder. It redraws the field only if the placeholder has changed.
+func setHint(e *textArea, hint string) {
+	if e.PlaceHolder != hint {
+		e.SetPlaceHolder(hint)
 	}
 }
 

@@ -51,12 +51,32 @@ func (p *livePreview) finish(result string, err error) {
 	p.onResult(result, err)
 }
 
+// Limits that leave room for the form in a small window.
+const (
+	maxWarnings = 3
+	maxAlertLen = 160 // characters
+)
+
 // dryRunSummary describes the result of a rule's dry run.
 func dryRunSummary(t console.Trial, now time.Time) string {
-	if first, _, _ := strings.Cut(t.Warning, "\n"); first != "" {
-		return firingSummary(t, now) + "\nWarning: " + first
+	return firingSummary(t, now) + alertAndWarnings(t)
+}
+
+// alertAndWarnings returns the alert and the warnings of a dry run, each after a line feed.
+func alertAndWarnings(t console.Trial) string {
+	var text strings.Builder
+	if t.Alert != "" {
+		text.WriteString("\nAlert: “" + format.Shorten(t.Alert, maxAlertLen) + "”")
 	}
-	return firingSummary(t, now)
+
+	warnings := strings.FieldsFunc(t.Warning, func(r rune) bool { return r == '\n' })
+	for _, warning := range warnings[:min(len(warnings), maxWarnings)] {
+		text.WriteString("\nWarning: " + format.Shorten(warning, format.MaxNoticeLen))
+	}
+	if hidden := len(warnings) - maxWarnings; hidden > 0 {
+		text.WriteString(" (and " + format.Plural(hidden, "more warning", "more warnings") + ")")
+	}
+	return text.String()
 }
 
 // firingSummary describes the firings and errors of a dry run.

@@ -155,7 +155,6 @@ func (f *ruleForm) update() {
 	}
 	f.state.update(&f.samples)
 	f.placeGroupBy()
-	f.action.showTextHint(f.rule.trigger)
 	f.action.result.SetOrHide("")
 	f.suggest()
 }
@@ -205,10 +204,20 @@ func (f *ruleForm) suggest() {
 	f.state.suggest(&f.samples, types, paths)
 	offer(f.groupBy, paths)
 	f.groupOffer.update(f.rule, &f.samples)
+	f.action.showHints(f.rule.trigger, f.exampleField())
 	for _, r := range f.conditions {
 		offer(r.field, paths)
 		offer(r.value, f.samples.values(r.condition.field))
 	}
+}
+
+// exampleField returns the field that the hints of templates use. Without a sample, it is the
+// type, which every event has.
+func (f *ruleForm) exampleField() string {
+	if !f.usesEvents() || f.samples.example == "" {
+		return "type"
+	}
+	return f.samples.example
 }
 
 func offer(e *widgets.SuggestEntry, list []string) { e.Suggest(matchesFirst(list, e.Text)) }

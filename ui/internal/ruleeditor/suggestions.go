@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/browse"
 	"hearth/internal/lazyregexp"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -65,6 +66,8 @@ type samples struct {
 	types  []string                    // of the whole stream
 	newest jsontext.Value              // nil if no event has a requested type
 	fields map[string][]jsontext.Value // values by path, newest first
+
+	example string // a field of newest for hints; empty if it has none
 }
 
 // loadSamples reads recent events of the given types.
@@ -93,13 +96,25 @@ func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef,
 		if json.Unmarshal(data, &envelope) != nil {
 			continue
 		}
+		s.addFields("", envelope.Event)
+		delete(s.fields, "type")
 		if s.newest == nil {
 			s.newest = envelope.Event
+			s.example = chooseExample(s.paths())
 		}
-		s.addFields("", envelope.Event)
 	}
-	delete(s.fields, "type")
 	return s, err
+}
+
+// chooseExample prefers a field that names a device, then a field that a hook has received.
+func chooseExample(paths []string) string {
+	if i := slices.IndexFunc(paths, browse.NamesDevice); i >= 0 {
+		return paths[i]
+	}
+	if i := slices.IndexFunc(paths, func(path string) bool { return strings.HasPrefix(path, "data.") }); i >= 0 {
+		return paths[i]
+	}
+	return cmp.Or(paths...)
 }
 
 var (
