@@ -49,6 +49,7 @@ const (
 	opEqual    = "eq"
 	opNotEqual = "ne"
 	opIn       = "in"
+	opContains = "contains"
 	opMatches  = "matches"
 	opExists   = "exists"
 	opMissing  = "missing"
@@ -62,7 +63,7 @@ var operators = []widgets.Option[string]{
 	{Value: "lt", Name: "is below"},
 	{Value: "le", Name: "is at most"},
 	{Value: opIn, Name: "is one of"},
-	{Value: "contains", Name: "contains"},
+	{Value: opContains, Name: "contains"},
 	{Value: opMatches, Name: "matches"},
 	{Value: opExists, Name: "exists"},
 	{Value: opMissing, Name: "is missing"},

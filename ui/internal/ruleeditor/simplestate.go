@@ -122,10 +122,10 @@ func (s *simpleState) end() *condition {
 }
 
 // needsEnd reports whether the user must say what ends the state. Otherwise any other text,
-// such as "unavailable", would end it.
+// such as "unavailable", would end it, because no value filter applies.
 func (s *simpleState) needsEnd() bool {
 	_, isText := s.is.textTest()
-	return isText
+	return isText && s.valueFilter() == nil
 }
 
 func (s *simpleState) marshal() stateJSON {

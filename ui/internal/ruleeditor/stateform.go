@@ -20,6 +20,7 @@ var fireNames = []widgets.Option[string]{
 const (
 	optionalEndHint = "Optional. Without a value, the condition ends when it no longer holds."
 	requiredEndHint = "With a value here, other reports such as unavailable do not end the condition."
+	offlineEndHint  = "Optional. Any other value ends the condition, except unavailable and unknown."
 	filteredEndHint = "The rule ignores all other values, such as unavailable."
 	notEqualHint    = "“is not” also matches unavailable and unknown. To ignore them, choose “is one of”."
 )
@@ -76,14 +77,18 @@ func (v *stateForm) update(recent *samples) {
 
 // endHint explains what ends the state, and how the rule treats other reports.
 func endHint(s *simpleState) string {
+	_, isText := s.is.textTest()
+	filtered := s.valueFilter() != nil
+	otherValuesEnd := s.end() == nil || s.until.op == opNotEqual
+
 	switch {
-	case !s.needsEnd():
-		return optionalEndHint
-	case s.valueFilter() != nil:
+	case filtered && otherValuesEnd:
+		return offlineEndHint
+	case filtered:
 		return filteredEndHint
-	case s.is.op == opNotEqual, s.until.op == opNotEqual:
+	case isText && s.is.op == opNotEqual:
 		return notEqualHint
-	case s.until.op == opEqual:
+	case isText && s.until.op == opEqual:
 		return requiredEndHint
 	}
 	return optionalEndHint

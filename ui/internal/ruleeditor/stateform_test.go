@@ -96,9 +96,11 @@ func TestTextStateNeedsItsEnd(t *testing.T) {
 	f := v.ruleForm.state
 	s.choose(f.is.field, "contact:0")
 	f.is.value.SetText("open")
+	s.set("Starts if", "is not")
 	s.tap("Save")
 	uitest.WantText(t, s.row("Ends if"), "Enter the value that ends")
 	withoutEnd := v.text
+	s.set("Starts if", "is")
 	f.until.value.SetText("open")
 	uitest.WantText(t, s.row("Ends if"), "cannot both")
 

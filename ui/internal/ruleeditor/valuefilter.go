@@ -1,6 +1,7 @@
 package ruleeditor
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -8,31 +9,62 @@ import (
 )
 
 // A report that fails the awaited test of a state cancels the wait, even if the report only says
-// "unavailable". So the form ends the rule's filter with a value filter, which passes only the
-// reports that start or end the state. The form derives that filter and shows no row for it.
+// "unavailable". So if a state compares text, the form ends the rule's filter with a value filter
+// that drops such reports. The form derives that filter and shows no row for it.
+
+// offlineValues are the values that bridges report for a device that does not respond.
+var offlineValues = []string{"unavailable", "unknown"}
 
 // valueFilter returns the value filter, or nil if the state has none.
 func (s *simpleState) valueFilter() jsontext.Value {
-	end := s.end()
-	if s.byType || end == nil || s.testsAndWaits() == s.unfiltered {
-		return nil
-	}
-
 	is, isText := s.is.textTest()
-	until, untilText := end.textTest()
-	if !isText || !untilText || is.Field != until.Field {
+	if s.byType || !isText || s.testsAndWaits() == s.unfiltered {
 		return nil
 	}
-	if is.Op == opNotEqual || until.Op == opNotEqual { // the test asks for all other values
+	if is.Op == opNotEqual { // the user asks for all other values
 		return nil
 	}
 
+	end := s.end()
+	if end == nil {
+		return dropOffline(is)
+	}
+
+	until, isText := end.textTest()
+	if !isText || is.Field != until.Field {
+		return nil
+	}
+	if until.Op == opNotEqual {
+		return dropOffline(is)
+	}
+	return passEither(is, until)
+}
+
+// passEither returns a filter that passes the reports that pass one of two tests of a field.
+func passEither(is, until whereJSON) jsontext.Value {
 	starts := is.values()
 	ends := until.values()
 	if starts == nil || ends == nil {
 		return encode(allJSON{"any", []jsontext.Value{encode(is), encode(until)}})
 	}
 	return encode(whereJSON{Kind: "where", Field: is.Field, Op: opIn, Value: encode(slices.Concat(starts, ends))})
+}
+
+type notJSON struct {
+	Kind   string    `json:"kind"`
+	Filter whereJSON `json:"filter"`
+}
+
+// dropOffline returns a filter that drops the offline values, except those that start the state.
+// It returns nil if none remains, or if the field may also hold numbers or Booleans, for which the
+// filter would cause a warning.
+func dropOffline(is whereJSON) jsontext.Value {
+	dropped := slices.DeleteFunc(slices.Clone(offlineValues), is.passes)
+	mixed := slices.ContainsFunc(is.values(), func(v jsontext.Value) bool { return v.Kind() != '"' })
+	if len(dropped) == 0 || mixed {
+		return nil
+	}
+	return encode(notJSON{"not", whereJSON{Kind: "where", Field: is.Field, Op: opIn, Value: encode(dropped)}})
 }
 
 // testsAndWaits returns is, until and their waits in a comparable form.
@@ -49,6 +81,23 @@ func (w whereJSON) values() (list []jsontext.Value) {
 		return nil
 	}
 	return list
+}
+
+// passes reports whether a field with the given text may pass w.
+func (w whereJSON) passes(text string) bool {
+	if list := w.values(); list != nil {
+		return slices.ContainsFunc(list, func(v jsontext.Value) bool { return equalJSON(v, encode(text)) })
+	}
+
+	var operand string
+	if !decode(w.Value, &operand) {
+		return true
+	}
+	if w.Op == opMatches {
+		matched, _ := regexp.MatchString(operand, text) // the relay reports an invalid expression
+		return matched
+	}
+	return w.Op != opContains || strings.Contains(text, operand)
 }
 
 // cutValueFilter returns a rule's filter without the value filter, and reports whether it had one.

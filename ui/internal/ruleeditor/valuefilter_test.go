@@ -23,15 +23,20 @@ func (s *fixture[D]) reopen(v *Rule) console.Rule {
 }
 
 func TestUnavailableCancelsNoWait(t *testing.T) {
-	for _, op := range []string{"is", "is one of", "contains"} {
-		t.Run(op, func(t *testing.T) {
+	for _, test := range []struct{ op, end, hint string }{
+		{"is", "closed", filteredEndHint},
+		{"is one of", "closed", filteredEndHint},
+		{"contains", "closed", filteredEndHint},
+		{"is", "", offlineEndHint},
+	} {
+		t.Run(test.op+" open until "+test.end, func(t *testing.T) {
 			s, v := newRuleFixture(t)
 			v.CreateFor(house, "door")
 			s.set("When", "A condition holds")
 			v.ruleForm.state.is.field.SetText("state")
-			s.set("Starts if", op)
+			s.set("Starts if", test.op)
 			v.ruleForm.state.is.value.SetText("open")
-			v.ruleForm.state.until.value.SetText("closed")
+			v.ruleForm.state.until.value.SetText(test.end)
 			s.set("Start after", "100 ms")
 			s.set("End after", "100 ms")
 			s.set("Fire", "At the start and at the end")
@@ -41,11 +46,12 @@ func TestUnavailableCancelsNoWait(t *testing.T) {
 
 			s.Publish(`{"type":"door","state":"open"}`, `{"type":"door","state":"unavailable"}`)
 			s.wantAlerts("door: Open")
+			s.Publish(`{"type":"door","state":"unavailable"}`)
 			s.Publish(`{"type":"door","state":"closed"}`, `{"type":"door","state":"unknown"}`)
 			s.wantAlerts("door: Open", "door: Closed")
 
 			rule := s.reopen(v)
-			uitest.WantText(t, s.row("Ends if"), filteredEndHint)
+			uitest.WantText(t, s.row("Ends if"), test.hint)
 			uitest.WantNoText(t, v.Content, "Warning")
 			if len(v.def.conditions) > 0 || stored(t, v.def.marshal()) != stored(t, rule.Text) {
 				t.Errorf("the form shows the value filter, or changes the rule:\n%s", v.def.marshal())
@@ -55,6 +61,8 @@ func TestUnavailableCancelsNoWait(t *testing.T) {
 }
 
 func TestValueFilter(t *testing.T) {
+	const drops = `{"kind":"not","filter":{"kind":"where","field":"state","op":"in","value":[%s]}}`
+	noEnd := condition{op: opEqual}
 	open := condition{field: "state", op: opEqual, value: "open"}
 	for _, test := range []struct {
 		is, until condition
@@ -62,7 +70,12 @@ func TestValueFilter(t *testing.T) {
 	}{
 		{open, condition{op: opEqual, value: "closed"}, `{"kind":"where","field":"state","op":"in","value":["open","closed"]}`},
 		{open, condition{op: opIn, value: "closed, locked"}, `{"kind":"where","field":"state","op":"in","value":["open","closed","locked"]}`},
-		{open, condition{op: opNotEqual, value: "open"}, ""},
+		{open, noEnd, fmt.Sprintf(drops, `"unavailable","unknown"`)},
+		{open, condition{op: opNotEqual, value: "open"}, fmt.Sprintf(drops, `"unavailable","unknown"`)},
+		{condition{field: "state", op: opEqual, value: "unavailable"}, noEnd, fmt.Sprintf(drops, `"unknown"`)},
+		{condition{field: "state", op: opContains, value: "known"}, noEnd, fmt.Sprintf(drops, `"unavailable"`)},
+		{condition{field: "state", op: opMatches, value: "^un"}, noEnd, ""},
+		{condition{field: "state", op: opIn, value: "1", encoding: encodedEither}, noEnd, ""},
 		{open, condition{op: opMissing}, ""},
 		{open, condition{field: "lock", op: opEqual, value: "locked"}, ""},
 		{condition{field: "state", op: opNotEqual, value: "ok"}, condition{op: opEqual, value: "ok"}, ""},
