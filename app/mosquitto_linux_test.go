@@ -141,7 +141,7 @@ func TestMosquittoPayloads(t *testing.T) {
 	for _, payload := range []string{"ON", "false", "", "a\xff\n", `{"a":1,"a":2}`, `{"type":"tick"}`} {
 		m.send("plug/events/rpc", payload)
 	}
-	m.wantPayloads(strings.Join([]string{`"ON"`, "false", "null", "\"a\ufffd\\n\"", `{"a":2}`, `{"type":"tick"}`, ""}, "\n"))
+	m.wantPayloads(strings.Join([]string{`"retained"`, `"ON"`, "false", "null", "\"a\ufffd\\n\"", `{"a":2}`, `{"type":"tick"}`, ""}, "\n"))
 
 	// A pipe that ran on would acknowledge and discard every later message.
 	apptest.Eventually(t, "a refusal ends the whole pipe", func() bool {
@@ -166,28 +166,114 @@ func TestMosquittoSensors(t *testing.T) {
 	m.send("tele/washer/SENSOR", `{"ENERGY":{"Power": 0}}`)
 	m.wantAlerts(1, "The washer has finished.")
 	m.wantAlerts(1, "tele/washer/SENSOR has stopped reporting.")
+	m.wantNoRuleWarnings()
+}
+
+// A door closes while the pipe is stopped. Its retained message cancels the wait.
+func TestMosquittoRetainedState(t *testing.T) {
+	m := startMosquitto(t)
+	apply := func(wait string) {
+		m.applyVariant("A door stays open", "when:", "scope:",
+			"--stream house", "--stream mqtt", "[door]", "[zigbee2mqtt/front, zigbee2mqtt/garage]", "10m", wait)
+	}
+	report := func(door, state string) {
+		m.send("zigbee2mqtt/"+door, fmt.Sprintf(`{"door":%q,"state":%q}`, door, state), "-q", "0", "-r")
+	}
+
+	apply("10m")
+	killPipe := m.startPipe()
+	report("front", "open")
+	report("garage", "open")
+	m.payloads()
+
+	killPipe()
+	report("front", "closed")
+	m.startPipe()
+	m.payloads()
+	m.wantNoRuleWarnings()
+
+	// The edit completes every wait that remains.
+	apply("1ms")
+	m.wantAlerts(1, "The garage door has been open")
+	m.wantFirings(1, "door stays open")
+}
+
+// A retained message follows the queued messages of its topic, so a state rule sees the newest report last.
+func TestMosquittoRetainedFollowsQueue(t *testing.T) {
+	m := startMosquitto(t)
+	killPipe := m.startPipe()
+	killPipe()
+
+	m.sendNumbers(1, 50) // more than the broker sends at once
+	m.send("zigbee2mqtt/counter", "51", "-r")
+	m.startPipe()
+	m.wantPayloads(m.shell("seq 51; echo 51"))
+
+	retained := m.shell(`hearth follow mqtt --once | jq -c '.event | select(.retained) | .data'`)
+	if retained != "51\n" {
+		t.Errorf("got the retained payloads %q, want only the repeat", retained)
+	}
+}
+
+func TestMosquittoRetainedKeepsSilence(t *testing.T) {
+	const (
+		rule     = "sensor is silent"
+		deadline = `hearth rules show "$1" | hearth rules test - --json | jq -e .due`
+	)
+	m := startMosquitto(t)
+	m.shell(m.blocks("A sensor is silent")[0])
+
+	// The pipe gets the motion sensor's report only as a repeat.
+	m.send("zigbee2mqtt/hall_motion", `{"occupancy":false}`, "-r")
+	killPipe := m.startPipe()
+	m.send("tele/washer/SENSOR", `{"ENERGY":{"Power":0}}`, "-r")
+	m.payloads()
+	want := m.shell(deadline, rule)
+
+	killPipe()
+	m.startPipe()
+	m.payloads()
+	got := m.shell(deadline, rule)
+	if got != want {
+		t.Errorf("the repeats moved the deadline from %s to %s", want, got)
+	}
+
+	m.shell(m.blocks("A sensor is silent", "2h", "1ms")[0])
+	m.wantAlerts(1, "tele/washer/SENSOR has stopped reporting.")
+	m.wantFirings(1, rule)
+	m.wantNoRuleWarnings()
 }
 
 func TestMosquittoCommand(t *testing.T) {
 	m := startMosquitto(t)
-	page, err := os.ReadFile("../docs/automations/recipes.md")
-	m.check(err)
-	settings := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(string(page))[1]
-	m.killRelay()
-	m.shell(`printf %s "$1" >settings.json`, strings.ReplaceAll(settings, "1883", m.port))
-	m.startRelay()
+	settings := regexp.MustCompile("(?s)```json\n(.*?)```").FindStringSubmatch(m.section("MQTT"))[1]
+	m.restartWithSettings(strings.ReplaceAll(settings, "1883", m.port))
 
 	m.shell(m.blocks("MQTT", "10s", "10m")[1])
 	m.background("lamp.log", "mosquitto_sub -h 127.0.0.1 -i lamp -t zigbee2mqtt/lamp/set -p "+m.port)
 	m.wantLog("broker.log", 1, "Sending SUBACK to lamp")
-	m.startPipe()
 
-	m.shell(`jq -n '{type: "zigbee2mqtt/button", received: (now - 3600 | todate), data: {action: "single"}}' | hearth publish mqtt -`)
-	m.send("zigbee2mqtt/button", `{"action":"single"}`)
+	const (
+		rule  = "button toggles lamp"
+		press = `{"action":"single"}`
+
+		// olderPipe publishes a press that has waited for some seconds, without the field "retained".
+		olderPipe = `jq -n --argjson age "$1" '{type: "zigbee2mqtt/button", received: (now - $age | todate), data: {action: "single"}}' |
+			hearth publish mqtt -`
+	)
+
+	// Neither a retained press nor a late press toggles the lamp.
+	m.send("zigbee2mqtt/button", press, "-r")
+	m.startPipe()
+	m.shell(olderPipe, "3600")
+	m.wantPayloads(strings.Repeat(press+"\n", 2))
+	m.wantFirings(0, rule)
+
+	// The broker marks only repeats as retained, so a new press counts even if the button retains it.
+	m.send("zigbee2mqtt/button", press, "-r")
 	m.wantLog("lamp.log", 1, `{"state": "TOGGLE"}`)
-	m.wantPayloads(strings.Repeat(`{"action":"single"}`+"\n", 2))
-	fired := m.shell("hearth follow mqtt --type rule_fired --once")
-	if strings.Count(fired, "\n") != 1 {
-		t.Errorf("want a firing for the new press only, got:\n%s", fired)
-	}
+	m.shell(olderPipe, "0")
+	m.wantLog("lamp.log", 2, `{"state": "TOGGLE"}`)
+	m.wantFirings(2, rule)
+	m.wantNoRuleWarnings()
 }

@@ -2,163 +2,18 @@ package main
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/testutil/needtest"
 )
-
-var (
-	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
-	hookURL    = regexp.MustCompile(`https?://\S+/hooks/hook_[0-9a-f]{64}`)
-
-	// serviceHost matches the hosts that the recipes call.
-	serviceHost = regexp.MustCompile(`homeassistant\.local:8123|192\.168\.[\d.:]+`)
-)
-
-// recipes is a computer on which a test pastes sections of docs/automations/recipes.md.
-type recipes struct {
-	t         *testing.T
-	dir       string // data folder and working directory
-	namespace string // network namespace, if any
-	service   string // address of the mock that replaces ntfy, Home Assistant and switches
-	killRelay func()
-
-	mu       sync.Mutex
-	requests []string // to the mock, as text
-}
-
-// startRecipes starts a relay and the mock on loopback.
-func startRecipes(t *testing.T) *recipes {
-	needtest.Program(t, "curl")
-	r := &recipes{t: t, dir: t.TempDir()}
-	mock := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		dump, _ := httputil.DumpRequest(req, true)
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.requests = append(r.requests, string(dump))
-		fmt.Fprint(w, `{"id":"1","event":"message","topic":"topic"}`)
-	}))
-	t.Cleanup(mock.Close)
-	r.service = mock.Listener.Addr().String()
-	r.startRelay()
-	return r
-}
-
-func (r *recipes) startRelay() {
-	r.killRelay = startRelay(r.t, r.dir)
-	r.t.Cleanup(r.killRelay)
-}
-
-func (r *recipes) check(err error) {
-	r.t.Helper()
-	if err != nil {
-		r.t.Fatal(err)
-	}
-}
-
-func (r *recipes) command(args ...string) *exec.Cmd {
-	if r.namespace != "" {
-		args = append([]string{"ip", "netns", "exec", r.namespace}, args...)
-	}
-	c := exec.CommandContext(r.t.Context(), args[0], args[1:]...)
-	c.Dir = r.dir
-	c.Env = []string{"PATH=" + binDir + ":" + os.Getenv("PATH"), "HOME=" + r.dir, "HEARTH_DATA=" + r.dir}
-	return c
-}
-
-// shell runs a script, which must succeed, and returns its output.
-func (r *recipes) shell(script string, args ...string) string {
-	r.t.Helper()
-	c := r.command(append([]string{"bash", "-c", script, "bash"}, args...)...)
-	c.Stderr = r.t.Output()
-	out, err := c.Output()
-	r.check(err)
-	return string(out)
-}
-
-// blocks returns the commands of a section, after the old and new strings in edits.
-func (r *recipes) blocks(title string, edits ...string) (blocks []string) {
-	page, err := os.ReadFile("../docs/automations/recipes.md")
-	r.check(err)
-	_, section, _ := strings.Cut(string(page), "\n## "+title+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-
-	replacer := strings.NewReplacer(edits...)
-	for _, m := range shellBlock.FindAllStringSubmatch(section, -1) {
-		blocks = append(blocks, serviceHost.ReplaceAllString(replacer.Replace(m[1]), r.service))
-	}
-	return blocks
-}
-
-// wantStop checks that a block fails with a message, and prints no hook's URL.
-func (r *recipes) wantStop(block, message string) {
-	r.t.Helper()
-	out, err := r.command("sh", "-c", block).CombinedOutput()
-	if err == nil || !strings.Contains(string(out), message) || regexp.MustCompile(`/hooks/|curl|url:`).Match(out) {
-		r.t.Fatalf("got %v and %s, want it to stop at %q", err, out, message)
-	}
-}
-
-// paste runs a section twice, and returns the first output of its last block. A block before
-// that asks for a secret, and gets the URL of a topic.
-func (r *recipes) paste(title string, edits ...string) string {
-	r.t.Helper()
-	blocks := r.blocks(title, edits...)
-	last := len(blocks) - 1
-	ask := func() {
-		for _, block := range blocks[:last] {
-			r.shell(`echo "$1" | sh -c "$2"`, "http://"+r.service+"/topic", block)
-		}
-	}
-
-	ask()
-	output := r.shell(blocks[last])
-	ask()
-	r.wantStop(blocks[last], "already exists")
-	return output
-}
-
-// runJob runs a crontab line with another command.
-func (r *recipes) runJob(output, command string) {
-	r.t.Helper()
-	_, line, _ := strings.Cut(output, "* * * ")
-	r.shell(regexp.MustCompile(`^[^;]+`).ReplaceAllLiteralString(line, "("+command+")"))
-}
-
-func (r *recipes) countAlerts(text string) int {
-	r.t.Helper()
-	return strings.Count(r.shell("hearth follow _relay --type noticed --once"), text)
-}
-
-func (r *recipes) wantAlerts(count int, text string) {
-	r.t.Helper()
-	apptest.Eventually(r.t, fmt.Sprint(count, " alerts have ", text), func() bool { return r.countAlerts(text) >= count })
-}
-
-// wantRequest waits for a request to the mock that has all parts.
-func (r *recipes) wantRequest(parts ...string) {
-	r.t.Helper()
-	apptest.Eventually(r.t, fmt.Sprintf("a request has %q", parts), func() bool {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		return slices.ContainsFunc(r.requests, func(request string) bool {
-			return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(request, part) })
-		})
-	})
-}
 
 func TestRecipePhoneAlert(t *testing.T) {
 	r := startRecipes(t)
@@ -172,6 +27,7 @@ func TestRecipePhoneAlert(t *testing.T) {
 	r.wantRequest(`"failed"`)
 	r.shell(`(echo first; seq 3000; echo disk full) | curl -fsS --data-binary @- "$1"`, url)
 	r.wantRequest(`"first\n1\n`, `3000\ndisk full`)
+	r.wantNoRuleWarnings()
 }
 
 // addJob runs the job recipe, and returns the cron line.
@@ -194,9 +50,7 @@ func TestRecipeJobFailsAndRecovers(t *testing.T) {
 	r.wantJob("waiting")
 	r.runJob(line, "true")
 	r.wantJob("ok")
-	if got := r.shell(`hearth rules show "backup failed" | hearth rules test -; hearth rules list`); strings.Contains(got, "warning") {
-		t.Errorf("the rules of a healthy job have a warning:\n%s", got)
-	}
+	r.wantNoRuleWarnings()
 	r.runJob(line, "exit 3")
 	r.wantAlerts(1, `"title":"backup failed","text":"Exit status 3. It sent no output."`)
 	r.shell(`curl -fsS "$1/start" "$1/fail" "$1/log"`, url)
@@ -216,6 +70,7 @@ func TestRecipeJobFailsAndRecovers(t *testing.T) {
 	if got := strings.Count(r.shell("hearth follow job-reports --type rule_fired --once"), "works again"); got != 1 {
 		t.Errorf("got %d reports of recovery, want 1", got)
 	}
+	r.wantNoRuleWarnings()
 }
 
 func TestRecipeJobIsLate(t *testing.T) {
@@ -244,21 +99,78 @@ func TestRecipeDoorLeftOpen(t *testing.T) {
 	if got := r.countAlerts("back door"); got != 0 {
 		t.Errorf("got %d alerts about the closed door", got)
 	}
+	r.shell(`curl -fsS "$1?type=door.closed&door=front"`, url)
+	r.wantNoRuleWarnings()
+
+	const report = `curl -fsS "$1?type=door&door=$2&state=$3"`
+	r.applyVariant("A door stays open", "when:", "scope:", "10m", "100ms")
+	r.shell(report, url, "garage", "open")
+	r.shell(report, url, "garage", "unavailable")
+	r.shell(report, url, "front", "closed")
+	r.wantAlerts(1, "The garage door has been open")
+
+	r.shell(report, url, "garage", "unavailable")
+	r.shell(report, url, "garage", "closed")
+	r.wantNoRuleWarnings()
 }
 
 // Package relay tests what these rules do over time.
 func TestRecipesWithoutHooks(t *testing.T) {
 	r := startRecipes(t)
-	for _, title := range []string{"A washer has finished", "Motion light", "A sensor is silent", "On and off at set times"} {
-		block := r.blocks(title)[0]
-		out := r.shell("set -e; exec 2>&1\n" + block + block)
-		if strings.Contains(out, "warning") {
-			t.Errorf("%s has a warning:\n%s", title, out)
-		}
-	}
+	r.restartWithSettings(`{"automations": {"programs": {"mqtt": {"path": "/bin/true"}}}}`)
 
-	r.shell(`hearth publish mqtt '{"type": "zigbee2mqtt/hall_motion", "data": {"occupancy": true}}'`)
+	// With these edits, states start and end at once, a schedule ticks, and a slow computer delays no press too long.
+	edits := []string{
+		"until_for: 2m", "",
+		"for: 2m", "",
+		"until_for: 5m", "",
+		`cron: "0 6 * * *", timezone: Europe/Berlin`, "every: 1s",
+		"10s", "10m",
+	}
+	for _, title := range []string{"A washer has finished", "Motion light", "A sensor is silent", "On and off at set times", "MQTT"} {
+		blocks := r.blocks(title)
+		last := len(blocks) - 1
+		r.wantNoWarning("set -e\n" + blocks[last] + blocks[last])
+		r.wantNoWarning(r.blocks(title, edits...)[last])
+	}
+	r.wantRequest("GET /rpc/Switch.Set?id=0&on=true ") // the heater
+
+	// An older pipe sends no field "retained".
+	for _, retained := range []string{"", `"retained": true,`, `"retained": false,`} {
+		report := func(topic, data string) {
+			now := time.Now().Format(time.RFC3339)
+			event := fmt.Sprintf(`{%s "type": %q, "received": %q, "data": %s}`, retained, topic, now, data)
+			r.shell(`hearth publish mqtt "$1"`, event)
+		}
+		report("tele/washer/SENSOR", `{"ENERGY": {"Power": 1900}}`)
+		report("tele/washer/SENSOR", `{"ENERGY": {"Power": 0}}`)
+		report("zigbee2mqtt/button", `{"action": "single"}`)
+		report("zigbee2mqtt/hall_motion", `{"occupancy": true}`)
+		report("zigbee2mqtt/hall_motion", `{"occupancy": false}`)
+		r.wantNoRuleWarnings()
+	}
+	r.wantRequest("GET /rpc/Switch.Set?id=0&on=false ")
+	r.wantFirings(2, "button toggles lamp")
+
+	// A hook sends neither "retained" nor "received".
+	url := hookURL.FindString(r.shell("hearth hooks add button --stream mqtt --type zigbee2mqtt/button --local"))
+	r.shell(`curl -fsS "$1?action=single"`, url)
+	r.wantFirings(3, "button toggles lamp")
+	r.wantNoRuleWarnings()
+}
+
+func TestRecipeLightWhenDark(t *testing.T) {
+	const report = `hearth publish mqtt "{\"type\": \"zigbee2mqtt/hall_motion\", \"data\": $1}"`
+	r := startRecipes(t)
+	r.shell(`hearth allowlist add "$1"`, r.service)
+	r.applyVariant("Motion light", "    is:", "    until_for:", "for: 2m", "for: 100ms")
+
+	r.shell(report, `{"occupancy": true, "illuminance": 5}`)
 	r.wantRequest("GET /rpc/Switch.Set?id=0&on=true ")
+	r.shell(report, `{"occupancy": true, "illuminance": 120}`)
+	r.shell(report, `{"occupancy": false, "illuminance": 120}`)
+	r.wantRequest("GET /rpc/Switch.Set?id=0&on=false ")
+	r.wantNoRuleWarnings()
 }
 
 func TestRecipeAlertmanager(t *testing.T) {
@@ -287,6 +199,7 @@ func TestRecipeAlertmanager(t *testing.T) {
 	r.wantAlerts(1, `DiskFull on nas is firing.\nDiskFull on pi is firing.\nOffline is firing.`)
 	r.shell(`set -- "$1" "${2/NOW/$(date -u +%FT%T.%NZ)}"; `+post, address[1], `{`+nas+`,"endsAt":"NOW"}`)
 	r.wantAlerts(1, `DiskFull on nas is resolved.\nDiskFull on pi is firing.`)
+	r.wantNoRuleWarnings()
 }
 
 // The recipes share a relay, and their alerts go to the phone.
@@ -313,6 +226,7 @@ func TestRecipesCombined(t *testing.T) {
 	c := commands["hearth_door"]
 	r.shell(`curl -fsS -X "$1" -H "Content-Type: $2" -d "$3" "$4"`, strings.ToUpper(c["method"]), c["content_type"], c["payload"], c["url"])
 	r.wantRequest("POST /api/services/light/turn_on ", "Authorization: Bearer http://"+r.service+"/topic", `{"entity_id":"light.hall"}`)
+	r.wantNoRuleWarnings()
 }
 
 // On a shared relay, a device reaches its URL, and a local job needs no certificate.

@@ -154,13 +154,27 @@ func (r *recipeTest) write(frame string) {
 	synctest.Wait()
 }
 
-// apply installs the definitions of a section, after the old and new strings in edits.
-func (r *recipeTest) apply(title string, edits ...string) {
+// excerpt returns the text between the first start and the next end after a section's title.
+func (r *recipeTest) excerpt(title, start, end string) string {
 	page, err := os.ReadFile("../docs/automations/recipes.md")
 	r.must(err)
+
 	_, text, _ := strings.Cut(string(page), "\n## "+title+"\n")
-	_, text, _ = strings.Cut(text, "<<'END'\n")
-	text, _, _ = strings.Cut(text, "\nEND\n")
+	_, text, _ = strings.Cut(text, start)
+	text, _, _ = strings.Cut(text, end)
+	return text
+}
+
+// applyVariant installs a section's rule. The section's YAML block replaces the lines from
+// the key first up to the key next.
+func (r *recipeTest) applyVariant(title, first, next string) {
+	lines := first + r.excerpt(title, first, next)
+	r.apply(title, lines, r.excerpt(title, "```yaml\n", "```"))
+}
+
+// apply installs the definitions of a section, after the old and new strings in edits.
+func (r *recipeTest) apply(title string, edits ...string) {
+	text := r.excerpt(title, "<<'END'\n", "\nEND\n")
 	text = strings.NewReplacer(edits...).Replace(text)
 	text = regexp.MustCompile(`http://[^/]+`).ReplaceAllString(text, "http://"+r.deviceHost)
 
@@ -175,13 +189,13 @@ func (r *recipeTest) apply(title string, edits ...string) {
 	owner := r.relay.Console().(console.Automations)
 	house := console.StreamRef{Space: "default", Name: "house"}
 	for _, schedule := range lists.Schedules {
-		_, err = owner.PutSchedule(r.t.Context(), house, encode(schedule))
+		_, err := owner.PutSchedule(r.t.Context(), house, encode(schedule))
 		r.must(err)
 	}
 	if len(lists.Rules) == 1 {
 		text = encode(lists.Rules[0])
 	}
-	_, err = owner.PutRule(r.t.Context(), house, text)
+	_, err := owner.PutRule(r.t.Context(), house, text)
 	r.must(err)
 	synctest.Wait()
 }

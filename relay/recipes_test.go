@@ -2,6 +2,7 @@ package relay_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,6 +27,11 @@ func zigbeeMotion(occupancy string) string {
 	return `{"type":"zigbee2mqtt/hall_motion","data":{"battery":97,"linkquality":102,"occupancy":` + occupancy + `,"voltage":3005}}`
 }
 
+// withRetained adds the field that the MQTT pipe sets.
+func withRetained(event string, retained bool) string {
+	return strings.Replace(event, "{", fmt.Sprintf(`{"retained":%t,`, retained), 1)
+}
+
 func TestRecipeDoor(t *testing.T) {
 	const (
 		opened = `{"type":"door.opened","data":{"type":"door.opened","door":"front"}}`
@@ -39,6 +45,7 @@ func TestRecipeDoor(t *testing.T) {
 		r.hold(closed, 2)
 		r.hold(opened, 5)
 		r.send(other)
+		r.send(`{"type":"door.unavailable","data":{"door":"front"}}`)
 		r.hold(opened, 5, alert)
 		r.night(opened)
 		r.hold(opened, 11)
@@ -60,13 +67,41 @@ func TestRecipeDoor(t *testing.T) {
 	})
 }
 
+func TestRecipeDoorWithState(t *testing.T) {
+	const alert = "The garage door has been open for ten minutes."
+	report := func(door, state string) string {
+		return `{"type":"door","data":{"door":"` + door + `","state":` + state + `}}`
+	}
+	open := report("garage", `"open"`)
+	closed := report("garage", `"closed"`)
+
+	withSensors(t, func(r *recipeTest) {
+		r.applyVariant("A door stays open", "when:", "scope:")
+		r.hold(open, 9)
+		r.hold(closed, 2)
+
+		r.hold(open, 2)
+		r.hold(report("front", `"open"`), 1)
+		r.hold(report("front", `"closed"`), 1)
+		r.hold(report("garage", `"unavailable"`), 2)
+		r.hold(report("garage", `"unknown"`), 2)
+		r.hold(report("garage", "null"), 2, alert)
+
+		// Only "closed" permits another alert.
+		r.hold(report("garage", `"unavailable"`), 1)
+		r.hold(open, 11)
+		r.hold(closed, 1)
+		r.hold(open, 10, alert)
+	})
+}
+
 func TestRecipeThreshold(t *testing.T) {
 	reading := func(celsius string) string { return `{"type":"freezer.reading","data":{"tC":"` + celsius + `"}}` }
 	withSensors(t, func(r *recipeTest) {
 		r.apply("Sensor threshold")
 		r.hold(reading("-13"), 2)
 		r.hold(reading("-11.52"), 1, "The freezer is at -11.5 °C.")
-		for _, celsius := range []string{"-12.5", "-11", "null", "", "nan", "-4"} {
+		for _, celsius := range []string{"-12.5", "-11", "null", "", "unavailable", "nan", "-4"} {
 			r.hold(reading(celsius), 2)
 		}
 		r.night(reading("-4"))
@@ -106,6 +141,45 @@ func TestRecipeWasher(t *testing.T) {
 			r.hold(idle, 5, alert)
 		}
 		r.hold(idle, 6)
+	})
+}
+
+func TestRecipeWasherIgnoresUnknownPower(t *testing.T) {
+	unknown := func(power string) string {
+		return `{"type":"tele/washer/SENSOR","data":{"ENERGY":{"Power":` + power + `}}}`
+	}
+
+	withDowntimes(t, func(r *recipeTest) {
+		r.apply("A washer has finished")
+		r.hold(tasmotaPower(1900), 1)
+		r.send(unknown("null"))
+		r.hold(unknown(`"unavailable"`), 7)
+
+		r.hold(tasmotaPower(1), 1)
+		r.hold(unknown("null"), 2)
+		r.hold(unknown(`"unavailable"`), 2, "The washer has finished.")
+	})
+}
+
+// A broker can keep an old report after the plug has stopped retaining its messages.
+func TestRecipeWasherWithRetainedReports(t *testing.T) {
+	idle := tasmotaPower(1)
+	heating := tasmotaPower(1900)
+
+	withDowntimes(t, func(r *recipeTest) {
+		r.apply("A washer has finished")
+		r.hold(withRetained(heating, true), 1)
+		r.hold(idle, 8)
+
+		r.hold(heating, 3)
+		r.hold(withRetained(idle, true), 1)
+		r.hold(heating, 6)
+
+		// The load ends at night, and the plug is then switched off.
+		r.night(idle)
+		r.hold(withRetained(idle, true), 5, "The washer has finished.")
+		r.send(withRetained(idle, true))
+		r.wait(8)
 	})
 }
 
@@ -152,6 +226,43 @@ func TestRecipeMotionLight(t *testing.T) {
 	})
 }
 
+func TestRecipeMotionLightIgnoresUnknownOccupancy(t *testing.T) {
+	withDowntimes(t, func(r *recipeTest) {
+		r.apply("Motion light")
+		r.hold(zigbeeMotion("true"), 1, switchOn)
+		r.hold(zigbeeMotion(`"unavailable"`), 3)
+
+		r.hold(zigbeeMotion("false"), 1)
+		r.send(zigbeeMotion("null"))
+		r.hold(zigbeeMotion(`"unavailable"`), 1, switchOff)
+	})
+}
+
+func TestRecipeMotionLightWhenDark(t *testing.T) {
+	report := func(occupancy, lux string) string { return zigbeeMotion(occupancy + `,"illuminance":` + lux) }
+
+	withSensors(t, func(r *recipeTest) {
+		r.applyVariant("Motion light", "    is:", "    until_for:")
+		r.hold(report("true", "5"), 1, switchOn)
+		r.hold(report("false", "120"), 2, switchOff)
+
+		// In daylight, motion switches nothing.
+		r.hold(report("true", "400"), 3)
+		r.hold(report("true", "null"), 3)
+		r.hold(report("false", "400"), 3)
+		r.hold(report("false", "5"), 3)
+
+		// The lamp's own light does not switch it off.
+		r.hold(report("true", "5"), 1, switchOn)
+		r.hold(report("true", "120"), 5)
+		r.hold(report("false", "120"), 1)
+		r.hold(report("true", "120"), 3)
+
+		r.hold(report("false", "null"), 1)
+		r.hold(report("null", "120"), 1, switchOff)
+	})
+}
+
 func TestRecipeSilentSensor(t *testing.T) {
 	needtest.Long(t, "simulates many hours")
 	const (
@@ -174,6 +285,24 @@ func TestRecipeSilentSensor(t *testing.T) {
 
 		r.night(empty)
 		r.hold(empty, 125)
+	})
+}
+
+func TestRecipeSilentSensorIgnoresRetainedReports(t *testing.T) {
+	power := tasmotaPower(0)
+
+	withDowntimes(t, func(r *recipeTest) {
+		r.apply("A sensor is silent")
+		r.send(withRetained(zigbeeMotion("false"), true))
+		r.send(withRetained(power, false))
+		r.wait(60)
+
+		r.send(withRetained(power, true))
+		r.wait(59)
+		r.wait(1, "tele/washer/SENSOR has stopped reporting.")
+
+		r.send(withRetained(power, true))
+		r.wait(121)
 	})
 }
 
