@@ -5,14 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/braces"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
-)
-
-// Expression delimiters.
-const (
-	openDelim  = "{{"
-	closeDelim = "}}"
 )
 
 // template is a parameter value whose strings may contain expressions. A string that is
@@ -92,47 +87,22 @@ func (n node) text(allowSecrets bool) textTemplate {
 	}
 	t := textTemplate{path: strings.Join(n.loc, ".")}
 	for s != "" {
-		literal, rest, found := strings.Cut(s, openDelim)
+		literal, rest, found := strings.Cut(s, braces.Open)
 		if literal != "" {
 			t.parts = append(t.parts, part{literal: literal})
 		}
 		if !found {
 			break
 		}
-		end := expressionEnd(rest)
-		if end < 0 {
-			n.fail("expression", "expression opened with %s has no closing %s", openDelim, closeDelim)
+		expression, rest, closed := braces.Cut(rest)
+		if !closed {
+			n.fail("expression", "expression opened with %s has no closing %s", braces.Open, braces.Close)
 			break
 		}
-		t.parts = append(t.parts, part{expression: n.expression(rest[:end], allowSecrets)})
-		s = rest[end+len(closeDelim):]
+		t.parts = append(t.parts, part{expression: n.expression(expression, allowSecrets)})
+		s = rest
 	}
 	return t
-}
-
-// expressionEnd returns the index of the first closing delimiter outside quotes and
-// braces, or -1.
-func expressionEnd(s string) int {
-	depth, quote := 0, byte(0)
-	for i := 0; i < len(s); i++ {
-		switch c := s[i]; {
-		case quote != 0 && c == '\\':
-			i++
-		case quote != 0:
-			if c == quote {
-				quote = 0
-			}
-		case c == '"' || c == '\'':
-			quote = c
-		case c == '{':
-			depth++
-		case c == '}' && depth > 0:
-			depth--
-		case strings.HasPrefix(s[i:], closeDelim):
-			return i
-		}
-	}
-	return -1
 }
 
 func (t textTemplate) hasExpressions() bool {

@@ -25,6 +25,7 @@ type CEL struct {
 	Expression string
 
 	program cel.Program
+	inputs  *inputs // a pointer keeps CEL comparable
 }
 
 // maxExpressionDepth limits expression nesting. Type-checking nested lists is worse than
@@ -49,22 +50,24 @@ func (p node) cel() Filter {
 	if runeCount(f.Expression) > MaxExpression || m.value == nil {
 		return f
 	}
-	var err error
-	if f.program, err = compileFilter(f.Expression); err != nil {
+	if err := f.compile(); err != nil {
 		m.fail("expression", "invalid CEL condition: %v", err)
 	}
 	return f
 }
 
-func compileFilter(expression string) (cel.Program, error) {
-	tree, err := filterLanguage.compile(expression)
+func (f *CEL) compile() error {
+	tree, err := filterLanguage.compile(f.Expression)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if kind := tree.OutputType(); !kind.IsEquivalentType(cel.BoolType) && !kind.IsEquivalentType(cel.DynType) {
-		return nil, fmt.Errorf("result type is %s, not bool", kind)
+		return fmt.Errorf("result type is %s, not bool", kind)
 	}
-	return filterLanguage.program(tree)
+
+	f.inputs = new(celInputs(tree.NativeRep().Expr()))
+	f.program, err = filterLanguage.program(tree)
+	return err
 }
 
 func (f CEL) matches(e *Envelope) (bool, error) {

@@ -96,10 +96,10 @@ func TestFunctions(t *testing.T) {
 
 // Firing must not depend on the computer's time zone.
 func TestFiltersLackLocalTime(t *testing.T) {
-	if _, err := compileFilter(`localTime(ts) != ''`); err == nil {
+	if err := (&CEL{Expression: `localTime(ts) != ''`}).compile(); err == nil {
 		t.Error("a filter can call localTime")
 	}
-	if _, err := compileFilter(`math.round(double(event.c)) == 62 && event.hosts.join() != ''`); err != nil {
+	if err := (&CEL{Expression: `math.round(double(event.c)) == 62 && event.hosts.join() != ''`}).compile(); err != nil {
 		t.Error(err)
 	}
 }

@@ -76,6 +76,9 @@ func ParseCron(text string) (*Cron, error) {
 	}
 	star := func(i int) bool { return strings.HasPrefix(fields[i], "*") }
 	c.dayAndWeekday = star(2) || star(4)
+	if !c.dayAndWeekday {
+		c.warning = "has both days of the month and weekdays, so it ticks on a date that matches either; for the first Monday of a month, write * as the day and MON#1 as the weekday"
+	}
 	c.fixed = !star(0) && !star(1)
 	if c.weekdays.has(7) {
 		c.weekdays |= 1

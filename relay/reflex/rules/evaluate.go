@@ -152,19 +152,25 @@ func (v *evaluation) match() error {
 		v.outcome.Stage = Own
 		return nil
 	}
-	ok := v.rule.matchesType(e.Type)
-	if ok {
-		var err error
-		if ok, err = when.Filter.matches(e); err != nil {
-			v.fail("filter: %v", err)
-			return nil
-		}
-		v.rule.diagnoseFields(e, ok)
-	}
-	if !ok {
+	if !v.rule.matchesType(e.Type) {
 		v.outcome.Stage = Filtered
 		return nil
 	}
+
+	ok, err := when.Filter.matches(e)
+	if err != nil {
+		v.fail("filter: %v", err)
+		return nil
+	}
+	v.rule.diagnoseFields(e, ok)
+	if !ok {
+		v.outcome.Stage = Filtered
+		if p, isState := when.Pattern.(Holds); isState {
+			return v.checkDropped(&p)
+		}
+		return nil
+	}
+
 	key, err := v.rule.scopeKey(e)
 	if err != nil {
 		v.fail("%v", err)

@@ -84,7 +84,7 @@ func (f Where) matches(e *Envelope) (bool, error) {
 
 // matchesValue compares the value v of the envelope's field.
 func (f Where) matchesValue(e *Envelope, v any) (bool, error) {
-	if kind := f.mixedKind(v); kind != "" && e.diagnostics.Warning == "" {
+	if kind := f.mixedKind(v); kind != "" && e.diagnostics.Warning == "" && !isOffline(v) {
 		e.warn("%s compares text with a %s: field %s is %s, the rule has %s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value))
 	}
 	if f.Op == "matches" {

@@ -35,16 +35,9 @@ func (p *Holds) test(e *Envelope, active bool) (result truth, err error) {
 	d.HasFields = result != isUnknown
 	if d.HasFields {
 		d.MissingField = ""
+		d.WrongType = ""
 	}
 	return result, err
-}
-
-// checkOverlap warns if a report that passes Until also passes Is, as with swapped limits.
-func (p *Holds) checkOverlap(e *Envelope) {
-	probe := *e // keeps the diagnostics and the budget of e
-	if result, err := p.Is.test(&probe); result == isTrue && err == nil {
-		e.warn("the report passes both is and until, so its repeats start and end the state in turn")
-	}
 }
 
 // wait returns how long the test that an active or inactive scope awaits must hold.

@@ -73,6 +73,20 @@ func (l *Language) compile(expression string) (*cel.Ast, error) {
 	return nil, fmt.Errorf("line %d, column %d: %s", first.Location.Line(), first.Location.Column()+1, first.Message)
 }
 
+// paths returns the [celPaths] of an expression, which may use unknown variables. An expression
+// with a syntax error has none.
+func (l *Language) paths(expression string) []string {
+	env, err := l.environment()
+	if err != nil {
+		return nil
+	}
+	tree, issues := env.Parse(expression)
+	if issues.Err() != nil {
+		return nil
+	}
+	return celPaths(tree.NativeRep().Expr())
+}
+
 // program builds a cost-limited program from a checked expression.
 func (l *Language) program(tree *cel.Ast) (cel.Program, error) {
 	if hasDynamicRegexp(tree) {

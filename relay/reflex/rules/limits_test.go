@@ -86,7 +86,7 @@ func TestDeepExpressions(t *testing.T) {
 		strings.Repeat("{1:", 200) + "1" + strings.Repeat("}", 200) + " == event", strings.Repeat("[", 240) + "1" + strings.Repeat("]", 240) + " == event.x",
 		strings.Repeat("[].map(x,", 40) + "1" + strings.Repeat(")", 40) + " == event.x", "event.l" + strings.Repeat(".map(x,x)", 90) + " == event.x",
 	} {
-		if _, err := compileFilter(deep); err == nil || !strings.Contains(err.Error(), "recursion") {
+		if err := (&CEL{Expression: deep}).compile(); err == nil || !strings.Contains(err.Error(), "recursion") {
 			t.Errorf("%.30s: got %v, want a recursion error", deep, err)
 		}
 	}

@@ -32,7 +32,7 @@ func Parse(text []byte) (Rule, error) {
 	rule, err := parse("rule", text, node.rule)
 	if err == nil {
 		rule.types = rule.relevantTypes()
-		rule.needsFields = missingField(rule.When.Filter, func(string) bool { return false }) != ""
+		rule.needsFields = missingField(rule.When.Filter, func(Where) bool { return false }) != ""
 	}
 	return rule, err
 }
@@ -99,8 +99,12 @@ func (p node) rule() Rule {
 	if a, _ := rule.When.Pattern.(Absence); a.FromSave && len(rule.Scope.Fields) > 0 {
 		member("scope").fail("from_save", "cannot be combined with from_save: a scope is unknown before its first event; for a grace period, use grace")
 	}
-	if h, ok := rule.When.Pattern.(Holds); ok {
-		p.checkHolds(&rule, h)
+	if _, ok := rule.When.Pattern.(Holds); ok {
+		p.checkHolds(&rule)
+	}
+	if len(p.v.errors) == 0 {
+		p.warnOfReports(&rule)
+		member("then").warnOfActive(&rule)
 	}
 	rule.Warnings = p.v.warnings
 	return rule
@@ -190,6 +194,7 @@ func (p node) filter() Filter {
 		if get, ok := p.object("kind", "types"); ok {
 			types := get("types").stringList(1, MaxTypes, MaxType)
 			get("types").checkTypes(types)
+			get("types").checkTypography()
 			return On{Types: types}
 		}
 	case "where":
@@ -242,6 +247,7 @@ func (p node) where() Filter {
 		field.fail("field", "must be a field path, such as data.power or switch:0.output; for other names, use a cel filter with event['the name']")
 	}
 	w.Op = get("op").oneOf(ops...)
+	get("value").checkTypography()
 	switch value := get("value"); w.Op {
 	case "lt", "le", "gt", "ge":
 		value.checkOrdered(w.Op)

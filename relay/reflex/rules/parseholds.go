@@ -1,7 +1,5 @@
 package rules
 
-import "slices"
-
 func (p node) holds() Pattern {
 	get, ok := p.object("kind", "is", "for", "until", "until_for", "fire")
 	if !ok {
@@ -24,9 +22,8 @@ func (p node) holds() Pattern {
 	return h
 }
 
-// checkHolds refuses the settings that could drop or reorder a start or an end, and warns of a
-// filter that hides them.
-func (p node) checkHolds(r *Rule, h Holds) {
+// checkHolds refuses the settings that could drop or reorder a start or an end.
+func (p node) checkHolds(r *Rule) {
 	const drops = "cannot be combined with a state pattern, because it could drop a start or an end"
 	when := p.child("when", nil, true)
 	if r.When.Dedupe != nil {
@@ -41,31 +38,4 @@ func (p node) checkHolds(r *Rule, h Holds) {
 	if r.Ordering == OrderNone {
 		p.child("ordering", nil, true).fail("state", "must be scope with a state pattern, so that an end follows its start")
 	}
-
-	parts := []Filter{r.When.Filter}
-	if all, ok := r.When.Filter.(All); ok {
-		parts = all.Of
-	}
-	if len(p.v.errors) == 0 && slices.ContainsFunc(parts, h.hiddenBy) {
-		when.child("filter", nil, true).warn("state", "must pass the reports that start the state and the reports that end it")
-	}
-}
-
-// hiddenBy reports whether a filter is certain to keep the state from starting or from ending.
-func (p *Holds) hiddenBy(f Filter) bool {
-	if on, ok := f.(On); ok {
-		return !p.canCycle(on)
-	}
-	return Text(f.canonical()) == Text(p.Is.canonical())
-}
-
-// canCycle reports whether events of the given types can both start and end the state.
-func (p *Holds) canCycle(on On) bool {
-	all := on.types()
-	starts := all.intersect(p.Is.types())
-	if p.Until != nil {
-		return len(starts) > 0 && len(all.intersect(p.Until.types())) > 0
-	}
-	_, byType := p.Is.(On)
-	return len(starts) > 0 && (!byType || len(starts) < len(all))
 }

@@ -28,6 +28,10 @@ type Diagnostics struct {
 	// This too is normal, unless no envelope ever HasFields.
 	MissingField string
 
+	// WrongType is set if the envelope has MissingField after all, but with a value that the filter
+	// cannot compare. It describes both values.
+	WrongType string
+
 	// FieldsFound counts the needed fields that precede MissingField. The envelope with the most
 	// names the mistaken field; the others may be unrelated events.
 	FieldsFound int
@@ -62,24 +66,39 @@ func (r *Rule) diagnoseFields(e *Envelope, matched bool) {
 	}
 
 	if !matched {
-		e.diagnostics.MissingField = missingField(r.When.Filter, func(field string) bool {
-			_, found, err := e.Event.field(field)
-			if !found && err == nil {
-				return false
-			}
-			e.diagnostics.FieldsFound++
-			return true
-		})
+		e.diagnostics.MissingField = missingField(r.When.Filter, e.hasField)
 	}
 	e.diagnostics.HasFields = e.diagnostics.MissingField == ""
 }
 
+// hasField reports whether the envelope has a value that f can match, and records the diagnostics.
+// Null counts as such a value, because devices send it for "nothing happened".
+func (e *Envelope) hasField(f Where) bool {
+	e.diagnostics.WrongType = ""
+	v, found, err := e.Event.field(f.Field)
+	if !found && err == nil {
+		return false
+	}
+	if v != nil && f.Op != "ne" && !f.accepts(v) {
+		e.diagnostics.WrongType = f.describeWrongType(v)
+		return false
+	}
+
+	e.diagnostics.FieldsFound++
+	return true
+}
+
+// describeWrongType describes a value v that f does not accept.
+func (f Where) describeWrongType(v any) string {
+	return fmt.Sprintf("field %s is %s, which %s cannot compare with %s", formatValue(f.Field), formatValue(v), f.Op, formatValue(f.Value))
+}
+
 // missingField returns a field whose absence keeps f from matching, or "". A field under Not, or
 // in only some alternatives of Any, is optional: the rules of a job test such a field.
-func missingField(f Filter, has func(field string) bool) (field string) {
+func missingField(f Filter, has func(Where) bool) (field string) {
 	switch f := f.(type) {
 	case Where:
-		if f.Op != "exists" && !has(f.Field) {
+		if f.Op != "exists" && !has(f) {
 			return f.Field
 		}
 	case All:
@@ -132,6 +151,9 @@ func mixedWithText(a, b string) string {
 	return ""
 }
 
+// isOffline reports whether v is the text with which bridges replace the value of a sensor that they cannot reach.
+func isOffline(v any) bool { return v == "unavailable" || v == "unknown" }
+
 // mixedKind applies mixedWithText to the field value v and the filter's value. A list counts only
 // if each element is mixed.
 func (f Where) mixedKind(v any) (kind string) {
@@ -162,7 +184,30 @@ func (p node) warn(kind, format string, args ...any) {
 
 // quantity matches text that is meant as a number, such as "30", "30,5" or "30 °C", but
 // not dates and times of day.
-var quantity = lazyregexp.New(`^\s*[+-]?\d+([.,]\d+)?\D*$`)
+var quantity = lazyregexp.New(`^[\s\p{Zs}]*[+-]?\d+([.,]\d+)?\D*$`)
+
+// These match the minus signs and quotation marks that text from a web page or a word processor has.
+var (
+	typographicMinus  = lazyregexp.New(`^[\s\p{Zs}]*[‐‑‒–—−﹣－][\s\p{Zs}]*\d+([.,]\d+)?\D*$`)
+	typographicQuotes = lazyregexp.New(`^[“”„‘’‚«»‹›].*[“”‘’«»‹›"']$`)
+)
+
+// checkTypography warns about such text in a value, or in the elements of a list.
+func (p node) checkTypography() {
+	switch v := p.value.(type) {
+	case List:
+		for i, element := range v {
+			p.child(strconv.Itoa(i), element, true).checkTypography()
+		}
+	case string:
+		if typographicMinus().MatchString(v) {
+			p.warn("comparison", "%s is text and never matches a number; write its sign as a plain -, as in -12", formatValue(v))
+		}
+		if typographicQuotes().MatchString(v) {
+			p.warn("comparison", `the curly quotes in %s are part of the text; write straight quotes (") or none`, formatValue(v))
+		}
+	}
+}
 
 // checkOrdered warns about an unsuitable value for lt, le, gt or ge.
 func (p node) checkOrdered(op string) {

@@ -8,15 +8,7 @@ import (
 
 func parseWithFilter(t *testing.T, filter string) Rule {
 	t.Helper()
-	text, err := FromYAML([]byte("{name: r, then: {action: a}, when: {filter: " + filter + "}}"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r
+	return parseYAML(t, "{name: r, then: {action: a}, when: {filter: "+filter+"}}")
 }
 
 // mentions reports whether got contains want, or both are empty.
@@ -62,6 +54,7 @@ func TestDiagnostics(t *testing.T) {
 		{where("exists", "true"), `"a"`, Fired, ""},
 		{cel("event.c == true"), `"true"`, Filtered, "text with a boolean"},
 		{where("gt", "a"), `"b"`, Fired, ""},
+		{where("gt", "5"), `"unavailable"`, Filtered, ""},
 	} {
 		r := parseWithFilter(t, test.filter)
 		event, err := ReadEvent([]byte(`{"c":` + test.value + `}`))
@@ -83,6 +76,35 @@ func TestOrderingWarnings(t *testing.T) {
 		if got := parseWithFilter(t, "{kind: where, field: c, op: gt, value: "+value+"}").Warnings; len(got) != want {
 			t.Errorf("gt %s: warnings = %v, want %d", value, got, want)
 		}
+	}
+}
+
+func TestTypographyWarnings(t *testing.T) {
+	t.Parallel()
+	const minus, quotes = "write its sign as a plain -", "curly quotes"
+	for filter, want := range map[string]string{
+		"{kind: where, field: c, op: gt, value: −12}":            minus,
+		"{kind: where, field: c, op: lt, value: –4.5 °C}":        minus,
+		"{kind: where, field: c, op: eq, value: −1}":             minus,
+		"{kind: where, field: c, op: eq, value: “open”}":         quotes,
+		"{kind: where, field: c, op: in, value: [a, „offen“]}":   quotes,
+		"{kind: on, types: [‘door’]}":                            quotes,
+		"{kind: where, field: c, op: gt, value: -12}":            "",
+		"{kind: where, field: c, op: eq, value: kids’ room – 2}": "",
+		"{kind: where, field: c, op: eq, value: the “big” door}": "",
+	} {
+		wantWarning(t, filter, parseWithFilter(t, filter).Warnings, want)
+	}
+}
+
+func TestCronWarnsOfDaysAndWeekdays(t *testing.T) {
+	t.Parallel()
+	for cron, want := range map[string]string{"0 7 1-7 * MON": "matches either", "0 7 * * MON#1": "", "0 7 1 * *": "", "0 7 */2 * MON": ""} {
+		s, err := ParseSchedule(fmt.Appendf(nil, `{"name":"s","cron":%q}`, cron))
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantWarning(t, cron, s.Warnings, want)
 	}
 }
 

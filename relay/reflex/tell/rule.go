@@ -4,6 +4,7 @@ package tell
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"hearth/relay/console/render"
@@ -55,6 +56,9 @@ func trigger(r rules.Rule) string {
 	case rules.Holds:
 		if typesOf(p.Is) != nil { // the tests name the types
 			selected.types = nil
+		}
+		if len(selected.types) > 1 && !slices.Contains(r.Scope.Fields, "type") {
+			return stateTrigger(p, "the latest event of "+selected.phrase(""))
 		}
 		return stateTrigger(p, selected.phrase("a sender"))
 	case rules.Absence:

@@ -51,6 +51,10 @@ func TestRule(t *testing.T) {
 			`[]`, `{"action":"notify"}`, "When a sender reports door.opened for 10 minutes (once, until that has ended), then notify.",
 		},
 		{
+			`{"filter":{"kind":"on","types":["a","b"]},"pattern":{"kind":"state","is":{"kind":"where","field":"c","op":"gt","value":30},"fire":"both"}}`,
+			`[]`, `{"action":"notify"}`, "When the latest event of a or b first reports c above 30, and again when that has ended, then notify.",
+		},
+		{
 			`{"filter":{"kind":"on","types":["climate"]},"pattern":{"kind":"state","is":{"kind":"where","field":"c","op":"gt","value":30},
 				"until":{"kind":"where","field":"c","op":"lt","value":28},"fire":"both"}}`,
 			`["room"]`, `{"action":"notify"}`, "When climate first reports c above 30, and again when it reports c below 28, then notify, separately for each room.",

@@ -1,0 +1,179 @@
+package rules
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hearth/internal/braces"
+	"hearth/internal/lazyregexp"
+)
+
+// moveToIs is the cure for a filter that drops the end of a state.
+const moveToIs = "move that test to the condition (is), and write the end (until) without it"
+
+// warnOfReports warns if the filter of a state rule hides a start or an end, or mixes the reports
+// of several senders.
+func (p node) warnOfReports(r *Rule) {
+	h, ok := r.When.Pattern.(Holds)
+	if !ok {
+		return
+	}
+
+	filter := p.child("when", nil, true).child("filter", nil, true)
+	if slices.ContainsFunc(conjuncts(r.When.Filter), h.hiddenBy) {
+		filter.warn("state", "must pass the reports that start the state and the reports that end it")
+	}
+	if inputsOf(r.When.Filter).time {
+		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; "+moveToIs)
+	}
+
+	types := slices.Sorted(maps.Keys(r.When.Filter.types().intersect(h.Is.types())))
+	if len(types) > 1 && inputsOf(h.Is).hasData() && !slices.Contains(r.Scope.Fields, "type") {
+		filter.warn("state", "a report of %s sets one shared state, so one sender can end it while another still reports the condition; "+
+			"to track each sender, add type to the scope", formatAlternatives(stringList(types)))
+	}
+}
+
+// conjuncts returns the filters that must all match for f to match.
+func conjuncts(f Filter) (parts []Filter) {
+	all, ok := f.(All)
+	if !ok {
+		return []Filter{f}
+	}
+	for _, part := range all.Of {
+		parts = append(parts, conjuncts(part)...)
+	}
+	return parts
+}
+
+// hiddenBy reports whether a filter is certain to keep the state from starting or from ending.
+func (p *Holds) hiddenBy(f Filter) bool {
+	if on, ok := f.(On); ok {
+		return !p.canCycle(on)
+	}
+	return Text(f.canonical()) == Text(p.Is.canonical())
+}
+
+// canCycle reports whether events of the given types can both start and end the state.
+func (p *Holds) canCycle(on On) bool {
+	all := on.types()
+	starts := all.intersect(p.Is.types())
+	if p.Until != nil {
+		return len(starts) > 0 && len(all.intersect(p.Until.types())) > 0
+	}
+	_, byType := p.Is.(On)
+	return len(starts) > 0 && (!byType || len(starts) < len(all))
+}
+
+// warnOfActive warns if the action at p reads the variable active, whose value cannot vary in r.
+func (p node) warnOfActive(r *Rule) {
+	h, isState := r.When.Pattern.(Holds)
+	if h.Fire == FireBoth || r.Then.Name == "worker" { // a worker's expressions are not evaluated
+		return
+	}
+
+	reader, found := p.child("params", r.Then.Params, true).findVariable("active")
+	switch {
+	case !found:
+	case isState:
+		reader.warn("active", "active is always %t, because the rule fires only at the %s of the state; add fire: both to the pattern", h.Fire == FireStart, h.Fire)
+	default:
+		reader.warn("active", "active has a value only in a rule with the pattern state and fire: both")
+	}
+}
+
+// findVariable returns the first string in p that has an expression with the variable.
+func (p node) findVariable(name string) (reader node, found bool) {
+	var children []node
+	switch v := p.value.(type) {
+	case string:
+		return p, readsVariable(v, name)
+	case List:
+		for i, element := range v {
+			children = append(children, p.child(strconv.Itoa(i), element, true))
+		}
+	case Object:
+		for _, member := range slices.Sorted(maps.Keys(v)) {
+			children = append(children, p.child(excerpt(member), v[member], true))
+		}
+	}
+
+	for _, child := range children {
+		if reader, found = child.findVariable(name); found {
+			break
+		}
+	}
+	return reader, found
+}
+
+// readsVariable reports whether an expression in text reads the variable. It skips invalid
+// expressions, which the action refuses.
+func readsVariable(text, name string) bool {
+	for {
+		_, text, _ = strings.Cut(text, braces.Open)
+		expression, rest, found := braces.Cut(text)
+		if !found {
+			return false
+		}
+		text = rest
+
+		mentioned := strings.Contains(expression, name) && runeCount(expression) <= MaxExpression
+		if mentioned && slices.Contains(filterLanguage.paths(expression), name) {
+			return true
+		}
+	}
+}
+
+// checkOverlap warns if a report that passes Until also passes Is, as with swapped limits.
+func (p *Holds) checkOverlap(e *Envelope) {
+	probe := *e // keeps the diagnostics and the budget of e
+	if result, err := p.Is.test(&probe); result == isTrue && err == nil {
+		e.warn("the report passes both is and until, so its repeats start and end the state in turn")
+	}
+}
+
+// checkDropped warns if the envelope, which the filter has dropped, would end an active scope.
+func (v *evaluation) checkDropped(p *Holds) error {
+	probe := *v.envelope // keeps the diagnostics and the budget of the envelope
+	if result, err := p.test(&probe, true); result != isTrue || err != nil {
+		return nil //nolint:nilerr // the filter has spared the rule this failure
+	}
+
+	var cause Filter
+	for _, part := range conjuncts(v.rule.When.Filter) {
+		if ok, _ := part.matches(&probe); ok {
+			continue
+		}
+		if dropsOnPurpose(part, probe.Event) {
+			return nil
+		}
+		cause = part
+	}
+
+	key, err := v.rule.scopeKey(&probe)
+	if err != nil {
+		return nil //nolint:nilerr // the envelope belongs to no scope
+	}
+	s, err := v.memory.Load(key)
+	if s == nil || !s.Active || s.Since != 0 {
+		return err
+	}
+
+	v.envelope.warn("the filter dropped a report that would end the state, because %s; %s; if the test selects a sender, add its field to the scope instead",
+		mismatch(cause, &probe), moveToIs)
+	return nil
+}
+
+// senderField matches the fields in which devices and bridges commonly say which sender reports.
+var senderField = lazyregexp.New(`(?i)(^|[._])(type|id|name|friendlyname|room|door|area|zone|location|device|sensor|topic|host|source|src|service|channel)$`)
+
+// dropsOnPurpose reports whether f probably rejects the event because another sender has
+// published it, or because its sensor is offline.
+func dropsOnPurpose(f Filter, e *Event) bool {
+	return slices.ContainsFunc(inputsOf(f).fields, func(field string) bool {
+		value, _, _ := e.field(field) // an unreadable field has no value
+		return isOffline(value) || senderField().MatchString(field)
+	})
+}
