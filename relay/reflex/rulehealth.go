@@ -7,7 +7,7 @@ import (
 	"hearth/relay/store"
 )
 
-// RuleHealth shows whether an enabled rule can fire in a stream.
+// RuleHealth shows whether an enabled rule can fire in a stream, and which of its states hold.
 type RuleHealth struct {
 	// The latest failed expression or comparison of text with a number, or else a
 	// probable mistake in the definition.
@@ -19,6 +19,16 @@ type RuleHealth struct {
 
 	// The next deadline of an armed absence rule, or the next end of a state's wait.
 	Due time.Time `json:"due,omitzero"`
+
+	// The scopes of a state rule that have started and not ended, also while the rule is
+	// disabled. It is omitted if there are none.
+	Active *ActiveScopes `json:"active,omitempty"`
+}
+
+// ActiveScopes lists the scopes in which a rule's state holds.
+type ActiveScopes struct {
+	Count int      `json:"count"`
+	Keys  []string `json:"scope_keys"` // of the first 20 scopes, each a compact JSON array
 }
 
 // Values of RuleHealth.Absence.
@@ -31,6 +41,6 @@ const (
 // HealthReporter is an optional interface of Automations.Rules.
 type HealthReporter interface {
 	// RuleHealth returns the health of a rule in a stream, given the time of its last
-	// firing there. The result is zero for a disabled or unknown rule.
+	// firing there. The result is zero for an unknown rule, and has only Active for a disabled rule.
 	RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (RuleHealth, error)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -128,7 +129,7 @@ func (v *evaluator) evaluateRule(b *batch, m *activeRule, e *envelope) error {
 	b.size += m.state.dirtyBytes - before
 	m.warnings.add(e.Seq, outcome.Diagnostics)
 	for _, f := range outcome.Firings {
-		if err := b.addFiring(v.ref, &m.spec, f); err != nil {
+		if err := b.addFiring(v.ref, &m.spec, f, v.engine.mayRepeat(e, f)); err != nil {
 			return err
 		}
 	}
@@ -140,7 +141,17 @@ func (v *evaluator) evaluateRule(b *batch, m *activeRule, e *envelope) error {
 	return nil
 }
 
-func (b *batch) addFiring(ref store.Ref, r *rules.Rule, f rules.Firing) error {
+// mayRepeat reports whether f is for a tick that was due before the latest restore, but published
+// after it. A restore that is dated in the future had a wrong clock, and holds nothing.
+func (e *Engine) mayRepeat(cause *envelope, f rules.Firing) bool {
+	if cause.Type != tickType || !slices.Contains(f.Matched, cause.Seq) {
+		return false
+	}
+	restored := e.restored.UnixMicro()
+	return f.Cause <= restored && restored <= min(cause.TS, e.now().UnixMicro())
+}
+
+func (b *batch) addFiring(ref store.Ref, r *rules.Rule, f rules.Firing, held bool) error {
 	event, err := firedEvent(ref.Name, r.Name, f)
 	if err != nil {
 		return err
@@ -149,6 +160,8 @@ func (b *batch) addFiring(ref store.Ref, r *rules.Rule, f rules.Firing) error {
 	if err != nil {
 		return err
 	}
+	n.Held = held
+
 	b.addEvent(event)
 	b.runs = append(b.runs, n)
 	b.size += recordOverhead + len(n.ScopeKey) + len(n.Scope) + 8*len(n.Matched)

@@ -50,7 +50,7 @@
 // through. The first tick creates a missing stream. Opaque streams get no ticks. A
 // schedule starts when the ticker first loads it, and the last tick time is committed
 // with each tick. Ticks missed during downtime or a forward clock change follow the
-// catch-up policy.
+// catch-up policy. After a restore, the runs for such ticks are held; see [Options.Restored].
 //
 // A tick's ID derives from the schedule and the time, so setting the clock back never
 // duplicates a tick. An interval schedule then keeps its phase, or restarts if its last

@@ -26,6 +26,10 @@ type Options struct {
 	Logger   *slog.Logger
 	MaxDepth int // causation depth limit; 0 means reflex.MaxDepth
 
+	// Restored is when the store was last restored from a backup, if ever. The runs for ticks that
+	// were due by then are held, because they may have executed after the backup.
+	Restored time.Time
+
 	// Actions validates rule actions. Nil accepts all.
 	Actions Actions
 
@@ -49,6 +53,7 @@ type Engine struct {
 	now       func() time.Time
 	logger    *slog.Logger
 	maxDepth  int
+	restored  time.Time
 	actions   Actions
 	onFired   func()
 	onChanged func(space string)
@@ -82,7 +87,7 @@ func New(o Options) *Engine {
 		o.Changed = func(string) {}
 	}
 	e := &Engine{
-		store: o.Store, hub: o.Hub, now: o.Now, logger: o.Logger, maxDepth: o.MaxDepth,
+		store: o.Store, hub: o.Hub, now: o.Now, logger: o.Logger, maxDepth: o.MaxDepth, restored: o.Restored,
 		actions: o.Actions, onFired: o.Fired, onChanged: o.Changed,
 		slots: make(chan struct{}, maxConcurrentStreams), wakeup: make(chan struct{}, 1),
 		dirty: make(map[string]uint64), sets: make(map[string]*ruleset), evaluators: make(map[store.Ref]*evaluator),

@@ -212,9 +212,17 @@ func (x *explainer) explain(ctx context.Context) error {
 			return err
 		}
 		x.FromSeq, x.Partial = from, !pass.exact
-		if err := x.setResult(&pass); err != nil || pass.exact {
+		if err := x.setResult(&pass); err != nil {
 			return err
 		}
+		if !pass.exact && back < maxScanEvents {
+			continue
+		}
+
+		if at := pass.postponement(ctx, &sc, x.stream.Head); at != 0 {
+			x.Detail += "; later the relay was off, which postponed that time to " + formatDeadline(at)
+		}
+		break
 	}
 	return nil
 }

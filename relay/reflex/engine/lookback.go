@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"fmt"
+	"context"
 	"time"
 
 	"hearth/relay/reflex/rules"
@@ -36,10 +36,18 @@ func (l *lookBack) visit(e *envelope) (err error) {
 		l.updateExact(e.TS)
 		return nil
 	}
+
+	before := l.sim.memory.Deadlines()
 	if l.outcome, err = l.sim.evaluate(e); err != nil {
 		return err
 	}
-	l.at, l.detail = e.Time(), l.sim.detail(e, l.outcome)
+	l.at = e.Time()
+	l.detail = l.sim.describeStage(e, l.outcome)
+	if e.EndsDowntime() {
+		l.detail = l.sim.describeGrace(before)
+	}
+	l.detail += l.sim.describeDue(l.outcome)
+
 	if !l.sim.spec.Waits() {
 		l.exact = l.exact || l.sim.memory.scope == "" || l.horizon() == 0
 		l.updateExact(e.TS)
@@ -86,95 +94,29 @@ func (l *lookBack) updateExact(at int64) {
 	}
 }
 
-// detail describes an outcome to the user.
-func (sim *simulation) detail(e *envelope, o rules.Outcome) string {
-	text, own := sim.describeStage(e, o), 0
-	if o.Stage == rules.Fired {
-		own = 1
+// postponement continues the simulation after the explained event, for as long as the deadline of its
+// scope is pending. It returns the deadline that later downtime has set instead, or 0.
+func (l *lookBack) postponement(ctx context.Context, sc *scanner, head uint64) (postponed int64) {
+	scope := l.sim.memory.scope
+	deadline := l.sim.state(scope).Deadline
+	if deadline == 0 || l.outcome.Stage != rules.Held || !l.sim.spec.HasGrace() {
+		return 0
 	}
-	if due := len(o.Firings) - own; due > 0 && sim.isState() {
-		text += fmt.Sprintf("; starts and ends that were due: %d", due)
-	} else if due > 0 {
-		text += fmt.Sprintf("; overdue absences that fired: %d", due)
-	}
-	return text
-}
 
-func (sim *simulation) describeStage(e *envelope, o rules.Outcome) string {
-	when := &sim.spec.When
-	switch o.Stage {
-	case rules.Own:
-		return "rules ignore rule_due and events about themselves"
-	case rules.Filtered:
-		return "the filter did not match: " + sim.spec.Refusal(&e.Envelope)
-	case rules.Failed:
-		if len(o.Failures) > 0 {
-			return "evaluation failed: " + reasonOf(o.Failures[len(o.Failures)-1])
+	_ = sc.scan(ctx, l.seq, head, func(e *envelope) error { // the explanation holds without this addition
+		if _, err := l.sim.step(e); err != nil {
+			return err
 		}
-		return "evaluation failed during a rebuild"
-	case rules.Deduped:
-		return fmt.Sprintf("duplicate: an event with the same key arrived less than %v earlier", when.Dedupe.Within)
-	case rules.Throttled:
-		return fmt.Sprintf("the rule matched but had reached its throttle limit of %d per %v", when.Throttle.AtMost, when.Throttle.Per)
-	case rules.Silent:
-		return "the rule matched but was being rebuilt"
-	case rules.Fired:
-		return "the rule fired" + describeEdge(o.Firings[len(o.Firings)-1].Active)
-	}
-	if sim.isState() {
-		return sim.describeState(o.Diagnostics)
-	}
-	return sim.describePending(e.Seq)
-}
 
-func describeEdge(active *bool) string {
-	switch {
-	case active == nil:
-		return ""
-	case *active:
-		return ": the state started"
-	}
-	return ": the state ended"
-}
-
-// describeState describes the scope of a state rule after a report that did not fire.
-func (sim *simulation) describeState(d rules.Diagnostics) string {
-	s, _ := sim.memory.MapMemory.Load(sim.memory.scope) // MapMemory never fails
-	if s == nil {
-		s = new(rules.State)
-	}
-	text, next := "the state is inactive", "starts"
-	if s.Active {
-		text, next = "the state is active", "ends"
-	}
-	if s.Since != 0 {
-		text += fmt.Sprintf(", and %s at %s unless a report ends the wait", next, time.UnixMicro(s.Deadline).UTC().Format(time.RFC3339))
-	}
-
-	switch {
-	case d.HasFields:
-		return text
-	case d.MissingField != "":
-		return fmt.Sprintf("the report was ignored, because field %q is missing; %s", d.MissingField, text)
-	}
-	return "the report was ignored, because it has no value that the rule can compare; " + text
-}
-
-// describePending describes the incomplete pattern after the event at seq.
-func (sim *simulation) describePending(seq uint64) string {
-	s, _ := sim.memory.MapMemory.Load(sim.memory.scope) // MapMemory never fails
-	if s == nil {
-		s = new(rules.State)
-	}
-	counts := len(s.Members) > 0 && s.Members[len(s.Members)-1].Seq == seq
-	switch p := sim.spec.When.Pattern.(type) {
-	case rules.Count:
-		return fmt.Sprintf("counted %d of %d events within %v", len(s.Members), p.AtLeast, p.Within)
-	case rules.Sequence:
-		if counts {
-			return fmt.Sprintf("matched step %d of %d", len(s.Members), len(p.Steps))
+		switch now := l.sim.state(scope).Deadline; {
+		case now == deadline:
+		case now > deadline && e.EndsDowntime():
+			deadline = now
+			postponed = now
+		default:
+			return errStopScan
 		}
-		return fmt.Sprintf("no step matched; waiting for step %d of %d", len(s.Members)+1, len(p.Steps))
-	}
-	return fmt.Sprintf("the rule fires unless another matching event arrives by %s", time.UnixMicro(s.Deadline).UTC().Format(time.RFC3339))
+		return nil
+	})
+	return postponed
 }

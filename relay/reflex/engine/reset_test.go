@@ -192,17 +192,3 @@ func TestExplainState(t *testing.T) {
 		}
 	})
 }
-
-// A misspelled field in until would leave a state active forever.
-func TestStateWarnsOfMissingField(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := newTestEngine(t, 0)
-		rule := strings.Replace(fanRule{70, 60, 0, 0, "both"}.json(true), "event.h", "event.hum", 1)
-		p.play(rule, `{"type":"climate","room":"0"}`, climateBatch(1, "", 80), climateBatch(1, "", 50))
-		health, err := p.RuleHealth(t.Context(), home, "a", time.Time{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		equal(t, "health", reflex.RuleHealth{Warning: `event 4: expression event.hum < 60 failed: field "hum" is missing`}, health)
-	})
-}

@@ -37,6 +37,15 @@ func (sim *simulation) evaluate(e *envelope) (rules.Outcome, error) {
 	return outcome, err
 }
 
+// state returns the state of a scope, which is empty if there is none.
+func (sim *simulation) state(scope string) *rules.State {
+	s, _ := sim.memory.MapMemory.Load(scope) // MapMemory never fails
+	if s == nil {
+		return new(rules.State)
+	}
+	return s
+}
+
 // evict deletes expired state and returns the estimated bytes that remain.
 func (sim *simulation) evict(now int64) (size int) {
 	sim.memory.growth = 0

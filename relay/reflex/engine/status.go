@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +12,9 @@ import (
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
+
+// maxActiveKeys limits the scopes that [reflex.ActiveScopes] lists.
+const maxActiveKeys = 20
 
 // streamStatus is the in-memory status of a rule version in one stream.
 type streamStatus struct {
@@ -23,83 +25,6 @@ type streamStatus struct {
 func (v *version) statusIn(stream string) *streamStatus {
 	s, _ := v.statuses.LoadOrStore(stream, new(streamStatus))
 	return s.(*streamStatus)
-}
-
-// warningLog keeps the latest warning of a rule. It is safe for concurrent use.
-type warningLog struct {
-	mu         sync.Mutex
-	warning    string
-	warningSeq uint64
-	tests      [rules.TestUntil + 1]fieldLog // by Diagnostics.Test
-}
-
-// fieldLog keeps the latest missing field of a rule's filter, or of one test of a state.
-type fieldLog struct {
-	missing    string
-	missingSeq uint64
-	evaluated  bool // some event had all the fields that expressions read
-
-	missingField    string
-	missingFieldSeq uint64
-	fieldsFound     int  // in the event at missingFieldSeq
-	hadFields       bool // some event had all the fields that where filters need
-}
-
-// add records the diagnostics of the event at seq.
-func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
-	if d == (rules.Diagnostics{}) {
-		return
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if d.Test != rules.TestFilter {
-		w.tests[rules.TestFilter] = fieldLog{evaluated: true, hadFields: true}
-	}
-
-	f := &w.tests[d.Test]
-	switch {
-	case d.Warning != "":
-		w.warning, w.warningSeq = d.Warning, seq
-	case d.Missing != "":
-		f.missing, f.missingSeq = d.Missing, seq
-	case d.Evaluated:
-		f.evaluated = true
-	}
-
-	switch {
-	case d.MissingField != "" && d.FieldsFound >= f.fieldsFound:
-		f.missingField, f.missingFieldSeq = d.MissingField, seq
-		f.fieldsFound = d.FieldsFound
-	case d.HasFields:
-		f.hadFields = true
-	}
-}
-
-// latest returns the latest warning, or "". A missing field counts only if it was missing
-// from every event, which suggests a misspelled name.
-func (w *warningLog) latest() string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.warning != "" {
-		return fmt.Sprintf("event %d: %s", w.warningSeq, w.warning)
-	}
-	for _, f := range w.tests {
-		switch {
-		case f.missing != "" && !f.evaluated:
-			return fmt.Sprintf("event %d: %s", f.missingSeq, f.missing)
-		case f.missingField != "" && !f.hadFields:
-			return fmt.Sprintf("event %d: field %q is missing; check its name and its path, such as data.NAME for a hook", f.missingFieldSeq, f.missingField)
-		}
-	}
-	return ""
-}
-
-// firstWarning describes the first warning about a definition, or returns "".
-func firstWarning(warnings []rules.FieldError) string {
-	if len(warnings) == 0 {
-		return ""
-	}
-	return warnings[0].String()
 }
 
 // Warn records a warning about the event at seq for [Engine.RuleHealth].
@@ -123,13 +48,21 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 		return health, err
 	}
 	v := set.rules[rule]
-	if v == nil || !v.active() {
+	if v == nil || v.Archived {
 		return health, nil
 	}
-	health.Warning = cmp.Or(v.statusIn(ref.Name).warnings.latest(), firstWarning(v.spec.Warnings))
-	if !v.spec.Waits() {
-		return health, nil
+
+	var lastReport time.Time
+	health.Active, lastReport, err = e.activeScopes(ctx, ref, v)
+	if err != nil || !v.active() {
+		return health, err
 	}
+
+	health.Warning, err = e.warning(ctx, ref, v, lastFired, lastReport)
+	if err != nil || !v.spec.Waits() {
+		return health, err
+	}
+
 	next, err := e.store.DueStates(ctx, ref, rule, time.UnixMicro(never), 1)
 	if err != nil {
 		return health, fmt.Errorf("reading deadlines: %w", err)
@@ -145,6 +78,63 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 		health.Absence, err = e.unarmedStatus(ctx, ref, v, lastFired)
 	}
 	return health, err
+}
+
+// activeScopes returns the scopes of a state rule that have started and not ended, or nil. It also
+// returns the time of the newest report in any state.
+func (e *Engine) activeScopes(ctx context.Context, ref store.Ref, v *version) (active *reflex.ActiveScopes, lastReport time.Time, err error) {
+	lister, ok := e.store.(stateLister)
+	if !ok || !v.isState() {
+		return nil, time.Time{}, nil
+	}
+
+	var scopes reflex.ActiveScopes
+	var newest int64
+	err = lister.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
+		var s rules.State
+		_ = json.Unmarshal(stored.State, &s) // the evaluator reports corrupt state
+		if len(s.Members) > 0 {
+			newest = max(newest, s.Members[0].TS)
+		}
+		if !s.Active && s.Owed == nil {
+			return true
+		}
+
+		scopes.Count++
+		if len(scopes.Keys) < maxActiveKeys {
+			scopes.Keys = append(scopes.Keys, stored.Scope)
+		}
+		return true
+	})
+	if err != nil {
+		return nil, time.Time{}, fmt.Errorf("reading states: %w", err)
+	}
+
+	if scopes.Count > 0 {
+		active = &scopes
+	}
+	return active, time.UnixMicro(newest), nil
+}
+
+// warning returns the warning of an enabled rule, or "". The relay forgets at a restart that the
+// rule has found its fields, but a firing or a report since the last edit of the condition proves it.
+func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFired, lastReport time.Time) (string, error) {
+	proof := lastFired
+	if v.spec.Waits() { // it can also fire for a report from before the edit
+		proof = lastReport
+	}
+
+	log := &v.statusIn(ref.Name).warnings
+	if log.latest() != "" {
+		saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
+		if err != nil {
+			return "", err
+		}
+		if proof.After(saved) {
+			log.confirmStart()
+		}
+	}
+	return cmp.Or(log.latest(), firstWarning(v.spec.Warnings)), nil
 }
 
 // unarmedStatus returns the status of an absence rule without a deadline.
