@@ -41,13 +41,7 @@ Examples:
 func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 	name := admin.StreamName{Space: c.Space, Name: c.Stream}
 	if c.Release {
-		return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error {
-			if err := o.ReleaseStream(ctx, name); err != nil {
-				return err
-			}
-			_, err := fmt.Fprintf(out, "Released the name %q. Apps that still use it will upload their data again.\n", c.Stream)
-			return err
-		})
+		return c.release(ctx, out, name)
 	}
 
 	folder, err := c.Path()
@@ -72,6 +66,28 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 	}
 	_, err = fmt.Fprintf(out, "The stream %q is erased. To use its name again, run this command with --release.\n", c.Stream)
+	return err
+}
+
+// release unblocks the name of an erased stream.
+func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.StreamName) error {
+	var erased []admin.ErasedStream
+	_ = server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) (err error) { // they only supply the advice
+		erased, err = o.ErasedStreams(ctx)
+		return err
+	})
+
+	err := server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return o.ReleaseStream(ctx, name) })
+	if err != nil {
+		return err
+	}
+
+	_, err = fmt.Fprintf(out, "Released the name %q. Apps that still use it will upload their data again.\n", c.Stream)
+	for _, s := range erased {
+		if s.StreamName == name && len(s.StateRules) > 0 {
+			fmt.Fprintln(out, terminal.Printable(admin.LostStatesAdvice(s.StateRules)))
+		}
+	}
 	return err
 }
 

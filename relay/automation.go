@@ -87,7 +87,8 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	}
 	engineOptions := engine.Options{
 		Store: r.store, Hub: r.hub, Now: clock.Now, Logger: r.options.Logger, Actions: a.actions,
-		Fired: func() { a.runs.Wake() },
+		Restored: datadir.RestoreTime(r.dir, r.options.Logger),
+		Fired:    func() { a.runs.Wake() },
 		Changed: func(string) {
 			a.hasRules.Store(true)
 			a.runs.RulesChanged()

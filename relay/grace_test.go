@@ -2,8 +2,12 @@ package relay
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"time"
+
+	"hearth/internal/clock"
+	"hearth/relay/reflex"
 )
 
 func (c *clockTest) addJob(within string) {
@@ -105,6 +109,28 @@ func TestRestartKeepsDistantDeadline(t *testing.T) {
 		c.firesAfter("late", 2*time.Hour, time.Minute)
 		if n := c.count(`"resumed"`); n != 0 {
 			t.Errorf("got %d marks of a downtime, want none", n)
+		}
+	})
+}
+
+// Both the report and the event that ends the downtime name the new deadline.
+func TestExplainPostponedWait(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		c.rule("open", `"filter":{"kind":"on","types":["opened","closed"]},"pattern":{"kind":"state","is":{"kind":"on","types":["opened"]},"for":"5m"}`)
+		c.publish("opened")
+		c.sleep(time.Minute)
+		c.turnOff(time.Hour)
+		deadline := clock.Now().Add(5 * time.Minute).UTC().Format(time.RFC3339)
+		c.sleep(time.Hour)
+
+		for seq, want := range map[uint64]string{
+			2: "later the relay was off, which postponed that time to " + deadline,
+			3: "the relay had been off, which postponed the deadline to " + deadline,
+		} {
+			x, err := c.automation.service.Analyst().Explain(c.t.Context(), reflex.Caller{Space: "default"}, "home", "open", seq)
+			if err != nil || !strings.HasSuffix(x.Detail, want) {
+				t.Errorf("event %d: %q, %v; want %q", seq, x.Detail, err, want)
+			}
 		}
 	})
 }

@@ -89,6 +89,13 @@ type Restored struct {
 	// ActivatedHooks and LostHooks list the same changes for incoming webhooks.
 	ActivatedHooks, LostHooks []console.Hook
 
+	// StateRules names the state rules of the backup and of the previous data. Their states may
+	// differ from those of their devices.
+	StateRules []string
+
+	// HeldRules names the rules whose runs are held for ticks between the backup and the restore.
+	HeldRules []string
+
 	// PairAgain reports that all devices must pair again, because the relay lacks the
 	// identity that they pinned.
 	PairAgain bool
@@ -182,6 +189,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	}
 	done.Aside, err = job.Apply(ctx)
 	done.LackingBlobs = lackingBlobs(job) // only a download shows that a blob in a bucket is corrupt
+	done.HeldRules = job.Rules.Held()     // more ticks may have passed meanwhile
 	if errors.Is(err, transfer.ErrIncomplete) {
 		err = &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams}
 	}
@@ -297,6 +305,8 @@ func describeRestore(dir string, job restoreJob) Restored {
 	if slices.ContainsFunc(job.Contents.Files, func(f archive.File) bool { return f.Name == datadir.IdentityFile }) {
 		r.ID = job.Contents.Relay
 	}
+	r.StateRules = job.Rules.States()
+	r.HeldRules = job.Rules.Held()
 	r.DemotedKeys = job.Keys.Demoted
 	r.ActiveKeys = job.Keys.Active
 	r.PairAgain = job.Keys.Active > 0 && r.ID != job.Contents.Relay

@@ -19,6 +19,8 @@ type StreamName struct {
 type ErasedStream struct {
 	StreamName
 	Erased time.Time `json:"erased"`
+
+	StateRules []string `json:"state_rules,omitempty"` // as in Erasure
 }
 
 // Erasure describes what erasing a stream would do.
@@ -30,6 +32,9 @@ type Erasure struct {
 	Rules     []string `json:"rules,omitempty"`
 	Schedules []string `json:"schedules,omitempty"`
 	Hooks     []string `json:"hooks,omitempty"`
+
+	// StateRules are the Rules that lose their states.
+	StateRules []string `json:"state_rules,omitempty"`
 
 	// These may still hold the stream afterwards.
 	BackupFolder   string   `json:"backup_folder"`
@@ -71,6 +76,9 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 		}
 	}
 	add("Rules that lose the stream", e.Rules)
+	if len(e.StateRules) > 0 {
+		lines = append(lines, LostStatesAdvice(e.StateRules))
+	}
 	add("Schedules that cannot publish to it", e.Schedules)
 	add("Hooks that stop working", e.Hooks)
 	add("Backups in "+e.BackupFolder+" that still hold it", e.Backups)
@@ -83,6 +91,11 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 		lines = append(lines, "That data keeps the entries, but loses the stored files.")
 	}
 	return append(lines, "Exports, backups elsewhere and the files that are stored on your computers are not touched. Nothing can write to this name until you release it.")
+}
+
+// LostStatesAdvice names the state rules of an erased stream in a sentence.
+func LostStatesAdvice(rules []string) string {
+	return "The erasure deletes the states of these rules without firing their ends, so check their devices: " + strings.Join(rules, ", ") + "."
 }
 
 // Eraser erases streams for the window.

@@ -32,7 +32,7 @@ func (l *List) addAutomations(f Facts) {
 	l.addJobs(f.Jobs)
 	l.addHooks(f.brokenHooks)
 	if f.HeldRuns > 0 {
-		p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "")
+		p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "Check the devices of "+ruleNames(f.heldRules)+".")
 		p.Hint = "Use hearth runs retry --held or hearth runs skip --held."
 	}
 	for _, c := range f.Channels {
@@ -55,12 +55,12 @@ func (l *List) addJobs(list []jobs.Job) {
 // addDeadLetters adds one problem for failed runs and one for failed events, whose cures differ.
 // They name the rules, but not the errors, which can quote events.
 func (l *List) addDeadLetters(letters []console.DeadLetter) {
-	var runs, events []console.DeadLetter
+	var runs, events []string // the rule of each
 	for _, d := range letters {
 		if d.Run == "" {
-			events = append(events, d)
+			events = append(events, d.Rule)
 		} else {
-			runs = append(runs, d)
+			runs = append(runs, d.Rule)
 		}
 	}
 	atLeast := ""
@@ -80,10 +80,11 @@ func (l *List) addDeadLetters(letters []console.DeadLetter) {
 	}
 }
 
-func ruleNames(letters []console.DeadLetter) string {
+// ruleNames quotes the first distinct names.
+func ruleNames(all []string) string {
 	var rules []string
-	for _, d := range letters {
-		if name := quote(d.Rule); !slices.Contains(rules, name) {
+	for _, rule := range all {
+		if name := quote(rule); !slices.Contains(rules, name) {
 			rules = append(rules, name)
 		}
 	}

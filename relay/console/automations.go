@@ -110,6 +110,10 @@ type RuleInStream struct {
 	Unarmed bool // an absence rule is waiting for its first event
 	Overdue bool // an absence rule has fired, and no matching event has arrived since
 	Pending bool // a state starts or ends at Due
+
+	// Active names the scopes whose state has started and not ended, as in `active for "garage"`.
+	// It is "active" for a rule without a scope, and empty if no state holds.
+	Active string
 }
 
 // Trial is the result of a rule's dry run.

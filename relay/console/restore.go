@@ -75,6 +75,9 @@ type RestoreSummary struct {
 	LostHooks      []string `json:"lost_hooks,omitempty"`      // names of hooks that stop working
 	ActivatedHooks []string `json:"activated_hooks,omitempty"` // names of hooks that the replaced data lacks
 
+	StateRules []string `json:"state_rules,omitempty"` // names of rules whose states may differ from their devices
+	HeldRules  []string `json:"held_rules,omitempty"`  // names of rules whose runs for the ticks since the backup are held
+
 	// OmittedSettings lists the backup's settings that do not apply, as keys of settings.json.
 	OmittedSettings []string `json:"omitted_settings,omitempty"`
 }

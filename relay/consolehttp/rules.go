@@ -51,6 +51,7 @@ type RuleInStream struct {
 	Unarmed bool      `json:"unarmed,omitempty"`
 	Overdue bool      `json:"overdue,omitempty"`
 	Pending bool      `json:"pending,omitempty"`
+	Active  string    `json:"active,omitempty"`
 }
 
 // RuleInStreamOf converts r to its JSON form.

@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/internal/escape"
 	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/access"
@@ -220,6 +221,12 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 	}
 	for _, hook := range result.ActivatedHooks {
 		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", terminal.DescribeHook(hook))
+	}
+	for _, rule := range result.StateRules {
+		fmt.Fprintf(t, "state rule\t%s may have a wrong state; check its devices\n", escape.Quote(rule))
+	}
+	for _, rule := range result.HeldRules {
+		fmt.Fprintf(t, "held rule\t%s may have run for the ticks since the backup, so those runs are held; check its devices, and see hearth runs list --held\n", escape.Quote(rule))
 	}
 	printOmitted(t, result.Lacking)
 	for _, ref := range result.LackingBlobs {

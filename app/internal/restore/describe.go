@@ -36,6 +36,7 @@ func Describe(r relay.Restored) console.RestorePreview {
 			LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
 			LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
 			OmittedSettings: r.OmittedSettings, DemotedKeys: keyNames(r.DemotedKeys),
+			StateRules: r.StateRules, HeldRules: r.HeldRules,
 		},
 		URL:        r.URL,
 		Streams:    append(affected, others...),

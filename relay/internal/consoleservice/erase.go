@@ -3,6 +3,7 @@ package consoleservice
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -70,6 +71,7 @@ func (sv StoreView) addUsers(ctx context.Context, ref store.Ref, e *admin.Erasur
 			e.Rules = append(e.Rules, r.Name)
 		}
 	}
+	e.StateRules = stateRules(all, ref)
 
 	schedules, schedulesErr := sv.store.Schedules(ctx, ref.Space)
 	for _, s := range schedules {
@@ -98,11 +100,34 @@ func namesStream(spec []byte, stream string) bool {
 	})
 }
 
+// stateRules returns the names of the state rules that read a stream. It avoids [rules.Parse], which
+// compiles expressions.
+func stateRules(all []store.Rule, stream store.Ref) (names []string) {
+	for _, r := range all {
+		var spec struct {
+			Streams []string
+			When    struct{ Pattern struct{ Kind string } }
+		}
+		_ = json.Unmarshal(r.Spec, &spec) // an invalid rule does not run
+
+		reads := r.Space == stream.Space && slices.Contains(spec.Streams, stream.Name)
+		if reads && !r.Archived && spec.When.Pattern.Kind == "state" {
+			names = append(names, r.Name)
+		}
+	}
+	return names
+}
+
 // ErasedStreams implements [admin.Reader].
 func (sv StoreView) ErasedStreams(ctx context.Context) (list []admin.ErasedStream, err error) {
 	names, err := sv.store.ErasedNames(ctx)
+	if err != nil || len(names) == 0 {
+		return nil, err
+	}
+
+	all, _, err := sv.store.Rules(ctx, "")
 	for ref, at := range names {
-		list = append(list, admin.ErasedStream{StreamName: admin.StreamName(ref), Erased: at})
+		list = append(list, admin.ErasedStream{StreamName: admin.StreamName(ref), Erased: at, StateRules: stateRules(all, ref)})
 	}
 	slices.SortFunc(list, func(a, b admin.ErasedStream) int {
 		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hearth/internal/cause"
+	"hearth/internal/scopekey"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/relay/reflex"
@@ -98,13 +99,14 @@ func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.
 	if evaluated || r.fromStart {
 		out.Behind = s.Head - min(s.Head, row.Cursor)
 	}
-	if !r.On {
-		return out, nil
-	}
-	if err := svc.relay.Engine.Trouble(ref, r.Name, r.Version); err != nil && r.parseError == "" {
+	if err := svc.relay.Engine.Trouble(ref, r.Name, r.Version); err != nil && r.On && r.parseError == "" {
 		out.Trouble = err.Error()
 	}
+
 	health, err := svc.relay.Engine.RuleHealth(ctx, ref, r.Name, row.LastRun)
+	if active := health.Active; active != nil {
+		out.Active = scopekey.DescribeActive(active.Keys, active.Count)
+	}
 	out.Warning, out.Due = render.Line(health.Warning, maxSummaryLen), health.Due
 	out.Unarmed, out.Overdue = health.Absence == reflex.AbsenceWaiting, health.Absence == reflex.AbsenceOverdue
 	out.Pending = health.Absence == "" && !health.Due.IsZero()

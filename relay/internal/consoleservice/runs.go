@@ -2,12 +2,11 @@ package consoleservice
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 
 	"hearth/internal/cause"
+	"hearth/internal/scopekey"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/relay/reflex"
@@ -118,7 +117,7 @@ func (svc *Service) RuleRun(ctx context.Context, ref console.RunRef) (console.Ru
 
 func toRun(r store.RuleRun) console.Run {
 	run := console.Run{
-		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: formatScope(r.ScopeKey),
+		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: render.Line(scopekey.Format(r.ScopeKey), maxScopeLen),
 		Status: console.RunStatus(r.Status.String()), Held: r.Held, Tried: r.Tried,
 		CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredSeq, Matched: r.Matched,
 		Active: r.Active,
@@ -127,21 +126,6 @@ func toRun(r store.RuleRun) console.Run {
 		run.NextAt = r.NextAttemptAt
 	}
 	return run
-}
-
-// formatScope formats a scope key, a JSON array, for display.
-func formatScope(key string) string {
-	var values []json.RawMessage
-	if json.Unmarshal([]byte(key), &values) != nil {
-		return render.Line(key, maxScopeLen)
-	}
-	parts := make([]string, len(values))
-	for i, v := range values {
-		if json.Unmarshal(v, &parts[i]) != nil {
-			parts[i] = string(v)
-		}
-	}
-	return render.Line(strings.Join(parts, ", "), maxScopeLen)
 }
 
 // OperateRun implements [console.Automations].

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
+	"hearth/internal/clock"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
@@ -45,6 +46,7 @@ type RestoreJob struct {
 	Streams    []StreamDiff // sorted by space and name
 	Keys       KeyDiff
 	Hooks      HookDiff
+	Rules      RestoredRules
 	Unreadable error // set if the current data could not be read for comparison
 
 	LackingBlobs []store.Ref // streams with blobs that neither the backup nor the relay has
@@ -163,6 +165,9 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 				return err
 			}
 		}
+		if record.Carried != nil {
+			r.Rules.add(*record.Carried)
+		}
 		if record.Run != nil {
 			bytes += uint64(record.Run.Bytes)
 			r.reportProgress(bytes)
@@ -187,6 +192,7 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 		r.Unreadable = cmp.Or(r.Unreadable, err)
 		hooks, err = current.reader.Hooks(ctx)
 		r.Unreadable = cmp.Or(r.Unreadable, err)
+		r.Rules.replaced, _, _ = current.reader.Rules(ctx, "") // they only add names to a warning
 	}
 
 	if r.Keys, err = diffKeys(r.Contents.Files, keys); err != nil {
@@ -238,6 +244,11 @@ func (r *RestoreJob) stage(ctx context.Context) error {
 	r.passes++
 
 	if err := r.verifyStaged(ctx, path); err != nil {
+		return err
+	}
+
+	r.Rules.restored = clock.Now()
+	if err := datadir.SetRestoreTime(r.stagingDir(), r.Rules.restored); err != nil {
 		return err
 	}
 

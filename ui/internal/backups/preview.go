@@ -199,6 +199,13 @@ func consequences(s console.RestoreSummary) string {
 	if len(s.ActivatedHooks) > 0 {
 		parts = append(parts, "The backup activates these hooks: "+nameList(s.ActivatedHooks)+". If you deleted one since, delete it again.")
 	}
+	if len(s.StateRules) > 0 {
+		parts = append(parts, "These rules can have a wrong state, so check their devices: "+quoteNames(s.StateRules, len(s.StateRules))+".")
+	}
+	if len(s.HeldRules) > 0 {
+		parts = append(parts, "These rules may have run at their set times since the backup, so those runs are held under Automations: "+
+			quoteNames(s.HeldRules, len(s.HeldRules))+". Check their devices.")
+	}
 	if len(s.Lacking) > 0 {
 		parts = append(parts, omittedNote(s.Lacking))
 	}
