@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
@@ -33,7 +34,7 @@ type rulesApplyCommand struct{ applyFlags }
 func (rulesApplyCommand) Help() string {
 	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete".
 
-If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event.
+If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed.
 
 Input: a file is YAML or JSON, in UTF-8 or UTF-16, and all files together have at most 16 MiB. A file holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
 
@@ -61,8 +62,13 @@ type planStep struct {
 	Version uint64   `json:"version,omitempty"` // rules only
 	Summary string   `json:"summary"`           // the definition in words
 
-	resetNote string // what the reset means
+	NextTick time.Time       `json:"next_tick,omitzero"` // of a changed schedule
+	Backlog  *reflex.Backlog `json:"waiting,omitempty"`  // of a rule that the change enables
+
+	resetNote string   // what the reset means
+	notes     []string // what else the change does
 	def       *definition
+	before    json.RawMessage // the installed definition; nil if there is none
 	text      json.RawMessage // the definition to send; nil if unchanged
 }
 
@@ -81,6 +87,10 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
+		if err := relay.addEffects(ctx, os.Stderr, plan); err != nil {
+			return err
+		}
+
 		if !c.DryRun {
 			if err := relay.commit(ctx, plan); err != nil {
 				inEffect := slices.DeleteFunc(plan, func(s *planStep) bool { return s.Action != unchanged })
@@ -168,7 +178,7 @@ func (def *definition) resolveStreams(before json.RawMessage) error {
 
 // compare returns the step that replaces before, which is nil for a new definition.
 func (def *definition) compare(before json.RawMessage) (*planStep, error) {
-	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged, Summary: def.summary(), def: def}
+	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged, Summary: def.summary(), def: def, before: before}
 	text, err := def.marshal()
 	if err != nil || bytes.Equal(text, before) {
 		return step, err
@@ -196,10 +206,8 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 
 // describeReset says what an edit does to a rule's state, or returns "".
 func describeReset(old, next rules.Rule) string {
-	_, wasState := old.When.Pattern.(rules.Holds)
-	_, isState := next.When.Pattern.(rules.Holds)
 	sameScope := slices.Equal(slices.Sorted(slices.Values(old.Scope.Fields)), slices.Sorted(slices.Values(next.Scope.Fields)))
-	carried := wasState && isState && sameScope
+	carried := isState(old) && isState(next) && sameScope
 	losesStream := slices.ContainsFunc(old.Streams, func(name string) bool { return !slices.Contains(next.Streams, name) })
 
 	switch {
@@ -211,16 +219,10 @@ func describeReset(old, next rules.Rule) string {
 		return ""
 	case carried:
 		return "carries its states over"
-	case next.Waits() && !isState:
+	case next.Waits() && !isState(next):
 		return "counts from the last matching event"
 	}
 	return "resets state"
-}
-
-// firesEnds reports whether a rule fires when a state ends.
-func firesEnds(rule rules.Rule) bool {
-	p, isState := rule.When.Pattern.(rules.Holds)
-	return isState && p.Fire != rules.FireStart
 }
 
 // marshal returns the definition with its defaults, as the relay stores it.
@@ -269,6 +271,9 @@ func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 	for _, a := range plan {
 		if a.Action != unchanged {
 			fmt.Fprintln(t, terminal.Printable(a.Name+": "+a.Summary))
+		}
+		for _, note := range a.notes {
+			fmt.Fprintln(t, " ", terminal.Printable(note))
 		}
 	}
 	return t.Flush()

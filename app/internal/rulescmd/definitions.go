@@ -40,6 +40,11 @@ func (def *definition) summary() string {
 	return tell.Rule(def.rule)
 }
 
+// warnings returns the probable mistakes in the text.
+func (def *definition) warnings() []rules.FieldError {
+	return slices.Concat(def.Warnings(), def.rule.Warnings, def.schedule.Warnings)
+}
+
 // definitions lists rules and schedules in file order.
 type definitions []*definition
 
@@ -56,7 +61,7 @@ func (s definitions) rules() (list []*definition) {
 // printWarnings prints the probable mistakes in the definitions, with their lines.
 func (s definitions) printWarnings(out io.Writer) {
 	for _, def := range s {
-		for _, w := range slices.Concat(def.Warnings(), def.rule.Warnings, def.schedule.Warnings) {
+		for _, w := range def.warnings() {
 			terminal.PrintWarning(out, def.errorAt(w.Loc, errors.New(w.Msg)).Error())
 		}
 	}

@@ -2,7 +2,6 @@ package rulescmd
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +12,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/internal/scopekey"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )
@@ -57,7 +57,7 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 				return def.errorAt([]string{"streams"}, errNoStreams)
 			}
 			for _, stream := range streams {
-				result, err := c.dryRun(ctx, relay, stream, def)
+				result, err := relay.dryRun(ctx, stream, def, c.From)
 				if err != nil {
 					return err
 				}
@@ -75,14 +75,14 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// dryRun evaluates a rule against the existing events of a stream.
-func (c rulesTestCommand) dryRun(ctx context.Context, relay *client, stream string, def *definition) (result dryRunResult, err error) {
-	body, err := reflex.PlainJSON(reflex.DryRunRequest{Rule: def.JSON, FromSeq: c.From})
+// dryRun evaluates a rule against the events of a stream that follow the position from.
+func (r *client) dryRun(ctx context.Context, stream string, def *definition, from uint64) (result dryRunResult, err error) {
+	body, err := reflex.PlainJSON(reflex.DryRunRequest{Rule: def.JSON, FromSeq: from})
 	if err != nil {
 		return result, err
 	}
 	result.Rule, result.Stream = def.name, stream
-	data, _, err := relay.Do(ctx, http.MethodPost, remote.StreamPath(stream, "rules/test"), body)
+	data, _, err := r.Do(ctx, http.MethodPost, remote.StreamPath(stream, "rules/test"), body)
 	if err != nil {
 		return result, def.rejectionError(err)
 	}
@@ -151,20 +151,10 @@ func formatFired(at time.Time, active *bool) string {
 
 // formatScope formats a scope key as a comma-separated list of values.
 func formatScope(key string) string {
-	var values []json.RawMessage
-	if json.Unmarshal([]byte(key), &values) != nil {
-		return terminal.Printable(key)
-	}
-	texts := make([]string, len(values))
-	for i, v := range values {
-		if json.Unmarshal(v, &texts[i]) != nil {
-			texts[i] = string(v)
-		}
-	}
-	if len(texts) == 0 {
+	if key == scopekey.Unscoped {
 		return "-"
 	}
-	return terminal.Printable(strings.Join(texts, ", "))
+	return terminal.Printable(scopekey.Format(key))
 }
 
 // maxPositions is the number of positions that fit on a line.

@@ -71,14 +71,19 @@ func (c rulesEnableCommand) describe(backlog reflex.Backlog) string {
 		return ""
 	}
 
-	count := terminal.Plural(backlog.Events, "waiting event", "waiting events")
-	if backlog.Partial {
-		count = "at least " + count
-	}
+	count := formatBacklog(backlog)
 	if c.FromNow {
 		return "  skipped " + count + "\n"
 	}
 	return "  catching up on " + count + "; to skip waiting events, enable with --from-now\n"
+}
+
+func formatBacklog(backlog reflex.Backlog) string {
+	count := terminal.Plural(backlog.Events, "waiting event", "waiting events")
+	if backlog.Partial {
+		return "at least " + count
+	}
+	return count
 }
 
 // skipBacklog makes a rule pass the waiting events of all its streams without firing.
@@ -111,7 +116,9 @@ func (c rulesDisableCommand) Run(ctx context.Context, out io.Writer) error {
 		if err := r.setEnabled(ctx, latest, false); err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(out, "%s is off\n", terminal.Printable(name))
+
+		note := r.activeNote(ctx, latest.Rule, staysOn)
+		_, err = fmt.Fprintf(out, "%s is off\n%s", terminal.Printable(name), note)
 		return err
 	})
 }

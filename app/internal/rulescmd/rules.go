@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strings"
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/internal/scopekey"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/reflex/tell"
@@ -84,13 +86,25 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 			fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%d\t%s\n", terminal.Printable(status.Rule), status.Stream, formatState(status.RuleStatus), status.Lag,
 				formatUnfinished(status.Waiting, status.Running), status.DeadLetters, fired)
 		})
-		for _, status := range all {
-			if status.Warning != "" && !c.JSON {
-				terminal.PrintWarning(out, fmt.Sprintf("%s in %s: %s", status.Rule, status.Stream, status.Warning))
-			}
+		if !c.JSON {
+			printRuleNotes(out, all)
 		}
 		return err
 	})
+}
+
+// printRuleNotes prints what is too long for the table: the active scopes, and the warnings.
+func printRuleNotes(out io.Writer, all []streamRuleStatus) {
+	for _, status := range all {
+		if active := status.Active; active != nil && !slices.Contains(active.Keys, scopekey.Unscoped) {
+			fmt.Fprintf(out, "%s is %s\n", terminal.Printable(status.Rule), activeIn(status.Stream, active))
+		}
+	}
+	for _, status := range all {
+		if status.Warning != "" {
+			terminal.PrintWarning(out, fmt.Sprintf("%s in %s: %s", status.Rule, status.Stream, status.Warning))
+		}
+	}
 }
 
 // formatState formats the STATUS column.
@@ -103,10 +117,15 @@ func formatState(status reflex.RuleStatus) string {
 	case reflex.AbsenceOverdue:
 		return "on, overdue"
 	}
-	if !status.Due.IsZero() { // a state is about to start or end
-		return "on, pending until " + terminal.FormatTime(status.Due)
+
+	text := onOff(status.Enabled)
+	if status.Active != nil {
+		text += ", active"
 	}
-	return onOff(status.Enabled)
+	if !status.Due.IsZero() { // a state is about to start or end
+		text += ", pending until " + terminal.FormatTime(status.Due)
+	}
+	return text
 }
 
 func onOff(on bool) string {

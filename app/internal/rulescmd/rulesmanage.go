@@ -60,11 +60,13 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
+
+		active := r.activeNote(ctx, result.Rule, "")
 		archive := reflex.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: result.Version, Reason: c.Reason}
 		if err := r.asOwner().sendCommand(ctx, result.head.Streams[0], archive, new(reflex.RuleVersionOutcome)); err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(out, "%s is archived\n%s", terminal.Printable(name), archiveNote(result.Rule))
+		_, err = fmt.Fprintf(out, "%s is archived\n%s%s", terminal.Printable(name), active, archiveNote(result.Rule))
 		return err
 	})
 }

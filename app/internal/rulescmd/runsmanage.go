@@ -78,6 +78,13 @@ func (c runSelection) each(ctx context.Context, out io.Writer, command func(id s
 			_, err := fmt.Fprintln(out, c.emptyMessage("matching runs"))
 			return err
 		}
+
+		if _, retry := command("").(reflex.RetryRun); retry && len(c.IDs) == 0 {
+			runs, err = relay.leaveOutdated(ctx, out, runs)
+			if err != nil {
+				return err
+			}
+		}
 		for _, run := range runs {
 			var outcome reflex.RunOutcome
 			err := relay.sendCommand(ctx, run.Stream, command(run.ID), &outcome)
@@ -93,6 +100,11 @@ func (c runSelection) each(ctx context.Context, out io.Writer, command func(id s
 }
 
 type runsRetryCommand struct{ runSelection }
+
+// Help returns the detailed help text.
+func (runsRetryCommand) Help() string {
+	return `Without IDs, the command leaves out the run of a tick if a later tick has succeeded in the same rule, stream and scope. So a failed "on" cannot follow its "off". Skip such a run, or retry it by its ID.`
+}
 
 // Run retries the selected runs.
 func (c runsRetryCommand) Run(ctx context.Context, out io.Writer) error {
