@@ -67,6 +67,7 @@ func (op *bulkOperation) setBusy(busy bool) {
 // bulkResult is the outcome of a bulk operation.
 type bulkResult struct {
 	done     int
+	outdated int // runs that a retry has left out
 	failed   int
 	firstErr error
 	abortErr error // why the operation ended early, or nil
@@ -74,16 +75,15 @@ type bulkResult struct {
 
 // operateRuns applies do to all runs that match q. It retries the oldest run first, so that
 // ordered runs keep their order. It skips the newest first, so that no blocked run starts.
+// A retry leaves out the runs that are outdated.
 func (op *bulkOperation) operateRuns(ctx context.Context, q console.RunQuery, do console.RunOperation) (result bulkResult) {
-	var runs []console.RunRef
+	var runs []console.Run
 	for {
 		page, err := op.env.Console.RuleRuns(ctx, q)
 		if err != nil {
 			return bulkResult{abortErr: err}
 		}
-		for _, r := range page.Runs {
-			runs = append(runs, r.RunRef)
-		}
+		runs = append(runs, page.Runs...)
 		if page.Next == 0 {
 			break
 		}
@@ -91,10 +91,16 @@ func (op *bulkOperation) operateRuns(ctx context.Context, q console.RunQuery, do
 	}
 
 	if do == console.RetryRun {
+		current, err := withoutOutdated(ctx, op.env.Console, runs)
+		if err != nil {
+			return bulkResult{abortErr: err}
+		}
+		result.outdated = len(runs) - len(current)
+		runs = current
 		slices.Reverse(runs)
 	}
 	for _, run := range runs {
-		err := op.env.Console.OperateRun(ctx, run, do)
+		err := op.env.Console.OperateRun(ctx, run.RunRef, do)
 		op.record(ctx, &result, err)
 		if result.abortErr != nil {
 			break

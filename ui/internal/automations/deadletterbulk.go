@@ -113,6 +113,9 @@ func (r deadLetterResult) summary(now time.Time) string {
 	if r.failed > 0 {
 		parts = append(parts, "Could not process "+format.Plural(r.failed, "other", "others")+":", escape.Sentence(r.firstErr.Error()))
 	}
+	if r.outdated > 0 {
+		parts = append(parts, describeOutdated(r.outdated))
+	}
 	if r.events > 0 {
 		parts = append(
 			parts,

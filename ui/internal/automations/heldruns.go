@@ -66,6 +66,11 @@ func (h *heldBanner) applyToAll(op console.RunOperation) {
 		if ctx.Err() != nil { // the remaining count is feedback enough
 			return ""
 		}
-		return format.Error(cmp.Or(result.abortErr, result.firstErr))
+
+		text := format.Error(cmp.Or(result.abortErr, result.firstErr))
+		if result.outdated > 0 {
+			text = strings.TrimSpace(describeOutdated(result.outdated) + " " + text)
+		}
+		return text
 	})
 }

@@ -46,6 +46,7 @@ func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
 		all.Trouble, all.Warning = cmp.Or(all.Trouble, s.Trouble), cmp.Or(all.Warning, s.Warning)
 		all.Unarmed, all.Overdue = all.Unarmed || s.Unarmed, all.Overdue || s.Overdue
 		all.Pending = all.Pending || s.Pending
+		all.Active = cmp.Or(all.Active, s.Active)
 	}
 	return all, names
 }
@@ -58,6 +59,8 @@ func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
 		return "error", theme.ColorNameError
 	case all.Letters > 0:
 		return format.Plural(all.Letters, "dead letter", "dead letters"), theme.ColorNameError
+	case !r.On && all.Active != "":
+		return "off, active", theme.ColorNameWarning
 	case !r.On:
 		return "off", style.ColorMuted
 	case all.Overdue:
@@ -66,6 +69,8 @@ func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
 		return "warning", theme.ColorNameWarning
 	case all.Unarmed:
 		return "no event yet", theme.ColorNameWarning
+	case all.Active != "":
+		return "active", theme.ColorNameSuccess
 	case all.Pending:
 		return "pending", theme.ColorNameSuccess
 	case !all.Due.IsZero():

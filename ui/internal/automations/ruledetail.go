@@ -122,6 +122,9 @@ func ruleStatus(r console.Rule, now time.Time) string {
 		lines = append(lines, r.Description)
 	}
 	all, _ := ruleTotals(r)
+	if all.Active != "" {
+		lines = append(lines, format.ActiveScopes(r))
+	}
 	if all.Warning != "" {
 		lines = append(lines, "Warning: "+all.Warning)
 	}
@@ -164,12 +167,34 @@ func (d *ruleDetail) onSwitch(on bool) {
 		d.apply(func(ctx context.Context) error { return d.env.Console.SwitchRule(ctx, ref, on) })
 	}
 	if !on {
-		change()
+		d.confirmDisable(change)
 		return
 	}
 
 	query := admin.BacklogQuery{RuleName: admin.RuleName(ref)}
 	ruleeditor.ConfirmBacklog(d.env, widgets.WindowOf(d.content), query, change, func(err error) { d.revert(ref, err) })
+}
+
+// confirmDisable calls disable, after a confirmation if the rule has active scopes.
+func (d *ruleDetail) confirmDisable(disable func()) {
+	ref := d.rule.RuleRef
+	text := format.ActiveScopes(d.rule)
+	if text == "" {
+		disable()
+		return
+	}
+
+	if d.rule.Action != "notify" {
+		text += " If the rule has switched a device on, the device stays on until you enable the rule."
+	}
+	title := "Disable rule “" + format.ShortenMiddle(ref.Name, format.MaxTitleLen) + "”?"
+	widgets.Confirm(widgets.WindowOf(d.content), title, text, "Disable", func(yes bool) {
+		if yes {
+			disable()
+		} else {
+			d.revert(ref, nil)
+		}
+	})
 }
 
 func (d *ruleDetail) confirmArchive() {
@@ -178,6 +203,9 @@ func (d *ruleDetail) confirmArchive() {
 	text := "The rule will stop running. Its past events stay in the streams."
 	if n := all.Waiting + all.Running; n > 0 {
 		text = "The rule will stop running, and " + format.Plural(n, "unfinished run", "unfinished runs") + " will be cancelled."
+	}
+	if all.Active != "" {
+		text = format.ActiveScopes(d.rule) + " " + text
 	}
 	if d.rule.Action != "notify" {
 		text += " If it has switched a device on, switch the device off yourself."

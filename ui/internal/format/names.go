@@ -105,3 +105,22 @@ func StartOrEnd(active bool) string {
 	}
 	return "end"
 }
+
+// ActiveScopes names the active scopes of a rule in a sentence, or returns "".
+func ActiveScopes(r console.Rule) string {
+	var parts []string
+	for _, s := range r.Streams {
+		switch {
+		case s.Active == "":
+		case len(r.Streams) == 1:
+			parts = append(parts, s.Active)
+		default:
+			parts = append(parts, s.Active+" in "+s.Stream)
+		}
+	}
+
+	if len(parts) == 0 {
+		return ""
+	}
+	return "The condition is " + strings.Join(parts, ", and ") + "."
+}

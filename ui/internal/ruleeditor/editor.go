@@ -63,6 +63,8 @@ type editor[D definition] struct {
 	formText  string // the text that form represents
 	submitted bool   // errors are shown for unedited fields too
 
+	activeScopes string // names those of the opened rule in a sentence; may be empty
+
 	title        *widgets.Label
 	templates    *widgets.Button
 	templateMenu []*fyne.MenuItem
@@ -204,7 +206,7 @@ func (e *editor[D]) warning() string {
 	switch {
 	case e.ref.Name == "":
 	case e.ref == e.opened:
-		return editWarning(e.original, e.text)
+		return strings.TrimSpace(e.activeScopes + " " + editWarning(e.original, e.text, e.activeScopes != ""))
 	case e.list.Exists(e.ref):
 		return "A " + e.kind.noun + " with this name already exists. Saving replaces it."
 	case e.opened != console.RuleRef{}:

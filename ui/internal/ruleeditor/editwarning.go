@@ -1,14 +1,16 @@
 package ruleeditor
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/go-json-experiment/json"
 )
 
 // editWarning warns if an edit keeps active states from firing their end, which can leave a
-// device switched on. It returns "" for other edits, and for text that is not JSON.
-func editWarning(saved, edited string) string {
+// device switched on. If the rule has active states, it also warns of a changed action. It returns ""
+// for other edits, and for text that is not JSON.
+func editWarning(saved, edited string, active bool) string {
 	const advice = " If the rule has switched a device on, switch it off yourself."
 
 	var old, next ruleJSON
@@ -25,8 +27,18 @@ func editWarning(saved, edited string) string {
 		return "After this change, a condition that holds now fires no end." + advice
 	case losesStream:
 		return "A condition that holds in a removed stream fires no end." + advice
+	case active && !old.Then.equal(next.Then):
+		return "Its end will use the new action. If that is for another device, switch the old device off yourself."
 	}
 	return ""
 }
 
 func (p patternJSON) firesEnds() bool { return p.Fire == fireEnd || p.Fire == fireBoth }
+
+// equal ignores the white space and the order of the parameters.
+func (t thenJSON) equal(other thenJSON) bool {
+	a, b := t.Params.Clone(), other.Params.Clone()
+	errA := a.Canonicalize()
+	errB := b.Canonicalize()
+	return t.Action == other.Action && errA == nil && errB == nil && bytes.Equal(a, b)
+}

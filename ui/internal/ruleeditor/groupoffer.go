@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/browse"
+	"hearth/internal/lazyregexp"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -17,7 +18,13 @@ import (
 const minIDSamples = 10
 
 // stateWords are values that describe a device's state, as in "door": "open".
-var stateWords = []string{"on", "off", "open", "opened", "closed", "true", "false", "online", "offline", "unavailable", "unknown"}
+var stateWords = strings.Fields("on off open opened closed true false online offline unavailable unknown ok low high dim dark bright idle")
+
+// stateField matches the fields that commonly say what a device does, and not which device it is.
+var stateField = lazyregexp.New(`(?i)(state|status|mode|action|event|method|level|message|text|title|body)$`)
+
+// numeric matches the start of a time, a reading or a version that is written as text.
+var numeric = lazyregexp.New(`^(-?\d+[-:.,]\d|-?\d+$)`)
 
 // groupOffer is a row that offers a field for Group by. Without that field, several devices share
 // one state, and the report of one device ends the condition of another.
@@ -59,9 +66,9 @@ func (r *simpleRule) missingGroup(recent *samples) (field string, count int) {
 	}
 
 	groups := splitNames(r.groupBy)
-	if len(groups) == 0 && !r.selectsOneDevice() {
+	if len(groups) == 0 {
 		field, count = recent.deviceField(tested)
-		if count > 1 {
+		if count > 1 && !r.selectsOneDevice(field) {
 			return field, count
 		}
 	}
@@ -74,18 +81,22 @@ func (r *simpleRule) missingGroup(recent *samples) (field string, count int) {
 	return "", 0
 }
 
-// selectsOneDevice reports whether a condition of the filter names a device.
-func (r *simpleRule) selectsOneDevice() bool {
+// selectsOneDevice reports whether a condition of the filter fixes the given field, or another field that names a device.
+func (r *simpleRule) selectsOneDevice(field string) bool {
 	return slices.ContainsFunc(r.conditions, func(c *condition) bool {
-		return c.op == opEqual && browse.NamesDevice(strings.TrimSpace(c.field))
+		tested := strings.TrimSpace(c.field)
+		return c.op == opEqual && (tested == field || browse.NamesDevice(tested))
 	})
 }
 
 // deviceField returns the field that names the most devices, and their number. It skips the
-// excluded fields.
+// excluded fields. Only if no field has a common name for a device, any text field can qualify.
 func (s *samples) deviceField(excluded []string) (field string, count int) {
-	for _, path := range s.paths() {
-		if !browse.NamesDevice(path) || slices.Contains(excluded, path) {
+	paths := slices.DeleteFunc(s.paths(), func(path string) bool { return slices.Contains(excluded, path) })
+	common := slices.ContainsFunc(paths, func(path string) bool { return browse.NamesDevice(path) && s.countNames(path) > 0 })
+
+	for _, path := range paths {
+		if common && !browse.NamesDevice(path) || stateField().MatchString(path) {
 			continue
 		}
 		if n := s.countNames(path); n > count {
@@ -97,13 +108,16 @@ func (s *samples) deviceField(excluded []string) (field string, count int) {
 }
 
 // countNames returns the number of distinct names in a field. It returns 0 if the field holds
-// states, IDs of events, or anything but text.
+// states, times, IDs of events, or anything but text.
 func (s *samples) countNames(path string) int {
 	values := s.fields[path]
 	names := make(map[string]bool)
 	for _, value := range values {
 		var name string
 		if !decode(value, &name) || slices.Contains(stateWords, strings.ToLower(name)) {
+			return 0
+		}
+		if !browse.NamesDevice(path) && numeric().MatchString(name) {
 			return 0
 		}
 		names[name] = true

@@ -99,6 +99,8 @@ func TestMissingGroup(t *testing.T) {
 		want   string
 	}{
 		{"doors", doors, keep, "door"},
+		{"any name", []string{`{"fenster":"bad","mode":"a"}`, `{"fenster":"küche","mode":"b"}`, `{"fenster":"bad","mode":"c"}`}, keep, "fenster"},
+		{"one named device", []string{`{"device":"a","wind":"north"}`, `{"device":"a","wind":"west"}`}, keep, ""},
 		{"one door", doors[:1], keep, ""},
 		{"most values", []string{`{"host":"a","room":"x"}`, `{"host":"a","room":"y"}`, `{"host":"b","room":"z"}`}, keep, "room"},
 		{"states", []string{`{"door":"OPEN"}`, `{"door":"CLOSED"}`}, keep, ""},

@@ -74,7 +74,10 @@ func (v *Rule) CreateFor(stream console.StreamRef, eventType string) {
 }
 
 // Edit opens a rule that [Load] returned.
-func (v *Rule) Edit(r console.Rule) { v.openExisting(r.RuleRef, r.Text) }
+func (v *Rule) Edit(r console.Rule) {
+	v.activeScopes = format.ActiveScopes(r)
+	v.openExisting(r.RuleRef, r.Text)
+}
 
 // Reload updates the choices of the form, such as a channel that was just added.
 func (v *Rule) Reload() {

@@ -1,0 +1,36 @@
+package automations
+
+import (
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2/test"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+)
+
+func TestRetryAllLeavesOutdatedTicks(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(strings.Replace(failingRule, `["bell"]`, `["bell", "tick"]`, 1))
+	s.Publish(`{"type":"bell"}`)
+	house := console.StreamRef{Space: "default", Name: "house"}
+	if _, err := s.Env.Console.PutSchedule(t.Context(), house, `{"name":"s","every":"100ms"}`); err != nil {
+		t.Fatal(err)
+	}
+	v.ShowDeadLetters()
+	s.WaitFor("a tick to fail", func() bool { return len(v.runs.failed.all) > 1 })
+
+	s.SaveRule(strings.NewReplacer(`["bell"]`, `["bell", "tick"]`, "{{event.door}}", "it").Replace(failingRule))
+	s.WaitFor("a tick to succeed", func() bool {
+		list, err := s.Env.Console.RuleRuns(t.Context(), console.RunQuery{Status: []console.RunStatus{console.RunSucceeded}, Limit: 1})
+		return err == nil && len(list.Runs) > 0
+	})
+	if err := s.Env.Console.DropSchedule(t.Context(), house.Space, "s"); err != nil {
+		t.Fatal(err)
+	}
+
+	test.Tap(uitest.FindButton(t, v.runs.failed.body, "Retry all"))
+	s.Drain()
+	uitest.WantText(t, v.runs.failed.body, "1 run was queued for retry.", "left out, because the rule has since succeeded")
+}
