@@ -95,7 +95,7 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 
 // LostStatesAdvice names the state rules of an erased stream in a sentence.
 func LostStatesAdvice(rules []string) string {
-	return "The erasure deletes the states of these rules without firing their ends, so check their devices: " + strings.Join(rules, ", ") + "."
+	return "Without the stream, these rules have no states and fire no end, so check their devices: " + strings.Join(rules, ", ") + "."
 }
 
 // Eraser erases streams for the window.

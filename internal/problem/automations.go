@@ -31,15 +31,30 @@ func (l *List) addAutomations(f Facts) {
 	l.addDeadLetters(f.DeadLetters)
 	l.addJobs(f.Jobs)
 	l.addHooks(f.brokenHooks)
-	if f.HeldRuns > 0 {
-		p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "Check the devices of "+ruleNames(f.heldRules)+".")
-		p.Hint = "Use hearth runs retry --held or hearth runs skip --held."
-	}
+	l.addHeldRuns(f)
 	for _, c := range f.Channels {
 		if c.Warning != "" {
 			l.add(ChannelBroken, "Channel "+quote(c.Name)+" cannot send alerts.", sentence(c.Warning))
 		}
 	}
+}
+
+func (l *List) addHeldRuns(f Facts) {
+	if f.HeldRuns == 0 {
+		return
+	}
+
+	var rules []string
+	otherSpace := ""
+	for _, run := range f.held {
+		rules = append(rules, run.Rule)
+		if run.Space != "default" {
+			otherSpace = " Add --space for the runs in " + quote(run.Space) + "."
+		}
+	}
+
+	p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "Check the devices of "+ruleNames(rules)+".")
+	p.Hint = "Use hearth runs retry --held or hearth runs skip --held." + otherSpace
 }
 
 func (l *List) addJobs(list []jobs.Job) {

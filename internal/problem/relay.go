@@ -31,7 +31,7 @@ type Facts struct {
 	HasData     bool                 // the relay holds more than system events
 	DeadLetters []console.DeadLetter // the newest
 	HeldRuns    int
-	heldRules   []string // of each held run
+	held        []console.Run
 	Channels    []console.Channel
 	Jobs        []jobs.Job
 	brokenHooks []brokenHook
@@ -54,9 +54,7 @@ func Read(ctx context.Context, owner admin.Owner, o console.Overview, q admin.Pr
 	f.DeadLetters, _ = owner.DeadLetters(ctx, 0, maxCounted)
 	held, err := owner.RuleRuns(ctx, HeldQuery(maxHeld))
 	f.HeldRuns = len(held.Runs)
-	for _, run := range held.Runs {
-		f.heldRules = append(f.heldRules, run.Rule)
-	}
+	f.held = held.Runs
 	if slices.ContainsFunc(o.Warnings, func(w console.Warning) bool { return w.Title == cause.Unreadable }) {
 		f.ReadErr = errors.New("the relay cannot read its database: check the disk and the log, then run hearth verify --repair")
 	} else if !o.Started.IsZero() {

@@ -22,7 +22,7 @@ func Format(key string) string {
 
 	texts := make([]string, len(values))
 	for i, v := range values {
-		if json.Unmarshal(v, &texts[i]) != nil {
+		if v[0] != '"' || json.Unmarshal(v, &texts[i]) != nil {
 			texts[i] = string(v)
 		}
 	}

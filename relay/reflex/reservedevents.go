@@ -121,6 +121,7 @@ type RunSkipped struct {
 	RunID  string  `json:"run_id"`
 	Rule   string  `json:"rule,omitempty"`
 	Reason *string `json:"reason,omitempty" jsonschema:"nullable"` // the reason given in the command
+	Held   bool    `json:"held,omitempty"`                         // true if a restore had held the run, which may have executed before
 }
 
 // RunRequeued records that a run was retried by a command.

@@ -26,9 +26,9 @@ const (
 	AlertsFile     = "alerts.json"
 	AddressesFile  = "addresses.json" // the last address of each access key
 	FetchesFile    = "fetches.json"
-	UnsentFile     = "unsent.json"       // the problems that a channel has not accepted
-	SuspectsFile   = "corrupt.json"      // what the next start verifies first
-	RestoreFile    = "restore-time.json" // see RestoreTime
+	UnsentFile     = "unsent.json"     // the problems that a channel has not accepted
+	SuspectsFile   = "corrupt.json"    // what the next start verifies first
+	HeldTicksFile  = "held-ticks.json" // see RestoreTime
 	IdentityFile   = datafolder.IdentityFile
 	AcceptedFile   = "accepted-id.json" // see AcceptedID
 	CAFile         = datafolder.CAFile  // the local CA with its private key; absent until first used
@@ -43,7 +43,7 @@ const LowSpace = diskspace.Reserve
 
 // Files lists the files that a restore replaces. The database is last, so that everything
 // else is in place before it.
-var Files = []string{IdentityFile, AcceptedFile, CAFile, SettingsFile, AdoptedFile, RestoreFile, DatabaseFile}
+var Files = []string{IdentityFile, AcceptedFile, CAFile, SettingsFile, AdoptedFile, HeldTicksFile, DatabaseFile}
 
 // CheckLinks fails if dir or one of its [Files] is a dangling symbolic link.
 func CheckLinks(dir string) error {

@@ -58,6 +58,10 @@ func (r *RestoredRules) States() (names []string) {
 // The engine holds their runs for those ticks.
 func (r *RestoredRules) Held() (names []string) {
 	ticks := r.dueTicks()
+	if len(ticks) == 0 {
+		return nil
+	}
+
 	for name, stored := range r.latest {
 		rule, err := rules.Parse(stored.Spec)
 		if _, isAbsence := rule.When.Pattern.(rules.Absence); err != nil || stored.Archived || isAbsence {

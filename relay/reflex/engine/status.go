@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +20,7 @@ const maxActiveKeys = 20
 // streamStatus is the in-memory status of a rule version in one stream.
 type streamStatus struct {
 	warnings warningLog
+	recall   sync.Once                 // see Engine.recallWarnings
 	savedAt  atomic.Pointer[time.Time] // cached by historyReader.savedAt
 }
 
@@ -124,7 +126,12 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 		proof = lastReport
 	}
 
-	log := &v.statusIn(ref.Name).warnings
+	status := v.statusIn(ref.Name)
+	if v.isState() {
+		status.recall.Do(func() { e.recallWarnings(ctx, ref, v) })
+	}
+
+	log := &status.warnings
 	if log.latest() != "" {
 		saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
 		if err != nil {
@@ -135,6 +142,36 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 		}
 	}
 	return cmp.Or(log.latest(), firstWarning(v.spec.Warnings)), nil
+}
+
+// Limits of recallWarnings. They keep the first status quick, and let a rare fault be forgotten.
+const (
+	maxRecalledEvents = 5000
+	maxRecalledAge    = 7 * 24 * time.Hour
+)
+
+// recallWarnings finds the warnings that a state rule has for recent events. Otherwise a restart or
+// an edit would hide them until the next report, which a sensor may send only at a change.
+func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) {
+	stream, err := e.store.Stream(ctx, ref)
+	if err != nil || stream.Kind != store.Events {
+		return
+	}
+
+	from := stream.Head - min(stream.Head, maxRecalledEvents)
+	oldest := e.now().Add(-maxRecalledAge).UnixMicro()
+	sim := simulation{version: v, progress: v.spec.Begin(from), maxDepth: rules.NoDepth}
+	log := &v.statusIn(ref.Name).warnings
+
+	sc := scanner{store: e.store, ref: ref}
+	_ = sc.scan(ctx, from, stream.Head, func(event *envelope) error { // the evaluator reports unreadable events
+		if event.TS < oldest {
+			return nil
+		}
+		outcome, err := sim.step(event)
+		log.add(event.Seq, outcome.Diagnostics)
+		return err
+	})
 }
 
 // unarmedStatus returns the status of an absence rule without a deadline.

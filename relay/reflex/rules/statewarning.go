@@ -11,7 +11,7 @@ import (
 )
 
 // moveToIs is the cure for a filter that drops the end of a state.
-const moveToIs = "move that test to the condition (is), and write the end (until) without it"
+const moveToIs = `move that test to "is", and add an "until" without it, as in the recipe "Motion light"`
 
 // warnOfReports warns if the filter of a state rule hides a start or an end, or mixes the reports
 // of several senders.
@@ -31,8 +31,8 @@ func (p node) warnOfReports(r *Rule) {
 
 	types := slices.Sorted(maps.Keys(r.When.Filter.types().intersect(h.Is.types())))
 	if len(types) > 1 && inputsOf(h.Is).hasData() && !slices.Contains(r.Scope.Fields, "type") {
-		filter.warn("state", "a report of %s sets one shared state, so one sender can end it while another still reports the condition; "+
-			"to track each sender, add type to the scope", formatAlternatives(stringList(types)))
+		filter.warn("state", "a report of %s sets one shared state, so one sensor can end it while another still reports the condition; "+
+			"to track each sensor, add type to the scope, but to switch one device, combine the sensors before they report", formatAlternatives(stringList(types)))
 	}
 }
 
@@ -167,7 +167,9 @@ func (v *evaluation) checkDropped(p *Holds) error {
 }
 
 // senderField matches the fields in which devices and bridges commonly say which sender reports.
-var senderField = lazyregexp.New(`(?i)(^|[._])(type|id|name|friendlyname|room|door|area|zone|location|device|sensor|topic|host|source|src|service|channel)$`)
+var senderField = lazyregexp.New(`(?i)(^|[._])(` +
+	`type|id|name|friendlyname|room|door|window|area|zone|location|device|deviceid|sensor|node|endpoint|channel|` +
+	`mac|address|ieeeaddr|serial|topic|host|source|src|service)$`)
 
 // dropsOnPurpose reports whether f probably rejects the event because another sender has
 // published it, or because its sensor is offline.

@@ -99,6 +99,9 @@ func negation(f rules.Filter) string {
 		case "eq":
 			f.Op = "ne"
 			return where(f)
+		case "in":
+			field := render.Line(f.Field, maxNameLen)
+			return field + " other than" + strings.TrimPrefix(where(f), field)
 		}
 	}
 	return "not " + condition(f, true)

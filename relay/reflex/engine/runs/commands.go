@@ -102,8 +102,9 @@ func skip(actor reflex.Actor, run *store.RuleRun, reason string) (store.Fact, er
 
 // markSkipped is like skip, but does not check the status.
 func markSkipped(actor reflex.Actor, run *store.RuleRun, reason string) (store.Fact, error) {
+	held := run.Held
 	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Skipped, false, time.Time{}, runText(reason)
-	return runEvent(run, actor, "run_skipped", reflex.RunSkipped{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason)})
+	return runEvent(run, actor, "run_skipped", reflex.RunSkipped{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason), Held: held})
 }
 
 // cancel marks a run as cancelled and ends its attempt.
