@@ -1,7 +1,8 @@
 // Package outdated finds the runs that a retry of many runs leaves out.
 //
 // A tick's run is outdated once the run of a later tick has succeeded in the same rule, stream and
-// scope. Retrying it could switch a heater on after its "off". The package reads the stream's
+// scope. Retrying it could switch a heater on after its "off". A run that a restore has held may
+// have succeeded too, so it counts unless it is retried as well. The package reads the stream's
 // events, because the relay deletes succeeded runs by age, and backups omit them.
 package outdated
 
@@ -15,7 +16,7 @@ import (
 )
 
 // Types lists the event types that [Find] needs.
-var Types = []string{"tick", "rule_fired", "run_succeeded"}
+var Types = []string{"tick", "rule_fired", "run_succeeded", "run_skipped"}
 
 // Tick is the cause of an outdated run.
 type Tick struct {
@@ -35,9 +36,9 @@ type Run struct {
 // whose type is not in [Types].
 type Reader func(space, stream string, after uint64) iter.Seq2[[]byte, error]
 
-// Find returns the tick of each run that is outdated, by the run's index. It reads each stream
-// from its oldest run, and only until all its runs are decided.
-func Find(runs []Run, read Reader) (map[int]Tick, error) {
+// Find returns the tick of each run that is outdated, by the run's index. held lists the runs that
+// are held now. Find reads each stream from its oldest run, and only until all its runs are decided.
+func Find(runs, held []Run, read Reader) (map[int]Tick, error) {
 	outdated := make(map[int]Tick)
 	finders := make(map[[2]string]*finder)
 	for i, run := range runs {
@@ -47,6 +48,13 @@ func Find(runs []Run, read Reader) (map[int]Tick, error) {
 		}
 		finders[key].undecided[run.ID] = i
 		finders[key].first = min(finders[key].first, max(run.FiredAt, 1))
+	}
+
+	for _, run := range held {
+		if f := finders[[2]string{run.Space, run.Stream}]; f != nil {
+			_, retried := f.undecided[run.ID]
+			f.held[run.ID] = !retried
+		}
 	}
 
 	for key, f := range finders {
@@ -69,6 +77,7 @@ type envelope struct {
 		FiringID string    `json:"firing_id"`
 		Matched  []uint64  `json:"matched"`
 		RunID    string    `json:"run_id"`
+		Held     bool      `json:"held"`
 	} `json:"event"`
 }
 
@@ -85,6 +94,7 @@ type firing struct {
 type finder struct {
 	first     uint64             // position of the oldest run
 	undecided map[string]int     // the indexes of the runs, by ID
+	held      map[string]bool    // the IDs of the runs that stay held
 	ticks     map[uint64]Tick    // by position
 	firings   map[string]firing  // by run ID, until the run succeeds
 	waiting   map[queue][]string // the IDs of the undecided runs
@@ -95,6 +105,7 @@ func newFinder(outdated map[int]Tick) *finder {
 	return &finder{
 		first:     math.MaxUint64,
 		undecided: make(map[string]int),
+		held:      make(map[string]bool),
 		ticks:     make(map[uint64]Tick),
 		firings:   make(map[string]firing),
 		waiting:   make(map[queue][]string),
@@ -119,6 +130,10 @@ func (f *finder) scan(envelopes iter.Seq2[[]byte, error]) error {
 			f.addFiring(e.Event.FiringID, queue{e.Event.Rule, e.Event.ScopeKey}, e.Event.Matched)
 		case "run_succeeded":
 			f.addSuccess(e.Event.RunID)
+		case "run_skipped":
+			if _, retried := f.undecided[e.Event.RunID]; e.Event.Held && !retried {
+				f.addSuccess(e.Event.RunID)
+			}
 		}
 		if len(f.undecided) == 0 {
 			break
@@ -141,6 +156,9 @@ func (f *finder) addFiring(id string, q queue, matched []uint64) {
 	f.firings[id] = firing{q, tick}
 	if _, asked := f.undecided[id]; asked {
 		f.waiting[q] = append(f.waiting[q], id)
+	}
+	if f.held[id] {
+		f.addSuccess(id)
 	}
 }
 

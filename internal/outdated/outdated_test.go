@@ -25,6 +25,8 @@ func envelopes(lines []string) Reader {
 					event = fmt.Sprintf(`"type":"rule_fired","firing_id":%q,"rule":%q,"scope_key":%q,"matched":[%s]`, w[1], w[2], w[3], w[4])
 				case "succeeded":
 					event = fmt.Sprintf(`"type":"run_succeeded","run_id":%q`, w[1])
+				case "skipped":
+					event = fmt.Sprintf(`"type":"run_skipped","run_id":%q,"held":%s`, w[1], w[2])
 				case "damaged":
 					yield(nil, io.ErrUnexpectedEOF)
 					return
@@ -50,9 +52,12 @@ func TestFind(t *testing.T) {
 		on + "fired refired heater x 1, succeeded refired":                            false,
 		on + "succeeded a, tick off, fired b heater x 4, succeeded b":                 false,
 		on + "tick off, fired b heater x 3, tick on, fired c heater x 5, succeeded c": true,
+		on + "tick off, fired b heater x 3, skipped b false":                          false,
+		on + "tick off, fired b heater x 3, skipped b true":                           true,
+		on + "tick off, fired held heater x 3":                                        true,
 		"button, fired a heater x 1, damaged":                                         false,
 	} {
-		ticks, err := Find([]Run{{ID: "a", FiredAt: 1}}, envelopes(strings.Split(log, ", ")))
+		ticks, err := Find([]Run{{ID: "a", FiredAt: 1}}, []Run{{ID: "held"}}, envelopes(strings.Split(log, ", ")))
 		if tick, got := ticks[0]; err != nil || got != want || got && tick.Schedule != "on" {
 			t.Errorf("%s: %v, %v; want outdated = %t", log, ticks, err, want)
 		}
@@ -62,12 +67,21 @@ func TestFind(t *testing.T) {
 func TestFindKeepsLaterRuns(t *testing.T) {
 	log := strings.Split("tick on, fired a r x 1, tick off, fired b r x 3, tick on, fired c r x 5, succeeded b", ", ")
 	runs := []Run{{ID: "c", FiredAt: 5}, {ID: "a", FiredAt: 1}}
-	ticks, err := Find(runs, envelopes(log))
+	ticks, err := Find(runs, runs, envelopes(log))
 	if got := slices.Collect(maps.Keys(ticks)); err != nil || !slices.Equal(got, []int{1}) {
 		t.Errorf("outdated = %v, %v; want only the older run", got, err)
 	}
 
-	if _, err := Find(runs, envelopes(append(log, "damaged"))); !errors.Is(err, io.ErrUnexpectedEOF) {
+	if _, err := Find(runs, nil, envelopes(append(log, "damaged"))); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("with an unreadable stream: %v", err)
+	}
+}
+
+// Held runs that are retried together execute in order.
+func TestFindKeepsHeldRuns(t *testing.T) {
+	runs := []Run{{ID: "a", FiredAt: 1}, {ID: "b", FiredAt: 3}}
+	ticks, err := Find(runs, runs, envelopes([]string{"tick on", "fired a r x 1", "tick off", "fired b r x 3"}))
+	if len(ticks) > 0 || err != nil {
+		t.Errorf("outdated = %v, %v; want none", ticks, err)
 	}
 }

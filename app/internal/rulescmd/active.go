@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/internal/scopekey"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
@@ -23,47 +24,60 @@ func activeIn(stream string, active *reflex.ActiveScopes) string {
 // statusCache holds the statuses of the rules in the streams that have been read.
 type statusCache map[string][]reflex.RuleStatus
 
-// describeActive describes the active scopes of a stored rule in all its streams, or returns "".
-// A relay before 0.8 reports none.
-func (r *client) describeActive(ctx context.Context, rule rules.Rule, cache statusCache) (string, error) {
-	if !isState(rule) {
-		return "", nil
-	}
-
-	var parts []string
+// statuses returns the status of a stored rule in each of its streams.
+func (r *client) statuses(ctx context.Context, rule rules.Rule, cache statusCache) (found []streamRuleStatus, err error) {
 	for _, stream := range rule.Streams {
 		list, cached := cache[stream]
 		if !cached {
 			if _, err := r.get(ctx, remote.StreamPath(stream, "rules"), &list); err != nil {
-				return "", err
+				return nil, err
 			}
 			cache[stream] = list
 		}
 
-		i := slices.IndexFunc(list, func(s reflex.RuleStatus) bool { return s.Rule == rule.Name })
-		if i >= 0 && list[i].Active != nil {
-			parts = append(parts, activeIn(stream, list[i].Active))
+		if i := slices.IndexFunc(list, func(s reflex.RuleStatus) bool { return s.Rule == rule.Name }); i >= 0 {
+			found = append(found, streamRuleStatus{stream, list[i]})
 		}
 	}
-	return strings.Join(parts, ", and "), nil
+	return found, nil
 }
 
-// activeNote returns a line that names the active scopes of a rule, or "". It adds the advice if the
-// rule fires ends. A failure to read the scopes must not keep the owner from stopping the rule.
-func (r *client) activeNote(ctx context.Context, text []byte, advice string) string {
+// describeActive describes the active scopes of a rule in all its streams, or returns "". A relay
+// before 0.8 reports none.
+func describeActive(statuses []streamRuleStatus) string {
+	var parts []string
+	for _, s := range statuses {
+		if s.Active != nil {
+			parts = append(parts, activeIn(s.Stream, s.Active))
+		}
+	}
+	return strings.Join(parts, ", and ")
+}
+
+// stopNote returns lines about the devices that a rule may leave on when it stops, or "". stops
+// says what happens to waiting runs, and advice is appended if the rule fires ends.
+func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string) (note string) {
 	rule, _ := rules.Parse(text) // an invalid rule does not run
-	active, err := r.describeActive(ctx, rule, statusCache{})
-	switch {
-	case err != nil:
-		active = "possibly active"
-	case active == "":
-		return ""
+	statuses, err := r.statuses(ctx, rule, statusCache{})
+	if err != nil { // which must not keep the owner from stopping the rule
+		return "  cannot tell what it has switched on: " + terminal.Printable(err.Error()) + "\n"
 	}
 
-	if firesEnds(rule) {
-		return fmt.Sprintf("  its state is %s%s\n", active, advice)
+	if !firesEnds(rule) {
+		advice = ""
 	}
-	return fmt.Sprintf("  its state is %s\n", active)
+	if active := describeActive(statuses); active != "" {
+		note = "  its state is " + active + advice + "\n"
+	}
+
+	var waiting uint64
+	for _, s := range statuses {
+		waiting += uint64(s.Waiting)
+	}
+	if waiting > 0 && rule.Then.Name != "notify" {
+		note += fmt.Sprintf("  this %s %s, which may have to switch a device off\n", stops, terminal.Plural(waiting, "waiting run", "waiting runs"))
+	}
+	return note
 }
 
 func isState(rule rules.Rule) bool {

@@ -22,7 +22,7 @@ const maxTestTime = 5 * time.Second
 // addEffects adds to the steps what their changes do to devices, and prints the warnings that depend
 // on the relay. Call it before the plan is committed.
 func (r *client) addEffects(ctx context.Context, warnings io.Writer, plan []*planStep) error {
-	statuses := statusCache{}
+	cache := statusCache{}
 	for _, step := range plan {
 		var err error
 		switch {
@@ -30,7 +30,7 @@ func (r *client) addEffects(ctx context.Context, warnings io.Writer, plan []*pla
 		case step.def.Schedule:
 			step.addNextTick(warnings, clock.Now())
 		case step.Action == updated:
-			err = r.addRuleEffects(ctx, step, statuses)
+			err = r.addRuleEffects(ctx, step, cache)
 		}
 		if err != nil {
 			return err
@@ -72,26 +72,29 @@ func formatTick(s rules.Schedule, tick time.Time) string {
 }
 
 // dropsTick reports whether moving a schedule's next tick from old to next drops it, rather than
-// shifting it. That holds if it leaves today, or if it is near and moves by more than half a day.
+// shifting it. That holds if it leaves today by hours, or if it is near and moves by over half a day.
 func dropsTick(now, old, next time.Time) bool {
-	const halfDay = 12 * time.Hour
+	const shift, halfDay = 3 * time.Hour, 12 * time.Hour
 
 	year, month, day := now.Date()
 	midnight := time.Date(year, month, day+1, 0, 0, 0, 0, now.Location())
-	leavesToday := old.Before(midnight) && !next.Before(midnight)
+	leavesToday := old.Before(midnight) && !next.Before(midnight) && next.Sub(old) > shift
 	return leavesToday || old.Sub(now) < halfDay && next.Sub(old) > halfDay
 }
 
 // addRuleEffects adds the active scopes of an updated rule, and the events that wait for it.
-func (r *client) addRuleEffects(ctx context.Context, step *planStep, statuses statusCache) error {
+func (r *client) addRuleEffects(ctx context.Context, step *planStep, cache statusCache) error {
 	old, err := rules.Parse(step.before)
 	if err != nil {
 		return err
 	}
 	next := step.def.rule
 
-	if active, _ := r.describeActive(ctx, old, statuses); active != "" { // an edit also repairs unreadable state
-		step.notes = append(step.notes, "its state is "+active+editAdvice(old, next, step.Changed))
+	if isState(old) {
+		statuses, _ := r.statuses(ctx, old, cache) // an edit also repairs unreadable state
+		if active := describeActive(statuses); active != "" {
+			step.notes = append(step.notes, "its state is "+active+editAdvice(old, next, step.Changed))
+		}
 	}
 	if old.Enabled || !next.Enabled {
 		return nil

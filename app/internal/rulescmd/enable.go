@@ -117,7 +117,7 @@ func (c rulesDisableCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 
-		note := r.activeNote(ctx, latest.Rule, staysOn)
+		note := r.stopNote(ctx, latest.Rule, "pauses", staysOn)
 		_, err = fmt.Fprintf(out, "%s is off\n%s", terminal.Printable(name), note)
 		return err
 	})

@@ -16,12 +16,12 @@ import (
 )
 
 // leaveOutdated returns the runs that are not [outdated], and prints the others.
-func (r *client) leaveOutdated(ctx context.Context, out io.Writer, runs []streamRun) (rest []streamRun, err error) {
-	asked := make([]outdated.Run, len(runs))
-	for i, run := range runs {
-		asked[i] = outdated.Run{Stream: run.Stream, ID: run.ID, FiredAt: run.FiredSeq}
+func (f automationFlags) leaveOutdated(ctx context.Context, out io.Writer, r *client, runs []streamRun) (rest []streamRun, err error) {
+	held, err := runFilter{automationFlags: f, Held: true}.find(ctx, r, maxSelected)
+	if err != nil {
+		return nil, err
 	}
-	ticks, err := outdated.Find(asked, r.tickReader(ctx))
+	ticks, err := outdated.Find(identify(runs), identify(held), r.tickReader(ctx))
 	if err != nil {
 		return nil, terminal.WithHint(err, "nothing was retried; select other runs with --stream, or pass their IDs")
 	}
@@ -32,13 +32,21 @@ func (r *client) leaveOutdated(ctx context.Context, out io.Writer, runs []stream
 			rest = append(rest, run)
 			continue
 		}
-		fmt.Fprintf(out, "%s %s is left out: it is for the tick %s of %s, and a later tick has succeeded\n",
+		fmt.Fprintf(out, "%s %s is left out: it is for the tick %s of %s, and a later tick has succeeded or may have run before a restore\n",
 			terminal.Printable(run.ID), terminal.Printable(run.Rule), escape.Quote(tick.Schedule), terminal.FormatTime(tick.At))
 	}
 	if len(rest) < len(runs) {
 		fmt.Fprintln(out, `  to dismiss such a run, use "hearth runs skip ID"; to run it anyway, use "hearth runs retry ID"`)
 	}
 	return rest, nil
+}
+
+func identify(runs []streamRun) []outdated.Run {
+	list := make([]outdated.Run, len(runs))
+	for i, run := range runs {
+		list[i] = outdated.Run{Stream: run.Stream, ID: run.ID, FiredAt: run.FiredSeq}
+	}
+	return list
 }
 
 // tickReader reads the events that [outdated.Find] needs.

@@ -61,7 +61,7 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 
-		active := r.activeNote(ctx, result.Rule, "")
+		active := r.stopNote(ctx, result.Rule, "cancels", "")
 		archive := reflex.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: result.Version, Reason: c.Reason}
 		if err := r.asOwner().sendCommand(ctx, result.head.Streams[0], archive, new(reflex.RuleVersionOutcome)); err != nil {
 			return err

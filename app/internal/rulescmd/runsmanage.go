@@ -80,7 +80,7 @@ func (c runSelection) each(ctx context.Context, out io.Writer, command func(id s
 		}
 
 		if _, retry := command("").(reflex.RetryRun); retry && len(c.IDs) == 0 {
-			runs, err = relay.leaveOutdated(ctx, out, runs)
+			runs, err = c.leaveOutdated(ctx, out, relay, runs)
 			if err != nil {
 				return err
 			}
