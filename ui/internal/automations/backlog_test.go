@@ -32,8 +32,13 @@ func TestEnablingAsksAboutWaitingEvents(t *testing.T) {
 		test.Tap(d.on)
 		s.Drain()
 	}
-	missTwo := func() {
+	disable := func() {
 		toggle()
+		uitest.WantText(t, s.Dialog(), "will be paused")
+		s.TapDialog("Disable")
+	}
+	missTwo := func() {
+		disable()
 		s.Publish(motion, `{"type":"motion","room":"attic"}`, motion)
 		s.Reload()
 	}

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/escape"
+	"hearth/internal/outdated"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -90,16 +91,20 @@ func (op *bulkOperation) operateRuns(ctx context.Context, q console.RunQuery, do
 		q.Before = page.Next
 	}
 
+	var leftOut map[int]outdated.Tick
 	if do == console.RetryRun {
-		current, err := withoutOutdated(ctx, op.env.Console, runs)
-		if err != nil {
-			return bulkResult{abortErr: err}
-		}
-		result.outdated = len(runs) - len(current)
-		runs = current
 		slices.Reverse(runs)
+		leftOut, result.abortErr = findOutdated(ctx, op.env.Console, runs)
+		if result.abortErr != nil {
+			return result
+		}
 	}
-	for _, run := range runs {
+
+	for i, run := range runs {
+		if _, isOutdated := leftOut[i]; isOutdated {
+			result.outdated++
+			continue
+		}
 		err := op.env.Console.OperateRun(ctx, run.RunRef, do)
 		op.record(ctx, &result, err)
 		if result.abortErr != nil {

@@ -69,10 +69,10 @@ func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
 		return "warning", theme.ColorNameWarning
 	case all.Unarmed:
 		return "no event yet", theme.ColorNameWarning
-	case all.Active != "":
-		return "active", theme.ColorNameSuccess
 	case all.Pending:
 		return "pending", theme.ColorNameSuccess
+	case all.Active != "":
+		return "active", theme.ColorNameSuccess
 	case !all.Due.IsZero():
 		return "due " + shortTime(all.Due, now), theme.ColorNameSuccess
 	default:

@@ -8,6 +8,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
 )
 
 func TestRetryAllLeavesOutdatedTicks(t *testing.T) {
@@ -32,5 +33,21 @@ func TestRetryAllLeavesOutdatedTicks(t *testing.T) {
 
 	test.Tap(uitest.FindButton(t, v.runs.failed.body, "Retry all"))
 	s.Drain()
-	uitest.WantText(t, v.runs.failed.body, "1 run was queued for retry.", "left out, because the rule has since succeeded")
+	uitest.WantText(t, v.runs.failed.body, "1 run was queued for retry.", "left out, because the rule has run")
+
+	left, err := s.Env.Console.RuleRuns(t.Context(), console.RunQuery{Status: []console.RunStatus{console.RunDeadLettered}, Limit: 1})
+	if err != nil || len(left.Runs) == 0 {
+		t.Fatalf("dead letters = %v, %v", left, err)
+	}
+	retried := false
+	confirmOutdated(s.Env, widgets.WindowOf(v.runs.failed.body), left.Runs[0], func() { retried = true })
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "This run is for “s”")
+	if retried {
+		t.Error("the outdated run was retried without a confirmation")
+	}
+	s.TapDialog("Run anyway")
+	if !retried {
+		t.Error("the outdated run was not retried")
+	}
 }

@@ -59,7 +59,7 @@ func newRuleDetail(env *shell.Env, onDone func(error), edit func(console.Rule), 
 	), style.Gap, 10))
 	d.pane = newRunPane(env, func() { onResize(); d.content.Refresh(); d.runs.list.Refresh() })
 	d.runs = newRunList(env, &runColumns, runCells(env), d.pane, onDone)
-	d.runs.emptyText = "This rule has not fired yet."
+	d.runs.emptyText = "This rule has no recent runs."
 	title := widgets.NewContainer(
 		widgets.FixedHeight(32),
 		widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.version, theme.ColorNameBackground)),
@@ -175,10 +175,14 @@ func (d *ruleDetail) onSwitch(on bool) {
 	ruleeditor.ConfirmBacklog(d.env, widgets.WindowOf(d.content), query, change, func(err error) { d.revert(ref, err) })
 }
 
-// confirmDisable calls disable, after a confirmation if the rule has active scopes.
+// confirmDisable calls disable, after a confirmation if the rule has active scopes, or waiting
+// runs that may switch a device off.
 func (d *ruleDetail) confirmDisable(disable func()) {
 	ref := d.rule.RuleRef
 	text := format.ActiveScopes(d.rule)
+	if all, _ := ruleTotals(d.rule); all.Waiting > 0 && d.rule.Action != "notify" {
+		text = strings.TrimSpace(text + " " + format.Plural(all.Waiting, "waiting run", "waiting runs") + " will be paused.")
+	}
 	if text == "" {
 		disable()
 		return

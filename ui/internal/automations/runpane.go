@@ -144,9 +144,18 @@ func operationName(r console.Run, op console.RunOperation) string {
 	return ""
 }
 
-// operate applies op to the run in the background.
+// operate applies op to the shown run. It asks before it retries an outdated run.
 func (p *runPane) operate(op console.RunOperation) {
 	ref := p.ref
+	if op != console.RetryRun {
+		p.send(ref, op)
+		return
+	}
+	confirmOutdated(p.env, widgets.WindowOf(p.Content), p.run, func() { p.send(ref, op) })
+}
+
+// send applies op to a run in the background.
+func (p *runPane) send(ref console.RunRef, op console.RunOperation) {
 	p.ShowError("")
 	p.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return func() {
@@ -219,7 +228,7 @@ func attemptTitle(a console.Attempt, now time.Time) string {
 func runInfo(r console.Run, now time.Time) string {
 	var lines []string
 	if r.Held {
-		lines = append(lines, "This run was restored from a backup and may already have run. It is held until you resume or skip it.")
+		lines = append(lines, "This run may already have run before a backup was restored. It is held until you resume or skip it.")
 	}
 	if r.Reason != "" {
 		lines = append(lines, "Reason: "+r.Reason)

@@ -47,7 +47,7 @@ func TestRuleTemplates(t *testing.T) {
 		uitest.TapText(t, v.body, "Save")
 		s.Drain()
 		s.Reload()
-		uitest.WantText(t, v.rules.detail.content, name, "version 1", "This rule has not fired yet.")
+		uitest.WantText(t, v.rules.detail.content, name, "version 1", "This rule has no recent runs.")
 	}
 	uitest.WantText(t, v.rules.list, "no-backup-for-a-day", "this relay", "never", "watching")
 	if got := len(v.rules.all); got != len(ruleeditor.Templates) {

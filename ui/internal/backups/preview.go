@@ -199,13 +199,6 @@ func consequences(s console.RestoreSummary) string {
 	if len(s.ActivatedHooks) > 0 {
 		parts = append(parts, "The backup activates these hooks: "+nameList(s.ActivatedHooks)+". If you deleted one since, delete it again.")
 	}
-	if len(s.StateRules) > 0 {
-		parts = append(parts, "These rules can have a wrong state, so check their devices: "+quoteNames(s.StateRules, len(s.StateRules))+".")
-	}
-	if len(s.HeldRules) > 0 {
-		parts = append(parts, "These rules may have run at their set times since the backup, so those runs are held under Automations: "+
-			quoteNames(s.HeldRules, len(s.HeldRules))+". Check their devices.")
-	}
 	if len(s.Lacking) > 0 {
 		parts = append(parts, omittedNote(s.Lacking))
 	}
@@ -217,7 +210,20 @@ func consequences(s console.RestoreSummary) string {
 		parts = append(parts, "These settings of the backup are left out: "+oneLine(strings.Join(s.OmittedSettings, ", "))+". "+
 			admin.OmittedSettingsAdvice(s.OmittedSettings))
 	}
-	return strings.Join(parts, " ")
+	return strings.TrimSpace(strings.Join(parts, " ") + "\n" + ruleConsequences(s))
+}
+
+// ruleConsequences names the rules whose devices the owner must check, or returns "".
+func ruleConsequences(s console.RestoreSummary) string {
+	var parts []string
+	if len(s.StateRules) > 0 {
+		parts = append(parts, "These rules can have a wrong state, so check their devices: "+quoteNames(s.StateRules, len(s.StateRules))+".")
+	}
+	if len(s.HeldRules) > 0 {
+		parts = append(parts, "These rules may have run at their set times since the backup, so those runs are held under Automations: "+
+			quoteNames(s.HeldRules, len(s.HeldRules))+". Check their devices.")
+	}
+	return strings.Join(parts, "\n")
 }
 
 // nameList quotes the first few names and counts the rest.

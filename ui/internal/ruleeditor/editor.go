@@ -218,6 +218,9 @@ func (e *editor[D]) warning() string {
 // showResult displays a preview or an error, and the form's errors.
 func (e *editor[D]) showResult(message string, err error) {
 	list, color := e.formErrors(), style.ColorMuted
+	if strings.Contains(message, warningLine) {
+		color = theme.ColorNameWarning
+	}
 	if err != nil && e.submitted { // before that, the user may still be typing
 		color = theme.ColorNameError
 	}

@@ -49,7 +49,7 @@ func (o *groupOffer) update(r *simpleRule, recent *samples) {
 	field, count := r.missingGroup(recent)
 	o.field = field
 	if field != "" {
-		o.message.Set(fmt.Sprintf("These events come from %d values of %s.", count, format.ShortenMiddle(field, format.MaxTitleLen)))
+		o.message.Set(fmt.Sprintf("These events come from %d values of %s. A report from any of them can end the condition.", count, format.ShortenMiddle(field, format.MaxTitleLen)))
 	}
 }
 

@@ -57,6 +57,9 @@ const (
 	maxAlertLen = 160 // characters
 )
 
+// warningLine begins each warning of a preview.
+const warningLine = "\nWarning: "
+
 // dryRunSummary describes the result of a rule's dry run.
 func dryRunSummary(t console.Trial, now time.Time) string {
 	return firingSummary(t, now) + alertAndWarnings(t)
@@ -65,13 +68,17 @@ func dryRunSummary(t console.Trial, now time.Time) string {
 // alertAndWarnings returns the alert and the warnings of a dry run, each after a line feed.
 func alertAndWarnings(t console.Trial) string {
 	var text strings.Builder
+	label := "Alert"
+	if t.Fired == 0 {
+		label = "Alert, filled in from the newest event"
+	}
 	if t.Alert != "" {
-		text.WriteString("\nAlert: “" + format.Shorten(t.Alert, maxAlertLen) + "”")
+		text.WriteString("\n" + label + ": “" + format.Shorten(t.Alert, maxAlertLen) + "”")
 	}
 
 	warnings := strings.FieldsFunc(t.Warning, func(r rune) bool { return r == '\n' })
 	for _, warning := range warnings[:min(len(warnings), maxWarnings)] {
-		text.WriteString("\nWarning: " + format.Shorten(warning, format.MaxNoticeLen))
+		text.WriteString(warningLine + format.Shorten(warning, format.MaxNoticeLen))
 	}
 	if hidden := len(warnings) - maxWarnings; hidden > 0 {
 		text.WriteString(" (and " + format.Plural(hidden, "more warning", "more warnings") + ")")

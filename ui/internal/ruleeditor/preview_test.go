@@ -22,7 +22,7 @@ func TestDryRunSummary(t *testing.T) {
 		"Would have fired once in the last 20 minutes, today at 11:50. Evaluation failed for 2 events: There is no service.": {
 			Events: 9, Since: now.Add(-20 * time.Minute), Fired: 1, Latest: now.Add(-10 * time.Minute), Errors: 2, Error: "there is no service",
 		},
-		"Would not have fired in the last 14 days.\nAlert: “r: open”\nWarning: a\nWarning: b": {
+		"Would not have fired in the last 14 days.\nAlert, filled in from the newest event: “r: open”\nWarning: a\nWarning: b": {
 			Events: 9, Since: since, Alert: "r: open", Warning: "a\nb",
 		},
 		"Would not have fired in the last 14 days.\nWarning: a\nWarning: b\nWarning: c (and 1 more warning)": {
@@ -47,14 +47,14 @@ func TestPreviewShowsTheAlert(t *testing.T) {
 	uitest.WantNoText(t, v.footer.content, "Warning")
 
 	s.set("When", "Several events")
-	uitest.WantText(t, v.footer.content, "Would not have fired", "Alert: “door: garage moved”")
+	uitest.WantText(t, v.footer.content, "Would not have fired", "from the newest event: “door: garage moved”")
 
 	s.set("When", "A condition holds")
 	s.set("Text", "")
 	s.tap("Track each separately")
 	v.ruleForm.state.is.field.SetText("door")
 	s.set("Starts if", "is missing")
-	uitest.WantText(t, v.footer.content, "Would not have fired", "Alert: “door: Started (garage) on")
+	uitest.WantText(t, v.footer.content, "Would not have fired", "from the newest event: “door: Started (garage) on")
 
 	s.set("Text", "{{event.")
 	uitest.WantText(t, v.footer.content, "Would not have fired")

@@ -82,6 +82,8 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 		f.addCondition(c)
 	}
 
+	f.add("", "", func() bool { return r.isState() && len(r.conditions) > 0 }).control.Add(widgets.SmallPrint(onlyIfHint))
+
 	f.action = newActionForm(env, f.form, r, sendTest)
 
 	f.section("Options", "", func() bool { return !r.isState() })

@@ -22,6 +22,7 @@ const (
 	requiredEndHint = "With a value here, other reports such as unavailable do not end the condition."
 	offlineEndHint  = "Optional. Any other value ends the condition, except unavailable and unknown."
 	filteredEndHint = "The rule ignores all other values, such as unavailable."
+	onlyIfHint      = "A report that fails these tests cannot end the condition. For a test such as “only when dark”, choose Edit as text, and follow the recipe “Motion light”."
 	notEqualHint    = "“is not” also matches unavailable and unknown. To ignore them, choose “is one of”."
 )
 
