@@ -21,6 +21,9 @@ func FuzzParse(f *testing.F) {
 	f.Add(stateRule(`"is":{"kind":"on","types":["log"]},"until":{"kind":"cel","expression":"double(event['pid']) > 1.0"}`, "", ""))
 	f.Add([]byte(`{"name":"a","when":{"filter":{"kind":"on","types":["log"]},"pattern":{"kind":"absence","within":5,"grace":true}},
 		"then":{"action":"worker","params":{"a":["{{ b }}"]}},"expires":"5m"}`))
+	f.Add([]byte(`{"name":"a","when":{"filter":{"kind":"cel","expression":"event['a'].b < 3 && ts.getHours() > 1"},
+		"pattern":{"kind":"state","is":{"kind":"where","field":"c","op":"in","value":["−1","“x”"]}}},
+		"then":{"action":"notify","params":{"a":[{"b":"{{ {'}}': active}['}}'] }} {{ active"}]}}}`))
 	_, text := houseEvent(2)
 	f.Fuzz(func(t *testing.T, rule []byte) {
 		r, err := Parse(rule)
