@@ -3,7 +3,6 @@ package rules
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"hearth/internal/braces"
@@ -74,43 +73,21 @@ func (p node) warnOfActive(r *Rule) {
 		return
 	}
 
-	reader, found := p.child("params", r.Then.Params, true).findVariable("active")
+	templates := p.child("params", r.Then.Params, true).templates()
+	i := slices.IndexFunc(templates, func(template node) bool { return template.readsVariable("active") })
 	switch {
-	case !found:
+	case i < 0:
 	case isState:
-		reader.warn("active", "active is always %t, because the rule fires only at the %s of the state; add fire: both to the pattern", h.Fire == FireStart, h.Fire)
+		templates[i].warn("active", "active is always %t, because the rule fires only at the %s of the state; add fire: both to the pattern", h.Fire == FireStart, h.Fire)
 	default:
-		reader.warn("active", "active has a value only in a rule with the pattern state and fire: both")
+		templates[i].warn("active", "active has a value only in a rule with the pattern state and fire: both")
 	}
 }
 
-// findVariable returns the first string in p that has an expression with the variable.
-func (p node) findVariable(name string) (reader node, found bool) {
-	var children []node
-	switch v := p.value.(type) {
-	case string:
-		return p, readsVariable(v, name)
-	case List:
-		for i, element := range v {
-			children = append(children, p.child(strconv.Itoa(i), element, true))
-		}
-	case Object:
-		for _, member := range slices.Sorted(maps.Keys(v)) {
-			children = append(children, p.child(excerpt(member), v[member], true))
-		}
-	}
-
-	for _, child := range children {
-		if reader, found = child.findVariable(name); found {
-			break
-		}
-	}
-	return reader, found
-}
-
-// readsVariable reports whether an expression in text reads the variable. It skips invalid
+// readsVariable reports whether an expression in the string p reads the variable. It skips invalid
 // expressions, which the action refuses.
-func readsVariable(text, name string) bool {
+func (p node) readsVariable(name string) bool {
+	text, _ := p.value.(string)
 	for {
 		_, text, _ = strings.Cut(text, braces.Open)
 		expression, rest, found := braces.Cut(text)
