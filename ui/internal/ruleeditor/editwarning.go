@@ -1,7 +1,6 @@
 package ruleeditor
 
 import (
-	"bytes"
 	"slices"
 
 	"github.com/go-json-experiment/json"
@@ -18,6 +17,7 @@ func editWarning(saved, edited string, active bool) string {
 		return ""
 	}
 	sameScope := slices.Equal(slices.Sorted(slices.Values(old.Scope.Fields)), slices.Sorted(slices.Values(next.Scope.Fields)))
+	sameAction := old.Then.Action == next.Then.Action && equalJSON(old.Then.Params, next.Then.Params)
 	losesStream := slices.ContainsFunc(old.Streams, func(name string) bool { return !slices.Contains(next.Streams, name) })
 
 	switch {
@@ -27,18 +27,10 @@ func editWarning(saved, edited string, active bool) string {
 		return "After this change, a condition that holds now fires no end." + advice
 	case losesStream:
 		return "A condition that holds in a removed stream fires no end." + advice
-	case active && !old.Then.equal(next.Then):
+	case active && !sameAction:
 		return "Its end will use the new action. If that is for another device, switch the old device off yourself."
 	}
 	return ""
 }
 
 func (p patternJSON) firesEnds() bool { return p.Fire == fireEnd || p.Fire == fireBoth }
-
-// equal ignores the white space and the order of the parameters.
-func (t thenJSON) equal(other thenJSON) bool {
-	a, b := t.Params.Clone(), other.Params.Clone()
-	errA := a.Canonicalize()
-	errB := b.Canonicalize()
-	return t.Action == other.Action && errA == nil && errB == nil && bytes.Equal(a, b)
-}
