@@ -24,7 +24,7 @@ func (l RowLayout) arrange(fields []rowField) []rowField {
 	first := indexOfPath(fields, l.First)
 	hasMatch := slices.ContainsFunc(fields, func(f rowField) bool { return f.passed })
 	if l == (RowLayout{}) && hasMatch && !slices.Contains(headlines, fields[0].name) {
-		first = slices.IndexFunc(fields, rowField.namesDevice)
+		first = slices.IndexFunc(fields, func(f rowField) bool { return NamesDevice(f.path) })
 	}
 	if first <= 0 {
 		return fields
@@ -36,7 +36,8 @@ func indexOfPath(fields []rowField, path string) int {
 	return slices.IndexFunc(fields, func(f rowField) bool { return path != "" && f.path == path })
 }
 
-func (f rowField) namesDevice() bool {
-	last := f.path[strings.LastIndexByte(f.path, '.')+1:]
+// NamesDevice reports whether the field with a dotted path commonly says which device reports.
+func NamesDevice(path string) bool {
+	last := path[strings.LastIndexByte(path, '.')+1:]
 	return slices.Contains(deviceFields, strings.ToLower(last))
 }
