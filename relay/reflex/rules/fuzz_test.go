@@ -24,6 +24,8 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte(`{"name":"a","when":{"filter":{"kind":"cel","expression":"event['a'].b < 3 && ts.getHours() > 1"},
 		"pattern":{"kind":"state","is":{"kind":"where","field":"c","op":"in","value":["−1","“x”"]}}},
 		"then":{"action":"notify","params":{"a":[{"b":"{{ {'}}': active}['}}'] }} {{ active"}]}}}`))
+	f.Add([]byte(`{"name":"a","when":{"filter":{"kind":"cel","expression":"type in ['log'] && has(event.a) || [1].exists(n, n == -event.pid)"},
+		"pattern":{"kind":"state","is":{"kind":"cel","expression":"type == 'log' && event.pid < 0"}}},"then":{"action":"a"}}`))
 	_, text := houseEvent(2)
 	f.Fuzz(func(t *testing.T, rule []byte) {
 		r, err := Parse(rule)

@@ -34,6 +34,7 @@ func newLanguage(variables map[string]any, functions ...cel.EnvOption) *Language
 	return &Language{variables, sync.OnceValues(func() (*cel.Env, error) { // slow, so built on first use
 		options := slices.Concat(mixedNumbers(), commonFunctions(), functions)
 		options = append(options, cel.DefaultUTCTimeZone(true), cel.ParserRecursionLimit(maxExpressionDepth))
+		options = append(options, cel.EnableMacroCallTracking()) // for cel.ExprToString
 		for variable, example := range variables {
 			options = append(options, cel.Variable(variable, typeOf(example)))
 		}

@@ -21,6 +21,7 @@ type Rule struct {
 	Warnings []FieldError
 
 	types       typeSet // see EventTypes
+	outline     Filter  // of a state rule's filter; see the function outline
 	needsFields bool    // the filter cannot match an event without fields
 }
 

@@ -13,26 +13,47 @@ import (
 const moveToIs = `move that test to "is", and add an "until" without it, as in the recipe "Motion light"`
 
 // warnOfReports warns if the filter of a state rule hides a start or an end, or mixes the reports
-// of several senders.
+// of several senders. It sets r.outline, which checkDropped needs later.
 func (p node) warnOfReports(r *Rule) {
 	h, ok := r.When.Pattern.(Holds)
 	if !ok {
 		return
 	}
+	r.outline = outline(r.When.Filter)
 
 	filter := p.child("when", nil, true).child("filter", nil, true)
-	if slices.ContainsFunc(conjuncts(r.When.Filter), h.hiddenBy) {
+	if slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), h.hiddenBy) {
 		filter.warn("state", "must pass the reports that start the state and the reports that end it")
 	}
 	if inputsOf(r.When.Filter).time {
 		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; "+moveToIs)
 	}
 
-	types := slices.Sorted(maps.Keys(r.When.Filter.types().intersect(h.Is.types())))
-	if len(types) > 1 && inputsOf(h.Is).hasData() && !slices.Contains(r.Scope.Fields, "type") {
-		filter.warn("state", "a report of %s sets one shared state, so one sensor can end it while another still reports the condition; "+
-			"to track each sensor, add type to the scope, but to switch one device, combine the sensors before they report", formatAlternatives(stringList(types)))
+	if !inputsOf(h.Is).hasData() || slices.Contains(r.Scope.Fields, "type") {
+		return
 	}
+	if types := severalTypes(r.outline, outline(h.Is)); types != "" {
+		filter.warn("state", "a report of %s sets one shared state, so one sensor can end it while another still reports the condition; "+
+			"to track each sensor, add type to the scope, but to switch one device, combine the sensors before they report", types)
+	}
+}
+
+// severalTypes describes the types that pass both filters. It returns "" if there is only one such
+// type, or if the filter does not select by type.
+func severalTypes(filter, is Filter) string {
+	types := filter.types().intersect(is.types())
+	if len(types) > 1 {
+		return formatAlternatives(stringList(slices.Sorted(maps.Keys(types))))
+	}
+	if types == nil && slices.ContainsFunc(conjuncts(filter), testsOnlyType) {
+		return "any type that passes the filter"
+	}
+	return ""
+}
+
+func testsOnlyType(f Filter) bool {
+	in := inputsOf(f)
+	return len(in.fields) > 0 && !in.hasData()
 }
 
 // conjuncts returns the filters that must all match for f to match.
@@ -118,15 +139,9 @@ func (v *evaluation) checkDropped(p *Holds) error {
 		return nil //nolint:nilerr // the filter has spared the rule this failure
 	}
 
-	var cause Filter
-	for _, part := range conjuncts(v.rule.When.Filter) {
-		if ok, _ := part.matches(&probe); ok {
-			continue
-		}
-		if dropsOnPurpose(part, probe.Event) {
-			return nil
-		}
-		cause = part
+	cause := droppingPart(v.rule.outline, &probe)
+	if cause == nil {
+		return nil
 	}
 
 	key, err := v.rule.scopeKey(&probe)
@@ -143,10 +158,38 @@ func (v *evaluation) checkDropped(p *Holds) error {
 	return nil
 }
 
+// droppingPart returns the part of f that rejects the envelope, which does not match f. It returns
+// nil if f probably rejects the envelope on purpose.
+func droppingPart(f Filter, e *Envelope) (cause Filter) {
+	switch f := f.(type) {
+	case nil: // the rule was not parsed
+	case All:
+		for _, part := range slices.Backward(f.Of) {
+			if ok, _ := part.matches(e); ok {
+				continue
+			}
+			if cause = droppingPart(part, e); cause == nil {
+				return nil
+			}
+		}
+	case Any:
+		for _, part := range f.Of {
+			if cause = droppingPart(part, e); cause != nil {
+				return cause
+			}
+		}
+	default:
+		if !dropsOnPurpose(f, e.Event) {
+			return f
+		}
+	}
+	return cause
+}
+
 // senderField matches the fields in which devices and bridges commonly say which sender reports.
 var senderField = lazyregexp.New(`(?i)(^|[._])(` +
-	`type|id|name|friendlyname|room|door|window|area|zone|location|device|deviceid|sensor|node|endpoint|channel|` +
-	`mac|address|ieeeaddr|serial|topic|host|source|src|service)$`)
+	`type|id|name|friendlyname|room|place|door|window|area|zone|location|device|sensor|entity|node|endpoint|channel|` +
+	`mac|address|ieeeaddr|serial|topic|host|source|src|service)(id|name)?$`)
 
 // dropsOnPurpose reports whether f probably rejects the event because another sender has
 // published it, or because its sensor is offline.

@@ -46,11 +46,13 @@ func TestStateWarnsOfFilter(t *testing.T) {
 	t.Parallel()
 	const hides, time, shared = "must pass the reports", "tests the time", `"pir" or "pir_b" sets one shared state`
 	const isOccupied = "is: " + occupied
+	const anyPIR, matching = "{kind: where, field: type, op: matches, value: ^pir}", "any type that passes the filter sets one shared state"
 	for _, test := range []struct{ filter, pattern, rest, want string }{
 		{onPIR, isOccupied, "", ""},
 		{onPIR + "," + occupied, isOccupied, "", hides},
 		{onPIR + ", {kind: all, of: [" + occupied + "]}", isOccupied, "", hides},
 		{onPIR, isOccupied + ", until: {kind: on, types: [closed]}", "", hides},
+		{`{kind: cel, expression: "type=='pir' && event.on==true"}`, `is: {kind: cel, expression: "event.on == true"}`, "", hides},
 		{onBoth, "is: " + onBoth, "", hides},
 		{onBoth, "is: {kind: on, types: [opened]}", "", hides},
 
@@ -66,6 +68,18 @@ func TestStateWarnsOfFilter(t *testing.T) {
 		{onBoth, "is: {kind: where, field: type, op: eq, value: pir}", "", ""},
 		{onBoth, `is: {kind: cel, expression: "type == 'pir'"}`, "", ""},
 		{onBoth, "is: {kind: all, of: [" + onPIR + "," + occupied + "]}", "", ""},
+
+		{anyPIR, isOccupied, "", matching},
+		{`{kind: cel, expression: "type.startsWith('pir') && event.room == 'hall'"}`, isOccupied, "", matching},
+		{`{kind: cel, expression: "type in ['pir', 'pir_b']"}`, isOccupied, "", shared},
+		{`{kind: cel, expression: "type == 'pir' && event.room == 'hall' || type == 'pir_b'"}`, isOccupied, "", shared},
+		{`{kind: cel, expression: "type in ['pir'] && type != 'light'"}`, isOccupied, "", ""},
+		{anyPIR, `is: {kind: cel, expression: "type == 'pir' && event.on"}`, "", ""},
+		{`{kind: cel, expression: "type == 'pir' && event.room != 'attic'"}`, isOccupied, "", ""},
+		{anyPIR, isOccupied, "scope: {fields: [type]}", ""},
+		{anyPIR, "is: " + onPIR, "", ""},
+		{anyPIR + "," + onPIR, isOccupied, "", ""},
+		{"{kind: where, field: on, op: exists, value: true}", isOccupied, "", ""},
 	} {
 		wantWarning(t, test, lightRule(t, test.filter, test.pattern, test.rest).Warnings, test.want)
 	}
@@ -94,12 +108,18 @@ func TestStateWarnsOfDroppedEnd(t *testing.T) {
 		byRoom   = "scope: {fields: [room]}"
 		isOpen   = "is: {kind: where, field: state, op: eq, value: open}"
 		isOn     = "is: " + occupied
+		darkHall = `{kind: cel, expression: "has(event.lux) && event.room == 'hall' && event.lux < 30"}`
+		perRoom  = `{kind: cel, expression: "event.room == 'stairs' && event.lux < 10 || event.room == 'hall' && event.lux < 30"}`
 		litEmpty = `{"on":false,"lux":120,"room":"hall","light":"bright"}`
 	)
 	for _, test := range []struct{ filter, pattern, rest, second, want string }{
 		{dark, isOn, "", litEmpty, `because "lux" is 120, expected less than 30`},
 		{dark, isOn, byRoom, litEmpty, `"lux" is 120`},
 		{`{kind: cel, expression: "event.lux < 30"}`, isOn, "", litEmpty, "expression event.lux < 30 is not true"},
+		{perRoom, isOn, "", litEmpty, "expression event.lux < 30 is not true"},
+		{"{kind: where, field: light, op: eq, value: dim}," + dark, isOn, "", litEmpty, `"light" is "bright"`},
+		{darkHall, isOn, "", litEmpty, "expression event.lux < 30 is not true"},
+		{`{kind: cel, expression: "['hall'].exists(r, r == event.room) && event.lux < 30"}`, isOn, "", litEmpty, "expression event.lux < 30 is not true"},
 		{"{kind: where, field: light, op: eq, value: dim}", isOn, "", litEmpty, `"light" is "bright"`},
 		{"{kind: where, field: state, op: in, value: [open, tilted]}", isOpen, "", `{"state":"closed"}`, `"state" is "closed"`},
 
@@ -109,13 +129,16 @@ func TestStateWarnsOfDroppedEnd(t *testing.T) {
 		{dark, isOn, byRoom, `{"on":false,"lux":120,"room":"attic"}`, ""},
 		{dark, isOn, byRoom, `{"on":false,"lux":120}`, ""},
 		{dark + ", {kind: where, field: room, op: eq, value: hall}", isOn, "", `{"on":false,"lux":120,"room":"attic"}`, ""},
+		{perRoom, isOn, "", `{"on":false,"lux":120,"room":"attic"}`, ""},
+		{"{kind: where, field: sensorName, op: eq, value: a}", isOn, "", `{"on":false,"sensorName":"b"}`, ""},
+		{darkHall, isOn, "", `{"on":false,"lux":120,"room":"attic"}`, ""},
 		{`{kind: cel, expression: "event['room'] == 'hall'"}`, isOn, "", `{"on":false,"room":"attic"}`, ""},
 		{"{kind: where, field: state, op: in, value: [open, closed]}", isOpen, "", `{"state":"unavailable"}`, ""},
 	} {
 		rule := lightRule(t, onPIR+","+test.filter, test.pattern, test.rest)
 		var memory MapMemory
 		var outcome Outcome
-		for i, report := range []string{`{"on":true,"lux":5,"room":"hall","light":"dim","state":"open"}`, test.second} {
+		for i, report := range []string{`{"on":true,"lux":5,"room":"hall","light":"dim","state":"open","sensorName":"a"}`, test.second} {
 			var err error
 			outcome, err = rule.Evaluate(new(Progress), &memory, envelopeAt(t, uint64(i+1), Second, "pir", report), NoDepth)
 			if err != nil {
