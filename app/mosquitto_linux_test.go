@@ -174,7 +174,8 @@ func TestMosquittoRetainedState(t *testing.T) {
 	m := startMosquitto(t)
 	apply := func(wait string) {
 		m.applyVariant("A door stays open", "when:", "scope:",
-			"--stream house", "--stream mqtt", "[door]", "[zigbee2mqtt/front, zigbee2mqtt/garage]", "10m", wait)
+			"--stream house", "--stream mqtt", "10m", wait,
+			"[door]", "[zigbee2mqtt/front, zigbee2mqtt/garage]", "[data.door]", "[type]")
 	}
 	report := func(door, state string) {
 		m.send("zigbee2mqtt/"+door, fmt.Sprintf(`{"door":%q,"state":%q}`, door, state), "-q", "0", "-r")

@@ -32,10 +32,17 @@ func (p node) warnOfReports(r *Rule) {
 	if !inputsOf(h.Is).hasData() || slices.Contains(r.Scope.Fields, "type") {
 		return
 	}
-	if types := severalTypes(r.outline, outline(h.Is)); types != "" {
-		filter.warn("state", "a report of %s sets one shared state, so one sensor can end it while another still reports the condition; "+
-			"to track each sensor, add type to the scope, but to switch one device, combine the sensors before they report", types)
+	types := severalTypes(r.outline, outline(h.Is))
+	if types == "" {
+		return
 	}
+
+	state := "one shared state"
+	if len(r.Scope.Fields) > 0 {
+		state += " for each " + strings.Join(r.Scope.Fields, " and ")
+	}
+	filter.warn("state", "a report of %s sets %s, so one sensor can end it while another still reports the condition; "+
+		"to track each sensor, add type to the scope, but to switch one device, combine the sensors before they report", types, state)
 }
 
 // severalTypes describes the types that pass both filters. It returns "" if there is only one such

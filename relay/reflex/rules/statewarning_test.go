@@ -62,7 +62,7 @@ func TestStateWarnsOfFilter(t *testing.T) {
 		{onPIR, `is: {kind: cel, expression: "event.on && ts.getHours() > 21"}, until: {kind: not, filter: ` + occupied + "}", "", ""},
 
 		{onBoth, isOccupied, "", shared},
-		{onBoth, `is: {kind: cel, expression: "event['on']"}`, "scope: {fields: [room]}", shared},
+		{onBoth, `is: {kind: cel, expression: "event['on']"}`, "scope: {fields: [room]}", shared + " for each room, so"},
 		{onBoth, isOccupied, "scope: {fields: [room, type]}", ""},
 		{onBoth, "is: " + onPIR, "", ""},
 		{onBoth, "is: {kind: where, field: type, op: eq, value: pir}", "", ""},
