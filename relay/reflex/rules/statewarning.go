@@ -181,7 +181,7 @@ func droppingPart(f Filter, e *Envelope) (cause Filter) {
 		}
 	case Any:
 		for _, part := range f.Of {
-			if cause = droppingPart(part, e); cause != nil {
+			if cause := droppingPart(part, e); cause != nil {
 				return cause
 			}
 		}
