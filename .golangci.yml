@@ -170,6 +170,10 @@ linters:
           list-mode: lax
           files: ["!$test", "!**/uitest/**"]
           deny: [{pkg: hearth/internal/testutil/fasttest}]
+        house-not-in-program:
+          list-mode: lax
+          files: ["!$test", "!**/uitest/**", "!${config-path}/bench/**", "!${config-path}/scripts/**"]
+          deny: [{pkg: hearth/internal/testutil/housetest}]
         fyne-only-in-ui:
           list-mode: lax
           files: ["!${config-path}/ui/**"]
@@ -188,7 +192,7 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/browse/**", "!${config-path}/internal/datafolder/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/problem/**", "!${config-path}/internal/recovery/**", "!${config-path}/internal/refusal/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/browse/**", "!${config-path}/internal/datafolder/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/problem/**", "!${config-path}/internal/recovery/**", "!${config-path}/internal/refusal/**", "!**/housetest/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
         appstate:
@@ -272,7 +276,7 @@ linters:
         bench:
           list-mode: lax
           files: ["${config-path}/bench/**", "!$test"]
-          allow: [hearth/relay/protocol$]
+          allow: [hearth/internal/testutil/housetest$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
 
   exclusions:
@@ -285,7 +289,7 @@ linters:
         path: ^ui/internal/widgets/recover(draw)?\.go$|_test\.go$
         text: Use the panic-safe
       - linters: [forbidigo]
-        path: ^(app|bench|internal/manual/generate|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate|scripts/internal/typecheck)/|_test\.go$
+        path: ^(app|bench|internal/manual/generate|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate|scripts/internal)/|_test\.go$
         text: Only the program
       # A test of compatibility skips the releases that lack its feature.
       - linters: [forbidigo]
