@@ -2,6 +2,7 @@ package compat
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -19,4 +20,34 @@ func TestCopyOfRunningRelease(t *testing.T) {
 			t.Errorf("got %s, want %q", out, want)
 		}
 	}
+}
+
+// The current program tells a copy from the original by the paths that the release has recorded.
+func TestReleasedFolderPaths(t *testing.T) {
+	t.Parallel()
+	released, copied := programsAfterSeventhRelease(t)
+	original := copied.on(released.data)
+	dir := t.TempDir()
+	writeFile(t, dir, "todo.md", "first")
+
+	stop := released.serve(t)
+	released.join(t, dir)
+	stop()
+	check(t, os.CopyFS(copied.data, os.DirFS(released.data)))
+
+	copied.await(t, `"copied_folder"`, 1, "status", "--json")
+	original.await(t, `"copied_folder"`, 0, "status", "--json")
+
+	// Without this file, only the synced directory's marker names the original.
+	check(t, os.Remove(filepath.Join(copied.data, "folder-path")))
+	copied.serve(t)
+	sync := copied.command(t, "sync", dir, "--once")
+	sync.Stderr = nil
+	out, err := sync.CombinedOutput()
+	if err == nil || !strings.Contains(string(out), original.data) {
+		t.Errorf("got %v: %s; want a failure that names %s", err, out, original.data)
+	}
+
+	original.serve(t)
+	original.run(t, "sync", dir, "--once")
 }

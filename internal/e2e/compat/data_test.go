@@ -1,10 +1,13 @@
 package compat
 
 import (
+	"encoding/json"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
+	"time"
 
 	"filippo.io/age"
 )
@@ -188,4 +191,77 @@ then: {action: worker}`)
 	released.run(t, "rules", "enable", "door", "--from-now")
 	current.await(t, `"lag": 0`, 1, "rules", "list", "--json")
 	current.await(t, `"active": true`, 1, "runs", "list", "--json")
+}
+
+// A device's last address and its refused request survive the upgrade.
+func TestReleasedAddressesAndRefusals(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSeventhRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	key := field(t, released.run(t, "keys", "add", "tablet", "--json"), "key")
+	released.send(t, key, http.MethodGet, "/v1/streams/missing/entries", "")
+	refusals := released.await(t, `"path": "/v1/streams/missing/entries"`, 1, "refusals", "--json")
+	stop()
+	keys := released.await(t, `"address": "127.0.0.1"`, 1, "keys", "list", "--json")
+
+	compare := func() {
+		t.Helper()
+		compareJSON(t, "keys list", keys, current.run(t, "keys", "list", "--json"))
+		compareJSON(t, "refusals", refusals, current.run(t, "refusals", "--json"), "title", "cause", "advice", "details")
+	}
+	compare()
+	current.serve(t)
+	compare()
+}
+
+// The current relay holds the runs for the ticks between a backup and the release's restore.
+func TestReleasedHeldTicks(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSeventhRelease(t)
+
+	stop := released.serve(t)
+	released.applyRule(t, `schedules: [{name: pulse, every: 1s, catch_up: all, streams: [house]}]
+rules: [{name: pump, streams: [house], when: {filter: {kind: on, types: [tick]}}, then: {action: worker}}]`)
+	released.awaitUnheldRun(t)
+	stop()
+
+	backup := backUp(t, released)
+	time.Sleep(time.Second) // a tick becomes due
+	released.on(current.data).run(t, "restore", backup)
+	restored := time.Now()
+
+	// The relay falls back on the file's time, which would hide that it cannot read the content.
+	check(t, os.Chtimes(filepath.Join(current.data, "held-ticks.json"), longAgo, longAgo))
+
+	current.serve(t)
+	runs := current.awaitUnheldRun(t)
+	isNewAndHeld := func(r listedRun) bool { return r.Held && r.Created.After(restored) }
+	if !slices.ContainsFunc(runs, isNewAndHeld) {
+		t.Errorf("got %+v, want a held run that was created after %v", runs, restored)
+	}
+}
+
+// longAgo is a modification time that no program writes.
+var longAgo = time.Date(2001, time.January, 1, 0, 0, 0, 0, time.UTC)
+
+type listedRun struct {
+	Held    bool      `json:"held"`
+	Created time.Time `json:"created_at"`
+}
+
+// awaitUnheldRun returns the runs of the stream "house" once a run is not held.
+func (p *program) awaitUnheldRun(t *testing.T) []listedRun {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+		var runs []listedRun
+		check(t, json.Unmarshal([]byte(p.get(t, "/reflex/v1/streams/house/runs")), &runs))
+		if slices.ContainsFunc(runs, func(r listedRun) bool { return !r.Held }) {
+			return runs
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("got %+v, want a run that is not held", runs)
+		}
+	}
 }

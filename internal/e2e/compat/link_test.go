@@ -1,10 +1,13 @@
 package compat
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"hearth/internal/pairing"
 )
 
 // link pairs p with a shared relay and runs the link until stop is called or the test ends.
@@ -17,6 +20,12 @@ func (p *program) link(t *testing.T, relay *program, pairFlags ...string) (stop 
 // address returns the HOST:PORT of a running program.
 func (p *program) address() string { return strings.TrimPrefix(p.url, "http://") }
 
+// upstream returns the relay that a running link names, to which folders are pinned. It returns "" before release 0.8.
+func (p *program) upstream(t *testing.T) string {
+	t.Helper()
+	return p.send(t, "", http.MethodGet, "/health", "").Header.Get("Hearth-Upstream")
+}
+
 // A link that the release paired works after both computers are upgraded.
 func TestReleasedLink(t *testing.T) {
 	t.Parallel()
@@ -26,6 +35,7 @@ func TestReleasedLink(t *testing.T) {
 	stopLink := laptop.link(t, relay)
 	laptop.await(t, `"connected"`, 1, "status", "--json")
 	status := laptop.run(t, "status", "--json")
+	upstream := laptop.upstream(t)
 	ca := relay.run(t, "ca")
 	stopLink()
 	stopRelay()
@@ -40,6 +50,9 @@ func TestReleasedLink(t *testing.T) {
 	laptop.start(t, "link", "--relay", relay.address(), "--listen", "127.0.0.1:0")
 	laptop.await(t, `"connected"`, 1, "status", "--json")
 	compareJSON(t, "status", status, laptop.run(t, "status", "--json"), "address", "url", "time")
+	if got := laptop.upstream(t); upstream != "" && got != upstream {
+		t.Errorf("the link names its relay %q, want %q", got, upstream)
+	}
 
 	laptop.run(t, "publish", "house", `{"type":"upgraded"}`)
 	relay.await(t, `"upgraded"`, 1, "follow", "house", "--once")
@@ -129,4 +142,33 @@ func TestReleasedAdministrator(t *testing.T) {
 			relay.wantJoin(t, map[string]string{"todo.md": "kept"})
 		})
 	}
+}
+
+// A command replaces the CA of a relay of the other version, and pairing returns the new CA.
+func TestReplaceCAAcrossVersions(t *testing.T) {
+	t.Parallel()
+	programsAfterSeventhRelease(t)
+	bothWays(t, func(t *testing.T, relay, other *program) {
+		relay.serve(t, "--share")
+		other.data = relay.data
+		old := relay.run(t, "ca")
+
+		other.run(t, "ca", "--replace", "--yes")
+		ca := relay.run(t, "ca")
+		if ca == old {
+			t.Error("the CA has not changed")
+		}
+
+		code, err := pairing.ParseCode(field(t, relay.run(t, "pair", "--json"), "code"))
+		check(t, err)
+		grant, err := pairing.Pair(t.Context(), relay.address(), code, pairing.Request{Name: "sensor"})
+		check(t, err)
+		if grant.CA != ca {
+			t.Errorf("pairing returned the CA %q, want %q", grant.CA, ca)
+		}
+
+		replaced := relay.request(t, http.MethodPost, "/admin/ca/replace", "{}")
+		_, err = os.Stat(field(t, replaced, "old_file"))
+		check(t, err)
+	})
 }

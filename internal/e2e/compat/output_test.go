@@ -2,6 +2,7 @@ package compat
 
 import (
 	"bufio"
+	"encoding/json"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -38,6 +39,9 @@ func TestCommandsAndFlags(t *testing.T) {
 	if released.isAfterFifthRelease() {
 		commands += ",append,read"
 	}
+	if released.isAfterSeventhRelease() {
+		commands += ",refusals"
+	}
 
 	options := regexp.MustCompile(`(?m)^ {6}--[a-z\[\]-]+|\$HEARTH_\w+`)
 	for command := range strings.SplitSeq(commands, ",") {
@@ -66,6 +70,12 @@ func TestJSONOutput(t *testing.T) {
 	released, current := programs(t)
 	released.populate(t)
 	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+	if released.isAfterSeventhRelease() {
+		// The status says that a data folder is a copy, so both programs get a copy.
+		released.data = t.TempDir()
+		check(t, os.CopyFS(released.data, os.DirFS(current.data)))
+	}
+
 	compareCommands := func(commands ...string) {
 		t.Helper()
 		for _, command := range commands {
@@ -111,6 +121,9 @@ func TestJSONOutput(t *testing.T) {
 		"rules test testdata/rules.yaml", "rules explain door 4", "rules letters",
 		"rules apply testdata/rules.yaml", "runs list", "runs show "+run, "schedules list",
 		`publish house {"type":"light.on"} --id light-1`)
+	if released.isAfterSeventhRelease() {
+		compareCommands("rules", "runs", "schedules", "types")
+	}
 }
 
 // firstChange returns the first line of /admin/changes, which never ends.
@@ -192,6 +205,41 @@ func TestJobOutput(t *testing.T) {
 	compareJSON(t, "jobs list", want, current.run(t, list...))
 	current.request(t, http.MethodPost, hook+"/1", "")
 	current.await(t, `"status": "failed"`, 1, list...)
+}
+
+// TestStateOutput covers the output about an active state, a backlog and a schedule's next tick.
+func TestStateOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterSeventhRelease(t)
+	want := stateOutput(t, released)
+	got := stateOutput(t, current)
+	for name := range want {
+		wantMembers(t, name, want[name], got[name])
+	}
+}
+
+// stateOutput returns the JSON output of commands and routes by their names.
+func stateOutput(t *testing.T, p *program) map[string]string {
+	t.Helper()
+	const house = "?space=default&name=house"
+	output := map[string]string{}
+	rule, err := json.Marshal(map[string]string{"text": readFile(t, "testdata", "state.json")})
+	check(t, err)
+
+	p.serve(t)
+	p.run(t, "rules", "apply", "testdata/state.json")
+	p.request(t, http.MethodPost, "/reflex/v1/streams/house/events", `{"events": [{"type": "window", "open": true}]}`)
+	p.await(t, `"run_succeeded"`, 1, "follow", "house", "--once")
+	output["rules list"] = p.await(t, `"lag": 0`, 1, "rules", "list", "--json")
+	output["/admin/rules"] = p.get(t, "/admin/rules")
+	output["/admin/tryrule"] = p.request(t, http.MethodPost, "/admin/tryrule"+house, string(rule))
+	output["/admin/erased/preview"] = p.get(t, "/admin/erased/preview"+house)
+
+	p.run(t, "rules", "disable", "window")
+	p.run(t, "publish", "house", `{"type":"window","open":false}`)
+	output["rules apply"] = p.run(t, "rules", "apply", "testdata/state.json", "--json")
+	output["schedules apply"] = p.run(t, "schedules", "apply", "testdata/rules.yaml", "--json")
+	return output
 }
 
 // TestProtectionOutput covers the output about a folder's protection, repair and undo. Each

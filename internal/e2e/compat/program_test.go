@@ -40,6 +40,10 @@ const (
 	// sixthRelease has no state rules, backlogs, cursor files, backup hashes, accepted identity or
 	// repair of the database.
 	sixthRelease = "31ff9eb0"
+
+	// seventhRelease has no command for refusals, and no folder paths, device addresses, key hints,
+	// held ticks, active scopes or replacement of the CA.
+	seventhRelease = "05c823c4"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -135,6 +139,16 @@ func programsAfterSixthRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterSeventhRelease is like programs, but skips the test for the first seven releases.
+func programsAfterSeventhRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterSeventhRelease() {
+		t.Skip("the first seven releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -164,6 +178,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterSeventhRelease() bool {
+	return p.isAfterSixthRelease() && filepath.Base(p.build) != seventhRelease
+}
 
 func (p *program) isAfterSixthRelease() bool {
 	return p.isAfterFifthRelease() && filepath.Base(p.build) != sixthRelease

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"hearth/relay/client"
 )
 
 // Each version of "hearth read" prints the same bytes with each version of the relay.
@@ -123,4 +125,38 @@ func TestCursorFileAcrossVersions(t *testing.T) {
 	current.serve(t)
 	wantOnly(current, "after the upgrade")
 	wantOnly(released, "with the earlier command")
+}
+
+// After a passphrase change, a linked computer finds the key entry by the release's hint.
+func TestReleasedKeyHints(t *testing.T) {
+	t.Parallel()
+	released, relay := programsAfterSeventhRelease(t)
+	current := relay.on(released.data)
+	relay.serve(t, "--share")
+	released.link(t, relay)
+	relay.run(t, "append", "diary", "dear diary", "--passphrase-file", secretFile(t, passphrase))
+
+	stream, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: relay.url}, Stream: "diary", Passphrase: passphrase})
+	check(t, err)
+	defer stream.Close()
+	check(t, stream.ChangePassphrase(t.Context(), "changed"))
+
+	read := []string{"read", "diary", "--passphrase-file", secretFile(t, "changed")}
+	released.await(t, "dear diary\n", 1, read...)
+	const name = "key-hints.json"
+	hints := readFile(t, released.data, name)
+	file := filepath.Join(released.data, name)
+	check(t, os.Chtimes(file, longAgo, longAgo))
+
+	current.await(t, "dear diary\n", 1, read...)
+	info, err := os.Stat(file)
+	check(t, err)
+	if !info.ModTime().Equal(longAgo) {
+		t.Error("the current program searched for the key entry despite the hint")
+	}
+
+	// The check above holds only if a search writes this file.
+	check(t, os.Remove(file))
+	current.run(t, read...)
+	compareJSON(t, name, hints, readFile(t, current.data, name))
 }
