@@ -48,6 +48,20 @@ func Elide(text []rune, n int, middle bool) string {
 	return string(text[:n-end]) + "…" + string(text[len(text)-end:])
 }
 
+// ElideToFit is like Elide with the most characters that fit. The whole text must not fit.
+func ElideToFit(text []rune, middle bool, fits func(string) bool) string {
+	low, high := 0, len(text) // low characters fit, high do not
+	for low+1 < high {
+		half := (low + high) / 2
+		if fits(Elide(text, half, middle)) {
+			low = half
+		} else {
+			high = half
+		}
+	}
+	return Elide(text, low, middle)
+}
+
 // Error formats err as a sentence, or returns "" for nil.
 func Error(err error) string {
 	if err == nil {

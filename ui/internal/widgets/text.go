@@ -120,17 +120,7 @@ func ellipsis(text string, middle bool, width, size float32, style fyne.TextStyl
 	if fits(text) {
 		return text
 	}
-	runes := []rune(text)
-	low, high := 0, len(runes) // low runes fit, high do not
-	for low+1 < high {
-		half := (low + high) / 2
-		if fits(format.Elide(runes, half, middle)) {
-			low = half
-		} else {
-			high = half
-		}
-	}
-	return format.Elide(runes, low, middle)
+	return format.ElideToFit([]rune(text), middle, fits)
 }
 
 // Paragraph is word-wrapped text.
