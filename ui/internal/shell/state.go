@@ -2,16 +2,12 @@ package shell
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"path/filepath"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"hearth/internal/appstate"
 	"hearth/relay/console"
-	"hearth/relay/durable"
 )
 
 // State is what the window remembers between starts. It has its own file, because a
@@ -29,9 +25,10 @@ type State struct {
 	// RecoveryDeclined lists the directories of the folders that the recovery file need not cover.
 	RecoveryDeclined []string `json:"recovery_declined,omitempty"`
 
-	path    string
-	latest  atomic.Pointer[[]byte] // the newest snapshot
-	writing sync.Mutex
+	// Views has its own file, and is saved with [Env.SaveViews].
+	Views Views `json:"-"`
+
+	file, viewsFile stateFile
 }
 
 // IsUnseen reports whether a refusal needs a person, and occurred or recurred since all were
@@ -59,32 +56,21 @@ func LoadState(folder string) *State {
 	if s == nil {
 		s = new(State)
 	}
-	s.path = filepath.Join(folder, name)
+	s.file.path = filepath.Join(folder, name)
+
+	s.Views = appstate.ReadOptional[Views](folder, viewsName, slog.Default())
+	s.viewsFile.path = filepath.Join(folder, viewsName)
 	return s
 }
 
 // Save writes the state and waits for the disk.
-func (s *State) Save() error { return s.snapshot()() }
+func (s *State) Save() error { return s.file.snapshot(s)() }
 
 // SaveState writes the state in the background.
 func (e *Env) SaveState(onError func(error)) {
-	write := e.State.snapshot()
+	write := e.State.file.snapshot(e.State)
 	e.RunAsync(func(context.Context) (func(), error) { return func() {}, write() }, onError)
 }
 
 // LogSaveError is the onError of [Env.SaveState] for a change that the user did not ask for.
 func LogSaveError(err error) { slog.Warn("cannot save the window's state", "error", err) }
-
-// snapshot returns a function that writes this or a later state from any goroutine.
-func (s *State) snapshot() (write func() error) {
-	data, err := json.Marshal(s)
-	if err != nil || s.path == "" {
-		return func() error { return err }
-	}
-	s.latest.Store(&data)
-	return func() error {
-		s.writing.Lock()
-		defer s.writing.Unlock()
-		return durable.WriteFile(s.path, *s.latest.Load())
-	}
-}

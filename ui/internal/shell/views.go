@@ -1,0 +1,80 @@
+package shell
+
+import (
+	"context"
+	"time"
+
+	"hearth/relay/console"
+)
+
+const viewsName = "views.json"
+
+// Views says where the user left the window, and how each stream of events is shown.
+type Views struct {
+	Screen  string       `json:"screen,omitempty"` // a title
+	Stream  StreamID     `json:"stream,omitzero"`  // the selected stream
+	Streams []StreamView `json:"streams,omitempty"`
+
+	// The places of the dividers; 0 for the default.
+	LogShare   float32 `json:"log_share,omitzero"`   // of the width, beside the list of streams
+	EntryShare float32 `json:"entry_share,omitzero"` // of the height, below the rows
+}
+
+// StreamID tells a stream from its copy in another space, and from a later stream of its name.
+type StreamID struct {
+	Space    string `json:"space"`
+	Name     string `json:"name"`
+	Identity string `json:"identity"`
+}
+
+// IDOf returns the ID of a stream.
+func IDOf(s console.Stream) StreamID {
+	return StreamID{Space: s.Space, Name: s.Name, Identity: s.Identity}
+}
+
+// StreamView holds the user's choices for the log of a stream. Fields are named by their whole path.
+type StreamView struct {
+	StreamID
+
+	Search          string     `json:"search,omitempty"`
+	Types           []string   `json:"types,omitempty"`
+	Writer          string     `json:"writer,omitempty"` // a console.Actor.Participant value
+	HideRelayEvents bool       `json:"hide_relay_events,omitempty"`
+	Period          ViewPeriod `json:"period,omitzero"`
+
+	Chart   string     `json:"chart,omitempty"`
+	Columns []string   `json:"columns,omitempty"`
+	Hidden  []string   `json:"hidden,omitempty"` // "position", "type", "content" or "chart"
+	Group   string     `json:"group,omitempty"`
+	Sort    GroupOrder `json:"sort,omitzero"`
+	Back    Grouping   `json:"back,omitzero"` // the groups from which the user came
+}
+
+// ViewPeriod is a period by its name, its times or its positions.
+type ViewPeriod struct {
+	Name  string    `json:"name,omitempty"` // as in the menu
+	Since time.Time `json:"since,omitzero"`
+	Until time.Time `json:"until,omitzero"`
+	First uint64    `json:"first,omitzero"`
+	Last  uint64    `json:"last,omitzero"`
+}
+
+// GroupOrder is the order of groups.
+type GroupOrder struct {
+	// Column is "value", "matches", "time", "content", or a field after a dot. It is empty for no choice.
+	Column     string `json:"column,omitempty"`
+	Descending bool   `json:"descending,omitempty"`
+}
+
+// Grouping is a group field with its search.
+type Grouping struct {
+	Group  string `json:"group"`
+	Search string `json:"search,omitempty"`
+}
+
+// SaveViews writes State.Views in the background, if they have changed. It only logs a failure, and
+// the next call tries again.
+func (e *Env) SaveViews() {
+	write := e.State.viewsFile.snapshot(e.State.Views)
+	e.RunAsync(func(context.Context) (func(), error) { return func() {}, write() }, LogSaveError)
+}
