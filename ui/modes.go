@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"context"
 
 	"fyne.io/fyne/v2"
@@ -122,17 +123,25 @@ func (m *modeSwitcher) enter(local console.Console) {
 	v := newMainWindow(m.newEnv(next, runner), runner, m.window, m.options)
 	v.attachDesktop(m.desktop)
 
+	welcomeDue := !m.state.Welcomed && m.connect != nil && m.options.Service == ""
+	views := &m.state.Views
+	if m.mode != (mode{}) && m.mode.linked != next.linked { // another relay
+		views.Screen = ""
+	}
+
 	switch {
 	case next.linked && m.mode.linked:
-		v.showTitle(m.main.currentScreen().Title())
+		v.returnTo(cmp.Or(views.Screen, m.main.currentScreen().Title()))
 		v.chooseUntil = m.main.chooseUntil
-	case next.linked:
-		m.state.Welcomed = true
+	case next.linked && views.Screen == "":
 		v.chooseUntil = v.env.Now().Add(folderListWait)
-	case !m.state.Welcomed && m.connect != nil && m.options.Service == "":
+	case !next.linked && welcomeDue:
 		v.unused = true // until the first reload
 		v.showWelcome(m.restore, m.openConnect)
+	default:
+		v.returnTo(views.Screen)
 	}
+	m.state.Welcomed = m.state.Welcomed || next.linked
 	m.mode, m.main = next, v
 	m.leave = func() {
 		cancel()

@@ -162,12 +162,12 @@ func TestStreamsFitSmallWindow(t *testing.T) {
 	s.tap("Activity")
 }
 
-// The stream "house" has all five menus.
+// The stream "house" has all six menus.
 func TestStreamMenusFitEachWidth(t *testing.T) {
 	s := openWindow(t, newBusyHarness(t), Options{})
 	s.window.streams.Open(console.StreamRef{Space: "default", Name: "house"}, 0)
 	s.Reload()
-	uitest.WantText(t, s.window.slot, "All time", "All types", "All writers", "Chart", "Group by")
+	uitest.WantText(t, s.window.slot, "All time", "All types", "All writers", "Chart", "Group by", "Columns")
 
 	for _, period := range []string{"All time", "Today", "Last 7 days"} {
 		uitest.FindAll[*widgets.DropDown](s.window.slot)[0].SetSelected(period)

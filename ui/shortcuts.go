@@ -29,7 +29,10 @@ func (v *mainWindow) shortcuts() []shortcut {
 	var list []shortcut
 	for i, screen := range v.screens {
 		n := strconv.Itoa(i + 1)
-		show := func() { v.showScreen(screen) }
+		show := func() {
+			v.window.Canvas().Unfocus() // the arrow keys then go to the screen's list
+			v.showScreen(screen)
+		}
 		list = append(list, shortcut{withModifier(n), "Show " + screen.Title(), fyne.KeyName(n), show})
 	}
 	if v.env.Console != nil {
@@ -48,9 +51,9 @@ func (v *mainWindow) shortcuts() []shortcut {
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
 		shortcut{"Home, End", "Select the first or last row", "", nil},
-		shortcut{"Shift+F10, " + withModifier("C"), "Open the selected entry's menu, or copy the entry", "", nil},
+		shortcut{"Shift+F10, " + withModifier("C"), "Open the selected row's menu, or copy the entry", "", nil},
 		shortcut{"Page up/down, Home, End", "Scroll the page, outside a list or text field", "", nil},
-		shortcut{"Esc", "Cancel a dialog or close the open entry", "", nil},
+		shortcut{"Esc", "Cancel a dialog, close an entry, or leave a group", "", nil},
 		shortcut{"F1 or ?", "Show this list (" + modifierName() + "+F1 while typing)", widgets.HelpKey, v.showHelp},
 	)
 }
@@ -68,6 +71,8 @@ func (v *mainWindow) bindKeys() {
 			v.showHelp()
 		case fyne.KeyEscape:
 			v.escape()
+		case fyne.KeyUp, fyne.KeyDown:
+			widgets.SelectByKey(c, e)
 		}
 	}))
 	c.SetOnTypedRune(widgets.GuardArg(func(r rune) {
@@ -126,10 +131,10 @@ func (v *mainWindow) showHelp() {
 	widgets.ShowDialog(v.window, "Keyboard shortcuts of Hearth "+v.version, fyne.Size{}, lines, v.manualButton(), widgets.CloseButton())
 }
 
-// escape cancels the top dialog, or else closes the open entry.
+// escape cancels the top dialog, or else passes the key to Streams.
 func (v *mainWindow) escape() {
 	closed := widgets.CloseTopDialog(v.window.Canvas())
-	if !closed && v.streams != nil {
+	if !closed && v.shows(v.streams) {
 		v.streams.Escape()
 	}
 }

@@ -107,7 +107,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v.frame = widgets.NewContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
 	v.content = container.NewStack(v.frame)
 
-	v.showScreen(v.overview)
+	v.displayScreen(v.overview)
 	v.bindKeys()
 	return v
 }
@@ -133,7 +133,15 @@ func (v *mainWindow) showTitle(title string) {
 	v.showScreen(cmp.Or(v.findScreen(title), shell.Screen(v.overview)))
 }
 
+// showScreen shows a screen, now and at the next start.
 func (v *mainWindow) showScreen(s shell.Screen) {
+	v.displayScreen(s)
+	v.env.State.Views.Screen = s.Title()
+	v.env.SaveViews()
+}
+
+// displayScreen shows a screen that the user has not chosen.
+func (v *mainWindow) displayScreen(s shell.Screen) {
 	if c := v.window.Canvas(); c.Overlays().Top() == nil {
 		if _, typing := c.Focused().(*widgets.Entry); typing {
 			c.Unfocus() // saves a setting that is being typed
@@ -144,6 +152,9 @@ func (v *mainWindow) showScreen(s shell.Screen) {
 	}
 	v.endWelcome()
 	v.chooseUntil = time.Time{}
+	if s == v.streams && v.currentScreen() != s {
+		v.streams.RenewPeriod()
+	}
 
 	v.current.Store(int32(slices.Index(v.screens, s)))
 	v.sidebar.selectItem(s.Title())
@@ -218,7 +229,7 @@ func (v *mainWindow) load(ctx context.Context) func() {
 		}
 		defer v.updateDesktop()
 		defer v.updateIssues()
-		if v.currentScreen() != screen || hidden {
+		if v.currentScreen() != screen || hidden || v.hidden() {
 			return // the screen is no longer visible
 		}
 		if err == nil {

@@ -23,13 +23,18 @@ const byteOrderMark = "\uFEFF"
 
 // saveCSV reads all matches for the header, and keeps their rows. If the buffer fills, it reads
 // the remaining matches again, because a temporary file would hold decrypted entries.
-func (r *Reader) saveCSV(ctx context.Context, out io.Writer, q Query, progress func(done, total uint64)) (uint64, error) {
+func (r *Reader) saveCSV(ctx context.Context, out io.Writer, c Columns, q Query, progress func(done, total uint64)) (uint64, error) {
 	devices, err := r.deviceNames(ctx)
 	if err != nil {
 		return 0, err
 	}
 
 	t := newTable(r.events, devices)
+	t.choose(c)
+	if c.Only {
+		return r.saveChosen(ctx, out, t, c.Empty, q, progress)
+	}
+
 	var buffer rowBuffer
 	var count, total uint64
 	rest := q
@@ -90,6 +95,7 @@ type table struct {
 	cells    [][]byte       // of the current row, encoded
 	line     []byte         // the buffer of encode
 	overflow bool           // some record does not fit the columns
+	only     []chosenColumn // if set, the table gets no further columns
 }
 
 func newTable(events bool, devices map[string]string) *table {
@@ -107,6 +113,9 @@ func (t *table) fill(r Record) (fits bool) {
 	}
 
 	switch d := r.document(); {
+	case t.only != nil:
+		fits = true
+		t.fillChosen(d)
 	case !r.State.readable():
 		fits = t.set([]byte("state"), []byte(r.State.String()))
 	case d.syntax == syntaxBinary:
@@ -139,9 +148,7 @@ func (t *table) set(name, value []byte) bool {
 		if i == maxColumns {
 			return false
 		}
-		t.index[string(name)] = i
-		t.names = append(t.names, string(name))
-		t.cells = append(t.cells, nil)
+		t.addColumn(string(name))
 	}
 
 	if len(t.cells[i]) > 0 {
@@ -149,6 +156,12 @@ func (t *table) set(name, value []byte) bool {
 	}
 	t.cells[i] = appendCell(t.cells[i], value)
 	return true
+}
+
+func (t *table) addColumn(name string) {
+	t.index[name] = len(t.names)
+	t.names = append(t.names, name)
+	t.cells = append(t.cells, nil)
 }
 
 func (t *table) header() []byte {

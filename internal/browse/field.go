@@ -10,8 +10,13 @@ import (
 	"hearth/internal/lazyregexp"
 )
 
-// maxTermValue is the length in bytes of the longest value that gets a term.
-const maxTermValue = 400
+const (
+	// maxTermValue is the length in bytes of the longest value that gets a term.
+	maxTermValue = 400
+
+	// MaxFields limits the fields that a record offers. A heat pump or an inverter reports over 100.
+	MaxFields = 256
+)
 
 var (
 	plainName  = lazyregexp.New(`^[\pL\pN_.-]*[\pL\pN_]$`)
@@ -23,7 +28,7 @@ var (
 type Field struct {
 	Name   string // for [Record.Number] and [NewGroups]; safe to display
 	Value  string // shortened; safe to display
-	IsText bool   // it is a string, and not a number
+	IsText bool   // it is a string that cannot be charted
 	InList bool   // it cannot be a group, because it is a list, an object or in a list
 
 	literal string // the value in a term; empty if it is too long
@@ -44,7 +49,7 @@ func (r Record) Fields() []Field {
 			Name: name, Value: f.label(), IsText: f.quoted && !numeric,
 			InList: f.inList || f.empty != "", literal: f.literal(),
 		})
-		return len(fields) < maxRowFields
+		return len(fields) < MaxFields
 	})
 	return fields
 }

@@ -25,11 +25,16 @@ func FuzzEvent(f *testing.F) {
 		}
 
 		record := eventRecord(match, actorCache{})
-		if row := record.Row("", RowLayout{}).String(); row != escape.TerminalLine(row) {
+		if row := record.Row("").String(); row != escape.TerminalLine(row) {
 			t.Errorf("unsafe row %q", row)
 		}
 		record.Text()
 		record.NumericFields()
+		for _, f := range record.Fields() {
+			if text := record.Cells([]string{f.Name})[0].Text; text != escape.TerminalLine(text) {
+				t.Errorf("unsafe cell %q", text)
+			}
+		}
 
 		envelope, err := store.ReadEnvelope(data)
 		if m, _ := newMatcher(search, ""); m != nil && err == nil {

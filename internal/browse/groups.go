@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"hearth/internal/escape"
-	"hearth/internal/lazyregexp"
 )
 
 // maxGroups limits the values of a field that are grouped.
@@ -17,8 +15,6 @@ const maxGroups = 10_000
 
 // ErrTooManyValues means that a field has more than maxGroups values.
 var ErrTooManyValues = errors.New("the field has more than 10,000 values; group by another field, such as the device's name")
-
-var digitRun = lazyregexp.New(`\d+`)
 
 // Group holds the matches that have one value in a field. Values are equal if a term cannot tell
 // them apart, as with Attic and attic, or 21 and 21.0.
@@ -29,10 +25,7 @@ type Group struct {
 	Count  uint64
 	Newest uint64 // a position
 
-	// These fields sort the groups.
-	number   decimal
-	isNumber bool
-	sortKey  string
+	sortKey sortKey
 }
 
 // Groups counts records by their value in one field. It is not safe for concurrent use.
@@ -70,28 +63,8 @@ func (g *Groups) Add(r Record) (*Group, error) {
 // keyOf returns the key of a document's group, which is valid until the next call.
 func (g *Groups) keyOf(d document) []byte {
 	g.key = g.key[:0]
-	g.visitValue(d, g.setKey)
+	g.field.visitValue(d, g.setKey)
 	return g.key
-}
-
-// visitValue visits the field whose whole path is the name, or else the first field whose path ends
-// with the name. It can visit both, and then the second visit counts. The argument ok is false for a
-// list or an object.
-func (g *Groups) visitValue(d document, visit func(f field, ok bool)) {
-	if d.syntax == syntaxBinary || g.field.name == "" {
-		return
-	}
-
-	found := false
-	w := &g.field.walker
-	w.walk(d, func(f field) bool {
-		named, whole := g.field.isNamed(f)
-		if whole || named && !found {
-			found = true
-			visit(f, f.empty == "" && (!f.inList || w.indexes))
-		}
-		return !whole
-	})
 }
 
 func (g *Groups) setKey(f field, ok bool) {
@@ -120,15 +93,11 @@ func (g *Groups) newGroup(key string, d document) *Group {
 		return group
 	}
 
-	g.visitValue(d, func(f field, _ bool) {
+	g.field.visitValue(d, func(f field, _ bool) {
 		group.Value = f.label()
 		group.Term = formatTerm(g.field.name, "=", f.literal())
 	})
-	group.number, group.isNumber = parseDecimal([]byte(group.Value))
-
-	// Its length precedes each number, so that "room 2" comes before "room 10".
-	folded := string(appendFolded(nil, []byte(group.Value)))
-	group.sortKey = digitRun().ReplaceAllStringFunc(folded, func(n string) string { return fmt.Sprintf("%03d%s", len(n), n) })
+	group.sortKey = newSortKey(group.Value)
 	return group
 }
 
@@ -167,22 +136,19 @@ func (g *Groups) Merge(other *Groups) error {
 func (g *Groups) Sorted() []Group {
 	sorted := make([]Group, 0, len(g.groups))
 	for _, group := range g.groups {
-		sorted = append(sorted, *group)
+		if group.Key != "" {
+			sorted = append(sorted, *group)
+		}
 	}
+	slices.SortFunc(sorted, Group.Compare)
 
-	slices.SortFunc(sorted, func(a, b Group) int {
-		return cmp.Or(a.rank()-b.rank(), a.number.compare(b.number), strings.Compare(a.sortKey, b.sortKey), strings.Compare(a.Key, b.Key))
-	})
+	if rest := g.groups[""]; rest != nil {
+		sorted = append(sorted, *rest)
+	}
 	return sorted
 }
 
-func (g Group) rank() int {
-	switch {
-	case g.isNumber:
-		return 0
-	case g.Key != "":
-		return 1
-	default:
-		return 2
-	}
+// Compare orders two groups by their values.
+func (g Group) Compare(other Group) int {
+	return cmp.Or(g.sortKey.compare(other.sortKey), strings.Compare(g.Key, other.Key))
 }

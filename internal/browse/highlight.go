@@ -8,8 +8,9 @@ import (
 
 // Row returns the record's text or fields, or else a description with its size. It marks the words
 // of a [Query.Search] and the fields that pass its tests. If the first such field lies beyond the
-// row's end, an ellipsis replaces earlier fields.
-func (r Record) Row(search string, layout RowLayout) Row {
+// row's end, an ellipsis replaces earlier fields. The row leaves out the fields with the whole paths
+// in omit, which have their own columns.
+func (r Record) Row(search string, omit ...string) Row {
 	s := parseSearch(search)
 	d := r.preview().document()
 
@@ -25,7 +26,7 @@ func (r Record) Row(search string, layout RowLayout) Row {
 	}
 	slices.Sort(passed)
 
-	row := r.format(d, passed, layout)
+	row := r.format(d, passed, omit)
 	return row.mark(findWords(row.String(), slices.Concat(words...)))
 }
 

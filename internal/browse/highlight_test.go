@@ -7,7 +7,7 @@ import (
 
 func highlighted(r Record, search string) string {
 	var b strings.Builder
-	for _, span := range r.Row(search, RowLayout{}) {
+	for _, span := range r.Row(search) {
 		if span.Match {
 			span.Text = "<" + span.Text + ">"
 		}
@@ -22,8 +22,8 @@ func TestHighlighted(t *testing.T) {
 		{`{"a":true,"b":true,"c":31,"at":"Jul 10 10"}`, `b=true c>3 "jul 10"`, "a true · <b true> · <c 31> · at <Jul 10> 10"},
 		{`{"s":[{"battery":80},{"battery":4}],"battery_low":1}`, "battery<10", "s.battery 80, <4> · battery_low 1"},
 		{`{"id":2,"box":{"id":2},"state":"bad","note":"state"}`, "id=2 state!=ok", "<id 2> · box.id 2 · <state bad> · note state"},
-		{`{"type":"climate","room":"den","battery":7}`, "battery<10", "room den · type climate · <battery 7>"},
-		{`{"battery":7,"device":{"id":1,"friendlyName":"den"}}`, "battery<10", "device.friendlyName den · <battery 7> · device.id 1"},
+		{`{"type":"climate","room":"den","battery":7}`, "battery<10", "type climate · room den · <battery 7>"},
+		{`{"battery":7,"device":{"id":1,"friendlyName":"den"}}`, "battery<10", "<battery 7> · device.id 1 · device.friendlyName den"},
 		{`{"hub":1,"s":[{"name":"a"},{"name":"b","battery":7}]}`, "battery<10", "hub 1 · s.name a, b · <s.battery 7>"},
 		{`{"message":"low","host":"nas","battery":7}`, "battery<10", "message low · host nas · <battery 7>"},
 		{"port=80 src_port", "port=80", "<port=80> src_port"},

@@ -189,7 +189,7 @@ func TestMatcherAgreesWithPlainMatcher(t *testing.T) {
 func TestCopiedTextFindsItsRecord(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		_, record := drawRecord(t)
-		for _, text := range []string{record.Row("", RowLayout{}).String(), render.Views(record.Content)[0].Text} {
+		for _, text := range []string{record.Row("").String(), render.Views(record.Content)[0].Text} {
 			if !finds(t, record, text) {
 				t.Fatalf("%q does not find %q", text, record.Content)
 			}
@@ -209,7 +209,7 @@ func TestOnlyIHasCasesOutsideASCII(t *testing.T) {
 
 func TestRowKeepsAccentsWithTheirLetters(t *testing.T) {
 	record := entry("x" + strings.Repeat("e\u0301", maxRowLen))
-	row := record.Row("", RowLayout{}).String()
+	row := record.Row("").String()
 	if !finds(t, record, row) || !strings.HasPrefix(highlighted(record, "xe\u0301"), "<xé>é") {
 		t.Errorf("the row %q does not find its entry, or has no highlight", row)
 	}

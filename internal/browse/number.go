@@ -9,13 +9,14 @@ import (
 	"hearth/internal/escape"
 )
 
-const (
-	// maxNumericFields limits the fields that a record offers for a chart.
-	maxNumericFields = 64
+// maxPathLen is the length in bytes of the longest path that names a chart or a column.
+const maxPathLen = 200
 
-	// maxPathLen is the length in bytes of the longest path that names a chart or a column.
-	maxPathLen = 200
-)
+// States names the two values of a boolean field: first the value that a chart draws as 0.
+type States [2]string
+
+// booleans are the words that a chart draws as 0 and 1.
+var booleans = []States{{"false", "true"}, {"off", "on"}, {"closed", "open"}}
 
 // bareName names the value of an entry that has no fields.
 var bareName = []byte("value")
@@ -40,13 +41,13 @@ func (r Record) NumericFields() []string {
 		if name == escape.TerminalLine(name) && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
-		return len(names) < maxNumericFields
+		return len(names) < MaxFields
 	})
 	return names
 }
 
 // Number returns the finite number in a field. Text such as "21.5" counts, because forms and
-// many sensors send numbers that way. False and true are 0 and 1.
+// many sensors send numbers that way. False, off and closed are 0, and their opposites are 1.
 func (r Record) Number(name string) (n float64, ok bool) {
 	r.walkIndexed(func(f field) bool {
 		if string(f.name()) == name {
@@ -57,35 +58,42 @@ func (r Record) Number(name string) (n float64, ok bool) {
 	return n, ok
 }
 
-// IsBoolean reports whether the result of [Record.Number] stands for false or true.
-func (r Record) IsBoolean(name string) (boolean bool) {
+// States returns the words for 0 and 1, if the result of [Record.Number] stands for such a word.
+func (r Record) States(name string) (states States, ok bool) {
 	r.walkIndexed(func(f field) bool {
 		if string(f.name()) != name {
 			return true
 		}
-		_, boolean = parseBoolean(f.value)
+		_, states, ok = parseBoolean(f.value)
 		_, found := chartValue(f.value)
 		return !found
 	})
-	return boolean
+	return states, ok
 }
 
 func chartValue(text []byte) (float64, bool) {
-	if n, ok := parseBoolean(text); ok {
+	if n, ok := parseNumber(text); ok {
 		return n, true
 	}
-	return parseNumber(text)
+	n, _, ok := parseBoolean(text)
+	return n, ok
 }
 
-func parseBoolean(text []byte) (float64, bool) {
-	switch string(bytes.TrimSpace(text)) {
-	case "false":
-		return 0, true
-	case "true":
-		return 1, true
-	default:
-		return 0, false
+// parseBoolean accepts any letter case.
+func parseBoolean(text []byte) (n float64, states States, ok bool) {
+	text = bytes.TrimSpace(text)
+	if string(text) == "CLOSE" { // as Zigbee blinds spell it
+		text = []byte("closed")
 	}
+
+	for _, states := range booleans {
+		for i, word := range states {
+			if len(text) == len(word) && strings.EqualFold(string(text), word) {
+				return float64(i), states, true
+			}
+		}
+	}
+	return 0, States{}, false
 }
 
 func (r Record) walkIndexed(visit func(field) bool) {

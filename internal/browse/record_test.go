@@ -31,7 +31,7 @@ func TestRow(t *testing.T) {
 		"b " + strings.Repeat("\"", 120) + "…": entry(`{"b": "` + strings.Repeat(`\"`, 1<<20) + `"}`),
 		strings.Repeat("[", 240) + "…":         entry(strings.Repeat("[", 1<<20)),
 	} {
-		if got := record.Row("", RowLayout{}).String(); got != want {
+		if got := record.Row("").String(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -39,7 +39,7 @@ func TestRow(t *testing.T) {
 
 func TestRowOfHugeEntryIsCheap(t *testing.T) {
 	record := entry("[" + strings.Repeat("1,", 4<<20) + "1]")
-	if n := alloctest.Bytes(func() { record.Row("", RowLayout{}) }); n > 1<<20 {
+	if n := alloctest.Bytes(func() { record.Row("") }); n > 1<<20 {
 		t.Errorf("allocated %d bytes", n)
 	}
 }
@@ -67,8 +67,9 @@ func TestBooleans(t *testing.T) {
 			t.Errorf("%s has the fields %q", record.Text(), names)
 		}
 		for i, name := range names {
-			if n, _ := record.Number(name); n != float64(i) || record.IsBoolean(name) != (name != "n") {
-				t.Errorf("%s of %s is %v, and IsBoolean is %v", name, record.Text(), n, record.IsBoolean(name))
+			_, isBoolean := record.States(name)
+			if n, _ := record.Number(name); n != float64(i) || isBoolean != (name != "n") {
+				t.Errorf("%s of %s is %v, and boolean: %v", name, record.Text(), n, isBoolean)
 			}
 		}
 	}
@@ -140,12 +141,12 @@ func FuzzEntry(f *testing.F) {
 		record := entry(data)
 		partial := record
 		partial.Partial = true
-		for _, row := range []string{record.Row("", RowLayout{}).String(), partial.Row("", RowLayout{}).String()} {
+		for _, row := range []string{record.Row("").String(), partial.Row("").String()} {
 			if row != escape.TerminalLine(row) {
 				t.Errorf("unsafe row %q", row)
 			}
 		}
-		record.Row(search, RowLayout{})
+		record.Row(search)
 		csvRows(t, record)
 
 		var saved struct {

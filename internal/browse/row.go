@@ -1,6 +1,7 @@
 package browse
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -48,15 +49,16 @@ func (r Row) String() string {
 }
 
 // format returns the row of the record's document, and marks the fields with the sorted indexes in passed.
-func (r Record) format(d document, passed []int, layout RowLayout) Row {
+func (r Record) format(d document, passed []int, omit []string) Row {
 	if d.syntax == syntaxBinary {
 		return Row{{Text: r.describe(), Dim: true}}
 	}
 
 	if d.syntax != syntaxText {
-		fields := rowFields(d, r.isEvent(), passed)
+		fields := r.rowFields(d, passed)
 		if len(fields) > 0 || r.isEvent() {
-			return joinFields(skipToMatch(layout.arrange(fields)))
+			fields = slices.DeleteFunc(fields, func(f rowField) bool { return f.path != "" && slices.Contains(omit, f.path) })
+			return joinFields(skipToMatch(fields))
 		}
 	}
 
@@ -99,6 +101,7 @@ type rowField struct {
 	name, value string
 	path        string // empty in a list, or if it is long
 	passed      bool
+	rank        int // only in an event
 }
 
 func (f rowField) length() int {
@@ -108,8 +111,9 @@ func (f rowField) length() int {
 // rowFields lists the first fields that have a value, at least up to the first index in passed. It omits
 // an event's type, which has its own column. The members of "data", where hooks put the payload, replace
 // a later "body", which repeats them.
-func rowFields(d document, isEvent bool, passed []int) []rowField {
+func (r Record) rowFields(d document, passed []int) []rowField {
 	var fields []rowField
+	isEvent := r.isEvent()
 	hasData := false
 	index := -1
 	new(walker).walk(d, func(f field) bool {
@@ -132,25 +136,41 @@ func rowFields(d document, isEvent bool, passed []int) []rowField {
 		if !f.inList && len(f.path) <= maxPathLen {
 			shown.path = string(f.path)
 		}
+		if isEvent {
+			shown.rank = r.rank(f, name)
+		}
 		fields = append(fields, shown)
 		return len(fields) < maxRowFields || len(passed) > 0 && index < passed[0]
 	})
 
-	if isEvent {
-		slices.SortStableFunc(fields, func(a, b rowField) int { return a.rank() - b.rank() })
-	}
+	slices.SortStableFunc(fields, func(a, b rowField) int { return a.rank - b.rank })
 	return fields
 }
 
-// rank orders an event's fields by their use to a reader.
-func (f rowField) rank() int {
+// Ranks of an event's fields, in the order of a row.
+const (
+	headlineRank = iota
+	dataRank     // the payload of a bridge or a hook
+	otherRank
+	relayIDRank // the ID of a firing or a run
+	dateRank    // the row has a time of its own
+)
+
+// rank returns the rank of a field of the event r, which the row shows under a name.
+func (r Record) rank(f field, name string) int {
+	_, isDate := parseDate(f.value)
+	root, _, _ := bytes.Cut(f.path, []byte("."))
 	switch {
-	case slices.Contains(headlines, f.name):
-		return 0
-	case f.name == "id" || strings.HasSuffix(f.name, "_id"):
-		return 2
+	case isDate:
+		return dateRank
+	case slices.Contains(headlines, name):
+		return headlineRank
+	case string(root) == "data":
+		return dataRank
+	case strings.HasSuffix(name, "_id") && r.isRelayEvent():
+		return relayIDRank
 	default:
-		return 1
+		return otherRank
 	}
 }
 

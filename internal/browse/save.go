@@ -14,13 +14,19 @@ import (
 )
 
 // Format is the format of saved records.
-type Format int
+type Format struct {
+	csv     bool
+	columns Columns
+}
 
 // Formats.
-const (
-	JSONLines Format = iota
-	CSV
+var (
+	JSONLines = Format{}
+	CSV       = CSVWith(Columns{})
 )
+
+// CSVWith is like [CSV] with chosen columns.
+func CSVWith(c Columns) Format { return Format{csv: true, columns: c} }
 
 // Save writes the matches to w, oldest first, and returns their number. An unlocked reader omits
 // key entries. It calls progress, if not nil, with counts of positions.
@@ -32,8 +38,8 @@ func (r *Reader) Save(ctx context.Context, w io.Writer, f Format, q Query, progr
 	}
 
 	out := bufio.NewWriterSize(w, 64<<10)
-	if f == CSV {
-		count, err = r.saveCSV(ctx, out, q, progress)
+	if f.csv {
+		count, err = r.saveCSV(ctx, out, f.columns, q, progress)
 	} else {
 		count, err = r.writeLines(ctx, out, q, progress, appendJSON)
 	}

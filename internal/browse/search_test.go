@@ -221,7 +221,7 @@ func TestCopiedSearchFindsItsRecord(t *testing.T) {
 		}
 
 		// A row does not quote its values, so they can look like terms.
-		if row := record.Row("", RowLayout{}).String(); !strings.ContainsAny(row, `"=<>`) {
+		if row := record.Row("").String(); !strings.ContainsAny(row, `"=<>`) {
 			copies = append(copies, row)
 		}
 		for _, data := range [][]byte{record.Content, record.Data} {
@@ -325,7 +325,7 @@ func FuzzSearch(f *testing.F) {
 			t.Errorf("unsafe hint %q", hint)
 		}
 		record := entry(data)
-		if row := record.Row(search, RowLayout{}).String(); row != escape.TerminalLine(row) {
+		if row := record.Row(search).String(); row != escape.TerminalLine(row) {
 			t.Errorf("unsafe row %q", row)
 		}
 		if _, err := NewGroups(search).Add(record); err != nil {

@@ -227,8 +227,8 @@ func TestScanLargeEntries(t *testing.T) {
 		}
 		wantRecords(t, r, browse.Query{Search: "end", Preview: true}, 1)
 		got := readRecords(t, r, browse.Query{Preview: true})
-		if len(got) != 2 || !got[0].Partial || !strings.HasPrefix(got[0].Row("", browse.RowLayout{}).String(), "a 1 · b xxx") {
-			t.Errorf("%d previews, starting with %s", len(got), got[0].Row("", browse.RowLayout{}))
+		if len(got) != 2 || !got[0].Partial || !strings.HasPrefix(got[0].Row("").String(), "a 1 · b xxx") {
+			t.Errorf("%d previews, starting with %s", len(got), got[0].Row(""))
 		}
 	})
 }
@@ -268,7 +268,7 @@ func TestUnlock(t *testing.T) {
 
 			var rows []browse.Row
 			for _, record := range readRecords(t, r, browse.Query{Limit: 3}) {
-				rows = append(rows, record.Row("", browse.RowLayout{}))
+				rows = append(rows, record.Row(""))
 			}
 			if got := fmt.Sprint(rows); got != "[stream key, 172 B buy milk unreadable, 10 B]" {
 				t.Errorf("rows: %s", got)

@@ -2,6 +2,8 @@ package streamlog
 
 import (
 	"maps"
+	"slices"
+	"strings"
 
 	"hearth/internal/browse"
 	"hearth/ui/internal/widgets"
@@ -17,6 +19,7 @@ type chartData struct {
 	series map[string]*widgets.Series
 	groups *browse.Groups
 	texts  textSample
+	states []browse.States // the words of the boolean values, as in off and on
 }
 
 // chartSnapshot is a chart after a step. It never changes.
@@ -46,12 +49,8 @@ func (d *chartData) newStep(bool) step {
 			return err
 		}
 
-		switch s := d.writable(series, key); {
-		case s == nil:
-		case (value == 0 || value == 1) && r.IsBoolean(d.field):
-			s.AddBoolean(r.Position, r.Time, value)
-		default:
-			s.Add(r.Position, r.Time, value)
+		if s := d.writable(series, key); s != nil {
+			d.add(s, r, value)
 		}
 		return nil
 	}
@@ -65,6 +64,33 @@ func (d *chartData) newStep(bool) step {
 		return func() { d.show(snapshot) }, nil
 	}
 	return step{visit, finish}
+}
+
+// add adds the value of a record to a line, and keeps the words of a boolean value for the axis.
+func (d *chartData) add(s *widgets.Series, r browse.Record, value float64) {
+	var states browse.States
+	isBoolean := false
+	if value == 0 || value == 1 {
+		states, isBoolean = r.States(d.field)
+	}
+	if !isBoolean {
+		s.Add(r.Position, r.Time, value)
+		return
+	}
+
+	s.AddBoolean(r.Position, r.Time, value)
+	if !slices.Contains(d.states, states) {
+		d.states = append(d.states, states)
+	}
+}
+
+// stateLabel returns the words for 0 or 1. Lamps and blinds can share a field, as in "on/open".
+func (d *chartData) stateLabel(value int) string {
+	var words []string
+	for _, states := range d.states {
+		words = append(words, states[value])
+	}
+	return strings.Join(words, "/")
 }
 
 // keyOf notes a record in groups or in the sample, and returns the key of its line.
@@ -98,15 +124,18 @@ func (d *chartData) snapshot() chartSnapshot {
 		s.lines = []widgets.Line{{Series: single}}
 	}
 
-	for _, g := range d.groups.Sorted() {
+	groups := d.groups.Sorted()
+	names := groupNames(groups)
+	for _, g := range groups {
 		series := d.series[g.Key]
 		if series == nil {
 			s.others++
 			continue
 		}
-		s.lines = append(s.lines, widgets.Line{Name: shortLabel(groupLabel(g, d.groupField)), Series: series})
+		s.lines = append(s.lines, widgets.Line{Name: names.Shorten(groupLabel(g, d.groupField), maxShortLabel), Series: series})
 	}
 
 	s.plot = widgets.NewPlot(s.lines)
+	s.plot.States = [2]string{d.stateLabel(0), d.stateLabel(1)}
 	return s
 }

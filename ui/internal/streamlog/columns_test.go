@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 
@@ -60,4 +61,76 @@ func TestColumnsStayWhileScrolling(t *testing.T) {
 
 	s.search("oldest")
 	uitest.WantText(t, s.list, "basement.leak.detected")
+}
+
+func TestChooseColumns(t *testing.T) {
+	h := screentest.New(t)
+	h.Publish(`{"type":"lamp","data":{"state":"ON","update":{"state":"idle"}}}`, `{"type":"wind","data":{"gust":"9.2","dir":"N"}}`)
+	s := openLog(h)
+
+	s.rightClick("wind", "Show as column ›", "data.gust")
+	s.tick("Columns", "data.update.state")
+	uitest.WantText(t, s.header, "Position Time Type gust update.state Content")
+	uitest.WantText(t, s.list, "wind 9.2 dir N", "lamp idle state ON")
+	if c := s.columns.List[fieldColumn:]; c[0].Align != fyne.TextAlignTrailing || c[1].Align != fyne.TextAlignLeading {
+		t.Errorf("the columns are %+v", c[:2])
+	}
+
+	s.choose("Chart", "data.state")
+	s.tick("Columns", "Position", "Type", "Content", "data.gust")
+	if got := uitest.VisibleText(s.header); got != "Time\ndata.state\nupdate.state" {
+		t.Errorf("the headings are %q", got)
+	}
+	uitest.WantNoText(t, s.list, "dir")
+
+	s.tick("Columns", "data.state")
+	uitest.WantText(t, s.header, "Time update.state")
+	s.wantLines(map[string]int{"": 1})
+}
+
+func TestNewColumnKeepsThePlace(t *testing.T) {
+	h := screentest.New(t)
+	h.Publish(screentest.NumberedEvents("door", 3*pageRows)...)
+	s := openLog(h)
+	s.filter.text.SetText("door") // the search is still running
+	s.toggleColumn("message")
+	h.Drain()
+	uitest.WantText(t, s.list, "door it is 383")
+
+	s.list.ScrollToBottom()
+	s.tick("Columns", "message")
+	uitest.WantText(t, s.list, "door message it is 0")
+}
+
+func TestLimitOfColumns(t *testing.T) {
+	h := screentest.New(t)
+	h.Publish(`{"type":"meter","a":1000.5,"b":2000.5,"c":3000.5,"d":4000.5,"e":5000.5,"f":6000.5,"g":7000.5,"h":8000.5,"i":9000.5}`)
+	s := openLog(h)
+	s.tick("Columns", strings.Fields("a b c d e f g h")...)
+	s.choose("Columns", "i")
+	uitest.WantText(t, s.Content, "the limit is 8 fields")
+
+	s.choose("Chart", "i")
+	uitest.WantText(t, s.header, "i a b c d e f g h")
+	for width := float32(1000); width >= smallWidth; width -= 20 {
+		s.resize(width)
+		uitest.WantNoText(t, s.list, "…")
+		if spare := (columnFitter{columns: s.columns.List, width: width}).spare(); spare < -1 {
+			t.Errorf("at %v, the columns lack %v", width, -spare)
+		}
+	}
+	uitest.WantText(t, s.Content, "Widen the window to see d, e, f, g, h.")
+}
+
+func TestTimeTakesWhatItNeeds(t *testing.T) {
+	now := time.Date(2027, 1, 1, 9, 0, 0, 0, time.Local)
+	for hours, want := range map[time.Duration]string{-9: "00:00:00", -10: "31 Dec 23:00:00", 24: "2 Jan 09:00:00", -365 * 24: "1 Jan 2026 09:00:00"} {
+		at := now.Add(hours * time.Hour)
+		var times timeRange
+		times.add(now)
+		times.add(at)
+		if got := at.Format(times.layout(now)); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
 }

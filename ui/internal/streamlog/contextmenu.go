@@ -15,10 +15,13 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// maxChoiceLen is in characters. A name and its value share them.
+const maxChoiceLen = 2 * maxShortLabel
+
 // menuEntry is what the context menu needs of an entry.
 type menuEntry struct {
-	text                     string // for the clipboard
-	only, not, chart, groups []menuChoice
+	text                              string // for the clipboard
+	only, not, columns, chart, groups []menuChoice
 }
 
 // menuChoice is a term or a field, with its label.
@@ -34,18 +37,27 @@ func newMenuEntry(r browse.Record, q browse.Query) menuEntry {
 		}
 	}
 
-	for _, f := range r.Fields() {
-		label := shortLabel(f.Name) + ": " + shortLabel(f.Value)
+	fields := r.Fields()
+	paths := new(format.NameSet)
+	for _, f := range fields {
+		paths.Add(f.Name)
+	}
+	addField := func(choices *[]menuChoice, name string) { add(choices, paths.Shorten(name, maxChoiceLen), name) }
+
+	for _, f := range fields {
+		label := paths.Shorten(f.Name, max(maxShortLabel, maxChoiceLen-utf8.RuneCountInString(f.Value)))
+		label += ": " + format.ShortenMiddle(f.Value, maxChoiceLen-utf8.RuneCountInString(label))
 		add(&e.only, label, f.Term("="))
 		add(&e.not, label, f.Term("!="))
+		addField(&e.columns, f.Name)
 	}
 
 	names := newFieldNames(r, q)
 	for _, name := range names.numbers {
-		add(&e.chart, shortLabel(name), name)
+		addField(&e.chart, name)
 	}
 	for _, name := range names.groups {
-		add(&e.groups, shortLabel(name), name)
+		addField(&e.groups, name)
 	}
 	return e
 }
@@ -99,8 +111,10 @@ func (v *View) openMenu(i int, at fyne.Position) {
 			}
 		}
 
+		hasColumn := func(c menuChoice) bool { return slices.Contains(v.listing.fields, c.argument) }
 		add("Only this value", e.only, v.narrow)
 		add("Not this value", e.not, v.narrow)
+		add("Show as column", slices.DeleteFunc(e.columns, hasColumn), v.toggleColumn)
 		add("Chart", e.chart, v.chart.menu.choose)
 		add("Group by", e.groups, v.groupBy.choose)
 		v.showMenu(at, items)

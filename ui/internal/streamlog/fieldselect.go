@@ -3,41 +3,8 @@ package streamlog
 import (
 	"slices"
 
-	"hearth/internal/browse"
-	"hearth/relay/console/render"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
-
-const (
-	// maxMenuFields limits a menu. It keeps the fields that rows have shown most recently.
-	maxMenuFields = 100
-
-	// maxShortLabel is in characters. A name and a value of this length fit the smallest window.
-	maxShortLabel = 24
-)
-
-// fieldNames lists the fields of a record that can be charted, and that can be a group.
-type fieldNames struct{ numbers, groups []string }
-
-// newFieldNames parses a match of q, so call it in the background.
-func newFieldNames(r browse.Record, q browse.Query) fieldNames {
-	if q.SkipsEvent(r) {
-		return fieldNames{}
-	}
-
-	names := fieldNames{numbers: r.NumericFields()}
-	for _, f := range r.Fields() {
-		if !f.InList {
-			names.groups = append(names.groups, f.Name)
-		}
-	}
-	return names
-}
-
-func fieldLabel(field string) string { return render.Line(field, format.MaxNoticeLen) }
-
-func shortLabel(text string) string { return format.ShortenMiddle(text, maxShortLabel) }
 
 // fieldSelect is a drop-down list of the fields of the loaded rows. It is hidden while it is empty.
 type fieldSelect struct {
@@ -47,8 +14,8 @@ type fieldSelect struct {
 	prefix   string // of the other options
 	onChange func()
 
-	fields []string // latest last
-	field  string   // empty for none
+	fields fieldList
+	field  string // empty for none
 }
 
 func newFieldSelect(placeHolder, none, prefix string, onChange func()) *fieldSelect {
@@ -58,12 +25,13 @@ func newFieldSelect(placeHolder, none, prefix string, onChange func()) *fieldSel
 	return s
 }
 
-func (s *fieldSelect) label(field string) string { return s.prefix + fieldLabel(field) }
+func (s *fieldSelect) label(field string) string { return s.prefix + nameLabel(field) }
 
 func (s *fieldSelect) onOption(option string) {
 	field := ""
-	if i := slices.IndexFunc(s.fields, func(field string) bool { return s.label(field) == option }); i >= 0 {
-		field = s.fields[i]
+	fields := s.fields.sorted(s.field)
+	if i := slices.IndexFunc(fields, func(field string) bool { return s.label(field) == option }); i >= 0 {
+		field = fields[i]
 	}
 	s.choose(field)
 }
@@ -77,51 +45,36 @@ func (s *fieldSelect) choose(field string) {
 // set is like choose, but does not call onChange.
 func (s *fieldSelect) set(field string) {
 	s.field = field
-	s.Selected = ""
-	if field != "" {
-		s.Selected = s.label(field)
-		s.add([]string{field})
-	}
-	s.Refresh()
+	s.render()
 }
 
 // reset closes and empties the menu, which can list decrypted names.
 func (s *fieldSelect) reset() {
-	s.field = ""
-	s.fields = nil
-
 	s.CloseMenu()
-	s.Selected = ""
-	s.SetOptions(nil)
-	s.Hide()
+	s.fields = nil
+	s.set("")
 }
 
 // offer adds the fields that pick chooses from each row.
 func (s *fieldSelect) offer(rows []row, pick func(fieldNames) []string) {
-	var fields []string
-	for _, r := range rows {
-		for _, field := range pick(r.fields) {
-			if len(fields) < maxMenuFields && !slices.Contains(fields, field) {
-				fields = append(fields, field)
-			}
-		}
+	if changed := s.fields.offer(rows, pick); changed {
+		s.render()
 	}
-	s.add(fields)
 }
 
-func (s *fieldSelect) add(fields []string) {
-	fields = slices.DeleteFunc(fields, func(field string) bool { return slices.Contains(s.fields, field) })
-	if len(fields) == 0 {
-		return
+// render lists the whole paths. The button has room only for the end of the chosen path.
+func (s *fieldSelect) render() {
+	s.Current = ""
+	s.Selected = ""
+	if s.field != "" {
+		s.Current = s.label(s.field)
+		s.Selected = s.prefix + shortLabel(fieldTitle(s.field, s.fields))
 	}
-	s.fields = append(s.fields, fields...)
-	s.fields = s.fields[max(0, len(s.fields)-maxMenuFields):]
 
 	options := []string{s.none}
-	for _, field := range s.fields {
+	for _, field := range s.fields.sorted(s.field) {
 		options = append(options, s.label(field))
 	}
-	slices.Sort(options[1:])
+	s.Hidden = len(options) == 1
 	s.SetOptions(options)
-	s.Show()
 }

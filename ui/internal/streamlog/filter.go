@@ -7,7 +7,6 @@ import (
 	"hearth/internal/browse"
 	"hearth/internal/input"
 	"hearth/relay/console"
-	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -15,17 +14,22 @@ import (
 
 // filter holds the controls that select entries by terms and period, and events also by type and writer.
 type filter struct {
-	env            *shell.Env
-	facets         *facets
-	setting        bool // suppresses the callback of text
-	text           *widgets.Entry
-	types, writers *checkSelect
-	period         *periodSelect
+	env      *shell.Env
+	onChange func()
+	facets   *facets
+	setting  bool // suppresses the callback of text
+
+	types    []string // nil for all; replaced instead of changed, because queries share it
+	writer   string   // empty for all
+	userData bool     // the relay's own events are hidden
+
+	text                 *widgets.Entry
+	typeMenu, writerMenu *checkMenu
+	period               *periodSelect
 }
 
 func newFilter(env *shell.Env, onChange func()) *filter {
-	f := &filter{env: env, facets: new(facets), text: widgets.NewEntry()}
-	f.text.SetPlaceHolder("Search, as in room=attic")
+	f := &filter{env: env, onChange: onChange, facets: new(facets), text: widgets.NewEntry()}
 	f.text.OnChanged = widgets.GuardArg(func(string) {
 		if !f.setting {
 			onChange()
@@ -33,41 +37,48 @@ func newFilter(env *shell.Env, onChange func()) *filter {
 	})
 
 	onOpen := func() { f.facets.update() }
-	f.types = newCheckSelect("types", onOpen, onChange)
-	f.writers = newCheckSelect("writers", onOpen, onChange)
-	f.writers.single = true
+	f.typeMenu = newCheckMenu(f.typeItems, onOpen)
+	f.writerMenu = newCheckMenu(f.writerItems, onOpen)
+	f.writerMenu.single = true
 	f.period = newPeriodSelect(env, onChange)
 	return f
 }
 
 func (f *filter) query() browse.Query {
 	p := f.period.value
-	q := browse.Query{Search: strings.TrimSpace(f.text.Text), Types: f.types.selection(), Since: p.since, Until: input.EndOfSecond(p.until)}
+	q := browse.Query{
+		Search: strings.TrimSpace(f.text.Text), Types: f.types, Actor: f.writer, UserData: f.userData,
+		Since: p.since, Until: input.EndOfSecond(p.until),
+	}
 	if p.last != 0 {
 		q.After, q.Before = p.first-1, p.last+1
-	}
-	if writers := f.writers.selection(); len(writers) > 0 {
-		q.Actor = writers[0]
 	}
 	return q
 }
 
-// clear removes all conditions without calling onChange.
-func (f *filter) clear() { f.set(keptSearch{}) }
+// view returns a view that has only the filter's conditions.
+func (f *filter) view() shell.StreamView {
+	return shell.StreamView{
+		Search:          format.Shorten(f.text.Text, browse.MaxSearch), // a longer search stays an error
+		Types:           f.types,
+		Writer:          f.writer,
+		HideRelayEvents: f.userData,
+		Period:          f.period.saved(),
+	}
+}
 
-// restore returns a reset filter to an earlier search, without calling onChange.
-func (f *filter) restore(kept keptSearch) {
-	f.facets = kept.facets
+// set applies the conditions of a view without calling onChange.
+func (f *filter) set(view shell.StreamView) {
+	f.setText(view.Search)
+	f.types = view.Types
+	f.writer = view.Writer
+	f.userData = view.HideRelayEvents
+	f.period.restore(view.Period)
 	f.showFacets()
-	f.set(kept)
 }
 
-func (f *filter) set(kept keptSearch) {
-	f.setText(kept.text)
-	f.types.set(kept.types)
-	f.writers.set(kept.writers)
-	f.period.set(kept.period)
-}
+// clear removes all conditions without calling onChange.
+func (f *filter) clear() { f.set(shell.StreamView{}) }
 
 // setText replaces the terms without calling onChange. Typing then continues at their end.
 func (f *filter) setText(text string) {
@@ -83,28 +94,13 @@ func (f *filter) reset(s console.Stream) {
 	f.facets = newFacets(f.env, s, f.showFacets)
 	f.closeMenus()
 	f.clear()
-	f.showFacets()
 
-	f.types.Hidden = s.Kind != console.KindEvents
-	f.writers.Hidden = s.Kind != console.KindEvents
+	f.typeMenu.Hidden = s.Kind != console.KindEvents
+	f.writerMenu.Hidden = s.Kind != console.KindEvents
 }
 
 func (f *filter) closeMenus() {
-	f.types.closeMenu()
-	f.writers.closeMenu()
+	f.typeMenu.closeMenu()
+	f.writerMenu.closeMenu()
 	f.period.close()
-}
-
-func (f *filter) showFacets() {
-	types := map[string]string{}
-	for name := range f.facets.types {
-		types[name] = render.Line(name, format.MaxLineLen)
-	}
-	f.types.setOptions(types, f.facets.note(len(types)))
-
-	writers := map[string]string{}
-	for actor := range f.facets.actors {
-		writers[actor.Participant()] = actorLabel(f.env, actor)
-	}
-	f.writers.setOptions(writers, f.facets.note(len(f.facets.actors)))
 }

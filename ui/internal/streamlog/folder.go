@@ -10,6 +10,7 @@ import (
 	"hearth/internal/foldername"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 )
 
 // folderProbe is the number of entries in which holdsFolder expects the first item.
@@ -53,7 +54,7 @@ func holdsFolder(ctx context.Context, reader *browse.Reader) (bool, error) {
 	return false, nil
 }
 
-func (v *View) onFolderFound(id streamID) {
+func (v *View) onFolderFound(id shell.StreamID) {
 	v.folders[id] = true
 	if v.shows(id) {
 		v.note = "This stream holds a synced folder, so it stays locked. Join it under Folders to see its files and history."

@@ -23,8 +23,8 @@ func (v *View) FocusGoTo() {
 
 // Reveal clears the search and the grouping, and opens the entry at a position.
 func (v *View) Reveal(position uint64) {
+	v.leaveGroups(v.filter.text.Text)
 	v.filter.clear()
-	v.groupBy.set("")
 	v.restart()
 	v.goToPosition(position)
 }
@@ -45,7 +45,8 @@ func (v *View) goTo(text string) {
 	}
 
 	if v.listing.groups != nil {
-		v.groupBy.choose("")
+		v.leaveGroups(v.filter.text.Text)
+		v.restart()
 	}
 	switch {
 	case target.Cursor != "":
@@ -119,7 +120,7 @@ func (v *View) openTarget() {
 	l := v.listing
 	reached := v.target <= l.head
 	if l.search != nil {
-		reached = l.search.stopped || l.search.oldest <= v.target && v.target <= l.search.newest
+		reached = (l.search.truncated || l.search.oldest <= v.target) && v.target <= l.search.newest
 	}
 	if v.target == 0 || !reached || l.total() == 0 {
 		return

@@ -5,28 +5,34 @@ import (
 
 	"hearth/internal/browse"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
 )
 
 const noGroups = "No groups"
 
 // groupTable holds one row for each value of a field among the matches of a scan.
 type groupTable struct {
-	field      string
-	chartField string // comes first in each row
-	query      browse.Query
-	onRows     func([]row) // receives the first new rows of each step
+	field   string
+	columns []string // the fields that have a cell in each row
+	query   browse.Query
+	onRows  func([]row) // receives the new rows of each step
 
 	// Only the steps use these, in the background.
 	groups *browse.Groups
 	newest map[string]*row // by key
+	names  *format.NameSet // of the values; replaced when a value is new
 
 	shown, latest groupSnapshot // differ while the log is paused
-	valueWidth    float32       // of the widest value that was measured
+	order         widgets.SortOrder
+	valueWidth    float32 // of the widest value that was measured
 }
 
-// groupSnapshot is the table after a step. It never changes.
+// groupSnapshot is the table after a step. Only the order of its rows changes.
 type groupSnapshot struct {
 	rows    []groupRow
+	names   *format.NameSet
+	times   timeRange
 	values  int
 	matches int
 }
@@ -36,16 +42,24 @@ type groupRow struct {
 	newest *row
 }
 
-func newGroupTable(field, chartField string, q browse.Query, onRows func([]row)) *groupTable {
-	return &groupTable{field: field, chartField: chartField, query: q, onRows: onRows, groups: browse.NewGroups(field), newest: map[string]*row{}}
+func newGroupTable(field string, columns []string, q browse.Query, onRows func([]row)) *groupTable {
+	return &groupTable{field: field, columns: columns, query: q, onRows: onRows, groups: browse.NewGroups(field), newest: map[string]*row{}}
 }
 
 // groupLabel returns the value of a group, or says that its matches have none.
 func groupLabel(g browse.Group, field string) string {
 	if g.Key == "" {
-		return "no " + fieldLabel(field)
+		return "no " + nameLabel(field)
 	}
 	return g.Value
+}
+
+func groupNames(groups []browse.Group) *format.NameSet {
+	names := new(format.NameSet)
+	for _, g := range groups {
+		names.Add(g.Value)
+	}
+	return names
 }
 
 // newStep counts the matches of a step apart, so that a failed step leaves no trace.
@@ -71,20 +85,28 @@ func (t *groupTable) newStep(backward bool) step {
 	return step{visit, finish}
 }
 
-// snapshot formats the records that are the newest of their group. It also returns the first of
-// these rows with their fields.
+// snapshot formats the records that are the newest of their group. It also returns these rows, of
+// which the first have their fields.
 func (t *groupTable) snapshot(records map[string]browse.Record) (s groupSnapshot, added []row) {
-	for _, g := range t.groups.Sorted() {
+	groups := t.groups.Sorted()
+	if len(groups) != len(t.newest) {
+		t.names = groupNames(groups)
+	}
+	s.names = t.names
+
+	for _, g := range groups {
 		if record := records[g.Key]; record.Position == g.Newest {
-			r := newRow(record, t.query, browse.RowLayout{First: t.chartField, Omit: t.field})
-			if len(added) < pageRows {
-				added = append(added, r)
+			r := newRow(record, t.query, t.columns, t.field)
+			if len(added) >= pageRows {
+				r.fields = fieldNames{}
 			}
+			added = append(added, r)
 			r.fields = fieldNames{}
 			t.newest[g.Key] = &r
 		}
 
 		s.rows = append(s.rows, groupRow{g, t.newest[g.Key]})
+		s.times.add(t.newest[g.Key].Time)
 		s.matches += int(g.Count)
 		if g.Key != "" {
 			s.values++
@@ -95,6 +117,7 @@ func (t *groupTable) snapshot(records map[string]browse.Record) (s groupSnapshot
 
 // apply takes the result of a step. Older matches appear at once, and new matches wait for follow.
 func (t *groupTable) apply(s groupSnapshot, added []row, backward bool) {
+	t.sort(s.rows)
 	t.latest = s
 	if backward {
 		t.follow()
@@ -130,6 +153,7 @@ func (t *groupTable) summary() string {
 
 // regroup applies the chosen group field. It closes the open entry, which would pause the groups.
 func (v *View) regroup() {
+	v.back = shell.Grouping{}
 	if v.groupBy.field != "" {
 		v.closeEntry()
 	}
@@ -142,11 +166,30 @@ func (v *View) openGroup(i int) {
 	if v.listing.groups == nil {
 		return
 	}
+	search := v.filter.text.Text
 	term := v.listing.groups.shown.rows[i].Term
 	if term == "" || !v.addTerm(term) {
 		return
 	}
 
 	v.closeEntry()
-	v.groupBy.choose("")
+	v.leaveGroups(search)
+	v.restart()
+}
+
+// leaveGroups ends any grouping, and notes the way back to the groups of a search.
+func (v *View) leaveGroups(search string) {
+	if v.groupBy.field != "" {
+		v.back = shell.Grouping{Group: v.groupBy.field, Search: search}
+		v.groupBy.set("")
+	}
+}
+
+// returnToGroups undoes leaveGroups.
+func (v *View) returnToGroups() {
+	widgets.UnfocusWithin(v.backButton)
+	v.held = false
+	v.goToField.SetText("")
+	v.filter.setText(v.back.Search)
+	v.groupBy.choose(v.back.Group)
 }

@@ -20,11 +20,14 @@ import (
 	"hearth/ui/internal/uitest/screentest"
 )
 
-// groupRows returns each row as "value count: content".
+// groupRows returns each row as "value count: [cell] content".
 func (s fixture) groupRows() (rows []string) {
 	for i := range s.rows().Count() {
 		state := s.rows().Row(i)
 		text := state.Cells[valueColumn] + " " + state.Cells[numberColumn] + ": "
+		for _, cell := range state.Cells[fieldColumn:][:len(s.listing.fields)] {
+			text += "[" + cell + "] "
+		}
 		for _, segment := range state.Segments {
 			text += segment.Text
 		}
@@ -127,6 +130,7 @@ func TestQuestionsByMouse(t *testing.T) {
 	s.tap("Clear")
 
 	// How often was each door open yesterday?
+	s.choose("celsius", noChart)
 	s.choose("By room", "By door")
 	s.rightClick("true", "Only this value ›", "open: true")
 	s.choose(allTime, yesterday)
@@ -253,7 +257,7 @@ func TestRepeatedStepCountsOnce(t *testing.T) {
 
 		h.Reload()
 		count := (i + 2) * len(batch)
-		s.wantGroups(fmt.Sprintf("hall %d: c 1", count))
+		s.wantGroups(fmt.Sprintf("hall %d: [1] ", count))
 		s.wantLines(map[string]int{"hall": count})
 	}
 }
@@ -354,11 +358,76 @@ func TestGroupShowsTheChartedFieldFirst(t *testing.T) {
 	s.choose("Group by", "By device.friendlyName")
 	s.wantGroups("attic 1: battery 90 · temperature 21")
 	s.choose("Chart", "temperature")
-	s.wantGroups("attic 1: temperature 21 · battery 90")
+	s.wantGroups("attic 1: [21] battery 90")
 
 	s.click(0)
 	test.Type(s.filter.text, "battery>10")
 	if got := s.filter.text.Text; got != "device.friendlyName=attic battery>10" {
 		t.Errorf("typing after a click gives %q", got)
+	}
+}
+
+func TestSortGroups(t *testing.T) {
+	s := openRooms(t)
+	s.Write("house", `{"room":"bath"}`, `{"room":"cellar","c":9}`)
+	s.Reload()
+	s.tick("Columns", "c")
+	wantOrder := func(want string) {
+		t.Helper()
+		var got []string
+		for i := range s.rows().Count() {
+			got = append(got, s.rows().Row(i).Cells[valueColumn])
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("got %q, want %s", got, want)
+		}
+	}
+
+	wantOrder("attic, cellar, hall, bath, no room")
+	for _, click := range []struct {
+		column int
+		want   string
+	}{
+		{valueColumn, "attic, bath, cellar, hall, no room"},
+		{valueColumn, "hall, cellar, bath, attic, no room"},
+		{numberColumn, "hall, attic, bath, cellar, no room"},
+		{timeColumn, "cellar, bath, hall, no room, attic"},
+		{fieldColumn, "hall, attic, cellar, bath, no room"},
+		{fieldColumn, "cellar, attic, hall, bath, no room"},
+	} {
+		s.header.SortBy(click.column)
+		wantOrder(click.want)
+	}
+
+	s.Write("house", `{"room":"hall","c":-1}`)
+	s.Reload()
+	wantOrder("hall, cellar, attic, bath, no room")
+	s.tick("Columns", "c")
+	wantOrder("attic, bath, cellar, hall, no room")
+}
+
+func TestBackFromAGroup(t *testing.T) {
+	s := openRooms(t)
+	s.search("c>0")
+	s.choose("Chart", "c")
+	s.header.SortBy(fieldColumn)
+
+	for _, back := range []func(){
+		func() { s.tap("Groups") },
+		func() {
+			s.click(0)
+			s.Escape() // closes the entry
+			s.wantRows(4, 1)
+			s.Escape()
+			s.Drain()
+		},
+	} {
+		s.click(0)
+		s.wantRows(4, 1)
+		uitest.WantText(t, s.header, "Time c Content")
+		back()
+		s.wantSearch("c>0")
+		s.wantGroups("hall 2: [21] ", "attic 1: [12] ")
+		uitest.WantNoText(t, s.toolbar, "Groups")
 	}
 }

@@ -3,6 +3,7 @@ package streamlog
 import (
 	"context"
 	"errors"
+	"slices"
 	"sort"
 
 	"hearth/internal/browse"
@@ -16,7 +17,7 @@ const (
 	// cachedRows is the size of each of the two generations of cached rows.
 	cachedRows = 2048
 
-	// maxMatches ends a search. Their positions take 16 MB.
+	// maxMatches ends the search for older matches. Their positions take 16 MB.
 	maxMatches = 2_000_000
 )
 
@@ -30,6 +31,7 @@ type listing struct {
 	env      *shell.Env
 	reader   *browse.Reader
 	query    browse.Query
+	fields   []string    // each has a cell in each row
 	groups   *groupTable // nil unless the matches are grouped
 	motion   *motion
 	onRows   func([]row) // receives each loaded row
@@ -43,6 +45,7 @@ type listing struct {
 	newer  []uint64 // later matches, ascending
 
 	rows, previous map[uint64]row
+	times          timeRange // of the loaded rows
 	newestLoaded   uint64
 	job            *shell.Job
 	err            error // pauses loading until the next advance
@@ -59,7 +62,7 @@ func (l *listing) start(head uint64) {
 		search.onChange = l.onGroupStep
 		search.query.UserData = true
 		search.newStep = l.groups.newStep
-	case isFiltered(l.query):
+	case isFiltered(l.query) || l.query.UserData:
 		search.query.Preview = true
 		search.newStep = l.newSearchStep
 	default:
@@ -88,12 +91,13 @@ func isFiltered(q browse.Query) bool {
 func (l *listing) newSearchStep(backward bool) step {
 	var positions []uint64
 	var rows []row
+	fields := l.fields
 	keep := min(pageRows, cachedRows-l.total())
 
 	visit := func(r browse.Record) error {
 		positions = append(positions, r.Position)
 		if len(rows) < keep {
-			rows = append(rows, newRow(r, l.query, browse.RowLayout{}))
+			rows = append(rows, newRow(r, l.query, fields, ""))
 		}
 		return nil
 	}
@@ -103,13 +107,28 @@ func (l *listing) newSearchStep(backward bool) step {
 		} else {
 			l.newer = append(l.newer, positions...)
 		}
-		l.store(rows)
-
-		if l.total() >= maxMatches {
-			l.search.stop()
+		if slices.Equal(fields, l.fields) {
+			l.store(rows)
 		}
+		l.search.truncated = l.total() >= maxMatches && !l.search.complete()
 	}
 	return step{visit, func() (func(), error) { return apply, nil }}
+}
+
+// setFields drops the rows of a log, so that they are loaded again with other cells.
+func (l *listing) setFields(fields []string) {
+	l.job.Cancel()
+	l.fields = fields
+	l.rows = map[uint64]row{}
+	l.previous = nil
+}
+
+// timeRange returns the times that the rows can show.
+func (l *listing) timeRange() *timeRange {
+	if l.groups != nil {
+		return &l.groups.shown.times
+	}
+	return &l.times
 }
 
 // advance counts the entries up to head, and lets failed work start again.
@@ -258,10 +277,11 @@ func (l *listing) load(position uint64) {
 		last++
 	}
 
+	fields := l.fields
 	q := l.query
 	q.After, q.Before = l.match(last)-1, l.match(first)+1
 	l.job = l.env.StartJob(func(ctx context.Context) (func(), error) {
-		rows, err := readRows(ctx, l.reader, q, last-first+1)
+		rows, err := readRows(ctx, l.reader, q, fields, last-first+1)
 		return func() {
 			l.store(rows)
 			l.onChange()
@@ -272,13 +292,13 @@ func (l *listing) load(position uint64) {
 	})
 }
 
-func readRows(ctx context.Context, reader *browse.Reader, q browse.Query, want int) ([]row, error) {
+func readRows(ctx context.Context, reader *browse.Reader, q browse.Query, fields []string, want int) ([]row, error) {
 	var rows []row
 	for r, err := range reader.Records(ctx, q, nil) {
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, newRow(r, q, browse.RowLayout{}))
+		rows = append(rows, newRow(r, q, fields, ""))
 	}
 
 	if len(rows) < want {
@@ -297,6 +317,7 @@ func (l *listing) store(rows []row) {
 	for _, r := range rows {
 		r.fields = fieldNames{}
 		l.rows[r.Position] = r
+		l.times.add(r.Time)
 		l.newestLoaded = max(l.newestLoaded, r.Position)
 	}
 }

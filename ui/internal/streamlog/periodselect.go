@@ -12,7 +12,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// Options of the menu of periods.
+// Options of the menu of periods. views.json stores these names.
 const (
 	allTime     = "All time"
 	lastHour    = "Last hour"
@@ -23,18 +23,14 @@ const (
 	typedPeriod = "From and to…"
 )
 
-const (
-	periodDialogWidth = 460
-
-	// dropDownMargin is the width of a drop-down list's arrow and padding.
-	dropDownMargin = 48
-)
+const periodDialogWidth = 460
 
 // periodSelect is the menu of periods, with a button that removes the chosen period.
 type periodSelect struct {
 	env      *shell.Env
 	onChange func()
 	value    period
+	name     string // the option that gave the value; empty for fixed bounds
 
 	menu    *widgets.DropDown
 	remove  *widgets.Button
@@ -56,11 +52,12 @@ func newPeriodSelect(env *shell.Env, onChange func()) *periodSelect {
 
 func (s *periodSelect) onOption(option string) {
 	if option == typedPeriod {
-		s.set(s.value) // restores the label
+		s.set(s.name, s.value) // restores the label
 		s.askTimes()
 		return
 	}
-	s.choose(presetPeriod(option, s.env.Now()))
+	s.restore(shell.ViewPeriod{Name: option})
+	s.onChange()
 }
 
 // presetPeriod returns the period that an option of the menu means now.
@@ -82,24 +79,42 @@ func presetPeriod(option string, now time.Time) period {
 }
 
 func (s *periodSelect) choose(p period) {
-	s.set(p)
+	s.set("", p)
 	s.onChange()
 }
 
-// set is like choose, but does not call onChange.
-func (s *periodSelect) set(p period) {
+// saved returns the period as a view keeps it.
+func (s *periodSelect) saved() shell.ViewPeriod {
+	if s.name != "" {
+		return shell.ViewPeriod{Name: s.name}
+	}
+	return shell.ViewPeriod{Since: s.value.since, Until: s.value.until, First: s.value.first, Last: s.value.last}
+}
+
+// restore shows a saved period, and computes a named period for the present. It does not call onChange.
+func (s *periodSelect) restore(saved shell.ViewPeriod) {
+	if named := presetPeriod(saved.Name, s.env.Now()); named != (period{}) {
+		s.set(saved.Name, named)
+		return
+	}
+	s.set("", period{since: saved.Since, until: saved.Until, first: saved.First, last: saved.Last})
+}
+
+func (s *periodSelect) set(name string, p period) {
+	s.name = name
 	s.value = p
+	s.menu.Current = name
 	s.menu.Selected = p.label(s.env.Now())
 	s.remove.Hidden = p == period{}
 	s.content.Refresh()
 }
 
-// width returns the width that shows the whole period, or 0 if there is no period.
+// width returns the width that shows the whole period.
 func (s *periodSelect) width() float32 {
 	if s.remove.Hidden {
-		return 0
+		return menuWidth(s.menu)
 	}
-	return labelWidth(s.menu.Selected) + dropDownMargin + s.remove.MinSize().Width
+	return max(menuWidth(s.menu)+s.remove.MinSize().Width, s.content.MinSize().Width)
 }
 
 func (s *periodSelect) askTimes() {

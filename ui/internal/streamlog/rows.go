@@ -1,11 +1,12 @@
 package streamlog
 
 import (
+	"slices"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/browse"
-	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -22,14 +23,15 @@ const (
 type row struct {
 	browse.Record
 	content []widgets.Segment
+	cells   []browse.Cell // one for each field that has a column
 	fields  fieldNames
 }
 
-// newRow formats a match of q, and highlights what the search found. It parses the record, so call
-// it in the background.
-func newRow(r browse.Record, q browse.Query, layout browse.RowLayout) row {
+// newRow formats a match of q, and highlights what the search found. The content omits the fields
+// that are columns, and the group field, if any. It parses the record, so call it in the background.
+func newRow(r browse.Record, q browse.Query, columns []string, group string) row {
 	var content []widgets.Segment
-	for i, span := range r.Row(q.Search, layout) {
+	for i, span := range r.Row(q.Search, append(slices.Clip(columns), group)...) {
 		segment := widgets.Segment{Text: span.Text, Color: theme.ColorNameForeground, StartsField: i == 0 || span.StartsField}
 		switch {
 		case span.Match:
@@ -42,9 +44,10 @@ func newRow(r browse.Record, q browse.Query, layout browse.RowLayout) row {
 		content = append(content, segment)
 	}
 
+	cells := r.Cells(columns)
 	fields := newFieldNames(r, q)
 	r.Data, r.Content = nil, nil
-	return row{Record: r, content: content, fields: fields}
+	return row{Record: r, content: content, cells: cells, fields: fields}
 }
 
 // logRows implements widgets.RowModel.
@@ -87,13 +90,11 @@ func (v *logRows) Row(i int) widgets.RowState {
 
 func (v *logRows) groupRow(g groupRow) widgets.RowState {
 	state := v.entryRow(*g.newest)
-	state.Cells[valueColumn] = groupLabel(g.Group, v.listing.groups.field)
+	groups := v.listing.groups
 	state.Cells[numberColumn] = format.Number(g.Count)
-
-	state.Colors = make([]fyne.ThemeColorName, columnCount)
-	state.Colors[numberColumn] = theme.ColorNameForeground
+	state.Cells[valueColumn] = v.labels.fit(groups.shown.names, groupLabel(g.Group, groups.field), v.columns.List[valueColumn].Width)
 	if g.Key == "" {
-		state.Colors[valueColumn] = style.ColorMuted
+		state.Colors = []fyne.ThemeColorName{valueColumn: style.ColorMuted}
 	}
 	return state
 }
@@ -102,21 +103,21 @@ func (v *logRows) entryRow(r row) widgets.RowState {
 	state := widgets.RowState{
 		Cells: []string{
 			numberColumn: format.Number(r.Position),
-			timeColumn:   format.LogTime(r.Time, v.env.Now()),
+			timeColumn:   r.Time.Local().Format(v.timeLayout),
 			writerColumn: writerName(v.env, r.Record),
 		},
 		Segments: r.content,
 	}
-	switch {
+	for i, cell := range r.cells {
+		state.Cells[fieldColumn+i] = cell.Text
+	}
+
+	switch column := v.columns.List[typeColumn]; {
 	case v.kind != Events:
 		state.Cells[typeColumn] = format.Number(r.Epoch)
 		state.GroupLine = v.batchLine(r)
-	case v.columns.Shows(typeColumn, v.list.Size().Width):
-		state.Cells[typeColumn] = render.Line(r.Type, format.MaxLineLen)
-		state.Colors = []fyne.ThemeColorName{typeColumn: theme.ColorNameForeground}
-	case v.listing.groups == nil: // a group needs the room for its content
-		eventType := widgets.Segment{Text: render.Line(r.Type, format.MaxLineLen) + "  ", Color: theme.ColorNameForeground}
-		state.Segments = append([]widgets.Segment{eventType}, r.content...)
+	case !column.Hidden:
+		state.Cells[typeColumn] = v.labels.fit(&v.sample.typeNames, nameLabel(r.Type), column.Width)
 	}
 	return state
 }

@@ -31,7 +31,7 @@ func (v *View) chooseFile(extension string) {
 	if v.Unlocked() {
 		title += ", decrypted"
 	}
-	id, unlocked := idOf(v.stream), v.Unlocked()
+	id, unlocked := shell.IDOf(v.stream), v.Unlocked()
 
 	w := widgets.WindowOf(v.Content)
 	widgets.FileDialog{
@@ -51,7 +51,7 @@ func (v *View) chooseFile(extension string) {
 func (v *View) save(title, path string) {
 	fileFormat := browse.JSONLines
 	if strings.EqualFold(filepath.Ext(path), ".csv") {
-		fileFormat = browse.CSV
+		fileFormat = browse.CSVWith(browse.Columns{Names: v.fieldColumns()})
 	}
 	reader := v.reader
 	kind := v.kind

@@ -27,6 +27,7 @@ type scan struct {
 	oldest, newest uint64 // the scanned positions
 	job            *shell.Job
 	stopped        bool
+	truncated      bool  // the scan skips the older entries, but still visits new entries
 	err            error // pauses the scan until the next advance
 }
 
@@ -71,13 +72,14 @@ func (s *scan) complete() bool { return s.oldest <= 1 }
 func (s *scan) scanned() uint64 { return s.newest + 1 - s.oldest }
 
 func (s *scan) step() {
-	upToDate := s.complete() && s.newest >= s.head
+	backward := !s.complete() && !s.truncated
+	upToDate := !backward && s.newest >= s.head
 	if s.stopped || s.job.Running() || upToDate {
 		return
 	}
 
 	q := s.query
-	q.Backward = !s.complete()
+	q.Backward = backward
 	q.After, q.Before = 0, s.oldest
 	if !q.Backward {
 		q.After, q.Before = s.newest, s.head+1

@@ -279,15 +279,15 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 	s := screentest.New(t)
 	s.Publish(`{"type":"a"}`, `{"type":"b"}`)
 	e := openLog(s)
-	types := e.filter.types
+	types := e.filter.typeMenu
 	s.Canvas.Focus(types)
 	types.TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace}) // selects all types again
 	s.Drain()
-	s.Canvas.Focus(types.options["b"].Clickable)
+	s.Canvas.Focus(types.options["=b"].Clickable)
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
 	s.Drain()
-	if diff := cmp.Diff([]string{"b"}, types.selection()); diff != "" || types.Selected != "b" || e.rows().Count() != 1 {
+	if diff := cmp.Diff([]string{"b"}, e.filter.types); diff != "" || types.Selected != "b" || e.rows().Count() != 1 {
 		t.Errorf("field = %q, want b; %s", types.Selected, diff)
 	}
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
@@ -296,7 +296,7 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 	}
 	types.TypedKey(&fyne.KeyEvent{Name: fyne.KeyDown})
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
-	if len(types.selection()) != 0 || types.Selected != "All types" {
-		t.Errorf("selection = %q, want none", types.selection())
+	if len(e.filter.types) != 0 || types.Selected != "All types" {
+		t.Errorf("selection = %q, want none", e.filter.types)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"hearth/internal/browse"
 	"hearth/internal/cause"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -72,8 +73,9 @@ func (f *footer) render(v *View) {
 	widgets.Relayout(f.line)
 }
 
+// clearFilter ends the search. The relay's own events stay hidden, like a column.
 func (v *View) clearFilter() {
-	v.filter.clear()
+	v.filter.set(shell.StreamView{HideRelayEvents: v.filter.userData})
 	v.restart()
 	v.focus(v.filter.text)
 }
@@ -105,7 +107,7 @@ func (v *View) summary() string {
 		return matches
 	case search.complete():
 		return matches + " in " + v.kind.count(search.scanned())
-	case search.job.Running():
+	case search.job.Running() && !search.truncated:
 		return matches + ", searching… " + percent(search.scanned(), search.newest)
 	default:
 		return matches + " in the newest " + v.kind.count(search.scanned())
@@ -139,8 +141,10 @@ func (v *View) renderBanner() {
 		v.message.SetColored(v.note, theme.ColorNameWarning)
 	case warning != "" && v.listing.matches() > 0:
 		v.message.SetColored(warning, theme.ColorNameWarning)
-	case search != nil && search.stopped:
+	case search != nil && search.truncated:
 		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
+	case len(v.crowdedOut) > 0:
+		v.message.SetColored("Widen the window to see "+format.Shorten(strings.Join(v.crowdedOut, ", "), format.MaxLineLen)+".", style.ColorMuted)
 	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
 		v.message.SetColored(oldRelayNote, style.ColorMuted)
 	default:

@@ -2,12 +2,12 @@ package streamlog
 
 import (
 	"context"
+	"maps"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/browse"
-	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -16,15 +16,7 @@ import (
 
 const unlockWidth = 460
 
-// streamID tells a stream from its copy in another space, and from a later stream of its name.
-type streamID struct {
-	ref      console.StreamRef
-	identity string
-}
-
-func idOf(s console.Stream) streamID { return streamID{s.StreamRef, s.Identity} }
-
-func (v *View) shows(id streamID) bool { return v.listing != nil && id == idOf(v.stream) }
+func (v *View) shows(id shell.StreamID) bool { return v.listing != nil && id == shell.IDOf(v.stream) }
 
 // Unlocked reports whether the log decrypts the open stream.
 func (v *View) Unlocked() bool { return v.reader != nil && v.reader.Unlocked() }
@@ -38,23 +30,23 @@ func (v *View) ToggleLock() {
 	}
 }
 
-// LockAll forgets the keys of all streams, the kept searches, and a passphrase that is being typed.
+// LockAll forgets the keys of all streams, the views of encrypted streams, and a passphrase that is being typed.
 func (v *View) LockAll() {
 	if v.unlockDialog != nil {
 		v.unlockDialog.Close()
 	}
 	clear(v.unlocked)
-	clear(v.searches)
+	maps.DeleteFunc(v.unsaved, func(_ shell.StreamID, view unsavedView) bool { return view.encrypted })
 	if v.Unlocked() {
 		v.lock()
 	}
 }
 
-// lock opens the stream again, which drops the search and all plaintext.
+// lock opens the stream again, which drops the view and all plaintext.
 func (v *View) lock() {
 	v.Close()
-	delete(v.unlocked, idOf(v.stream))
-	delete(v.searches, idOf(v.stream))
+	delete(v.unlocked, shell.IDOf(v.stream))
+	delete(v.unsaved, shell.IDOf(v.stream))
 
 	v.Open(v.stream)
 	v.kind = Encrypted
@@ -62,14 +54,14 @@ func (v *View) lock() {
 }
 
 func (v *View) askPassphrase() {
-	id, reader := idOf(v.stream), v.reader
+	id, reader := shell.IDOf(v.stream), v.reader
 	passphrase := widgets.NewEntry()
 	passphrase.Password = true
 	passphrase.SetPlaceHolder("Passphrase")
 	status := widgets.NewMessage(theme.ColorNameError)
 
 	var job *shell.Job
-	title := "Unlock “" + format.ShortenMiddle(format.StreamName(id.ref), format.MaxTitleLen) + "”"
+	title := "Unlock “" + format.ShortenMiddle(format.StreamName(v.stream.StreamRef), format.MaxTitleLen) + "”"
 	d := widgets.NewPagedDialog(widgets.WindowOf(v.Content), title, unlockWidth, func() {
 		job.Cancel()
 		passphrase.SetText("")
@@ -126,7 +118,7 @@ func (v *View) askPassphrase() {
 }
 
 // onUnlocked repeats the search and reopens the open entry with the key.
-func (v *View) onUnlocked(id streamID, reader *browse.Reader) {
+func (v *View) onUnlocked(id shell.StreamID, reader *browse.Reader) {
 	if !v.shows(id) {
 		return
 	}

@@ -1,5 +1,5 @@
-// Package streamlog implements the log of a stream's entries or events, with its search, groups, chart
-// and the pane for one entry.
+// Package streamlog implements the log of a stream's entries or events, with its search, columns,
+// groups, chart and the pane for one entry.
 package streamlog
 
 import (
@@ -41,12 +41,20 @@ type View struct {
 	listing  *listing // nil unless a stream is open
 	held     bool     // the user chose Pause
 	motion   motion
-	sample   rowSample
-	searches map[streamID]keptSearch
 
-	unlocked     map[streamID]*browse.Reader
-	folders      map[streamID]bool    // the known folders that this window does not sync
-	unlockDialog *widgets.PagedDialog // may be nil
+	order   shell.GroupOrder
+	back    shell.Grouping // zero unless the user came from groups
+	hasView bool
+	unsaved map[shell.StreamID]unsavedView
+
+	sample     rowSample
+	labels     labelCache // of the types, or of the groups
+	timeLayout string
+	crowdedOut []string // the titles of the fields that have no room
+
+	unlocked     map[shell.StreamID]*browse.Reader
+	folders      map[shell.StreamID]bool // the known folders that this window does not sync
+	unlockDialog *widgets.PagedDialog    // may be nil
 
 	menuJob *shell.Job    // loads the entry for its context menu, or to copy it
 	menu    *widget.PopUp // the context menu; may be nil
@@ -55,34 +63,34 @@ type View struct {
 	target  uint64 // the position to open once the search reaches it; 0 for none
 	note    string // about the last "Go to" or choice from the context menu
 
-	filter    *filter
-	goToField *widgets.Entry
-	chart     *chart
-	groupBy   *fieldSelect
-	toolbar   *fyne.Container
-	message   *widgets.Paragraph
-	banner    *fyne.Container
-	columns   widgets.Columns
-	header    *widgets.Row
-	list      *widgets.RowList
-	empty     *emptyResult
-	pane      *pane
-	footer    *footer
+	filter     *filter
+	goToField  *widgets.Entry
+	chart      *chart
+	groupBy    *fieldSelect
+	columnMenu *columnMenu
+	backButton *widgets.Button
+	toolbar    *fyne.Container
+	message    *widgets.Paragraph
+	banner     *fyne.Container
+	columns    widgets.Columns
+	header     *widgets.SortHeader
+	list       *widgets.RowList
+	empty      *emptyResult
+	pane       *pane
+	footer     *footer
 
 	heading, body *fyne.Container // hold the header and the list
 	divider       *widgets.Divider
-	paneShare     float32
 }
 
-// New returns an empty view. It calls onChange when the result of Kind or Unlocked changes.
+// New returns an empty view. It calls onChange when the result of Kind, Unlocked or HasView changes.
 func New(env *shell.Env, onChange func()) *View {
 	v := &View{
 		env:       env,
 		onChange:  onChange,
-		searches:  map[streamID]keptSearch{},
-		unlocked:  map[streamID]*browse.Reader{},
-		folders:   map[streamID]bool{},
-		paneShare: defaultPaneShare,
+		unsaved:   map[shell.StreamID]unsavedView{},
+		unlocked:  map[shell.StreamID]*browse.Reader{},
+		folders:   map[shell.StreamID]bool{},
 		goToField: widgets.NewEntry(),
 		message:   widgets.NewParagraph("", theme.ColorNameError),
 		empty:     newEmptyResult(),
@@ -95,12 +103,15 @@ func New(env *shell.Env, onChange func()) *View {
 	v.chart = newChart(v.onChartField, v.openPoint, v.filter.period.choose, v.groupBy.choose)
 	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
 	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
-	v.toolbar = widgets.NewContainer(&toolbarLayout{period: v.filter.period},
-		v.filter.text, v.goToField, v.filter.period.content, v.filter.types, v.filter.writers, v.chart.menu.DropDown, v.groupBy.DropDown)
+	v.columnMenu = &columnMenu{checkMenu: newCheckMenu(v.columnItems, func() {})}
+	v.columnMenu.Selected = "Columns"
+	v.backButton = widgets.NewIconButton("Groups", theme.NavigateBackIcon(), v.returnToGroups)
+	v.toolbar = newToolbar(v)
 	v.banner = widgets.Padded(v.message, style.Gap, 6)
 
+	v.columns.List = make([]widgets.Column, columnCount)
+	v.header = widgets.NewSortHeader(&v.columns, v.onSort)
 	v.fitColumns(0)
-	v.header = widgets.NewHeader(&v.columns)
 	v.list = widgets.NewRowList(&v.columns, rowHeight, (*logRows)(v))
 	v.list.HideSeparators = true
 	v.list.OnScrolled = widgets.Guard(v.onScrolled)
@@ -110,17 +121,17 @@ func New(env *shell.Env, onChange func()) *View {
 	v.list.OnCopy = v.copyRow
 	v.body = container.NewStack(v.list.Content(), v.empty.content)
 
-	v.divider = widgets.NewDivider(v.moveDivider)
+	v.divider = widgets.NewDivider(v.moveDivider, env.SaveViews)
 	v.heading = widgets.VBox(0, v.header, widget.NewSeparator())
 	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner, v.chart.content, v.heading, v.body, v.pane.content, v.footer.content, v.divider)
 	return v
 }
 
-// Open shows a stream from its head, with the search that it had before.
+// Open shows a stream from its head, with the view that it had before.
 func (v *View) Open(s console.Stream) {
 	v.Close()
 	v.stream = s
-	v.reader = v.unlocked[idOf(s)]
+	v.reader = v.unlocked[shell.IDOf(s)]
 	if v.reader == nil {
 		v.reader = browse.NewReader(v.env.Console, s)
 	}
@@ -136,20 +147,21 @@ func (v *View) Open(s console.Stream) {
 		v.list.Height = style.DenseRowHeight
 	}
 	v.filter.reset(s)
-	v.restoreSearch()
-	v.restart()
+	v.setView(v.keptView())
 }
 
-// Close stops all work, and drops all content. The stream keeps its search, and stays unlocked.
+// Close stops all work, and drops all content. The stream keeps its view, and stays unlocked.
 func (v *View) Close() {
 	if v.listing != nil {
-		v.keepSearch()
 		v.listing.stop()
 	}
 	v.listing = nil
 	v.reader = nil
 	v.held = false
-	v.sample = rowSample{}
+	v.order = shell.GroupOrder{}
+	v.back = shell.Grouping{}
+	v.sample = rowSample{fields: map[string]fieldSample{}}
+	v.labels = labelCache{}
 	v.kindJob.Cancel()
 	v.kindJob = nil
 
@@ -158,6 +170,7 @@ func (v *View) Close() {
 	v.filter.reset(console.Stream{})
 	v.chart.reset()
 	v.groupBy.reset()
+	v.columnMenu.reset()
 	v.closeMenu()
 	v.pane.close()
 	v.fitColumns(v.Content.Size().Width) // a title can be a decrypted name
@@ -183,7 +196,7 @@ func (v *View) RefreshTimes() {
 // Kind returns what the open stream holds. It is Entries until the first entry has been read.
 func (v *View) Kind() Kind {
 	locked := v.kind == Encrypted && !v.Unlocked()
-	if locked && (v.folders[idOf(v.stream)] || v.isSyncedHere()) {
+	if locked && (v.folders[shell.IDOf(v.stream)] || v.isSyncedHere()) {
 		return Folder
 	}
 	return v.kind
@@ -195,17 +208,18 @@ func (v *View) readKind() {
 	}
 
 	reader := v.reader
-	id := idOf(v.stream)
+	id := shell.IDOf(v.stream)
 	folders := v.localFolders()
 	v.kindJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
 		encrypted, err := reader.Encrypted(ctx)
-		isFolder := encrypted && isSyncedByCommand(folders, id.ref.Name)
+		isFolder := encrypted && isSyncedByCommand(folders, id.Name)
 		return func() {
 			if isFolder {
 				v.folders[id] = true
 			}
 			if encrypted {
 				v.kind = Encrypted
+				v.keepView() // so that LockAll drops it
 			}
 			v.render()
 			v.onChange()
@@ -216,63 +230,76 @@ func (v *View) readKind() {
 // SearchField returns the field for the terms of a search.
 func (v *View) SearchField() fyne.Focusable { return v.filter.text }
 
-// Escape closes the open menu, or else clears the focused search, or else closes the open entry.
+// Escape closes the open menu, or else clears the focused search, or else closes the open entry, or
+// else leads back to the groups.
 func (v *View) Escape() {
 	c := widgets.WindowOf(v.Content).Canvas()
 	switch {
+	case v.listing == nil:
 	case c.Overlays().Top() != nil:
 		v.filter.closeMenus()
+		v.columnMenu.closeMenu()
 	case c.Focused() == v.filter.text && v.filter.text.Text != "":
 		v.filter.text.SetText("")
-	case v.listing != nil:
+	case v.pane.position == 0 && v.back.Group != "":
+		v.returnToGroups()
+	default:
 		v.closeEntry()
 	}
 }
 
 func (v *View) focus(o fyne.Focusable) { widgets.WindowOf(v.Content).Canvas().Focus(o) }
 
-// restart lists the entries that match the filter. Without a filter, the open entry stays in view.
+// restart lists and charts the entries that match the filter. Without a filter, the open entry stays in view.
 func (v *View) restart() {
-	if v.listing != nil {
-		v.listing.stop()
-	}
-	v.cancelGoTo()
-
-	query := v.filter.query()
-	v.listing = &listing{env: v.env, reader: v.reader, query: query, motion: &v.motion, onRows: v.onRows, onChange: v.render}
-	if field := v.groupBy.field; field != "" {
-		v.listing.groups = newGroupTable(field, v.chart.menu.field, query, v.offerFields)
-	}
-	v.listing.start(v.stream.Head)
-	v.banner.Hidden = true
-	v.list.ScrollToTop()
+	v.restartListing()
 	v.restartChart()
+	v.keepView()
 
 	if i := v.listing.index(v.pane.position); i >= 0 {
 		v.list.Center(i)
 	}
 }
 
-// onRows receives loaded rows. Rows that scrolling loads do not change the columns.
-func (v *View) onRows(rows []row) {
-	v.offerFields(rows)
-	if v.list.GetScrollOffset() == 0 || v.sample == (rowSample{}) {
-		v.sample.add(v.env, rows)
+func (v *View) restartListing() {
+	if v.listing != nil {
+		v.listing.stop()
 	}
+	v.cancelGoTo()
+
+	query := v.filter.query()
+	fields := v.fieldColumns()
+	v.listing = &listing{env: v.env, reader: v.reader, query: query, fields: fields, motion: &v.motion, onRows: v.onRows, onChange: v.render}
+	if field := v.groupBy.field; field != "" {
+		v.listing.groups = newGroupTable(field, fields, query, v.onRows)
+	}
+	v.applyOrder()
+	v.listing.start(v.stream.Head)
+	v.banner.Hidden = true
+	v.list.ScrollToTop()
 }
 
-// offerFields adds the fields of rows to the menus of the chart and the groups.
-func (v *View) offerFields(rows []row) {
+// onRows sizes the columns for loaded rows, and offers their fields in the menus. Rows that
+// scrolling loads widen a column only for a value, and not for a name.
+func (v *View) onRows(rows []row) {
+	v.sample.addValues(v.listing.fields, rows)
+	atStart := v.list.GetScrollOffset() == 0 || v.sample.types.width == 0
+	if atStart && v.listing.groups == nil {
+		v.sample.addNames(v.env, rows)
+	}
+
 	v.chart.menu.offer(rows, func(f fieldNames) []string { return f.numbers })
 	v.groupBy.offer(rows, func(f fieldNames) []string { return f.groups })
+	changed := v.columnMenu.fields.offer(rows, func(f fieldNames) []string { return f.columns })
+	if changed {
+		v.columnMenu.update()
+	}
 }
 
-// onChartField draws the chosen field. The rows of groups show that field first.
+// onChartField draws the chosen field, and gives it a column.
 func (v *View) onChartField() {
-	if v.listing.groups != nil {
-		v.restart()
-		return
-	}
+	v.columnMenu.setShown(chartKey, true)
+	v.applyColumns()
 	v.restartChart()
 }
 
@@ -346,6 +373,7 @@ func (v *View) closeEntry() {
 
 // render brings all widgets up to date.
 func (v *View) render() {
+	v.backButton.Hidden = v.back.Group == ""
 	v.openTarget()
 	if !v.paused() {
 		v.listing.follow()

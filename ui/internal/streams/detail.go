@@ -27,14 +27,14 @@ type detail struct {
 	shown   bool
 	fetches shell.Reloader
 
-	name, facts, behind *widgets.Label
-	lock, history, fold *widgets.Button
-	title               *fyne.Container
-	verify              *shell.VerifyTask
-	properties          *properties
-	log                 *streamlog.View
-	view, content       *fyne.Container
-	placeholder         fyne.CanvasObject
+	name, facts, behind        *widgets.Label
+	reset, lock, history, fold *widgets.Button
+	title                      *fyne.Container
+	verify                     *shell.VerifyTask
+	properties                 *properties
+	log                        *streamlog.View
+	view, content              *fyne.Container
+	placeholder                fyne.CanvasObject
 }
 
 func newDetail(v *Screen) *detail {
@@ -52,13 +52,14 @@ func newDetail(v *Screen) *detail {
 	d.log = streamlog.New(v.env, d.render)
 	d.verify = shell.NewVerifyTask(v.env, "Verify", func() { d.view.Refresh() })
 
+	d.reset = widgets.NewButton("Reset view", d.log.ResetView)
 	d.lock = widgets.NewButton("", d.log.ToggleLock)
 	d.history = widgets.NewButton("History", func() {
 		d.env.Navigate(shell.Link{To: shell.ToFolderHistory, Stream: d.stream.StreamRef})
 	})
 	d.fold = widgets.NewButton("Details", d.toggleProperties)
 	more := widgets.NewMenuButton(func() []*fyne.MenuItem { return d.actions(v) })
-	d.title = widgets.Bar(widgets.HBox(style.SmallGap, d.lock, d.history, d.fold, more), d.name, d.facts, d.behind)
+	d.title = widgets.Bar(widgets.HBox(style.SmallGap, d.reset, d.lock, d.history, d.fold, more), d.name, d.facts, d.behind)
 
 	top := widgets.Padded(widgets.VBox(4, d.title, d.verify.ProgressRow, d.verify.Message), style.Gap, 6)
 	d.view = widgets.NewContainer(detailLayout{}, top, d.properties.content, d.log.Content)
@@ -100,14 +101,18 @@ func cursor(s console.Stream) string {
 // show displays a stream. If it is the current stream, the log keeps its place.
 func (d *detail) show(s console.Stream) {
 	same := s.StreamRef == d.stream.StreamRef && s.Identity == d.stream.Identity && s.Head >= d.stream.Head
+	wasShown := d.shown
 	d.stream = s
 	d.shown = true
-	if same {
-		d.log.Advance(s)
-	} else {
+	if !same {
 		d.verify.SetStream(s.StreamRef)
 		d.behind.Set("")
 		d.properties.readers.Set("…")
+	}
+
+	if same && wasShown {
+		d.log.Advance(s)
+	} else {
 		d.log.Open(s)
 	}
 
@@ -117,11 +122,17 @@ func (d *detail) show(s console.Stream) {
 }
 
 func (d *detail) clear() {
+	d.closeLog()
+	d.stream = console.Stream{}
+	widgets.Swap(d.content, d.placeholder)
+}
+
+// closeLog empties the pane until the next show. A verification continues.
+func (d *detail) closeLog() {
 	widgets.UnfocusWithin(d.view)
 	d.shown = false
-	d.stream = console.Stream{}
 	d.log.Close()
-	widgets.Swap(d.content, d.placeholder)
+	widgets.Swap(d.content, widgets.VBox(0))
 }
 
 func (d *detail) render() {
@@ -136,6 +147,7 @@ func (d *detail) render() {
 		d.properties.show(d.stream)
 	}
 
+	d.reset.Hidden = !d.log.HasView()
 	d.history.Hidden = kind != streamlog.Folder || d.env.Folders == nil
 	d.lock.Hidden = kind != streamlog.Encrypted
 	d.lock.Text = "Unlock…"

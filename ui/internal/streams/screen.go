@@ -2,6 +2,7 @@
 package streams
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -40,6 +41,7 @@ type Screen struct {
 	selected      console.StreamRef // zero for none
 	index         int               // of the selection in shown, or -1
 	scrollPending bool              // scroll to the selection once it is listed
+	suspended     bool              // the log stays closed until the next Load
 	position      uint64            // where the selection then opens; 0 for its head
 
 	lastTestEvent testEvent
@@ -85,6 +87,7 @@ func New(env *shell.Env) *Screen {
 	v.columns = columnsSortedBy(byName)
 	v.list = widgets.NewRowList(&v.columns, style.DenseRowHeight, (*streamRows)(v))
 	v.list.HideSeparators = true
+	v.list.OnMenu = v.openMenu
 	v.header = widgets.NewSortHeader(&v.columns, v.onSort)
 	v.showHidden = widgets.NewCheck("", func(bool) { v.applyFilter() })
 	v.summary.Truncate = true
@@ -99,7 +102,8 @@ func New(env *shell.Env) *Screen {
 	filterRow := widgets.HBoxGrow(style.SmallGap, 0, v.filter, widgets.NewMenuButton(v.listActions))
 	controls := widgets.Padded(widgets.VBox(4, filterRow, v.showHidden, v.summary), style.SmallGap, 0)
 	v.listPane = widgets.HeaderBody(widgets.VBox(0, tabs(0), controls), v.list.WithHeader(v.header))
-	v.listView = widgets.MasterDetail(detailShare, widgets.Card(v.listPane), widgets.Card(v.detail.content))
+	share := cmp.Or(env.State.Views.LogShare, detailShare)
+	v.listView = widgets.KeptMasterDetail(share, v.keepShare, widgets.Card(v.listPane), widgets.Card(v.detail.content))
 
 	v.urlLabel = widgets.Mono("")
 	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef, 0) })
@@ -165,6 +169,13 @@ func (v *Screen) listActions() []*fyne.MenuItem {
 	return items
 }
 
+// openMenu selects the stream in row i, and shows its actions.
+func (v *Screen) openMenu(i int, at fyne.Position) {
+	(*streamRows)(v).SelectRow(i)
+	v.list.Refresh()
+	widgets.ShowMenuAt(v.list, at, v.detail.actions(v)...)
+}
+
 func (v *Screen) onSort(order widgets.SortOrder) {
 	v.columns = columnsSortedBy(order.Column)
 	v.header.Refresh()
@@ -214,6 +225,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	}
 	return func() {
 		show()
+		v.resume()
 		v.selectFirst()
 	}, nil
 }
@@ -241,16 +253,10 @@ func (v *Screen) show(all []console.Stream, more bool) {
 		return
 	}
 	v.All, v.more, v.loaded = all, more, true
-	v.applyFilter()
-}
-
-// selectFirst selects the first row unless a stream is selected or the instructions are shown.
-func (v *Screen) selectFirst() {
-	if v.selected != (console.StreamRef{}) || len(v.shown) == 0 || !v.hasUserStreams() {
-		return
+	if !more {
+		v.detail.log.DropViews(all)
 	}
-	(*streamRows)(v).SelectRow(0)
-	v.list.Refresh()
+	v.applyFilter()
 }
 
 func (v *Screen) hasUserStreams() bool {
@@ -270,11 +276,12 @@ func (v *Screen) updateLayout() {
 	widgets.Swap(v.body, content)
 }
 
-// Escape closes the open menu or entry.
-func (v *Screen) Escape() { v.detail.log.Escape() }
-
-// Lock forgets the keys of all unlocked streams.
-func (v *Screen) Lock() { v.detail.log.LockAll() }
+// Escape closes the open menu or entry, or leads back from a group.
+func (v *Screen) Escape() {
+	if !v.onActivity.Load() {
+		v.detail.log.Escape()
+	}
+}
 
 // SetURL sets the relay address shown in the instructions.
 func (v *Screen) SetURL(url string) {
@@ -298,9 +305,12 @@ func (v *Screen) Open(ref console.StreamRef, position uint64) {
 func (v *Screen) applyFilter() {
 	v.shown = filterAndSort(v.applyHiding(), v.filter.Text, v.header.Order)
 	v.index = slices.IndexFunc(v.shown, v.isSelected)
-	if selected := slices.IndexFunc(v.All, func(s console.Stream) bool { return v.isSelected(&s) }); selected >= 0 {
+	selected := slices.IndexFunc(v.All, func(s console.Stream) bool { return v.isSelected(&s) })
+	switch {
+	case v.suspended:
+	case selected >= 0:
 		v.detail.show(v.All[selected])
-	} else {
+	default:
 		if !v.scrollPending { // a new stream may not be listed yet
 			v.selected = console.StreamRef{}
 		}

@@ -82,9 +82,6 @@ func (c Columns) spans(width float32) []span {
 	return spans
 }
 
-// Shows reports whether a row of the given width has room for column i.
-func (c Columns) Shows(i int, width float32) bool { return c.spans(width)[i].width > 0 }
-
 // flexWidth returns the width of the flexible column when columns above maxPriority are
 // hidden.
 func (c Columns) flexWidth(width float32, maxPriority int) float32 {

@@ -18,13 +18,15 @@ const dividerLine = 2
 type Divider struct {
 	widget.BaseWidget
 	onDrag            func(to fyne.Position)
+	onDrop            func()
 	line              *canvas.Rectangle
 	hovered, dragging bool
 }
 
-// NewDivider returns a divider. A drag calls onDrag with the pointer's position in the parent.
-func NewDivider(onDrag func(to fyne.Position)) *Divider {
-	d := &Divider{onDrag: GuardArg(onDrag), line: canvas.NewRectangle(color.Transparent)}
+// NewDivider returns a divider. A drag calls onDrag with the pointer's position in the parent, and
+// onDrop at its end.
+func NewDivider(onDrag func(to fyne.Position), onDrop func()) *Divider {
+	d := &Divider{onDrag: GuardArg(onDrag), onDrop: Guard(onDrop), line: canvas.NewRectangle(color.Transparent)}
 	d.ExtendBaseWidget(d)
 	return d
 }
@@ -52,6 +54,7 @@ func (d *Divider) Dragged(e *fyne.DragEvent) {
 // DragEnd implements fyne.Draggable.
 func (d *Divider) DragEnd() {
 	d.dragging = false
+	d.onDrop()
 	d.paint()
 }
 

@@ -1,6 +1,7 @@
 package widgets
 
 import (
+	"cmp"
 	"image/color"
 	"slices"
 
@@ -14,6 +15,10 @@ import (
 // with a gray fill, which looks disabled.
 type DropDown struct {
 	widget.Select
+
+	// Current is the selected option, if Selected is only its short form.
+	Current string
+
 	focused bool
 	menu    *widget.PopUp // nil until opened
 }
@@ -41,7 +46,7 @@ func (d *DropDown) Tapped(*fyne.PointEvent) {
 	var items []*fyne.MenuItem
 	for _, option := range d.Options {
 		item := NewMenuItem(option, func() { d.SetSelected(option) })
-		item.Checked = option == d.Selected
+		item.Checked = option == cmp.Or(d.Current, d.Selected)
 		items = append(items, item)
 	}
 	WindowOf(d).Canvas().Focus(d)
@@ -62,6 +67,7 @@ func (d *DropDown) TypedKey(e *fyne.KeyEvent) {
 	case fyne.KeySpace, fyne.KeyUp, fyne.KeyDown:
 		d.Tapped(nil)
 	case fyne.KeyLeft, fyne.KeyRight:
+		d.Selected = cmp.Or(d.Current, d.Selected) // OnChanged shortens it again
 		d.Select.TypedKey(e)
 	default:
 		ForwardKey(d, e)

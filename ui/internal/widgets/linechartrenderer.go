@@ -185,7 +185,7 @@ func (r *lineChartRenderer) xLabel(x int64) string {
 
 func (r *lineChartRenderer) valueLabel(value float64) string {
 	if r.chart.boolean {
-		return strconv.FormatBool(value != 0)
+		return r.chart.States[int(value)]
 	}
 	return axisValue(value)
 }

@@ -17,13 +17,18 @@ const (
 // MasterDetail puts a list next to a detail pane. The pane gets a share of the width, which the
 // user changes by dragging the gap.
 func MasterDetail(share float32, list, detail fyne.CanvasObject) *fyne.Container {
+	return KeptMasterDetail(share, func(float32) {}, list, detail)
+}
+
+// KeptMasterDetail is like MasterDetail, and passes the share to keep after each drag.
+func KeptMasterDetail(share float32, keep func(share float32), list, detail fyne.CanvasObject) *fyne.Container {
 	l := &masterDetailLayout{share: share}
 	var c *fyne.Container
 	divider := NewDivider(func(to fyne.Position) {
 		listWidth := max(minListWidth, to.X-style.Gap/2)
 		l.share = 1 - listWidth/(c.Size().Width-style.Gap)
 		Relayout(c)
-	})
+	}, func() { keep(l.share) })
 	c = NewContainer(l, list, detail, divider)
 	return c
 }

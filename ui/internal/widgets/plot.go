@@ -19,6 +19,9 @@ type Line struct {
 
 // Plot is the content of a [LineChart]. The zero value is empty.
 type Plot struct {
+	// States label 0 and 1 if all values are boolean.
+	States [2]string
+
 	lines      []plotLine
 	points     []linePoint // of all lines, from left to right
 	low, high  linePoint
@@ -46,6 +49,7 @@ func NewPlot(lines []Line) Plot {
 
 	longest := slices.MaxFunc(lines, func(a, b Line) int { return a.Series.Len() - b.Series.Len() })
 	plot := Plot{
+		States:     [2]string{"false", "true"},
 		byPosition: longest.Series.byPosition(),
 		boolean:    !slices.ContainsFunc(lines, func(l Line) bool { return !l.Series.isBoolean() }),
 	}

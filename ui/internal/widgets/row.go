@@ -140,6 +140,9 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 		t := v.texts[i]
 		t.Hidden = s.width == 0
 		t.Text = ""
+		if t.Hidden {
+			continue
+		}
 		if i < len(v.row.State.Cells) {
 			t.Text = ellipsis(v.row.State.Cells[i], v.columns[i].TruncateMiddle, s.width, t.TextSize, t.TextStyle)
 		}
@@ -203,6 +206,7 @@ func (v *rowRenderer) Refresh() {
 	if v.row.State.GroupLine != (GroupLine{}) {
 		v.groupLine.FillColor = paint(theme.ColorNameInputBorder)
 	}
+	v.columns = v.row.columns.all() // only their number is fixed
 	for i, col := range v.columns {
 		t := v.texts[i]
 		t.Alignment, t.TextStyle = col.Align, col.Style
@@ -221,7 +225,7 @@ func (v *rowRenderer) Refresh() {
 	}
 	v.Layout(v.row.Size())
 	for _, o := range v.objects {
-		if o != v.chart { // it refreshes itself when its values or the theme change
+		if o != v.chart && o.Visible() { // the chart refreshes itself when its values or the theme change
 			o.Refresh()
 		}
 	}

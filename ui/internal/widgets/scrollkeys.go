@@ -39,6 +39,28 @@ func ScrollByKey(c fyne.Canvas, key fyne.KeyName) bool {
 	return true
 }
 
+// SelectByKey gives the keyboard and an arrow key to the window's first list, unless a control or a
+// dialog has the keyboard.
+func SelectByKey(c fyne.Canvas, e *fyne.KeyEvent) {
+	if c.Focused() != nil || c.Overlays().Top() != nil {
+		return
+	}
+
+	for _, v := range viewports(c) {
+		list, _ := v.(listViewport)
+		if list.rows == nil {
+			continue
+		}
+
+		hadSelection := list.rows.rows.SelectedRow() >= 0 // otherwise the focus selects a row
+		c.Focus(list.rows)
+		if hadSelection {
+			list.rows.TypedKey(e)
+		}
+		return
+	}
+}
+
 func keepsPageKeys(focused fyne.Focusable) bool {
 	_, isField := focused.(interface{ SetPlaceHolder(text string) })
 	_, isList := focused.(embeddedList)

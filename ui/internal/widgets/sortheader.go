@@ -9,7 +9,7 @@ import (
 
 // SortOrder is a sort column and direction.
 type SortOrder struct {
-	Column     int
+	Column     int // -1 for none
 	Descending bool
 }
 
@@ -26,9 +26,10 @@ func (o SortOrder) toggled(column int) SortOrder {
 // it with an arrow.
 type SortHeader struct {
 	Row
-	Order  SortOrder
-	onSort func(SortOrder)
-	cursor int // column with keyboard focus
+	Order    SortOrder
+	onSort   func(SortOrder)
+	cursor   int // column with keyboard focus
+	disabled bool
 }
 
 // NewSortHeader returns a header that starts in ascending order of the first column.
@@ -44,10 +45,27 @@ func NewSortHeader(c *Columns, sort func(SortOrder)) *SortHeader {
 
 // SortBy sorts by a column, or reverses the order if already sorted by it.
 func (h *SortHeader) SortBy(column int) {
-	h.Order = h.Order.toggled(column)
-	h.updateTitles()
+	if h.disabled {
+		return
+	}
+	h.SetOrder(h.Order.toggled(column))
 	h.onSort(h.Order)
 }
+
+// SetOrder shows the current titles of the columns, and marks an order.
+func (h *SortHeader) SetOrder(o SortOrder) {
+	h.Order = o
+	h.updateTitles()
+}
+
+// Disable makes the header a plain row of titles.
+func (h *SortHeader) Disable() { h.disabled = true; h.updateTitles() }
+
+// Enable implements fyne.Disableable.
+func (h *SortHeader) Enable() { h.disabled = false; h.updateTitles() }
+
+// Disabled implements fyne.Disableable.
+func (h *SortHeader) Disabled() bool { return h.disabled }
 
 func (h *SortHeader) updateTitles() {
 	cells := make([]string, len(h.columns.List))
@@ -58,7 +76,9 @@ func (h *SortHeader) updateTitles() {
 	if h.Order.Descending {
 		arrow = " ↓"
 	}
-	cells[h.Order.Column] += arrow
+	if !h.disabled && h.Order.Column >= 0 {
+		cells[h.Order.Column] += arrow
+	}
 	h.Set(RowState{Cells: cells})
 }
 
@@ -73,10 +93,15 @@ func (h *SortHeader) Tapped(e *fyne.PointEvent) {
 }
 
 // Cursor implements desktop.Cursorable.
-func (h *SortHeader) Cursor() desktop.Cursor { return desktop.PointerCursor }
+func (h *SortHeader) Cursor() desktop.Cursor {
+	if h.disabled {
+		return desktop.DefaultCursor
+	}
+	return desktop.PointerCursor
+}
 
 // FocusGained implements fyne.Focusable.
-func (h *SortHeader) FocusGained() { h.focusColumn(h.Order.Column) }
+func (h *SortHeader) FocusGained() { h.focusColumn(max(0, h.Order.Column)) }
 
 // FocusLost implements fyne.Focusable.
 func (h *SortHeader) FocusLost() { h.focusedColumn = noColumn; h.Refresh() }

@@ -45,9 +45,9 @@ func findViewports(objects ...fyne.CanvasObject) []viewport {
 			found = append(found, scrollViewport{o})
 			children = append(children, o.Content)
 		case *widget.List:
-			found = append(found, listViewport{o, func() {}})
+			found = append(found, listViewport{List: o})
 		case embeddedList:
-			found = append(found, listViewport{&o.list().List, o.list().scrolled})
+			found = append(found, listViewport{List: &o.list().List, rows: o.list()})
 		case *fyne.Container:
 			children = o.Objects
 		case *container.Split:
@@ -102,14 +102,16 @@ func (l *RowList) list() *RowList { return l }
 
 type listViewport struct {
 	*widget.List
-	onScrolled func()
+	rows *RowList // nil for a plain list
 }
 
 func (v listViewport) offset() float32 { return v.GetScrollOffset() }
 
 func (v listViewport) scrollTo(offset float32) {
 	v.ScrollToOffset(offset)
-	v.onScrolled()
+	if v.rows != nil {
+		v.rows.scrolled()
+	}
 }
 
 func (v listViewport) contentHeight() float32 {

@@ -1,0 +1,114 @@
+package streamlog
+
+import (
+	"slices"
+
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// columnFitter narrows and hides columns until they fit a width.
+type columnFitter struct {
+	columns []widgets.Column
+	width   float32
+	grouped bool
+
+	name   *widgets.Column // the type, or the value of a group
+	fields []fittedField
+}
+
+type fittedField struct {
+	*widgets.Column
+	minWidth float32 // shows a number in full, but perhaps not the title
+}
+
+// fit returns the titles of the fields that have no room.
+//
+// A row must tell its device and the chosen readings, so these stay longest. The writer and the end
+// of a long name appear only if half of the width remains for the fields and the content. After
+// that, these give way in turn: the content beside fields, the position or count, long titles and
+// texts, the time, and the last fields.
+func (f columnFitter) fit() (crowdedOut []string) {
+	content := &f.columns[contentColumn]
+	var least, ample float32 // the room that the content needs and wants
+	if !content.Hidden {
+		least = minContentWidth
+		ample = f.width / 2
+		for _, field := range f.fields {
+			least = minContentWidth / 2
+			ample -= field.Width + style.Gap
+		}
+		ample = max(ample, least)
+	}
+
+	fullName := f.name.Width
+	f.narrow(&f.columns[writerColumn], minNameWidth, ample)
+	f.hideFor(writerColumn, ample)
+	f.narrow(f.name, shortNameWidth, ample)
+
+	switch {
+	case len(f.fields) > 0:
+		f.hideFor(contentColumn, least)
+		crowdedOut = f.fitFields()
+	case f.grouped:
+		f.hideFor(timeColumn, least)
+	case !f.name.Hidden:
+		f.hideFor(numberColumn, least)
+	}
+
+	if content.Hidden {
+		f.name.Width = min(fullName, f.name.Width+max(0, f.spare()))
+	}
+	return crowdedOut
+}
+
+func (f columnFitter) fitFields() (crowdedOut []string) {
+	f.hideFor(numberColumn, 0)
+
+	var gain float32 // from narrowing all fields
+	for _, field := range f.fields {
+		gain += field.excess()
+	}
+	f.hideFor(timeColumn, -gain)
+
+	for _, field := range slices.Backward(f.fields[1:]) {
+		if f.spare() < -gain {
+			field.Hidden = true
+			gain -= field.excess()
+			crowdedOut = slices.Insert(crowdedOut, 0, field.Title)
+		}
+	}
+
+	if lack := -f.spare(); lack > 0 && gain > 0 {
+		for _, field := range f.fields {
+			field.Width -= field.excess() * min(1, lack/gain)
+		}
+	}
+	return crowdedOut
+}
+
+func (f fittedField) excess() float32 { return max(0, f.Width-f.minWidth) }
+
+// spare returns the width that remains for the content. It is negative if the columns do not fit.
+func (f columnFitter) spare() float32 {
+	spare := f.width - style.Gap
+	for _, c := range f.columns {
+		if !c.Hidden {
+			spare -= c.Width + style.Gap
+		}
+	}
+	return spare
+}
+
+// narrow takes from a column, down to minWidth, until the wanted room is spare.
+func (f columnFitter) narrow(c *widgets.Column, minWidth, wanted float32) {
+	lack := wanted - f.spare()
+	c.Width = min(c.Width, max(minWidth, c.Width-lack-1)) // a pixel for rounding
+}
+
+// hideFor hides column i unless the wanted room is spare.
+func (f columnFitter) hideFor(i int, wanted float32) {
+	if f.spare() < wanted {
+		f.columns[i].Hidden = true
+	}
+}

@@ -1,0 +1,47 @@
+package streams
+
+import (
+	"slices"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+)
+
+// selectFirst selects the stream that was open last, or else the first row. It does nothing if a
+// stream is selected or the instructions are shown.
+func (v *Screen) selectFirst() {
+	if v.selected != (console.StreamRef{}) || len(v.shown) == 0 || !v.hasUserStreams() {
+		return
+	}
+
+	last := v.env.State.Views.Stream
+	i := max(0, slices.IndexFunc(v.shown, func(s *console.Stream) bool { return shell.IDOf(*s) == last }))
+	(*streamRows)(v).SelectRow(i)
+	v.list.Refresh()
+	if i > 0 {
+		v.list.ScrollTo(i)
+	}
+}
+
+func (v *Screen) keepShare(share float32) {
+	v.env.State.Views.LogShare = share
+	v.env.SaveViews()
+}
+
+// Suspend ends all scans, and forgets the keys of all unlocked streams. The next Load opens the
+// selected stream again, at the head that it has then.
+func (v *Screen) Suspend() {
+	v.suspended = true
+	v.detail.closeLog()
+	v.detail.log.LockAll()
+}
+
+func (v *Screen) resume() {
+	if v.suspended {
+		v.suspended = false
+		v.applyFilter()
+	}
+}
+
+// RenewPeriod computes the open stream's named period again.
+func (v *Screen) RenewPeriod() { v.detail.log.RenewPeriod() }
