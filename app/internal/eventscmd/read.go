@@ -39,6 +39,7 @@ type Read struct {
 	PassphraseFile string    `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
 	JSON           bool      `help:"Print JSON lines with position, time and writer." xor:"format"`
 	CSV            bool      `help:"Print CSV with one column for each field." xor:"format,columns"`
+	Columns        []string  `help:"With --csv, print only these fields after the four fixed columns, as in temperature,battery." placeholder:"FIELDS" sep:"none"`
 
 	passphrase string // from PassphraseFile
 }
@@ -65,7 +66,7 @@ With --cursor-file, each run continues where the previous run ended. --last, --s
 
 Input: a time is 15:00, yesterday 15:00, 2026-12-28, RFC 3339, an age such as 2h, @1798603335, or the English output of date. --since and --until include their own time.
 
-Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content".
+Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content". --columns takes up to 100 fields, named as in a search. A missing value is blank.
 
 Warning: the cursor passes an entry as soon as a pipe has taken it. If the next program stops, the next run skips the entries that it had not processed. The manual shows a job that skips nothing, also for live entries.
 
@@ -77,8 +78,31 @@ Examples:
   hearth read house --search 'room=attic celsius>30' --last 10
   hearth read house --latest-by room
   hearth read house --since yesterday --until yesterday --csv > house.csv
+  hearth read mqtt --latest-by type --csv --columns temperature,battery
   hearth read log --follow --last 10
   hearth read log --cursor-file log.cursor >> log.txt`
+}
+
+// Validate checks --columns.
+func (c Read) Validate() error {
+	if c.Columns != nil && !c.CSV {
+		return errors.New("--columns needs --csv")
+	}
+	if err := c.columns().Check(); err != nil {
+		return fmt.Errorf("--columns: %w", err)
+	}
+	return nil
+}
+
+// columns splits the lists itself, because Kong would take an empty list for a missing flag.
+func (c Read) columns() browse.Columns {
+	columns := browse.Columns{Only: c.Columns != nil}
+	for _, list := range c.Columns {
+		for name := range strings.SplitSeq(list, ",") {
+			columns.Names = append(columns.Names, strings.TrimSpace(name))
+		}
+	}
+	return columns
 }
 
 // Run prints the selected entries.

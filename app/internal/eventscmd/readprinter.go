@@ -23,6 +23,7 @@ type printer struct {
 	file      *os.File // behind out, if any
 	warnings  io.Writer
 	json, csv bool
+	columns   browse.Columns
 	escaped   bool // the output is a terminal
 
 	position atomic.Uint64 // all matches up to here are written; unused for CSV
@@ -34,7 +35,8 @@ type printer struct {
 }
 
 func (c Read) newPrinter(out, warnings io.Writer) *printer {
-	p := &printer{warnings: warnings, json: c.JSON, csv: c.CSV}
+	p := &printer{warnings: warnings, json: c.JSON, csv: c.CSV, columns: c.columns()}
+	p.columns.Empty = p.warnEmpty
 	if file, ok := out.(*os.File); ok {
 		p.file = file
 		p.escaped = term.IsTerminal(int(file.Fd()))
@@ -51,7 +53,7 @@ func (c Read) newPrinter(out, warnings io.Writer) *printer {
 // printAll prints the matches of q.
 func (p *printer) printAll(ctx context.Context, r *browse.Reader, q browse.Query) error {
 	if p.csv {
-		count, err := r.Save(ctx, &p.lines, browse.CSV, q, nil)
+		count, err := r.Save(ctx, &p.lines, browse.CSVWith(p.columns), q, nil)
 		p.records += count
 		return err
 	}
@@ -102,6 +104,10 @@ func (p *printer) sync() error {
 		return err
 	}
 	return p.file.Sync()
+}
+
+func (p *printer) warnEmpty(column string) {
+	p.warnf("no match has a value in the field %s; a list or an object is not a value", escape.Quote(column))
 }
 
 func (p *printer) warnf(format string, args ...any) {
