@@ -60,6 +60,10 @@ else
 	@scripts/start.sh bin/hearth
 endif
 
+demo: build manual ## Open the window on a week of a generated house, in a temporary folder
+	@go build -o .cache/bin/ ./scripts/internal/demo
+	@.cache/bin/demo bin/hearth
+
 build: ## Build bin/hearth; DEBUG=1 keeps the debug info
 	@[[ -e bin/hearth ]] || echo "The first build takes a few minutes."
 ifeq ($(EDITION),headless)
@@ -159,7 +163,7 @@ lint: ## Check format, code, known vulnerabilities and scripts
 typecheck-windows: ## Check the types of the program and its tests for Windows
 	go build -o .cache/bin/ ./scripts/internal/typecheck
 	.cache/bin/typecheck windows -test -tags $(TEST_TAGS) ./{app,assets,discovery,internal,relay,ui}/...
-	.cache/bin/typecheck windows -tags headless ./app
+	.cache/bin/typecheck windows -tags headless ./app ./scripts/internal/demo
 
 # The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
 # made exact. So they run while no other package does, and a failed test runs once more.
@@ -209,7 +213,7 @@ test/no-race: test-long ;
 test/race-short: test-race ;
 test/internal/mishaptest: test/internal/e2e/mishaptest ;
 
-.PHONY: check-go run build manual install uninstall schemas commands clean help test-deps test lint typecheck-windows \
+.PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test lint typecheck-windows \
 	$(FULL) test-race test-all compat compat-quick release-check fuzz check
 
 include relay/client/js/js.mk internal/e2e/e2e.mk packaging/packaging.mk bench/bench.mk
