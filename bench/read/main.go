@@ -22,11 +22,10 @@ import (
 )
 
 const (
-	largeEvents = 300_000
-	smallEvents = 10_000
-	notes       = 100_000
-	rareEvery   = 20_000 // lines
-	rounds      = 7
+	days             = 18
+	smallEvents      = 10_000
+	encryptedEntries = 100_000
+	rounds           = 7
 )
 
 func main() {
@@ -50,6 +49,10 @@ func run(program string) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
+
+	if err := house.Store(ctx, filepath.Join(dir, "data")); err != nil {
+		return err
+	}
 
 	r := &relay{program: program, dir: dir}
 	for _, step := range []func(context.Context, *relay) error{fill, memory, search, searchBound, goToTime, searchUnlocked} {
@@ -94,14 +97,20 @@ func (c *lineCounter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// countLines runs a program, and returns the number of lines that it prints.
+func countLines(ctx context.Context, r *relay, program string, args ...string) (int, error) {
+	var lines lineCounter
+	cmd := r.command(ctx, program, args...)
+	cmd.Stdout = &lines
+	err := cmd.Run()
+	return int(lines), err
+}
+
 // printing returns a task that runs a program, which must print the given number of lines.
 func printing(ctx context.Context, r *relay, lines int, program string, args ...string) func() error {
 	return func() error {
-		var got lineCounter
-		cmd := r.command(ctx, program, args...)
-		cmd.Stdout = &got
-		err := cmd.Run()
-		if err == nil && int(got) != lines {
+		got, err := countLines(ctx, r, program, args...)
+		if err == nil && got != lines {
 			return fmt.Errorf("%q printed %d lines, want %d", args, got, lines)
 		}
 		return err
@@ -112,7 +121,7 @@ func printing(ctx context.Context, r *relay, lines int, program string, args ...
 func goToTime(ctx context.Context, r *relay) error {
 	const targets = 101
 	var tasks []func() error
-	for i, count := range []int{largeEvents, smallEvents} {
+	for i, count := range []int{r.events, smallEvents} {
 		stream := []string{"batches", "small"}[i]
 		var paths []string
 		for target := range targets {
@@ -153,9 +162,9 @@ func memory(ctx context.Context, r *relay) error {
 		return err
 	}
 
-	for _, flag := range []string{"--json", "--csv", "--latest-by=sensor.id"} {
+	for _, flag := range []string{"--json", "--csv", "--latest-by=type"} {
 		start := time.Now()
-		commandPeak, relayPeak, err := r.peaks(ctx, "read", "singles", "--search", "temperature", flag)
+		commandPeak, relayPeak, err := r.peaks(ctx, "read", "mqtt", "--search", "received", flag)
 		if err != nil {
 			return err
 		}
@@ -166,13 +175,18 @@ func memory(ctx context.Context, r *relay) error {
 }
 
 func searchUnlocked(ctx context.Context, r *relay) error {
+	matches, err := countLines(ctx, r, "grep", rareWord, "encrypted")
+	if err != nil {
+		return err
+	}
+
 	s, err := medians(rounds,
-		printing(ctx, r, notes/rareEvery, r.program, "read", "notes", "--passphrase-file", "passphrase", "--search", "garage"),
-		printing(ctx, r, 0, r.program, "read", "notes", "--passphrase-file", "passphrase", "--last", "0"),
+		printing(ctx, r, matches, r.program, "read", "encrypted", "--passphrase-file", "passphrase", "--search", rareWord),
+		printing(ctx, r, 0, r.program, "read", "encrypted", "--passphrase-file", "passphrase", "--last", "0"),
 	)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%d encrypted entries: %.2f s, of which starting and unlocking take %.2f s: %.0f entries/s\n", notes, s[0], s[1], notes/(s[0]-s[1]))
+	fmt.Printf("%d encrypted entries: %.2f s, of which starting and unlocking take %.2f s: %.0f entries/s\n", encryptedEntries, s[0], s[1], encryptedEntries/(s[0]-s[1]))
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 // relay is a relay process with its data in a temporary folder.
 type relay struct {
 	program, dir string
+	events       int // in mqtt, and in batches; set by fill
 	process      *exec.Cmd
 	run          struct{ URL, Token string }
 }
@@ -57,21 +58,13 @@ func (r *relay) stop() {
 
 // get decodes the response to a request of the owner.
 func (r *relay) get(ctx context.Context, path string, result any) error {
-	return r.request(ctx, r.run.Token, http.MethodGet, path, "", result)
-}
-
-var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: sensors}}
-
-// request sends and receives JSON.
-func (r *relay) request(ctx context.Context, token, method, path, body string, result any) error {
-	request, err := http.NewRequestWithContext(ctx, method, r.run.URL+path, strings.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.run.URL+path, http.NoBody)
 	if err != nil {
 		return err
 	}
-	request.Header.Set("Authorization", "Bearer "+token)
-	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Authorization", "Bearer "+r.run.Token)
 
-	response, err := client.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return err
 	}

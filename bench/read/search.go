@@ -14,13 +14,22 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex" //nolint:depguard // the bound measures the library itself
 )
 
-// csvColumns selects the columns of "hearth read --csv". It leaves the time and the writer unconverted.
-const csvColumns = `json_extract(line, '$.seq'), json_extract(line, '$.ts'), json_extract(line, '$.event.type'),
-	json_extract(line, '$.actor.name'), json_extract(line, '$.event.room'), json_extract(line, '$.event.celsius'),
-	json_extract(line, '$.event.sensor.id'), json_extract(line, '$.event.sensor.battery')`
+// rareWord occurs while the lamps announce an update.
+const rareWord = "available"
+
+// csvColumns selects the columns of "hearth read --csv": the fixed columns, and each field that the
+// first events have. It leaves the time and the writer unconverted.
+func csvColumns(ctx context.Context, r *relay) (string, error) {
+	const fixed = `json_extract(line, '$.seq'), json_extract(line, '$.ts'), json_extract(line, '$.actor.id'), `
+	const query = `SELECT group_concat(DISTINCT printf('json_extract(line, %Q)', fullkey))
+		FROM (SELECT line FROM mqtt LIMIT 5000), json_tree(line) WHERE fullkey LIKE '$.event.%' AND atom IS NOT NULL`
+
+	fields, err := r.command(ctx, "sqlite3", "lines.db", query).Output()
+	return fixed + string(fields), err
+}
 
 // latestQuery sorts only row IDs, which is faster than a GROUP BY that carries the lines.
-const latestQuery = `SELECT line FROM %[1]s WHERE rowid IN (SELECT max(rowid) FROM %[1]s GROUP BY json_extract(line, '$.event.sensor.id'))`
+const latestQuery = `SELECT line FROM %[1]s WHERE rowid IN (SELECT max(rowid) FROM %[1]s GROUP BY json_extract(line, '$.event.type'))`
 
 func search(ctx context.Context, r *relay) error {
 	// A relay verifies all streams from ten seconds after its start, which would slow the later rounds.
@@ -29,28 +38,37 @@ func search(ctx context.Context, r *relay) error {
 		return r.start(ctx)
 	}
 
-	const matches = largeEvents / rareEvery
-	for _, stream := range []string{"singles", "batches"} {
+	columns, err := csvColumns(ctx, r)
+	if err != nil {
+		return err
+	}
+
+	for _, stream := range []string{"mqtt", "batches"} {
 		for _, work := range []struct {
 			flag   string
-			lines  int
 			rounds int
 			sqlite []string
 		}{
-			{"--search=garage", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%garage%'"}},
-			{"--search=celsius>59.9", matches, rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.celsius') > 59.9"}},
-			{"--csv", largeEvents + 1, 3, []string{"-csv", "SELECT 'header'", "SELECT " + csvColumns + " FROM " + stream}},
-			{"--latest-by=sensor.id", devices, rounds, []string{fmt.Sprintf(latestQuery, stream)}},
+			{"--search=" + rareWord, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%" + rareWord + "%'"}},
+			{"--search=data.temperature>24.7", rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.data.temperature') > 24.7"}},
+			{"--csv", 3, []string{"-csv", "SELECT 'header'", "SELECT " + columns + " FROM " + stream}},
+			{"--latest-by=type", rounds, []string{fmt.Sprintf(latestQuery, stream)}},
 		} {
+			query := append([]string{"lines.db"}, work.sqlite...)
+			lines, err := countLines(ctx, r, "sqlite3", query...)
+			if err != nil {
+				return err
+			}
+
 			s, err := medians(work.rounds,
-				printing(ctx, r, work.lines, r.program, "read", stream, work.flag),
-				printing(ctx, r, work.lines, "sqlite3", append([]string{"lines.db"}, work.sqlite...)...),
+				printing(ctx, r, lines, r.program, "read", stream, work.flag),
+				printing(ctx, r, lines, "sqlite3", query...),
 				restart,
 			)
 			if err != nil {
 				return err
 			}
-			fmt.Printf("%s, %s: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: 1.0)\n", stream, work.flag, s[0], s[1], s[1]/s[0])
+			fmt.Printf("%s, %s, %d lines: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: 1.0)\n", stream, work.flag, lines, s[0], s[1], s[1]/s[0])
 		}
 	}
 	return nil
@@ -59,7 +77,7 @@ func search(ctx context.Context, r *relay) error {
 // searchBound times the work that no search of single events can avoid: starting the command, and
 // stepping through the relay's rows with its SQLite library. A save also checks every link.
 func searchBound(ctx context.Context, r *relay) error {
-	const half = largeEvents / 2
+	half := r.events / 2
 	step := func() error {
 		other := make(chan error)
 		go func() { other <- stepRows(r, half, half) }()
@@ -67,30 +85,34 @@ func searchBound(ctx context.Context, r *relay) error {
 		return errors.Join(err, <-other)
 	}
 
-	s, err := medians(rounds, printing(ctx, r, 0, r.program, "read", "singles", "--last", "0"), step, hashEvents)
+	hash := func() error {
+		hashEvents(r.events)
+		return nil
+	}
+
+	s, err := medians(rounds, printing(ctx, r, 0, r.program, "read", "mqtt", "--last", "0"), step, hash)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("singles, bound: starting the command %.3f s; on two cores, stepping through the rows %.3f s and hashing all events %.3f s\n", s[0], s[1], s[2])
+	fmt.Printf("mqtt, bound: starting the command %.3f s; on two cores, stepping through the rows %.3f s and hashing all events %.3f s\n", s[0], s[1], s[2])
 	return nil
 }
 
-// hashEvents hashes as many bytes as the links of all events cover, on two cores.
-func hashEvents() error {
-	const linkedBytes = 350 // an envelope and the prefix of its link
+// hashEvents hashes as many bytes as the links of count events cover, on two cores.
+func hashEvents(count int) {
+	const linkedBytes = 450 // an envelope and the prefix of its link
 
 	var wg sync.WaitGroup
 	for range 2 {
 		wg.Go(func() {
 			event := make([]byte, linkedBytes)
-			for range largeEvents / 2 {
+			for range count / 2 {
 				link := sha256.Sum256(event)
 				copy(event, link[:])
 			}
 		})
 	}
 	wg.Wait()
-	return nil
 }
 
 // stepRows visits the rows of count single events after a position, and does not look at them.
@@ -101,7 +123,7 @@ func stepRows(r *relay, after, count int) error {
 	}
 	defer conn.Close()
 
-	const start = "(SELECT (key << 38) + ?1 FROM stream WHERE name = 'singles')"
+	const start = "(SELECT (key << 38) + ?1 FROM stream WHERE name = 'mqtt')"
 	const query = "SELECT body FROM run WHERE id > " + start + " AND id <= " + start + " + ?2"
 	rows := 0
 	err = sqlitex.ExecuteTransient(conn, query, &sqlitex.ExecOptions{

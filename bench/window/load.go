@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strings"
 
 	"hearth/relay/protocol"
 )
@@ -25,21 +24,9 @@ func appendRequest(stream string) []byte {
 		data[i] = make([]byte, entryBytes)
 	}
 	body := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(data...)}.Append(nil)
-	return postRequest("/v1/streams/"+stream+"/entries", protocol.MediaType, body)
-}
 
-// publishRequest returns a request that publishes one batch of sensor readings.
-func publishRequest(stream string) []byte {
-	events := make([]string, batchSize)
-	for i := range events {
-		events[i] = fmt.Sprintf(`{"event":{"type":"temperature","room":"attic","celsius":%.2f}}`, 15+float64(i)/100)
-	}
-	body := `{"events":[` + strings.Join(events, ",") + `]}`
-	return postRequest("/reflex/v1/streams/"+stream+"/events", "application/json", []byte(body))
-}
-
-func postRequest(path, mediaType string, body []byte) []byte {
-	return fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s", path, mediaType, len(body), body)
+	const format = "POST /v1/streams/%s/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s"
+	return fmt.Appendf(nil, format, stream, protocol.MediaType, len(body), body)
 }
 
 // writer sends the same request repeatedly.

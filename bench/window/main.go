@@ -17,7 +17,7 @@ import (
 
 func main() {
 	rounds := flag.Int("rounds", 5, "number of rounds; the median is reported")
-	only := flag.String("only", "", "run one measurement: startup, idle, scrolling or search")
+	only := flag.String("only", "", "run one measurement: startup, idle, scrolling, search or columns")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(), "Usage: window [--rounds N] [--only NAME] HEARTH")
 		flag.PrintDefaults()

@@ -30,6 +30,7 @@ type bench struct {
 	scratch string
 	rounds  int
 	folders int
+	house   string // see houseFolder
 	display *display
 }
 
@@ -42,7 +43,13 @@ func (b *bench) measure(ctx context.Context, only string) (rows []row, err error
 		name string
 		run  func(ctx context.Context, fixture string) ([]row, error)
 	}
-	steps := []step{{"startup", b.measureStartup}, {"idle", b.measureIdle}, {"scrolling", b.measureScrolling}, {"search", b.measureSearch}}
+	steps := []step{
+		{"startup", b.measureStartup},
+		{"idle", b.measureIdle},
+		{"scrolling", b.measureScrolling},
+		{"search", b.measureSearch},
+		{"columns", b.measureColumns},
+	}
 	steps = slices.DeleteFunc(steps, func(s step) bool { return only != "" && s.name != only })
 	if len(steps) == 0 {
 		return nil, fmt.Errorf("unknown measurement %q", only)

@@ -15,6 +15,9 @@ const (
 	onScrollBar = "mousemove --window %w 1161 208"
 )
 
+// dragBack returns the scroll bar under the pointer to the top. Home would go to the list of streams.
+const dragBack = "sleep 1 mousedown 1 mousemove_relative -- 0 -10 sleep 0.2 mousemove_relative -- 0 -300 sleep 0.2 mouseup 1"
+
 // measureScrolling measures frame times while scrolling a long stream.
 func (b *bench) measureScrolling(ctx context.Context, fixture string) ([]row, error) {
 	var rows []row
@@ -24,10 +27,10 @@ func (b *bench) measureScrolling(ctx context.Context, fixture string) ([]row, er
 				return err
 			}
 		}
-		for _, c := range []struct{ label, position, input string }{
+		for _, c := range []struct{ label, position, input, rewind string }{
 			// Fast wheel scrolling, and a steady drag of the scroll bar.
-			{"wheel", overEntries, "click --repeat 1000 --delay 10 5"},
-			{"scroll bar", onScrollBar, "mousedown 1 " + strings.Repeat("mousemove_relative 0 1 sleep 0.03 ", 250) + "mouseup 1"},
+			{"wheel", overEntries, "click --repeat 1000 --delay 10 5", "click --repeat 1000 --delay 1 4"},
+			{"scroll bar", onScrollBar, "mousedown 1 " + strings.Repeat("mousemove_relative 0 1 sleep 0.03 ", 250) + "mouseup 1", dragBack},
 		} {
 			var frames []time.Duration
 			for range b.rounds {
@@ -40,7 +43,7 @@ func (b *bench) measureScrolling(ctx context.Context, fixture string) ([]row, er
 					return err
 				}
 				frames = append(frames, times...)
-				if err := b.display.input(ctx, "key Home"); err != nil {
+				if err := b.display.input(ctx, c.rewind); err != nil {
 					return err
 				}
 			}

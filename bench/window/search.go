@@ -9,14 +9,16 @@ import (
 // searchWheel scrolls for a second. A search in which a million events match takes longer.
 const searchWheel = "click --repeat 100 --delay 10 5"
 
+// clearSearch shows Streams, and leaves the keyboard in the empty search field.
+const clearSearch = "key ctrl+2 sleep 1 key ctrl+g ctrl+f Escape sleep 2"
+
 // minSearchCPU is the share of a core that tells a running search from an idle window.
 const minSearchCPU = 0.4
 
 // measureSearch measures frame times while scrolling a million events, without a search and
 // during a search.
 func (b *bench) measureSearch(ctx context.Context, _ string) ([]row, error) {
-	folder := b.newFolder()
-	err := b.runHeadless(ctx, folder, func(p *program) error { return fill(ctx, p.address, publishRequest("house"), million) })
+	folder, err := b.houseFolder(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -24,13 +26,13 @@ func (b *bench) measureSearch(ctx context.Context, _ string) ([]row, error) {
 	var plain, searching []time.Duration
 	err = b.runWindowed(ctx, folder, func(p *program) error {
 		for range b.rounds {
-			frames, err := b.framesAfter(ctx, "key ctrl+2 sleep 1 key ctrl+g ctrl+f Escape sleep 2", inWindow(overEntries))
+			frames, err := b.framesAfter(ctx, clearSearch, inWindow(overEntries))
 			if err != nil {
 				return err
 			}
 			plain = append(plain, frames...)
 
-			frames, err = b.framesAfter(ctx, "type room", "sleep 0.2")
+			frames, err = b.framesAfter(ctx, "type data", "sleep 0.2") // every event matches
 			if err != nil {
 				return err
 			}

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"hearth/internal/testutil/housetest"
+)
+
+// houseDays gives the stream mqtt a million events.
+const houseDays = 59
+
+// columnsView is a views.json that shows four columns in mqtt. It takes the stream's identity.
+const columnsView = `{"streams":[{"space":"default","name":"mqtt","identity":%q,
+	"columns":["data.temperature","data.battery","data.humidity","data.linkquality"]}]}`
+
+// houseFolder returns a data folder with a house, which it stores at the first call. The window
+// selects mqtt there, because that stream is the first.
+func (b *bench) houseFolder(ctx context.Context) (string, error) {
+	if b.house != "" {
+		return b.house, nil
+	}
+
+	b.house = b.newFolder()
+	house := housetest.House{End: time.Now(), Span: houseDays * housetest.Day}
+	return b.house, house.Store(ctx, b.house)
+}
+
+// chooseColumns replaces the views of a data folder, including any search, with columnsView.
+func (b *bench) chooseColumns(ctx context.Context, folder string) error {
+	out, err := exec.CommandContext(ctx, b.program, "streams", "--json", "--data", folder).Output()
+	if err != nil {
+		return fmt.Errorf("list the streams: %w", err)
+	}
+
+	var streams []struct{ Name, Identity string }
+	if err := json.Unmarshal(out, &streams); err != nil {
+		return fmt.Errorf("list the streams: %w", err)
+	}
+
+	for _, s := range streams {
+		if s.Name == housetest.MQTT {
+			return os.WriteFile(filepath.Join(folder, "views.json"), fmt.Appendf(nil, columnsView, s.Identity), 0o600)
+		}
+	}
+	return errors.New("the house has no stream mqtt")
+}
