@@ -14,7 +14,7 @@ const (
 	ellipsis = "…"
 )
 
-// NameSet shortens similar names so that each keeps the part that tells it from the others. The
+// NameSet shortens similar names so that each keeps the part that distinguishes it. The
 // zero value is empty.
 type NameSet struct {
 	names   map[string]bool

@@ -20,7 +20,7 @@ type Views struct {
 	EntryShare float32 `json:"entry_share,omitzero"` // of the height, below the rows
 }
 
-// StreamID tells a stream from its copy in another space, and from a later stream of its name.
+// StreamID distinguishes a stream from its copy in another space, and from a later stream of its name.
 type StreamID struct {
 	Space    string `json:"space"`
 	Name     string `json:"name"`

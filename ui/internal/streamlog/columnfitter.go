@@ -26,7 +26,7 @@ type fittedField struct {
 //
 // A row must tell its device and the chosen readings, so these stay longest. The writer and the end
 // of a long name appear only if half of the width remains for the fields and the content. After
-// that, these give way in turn: the content beside fields, the position or count, long titles and
+// that, these shrink or disappear in turn: the content beside fields, the position or count, long titles and
 // texts, the time, and the last fields.
 func (f columnFitter) fit() (crowdedOut []string) {
 	content := &f.columns[contentColumn]

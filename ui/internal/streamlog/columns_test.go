@@ -124,8 +124,8 @@ func TestLimitOfColumns(t *testing.T) {
 
 func TestTimeTakesWhatItNeeds(t *testing.T) {
 	now := time.Date(2027, 1, 1, 9, 0, 0, 0, time.Local)
-	for hours, want := range map[time.Duration]string{-9: "00:00:00", -10: "31 Dec 23:00:00", 24: "2 Jan 09:00:00", -365 * 24: "1 Jan 2026 09:00:00"} {
-		at := now.Add(hours * time.Hour)
+	for hours, want := range map[int]string{-9: "00:00:00", -10: "31 Dec 23:00:00", 24: "2 Jan 09:00:00", -365 * 24: "1 Jan 2026 09:00:00"} {
+		at := now.Add(time.Duration(hours) * time.Hour)
 		var times timeRange
 		times.add(now)
 		times.add(at)

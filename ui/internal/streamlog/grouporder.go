@@ -14,10 +14,7 @@ const unsorted = -1
 
 // sortKeys returns the key of each column by which the groups can be sorted.
 func (v *View) sortKeys() []string {
-	keys := make([]string, columnCount)
-	keys[valueColumn] = valueKey
-	keys[numberColumn] = matchesKey
-	keys[timeColumn] = timeKey
+	keys := []string{valueColumn: valueKey, numberColumn: matchesKey, timeColumn: timeKey, columnCount - 1: ""}
 	for i, field := range v.listing.fields {
 		keys[fieldColumn+i] = fieldKey(field)
 	}

@@ -413,7 +413,7 @@ func TestBackFromAGroup(t *testing.T) {
 	s.header.SortBy(fieldColumn)
 
 	for _, back := range []func(){
-		func() { s.tap("Groups") },
+		func() { s.tap("‹ Groups") },
 		func() {
 			s.click(0)
 			s.Escape() // closes the entry

@@ -124,7 +124,7 @@ func TestViewIsKeptAndReset(t *testing.T) {
 
 	s = s.restarted(dir)
 	s.wantRows(1)
-	s.tap("Groups")
+	s.tap("‹ Groups")
 	s.wantGroups("hall 1: [20] ", "attic 1: [12] ")
 	uitest.WantText(t, s.Content, "No relay events", "c ↓")
 	uitest.WantNoText(t, s.header, "Content")

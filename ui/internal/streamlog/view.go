@@ -105,7 +105,7 @@ func New(env *shell.Env, onChange func()) *View {
 	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
 	v.columnMenu = &columnMenu{checkMenu: newCheckMenu(v.columnItems, func() {})}
 	v.columnMenu.Selected = "Columns"
-	v.backButton = widgets.NewIconButton("Groups", theme.NavigateBackIcon(), v.returnToGroups)
+	v.backButton = widgets.NewButton("‹ Groups", v.returnToGroups)
 	v.toolbar = newToolbar(v)
 	v.banner = widgets.Padded(v.message, style.Gap, 6)
 
