@@ -29,6 +29,7 @@ type State struct {
 	Views Views `json:"-"`
 
 	file, viewsFile stateFile
+	viewsFailed     bool // the last write
 }
 
 // IsUnseen reports whether a refusal needs a person, and occurred or recurred since all were

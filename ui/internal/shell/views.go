@@ -72,9 +72,17 @@ type Grouping struct {
 	Search string `json:"search,omitempty"`
 }
 
-// SaveViews writes State.Views in the background, if they have changed. It only logs a failure, and
-// the next call tries again.
+// SaveViews writes State.Views in the background, if they have changed. After a failure, the next
+// call tries again. Only the first of consecutive failures is logged, because each typed key saves.
 func (e *Env) SaveViews() {
-	write := e.State.viewsFile.snapshot(e.State.Views)
-	e.RunAsync(func(context.Context) (func(), error) { return func() {}, write() }, LogSaveError)
+	s := e.State
+	write := s.viewsFile.snapshot(s.Views)
+	e.RunAsync(func(context.Context) (func(), error) {
+		return func() { s.viewsFailed = false }, write()
+	}, func(err error) {
+		if !s.viewsFailed {
+			LogSaveError(err)
+		}
+		s.viewsFailed = true
+	})
 }

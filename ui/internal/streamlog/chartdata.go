@@ -6,8 +6,12 @@ import (
 	"strings"
 
 	"hearth/internal/browse"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
+
+// Up to fewLines lines get longer names, because so few names may share no word that can be omitted.
+const fewLines = 3
 
 // chartData collects the lines of a chart. Only the steps of its scan use it, in the background.
 type chartData struct {
@@ -126,13 +130,18 @@ func (d *chartData) snapshot() chartSnapshot {
 
 	groups := d.groups.Sorted()
 	names := groupNames(groups)
+	length := maxShortLabel
+	if len(groups) <= fewLines {
+		length = format.MaxTitleLen
+	}
+
 	for _, g := range groups {
 		series := d.series[g.Key]
 		if series == nil {
 			s.others++
 			continue
 		}
-		s.lines = append(s.lines, widgets.Line{Name: names.Shorten(groupLabel(g, d.groupField), maxShortLabel), Series: series})
+		s.lines = append(s.lines, widgets.Line{Name: names.Shorten(groupLabel(g, d.groupField), length), Series: series})
 	}
 
 	s.plot = widgets.NewPlot(s.lines)

@@ -42,6 +42,7 @@ type option struct {
 func newOption(onTap func()) *option {
 	o := &option{mark: widget.NewIcon(nil), title: widgets.NewLabel("", theme.ColorNameForeground)}
 	o.Clickable = widgets.NewClickable(widgets.Padded(widgets.HBoxLeft(o.mark, o.title), style.SmallGap, 5), onTap)
+	o.InMenu = true
 	return o
 }
 

@@ -22,13 +22,13 @@ type fittedField struct {
 	minWidth float32 // shows a number in full, but perhaps not the title
 }
 
-// fit returns the titles of the fields that have no room.
+// fit returns the number of fields that have no room.
 //
 // A row must tell its device and the chosen readings, so these stay longest. The writer and the end
 // of a long name appear only if half of the width remains for the fields and the content. After
 // that, these shrink or disappear in turn: the content beside fields, the position or count, long titles and
 // texts, the time, and the last fields.
-func (f columnFitter) fit() (crowdedOut []string) {
+func (f columnFitter) fit() (crowdedOut int) {
 	content := &f.columns[contentColumn]
 	var least, ample float32 // the room that the content needs and wants
 	if !content.Hidden {
@@ -62,7 +62,7 @@ func (f columnFitter) fit() (crowdedOut []string) {
 	return crowdedOut
 }
 
-func (f columnFitter) fitFields() (crowdedOut []string) {
+func (f columnFitter) fitFields() (crowdedOut int) {
 	f.hideFor(numberColumn, 0)
 
 	var gain float32 // from narrowing all fields
@@ -75,7 +75,7 @@ func (f columnFitter) fitFields() (crowdedOut []string) {
 		if f.spare() < -gain {
 			field.Hidden = true
 			gain -= field.excess()
-			crowdedOut = slices.Insert(crowdedOut, 0, field.Title)
+			crowdedOut++
 		}
 	}
 

@@ -48,7 +48,7 @@ var widestTime = time.Date(2000, time.May, 28, 0, 0, 0, 0, time.UTC)
 // fitColumns sizes the columns for a log of the given width.
 func (v *View) fitColumns(width float32) {
 	columns := slices.Repeat([]widgets.Column{{Width: 1, Color: theme.ColorNameForeground, Hidden: true}}, columnCount)
-	v.crowdedOut = nil
+	v.crowdedOut = 0
 	if v.listing != nil {
 		v.timeLayout = v.listing.timeRange().layout(v.env.Now())
 		v.crowdedOut = v.wantedColumns(columns, width).fit()

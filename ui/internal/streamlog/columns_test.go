@@ -119,7 +119,7 @@ func TestLimitOfColumns(t *testing.T) {
 			t.Errorf("at %v, the columns lack %v", width, -spare)
 		}
 	}
-	uitest.WantText(t, s.Content, "Widen the window to see d, e, f, g, h.")
+	uitest.WantText(t, s.Content, "Widen the window to see 5 more columns.")
 }
 
 func TestTimeTakesWhatItNeeds(t *testing.T) {
@@ -133,4 +133,23 @@ func TestTimeTakesWhatItNeeds(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
+}
+
+func TestColumnsByArrowKeys(t *testing.T) {
+	s, _ := openClimate(t)
+	s.Canvas.Focus(s.columnMenu.checkMenu)
+	s.press(fyne.KeySpace, fyne.KeyDown, fyne.KeyDown, fyne.KeyDown, fyne.KeySpace, fyne.KeyUp, fyne.KeySpace, fyne.KeyEscape)
+	uitest.WantText(t, s.header, "Type c")
+	uitest.WantNoText(t, s.header, "Content")
+}
+
+func TestContentCutsNoNumber(t *testing.T) {
+	h := screentest.New(t)
+	h.Publish(`{"type":"plug","total_energy":1,"power":8888888}`)
+	s := openLog(h)
+	for width := float32(smallWidth); width < 500; width += 10 {
+		s.resize(width)
+		uitest.WantNoText(t, s.list, "8…")
+	}
+	uitest.WantText(t, s.list, "8888888")
 }

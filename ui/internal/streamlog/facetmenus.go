@@ -19,8 +19,8 @@ const (
 // typeItems lists the known types. A kept view can select types that the facets have yet to find.
 func (f *filter) typeItems() ([]checkItem, string) {
 	items := []checkItem{
-		{key: "all", label: allTypes, checked: len(f.types) == 0 && !f.userData, toggle: f.showAllTypes},
-		{key: "hide", label: hideRelayEvents, checked: f.userData, toggle: f.toggleRelayEvents},
+		{key: "all", label: allTypes, checked: len(f.types) == 0 && !f.hidesRelayEvents, toggle: f.showAllTypes},
+		{key: "hide", label: hideRelayEvents, checked: f.hidesRelayEvents, toggle: f.toggleRelayEvents},
 	}
 
 	types, names := f.knownTypes()
@@ -49,12 +49,12 @@ func (f *filter) knownTypes() ([]string, *format.NameSet) {
 
 func (f *filter) showAllTypes() {
 	f.types = nil
-	f.userData = false
+	f.hidesRelayEvents = false
 	f.onFacetChange()
 }
 
 func (f *filter) toggleRelayEvents() {
-	f.userData = !f.userData
+	f.hidesRelayEvents = !f.hidesRelayEvents
 	f.onFacetChange()
 }
 
@@ -78,7 +78,7 @@ func (f *filter) typesTitle() string {
 		return names.Shorten(nameLabel(f.types[0]), format.MaxTitleLen)
 	case len(f.types) > 1:
 		return format.Number(len(f.types)) + " types"
-	case f.userData:
+	case f.hidesRelayEvents:
 		return "No relay events"
 	default:
 		return allTypes

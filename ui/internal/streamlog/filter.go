@@ -19,9 +19,9 @@ type filter struct {
 	facets   *facets
 	setting  bool // suppresses the callback of text
 
-	types    []string // nil for all; replaced instead of changed, because queries share it
-	writer   string   // empty for all
-	userData bool     // the relay's own events are hidden
+	types            []string // nil for all; replaced instead of changed, because queries share it
+	writer           string   // empty for all
+	hidesRelayEvents bool     // the relay's own events are hidden
 
 	text                 *widgets.Entry
 	typeMenu, writerMenu *checkMenu
@@ -47,7 +47,7 @@ func newFilter(env *shell.Env, onChange func()) *filter {
 func (f *filter) query() browse.Query {
 	p := f.period.value
 	q := browse.Query{
-		Search: strings.TrimSpace(f.text.Text), Types: f.types, Actor: f.writer, UserData: f.userData,
+		Search: strings.TrimSpace(f.text.Text), Types: f.types, Actor: f.writer, UserData: f.hidesRelayEvents,
 		Since: p.since, Until: input.EndOfSecond(p.until),
 	}
 	if p.last != 0 {
@@ -62,7 +62,7 @@ func (f *filter) view() shell.StreamView {
 		Search:          format.Shorten(f.text.Text, browse.MaxSearch), // a longer search stays an error
 		Types:           f.types,
 		Writer:          f.writer,
-		HideRelayEvents: f.userData,
+		HideRelayEvents: f.hidesRelayEvents,
 		Period:          f.period.saved(),
 	}
 }
@@ -72,7 +72,7 @@ func (f *filter) set(view shell.StreamView) {
 	f.setText(view.Search)
 	f.types = view.Types
 	f.writer = view.Writer
-	f.userData = view.HideRelayEvents
+	f.hidesRelayEvents = view.HideRelayEvents
 	f.period.restore(view.Period)
 	f.showFacets()
 }

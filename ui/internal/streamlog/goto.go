@@ -21,11 +21,9 @@ func (v *View) FocusGoTo() {
 	v.goToField.TypedShortcut(&fyne.ShortcutSelectAll{})
 }
 
-// Reveal clears the search and the grouping, and opens the entry at a position.
+// Reveal lifts the search and the grouping, and opens the entry at a position.
 func (v *View) Reveal(position uint64) {
-	v.leaveGroups(v.filter.text.Text)
-	v.filter.clear()
-	v.restart()
+	v.liftFilter()
 	v.goToPosition(position)
 }
 
@@ -46,7 +44,6 @@ func (v *View) goTo(text string) {
 
 	if v.listing.groups != nil {
 		v.leaveGroups(v.filter.text.Text)
-		v.restart()
 	}
 	switch {
 	case target.Cursor != "":

@@ -174,22 +174,4 @@ func (v *View) openGroup(i int) {
 
 	v.closeEntry()
 	v.leaveGroups(search)
-	v.restart()
-}
-
-// leaveGroups ends any grouping, and notes the way back to the groups of a search.
-func (v *View) leaveGroups(search string) {
-	if v.groupBy.field != "" {
-		v.back = shell.Grouping{Group: v.groupBy.field, Search: search}
-		v.groupBy.set("")
-	}
-}
-
-// returnToGroups undoes leaveGroups.
-func (v *View) returnToGroups() {
-	widgets.UnfocusWithin(v.backButton)
-	v.held = false
-	v.goToField.SetText("")
-	v.filter.setText(v.back.Search)
-	v.groupBy.choose(v.back.Group)
 }

@@ -154,3 +154,18 @@ func TestCSVFollowsTheView(t *testing.T) {
 		t.Errorf("saved %d of %d events, and listed %d", count, s.stream.Head, s.listing.count())
 	}
 }
+
+func TestKeptFilterStillNamesItsDevice(t *testing.T) {
+	s, _, _ := openHouse(t)
+	s.resize(smallWidth)
+	s.search("battery<10")
+	s.switchTo(housetest.MQTT)
+	uitest.WantText(t, s.list, "…/Garage door")
+
+	s.choose("Group by", "By type")
+	s.choose("Chart", "data.battery")
+	s.search("battery=83")
+	s.switchTo(housetest.MQTT)
+	uitest.WantText(t, s.list, "/Bedroom")
+	uitest.WantText(t, s.chart.content, "zigbee2mqtt/Bedroom sensor")
+}

@@ -61,6 +61,7 @@ func (v *View) keptView() shell.StreamView {
 
 // keepView records the open stream and its view. Each change calls it, so a crash loses nothing.
 func (v *View) keepView() {
+	v.lifted = false
 	id := shell.IDOf(v.stream)
 	view := v.currentView()
 	hadView := v.hasView

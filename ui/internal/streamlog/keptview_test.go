@@ -245,3 +245,20 @@ func TestSearchAtItsLimitFollowsTheHead(t *testing.T) {
 		t.Error("the search has passed its limit")
 	}
 }
+
+func TestLinkToAnEntrySparesTheView(t *testing.T) {
+	s, dir := openClimate(t)
+	s.search("attic")
+	s.choose(allTime, lastWeek)
+	saved := s.savedViews(dir)
+
+	s.Reveal(2)
+	if got := s.savedViews(dir); got != saved {
+		t.Errorf("the view changed from %s to %s", saved, got)
+	}
+	s.wantRows(2, 1)
+	s.tap("‹ Back")
+	s.wantRows(1)
+	uitest.WantText(t, s.toolbar, "Since")
+	uitest.WantNoText(t, s.toolbar, "‹")
+}

@@ -91,8 +91,13 @@ func (v *logRows) Row(i int) widgets.RowState {
 func (v *logRows) groupRow(g groupRow) widgets.RowState {
 	state := v.entryRow(*g.newest)
 	groups := v.listing.groups
+	names := groups.shown.names
+	if v.kind == Events && groups.field == typeField { // includes the types that the filter hides
+		names = &v.sample.typeNames
+	}
+
 	state.Cells[numberColumn] = format.Number(g.Count)
-	state.Cells[valueColumn] = v.labels.fit(groups.shown.names, groupLabel(g.Group, groups.field), v.columns.List[valueColumn].Width)
+	state.Cells[valueColumn] = v.labels.fit(names, groupLabel(g.Group, groups.field), v.columns.List[valueColumn].Width)
 	if g.Key == "" {
 		state.Colors = []fyne.ThemeColorName{valueColumn: style.ColorMuted}
 	}

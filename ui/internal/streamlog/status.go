@@ -75,7 +75,7 @@ func (f *footer) render(v *View) {
 
 // clearFilter ends the search. The relay's own events stay hidden, like a column.
 func (v *View) clearFilter() {
-	v.filter.set(shell.StreamView{HideRelayEvents: v.filter.userData})
+	v.filter.set(shell.StreamView{HideRelayEvents: v.filter.hidesRelayEvents})
 	v.restart()
 	v.focus(v.filter.text)
 }
@@ -143,8 +143,8 @@ func (v *View) renderBanner() {
 		v.message.SetColored(warning, theme.ColorNameWarning)
 	case search != nil && search.truncated:
 		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
-	case len(v.crowdedOut) > 0:
-		v.message.SetColored("Widen the window to see "+format.Shorten(strings.Join(v.crowdedOut, ", "), format.MaxLineLen)+".", style.ColorMuted)
+	case v.crowdedOut > 0:
+		v.message.SetColored("Widen the window to see "+format.Plural(v.crowdedOut, "more column.", "more columns."), style.ColorMuted)
 	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
 		v.message.SetColored(oldRelayNote, style.ColorMuted)
 	default:

@@ -45,12 +45,14 @@ type View struct {
 	order   shell.GroupOrder
 	back    shell.Grouping // zero unless the user came from groups
 	hasView bool
+	lifted  bool // see liftFilter
 	unsaved map[shell.StreamID]unsavedView
 
 	sample     rowSample
+	sampleJob  *shell.Job
 	labels     labelCache // of the types, or of the groups
 	timeLayout string
-	crowdedOut []string // the titles of the fields that have no room
+	crowdedOut int // the number of fields that have no room
 
 	unlocked     map[shell.StreamID]*browse.Reader
 	folders      map[shell.StreamID]bool // the known folders that this window does not sync
@@ -105,7 +107,7 @@ func New(env *shell.Env, onChange func()) *View {
 	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
 	v.columnMenu = &columnMenu{checkMenu: newCheckMenu(v.columnItems, func() {})}
 	v.columnMenu.Selected = "Columns"
-	v.backButton = widgets.NewButton("‹ Groups", v.returnToGroups)
+	v.backButton = widgets.NewButton("", v.goBack)
 	v.toolbar = newToolbar(v)
 	v.banner = widgets.Padded(v.message, style.Gap, 6)
 
@@ -148,6 +150,7 @@ func (v *View) Open(s console.Stream) {
 	}
 	v.filter.reset(s)
 	v.setView(v.keptView())
+	v.sampleTypes()
 }
 
 // Close stops all work, and drops all content. The stream keeps its view, and stays unlocked.
@@ -161,6 +164,7 @@ func (v *View) Close() {
 	v.order = shell.GroupOrder{}
 	v.back = shell.Grouping{}
 	v.sample = rowSample{fields: map[string]fieldSample{}}
+	v.sampleJob.Cancel()
 	v.labels = labelCache{}
 	v.kindJob.Cancel()
 	v.kindJob = nil
@@ -241,8 +245,8 @@ func (v *View) Escape() {
 		v.columnMenu.closeMenu()
 	case c.Focused() == v.filter.text && v.filter.text.Text != "":
 		v.filter.text.SetText("")
-	case v.pane.position == 0 && v.back.Group != "":
-		v.returnToGroups()
+	case v.pane.position == 0 && v.canGoBack():
+		v.goBack()
 	default:
 		v.closeEntry()
 	}
@@ -253,8 +257,8 @@ func (v *View) focus(o fyne.Focusable) { widgets.WindowOf(v.Content).Canvas().Fo
 // restart lists and charts the entries that match the filter. Without a filter, the open entry stays in view.
 func (v *View) restart() {
 	v.restartListing()
-	v.restartChart()
 	v.keepView()
+	v.restartChart()
 
 	if i := v.listing.index(v.pane.position); i >= 0 {
 		v.list.Center(i)
@@ -373,7 +377,7 @@ func (v *View) closeEntry() {
 
 // render brings all widgets up to date.
 func (v *View) render() {
-	v.backButton.Hidden = v.back.Group == ""
+	v.renderBackButton()
 	v.openTarget()
 	if !v.paused() {
 		v.listing.follow()

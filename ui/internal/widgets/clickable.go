@@ -12,6 +12,10 @@ import (
 // Clickable is a container that can be tapped, focused and marked as selected.
 type Clickable struct {
 	widget.BaseWidget
+
+	// InMenu lets Up and Down move the focus, as Tab does.
+	InMenu bool
+
 	onTap                      func()
 	selected, hovered, focused bool
 	background                 *Panel
@@ -73,9 +77,26 @@ func (c *Clickable) TypedKey(e *fyne.KeyEvent) {
 	switch e.Name {
 	case fyne.KeySpace, fyne.KeyReturn, fyne.KeyEnter:
 		c.onTap()
+	case fyne.KeyUp, fyne.KeyDown:
+		c.typedArrow(e)
 	default:
 		ForwardKey(c, e)
 	}
+}
+
+func (c *Clickable) typedArrow(e *fyne.KeyEvent) {
+	if !c.InMenu {
+		ForwardKey(c, e)
+		return
+	}
+
+	canvas := WindowOf(c).Canvas()
+	if e.Name == fyne.KeyUp {
+		canvas.FocusPrevious()
+	} else {
+		canvas.FocusNext()
+	}
+	RevealFocus(canvas)
 }
 
 // TypedRune forwards the character to the window.

@@ -2,6 +2,7 @@ package widgets
 
 import (
 	"image/color"
+	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/canvas"
@@ -62,6 +63,9 @@ func (l *segmentLine) layout(objects []fyne.CanvasObject, segments []Segment, ce
 
 		text := l.texts[i]
 		text.Text = ellipsis(s.Text, false, right-at.X, cell.TextSize, cell.TextStyle)
+		if text.Text != s.Text && strings.Trim(s.Text, "-.0123456789") == "" { // 1950 must not read as 1
+			text.Text = "…"
+		}
 		text.TextSize = cell.TextSize
 		text.TextStyle = cell.TextStyle
 		text.Color = theme.Color(s.Color)

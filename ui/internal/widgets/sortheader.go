@@ -59,10 +59,16 @@ func (h *SortHeader) SetOrder(o SortOrder) {
 }
 
 // Disable makes the header a plain row of titles.
-func (h *SortHeader) Disable() { h.disabled = true; h.updateTitles() }
+func (h *SortHeader) Disable() {
+	h.disabled = true
+	h.updateTitles()
+}
 
 // Enable implements fyne.Disableable.
-func (h *SortHeader) Enable() { h.disabled = false; h.updateTitles() }
+func (h *SortHeader) Enable() {
+	h.disabled = false
+	h.updateTitles()
+}
 
 // Disabled implements fyne.Disableable.
 func (h *SortHeader) Disabled() bool { return h.disabled }

@@ -1,0 +1,48 @@
+package streamlog
+
+import "hearth/ui/internal/shell"
+
+// leaveGroups ends the grouping, and notes the way back to the groups of a search.
+func (v *View) leaveGroups(search string) {
+	v.back = shell.Grouping{Group: v.groupBy.field, Search: search}
+	v.groupBy.set("")
+	v.restart()
+}
+
+// liftFilter lists all entries. The kept view stays as it is until the user's next choice.
+func (v *View) liftFilter() {
+	v.lifted = v.lifted || v.listing.search != nil
+	v.filter.clear()
+	v.groupBy.set("")
+	v.restartListing()
+	v.restartChart()
+}
+
+func (v *View) canGoBack() bool { return v.lifted || v.back.Group != "" }
+
+// goBack undoes liftFilter, or else leaveGroups.
+func (v *View) goBack() {
+	v.held = false
+	v.goToField.SetText("")
+	v.closeEntry()
+
+	if v.lifted {
+		v.setView(v.keptView())
+	} else {
+		v.filter.setText(v.back.Search)
+		v.groupBy.choose(v.back.Group)
+	}
+	v.focus(v.list) // the list is still empty, so this selects no row
+}
+
+func (v *View) renderBackButton() {
+	text := "‹ Groups"
+	if v.lifted {
+		text = "‹ Back"
+	}
+
+	v.backButton.Hidden = !v.canGoBack()
+	if v.backButton.Text != text {
+		v.backButton.SetText(text)
+	}
+}
