@@ -208,6 +208,10 @@ func (v *rowRenderer) Refresh() {
 	}
 	v.columns = v.row.columns.all() // only their number is fixed
 	for i, col := range v.columns {
+		if col.Hidden {
+			continue
+		}
+
 		t := v.texts[i]
 		t.Alignment, t.TextStyle = col.Align, col.Style
 		t.Color, t.TextSize = paint(col.Color), th.Size(theme.SizeNameText)
