@@ -8,8 +8,9 @@ import (
 )
 
 const (
-	// wordSeparators divide MQTT topics, event types, paths of fields and names of devices.
-	wordSeparators = "/.:_- "
+	// wordSeparators divide MQTT topics, event types and paths of fields. A space divides nothing,
+	// because a part of "Guest bedroom sensor" would read like another device.
+	wordSeparators = "/.:_-"
 
 	ellipsis = "…"
 )
@@ -62,10 +63,8 @@ func (s *NameSet) Fit(name string, fits func(label string) bool) string {
 	}
 
 	var shared []*word
-	for i, w := range words {
-		// Without its first word, "Guest bedroom" would read like another room.
-		startsPhrase := w.separator != " " && i+1 < len(words) && words[i+1].separator == " "
-		if s.uses[w.text] > 1 && !startsPhrase && len(w.text) > 2 { // an ellipsis is as wide as two letters
+	for _, w := range words {
+		if s.uses[w.text] > 1 && len(w.text) > 2 { // an ellipsis is as wide as two letters
 			shared = append(shared, w)
 		}
 	}
@@ -170,7 +169,7 @@ func splitWords(name string) []*word {
 }
 
 // joinWords writes one ellipsis for consecutive omitted words. Of the separators beside an
-// ellipsis, only a slash or a space after it stays, because it shows where the next word starts.
+// ellipsis, only a slash after it stays, because it shows where the next word starts.
 func joinWords(words []*word) string {
 	var b strings.Builder
 	for i, w := range words {
@@ -179,7 +178,7 @@ func joinWords(words []*word) string {
 		case w.omitted && afterGap:
 		case w.omitted:
 			b.WriteString(ellipsis)
-		case afterGap && w.separator != "/" && w.separator != " ":
+		case afterGap && w.separator != "/":
 			b.WriteString(w.text)
 		default:
 			b.WriteString(w.separator + w.text)

@@ -16,7 +16,7 @@ func TestNameSet(t *testing.T) {
 	}{
 		{20, "door.opened|door.closed", "door.opened|door.closed"},
 		{21, "zigbee2mqtt/Hall lamp|zigbee2mqtt/Living room sensor|bell.rang", "…/Hall lamp|…/Living room sensor|bell.rang"},
-		{18, "zigbee2mqtt/Bedroom sensor|zigbee2mqtt/Guest bedroom sensor", "…/Bedroom…|…/Guest bedroom…"},
+		{18, "zigbee2mqtt/Bedroom sensor|zigbee2mqtt/Guest bedroom sensor", "…/Bedroom sensor|…/Guest bedroom s…"},
 		{12, "zigbee/Guest bath sensor|zigbee/Guest bedroom sensor", "…/Guest bat…|…/Guest bed…"},
 		{16, "shellyplug-a1b2c3/events/rpc|shellyplug-a1b2c4/events/rpc", "…a1b2c3…|…a1b2c4…"},
 		{15, "tele/washer/SENSOR|tele/washer/STATE|tele/dryer/SENSOR", "…/washer/SENSOR|…/washer/STATE|…/dryer/SENSOR"},

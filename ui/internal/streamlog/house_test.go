@@ -109,7 +109,7 @@ func TestTableOfLatestReadings(t *testing.T) {
 
 		uitest.WantText(t, s.header, "Newest temperature battery")
 		uitest.WantText(t, s.toolbar, "temperature By type Columns")
-		uitest.WantText(t, s.chart.content, "…/Bedroom…", "…/Guest bedroom…")
+		uitest.WantText(t, s.chart.content, "…/Bedroom sensor", "…/Guest bedroom sensor")
 		uitest.WantText(t, s.list, "…/Attic sensor")
 		s = s.restarted(dir)
 		s.switchTo(housetest.MQTT)
@@ -166,6 +166,6 @@ func TestKeptFilterStillNamesItsDevice(t *testing.T) {
 	s.choose("Chart", "data.battery")
 	s.search("battery=83")
 	s.switchTo(housetest.MQTT)
-	uitest.WantText(t, s.list, "/Bedroom")
+	uitest.WantText(t, s.list, "/Bedroom sens")
 	uitest.WantText(t, s.chart.content, "zigbee2mqtt/Bedroom sensor")
 }
