@@ -134,6 +134,7 @@ func TestSendTestEvent(t *testing.T) {
 		}
 		send("home", "door.opened", `{"n":12345678901234567890}`)
 		s.Reload()
+		uitest.WantText(t, s.View.body, "Event 1")
 		uitest.WantText(t, s.View.detail.content, "home", "door.opened")
 		data, err := s.Env.Console.EntryData(t.Context(), s.View.selected, 1)
 		if !strings.Contains(string(data), `{"type":"door.opened","n":12345678901234567890}`) || s.Dialog() != nil {

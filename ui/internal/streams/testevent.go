@@ -85,10 +85,10 @@ func (v *Screen) sendTestEvent() {
 		send.Disable()
 		ref := console.StreamRef{Space: target.Space, Name: strings.TrimSpace(stream.Text)}
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			_, err := v.env.Console.PublishEvent(ctx, ref, event)
+			position, err := v.env.Console.PublishEvent(ctx, ref, event)
 			return func() {
 				d.Close()
-				v.Open(ref, 0)
+				v.Open(ref, position) // a kept filter could hide the event
 				v.env.Reload()
 			}, err
 		}, fail)
