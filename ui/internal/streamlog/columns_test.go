@@ -141,6 +141,10 @@ func TestColumnsByArrowKeys(t *testing.T) {
 	s.press(fyne.KeySpace, fyne.KeyDown, fyne.KeyDown, fyne.KeyDown, fyne.KeySpace, fyne.KeyUp, fyne.KeySpace, fyne.KeyEscape)
 	uitest.WantText(t, s.header, "Type c")
 	uitest.WantNoText(t, s.header, "Content")
+
+	s.choose("Columns", "Content")
+	s.press(fyne.KeyDown, fyne.KeySpace)
+	uitest.WantText(t, s.header, "Type Content")
 }
 
 func TestContentCutsNoNumber(t *testing.T) {

@@ -83,8 +83,9 @@ func (f *filter) clear() { f.set(shell.StreamView{}) }
 // setText replaces the terms without calling onChange. Typing then continues at their end.
 func (f *filter) setText(text string) {
 	f.setting = true
-	f.text.CursorColumn = utf8.RuneCountInString(text)
 	f.text.SetText(text)
+	f.text.CursorColumn = utf8.RuneCountInString(text)
+	f.text.Refresh()
 	f.setting = false
 }
 

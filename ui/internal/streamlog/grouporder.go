@@ -15,8 +15,9 @@ const unsorted = -1
 // sortKeys returns the key of each column by which the groups can be sorted.
 func (v *View) sortKeys() []string {
 	keys := []string{valueColumn: valueKey, numberColumn: matchesKey, timeColumn: timeKey, columnCount - 1: ""}
+	fieldKeys := keys[fieldColumn:contentColumn]
 	for i, field := range v.listing.fields {
-		keys[fieldColumn+i] = fieldKey(field)
+		fieldKeys[i] = fieldKey(field)
 	}
 	if v.columnMenu.shows(contentKey) {
 		keys[contentColumn] = contentKey

@@ -7,6 +7,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
 )
 
 // unsavedView is the view of a stream of entries. It never reaches the disk, because its words and
@@ -45,7 +46,7 @@ func (v *View) HasView() bool { return v.hasView }
 // ResetView undoes all choices for the open stream.
 func (v *View) ResetView() {
 	v.setView(shell.StreamView{})
-	v.focus(v.filter.text)
+	widgets.WindowOf(v.Content).Canvas().Unfocus() // the button has disappeared
 }
 
 // keptView returns the view that the open stream had last.

@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
+
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -261,4 +264,13 @@ func TestLinkToAnEntrySparesTheView(t *testing.T) {
 	s.wantRows(1)
 	uitest.WantText(t, s.toolbar, "Since")
 	uitest.WantNoText(t, s.toolbar, "‹")
+}
+
+func TestTypingAfterASelectedSearchWasReset(t *testing.T) {
+	s, _ := openClimate(t)
+	s.search("attic")
+	s.filter.text.TypedShortcut(&fyne.ShortcutSelectAll{})
+	s.ResetView()
+	test.Type(s.filter.text, "hall")
+	s.wantSearch("hall")
 }

@@ -112,7 +112,7 @@ func (s *periodSelect) set(name string, p period) {
 // width returns the width that shows the whole period.
 func (s *periodSelect) width() float32 {
 	if s.remove.Hidden {
-		return menuWidth(s.menu)
+		return s.content.MinSize().Width
 	}
 	return max(menuWidth(s.menu)+s.remove.MinSize().Width, s.content.MinSize().Width)
 }

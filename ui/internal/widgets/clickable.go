@@ -52,7 +52,12 @@ func (c *Clickable) restyle() {
 }
 
 // Tapped implements fyne.Tappable.
-func (c *Clickable) Tapped(*fyne.PointEvent) { c.onTap() }
+func (c *Clickable) Tapped(*fyne.PointEvent) {
+	if c.InMenu {
+		WindowOf(c).Canvas().Focus(c)
+	}
+	c.onTap()
+}
 
 // Cursor implements desktop.Cursorable.
 func (c *Clickable) Cursor() desktop.Cursor { return desktop.PointerCursor }

@@ -136,3 +136,12 @@ func (e *SuggestEntry) TypedKey(k *fyne.KeyEvent) { TypedKey(e, &e.Entry, k) }
 
 // HelpKey opens the list of keyboard shortcuts.
 const HelpKey = fyne.KeyF1
+
+// SetText replaces the text and ends its selection. Fyne would keep the selection, and let the
+// second typed character replace the first.
+func (e *Entry) SetText(text string) {
+	if text != e.Text && e.SelectedText() != "" {
+		e.Entry.TypedKey(&fyne.KeyEvent{Name: fyne.KeyRight})
+	}
+	e.Entry.SetText(text)
+}
