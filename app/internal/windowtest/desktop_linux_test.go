@@ -95,9 +95,14 @@ func (d *desktop) waitForText(text string) {
 // tray, the files and the screen first, while the window still ignores shortcuts and clicks.
 func (d *desktop) waitForDialogToClose() {
 	d.t.Helper()
-	apptest.Eventually(d.t, "the dialog closes", func() bool {
+	d.waitForNoText("cancel")
+}
+
+func (d *desktop) waitForNoText(text string) {
+	d.t.Helper()
+	apptest.Eventually(d.t, text+" disappears", func() bool {
 		lines := readLines(d.t, d.screen.settledFrame(d.t), 250)
-		return len(locate(lines, "cancel")) == 0
+		return len(locate(lines, normalizeText(text))) == 0
 	})
 }
 
