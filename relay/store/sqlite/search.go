@@ -3,6 +3,7 @@ package sqlite
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -18,17 +19,54 @@ func (r *Reader) Search(ctx context.Context, ref store.Ref, from, to uint64, ski
 			return err
 		}
 
-		links := linkChecker{reader: r, conn: conn, stream: s, chain: protocol.NewChain(0, protocol.Genesis(s.Identity))}
-		var linkErr error
-		err = r.scan(conn, s, from, to, skip, func(record *store.Record) bool {
-			matched, more := visit(record)
-			if matched {
-				linkErr = links.check(record.Entry)
+		return r.newLinkChecker(conn, s).search(from, to, skip, visit)
+	})
+}
+
+// seekRows is about the number of rows that a scan steps over in the time of one seek.
+const seekRows = 8
+
+// ScanAt visits the entries at strictly ascending positions, and checks them as [Reader.Search]
+// checks its matches.
+func (r *Reader) ScanAt(ctx context.Context, ref store.Ref, positions []uint64, visit func(*store.Record)) error {
+	if len(positions) == 0 {
+		return nil
+	}
+	for i, position := range positions[1:] {
+		if position <= positions[i] {
+			return fmt.Errorf("position %d does not follow position %d", position, positions[i])
+		}
+	}
+
+	var segmentEnd uint64
+	noteSegment := func(s store.Segment) (skipped, more bool) {
+		segmentEnd = s.Last()
+		return false, true
+	}
+	visitWanted := func(record *store.Record) (matched, more bool) {
+		matched = record.Seq == positions[0]
+		if matched {
+			visit(record)
+			positions = positions[1:]
+		}
+		return matched, len(positions) > 0 && positions[0] <= segmentEnd+seekRows
+	}
+
+	return r.read(ctx, func(conn *connection) error {
+		last := positions[len(positions)-1]
+		s, err := r.findRange(conn, ref, positions[0], last)
+		if err != nil {
+			return err
+		}
+
+		links := r.newLinkChecker(conn, s)
+		for len(positions) > 0 {
+			from := max(positions[0]-1, 1) // the entry before supplies the link
+			if err := links.search(from, last, noteSegment, visitWanted); err != nil {
+				return err
 			}
-			links.chain.Move(record.Seq, record.Link)
-			return more && linkErr == nil
-		})
-		return cmp.Or(linkErr, err)
+		}
+		return nil
 	})
 }
 
@@ -40,6 +78,24 @@ type linkChecker struct {
 
 	chain   *protocol.Chain  // at the entry that was visited last
 	entries []protocol.Entry // the start of the segment that was read last, for a backward search
+}
+
+func (r *Reader) newLinkChecker(conn *connection, s streamRow) *linkChecker {
+	return &linkChecker{reader: r, conn: conn, stream: s, chain: protocol.NewChain(0, protocol.Genesis(s.Identity))}
+}
+
+// search scans a range, and checks each entry that visit reports as a match.
+func (c *linkChecker) search(from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) (matched, more bool)) error {
+	var linkErr error
+	err := c.reader.scan(c.conn, c.stream, from, to, skip, func(record *store.Record) bool {
+		matched, more := visit(record)
+		if matched {
+			linkErr = c.check(record.Entry)
+		}
+		c.chain.Move(record.Seq, record.Link)
+		return more && linkErr == nil
+	})
+	return cmp.Or(linkErr, err)
 }
 
 func (c *linkChecker) check(e protocol.Entry) error {

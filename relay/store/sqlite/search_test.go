@@ -2,6 +2,7 @@ package sqlite_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"hearth/relay/store"
@@ -34,4 +35,31 @@ func TestSearchChecksMatches(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestScanAt(t *testing.T) {
+	path := markedDB(t)
+	flipByte(t, path, "mark 2", 0) // at position 7
+	s := open(t, path, sqlite.Options{})
+
+	var got []uint64
+	scanAt := func(positions ...uint64) error {
+		got = nil
+		return s.ScanAt(t.Context(), named("bad"), positions, func(r *store.Record) { got = append(got, r.Seq) })
+	}
+	for _, want := range [][]uint64{nil, {1}, {12}, {1, 12}, {2, 3, 4, 6, 8}} {
+		if err := scanAt(want...); err != nil || !slices.Equal(got, want) {
+			t.Errorf("visited %v, want %v: %v", got, want, err)
+		}
+	}
+	for _, invalid := range [][]uint64{{0}, {13}, {2, 2}, {3, 1}} {
+		if scanAt(invalid...) == nil {
+			t.Errorf("no error for %v", invalid)
+		}
+	}
+
+	if err := wantError[*store.CorruptError](t, scanAt(1, 7)); err.Seq != 7 {
+		t.Errorf("got position %d, want 7", err.Seq)
+	}
+	wantIsolatedCorruption(t, s)
 }
