@@ -233,7 +233,7 @@ linters:
         admin:
           list-mode: lax
           files: ["${config-path}/internal/admin/**", "!$test"]
-          allow: [hearth/internal/retention$, hearth/relay/console$, hearth/relay/protocol$]
+          allow: [hearth/internal/retention$, hearth/internal/series$, hearth/relay/console$, hearth/relay/protocol$]
           deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
         pure:
           list-mode: lax

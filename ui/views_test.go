@@ -103,6 +103,11 @@ func (c *scanCounter) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 	return c.Owner.Scan(ctx, q)
 }
 
+func (c *scanCounter) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Reduction, error) {
+	c.scans++
+	return c.Owner.Reduce(ctx, q)
+}
+
 func TestNightInTheTray(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	counter := &scanCounter{Owner: s.Env.Console}

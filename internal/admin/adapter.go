@@ -39,6 +39,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		Publisher:      part[console.Publisher](c, client, &m.Publisher),
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
 		Scanner:        part[Scanner](c, client, new(bool)),
+		Reducer:        part[Reducer](c, client, new(bool)),
 		Backlogs:       part[Backlogs](c, client, new(bool)),
 		Blobs:          part[Blobs](c, client, new(bool)),
 		CAReplacer:     part[CAReplacer](c, client, new(bool)),
@@ -75,6 +76,7 @@ type adapter struct {
 	console.Publisher
 	console.Sharing
 	Scanner
+	Reducer
 	Backlogs
 	Blobs
 	CAReplacer

@@ -86,6 +86,7 @@ type Reader interface {
 	Buckets
 	FetchLister
 	Protector
+	Reducer
 	Scanner
 
 	Keys(ctx context.Context) ([]console.Key, error)

@@ -63,9 +63,8 @@ func TestRowOrder(t *testing.T) {
 func TestStates(t *testing.T) {
 	for text, want := range map[string]string{"ON": "on", "off": "off", "Open": "open", "CLOSED": "closed", "CLOSE": "closed", "True": "true", "online": "", "1": ""} {
 		record := entry(`{"state":"` + text + `"}`)
-		n, _ := record.Number("state")
-		states, ok := record.States("state")
-		if got := states[int(n)]; got != want || ok != (want != "") {
+		n, states, ok := chartedValue(record, "state")
+		if got := states.Labels()[int(n)]; got != want || ok != (text != "online") {
 			t.Errorf("%s is %q, %v", text, got, ok)
 		}
 	}

@@ -2,6 +2,7 @@ package browse
 
 import (
 	"bytes"
+	"runtime"
 	"slices"
 	"time"
 
@@ -18,6 +19,10 @@ const (
 	// maxMatches and maxResultBytes limit a result, so that it arrives in time on a slow line.
 	maxMatches     = 1000
 	maxResultBytes = 512 << 10
+
+	// A scan yields its core after yieldEntries entries, which take less than a millisecond. Two scans
+	// occupy a small relay, and each step of an append would otherwise wait for their preemption.
+	yieldEntries = 128
 
 	// manyMatches is the number from which a result is allocated at its full size.
 	manyMatches = 32
@@ -57,27 +62,45 @@ func NewCollector(s console.Stream, q admin.ScanQuery) (*Collector, error) {
 // Add examines the next entry in the order of the scan, and reports whether it matches and whether
 // the scan should continue. It does not retain r.
 func (c *Collector) Add(r *store.Record) (matched, more bool) {
-	c.result.Last = r.Seq
-	c.scanned++
-	c.scannedBytes += len(r.Data)
-
-	matched = c.match(r)
+	matched = c.examine(r)
 	if matched {
-		data := r.Data
-		if len(data) > maxInline {
-			data = data[:previewSize]
-		}
 		if len(c.result.Matches) == manyMatches {
 			c.result.Matches = slices.Grow(c.result.Matches, max(0, c.query.Limit-manyMatches))
 		}
-		c.resultBytes += len(data)
-		c.result.Matches = append(c.result.Matches, admin.ScanMatch{
-			Position: r.Seq, WrittenAt: r.WrittenAt, Epoch: r.Epoch, Link: r.Link.String(),
-			EndsBatch: r.EndsBatch, Writer: r.Writer, Size: len(r.Data), Data: bytes.Clone(data),
-		})
+		c.resultBytes += inlineSize(len(r.Data))
+		c.result.Matches = append(c.result.Matches, newMatch(r))
 	}
 
 	return matched, c.wantsMore()
+}
+
+// examine counts an entry as scanned, and reports whether it matches.
+func (c *Collector) examine(r *store.Record) bool {
+	c.result.Last = r.Seq
+	c.count(1, len(r.Data))
+	return c.match(r)
+}
+
+// newMatch copies an entry for a result.
+func newMatch(r *store.Record) admin.ScanMatch {
+	return admin.ScanMatch{
+		Position: r.Seq, WrittenAt: r.WrittenAt, Epoch: r.Epoch, Link: r.Link.String(),
+		EndsBatch: r.EndsBatch, Writer: r.Writer, Size: len(r.Data), Data: bytes.Clone(r.Data[:inlineSize(len(r.Data))]),
+	}
+}
+
+// cloneMatch copies a match, whose data would keep the whole result of its scan in memory.
+func cloneMatch(m admin.ScanMatch) admin.ScanMatch {
+	m.Data = bytes.Clone(m.Data)
+	return m
+}
+
+// inlineSize returns how many bytes of an entry a result holds.
+func inlineSize(size int) int {
+	if size > maxInline {
+		return previewSize
+	}
+	return size
 }
 
 // Skip passes over the next segment if its bytes show that it has no match. If it does, more
@@ -95,9 +118,17 @@ func (c *Collector) Skip(s store.Segment) (skipped, more bool) {
 	if c.query.Backward {
 		c.result.Last = max(s.First, first)
 	}
-	c.scanned += s.Count
-	c.scannedBytes += s.Bytes
+	c.count(s.Count, s.Bytes)
 	return true, c.wantsMore()
+}
+
+// count notes some scanned entries with their size in bytes.
+func (c *Collector) count(entries, size int) {
+	c.scanned += entries
+	c.scannedBytes += size
+	if c.scanned%yieldEntries < entries {
+		runtime.Gosched()
+	}
 }
 
 func (c *Collector) wantsMore() bool {

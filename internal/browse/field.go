@@ -26,7 +26,7 @@ var (
 
 // Field is a field of a record, as a menu offers it.
 type Field struct {
-	Name   string // for [Record.Number] and [NewGroups]; safe to display
+	Name   string // for [Round.Chart] and [Query.LatestBy]; safe to display
 	Value  string // shortened; safe to display
 	IsText bool   // it is a string that cannot be charted
 	InList bool   // it cannot be a group, because it is a list, an object or in a list

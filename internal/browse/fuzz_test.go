@@ -1,6 +1,8 @@
 package browse
 
 import (
+	"bytes"
+	"encoding/json"
 	"math"
 	"testing"
 
@@ -37,6 +39,12 @@ func FuzzEvent(f *testing.F) {
 		}
 
 		envelope, err := store.ReadEnvelope(data)
+		event, quotedType, _ := locateEvent(data)
+		at := locateTime(data)
+		isPlain := err == nil && json.Valid(data) && bytes.Count(data[:len(data)-len(envelope.Event)], []byte(eventMember)) == 1
+		if isPlain && (!bytes.Equal(event, envelope.Event) || !bytes.Equal(quotedType, envelope.Type) || !at.Equal(envelope.TS)) {
+			t.Errorf("located %s of the type %s at %v", event, quotedType, at)
+		}
 		if m, _ := newMatcher(search, ""); m != nil && err == nil {
 			m.matchEvent(envelope, data)
 		}
@@ -51,7 +59,7 @@ func FuzzNumbers(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data string) {
 		record := entry(data).preview()
 		for _, name := range record.NumericFields() {
-			n, ok := record.Number(name)
+			n, _, ok := chartedValue(record, name)
 			if !ok || math.IsInf(n, 0) || math.IsNaN(n) {
 				t.Errorf("field %q is %v, %v", name, n, ok)
 			}

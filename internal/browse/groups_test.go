@@ -12,16 +12,18 @@ import (
 	"hearth/internal/escape"
 )
 
-func groupsOf(t *testing.T, field string, contents ...string) *Groups {
-	g := NewGroups(field)
+func groupsOf(t *testing.T, field string, contents ...string) *Summary {
+	s := &Summary{tally: newTally(nil)}
+	g := newGrouper(field)
 	for i, content := range contents {
-		record := entry(content)
-		record.Position = uint64(i + 1)
-		if _, err := g.Add(record); err != nil {
+		d := entry(content).document()
+		key := groupKey(g.fold(d))
+		if err := s.addGroup(Group{Key: key, Count: 1, Newest: uint64(i + 1)}); err != nil {
 			t.Fatal(err)
 		}
+		g.label(s.groups[key], d)
 	}
-	return g
+	return s
 }
 
 func TestGroups(t *testing.T) {
@@ -31,11 +33,11 @@ func TestGroups(t *testing.T) {
 		`{"room":["hall"]}`, `{"room":{"a":1}}`, `{"room":[]}`, "plain text",
 	}
 	var got []string
-	for _, g := range groupsOf(t, "room", contents...).Sorted() {
+	for _, g := range groupsOf(t, "room", contents...).Groups() {
 		got = append(got, fmt.Sprintf("%s|%s|%d|%d", g.Value, g.Term, g.Count, g.Newest))
 
 		found := slices.DeleteFunc(slices.Clone(contents), func(content string) bool { return !searchFinds(t, entry(content), g.Term) })
-		if g.Key != "" && uint64(len(found)) != g.Count {
+		if g.Key != NoValue && uint64(len(found)) != g.Count {
 			t.Errorf("%s finds %q, but its group has %d", g.Term, found, g.Count)
 		}
 	}
@@ -51,8 +53,8 @@ func TestGroups(t *testing.T) {
 
 func TestLongValuesKeepTheirGroups(t *testing.T) {
 	long := `{"m":"` + strings.Repeat("a", 5000)
-	groups := groupsOf(t, "m", long+`1"}`, long+`2"}`, long+`1"}`).Sorted()
-	if len(groups) != 2 || groups[0].Term != "" || len(groups[0].Key)+len(groups[0].Value) > maxTermValue {
+	groups := groupsOf(t, "m", long+`1"}`, long+`2"}`, long+`1"}`).Groups()
+	if len(groups) != 2 || groups[0].Term != "" || len(groups[0].Value) > maxTermValue {
 		t.Errorf("got %+v", groups)
 	}
 }
@@ -64,17 +66,14 @@ func TestGroupsHaveALimit(t *testing.T) {
 	}
 	g := groupsOf(t, "id", contents...)
 
-	if _, err := g.Add(entry(`{"id":-1}`)); !errors.Is(err, ErrTooManyValues) {
-		t.Errorf("Add: %v", err)
-	}
-	if err := g.Merge(groupsOf(t, "id", `{"id":0}`, `{"id":-1}`)); !errors.Is(err, ErrTooManyValues) {
-		t.Errorf("Merge: %v", err)
-	}
-	if err := g.Merge(groupsOf(t, "id", "", "", `{"id":0}`)); err != nil {
+	if err := g.addGroup(Group{Key: g.Groups()[0].Key, Count: 1, Newest: 3}); err != nil {
 		t.Error(err)
 	}
-	if first := g.Sorted()[0]; first.Value != "0" || first.Count != 2 || first.Newest != 3 {
+	if first := g.Groups()[0]; first.Value != "0" || first.Count != 2 || first.Newest != 3 {
 		t.Errorf("got %+v", first)
+	}
+	if err := g.addGroup(Group{Key: 1}); !errors.Is(err, ErrTooManyValues) {
+		t.Errorf("a further value: %v", err)
 	}
 }
 

@@ -12,11 +12,23 @@ import (
 // maxPathLen is the length in bytes of the longest path that names a chart or a column.
 const maxPathLen = 200
 
-// States names the two values of a boolean field: first the value that a chart draws as 0.
-type States [2]string
+// booleans are the words that a chart draws as 0 and 1. Their order is part of [admin.ReducedLine].
+var booleans = [][2]string{{"false", "true"}, {"off", "on"}, {"closed", "open"}}
 
-// booleans are the words that a chart draws as 0 and 1.
-var booleans = []States{{"false", "true"}, {"off", "on"}, {"closed", "open"}}
+// StateSet has a bit for each pair of words that a chart draws as 0 and 1.
+type StateSet uint8
+
+// Labels returns the words for 0 and for 1. Lamps and blinds can share a field, as in "on/open".
+func (s StateSet) Labels() [2]string {
+	var low, high []string
+	for i, words := range booleans {
+		if s&(1<<i) != 0 {
+			low = append(low, words[0])
+			high = append(high, words[1])
+		}
+	}
+	return [2]string{strings.Join(low, "/"), strings.Join(high, "/")}
+}
 
 // bareName names the value of an entry that has no fields.
 var bareName = []byte("value")
@@ -28,8 +40,7 @@ func (f field) name() []byte {
 	return f.path
 }
 
-// NumericFields lists the first fields for which [Record.Number] succeeds. The names are safe
-// to display.
+// NumericFields lists the first fields that a chart can draw. The names are safe to display.
 func (r Record) NumericFields() []string {
 	var names []string
 	r.preview().walkIndexed(func(f field) bool {
@@ -46,29 +57,43 @@ func (r Record) NumericFields() []string {
 	return names
 }
 
-// Number returns the finite number in a field. Text such as "21.5" counts, because forms and
-// many sensors send numbers that way. False, off and closed are 0, and their opposites are 1.
-func (r Record) Number(name string) (n float64, ok bool) {
-	r.walkIndexed(func(f field) bool {
-		if string(f.name()) == name {
-			n, ok = chartValue(f.value)
+// valueFinder reads the charted field of documents. It is not safe for concurrent use.
+type valueFinder struct {
+	name   string
+	needle []byte // JSON without escapes contains it if it has the field
+	walker walker
+}
+
+// newValueFinder returns a finder for a [Field.Name], or for no field if name is empty.
+func newValueFinder(name string) *valueFinder {
+	v := &valueFinder{name: name, walker: walker{indexes: true}}
+	if name != string(bareName) {
+		last, _, _ := strings.Cut(name[strings.LastIndexByte(name, '.')+1:], "[")
+		v.needle = []byte(last)
+	}
+	return v
+}
+
+// find returns the finite number in the field. Text such as "21.5" counts, because forms and many
+// sensors send numbers that way. False, off and closed are 0, and their opposites are 1; only
+// such words have states.
+func (v *valueFinder) find(d document) (n float64, states StateSet, ok bool) {
+	if v.name == "" || !bytes.Contains(d.source, v.needle) && bytes.IndexByte(d.source, '\\') < 0 {
+		return 0, 0, false
+	}
+
+	v.walker.walk(d, func(f field) bool {
+		if string(f.name()) != v.name {
+			return true
+		}
+
+		n, ok = parseNumber(f.value)
+		if !ok {
+			n, states, ok = parseBoolean(f.value)
 		}
 		return !ok
 	})
-	return n, ok
-}
-
-// States returns the words for 0 and 1, if the result of [Record.Number] stands for such a word.
-func (r Record) States(name string) (states States, ok bool) {
-	r.walkIndexed(func(f field) bool {
-		if string(f.name()) != name {
-			return true
-		}
-		_, states, ok = parseBoolean(f.value)
-		_, found := chartValue(f.value)
-		return !found
-	})
-	return states, ok
+	return n, states, ok
 }
 
 func chartValue(text []byte) (float64, bool) {
@@ -80,20 +105,20 @@ func chartValue(text []byte) (float64, bool) {
 }
 
 // parseBoolean accepts any letter case.
-func parseBoolean(text []byte) (n float64, states States, ok bool) {
+func parseBoolean(text []byte) (n float64, states StateSet, ok bool) {
 	text = bytes.TrimSpace(text)
 	if string(text) == "CLOSE" { // as Zigbee blinds spell it
 		text = []byte("closed")
 	}
 
-	for _, states := range booleans {
-		for i, word := range states {
+	for pair, words := range booleans {
+		for i, word := range words {
 			if len(text) == len(word) && strings.EqualFold(string(text), word) {
-				return float64(i), states, true
+				return float64(i), 1 << pair, true
 			}
 		}
 	}
-	return 0, States{}, false
+	return 0, 0, false
 }
 
 func (r Record) walkIndexed(visit func(field) bool) {

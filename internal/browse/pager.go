@@ -26,7 +26,6 @@ type pager struct {
 	remaining int // matches
 	actors    actorCache
 	skipped   func(position uint64)
-	newestOf  *Groups // see Query.newestOf
 	userData  bool
 	named     []string // the types and folded words of the query, which can select the relay's own events
 
@@ -36,7 +35,7 @@ type pager struct {
 }
 
 func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
-	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit, skipped: q.Skipped, newestOf: q.newestOf}
+	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit, skipped: q.Skipped}
 	if q.Limit <= 0 {
 		p.remaining = math.MaxInt
 		_, isRelay := r.source.(console.Relay) // other sources match in this process, page by page
@@ -163,9 +162,6 @@ func (p *pager) scan(ctx context.Context) error {
 		p.query.After = result.Last
 	}
 
-	if p.newestOf != nil && p.reader.events {
-		result.Matches = p.newestOf.dropSuperseded(result.Matches)
-	}
 	p.pending = result
 	return nil
 }
@@ -192,18 +188,22 @@ func (p *pager) nextResult(ctx context.Context) (admin.ScanResult, error) {
 // scanOnce runs a scan and checks its result.
 func (p *pager) scanOnce(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
 	result, err := p.reader.scan(ctx, q)
+	if err != nil {
+		return result, err
+	}
+	return result, p.check(q, result)
+}
+
+// check fails unless a scan has read the reader's stream, and has ended within its range.
+func (p *pager) check(q admin.ScanQuery, result admin.ScanResult) error {
 	first, last := q.Range(result.Head)
 	switch {
-	case err != nil:
-		return result, err
 	case result.Identity != p.reader.identity || result.Head < p.last:
-		return result, ErrReplaced
-	case first > last:
-		return result, nil
-	case result.Last < first || result.Last > last:
-		return result, fmt.Errorf("invalid response from the relay: a scan of %d to %d ended at %d", first, last, result.Last)
+		return ErrReplaced
+	case first <= last && (result.Last < first || result.Last > last):
+		return fmt.Errorf("invalid response from the relay: a scan of %d to %d ended at %d", first, last, result.Last)
 	default:
-		return result, nil
+		return nil
 	}
 }
 
@@ -229,7 +229,7 @@ func (p *pager) decodePending(ctx context.Context) (Page, error) {
 			return page, nil
 		}
 
-		record, err := p.decode(ctx, p.pending.Matches[0])
+		record, err := p.decode(ctx, p.pending.Matches[0], p.preview)
 		if err != nil {
 			return Page{}, err
 		}
@@ -271,9 +271,9 @@ func (p *pager) accepts(r *Record) bool {
 }
 
 // decode converts a match to a record. It fetches the rest of a large entry if that is needed.
-func (p *pager) decode(ctx context.Context, m admin.ScanMatch) (Record, error) {
+func (p *pager) decode(ctx context.Context, m admin.ScanMatch, preview bool) (Record, error) {
 	r := p.reader
-	if len(m.Data) < m.Size && (!p.preview || r.Unlocked()) {
+	if len(m.Data) < m.Size && (!preview || r.Unlocked()) {
 		data, err := r.source.EntryData(ctx, r.ref, m.Position)
 		if err != nil {
 			return Record{}, err

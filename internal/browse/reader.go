@@ -17,6 +17,7 @@ import (
 var ErrReplaced = errors.New("the stream was replaced or restored; open it again")
 
 // Source is a relay. If it is a [console.Relay] too, it may be older than its scan operations.
+// If it is an [admin.Reducer] too, a [Summary] leaves the matches in the relay.
 type Source interface {
 	admin.Scanner
 	EntryData(ctx context.Context, ref console.StreamRef, position uint64) ([]byte, error)
@@ -31,13 +32,15 @@ type Reader struct {
 	key       *seal.Key    // nil unless the reader is unlocked
 	old       *atomic.Bool // the relay has no scan operations
 	wordsOnly *atomic.Bool // the relay's scan knows no terms
+
+	cannotReduce *atomic.Bool // the relay has no Reduce
 }
 
 // NewReader returns a reader for the stream with the name, kind and identity of s.
 func NewReader(source Source, s console.Stream) *Reader {
 	return &Reader{
 		source: source, ref: s.StreamRef, identity: s.Identity, events: s.Kind == console.KindEvents,
-		old: new(atomic.Bool), wordsOnly: new(atomic.Bool),
+		old: new(atomic.Bool), wordsOnly: new(atomic.Bool), cannotReduce: new(atomic.Bool),
 	}
 }
 
@@ -65,7 +68,6 @@ type Query struct {
 	Skipped func(position uint64)
 
 	keyEntries bool
-	newestOf   *Groups // if set, an event can be left out if a newer match has its value
 }
 
 // Page is one step of an iteration.
@@ -147,6 +149,10 @@ func (r *Reader) PositionAt(ctx context.Context, t time.Time) (uint64, error) {
 // OldRelay reports whether the reader has found that the relay has no scan operations.
 // Everything still works, but takes one request for each entry.
 func (r *Reader) OldRelay() bool { return r.old.Load() }
+
+// RelayCannotReduce reports whether the reader has found that the relay is older than 0.9.
+// A [Summary] then fetches every match.
+func (r *Reader) RelayCannotReduce() bool { return r.cannotReduce.Load() }
 
 // withScanner calls do with the source, or with a substitute if the relay is too old.
 func withScanner[T any](r *Reader, do func(admin.Scanner) (T, error)) (T, error) {

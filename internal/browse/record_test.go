@@ -51,11 +51,11 @@ func TestNumbers(t *testing.T) {
 		t.Errorf("got %q, want %q", got, names)
 	}
 	for i, want := range []float64{-1.5, 2, 30} {
-		if got, _ := record.Number(names[i]); got != want {
+		if got, _, _ := chartedValue(record, names[i]); got != want {
 			t.Errorf("%s is %v, want %v", names[i], got, want)
 		}
 	}
-	if got, _ := entry("21.5\n").Number("value"); got != 21.5 {
+	if got, _, _ := chartedValue(entry("21.5\n"), "value"); got != 21.5 {
 		t.Errorf("a bare number is %v", got)
 	}
 }
@@ -67,8 +67,8 @@ func TestBooleans(t *testing.T) {
 			t.Errorf("%s has the fields %q", record.Text(), names)
 		}
 		for i, name := range names {
-			_, isBoolean := record.States(name)
-			if n, _ := record.Number(name); n != float64(i) || isBoolean != (name != "n") {
+			n, states, _ := chartedValue(record, name)
+			if isBoolean := states != 0; n != float64(i) || isBoolean != (name != "n") {
 				t.Errorf("%s of %s is %v, and boolean: %v", name, record.Text(), n, isBoolean)
 			}
 		}
@@ -168,4 +168,8 @@ func FuzzEntry(f *testing.F) {
 			}
 		}
 	})
+}
+
+func chartedValue(r Record, name string) (float64, StateSet, bool) {
+	return newValueFinder(name).find(r.document())
 }

@@ -328,8 +328,11 @@ func FuzzSearch(f *testing.F) {
 		if row := record.Row(search).String(); row != escape.TerminalLine(row) {
 			t.Errorf("unsafe row %q", row)
 		}
-		if _, err := NewGroups(search).Add(record); err != nil {
-			t.Error(err)
+		g := newGrouper(search)
+		group := Group{Key: groupKey(g.fold(record.document()))}
+		g.label(&group, record.document())
+		if (group.Key == NoValue) != (group.Value == "") {
+			t.Errorf("got the group %+v", group)
 		}
 
 		m, err := newMatcher("", search)

@@ -35,6 +35,32 @@ func (sv StoreView) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResu
 	return collector.Result(), nil
 }
 
+// Reduce implements [admin.Reducer].
+func (sv StoreView) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Reduction, error) {
+	s, err := sv.store.Stream(ctx, store.Ref(q.Scan.Stream))
+	if err != nil {
+		return admin.Reduction{}, mapNotFound(err)
+	}
+	reducer, err := browse.NewReducer(toStream(s), q)
+	if err != nil {
+		return admin.Reduction{}, err
+	}
+
+	from, to := q.Scan.Range(s.Head)
+	if from > to {
+		return reducer.Result(), nil
+	}
+	if err := sv.store.Scan(ctx, s.Ref, from, to, reducer.Skip, reducer.Add); err != nil {
+		return admin.Reduction{}, mapNotFound(err)
+	}
+
+	shown := reducer.Finish()
+	if err := sv.store.ScanAt(ctx, s.Ref, shown, reducer.Fill); err != nil {
+		return admin.Reduction{}, mapNotFound(err)
+	}
+	return reducer.Result(), nil
+}
+
 // PositionAt implements [admin.Scanner].
 func (sv StoreView) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64, error) {
 	s, err := sv.store.Stream(ctx, store.Ref(q.StreamName))

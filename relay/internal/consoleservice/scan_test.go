@@ -26,6 +26,15 @@ import (
 	"hearth/relay/internal/relaytest"
 )
 
+// asEighthRelease makes a handler lack the route that reduces, as 0.8 does.
+func asEighthRelease(h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r = r.Clone(r.Context())
+		r.URL.Path = strings.Replace(r.URL.Path, "/reduce", "/unknown", 1)
+		h.ServeHTTP(w, r)
+	})
+}
+
 // asSixthRelease makes a handler scan as 0.6 does: it refuses a search, and responds with JSON.
 func asSixthRelease(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -33,11 +42,11 @@ func asSixthRelease(h http.Handler) http.Handler {
 		r = r.Clone(r.Context())
 		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"search":`), []byte(`"unknown":`))))
 		r.Header.Del("Accept")
-		h.ServeHTTP(w, r)
+		asEighthRelease(h).ServeHTTP(w, r)
 	})
 }
 
-// eachReader runs test in process, and over HTTP with today's scan, that of 0.6, and none.
+// eachReader runs test in process, and over HTTP with today's scan, those of 0.8 and 0.6, and none.
 func eachReader(t *testing.T, c console.Relay, name string, test func(*testing.T, *browse.Reader)) {
 	handler := func(c console.Relay) http.Handler {
 		return consolehttp.Handler(c, func(*http.Request) error { return nil })
@@ -55,6 +64,7 @@ func eachReader(t *testing.T, c console.Relay, name string, test func(*testing.T
 	for way, c := range map[string]console.Relay{
 		"direct": c,
 		"http":   serve(handler(c)),
+		"0.8":    serve(asEighthRelease(handler(c))),
 		"0.6":    serve(asSixthRelease(handler(c))),
 		"old":    serve(handler(struct{ console.Relay }{c})),
 	} {

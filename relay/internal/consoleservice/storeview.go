@@ -30,6 +30,7 @@ type Reader interface {
 	Back(ctx context.Context, ref store.Ref, before uint64, limit int) ([]store.Record, error)
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
 	Scan(ctx context.Context, ref store.Ref, from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) bool) error
+	ScanAt(ctx context.Context, ref store.Ref, positions []uint64, visit func(*store.Record)) error
 	Search(ctx context.Context, ref store.Ref, from, to uint64, skip func(store.Segment) (skipped, more bool), visit func(*store.Record) (matched, more bool)) error
 	Find(ctx context.Context, ref store.Ref, id string) (store.Record, error)
 	Epochs(ctx context.Context, ref store.Ref, limit int) ([]store.EpochStart, error)

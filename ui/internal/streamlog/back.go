@@ -14,8 +14,8 @@ func (v *View) liftFilter() {
 	v.lifted = v.lifted || v.listing.search != nil
 	v.filter.clear()
 	v.groupBy.set("")
-	v.restartListing()
-	v.restartChart()
+	v.rescan()
+	v.render()
 }
 
 func (v *View) canGoBack() bool { return v.lifted || v.back.Group != "" }

@@ -13,9 +13,8 @@ const noChart = "No chart"
 
 // chart draws one numeric or boolean field of the matches, with one line for each group.
 type chart struct {
-	scan       *scan  // nil while the chart is off
-	groupField string // empty for a single line
-	lines      []widgets.Line
+	scan  *scan // nil while the chart is off
+	lines []widgets.Line
 
 	menu    *fieldSelect
 	line    *widgets.LineChart
@@ -52,18 +51,14 @@ func (c *chart) reset() {
 	c.menu.reset()
 }
 
-// start draws the matches of s, if the chart is on.
-func (c *chart) start(s *scan, groupField string, head uint64) {
-	c.stop()
-	if c.menu.field == "" {
-		return
-	}
-
+// attach makes the stopped chart draw the matches of s, which has not started yet.
+func (c *chart) attach(s *scan, groupField string) {
 	c.scan = s
-	c.groupField = groupField
-	s.query.UserData = true
-	s.newStep = newChartData(c.menu.field, groupField, c.show).newStep
-	s.start(head)
+	s.chart = &chartData{field: c.menu.field, groupField: groupField, show: func(snapshot chartSnapshot) {
+		if c.scan == s { // a shared scan outlives its chart
+			c.show(snapshot)
+		}
+	}}
 }
 
 func (c *chart) show(s chartSnapshot) {
@@ -83,8 +78,10 @@ func (c *chart) stop() {
 		return
 	}
 
-	c.scan.stop()
+	c.scan.chart = nil
+	if c.scan.listing == nil {
+		c.scan.stop()
+	}
 	c.scan = nil
-	c.groupField = ""
 	c.show(chartSnapshot{})
 }

@@ -125,11 +125,7 @@ func (v *View) toggleColumn(field string) {
 // are read again for other fields, because they keep no entries.
 func (v *View) applyColumns() {
 	fields := v.fieldColumns()
-	switch {
-	case slices.Equal(fields, v.listing.fields):
-	case v.listing.groups != nil:
-		v.restartListing()
-	default:
+	if !slices.Equal(fields, v.listing.fields) {
 		v.listing.setFields(fields)
 	}
 

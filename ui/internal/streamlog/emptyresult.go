@@ -1,6 +1,7 @@
 package streamlog
 
 import (
+	"cmp"
 	"errors"
 
 	"fyne.io/fyne/v2"
@@ -56,10 +57,10 @@ func (e *emptyResult) render(v *View) {
 		return
 	}
 
-	search := v.listing.search
+	l := v.listing
 	e.reason.Set(reason)
-	e.hint.SetOrHide(browse.SearchHint(search.query.Search))
-	e.terms.Hidden = search.query.Search == "" || !search.complete()
+	e.hint.SetOrHide(cmp.Or(l.hint, browse.SearchHint(l.query.Search)))
+	e.terms.Hidden = l.query.Search == "" || !l.search.complete()
 	e.content.Show()
 	e.content.Refresh()
 }

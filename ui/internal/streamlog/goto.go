@@ -117,7 +117,7 @@ func (v *View) openTarget() {
 	l := v.listing
 	reached := v.target <= l.head
 	if l.search != nil {
-		reached = (l.search.truncated || l.search.oldest <= v.target) && v.target <= l.search.newest
+		reached = (l.truncated() || l.search.oldest <= v.target) && v.target <= l.search.newest
 	}
 	if v.target == 0 || !reached || l.total() == 0 {
 		return

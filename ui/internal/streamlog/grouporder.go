@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"hearth/internal/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -71,10 +72,10 @@ func (g groupRow) compare(other groupRow, o widgets.SortOrder) int {
 	switch o.Column {
 	case unsorted:
 		order = g.blankCells() - other.blankCells()
-		blank, otherBlank = g.Key == "", other.Key == ""
+		blank, otherBlank = g.Key == browse.NoValue, other.Key == browse.NoValue
 	case valueColumn:
 		order = g.Compare(other.Group)
-		blank, otherBlank = g.Key == "", other.Key == ""
+		blank, otherBlank = g.Key == browse.NoValue, other.Key == browse.NoValue
 	case numberColumn:
 		order = cmp.Compare(g.Count, other.Count)
 	case timeColumn:

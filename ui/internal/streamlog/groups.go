@@ -1,6 +1,7 @@
 package streamlog
 
 import (
+	"context"
 	"slices"
 
 	"hearth/internal/browse"
@@ -19,11 +20,13 @@ type groupTable struct {
 	onRows  func([]row) // receives the new rows of each step
 
 	// Only the steps use these, in the background.
-	groups *browse.Groups
-	newest map[string]*row // by key
-	names  *format.NameSet // of the values; replaced when a value is new
+	newest    map[browse.GroupKey]*row
+	formatted []string        // the columns of the rows in newest
+	names     *format.NameSet // of the values; replaced when a value is new
+	named     int             // the groups in names
 
 	shown, latest groupSnapshot // differ while the log is paused
+	provisional   bool          // the shown rows lack the cells of a new column
 	order         widgets.SortOrder
 	valueWidth    float32 // of the widest value that was measured
 }
@@ -31,6 +34,7 @@ type groupTable struct {
 // groupSnapshot is the table after a step. Only the order of its rows changes.
 type groupSnapshot struct {
 	rows    []groupRow
+	columns []string // the fields of the rows' cells
 	names   *format.NameSet
 	times   timeRange
 	values  int
@@ -43,12 +47,12 @@ type groupRow struct {
 }
 
 func newGroupTable(field string, columns []string, q browse.Query, onRows func([]row)) *groupTable {
-	return &groupTable{field: field, columns: columns, query: q, onRows: onRows, groups: browse.NewGroups(field), newest: map[string]*row{}}
+	return &groupTable{field: field, columns: columns, query: q, onRows: onRows, newest: map[browse.GroupKey]*row{}}
 }
 
 // groupLabel returns the value of a group, or says that its matches have none.
 func groupLabel(g browse.Group, field string) string {
-	if g.Key == "" {
+	if g.Key == browse.NoValue {
 		return "no " + nameLabel(field)
 	}
 	return g.Value
@@ -62,66 +66,103 @@ func groupNames(groups []browse.Group) *format.NameSet {
 	return names
 }
 
-// newStep counts the matches of a step apart, so that a failed step leaves no trace.
-func (t *groupTable) newStep(backward bool) step {
-	groups := browse.NewGroups(t.field)
-	records := map[string]browse.Record{} // the newest match of each key
-
-	visit := func(r browse.Record) error {
-		g, err := groups.Add(r)
-		if err == nil && g.Newest == r.Position {
-			records[g.Key] = r
-		}
-		return err
-	}
-	finish := func() (func(), error) {
-		if err := t.groups.Merge(groups); err != nil {
+func (t *groupTable) newConsumer(backward bool) consumer {
+	columns := t.columns
+	return consumer{finish: func(ctx context.Context, summary *browse.Summary) (func(), error) {
+		added, err := t.formatRows(ctx, summary, columns)
+		if err != nil {
 			return nil, err
 		}
 
-		snapshot, added := t.snapshot(records)
+		snapshot := t.snapshot(summary.Groups())
 		return func() { t.apply(snapshot, added, backward) }, nil
-	}
-	return step{visit, finish}
+	}}
 }
 
-// snapshot formats the records that are the newest of their group. It also returns these rows, of
-// which the first have their fields.
-func (t *groupTable) snapshot(records map[string]browse.Record) (s groupSnapshot, added []row) {
-	groups := t.groups.Sorted()
-	if len(groups) != len(t.newest) {
-		t.names = groupNames(groups)
+// formatRows brings t.newest up to date. It returns the new rows, of which the first have their fields.
+func (t *groupTable) formatRows(ctx context.Context, summary *browse.Summary, columns []string) (added []row, err error) {
+	if !slices.Equal(columns, t.formatted) {
+		clear(t.newest)
+		t.formatted = columns
 	}
-	s.names = t.names
 
-	for _, g := range groups {
-		if record := records[g.Key]; record.Position == g.Newest {
-			r := newRow(record, t.query, t.columns, t.field)
-			if len(added) >= pageRows {
-				r.fields = fieldNames{}
-			}
-			added = append(added, r)
-			r.fields = fieldNames{}
-			t.newest[g.Key] = &r
+	for _, g := range summary.Groups() {
+		if r := t.newest[g.Key]; r != nil && r.Position == g.Newest {
+			continue
+		}
+		record, err := summary.Newest(ctx, g.Key)
+		if err != nil {
+			return nil, err
 		}
 
+		r := newRow(record, t.query, columns, t.field)
+		if len(added) >= pageRows {
+			r.fields = fieldNames{}
+		}
+		added = append(added, r)
+		r.fields = fieldNames{}
+		t.newest[g.Key] = &r
+	}
+	return added, nil
+}
+
+func (t *groupTable) snapshot(groups []browse.Group) groupSnapshot {
+	if len(groups) != t.named {
+		t.names = groupNames(groups)
+		t.named = len(groups)
+	}
+
+	s := groupSnapshot{columns: t.formatted, names: t.names}
+	for _, g := range groups {
 		s.rows = append(s.rows, groupRow{g, t.newest[g.Key]})
 		s.times.add(t.newest[g.Key].Time)
 		s.matches += int(g.Count)
-		if g.Key != "" {
+		if g.Key != browse.NoValue {
 			s.values++
 		}
 	}
-	return s, added
+	return s
 }
 
-// apply takes the result of a step. Older matches appear at once, and new matches wait for follow.
+// setColumns moves the cells of the rows. A new column stays blank until the next step.
+func (t *groupTable) setColumns(columns []string) {
+	t.columns = columns
+	t.latest = t.latest.withColumns(columns)
+	t.provisional = true
+	t.follow()
+}
+
+func (s groupSnapshot) withColumns(columns []string) groupSnapshot {
+	s.rows = slices.Clone(s.rows)
+	for i, g := range s.rows {
+		moved := *g.newest
+		moved.cells = make([]browse.Cell, len(columns))
+		for to, name := range columns {
+			if from := slices.Index(s.columns, name); from >= 0 {
+				moved.cells[to] = g.newest.cells[from]
+			}
+		}
+		s.rows[i].newest = &moved
+	}
+	s.columns = columns
+	return s
+}
+
+// apply takes the result of a step. Older matches and new cells appear at once, and new matches
+// wait for follow.
 func (t *groupTable) apply(s groupSnapshot, added []row, backward bool) {
+	outdated := !slices.Equal(s.columns, t.columns) // another step follows
+	if outdated {
+		s = s.withColumns(t.columns)
+		added = nil
+	}
+
 	t.sort(s.rows)
 	t.latest = s
-	if backward {
+	if backward || t.provisional {
 		t.follow()
 	}
+	t.provisional = outdated
 
 	t.onRows(added)
 	for _, r := range s.rows[:min(len(s.rows), pageRows)] {

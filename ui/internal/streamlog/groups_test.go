@@ -230,13 +230,13 @@ type flakyScans struct {
 	untilFailure int
 }
 
-func (f *flakyScans) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
+func (f *flakyScans) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Reduction, error) {
 	f.untilFailure--
 	if f.untilFailure == 0 {
-		return admin.ScanResult{}, errors.New("no answer")
+		return admin.Reduction{}, errors.New("no answer")
 	}
-	q.Limit = 2
-	return f.Owner.Scan(ctx, q)
+	q.Scan.Before = min(q.Scan.Before, q.Scan.After+3)
+	return f.Owner.Reduce(ctx, q)
 }
 
 func TestRepeatedStepCountsOnce(t *testing.T) {
@@ -249,7 +249,7 @@ func TestRepeatedStepCountsOnce(t *testing.T) {
 	s.choose("Group by", "By room")
 	s.choose("Chart", "c")
 
-	for i, failure := range []int{2, 5} { // in the step of the groups, and in that of the chart
+	for i, failure := range []int{1, 2, 3} { // in each scan of a step
 		flaky.untilFailure = failure
 		h.Write("house", batch...)
 		h.Reload()

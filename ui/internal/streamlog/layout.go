@@ -51,7 +51,7 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	minPane := widgets.WrappedHeight(v.pane.top, width) + minPaneBody
 	crowded := paneOpen && bottom-y < chartHeight+headingHeight+minRowsHeight+minPane
 	v.chart.content.Hidden = v.chart.scan == nil || crowded
-	if v.chart.groupField != "" && !paneOpen {
+	if v.chart.scan != nil && v.groupBy.field != "" && !paneOpen {
 		spare := bottom - y - chartHeight - headingHeight - roomyRowsHeight
 		chartHeight += min(max(spare, 0), maxChartGrowth)
 	}

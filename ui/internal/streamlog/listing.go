@@ -33,7 +33,6 @@ type listing struct {
 	query    browse.Query
 	fields   []string    // each has a cell in each row
 	groups   *groupTable // nil unless the matches are grouped
-	motion   *motion
 	onRows   func([]row) // receives each loaded row
 	onChange func()
 
@@ -43,6 +42,10 @@ type listing struct {
 	search *scan    // nil if all entries match
 	older  []uint64 // matches up to the head at the start, descending
 	newer  []uint64 // later matches, ascending
+	cutoff uint64   // the oldest searched position once there are maxMatches; otherwise 0
+
+	hint    string // why nothing matches, if the entries show that
+	hintJob *shell.Job
 
 	rows, previous map[uint64]row
 	times          timeRange // of the loaded rows
@@ -51,34 +54,13 @@ type listing struct {
 	err            error // pauses loading until the next advance
 }
 
-func (l *listing) start(head uint64) {
-	l.head, l.top = head, head
-	l.rows = map[uint64]row{}
-
-	search := &scan{env: l.env, reader: l.reader, query: l.query, motion: l.motion, onChange: l.onChange}
-	l.query.Preview = true
-	switch {
-	case l.groups != nil:
-		search.onChange = l.onGroupStep
-		search.query.UserData = true
-		search.newStep = l.groups.newStep
-	case isFiltered(l.query) || l.query.UserData:
-		search.query.Preview = true
-		search.newStep = l.newSearchStep
-	default:
-		return
-	}
-	l.search = search
-	search.start(head)
+// needsSearch reports whether the rows depend on a scan.
+func (l *listing) needsSearch() bool {
+	return l.groups != nil || isFiltered(l.query) || l.query.UserData
 }
 
-// onGroupStep drops the groups at their limit, because their counts stay incomplete.
-func (l *listing) onGroupStep() {
-	if l.search.hasTooManyValues() {
-		l.groups.clear()
-	}
-	l.onChange()
-}
+// truncated reports whether the search skips the older entries. It still visits new entries.
+func (l *listing) truncated() bool { return l.cutoff != 0 }
 
 func isFiltered(q browse.Query) bool {
 	hasPeriod := !q.Since.IsZero() || !q.Until.IsZero() || q.Before != 0
@@ -86,20 +68,29 @@ func isFiltered(q browse.Query) bool {
 	return q.Search != "" || hasPeriod || hasFacets
 }
 
-// newSearchStep collects the positions of matches. It also keeps the first rows, because loading
+// newConsumer returns the listing's part of a step.
+func (l *listing) newConsumer(round *browse.Round, backward bool) consumer {
+	if l.groups != nil {
+		return l.groups.newConsumer(backward)
+	}
+	return l.newMatchConsumer(round, backward)
+}
+
+// newMatchConsumer collects the positions of matches. It also keeps the first rows, because loading
 // rare matches would repeat the search.
-func (l *listing) newSearchStep(backward bool) step {
+func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer {
 	var positions []uint64
 	var rows []row
 	fields := l.fields
-	keep := min(pageRows, cachedRows-l.total())
+	round.List = !backward || !l.truncated()
+	round.Rows = max(0, min(pageRows, cachedRows-l.total()))
 
-	visit := func(r browse.Record) error {
-		positions = append(positions, r.Position)
-		if len(rows) < keep {
+	visit := func(found browse.Found) {
+		positions = append(positions, found.Positions...)
+		for _, r := range found.Rows[:min(len(found.Rows), round.Rows)] {
 			rows = append(rows, newRow(r, l.query, fields, ""))
+			round.Rows--
 		}
-		return nil
 	}
 	apply := func() {
 		if backward {
@@ -110,17 +101,42 @@ func (l *listing) newSearchStep(backward bool) step {
 		if slices.Equal(fields, l.fields) {
 			l.store(rows)
 		}
-		l.search.truncated = l.total() >= maxMatches && !l.search.complete()
+		if l.total() >= maxMatches && !l.truncated() && !l.search.complete() {
+			l.cutoff = l.search.oldest
+		}
 	}
-	return step{visit, func() (func(), error) { return apply, nil }}
+	return consumer{visit, func(context.Context, *browse.Summary) (func(), error) { return apply, nil }}
 }
 
-// setFields drops the rows of a log, so that they are loaded again with other cells.
+// explainEmpty starts to look for the cause of a complete search without matches, once.
+func (l *listing) explainEmpty() {
+	if l.hintJob != nil || l.search == nil {
+		return
+	}
+	if !l.search.complete() || l.matches() > 0 {
+		return
+	}
+
+	l.hintJob = l.env.StartJob(func(ctx context.Context) (func(), error) {
+		hint := l.reader.UnixTimeHint(ctx, l.query)
+		return func() {
+			l.hint = hint
+			l.onChange()
+		}, nil
+	}, func(error) {})
+}
+
+// setFields has the rows formatted again, with other cells.
 func (l *listing) setFields(fields []string) {
 	l.job.Cancel()
 	l.fields = fields
 	l.rows = map[uint64]row{}
 	l.previous = nil
+
+	if l.groups != nil {
+		l.groups.setColumns(fields)
+		l.search.refresh()
+	}
 }
 
 // timeRange returns the times that the rows can show.
@@ -141,6 +157,7 @@ func (l *listing) advance(head uint64) {
 }
 
 func (l *listing) stop() {
+	l.hintJob.Cancel()
 	l.job.Cancel()
 	if l.search != nil {
 		l.search.stop()

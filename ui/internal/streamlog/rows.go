@@ -98,7 +98,7 @@ func (v *logRows) groupRow(g groupRow) widgets.RowState {
 
 	state.Cells[numberColumn] = format.Number(g.Count)
 	state.Cells[valueColumn] = v.labels.fit(names, groupLabel(g.Group, groups.field), v.columns.List[valueColumn].Width)
-	if g.Key == "" {
+	if g.Key == browse.NoValue {
 		state.Colors = []fyne.ThemeColorName{valueColumn: style.ColorMuted}
 	}
 	return state

@@ -9,41 +9,72 @@ import (
 	"hearth/ui/internal/shell"
 )
 
-// stepTime is how long a scan runs between two updates of the window.
-const stepTime = 200 * time.Millisecond
+// A scan runs for stepTime between two updates of the window. A chart gets fewer updates, because
+// drawing it would take a third of the time.
+const (
+	stepTime      = 200 * time.Millisecond
+	chartStepTime = time.Second
+)
 
-// scan visits each match of a query once, in background steps: from the head back to the start of
-// the stream, and then the new entries as they arrive. Use it on the UI thread.
+// scan extends a summary in background steps: from the head back to the start of the stream, and
+// then over the new entries as they arrive. One scan can feed both the rows and the chart. Use it
+// on the UI thread.
 type scan struct {
-	env    *shell.Env
-	reader *browse.Reader
-	query  browse.Query
-	motion *motion
-
-	newStep  func(backward bool) step
+	env      *shell.Env
+	summary  *browse.Summary // only the steps use it, which never overlap
+	motion   *motion
 	onChange func()
+
+	listing *listing   // nil if the scan feeds only a chart
+	chart   *chartData // may be nil
 
 	head           uint64
 	oldest, newest uint64 // the scanned positions
+	progress       string // as in "40 %"
 	job            *shell.Job
 	stopped        bool
-	truncated      bool  // the scan skips the older entries, but still visits new entries
+	stale          bool  // a step must run even without new entries
 	err            error // pauses the scan until the next advance
 }
 
-// A step processes some matches of a scan. The steps of a scan never overlap. A step that fails is
-// repeated, so visit must leave no trace.
-type step struct {
-	// visit receives each match in the background.
-	visit func(browse.Record) error
+// A consumer takes its part of a step. Both functions run in the background.
+type consumer struct {
+	// visit, if set, receives the matches of each round. It may change what the next round collects.
+	visit func(browse.Found)
 
-	// finish runs in the background after the last match. Its result runs on the UI thread.
-	finish func() (apply func(), err error)
+	// finish runs after the last round, and its result runs on the UI thread.
+	finish func(context.Context, *browse.Summary) (apply func(), err error)
 }
 
-func (s *scan) start(head uint64) {
-	s.oldest, s.newest = head+1, head
-	s.advance(head)
+// step is the rounds of a scan between two updates of the window.
+type step struct {
+	summary   *browse.Summary
+	round     browse.Round
+	backward  bool
+	head      uint64
+	duration  time.Duration // 0 for a single round that waits for nothing
+	consumers []consumer
+}
+
+// newScan returns a scan of the view's matches and groups, which starts with its first step.
+func (v *View) newScan() *scan {
+	q := v.filter.query()
+	q.LatestBy = v.groupBy.field
+	head := v.stream.Head
+	return &scan{
+		env: v.env, summary: v.reader.Summarize(q, head), motion: &v.motion, onChange: v.onStep,
+		head: head, oldest: head + 1, newest: head, progress: percent(0, head),
+	}
+}
+
+// onStep drops the groups and their lines at their limit, because they stay incomplete.
+func (v *View) onStep() {
+	if groups := v.listing.groups; groups != nil && v.listing.search.hasTooManyValues() {
+		groups.clear()
+		v.chart.show(chartSnapshot{})
+	}
+	v.listing.explainEmpty()
+	v.render()
 }
 
 // advance extends the scan to head, and retries a failed step.
@@ -55,6 +86,12 @@ func (s *scan) advance(head uint64) {
 
 	s.err = nil
 	s.step()
+}
+
+// refresh lets the consumers finish again.
+func (s *scan) refresh() {
+	s.stale = true
+	s.advance(s.head)
 }
 
 func (s *scan) hasTooManyValues() bool { return errors.Is(s.err, browse.ErrTooManyValues) }
@@ -71,83 +108,102 @@ func (s *scan) complete() bool { return s.oldest <= 1 }
 // scanned returns the number of scanned positions.
 func (s *scan) scanned() uint64 { return s.newest + 1 - s.oldest }
 
+// step starts the next step, unless a step is running or nothing is left to do.
 func (s *scan) step() {
-	backward := !s.complete() && !s.truncated
-	upToDate := !backward && s.newest >= s.head
-	if s.stopped || s.job.Running() || upToDate {
+	if s.stopped || s.job.Running() {
+		return
+	}
+	backward := !s.complete() && (s.chart != nil || !s.listing.truncated())
+	if !backward && !s.stale && s.newest >= s.head {
 		return
 	}
 
-	q := s.query
-	q.Backward = backward
-	q.After, q.Before = 0, s.oldest
-	if !q.Backward {
-		q.After, q.Before = s.newest, s.head+1
+	st := &step{summary: s.summary, backward: backward, head: s.head, duration: stepTime}
+	if s.listing != nil {
+		st.consumers = append(st.consumers, s.listing.newConsumer(&st.round, backward))
 	}
-	first := s.scanned() == 0
-	current := s.newStep(q.Backward)
+	if s.chart != nil { // follows the groups, which name its lines
+		st.consumers = append(st.consumers, s.chart.newConsumer(&st.round))
+		st.duration = chartStepTime
+	}
+	if s.stale || s.scanned() == 0 { // the user waits for this step
+		st.duration = 0
+	}
 
+	s.stale = false
 	s.job = s.env.StartJob(func(ctx context.Context) (func(), error) {
-		last, err := s.readStep(ctx, q, first, current.visit)
-		if err != nil {
-			return nil, err
+		rounds, readErr := st.read(ctx, s.motion)
+		if rounds == 0 || errors.Is(readErr, browse.ErrTooManyValues) {
+			return nil, readErr
 		}
 
-		apply, err := current.finish()
-		return func() {
-			if q.Backward {
-				s.oldest = last
-			} else {
-				s.newest = last
-			}
-			apply()
-			s.step()
-			s.onChange()
-		}, err
+		updates, err := st.finish(ctx) // the summary keeps the rounds before an error
+		return func() { s.apply(updates, readErr) }, err
 	}, func(err error) {
 		s.err = err
+		s.stale = true
 		s.onChange()
 	})
 }
 
-// clamp limits a step to the positions that the scan's query allows.
-func (s *scan) clamp(step browse.Query) browse.Query {
-	step.After = max(step.After, s.query.After)
-	if s.query.Before != 0 {
-		step.Before = min(step.Before, s.query.Before)
+// apply shows the result of a step, and continues unless err has ended that step.
+func (s *scan) apply(updates []func(), err error) {
+	s.oldest, s.newest = s.summary.Covered()
+	s.progress = percent(s.summary.Progress())
+	s.err = err
+	for _, update := range updates {
+		update()
 	}
-	return step
+
+	if err == nil {
+		s.step()
+	}
+	s.onChange()
 }
 
-// readStep visits matches for about stepTime, and returns the last scanned position. The first
-// step ends with the first matches, so that they appear at once. It runs in the background.
-func (s *scan) readStep(ctx context.Context, q browse.Query, first bool, visit func(browse.Record) error) (uint64, error) {
-	if !first {
-		s.motion.wait(ctx)
-	}
-
+// read runs rounds for the step's duration, and returns how many have succeeded.
+func (st *step) read(ctx context.Context, m *motion) (rounds int, err error) {
 	start := time.Now()
-	for page, err := range s.reader.Pages(ctx, s.clamp(q)) {
-		if err != nil {
-			return 0, err
+	for {
+		if st.duration > 0 {
+			m.wait(ctx)
 		}
-		for _, record := range page.Records {
-			if err := visit(record); err != nil {
-				return 0, err
+		found, done, err := st.readRound(ctx)
+		if err != nil {
+			return rounds, err
+		}
+
+		rounds++
+		for _, c := range st.consumers {
+			if c.visit != nil {
+				c.visit(found)
 			}
 		}
+		if done || time.Since(start) >= st.duration {
+			return rounds, nil
+		}
+	}
+}
 
-		if page.Done == page.Total {
-			break
-		}
-		if time.Since(start) >= stepTime || first && len(page.Records) > 0 {
-			return page.Last, nil
-		}
-		s.motion.wait(ctx)
+func (st *step) readRound(ctx context.Context) (found browse.Found, done bool, err error) {
+	if st.backward {
+		found, err = st.summary.Older(ctx, st.round)
+		oldest, _ := st.summary.Covered()
+		return found, oldest <= 1, err
 	}
 
-	if q.Backward {
-		return q.After + 1, nil
+	found, err = st.summary.Newer(ctx, st.round, st.head)
+	_, newest := st.summary.Covered()
+	return found, newest >= st.head, err
+}
+
+func (st *step) finish(ctx context.Context) (updates []func(), err error) {
+	for _, c := range st.consumers {
+		update, err := c.finish(ctx, st.summary)
+		if err != nil {
+			return nil, err
+		}
+		updates = append(updates, update)
 	}
-	return q.Before - 1, nil
+	return updates, nil
 }

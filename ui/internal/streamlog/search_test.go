@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"hearth/internal/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -104,12 +103,20 @@ func TestSearchModel(t *testing.T) {
 	entries := numbered(3000)
 	h.Write("notes", entries...)
 	spy := spyOn(h)
-	reader := openLog(h).reader
+	s := openLog(h)
 
 	rapid.Check(t, func(t *rapid.T) {
 		word := rapid.SampledFrom([]string{"", "note", "odd", "77", "nothing"}).Draw(t, "word")
-		l := &listing{env: h.Env, reader: reader, query: browse.Query{Search: word}, motion: new(motion), onRows: func([]row) {}, onChange: func() {}}
-		l.start(rapid.Uint64Range(1, 2000).Draw(t, "head"))
+		s.filter.setText(word)
+		s.stream.Head = rapid.Uint64Range(1, 2000).Draw(t, "head")
+		s.rescan()
+		l := s.listing
+		l.onRows = func([]row) {}
+		l.onChange = func() {}
+		if l.search != nil {
+			l.search.onChange = l.onChange
+		}
+
 		for range 10 {
 			spy.err = rapid.SampledFrom([]error{nil, nil, errors.New("no answer")}).Draw(t, "error")
 			l.advance(l.head + rapid.Uint64Range(0, 100).Draw(t, "growth"))
@@ -269,7 +276,7 @@ func TestUnlock(t *testing.T) {
 	h.Submit(filepath.Join(t.TempDir(), "late.json"))
 	uitest.WantText(t, h.Dialog(), "Nothing was saved")
 
-	everything := fmt.Sprint(uitest.VisibleText(s.Content), s.pane.text.text, s.chart.menu.fields, s.groupBy.fields, spy.queries)
+	everything := fmt.Sprint(uitest.VisibleText(s.Content), s.pane.text.text, s.chart.menu.fields, s.groupBy.fields, spy.queries, spy.reductions)
 	if s.Unlocked() || strings.Contains(everything, "milk") || strings.Contains(everything, "litres") {
 		t.Errorf("the window or the relay has plaintext:\n%s", everything)
 	}

@@ -46,8 +46,8 @@ func newFooter(v *View) *footer {
 func (f *footer) render(v *View) {
 	f.paused = v.paused()
 	f.summary.Text = v.summary()
-	if s := v.chart.scan; s != nil && !s.complete() && s.err == nil {
-		f.summary.Text += " · chart at " + percent(s.scanned(), s.newest)
+	if s := v.chart.scan; s != nil && v.chartHasOwnProgress() {
+		f.summary.Text += " · chart at " + s.progress
 	}
 	f.pause.Text = "Pause"
 	f.pause.Icon = nil
@@ -71,6 +71,22 @@ func (f *footer) render(v *View) {
 	f.line.Refresh()
 	widgets.Relayout(f.buttons) // a button knows its width only after its refresh
 	widgets.Relayout(f.line)
+}
+
+// chartHasOwnProgress reports whether the chart is growing, and the summary does not say so.
+func (v *View) chartHasOwnProgress() bool {
+	s := v.chart.scan
+	inSummary := s == v.listing.search && !v.listing.truncated()
+	return !inSummary && !s.complete() && s.err == nil
+}
+
+// fetchesAllMatches reports whether a scan is slow because of the relay's version.
+func (v *View) fetchesAllMatches() bool {
+	s := v.chart.scan
+	if v.listing.groups != nil {
+		s = v.listing.search
+	}
+	return s != nil && !s.complete() && v.reader.RelayCannotReduce()
 }
 
 // clearFilter ends the search. The relay's own events stay hidden, like a column.
@@ -103,14 +119,14 @@ func (v *View) summary() string {
 		return "Too many values"
 	case search.err != nil || v.stream.Damage != "" && !search.complete():
 		return "The search has failed"
+	case v.listing.truncated():
+		return matches + " in the newest " + v.kind.count(search.newest+1-v.listing.cutoff)
 	case search.complete() && groups != nil:
 		return matches
 	case search.complete():
 		return matches + " in " + v.kind.count(search.scanned())
-	case search.job.Running() && !search.truncated:
-		return matches + ", searching… " + percent(search.scanned(), search.newest)
 	default:
-		return matches + " in the newest " + v.kind.count(search.scanned())
+		return matches + ", searching… " + search.progress
 	}
 }
 
@@ -141,12 +157,14 @@ func (v *View) renderBanner() {
 		v.message.SetColored(v.note, theme.ColorNameWarning)
 	case warning != "" && v.listing.matches() > 0:
 		v.message.SetColored(warning, theme.ColorNameWarning)
-	case search != nil && search.truncated:
+	case v.listing.truncated():
 		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
 	case v.crowdedOut > 0:
 		v.message.SetColored("Widen the window to see "+format.Plural(v.crowdedOut, "more column.", "more columns."), style.ColorMuted)
 	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
 		v.message.SetColored(oldRelayNote, style.ColorMuted)
+	case v.fetchesAllMatches():
+		v.message.SetColored("Groups and charts download every match until the relay is updated to Hearth 0.9.", style.ColorMuted)
 	default:
 		v.banner.Hidden = true
 		return

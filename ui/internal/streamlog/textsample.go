@@ -8,10 +8,9 @@ import (
 )
 
 const (
-	// The sample has the first denseSamples records, and then one in sampleStride. The stride is
-	// a prime, so that devices which report in turn all occur.
-	denseSamples = 512
-	sampleStride = 251
+	// Each range of a scan supplies denseSamples records until the sample has that many, and then sparseSamples.
+	denseSamples  = 128
+	sparseSamples = 4
 
 	// maxSampled limits the fields of a sample, and the values of each field.
 	maxSampled = 64
@@ -32,12 +31,16 @@ type sampledField struct {
 	values map[string]bool
 }
 
+// wanted returns the number of records to take from each range.
+func (s *textSample) wanted() int {
+	if s.records < denseSamples {
+		return denseSamples
+	}
+	return sparseSamples
+}
+
 func (s *textSample) add(r browse.Record) {
 	s.records++
-	if s.records > denseSamples && s.records%sampleStride != 0 {
-		return
-	}
-
 	for _, f := range r.Fields() {
 		if f.IsText && !f.InList {
 			s.addField(f)

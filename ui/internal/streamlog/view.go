@@ -256,29 +256,41 @@ func (v *View) focus(o fyne.Focusable) { widgets.WindowOf(v.Content).Canvas().Fo
 
 // restart lists and charts the entries that match the filter. Without a filter, the open entry stays in view.
 func (v *View) restart() {
-	v.restartListing()
+	v.rescan()
 	v.keepView()
-	v.restartChart()
+	v.render()
 
 	if i := v.listing.index(v.pane.position); i >= 0 {
 		v.list.Center(i)
 	}
 }
 
-func (v *View) restartListing() {
+// rescan replaces the listing and the chart's lines, and starts one scan for both.
+func (v *View) rescan() {
 	if v.listing != nil {
 		v.listing.stop()
 	}
 	v.cancelGoTo()
 
 	query := v.filter.query()
-	fields := v.fieldColumns()
-	v.listing = &listing{env: v.env, reader: v.reader, query: query, fields: fields, motion: &v.motion, onRows: v.onRows, onChange: v.render}
-	if field := v.groupBy.field; field != "" {
-		v.listing.groups = newGroupTable(field, fields, query, v.onRows)
+	query.Preview = true
+	l := &listing{
+		env: v.env, reader: v.reader, query: query, fields: v.fieldColumns(), onRows: v.onRows, onChange: v.render,
+		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{},
 	}
+	if field := v.groupBy.field; field != "" {
+		l.groups = newGroupTable(field, l.fields, query, v.onRows)
+	}
+	v.listing = l
 	v.applyOrder()
-	v.listing.start(v.stream.Head)
+
+	s := v.newScan()
+	if l.needsSearch() {
+		s.listing = l
+		l.search = s
+	}
+	v.startScan(s)
+
 	v.banner.Hidden = true
 	v.list.ScrollToTop()
 }
@@ -300,17 +312,27 @@ func (v *View) onRows(rows []row) {
 	}
 }
 
-// onChartField draws the chosen field, and gives it a column.
+// onChartField draws the chosen field, and gives it a column. Groups share the chart's scan, and
+// start again with it. A log keeps its rows.
 func (v *View) onChartField() {
 	v.columnMenu.setShown(chartKey, true)
+	if v.listing.groups != nil && v.chart.menu.field != "" {
+		v.rescan()
+	} else {
+		v.startScan(v.newScan())
+	}
 	v.applyColumns()
-	v.restartChart()
 }
 
-func (v *View) restartChart() {
-	s := &scan{env: v.env, reader: v.reader, query: v.filter.query(), motion: &v.motion, onChange: v.render}
-	v.chart.start(s, v.groupBy.field, v.stream.Head)
-	v.render()
+// startScan moves the chart, if it is on, to a new scan. It starts that scan if it feeds anything.
+func (v *View) startScan(s *scan) {
+	v.chart.stop()
+	if v.chart.menu.field != "" {
+		v.chart.attach(s, v.groupBy.field)
+	}
+	if s.listing != nil || s.chart != nil {
+		s.step()
+	}
 }
 
 // paused reports whether the rows stay in place when entries arrive.

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -93,8 +94,10 @@ func numbered(count int) (entries []string) {
 // scanSpy records the scans of a console, and fails them while err is set.
 type scanSpy struct {
 	admin.Owner
-	queries []admin.ScanQuery
-	err     error
+	mu         sync.Mutex
+	queries    []admin.ScanQuery
+	reductions []admin.ReduceQuery
+	err        error
 }
 
 func spyOn(h *screentest.Harness) *scanSpy {
@@ -104,11 +107,24 @@ func spyOn(h *screentest.Harness) *scanSpy {
 }
 
 func (s *scanSpy) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.queries = append(s.queries, q)
 	if s.err != nil {
 		return admin.ScanResult{}, s.err
 	}
 	return s.Owner.Scan(ctx, q)
+}
+
+func (s *scanSpy) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Reduction, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queries = append(s.queries, q.Scan)
+	s.reductions = append(s.reductions, q)
+	if s.err != nil {
+		return admin.Reduction{}, s.err
+	}
+	return s.Owner.Reduce(ctx, q)
 }
 
 func TestPauseAndFollow(t *testing.T) {

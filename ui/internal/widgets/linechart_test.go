@@ -1,7 +1,6 @@
 package widgets
 
 import (
-	"cmp"
 	"fmt"
 	"image"
 	"math"
@@ -11,80 +10,14 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
-	"pgregory.net/rapid"
 
+	"hearth/internal/series"
 	"hearth/ui/internal/uitest"
 )
 
-func TestSeriesKeepsTheExtremesOfEachInterval(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		var s Series
-		var added []point
-		for _, at := range rapid.SliceOf(rapid.Int64Range(-1e13, 1e13)).Draw(t, "times") {
-			p := point{x: at, at: at, value: rapid.Float64Range(-1e6, 1e6).Draw(t, "value")}
-			added = append(added, p)
-			s.Add(0, time.UnixMilli(p.at), p.value)
-		}
-
-		kept := s.overTime.points()
-		if !slices.IsSortedFunc(kept, func(a, b point) int { return cmp.Compare(a.at, b.at) }) {
-			t.Fatalf("not in order of time: %v", kept)
-		}
-		for _, p := range kept {
-			if !slices.Contains(added, p) {
-				t.Fatalf("%v was never added", p)
-			}
-		}
-		for _, p := range added {
-			below := func(k point) bool { return k.at>>s.overTime.shift == p.at>>s.overTime.shift && k.value <= p.value }
-			above := func(k point) bool { return k.at>>s.overTime.shift == p.at>>s.overTime.shift && k.value >= p.value }
-			if !slices.ContainsFunc(kept, below) || !slices.ContainsFunc(kept, above) {
-				t.Fatalf("%v is outside its interval in %v", p, kept)
-			}
-		}
-	})
-}
-
-func TestFallingSeriesNeverRises(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		var added []point
-		var at int64
-		for _, size := range rapid.SliceOfN(rapid.IntRange(1, 30), 1, 100).Draw(t, "batches") {
-			at += rapid.Int64Range(0, 1e7).Draw(t, "pause")
-			for range size {
-				added = append(added, point{at: at, value: -float64(len(added) / 2), position: uint64(len(added) + 1)})
-			}
-		}
-		slices.Reverse(added[:rapid.IntRange(0, len(added)).Draw(t, "head")]) // as a scan visits them
-
-		var s Series
-		for _, p := range added {
-			s.Add(p.position, time.UnixMilli(p.at), p.value)
-		}
-		for _, kept := range [][]point{s.overTime.points(), s.overPosition.points()} {
-			if !slices.IsSortedFunc(kept, func(a, b point) int { return cmp.Compare(b.value, a.value) }) {
-				t.Fatalf("the line rises: %v", kept)
-			}
-		}
-	})
-}
-
-func TestOnlyFewLargeBatchesAreSpreadByPosition(t *testing.T) {
-	for shape, want := range map[[2]int]bool{{0, 0}: false, {1, 1}: false, {1, 2}: true, {3, 10}: true, {4, 700}: true, {30, 2}: false, {500, 10}: false} {
-		batches, size := shape[0], shape[1]
-		var s Series
-		for i := range batches * size {
-			s.Add(uint64(i+1), time.Unix(int64(i/size), 0), 1)
-		}
-		if got := s.byPosition(); got != want {
-			t.Errorf("%d batches of %d: by position is %v", batches, size, got)
-		}
-	}
-}
-
 // A door that opens for a second in a month is drawn as closed for the rest of the month.
 func TestBooleansAreSteps(t *testing.T) {
-	var s Series
+	var s series.Series
 	for i, second := range []int64{0, 1, 2, 3e6} {
 		s.AddBoolean(uint64(i+1), time.Unix(second, 0), float64(i%2))
 	}
@@ -101,7 +34,7 @@ func TestBooleansAreSteps(t *testing.T) {
 }
 
 func TestLineChartDrag(t *testing.T) {
-	var s Series
+	var s series.Series
 	s.Add(1, chartStart, 1)
 	s.Add(2, chartStart.Add(100*time.Hour), 2)
 	var got string
@@ -130,7 +63,7 @@ func TestLineChartDrag(t *testing.T) {
 var chartStart = time.Date(2026, 12, 19, 12, 0, 0, 0, time.Local)
 
 // showChart expects the positions of s to be Unix times.
-func showChart(t *testing.T, s *Series, onSelect func(time.Time)) *LineChart {
+func showChart(t *testing.T, s *series.Series, onSelect func(time.Time)) *LineChart {
 	c := NewLineChart(func(position uint64) { onSelect(time.Unix(int64(position), 0)) })
 	uitest.NewWindow(t).SetContent(c)
 	c.Resize(fyne.NewSize(700, 104))
@@ -141,7 +74,7 @@ func showChart(t *testing.T, s *Series, onSelect func(time.Time)) *LineChart {
 func TestLineChartLeadsToASpike(t *testing.T) {
 	end := chartStart.AddDate(0, 0, 10)
 	spike := chartStart.Add(end.Sub(chartStart) / 4)
-	var s Series
+	var s series.Series
 	for at := end; !at.Before(chartStart); at = at.Add(-10 * time.Second) {
 		s.Add(uint64(at.Unix()), at, 12.5)
 	}
@@ -187,7 +120,7 @@ func TestLineChartLeadsToASpike(t *testing.T) {
 
 func TestLineChartDrawsAnyValues(t *testing.T) {
 	for _, values := range [][]float64{{5}, {5, 5}, {-math.MaxFloat64, math.MaxFloat64}, {0, math.SmallestNonzeroFloat64}, {math.NaN(), 1, math.Inf(1)}} {
-		var s Series
+		var s series.Series
 		for i, value := range values {
 			s.Add(0, chartStart.AddDate(i, 0, 0), value)
 		}

@@ -1,10 +1,12 @@
 package widgets
 
 import (
+	"cmp"
 	"slices"
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/series"
 	"hearth/ui/internal/style"
 )
 
@@ -14,7 +16,7 @@ const MaxLines = len(style.LineColors)
 // Line is a series with the name that a chart shows for it, if any.
 type Line struct {
 	Name   string
-	Series *Series
+	Series *series.Series
 }
 
 // Plot is the content of a [LineChart]. The zero value is empty.
@@ -35,6 +37,19 @@ type plotLine struct {
 	strokes [][]point // the corners of each unbroken part
 }
 
+// point is a [series.Point] on the plot's axis.
+type point struct {
+	x        int64 // at or position, depending on the axis
+	at       int64 // Unix milliseconds
+	value    float64
+	position uint64
+}
+
+// compare orders points along the axis, and the points of a batch by position.
+func (p point) compare(q point) int {
+	return cmp.Or(cmp.Compare(p.x, q.x), cmp.Compare(p.position, q.position))
+}
+
 type linePoint struct {
 	point
 	line int // index in Plot.lines
@@ -50,11 +65,11 @@ func NewPlot(lines []Line) Plot {
 	longest := slices.MaxFunc(lines, func(a, b Line) int { return a.Series.Len() - b.Series.Len() })
 	plot := Plot{
 		States:     [2]string{"false", "true"},
-		byPosition: longest.Series.byPosition(),
-		boolean:    !slices.ContainsFunc(lines, func(l Line) bool { return !l.Series.isBoolean() }),
+		byPosition: longest.Series.Axis() == series.Position,
+		boolean:    !slices.ContainsFunc(lines, func(l Line) bool { return !l.Series.IsBoolean() }),
 	}
 	for _, line := range lines {
-		plot.add(line)
+		plot.add(line, longest.Series.Axis())
 	}
 
 	slices.SortFunc(plot.points, func(a, b linePoint) int { return a.compare(b.point) })
@@ -69,16 +84,20 @@ func NewPlot(lines []Line) Plot {
 	return plot
 }
 
-func (p *Plot) add(line Line) {
+func (p *Plot) add(line Line, axis series.Axis) {
 	index := len(p.lines)
-	strokes := line.Series.strokes(p.byPosition)
-	for i, stroke := range strokes {
-		for _, at := range stroke {
-			p.points = append(p.points, linePoint{at, index})
+	var strokes [][]point
+	for _, stroke := range line.Series.Strokes(axis) {
+		corners := make([]point, len(stroke))
+		for i, at := range stroke {
+			corners[i] = point{x: axis.X(at), at: at.At, value: at.Value, position: at.Position}
+			p.points = append(p.points, linePoint{corners[i], index})
 		}
-		if line.Series.isBoolean() {
-			strokes[i] = steps(stroke)
+
+		if line.Series.IsBoolean() {
+			corners = steps(corners)
 		}
+		strokes = append(strokes, corners)
 	}
 	p.lines = append(p.lines, plotLine{name: line.Name, color: style.LineColors[index], strokes: strokes})
 }

@@ -9,6 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/driver/desktop"
 
+	"hearth/internal/series"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 )
@@ -16,8 +17,8 @@ import (
 func repeatGaps(count int, gaps ...time.Duration) []time.Duration { return slices.Repeat(gaps, count) }
 
 // seriesWithGaps adds a value before and after each gap.
-func seriesWithGaps(gaps []time.Duration, add func(s *Series, i int, at time.Time)) *Series {
-	s := new(Series)
+func seriesWithGaps(gaps []time.Duration, add func(s *series.Series, i int, at time.Time)) *series.Series {
+	s := new(series.Series)
 	at := chartStart
 	for i, gap := range slices.Concat(gaps, []time.Duration{0}) {
 		add(s, i, at)
@@ -28,15 +29,15 @@ func seriesWithGaps(gaps []time.Duration, add func(s *Series, i int, at time.Tim
 
 func TestNoLineCrossesAnOutage(t *testing.T) {
 	const minute, hour = time.Minute, time.Hour
-	number := func(s *Series, i int, at time.Time) { s.Add(uint64(i+1), at, float64(i%7)) }
-	changes := func(s *Series, i int, at time.Time) { s.AddBoolean(uint64(i+1), at, float64(i%2)) }
-	state := func(s *Series, i int, at time.Time) { s.AddBoolean(uint64(i+1), at, float64(i/50%2)) }
+	number := func(s *series.Series, i int, at time.Time) { s.Add(uint64(i+1), at, float64(i%7)) }
+	changes := func(s *series.Series, i int, at time.Time) { s.AddBoolean(uint64(i+1), at, float64(i%2)) }
+	state := func(s *series.Series, i int, at time.Time) { s.AddBoolean(uint64(i+1), at, float64(i/50%2)) }
 	day := repeatGaps(144, 10*minute)
 	outage := repeatGaps(1, 60*hour)
 
 	for name, c := range map[string]struct {
 		gaps    []time.Duration
-		add     func(*Series, int, time.Time)
+		add     func(*series.Series, int, time.Time)
 		strokes int
 	}{
 		"two values":       {outage, number, 1},
@@ -61,10 +62,10 @@ func TestNoLineCrossesAnOutage(t *testing.T) {
 func TestLinesHaveTheirColorAndName(t *testing.T) {
 	day := repeatGaps(144, 10*time.Minute)
 	gaps := slices.Concat(day, repeatGaps(2, 60*time.Hour), day)
-	level := func(value float64) *Series {
-		return seriesWithGaps(gaps, func(s *Series, i int, at time.Time) { s.Add(uint64(i+1), at, value) })
+	level := func(value float64) *series.Series {
+		return seriesWithGaps(gaps, func(s *series.Series, i int, at time.Time) { s.Add(uint64(i+1), at, value) })
 	}
-	c := showChart(t, new(Series), func(time.Time) {})
+	c := showChart(t, new(series.Series), func(time.Time) {})
 	c.Set(NewPlot([]Line{{"attic", level(20)}, {"cellar", level(10)}}))
 	size := c.view.plot.Size()
 	img := c.view.draw(int(size.Width), int(size.Height)).(*image.RGBA)

@@ -1,4 +1,4 @@
-package widgets
+package series
 
 import "slices"
 
@@ -10,19 +10,19 @@ const (
 	nearbyGaps = 16
 )
 
-// splitAtOutages divides the points of a downsampler, whose intervals have the length 1<<shift.
+// splitAtOutages divides the points of a downsampler, whose intervals have the width 1<<shift.
 // It looks only at the gaps between intervals, because the others are too short to be seen.
-func splitAtOutages(points []point, shift uint) [][]point {
+func splitAtOutages(points []Point, shift uint8) [][]Point {
 	var gaps []int64
 	var ends []int // the index of the point after each gap
 	for i := 1; i < len(points); i++ {
-		if points[i].x>>shift != points[i-1].x>>shift {
-			gaps = append(gaps, points[i].x-points[i-1].x)
+		if points[i].At>>shift != points[i-1].At>>shift {
+			gaps = append(gaps, points[i].At-points[i-1].At)
 			ends = append(ends, i)
 		}
 	}
 
-	var strokes [][]point
+	var strokes [][]Point
 	start := 0
 	for i, gap := range gaps {
 		if gap > 1<<shift && gap > outageFactor*usualGap(gaps, i) {

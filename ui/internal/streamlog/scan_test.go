@@ -1,0 +1,167 @@
+package streamlog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"hearth/internal/admin"
+	"hearth/internal/browse"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
+)
+
+// readings is enough for three rounds of a scan.
+const readings = 4000
+
+func writeReadings(t *testing.T) *screentest.Harness {
+	h := screentest.New(t)
+	var entries []string
+	for i := range readings {
+		entries = append(entries, fmt.Sprintf(`{"room":%q,"c":%d,"ts":1798828727}`, []string{"attic", "hall"}[i%2], i+1))
+	}
+	h.Write("house", entries...)
+	return h
+}
+
+func TestEachLineHasAColor(t *testing.T) {
+	if browse.MaxLines != widgets.MaxLines {
+		t.Errorf("%d lines have %d colors", browse.MaxLines, widgets.MaxLines)
+	}
+}
+
+func TestOnePassFeedsRowsAndChart(t *testing.T) {
+	for group, summary := range map[string]string{"By room": "1 value of room in 2,000 matches", noGroups: "2,000 matches in 4,000"} {
+		h := writeReadings(t)
+		spy := spyOn(h)
+		s := openLog(h)
+		s.choose("Group by", group)
+		s.choose("Chart", "c")
+
+		spy.reductions = nil
+		s.search("hall")
+		uitest.WantText(t, s.chart.line, "4,000 2")
+		s.tick("Columns", "ts")
+		s.choose("c", noChart)
+		uitest.WantText(t, s.Content, summary, "1798828727")
+
+		var scanned uint64
+		for _, q := range spy.reductions {
+			scanned += q.Scan.Before - 1 - q.Scan.After
+		}
+		if scanned != readings {
+			t.Errorf("%s: scanned %d of %d entries", group, scanned, readings)
+		}
+
+		h.Write("house", `{"room":"hall","c":1}`)
+		h.Reload()
+		uitest.WantText(t, s.Content, "2,001 matches")
+		s.wantLines(nil)
+	}
+}
+
+// afterFirstStep calls f once the first step of the current search is on the screen, and then drains.
+func (s fixture) afterFirstStep(f func()) {
+	search := s.listing.search
+	search.onChange = func() {
+		search.onChange = s.onStep
+		s.onStep()
+		f()
+	}
+	s.Drain()
+}
+
+func TestNewestPartAppearsFirst(t *testing.T) {
+	h := writeReadings(t)
+	gate := &reduceGate{Owner: h.Env.Console}
+	h.Env.Console = gate
+	s := openLog(h)
+	s.choose("Chart", "c")
+
+	gate.upTo = 3000
+	s.groupBy.choose("room")
+	s.afterFirstStep(func() {
+		uitest.WantText(t, s.Content, "in 1,000 matches, searching… 25 %", "4,000 3,001")
+		s.wantLines(map[string]int{"attic": 500, "hall": 500})
+		s.Close() // only this ends the next step
+	})
+}
+
+func TestColumnsChangeDuringAScan(t *testing.T) {
+	s := openLog(writeReadings(t))
+	s.choose("Chart", "c")
+	s.groupBy.choose("room")
+	s.afterFirstStep(func() {
+		s.listing.setFields([]string{"ts", "c"})
+		s.wantGroups("attic 500: [] [3999] ts 1798828727", "hall 500: [] [4000] ts 1798828727")
+	})
+	s.wantGroups("attic 2,000: [1798828727] [3999] ", "hall 2,000: [1798828727] [4000] ")
+}
+
+// reduceGate fails the reductions of the entries up to a position. Without an error, it holds
+// them until they are cancelled.
+type reduceGate struct {
+	admin.Owner
+	upTo uint64
+	err  error
+}
+
+func (g *reduceGate) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Reduction, error) {
+	switch {
+	case q.Scan.After >= g.upTo:
+		return g.Owner.Reduce(ctx, q)
+	case g.err != nil:
+		return admin.Reduction{}, g.err
+	default:
+		<-ctx.Done()
+		return admin.Reduction{}, ctx.Err()
+	}
+}
+
+func TestFailedRoundKeepsEarlierMatches(t *testing.T) {
+	h := writeReadings(t)
+	gate := &reduceGate{Owner: h.Env.Console, upTo: 1, err: errors.New("no answer")}
+	h.Env.Console = gate
+	s := openLog(h)
+	s.search("hall")
+	uitest.WantText(t, s.Content, "no answer")
+
+	gate.upTo = 0
+	h.Reload()
+	uitest.WantText(t, s.Content, "2,000 matches in 4,000")
+}
+
+func TestGroupsOfAnEarlierRelay(t *testing.T) {
+	h := writeReadings(t)
+	h.Env.Console = &reduceGate{Owner: h.Env.Console, upTo: readings, err: admin.ErrUnsupported}
+	s := openLog(h)
+	s.choose("Chart", "c")
+	uitest.WantText(t, s.Content, "Draw one line per room")
+
+	s.groupBy.choose("room")
+	s.afterFirstStep(func() { uitest.WantText(t, s.Content, "until the relay is updated") })
+	s.wantLines(map[string]int{"attic": 2000, "hall": 2000})
+	uitest.WantNoText(t, s.Content, "until the relay is updated")
+}
+
+func TestChartPassesTheLimitOfItsSearch(t *testing.T) {
+	s := openLog(writeReadings(t))
+	s.choose("Chart", "c")
+	s.filter.text.SetText("room")
+	s.listing.older = slices.Repeat([]uint64{readings}, maxMatches)
+	s.afterFirstStep(func() { uitest.WantText(t, s.Content, "chart at 25 %") })
+
+	s.wantLines(map[string]int{"": readings})
+	uitest.WantText(t, s.Content, "2,001,000 matches in the newest 1,000 entries", "limit of 2,000,000")
+}
+
+func TestDateAgainstUnixTimes(t *testing.T) {
+	s := openLog(writeReadings(t))
+	s.search("ts>2027-01-01T00:00Z")
+	uitest.WantText(t, s.Content, "Nothing matches", "write ts>1798761600.")
+	s.search("c>2027-01-01")
+	uitest.WantNoText(t, s.Content, "Unix")
+}
