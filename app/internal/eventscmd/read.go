@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,7 +34,7 @@ type Read struct {
 	Until          *timeFlag `help:"End at this time. A day includes all of it." placeholder:"TIME" xor:"endless,resumed"`
 	After          *string   `help:"Start after this position." placeholder:"N"`
 	Last           *uint     `help:"Print only the last N of the existing matches." placeholder:"N"`
-	LatestBy       *string   `help:"After the search, print only the newest match of each value of this field, such as room." placeholder:"FIELD" xor:"live,stored"`
+	LatestBy       []string  `help:"After the search, print only the newest match of each value of this field, such as room." placeholder:"FIELD" sep:"none" xor:"live,stored"`
 	Follow         bool      `help:"Wait for new entries, and print them as they arrive." xor:"endless,columns,live"`
 	CursorFile     *string   `help:"Start after the cursor in this file, and save the new cursor there." type:"path" placeholder:"FILE" xor:"resumed,stored"`
 	PassphraseFile string    `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
@@ -127,6 +128,9 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 	if browse.HasQuotedName(q.Text) {
 		p.warnf("--match finds each word anywhere in an entry; use --search for a field with exactly that value")
 	}
+	if slices.ContainsFunc(c.LatestBy, func(field string) bool { return field != q.LatestBy }) {
+		p.warnf("--latest-by takes one field, so only %s is used; select a value of another field with --search", escape.Quote(q.LatestBy))
+	}
 
 	relay, err := c.connect(ctx)
 	if err == nil {
@@ -161,7 +165,7 @@ func (c Read) read(ctx context.Context, relay *remote.Client, p *printer, q brow
 	if err != nil {
 		return err
 	}
-	q, err = c.selectRange(ctx, p, reader, q, head)
+	selected, err := c.selectRange(ctx, p, reader, q, head)
 	if err != nil {
 		return err
 	}
@@ -169,22 +173,27 @@ func (c Read) read(ctx context.Context, relay *remote.Client, p *printer, q brow
 	if !reader.Unlocked() && os.Getenv("GOGC") == "" { // unlocking leaves a large heap
 		debug.SetGCPercent(readGCPercent)
 	}
-	if err := p.printAll(ctx, reader, q); err != nil {
+	if err := p.printAll(ctx, reader, selected); err != nil {
 		return err
 	}
-	c.explainEmpty(p, q)
+	c.explainEmpty(ctx, p, reader, q)
 	return nil
 }
 
 // explainEmpty names a likely slip if nothing has matched. It is silent for a job with a cursor file,
 // and for --last 0, which expect no matches.
-func (c Read) explainEmpty(p *printer, q browse.Query) {
+func (c Read) explainEmpty(ctx context.Context, p *printer, r *browse.Reader, q browse.Query) {
 	expected := c.CursorFile != nil || c.Last != nil && *c.Last == 0
 	if expected || p.records > 0 {
 		return
 	}
 
-	switch hint := browse.SearchHint(q.Search); {
+	hint := browse.SearchHint(q.Search)
+	if hint == "" {
+		hint = r.UnixTimeHint(ctx, q)
+	}
+
+	switch {
 	case hint != "" && hint != browse.SearchWarning(q.Search):
 		p.warnf("nothing matches. %s", hint)
 	case hint == "" && q.LatestBy != "":
@@ -194,11 +203,11 @@ func (c Read) explainEmpty(p *printer, q browse.Query) {
 
 func (c Read) query(now time.Time) (browse.Query, error) {
 	q := browse.Query{Search: browse.JoinSearches(c.Search), Text: strings.Join(c.Match, " "), Parallel: true}
-	if c.LatestBy != nil {
-		if *c.LatestBy == "" {
+	if len(c.LatestBy) > 0 {
+		q.LatestBy = c.LatestBy[len(c.LatestBy)-1]
+		if q.LatestBy == "" {
 			return q, errors.New("--latest-by needs the name of a field")
 		}
-		q.LatestBy = *c.LatestBy
 	}
 
 	if c.After != nil {

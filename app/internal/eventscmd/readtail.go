@@ -46,7 +46,7 @@ func (t *tail) run(ctx context.Context) error {
 			return err
 		}
 		if first {
-			t.command.explainEmpty(t.printer, t.query)
+			t.command.explainEmpty(ctx, t.printer, t.reader, t.query)
 		}
 
 		if err := w.wait(ctx); err != nil {
