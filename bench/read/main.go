@@ -1,6 +1,6 @@
 //go:build linux
 
-// Read measures searching and saving with "hearth read", beside sqlite3.
+// Read measures searching and saving with "hearth read", and the scans of a chart, beside sqlite3.
 //
 // Usage:
 //
@@ -22,10 +22,10 @@ import (
 )
 
 const (
-	days             = 18
+	days             = 59 // a million events
 	smallEvents      = 10_000
 	encryptedEntries = 100_000
-	rounds           = 7
+	rounds           = 5
 )
 
 func main() {
@@ -55,7 +55,7 @@ func run(program string) error {
 	}
 
 	r := &relay{program: program, dir: dir}
-	for _, step := range []func(context.Context, *relay) error{fill, memory, search, searchBound, goToTime, searchUnlocked} {
+	for _, step := range []func(context.Context, *relay) error{fill, memory, search, chart, latency, searchBound, goToTime, searchUnlocked} {
 		if err := r.start(ctx); err != nil {
 			return err
 		}
@@ -163,6 +163,10 @@ func memory(ctx context.Context, r *relay) error {
 	}
 
 	for _, flag := range []string{"--json", "--csv", "--latest-by=type"} {
+		if err := r.restarter(ctx)(); err != nil {
+			return err
+		}
+
 		start := time.Now()
 		commandPeak, relayPeak, err := r.peaks(ctx, "read", "mqtt", "--search", "received", flag)
 		if err != nil {

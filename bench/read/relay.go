@@ -56,13 +56,27 @@ func (r *relay) stop() {
 	_ = r.process.Wait()
 }
 
+// restarter returns a task that restarts the relay. A relay verifies all streams from ten seconds
+// after its start, which would slow the later rounds of a measurement.
+func (r *relay) restarter(ctx context.Context) func() error {
+	return func() error {
+		r.stop()
+		return r.start(ctx)
+	}
+}
+
 // get decodes the response to a request of the owner.
 func (r *relay) get(ctx context.Context, path string, result any) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.run.URL+path, http.NoBody)
+	return r.request(ctx, http.MethodGet, path, "", result)
+}
+
+func (r *relay) request(ctx context.Context, method, path, body string, result any) error {
+	request, err := http.NewRequestWithContext(ctx, method, r.run.URL+path, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
 	request.Header.Set("Authorization", "Bearer "+r.run.Token)
+	request.Header.Set("Content-Type", "application/json")
 
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {

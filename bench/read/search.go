@@ -32,12 +32,6 @@ func csvColumns(ctx context.Context, r *relay) (string, error) {
 const latestQuery = `SELECT line FROM %[1]s WHERE rowid IN (SELECT max(rowid) FROM %[1]s GROUP BY json_extract(line, '$.event.type'))`
 
 func search(ctx context.Context, r *relay) error {
-	// A relay verifies all streams from ten seconds after its start, which would slow the later rounds.
-	restart := func() error {
-		r.stop()
-		return r.start(ctx)
-	}
-
 	columns, err := csvColumns(ctx, r)
 	if err != nil {
 		return err
@@ -47,12 +41,13 @@ func search(ctx context.Context, r *relay) error {
 		for _, work := range []struct {
 			flag   string
 			rounds int
+			goal   float64
 			sqlite []string
 		}{
-			{"--search=" + rareWord, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%" + rareWord + "%'"}},
-			{"--search=data.temperature>24.7", rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.data.temperature') > 24.7"}},
-			{"--csv", 3, []string{"-csv", "SELECT 'header'", "SELECT " + columns + " FROM " + stream}},
-			{"--latest-by=type", rounds, []string{fmt.Sprintf(latestQuery, stream)}},
+			{"--search=" + rareWord, rounds, 1, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%" + rareWord + "%'"}},
+			{"--search=data.temperature>24.7", rounds, 1, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.data.temperature') > 24.7"}},
+			{"--csv", 3, 1, []string{"-csv", "SELECT 'header'", "SELECT " + columns + " FROM " + stream}},
+			{"--latest-by=type", rounds, 1.5, []string{fmt.Sprintf(latestQuery, stream)}},
 		} {
 			query := append([]string{"lines.db"}, work.sqlite...)
 			lines, err := countLines(ctx, r, "sqlite3", query...)
@@ -61,14 +56,14 @@ func search(ctx context.Context, r *relay) error {
 			}
 
 			s, err := medians(work.rounds,
+				r.restarter(ctx),
 				printing(ctx, r, lines, r.program, "read", stream, work.flag),
 				printing(ctx, r, lines, "sqlite3", query...),
-				restart,
 			)
 			if err != nil {
 				return err
 			}
-			fmt.Printf("%s, %s, %d lines: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: 1.0)\n", stream, work.flag, lines, s[0], s[1], s[1]/s[0])
+			fmt.Printf("%s, %s, %d lines: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: %.1f)\n", stream, work.flag, lines, s[1], s[2], s[2]/s[1], work.goal)
 		}
 	}
 	return nil
@@ -90,7 +85,7 @@ func searchBound(ctx context.Context, r *relay) error {
 		return nil
 	}
 
-	s, err := medians(rounds, printing(ctx, r, 0, r.program, "read", "mqtt", "--last", "0"), step, hash)
+	s, err := medians(rounds, printing(ctx, r, 0, r.program, "read", "mqtt", "--last", "0"), step, hash, r.restarter(ctx))
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ func (b *bench) measureColumns(ctx context.Context, _ string) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := b.chooseColumns(ctx, folder); err != nil {
+	if err := b.keepView(ctx, folder, `"columns":["data.temperature","data.battery","data.humidity","data.linkquality"]`); err != nil {
 		return nil, err
 	}
 

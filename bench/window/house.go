@@ -16,9 +16,8 @@ import (
 // houseDays gives the stream mqtt a million events.
 const houseDays = 59
 
-// columnsView is a views.json that shows four columns in mqtt. It takes the stream's identity.
-const columnsView = `{"streams":[{"space":"default","name":"mqtt","identity":%q,
-	"columns":["data.temperature","data.battery","data.humidity","data.linkquality"]}]}`
+// viewsFile is a views.json that starts on Overview. It takes the identity and the view of mqtt.
+const viewsFile = `{"screen":"Overview","streams":[{"space":"default","name":"mqtt","identity":%q,%s}]}`
 
 // houseFolder returns a data folder with a house, which it stores at the first call. The window
 // selects mqtt there, because that stream is the first.
@@ -32,8 +31,8 @@ func (b *bench) houseFolder(ctx context.Context) (string, error) {
 	return b.house, house.Store(ctx, b.house)
 }
 
-// chooseColumns replaces the views of a data folder, including any search, with columnsView.
-func (b *bench) chooseColumns(ctx context.Context, folder string) error {
+// keepView replaces the views of a data folder. The view of mqtt gets the given JSON members.
+func (b *bench) keepView(ctx context.Context, folder, members string) error {
 	out, err := exec.CommandContext(ctx, b.program, "streams", "--json", "--data", folder).Output()
 	if err != nil {
 		return fmt.Errorf("list the streams: %w", err)
@@ -46,7 +45,7 @@ func (b *bench) chooseColumns(ctx context.Context, folder string) error {
 
 	for _, s := range streams {
 		if s.Name == housetest.MQTT {
-			return os.WriteFile(filepath.Join(folder, "views.json"), fmt.Appendf(nil, columnsView, s.Identity), 0o600)
+			return os.WriteFile(filepath.Join(folder, "views.json"), fmt.Appendf(nil, viewsFile, s.Identity, members), 0o600)
 		}
 	}
 	return errors.New("the house has no stream mqtt")

@@ -1,5 +1,5 @@
-// Command window benchmarks Hearth's window: time to first frame, idle CPU use and frame
-// times while scrolling and searching. It needs Xvfb, openbox and xdotool.
+// Command window benchmarks Hearth's window: time to first frame, idle CPU use, frame
+// times while scrolling and searching, and the time of a chart. It needs Xvfb, openbox and xdotool.
 //
 // It measures an unmodified binary through the Xvfb framebuffer and /proc.
 package main
@@ -17,7 +17,7 @@ import (
 
 func main() {
 	rounds := flag.Int("rounds", 5, "number of rounds; the median is reported")
-	only := flag.String("only", "", "run one measurement: startup, idle, scrolling, search or columns")
+	only := flag.String("only", "", "run one measurement: startup, idle, scrolling, search, columns or chart")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(), "Usage: window [--rounds N] [--only NAME] HEARTH")
 		flag.PrintDefaults()

@@ -49,6 +49,7 @@ func (b *bench) measure(ctx context.Context, only string) (rows []row, err error
 		{"scrolling", b.measureScrolling},
 		{"search", b.measureSearch},
 		{"columns", b.measureColumns},
+		{"chart", b.measureChart},
 	}
 	steps = slices.DeleteFunc(steps, func(s step) bool { return only != "" && s.name != only })
 	if len(steps) == 0 {

@@ -91,6 +91,34 @@ func (p *program) cpuShare(ctx context.Context, duration time.Duration) (float64
 	return (after - before).Seconds() / time.Since(start).Seconds(), err
 }
 
+// waitIdle waits until the process has been idle for quietTime, and returns when it last worked.
+func (p *program) waitIdle(ctx context.Context) (time.Time, error) {
+	worked := time.Now()
+	for time.Since(worked) < quietTime {
+		share, err := p.cpuShare(ctx, 50*time.Millisecond)
+		if err != nil {
+			return worked, err
+		}
+		if share > minSearchCPU {
+			worked = time.Now()
+		}
+	}
+	return worked, nil
+}
+
+// memory returns a field of the process's status, such as VmRSS, in MiB.
+func (p *program) memory(field string) (float64, error) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	if err != nil {
+		return 0, err
+	}
+
+	var kibibytes float64
+	_, rest, _ := bytes.Cut(status, []byte(field+":"))
+	_, err = fmt.Sscan(string(rest), &kibibytes)
+	return kibibytes / 1024, err
+}
+
 // stop sends SIGTERM and waits for the process to exit.
 func (p *program) stop() error {
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {

@@ -1,0 +1,120 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"hearth/internal/admin"
+	"hearth/internal/browse"
+	"hearth/internal/series"
+	"hearth/internal/testutil/housetest"
+	"hearth/relay/console"
+	"hearth/relay/consolehttp"
+)
+
+// hourlyQuery selects the hourly extremes of a field for each device.
+const hourlyQuery = `SELECT json_extract(line, '$.event.type') AS type, substr(json_extract(line, '$.ts'), 1, 13) AS hour,
+	min(value) AS low, max(value) AS high, count(*) AS n
+	FROM (SELECT line, json_extract(line, '$.event.%s') AS value FROM mqtt) WHERE value IS NOT NULL GROUP BY type, hour`
+
+// chart times the scans of a grouped chart as a window on another computer makes them, without drawing.
+func chart(ctx context.Context, r *relay) error {
+	goals := map[string]int{"data.temperature": 1, "data.ENERGY.Power": 2}
+	for _, field := range slices.Sorted(maps.Keys(goals)) {
+		hourly := fmt.Sprintf(hourlyQuery, field)
+		totals := "SELECT printf('%s %d %g %g', type, sum(n), min(low), max(high)) AS total FROM (" + hourly + ") GROUP BY type ORDER BY total"
+		want, err := r.command(ctx, "sqlite3", "lines.db", totals).Output()
+		if err != nil {
+			return err
+		}
+
+		var share float64
+		draw := func() (err error) {
+			share, err = drawChart(ctx, r, field, string(want))
+			return err
+		}
+		query := func() error { return r.command(ctx, "sqlite3", "lines.db", hourly).Run() }
+
+		s, err := medians(rounds, r.restarter(ctx), draw, query)
+		if err != nil {
+			return err
+		}
+		fmt.Printf("chart of %s by type: %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: %d); receives %.2f %% of the stream (goal: 2)\n",
+			field, s[1], s[2], s[2]/s[1], goals[field], 100*share)
+	}
+	return nil
+}
+
+// drawChart summarizes mqtt, and fails unless its lines are those in want. It returns the received
+// bytes as a share of the stream.
+func drawChart(ctx context.Context, r *relay, field, want string) (share float64, err error) {
+	client := consolehttp.NewClient(consolehttp.At(r.run.URL, r.run.Token))
+	defer client.Close()
+	owner, _ := admin.Adapt(client)
+	stream, err := owner.Stream(ctx, console.StreamRef{Space: "default", Name: housetest.MQTT})
+	if err != nil {
+		return 0, err
+	}
+	before, err := bytesRead()
+	if err != nil {
+		return 0, err
+	}
+
+	summary := browse.NewReader(owner, stream).Summarize(browse.Query{LatestBy: "type"}, stream.Head)
+	for oldest, _ := summary.Covered(); oldest > 1; oldest, _ = summary.Covered() {
+		if _, err := summary.Older(ctx, browse.Round{Chart: field}); err != nil {
+			return 0, err
+		}
+	}
+
+	got, err := describeLines(ctx, summary)
+	if err != nil {
+		return 0, err
+	}
+	if got != want {
+		return 0, fmt.Errorf("the lines are\n%sbut sqlite3 has\n%s", got, want)
+	}
+
+	after, err := bytesRead()
+	return (after - before) / float64(stream.Bytes), err
+}
+
+// describeLines lists the type, the count and the extremes of each line.
+func describeLines(ctx context.Context, summary *browse.Summary) (string, error) {
+	var lines []string
+	for _, g := range summary.Groups() {
+		line, _ := summary.Line(g.Key)
+		if line == nil {
+			continue
+		}
+		newest, err := summary.Newest(ctx, g.Key)
+		if err != nil {
+			return "", err
+		}
+
+		var values []float64
+		for _, p := range slices.Concat(line.Strokes(series.Time)...) {
+			values = append(values, p.Value)
+		}
+		lines = append(lines, fmt.Sprintf("%s %d %g %g\n", newest.Type, line.Len(), slices.Min(values), slices.Max(values)))
+	}
+
+	slices.Sort(lines)
+	return strings.Join(lines, ""), nil
+}
+
+// bytesRead returns the bytes that this process has read from files and sockets.
+func bytesRead() (n float64, err error) {
+	counts, err := os.ReadFile("/proc/self/io")
+	if err != nil {
+		return 0, err
+	}
+	_, err = fmt.Sscanf(string(counts), "rchar: %f", &n)
+	return n, err
+}
