@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// These texts locate values in an envelope. No string can contain them, because of their quotes.
+// These texts locate values in an envelope. No string can contain them, because of their quotes,
+// and the relay writes no such member into an actor or a causation.
 const (
 	timeMember  = `,"ts":"`
 	eventMember = `,"event":`

@@ -35,7 +35,7 @@ type pager struct {
 }
 
 func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
-	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit, skipped: q.Skipped}
+	p := &pager{reader: r, preview: q.Preview, remaining: q.Limit, skipped: q.Skipped, actors: make(actorCache)}
 	if q.Limit <= 0 {
 		p.remaining = math.MaxInt
 		_, isRelay := r.source.(console.Relay) // other sources match in this process, page by page
@@ -221,9 +221,6 @@ func (p *pager) decodePending(ctx context.Context) (Page, error) {
 		page.Records = make([]Record, 0, len(p.pending.Matches))
 	}
 
-	if p.actors == nil || len(p.actors) > maxMatches {
-		p.actors = make(actorCache)
-	}
 	for size := 0; len(p.pending.Matches) > 0; {
 		if size >= maxPageBytes || p.remaining == 0 {
 			return page, nil

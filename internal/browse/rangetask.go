@@ -2,13 +2,20 @@ package browse
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"runtime/debug"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
 )
 
-// rangeTask reduces one range of a summary, in as many forward scans as it takes.
+// maxRangeScans limits the scans of a range, which shows nothing until it is complete.
+const maxRangeScans = 8
+
+var errLongRange = errors.New("the range needs too many scans")
+
+// rangeTask reduces one range of a summary in forward scans.
 type rangeTask struct {
 	pager  pager // a copy, because tasks run at the same time
 	query  admin.ReduceQuery
@@ -17,9 +24,17 @@ type rangeTask struct {
 	tally
 	found Found // in forward order
 	scans int
+
+	panicked string // a panic with its stack, for the goroutine of the caller, which may recover
 }
 
 func (t *rangeTask) run(ctx context.Context) error {
+	defer func() {
+		if value := recover(); value != nil {
+			t.panicked = fmt.Sprintf("%v\n%s", value, debug.Stack())
+		}
+	}()
+
 	q := t.query
 	t.tally = newTally(q.Lines)
 	t.pager.last = q.Scan.Before - 1
@@ -27,6 +42,10 @@ func (t *rangeTask) run(ctx context.Context) error {
 	t.pager.skipped = func(position uint64) { t.found.skipped = append(t.found.skipped, position) }
 
 	for q.Scan.After < t.pager.last {
+		if t.scans == maxRangeScans {
+			return errLongRange
+		}
+
 		q.Lines = t.widths()
 		result, err := t.reduce(ctx, q)
 		if err != nil {
@@ -74,7 +93,7 @@ func (t *rangeTask) check(q admin.ReduceQuery, result admin.Reduction) error {
 	return t.pager.check(q.Scan, admin.ScanResult{Identity: result.Identity, Head: result.Head, Last: result.Last})
 }
 
-// reduceHere fetches the matches of one scan, which the relay has checked, and reduces them.
+// reduceHere fetches the matches of one scan, which the source has checked, and reduces them.
 func (t *rangeTask) reduceHere(ctx context.Context, q admin.ReduceQuery) (admin.Reduction, error) {
 	reducer, err := NewReducer(console.Stream{}, q)
 	if err != nil {
@@ -86,6 +105,9 @@ func (t *rangeTask) reduceHere(ctx context.Context, q admin.ReduceQuery) (admin.
 	}
 
 	for _, m := range scan.Matches {
+		if err := ctx.Err(); err != nil {
+			return admin.Reduction{}, err
+		}
 		record, err := t.pager.decode(ctx, m, !reducer.readsFields())
 		if err != nil {
 			return admin.Reduction{}, err

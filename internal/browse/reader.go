@@ -29,6 +29,7 @@ type Reader struct {
 	ref       console.StreamRef
 	identity  string
 	events    bool
+	entrySize uint64       // the average in bytes; 0 if unknown
 	key       *seal.Key    // nil unless the reader is unlocked
 	old       *atomic.Bool // the relay has no scan operations
 	wordsOnly *atomic.Bool // the relay's scan knows no terms
@@ -39,7 +40,7 @@ type Reader struct {
 // NewReader returns a reader for the stream with the name, kind and identity of s.
 func NewReader(source Source, s console.Stream) *Reader {
 	return &Reader{
-		source: source, ref: s.StreamRef, identity: s.Identity, events: s.Kind == console.KindEvents,
+		source: source, ref: s.StreamRef, identity: s.Identity, events: s.Kind == console.KindEvents, entrySize: s.Bytes / max(s.Head, 1),
 		old: new(atomic.Bool), wordsOnly: new(atomic.Bool), cannotReduce: new(atomic.Bool),
 	}
 }
@@ -55,7 +56,7 @@ type Query struct {
 	Backward      bool      // newest first
 	Limit         int       // matches
 	Preview       bool      // the start of a large entry is enough, as for a row
-	Parallel      bool      // scans may run ahead, on two of the relay's cores
+	Parallel      bool      // scans may run ahead, on two of the relay's cores; LatestBy always uses two
 
 	// UserData omits key entries, and the relay's own events unless Types or Search names their type.
 	// A locked stream then gives [ErrLocked].

@@ -127,12 +127,15 @@ func eventType(e store.Envelope) string {
 	return name
 }
 
-// actorCache holds actors by their JSON.
+// actorCache holds up to maxMatches actors by their JSON. Each run of a rule has its own.
 type actorCache map[string]console.Actor
 
 func (c actorCache) parse(data []byte) console.Actor {
 	actor, ok := c[string(data)]
 	if !ok {
+		if len(c) >= maxMatches {
+			clear(c)
+		}
 		actor = ParseActor(data)
 		c[string(data)] = actor
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"encoding/csv"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -172,4 +173,14 @@ func FuzzEntry(f *testing.F) {
 
 func chartedValue(r Record, name string) (float64, StateSet, bool) {
 	return newValueFinder(name).find(r.document())
+}
+
+func TestActorCacheIsBounded(t *testing.T) {
+	actors := actorCache{}
+	for run := range 3 * maxMatches {
+		actors.parse(fmt.Appendf(nil, `{"kind":"agent","run_id":"%d"}`, run))
+	}
+	if len(actors) > maxMatches {
+		t.Errorf("%d actors", len(actors))
+	}
 }

@@ -23,8 +23,8 @@ const (
 	rowBytes   = 200
 )
 
-// Reducer builds the result of one [admin.Reducer.Reduce]. It first gets all entries in forward
-// order, and keeps only numbers. It then gets the few entries that the result shows.
+// Reducer builds an [admin.Reduction], in the relay or in a reader. It first gets all entries in
+// forward order, and keeps only numbers. It then gets the few entries that the result shows.
 type Reducer struct {
 	query   admin.ReduceQuery
 	filter  *Collector

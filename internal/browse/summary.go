@@ -3,6 +3,7 @@ package browse
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -17,8 +18,8 @@ const (
 	// rangesAtOnce is the number of ranges in a round, and so of the relay's cores that a summary uses.
 	rangesAtOnce = 2
 
-	// Ranges start at firstRange positions, so that the newest matches appear at once. They grow up
-	// to maxRange, which one scan of a house's events completes.
+	// Ranges start at firstRange positions, or fewer for large entries, so that the newest matches
+	// appear at once. They grow up to maxRange, which one scan of a house's events completes.
 	firstRange = 500
 	maxRange   = console.MaxScan / 2
 )
@@ -67,7 +68,7 @@ func (r *Reader) Summarize(q Query, head uint64) *Summary {
 	q.Backward = false
 	return &Summary{
 		reader: r, query: q, grouper: newGrouper(q.LatestBy),
-		oldest: head + 1, newest: head, span: firstRange,
+		oldest: head + 1, newest: head, span: min(firstRange, 1+maxResultBytes/max(r.entrySize, 1)),
 		tally: newTally(nil), rows: rowCache{rows: make(map[GroupKey]admin.ScanMatch)},
 	}
 }
@@ -83,7 +84,7 @@ func (s *Summary) Progress() (done, total uint64) {
 
 // Older runs a round over the entries before the covered range.
 func (s *Summary) Older(ctx context.Context, round Round) (Found, error) {
-	if err := s.prepare(ctx); err != nil {
+	if err := s.prepare(ctx, round); err != nil {
 		return Found{}, err
 	}
 
@@ -96,6 +97,9 @@ func (s *Summary) Older(ctx context.Context, round Round) (Found, error) {
 	}
 
 	found, err := s.run(ctx, round, ranges, true)
+	if s.shortenRanges(err) {
+		return s.Older(ctx, round)
+	}
 	if err != nil {
 		return Found{}, err
 	}
@@ -108,7 +112,7 @@ func (s *Summary) Older(ctx context.Context, round Round) (Found, error) {
 
 // Newer runs a round over the entries after the covered range, up to head at most.
 func (s *Summary) Newer(ctx context.Context, round Round, head uint64) (Found, error) {
-	if err := s.prepare(ctx); err != nil {
+	if err := s.prepare(ctx, round); err != nil {
 		return Found{}, err
 	}
 
@@ -121,6 +125,9 @@ func (s *Summary) Newer(ctx context.Context, round Round, head uint64) (Found, e
 	}
 
 	found, err := s.run(ctx, round, ranges, false)
+	if s.shortenRanges(err) {
+		return s.Newer(ctx, round, head)
+	}
 	if err != nil {
 		return Found{}, err
 	}
@@ -131,17 +138,28 @@ func (s *Summary) Newer(ctx context.Context, round Round, head uint64) (Found, e
 	return found, nil
 }
 
+// shortenRanges reports whether a round has failed because its ranges were too long, and shortens the next ranges.
+func (s *Summary) shortenRanges(err error) bool {
+	if !errors.Is(err, errLongRange) {
+		return false
+	}
+	s.span = max(s.span/maxRangeScans, 1)
+	return true
+}
+
 // prepare checks the query, and finds the positions of its period.
-func (s *Summary) prepare(ctx context.Context) error {
+func (s *Summary) prepare(ctx context.Context, round Round) error {
 	if s.pager != nil {
 		return ctx.Err()
 	}
 
-	p, err := newPager(ctx, s.reader, s.query)
+	q := s.query
+	q.UserData = q.UserData || round.Chart != "" // refuses a locked stream
+	p, err := newPager(ctx, s.reader, q)
 	if err != nil {
 		return err
 	}
-	p.actors = make(actorCache)
+	p.userData = s.query.UserData
 	s.pager = p
 	s.first, s.last = p.query.Range(s.newest)
 	return nil
@@ -213,6 +231,11 @@ func (s *Summary) reduce(ctx context.Context, q admin.ReduceQuery, ranges []posi
 	}
 
 	err := group.Wait()
+	for _, t := range tasks {
+		if t.panicked != "" {
+			panic(t.panicked)
+		}
+	}
 	return tasks, err
 }
 
@@ -265,8 +288,8 @@ func (f *Found) add(other Found, backward bool) {
 	f.skipped = append(f.skipped, other.skipped...)
 }
 
-// Groups returns the groups in their order. A group gets its value and term from the first call
-// of [Summary.Newest] for it.
+// Groups returns the groups sorted by [Group.Compare]. A group gets its value and term, and so its
+// place, from the first call of [Summary.Newest] for it.
 func (s *Summary) Groups() []Group {
 	groups := make([]Group, 0, len(s.groups))
 	for _, g := range s.groups {

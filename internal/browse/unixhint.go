@@ -8,36 +8,47 @@ import (
 	"time"
 
 	"hearth/internal/escape"
+	"hearth/relay/console"
 )
 
-// hintRecords is the number of records in which a hint looks for a Unix time.
-const hintRecords = 100
+// hintRecords is the number of large numbers among which a hint looks for a Unix time.
+const hintRecords = 10
 
 // UnixTimeHint returns advice for a query without matches, if it compares a date with a field
 // whose newest values include a Unix time. Otherwise, and after an error, it returns "".
 // The advice is safe to display.
 func (r *Reader) UnixTimeHint(ctx context.Context, q Query) string {
+	var hints []string
 	for _, t := range parseSearch(q.Search).terms {
 		c := newCondition(t)
 		if !c.isDate {
 			continue
 		}
-
-		withField := Query{
-			Search: formatTerm(t.name, "!=", "null"), Types: q.Types, Actor: q.Actor,
-			Since: q.Since, Until: q.Until, After: q.After, Before: q.Before,
-			Backward: true, Limit: hintRecords, Preview: true,
-		}
-		for record, err := range r.Records(ctx, withField, nil) {
-			if err != nil {
-				return ""
-			}
-			if zeros, ok := c.unixUnit(record.document()); ok {
-				return escape.TerminalLine(fmt.Sprintf("The field %s holds Unix times: instead of %s, write %s.", t.name, t.typed, c.unixTerm(zeros)))
-			}
+		if zeros, ok := r.findUnixUnit(ctx, q, c); ok {
+			hints = append(hints, fmt.Sprintf("The field %s holds Unix times: instead of %s, write %s.", t.name, t.typed, c.unixTerm(zeros)))
 		}
 	}
-	return ""
+	return escape.TerminalLine(strings.Join(hints, " "))
+}
+
+// findUnixUnit applies [condition.unixUnit] to about the newest [console.MaxScan] positions of q.
+func (r *Reader) findUnixUnit(ctx context.Context, q Query, c *condition) (zeros int, ok bool) {
+	largeNumbers := Query{
+		Search: formatTerm(c.name, ">=", "1e9"), Types: q.Types, Actor: q.Actor,
+		Since: q.Since, Until: q.Until, After: q.After, Before: q.Before,
+		Backward: true, Limit: hintRecords, Preview: true,
+	}
+	for page := range r.Pages(ctx, largeNumbers) {
+		for _, record := range page.Records {
+			if zeros, ok := c.unixUnit(record.document()); ok {
+				return zeros, true
+			}
+		}
+		if page.Done >= console.MaxScan {
+			break
+		}
+	}
+	return 0, false
 }
 
 // unixUnit reports whether the term's field holds a Unix time between 2001 and 2286. Its unit is

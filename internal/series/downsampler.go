@@ -12,8 +12,9 @@ const (
 
 	pointsPerInterval = 4
 
-	// maxShift puts all positions into one interval.
-	maxShift = 63
+	// coarseIntervals divide the positions of a series that is drawn over time, unless a longer series
+	// of its chart needs positions. Each kept point costs a transfer and a check.
+	coarseIntervals = 64
 )
 
 // Axis is the horizontal axis of a chart.
@@ -74,12 +75,13 @@ type downsampler struct {
 	shift     uint8      // an interval has the width 1<<shift
 }
 
-func (d *downsampler) add(axis Axis, p Point) {
+// add adds a point, and widens the intervals until all points lie within limit intervals.
+func (d *downsampler) add(axis Axis, p Point, limit uint64) {
 	d.insert(axis, p)
 
 	first, last := d.ends()
 	shift := d.shift
-	for uint64(axis.X(last)>>shift-axis.X(first)>>shift) >= maxIntervals {
+	for uint64(axis.X(last)>>shift-axis.X(first)>>shift) >= limit {
 		shift++
 	}
 	d.widen(axis, shift)

@@ -103,12 +103,13 @@ func (s *Series) Merge(p Part) {
 	s.repeats += p.Repeats
 	s.join(p.Points)
 
-	if s.batches > fewBatches { // the series can no longer need positions, so it keeps only their ends
-		s.overPosition.widen(Position, maxShift)
+	positionIntervals := uint64(maxIntervals)
+	if s.batches > fewBatches {
+		positionIntervals = coarseIntervals
 	}
 	for _, point := range p.Points {
-		s.overTime.add(Time, point)
-		s.overPosition.add(Position, point)
+		s.overTime.add(Time, point, maxIntervals)
+		s.overPosition.add(Position, point, positionIntervals)
 	}
 }
 

@@ -139,3 +139,17 @@ func TestSpikeAndOutageSurviveCuts(t *testing.T) {
 		}
 	})
 }
+
+// A longer import in the same chart can choose the axis of positions.
+func TestManyBatchesKeepSpikesOverPositions(t *testing.T) {
+	var s Series
+	spikes := map[uint64]float64{1000: 50, 3000: 40}
+	for position := range uint64(5100) {
+		s.Add(position, time.Unix(int64(max(position, 5000)), 0), spikes[position])
+	}
+
+	drawn := slices.DeleteFunc(s.Strokes(Position)[0], func(p Point) bool { return p.Value == 0 })
+	if s.Axis() != Time || len(drawn) != len(spikes) {
+		t.Errorf("the axis is %v, and the spikes are %v", s.Axis(), drawn)
+	}
+}

@@ -188,9 +188,9 @@ func (c Read) explainEmpty(ctx context.Context, p *printer, r *browse.Reader, q 
 		return
 	}
 
-	hint := browse.SearchHint(q.Search)
+	hint := r.UnixTimeHint(ctx, q)
 	if hint == "" {
-		hint = r.UnixTimeHint(ctx, q)
+		hint = browse.SearchHint(q.Search)
 	}
 
 	switch {

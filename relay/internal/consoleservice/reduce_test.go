@@ -23,6 +23,7 @@ import (
 	"hearth/internal/browse"
 	"hearth/internal/seal"
 	"hearth/internal/series"
+	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -229,6 +230,10 @@ func TestRelayAndReaderReduceAlike(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if _, err := summarize(open("diary", wordlessSource{source}), browse.Query{}, "data.c", head, head); !errors.Is(err, browse.ErrLocked) {
+		t.Errorf("the chart of a locked stream: %v", err)
+	}
+
 	withoutReduce := struct{ browse.Source }{source}
 	streams := [][]*browse.Reader{
 		{open("house", source), open("house", withoutReduce)},
@@ -283,9 +288,10 @@ func TestSummaryWithEachRelay(t *testing.T) {
 
 func TestReductionsAreSmall(t *testing.T) {
 	for name, c := range map[string]struct{ entries, groups, padding, percent int }{
-		"few groups":    {30_000, 26, 100, 2},
-		"10,000 groups": {12_000, 10_000, 200, 300},
-		"large entries": {50, 50, 200_000, 140},
+		"few groups":       {30_000, 26, 100, 2},
+		"10,000 groups":    {12_000, 10_000, 200, 300},
+		"few large groups": {200, 3, 200_000, 5},
+		"large entries":    {50, 50, 200_000, 140},
 	} {
 		t.Run(name, func(t *testing.T) {
 			srv := relaytest.Start(t, t.TempDir())
@@ -308,6 +314,35 @@ func TestReductionsAreSmall(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Small entries lengthen the ranges, until a round meets the large entries before them.
+func TestRoundsStayShort(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	for i := range 60 {
+		srv.Append(t, "notes", 1, fmt.Appendf(nil, `{"id":%d,"text":"%s"}`, i, strings.Repeat("x", 250_000)))
+	}
+	srv.Append(t, "notes", 1, slices.Repeat([][]byte{[]byte("small")}, 4000)...)
+
+	s := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "notes")).Summarize(browse.Query{LatestBy: "id"}, 4060)
+	for len(s.Groups()) < 2 {
+		if _, err := s.Older(t.Context(), browse.Round{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if oldest, _ := s.Covered(); oldest == 1 {
+		t.Error("one round has read all large entries")
+	}
+}
+
+// The window recovers from a panic in its own goroutine.
+func TestPanicOfAScanReachesTheCaller(t *testing.T) {
+	defer func() {
+		if value := fmt.Sprint(recover()); !strings.Contains(value, "nil pointer") {
+			t.Errorf("recovered %s", value)
+		}
+	}()
+	_, _ = browse.NewReader(nil, console.Stream{}).Summarize(browse.Query{}, 1).Older(t.Context(), browse.Round{})
 }
 
 func TestReduceChecksRowsAndPoints(t *testing.T) {
