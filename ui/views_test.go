@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -138,4 +139,19 @@ func TestNightInTheTray(t *testing.T) {
 	s.Drain()
 	uitest.WantText(t, s.window.slot, "celsius 13")
 	uitest.WantNoText(t, s.window.slot, "Reset view")
+}
+
+func TestScanWaitsOnAnotherScreen(t *testing.T) {
+	s, _ := newDesktopFixture(t, screentest.DefaultSettings)
+	s.Write("notes", slices.Repeat([]string{"milk"}, 4000)...)
+	s.Reload()
+
+	s.window.streams.FilterField().(*widgets.Entry).SetText("milk")
+	s.window.showTitle(refusalsTitle)
+	s.Reload()
+	uitest.WantText(t, s.window.streams.Content(), "1,000 matches, searching")
+
+	s.window.showTitle(streamsTitle)
+	s.Reload()
+	uitest.WantText(t, s.window.slot, "4,000 matches in")
 }

@@ -155,6 +155,9 @@ func (v *mainWindow) displayScreen(s shell.Screen) {
 	if s == v.streams && v.currentScreen() != s {
 		v.streams.RenewPeriod()
 	}
+	if v.streams != nil {
+		v.streams.SetOffScreen(s != v.streams)
+	}
 
 	v.current.Store(int32(slices.Index(v.screens, s)))
 	v.sidebar.selectItem(s.Title())

@@ -1,9 +1,40 @@
 package streamlog
 
-import "hearth/ui/internal/shell"
+import (
+	"reflect"
+
+	"hearth/internal/browse"
+	"hearth/ui/internal/shell"
+)
+
+// parkedGroups spares the way back from a group a second scan of the whole stream.
+type parkedGroups struct {
+	summary *browse.Summary
+	query   browse.Query
+	chart   string
+}
+
+// park keeps the summary of the groups, unless a step uses it.
+func (v *View) park() {
+	s := v.listing.search
+	idle := !s.job.Running() && s.err == nil
+	if idle && v.listing.groups.latest.values <= manyGroups {
+		v.parked = parkedGroups{summary: s.summary, query: s.query, chart: v.chart.menu.field}
+	}
+}
+
+// unpark gives the parked summary to a new scan of the same groups and chart, and otherwise drops it.
+func (v *View) unpark(s *scan) {
+	p := v.parked
+	v.parked = parkedGroups{}
+	if p.chart == v.chart.menu.field && reflect.DeepEqual(p.query, s.query) {
+		s.summary = p.summary
+	}
+}
 
 // leaveGroups ends the grouping, and notes the way back to the groups of a search.
 func (v *View) leaveGroups(search string) {
+	v.park()
 	v.back = shell.Grouping{Group: v.groupBy.field, Search: search}
 	v.groupBy.set("")
 	v.restart()

@@ -121,11 +121,19 @@ func (v *View) toggleColumn(field string) {
 	v.applyColumns()
 }
 
-// applyColumns shows a changed choice of columns. The log keeps its matches and its place. Groups
-// are read again for other fields, because they keep no entries.
+// manyGroups is the number of groups above which a summary may lack their entries. A new scan is then
+// faster than a request for each entry.
+const manyGroups = 1000
+
+// applyColumns shows the chosen columns.
 func (v *View) applyColumns() {
 	fields := v.fieldColumns()
-	if !slices.Equal(fields, v.listing.fields) {
+	groups := v.listing.groups
+	switch {
+	case slices.Equal(fields, v.listing.fields):
+	case groups != nil && groups.latest.values > manyGroups:
+		v.rescan()
+	default:
 		v.listing.setFields(fields)
 	}
 

@@ -108,12 +108,12 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 	return consumer{visit, func(context.Context, *browse.Summary) (func(), error) { return apply, nil }}
 }
 
-// explainEmpty starts to look for the cause of a complete search without matches, once.
+// explainEmpty starts to look for the cause of a search without matches so far, once.
 func (l *listing) explainEmpty() {
 	if l.hintJob != nil || l.search == nil {
 		return
 	}
-	if !l.search.complete() || l.matches() > 0 {
+	if l.search.err != nil || l.matches() > 0 {
 		return
 	}
 

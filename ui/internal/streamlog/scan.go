@@ -20,10 +20,12 @@ const (
 // then over the new entries as they arrive. One scan can feed both the rows and the chart. Use it
 // on the UI thread.
 type scan struct {
-	env      *shell.Env
-	summary  *browse.Summary // only the steps use it, which never overlap
-	motion   *motion
-	onChange func()
+	env       *shell.Env
+	summary   *browse.Summary // only the steps use it, which never overlap
+	query     browse.Query    // of the summary
+	motion    *motion
+	offScreen *bool
+	onChange  func()
 
 	listing *listing   // nil if the scan feeds only a chart
 	chart   *chartData // may be nil
@@ -62,13 +64,16 @@ func (v *View) newScan() *scan {
 	q.LatestBy = v.groupBy.field
 	head := v.stream.Head
 	return &scan{
-		env: v.env, summary: v.reader.Summarize(q, head), motion: &v.motion, onChange: v.onStep,
+		env: v.env, summary: v.reader.Summarize(q, head), query: q,
+		motion: &v.motion, offScreen: &v.offScreen, onChange: v.onStep,
 		head: head, oldest: head + 1, newest: head, progress: percent(0, head),
 	}
 }
 
-// onStep drops the groups and their lines at their limit, because they stay incomplete.
+// onStep shows the outcome of a step. It drops the groups and their lines at their limit, because
+// they stay incomplete.
 func (v *View) onStep() {
+	v.banner.Hidden = true // ends the error of an earlier step
 	if groups := v.listing.groups; groups != nil && v.listing.search.hasTooManyValues() {
 		groups.clear()
 		v.chart.show(chartSnapshot{})
@@ -110,7 +115,7 @@ func (s *scan) scanned() uint64 { return s.newest + 1 - s.oldest }
 
 // step starts the next step, unless a step is running or nothing is left to do.
 func (s *scan) step() {
-	if s.stopped || s.job.Running() {
+	if s.stopped || *s.offScreen || s.job.Running() {
 		return
 	}
 	backward := !s.complete() && (s.chart != nil || !s.listing.truncated())

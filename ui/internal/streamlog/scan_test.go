@@ -165,3 +165,44 @@ func TestDateAgainstUnixTimes(t *testing.T) {
 	s.search("c>2027-01-01")
 	uitest.WantNoText(t, s.Content, "Unix")
 }
+
+func TestErrorEndsWithTheNextStep(t *testing.T) {
+	h := writeReadings(t)
+	gate := &reduceGate{Owner: h.Env.Console, upTo: readings, err: errors.New("no answer")}
+	h.Env.Console = gate
+	s := openLog(h)
+	s.choose("Chart", "c")
+	uitest.WantText(t, s.Content, "no answer", "the chart is incomplete")
+
+	s.choose("Group by", "By room")
+	gate.upTo = 0
+	s.RefreshTimes()
+	s.afterFirstStep(func() {
+		uitest.WantText(t, s.Content, "25 %")
+		uitest.WantNoText(t, s.Content, "no answer")
+	})
+}
+
+func TestWayBackScansOnlyNewEntries(t *testing.T) {
+	h := writeReadings(t)
+	spy := spyOn(h)
+	s := openLog(h)
+	s.choose("Group by", "By room")
+	s.choose("Chart", "c")
+	s.click(0)
+	h.Write("house", `{"room":"hall","c":1}`)
+	h.Reload()
+
+	spy.reductions = nil
+	s.tap("‹ Groups")
+	s.wantGroups("attic 2,000: [3999] ts 1798828727", "hall 2,001: [1] ")
+	s.wantLines(map[string]int{"attic": 2000, "hall": 2001})
+	if len(spy.reductions) != 1 {
+		t.Errorf("the way back took %d scans", len(spy.reductions))
+	}
+
+	s.click(0)
+	s.choose("c", "ts")
+	s.tap("‹ Groups")
+	s.wantLines(map[string]int{"attic": 2000, "hall": 2000})
+}

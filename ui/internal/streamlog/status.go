@@ -45,10 +45,7 @@ func newFooter(v *View) *footer {
 
 func (f *footer) render(v *View) {
 	f.paused = v.paused()
-	f.summary.Text = v.summary()
-	if s := v.chart.scan; s != nil && v.chartHasOwnProgress() {
-		f.summary.Text += " · chart at " + s.progress
-	}
+	f.summary.Text = v.summary() + v.chartStatus()
 	f.pause.Text = "Pause"
 	f.pause.Icon = nil
 	f.pause.Importance = widget.MediumImportance
@@ -73,11 +70,17 @@ func (f *footer) render(v *View) {
 	widgets.Relayout(f.line)
 }
 
-// chartHasOwnProgress reports whether the chart is growing, and the summary does not say so.
-func (v *View) chartHasOwnProgress() bool {
+// chartStatus says how far an incomplete chart has come, unless the summary says that.
+func (v *View) chartStatus() string {
 	s := v.chart.scan
-	inSummary := s == v.listing.search && !v.listing.truncated()
-	return !inSummary && !s.complete() && s.err == nil
+	switch {
+	case s == nil || s.complete() || s == v.listing.search && !v.listing.truncated():
+		return ""
+	case s.err != nil || v.stream.Damage != "":
+		return " · the chart is incomplete"
+	default:
+		return " · chart at " + s.progress
+	}
 }
 
 // fetchesAllMatches reports whether a scan is slow because of the relay's version.
@@ -155,6 +158,8 @@ func (v *View) renderBanner() {
 	case showsError && busy: // the error stays while the retry runs
 	case v.note != "":
 		v.message.SetColored(v.note, theme.ColorNameWarning)
+	case v.listing.hint != "" && v.listing.matches() == 0 && !search.complete():
+		v.message.SetColored(v.listing.hint, theme.ColorNameWarning)
 	case warning != "" && v.listing.matches() > 0:
 		v.message.SetColored(warning, theme.ColorNameWarning)
 	case v.listing.truncated():

@@ -32,18 +32,20 @@ const (
 type View struct {
 	Content *fyne.Container
 
-	env      *shell.Env
-	onChange func()
-	stream   console.Stream
-	kind     Kind       // never Folder
-	kindJob  *shell.Job // nil if the kind has yet to be read
-	reader   *browse.Reader
-	listing  *listing // nil unless a stream is open
-	held     bool     // the user chose Pause
-	motion   motion
+	env       *shell.Env
+	onChange  func()
+	stream    console.Stream
+	kind      Kind       // never Folder
+	kindJob   *shell.Job // nil if the kind has yet to be read
+	reader    *browse.Reader
+	listing   *listing // nil unless a stream is open
+	held      bool     // the user chose Pause
+	motion    motion
+	offScreen bool
 
 	order   shell.GroupOrder
 	back    shell.Grouping // zero unless the user came from groups
+	parked  parkedGroups   // those that back leads to; may be zero
 	hasView bool
 	lifted  bool // see liftFilter
 	unsaved map[shell.StreamID]unsavedView
@@ -163,6 +165,7 @@ func (v *View) Close() {
 	v.held = false
 	v.order = shell.GroupOrder{}
 	v.back = shell.Grouping{}
+	v.parked = parkedGroups{}
 	v.sample = rowSample{fields: map[string]fieldSample{}}
 	v.sampleJob.Cancel()
 	v.labels = labelCache{}
@@ -196,6 +199,10 @@ func (v *View) RefreshTimes() {
 	v.Advance(v.stream)
 	v.pane.chain.refreshTimes()
 }
+
+// SetOffScreen says whether the user cannot see the view. Its scans then start no further step.
+// They continue with the first Advance or RefreshTimes on the screen.
+func (v *View) SetOffScreen(off bool) { v.offScreen = off }
 
 // Kind returns what the open stream holds. It is Entries until the first entry has been read.
 func (v *View) Kind() Kind {
@@ -285,6 +292,9 @@ func (v *View) rescan() {
 	v.applyOrder()
 
 	s := v.newScan()
+	if l.groups != nil {
+		v.unpark(s)
+	}
 	if l.needsSearch() {
 		s.listing = l
 		l.search = s

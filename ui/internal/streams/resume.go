@@ -28,6 +28,9 @@ func (v *Screen) keepShare(share float32) {
 	v.env.SaveViews()
 }
 
+// SetOffScreen says whether the window shows another screen. The log's scans wait meanwhile.
+func (v *Screen) SetOffScreen(off bool) { v.detail.log.SetOffScreen(off) }
+
 // Suspend ends all scans, and forgets the keys of all unlocked streams. The next Load opens the
 // selected stream again, at the head that it has then.
 func (v *Screen) Suspend() {
