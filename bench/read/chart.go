@@ -4,18 +4,19 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
 	"strings"
 
-	"hearth/internal/admin"
-	"hearth/internal/browse"
-	"hearth/internal/series"
+	"hearth/internal/admin"  //nolint:depguard // no command draws a chart
+	"hearth/internal/browse" //nolint:depguard // no command draws a chart
+	"hearth/internal/series" //nolint:depguard // no command draws a chart
 	"hearth/internal/testutil/housetest"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/console"     //nolint:depguard // no command draws a chart
+	"hearth/relay/consolehttp" //nolint:depguard // no command draws a chart
 )
 
 // hourlyQuery selects the hourly extremes of a field for each device.
@@ -47,7 +48,33 @@ func chart(ctx context.Context, r *relay) error {
 		}
 		fmt.Printf("chart of %s by type: %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: %d); receives %.2f %% of the stream (goal: 2)\n",
 			field, s[1], s[2], s[2]/s[1], goals[field], 100*share)
+
+		if err := chartMemory(ctx, r, draw); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+// chartMemory reports how much draw adds to the peaks of this process and of a new relay.
+func chartMemory(ctx context.Context, r *relay, draw func() error) error {
+	if err := r.restarter(ctx)(); err != nil {
+		return err
+	}
+
+	var readerPeaks, relayPeaks []float64
+	for _, task := range []func() error{resetPeak, draw} {
+		err := task()
+		readerPeak, readerErr := peak(os.Getpid())
+		relayPeak, relayErr := peak(r.process.Process.Pid)
+		if err := errors.Join(err, readerErr, relayErr); err != nil {
+			return err
+		}
+		readerPeaks = append(readerPeaks, readerPeak)
+		relayPeaks = append(relayPeaks, relayPeak)
+	}
+
+	fmt.Printf("  adds %.0f MiB to the reader and %.0f MiB to the relay (goal: 50)\n", readerPeaks[1]-readerPeaks[0], relayPeaks[1]-relayPeaks[0])
 	return nil
 }
 

@@ -16,7 +16,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"time"
 )
@@ -150,10 +149,7 @@ func goToTime(ctx context.Context, r *relay) error {
 
 // memory reports the growth of both processes' peaks over those of reading one event.
 func memory(ctx context.Context, r *relay) error {
-	// A child inherits the peak of this process.
-	const resetPeak = "5"
-	debug.FreeOSMemory()
-	if err := os.WriteFile("/proc/self/clear_refs", []byte(resetPeak), 0o600); err != nil {
+	if err := resetPeak(); err != nil { // a child inherits the peak of this process
 		return err
 	}
 

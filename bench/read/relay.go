@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"syscall"
 	"time"
@@ -97,11 +98,25 @@ func (r *relay) peaks(ctx context.Context, args ...string) (command, relay float
 	}
 	command = float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
 
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", r.process.Process.Pid))
+	relay, err = peak(r.process.Process.Pid)
+	return command / 1024, relay, err
+}
+
+// peak returns the peak resident memory of a process in MiB.
+func peak(pid int) (float64, error) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
-		return 0, 0, err
+		return 0, err
 	}
+
+	var kibibytes float64
 	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	_, err = fmt.Sscan(rest, &relay)
-	return command / 1024, relay / 1024, err
+	_, err = fmt.Sscan(rest, &kibibytes)
+	return kibibytes / 1024, err
+}
+
+// resetPeak lowers the peak of this process to the memory that it uses now.
+func resetPeak() error {
+	debug.FreeOSMemory()
+	return os.WriteFile("/proc/self/clear_refs", []byte("5"), 0o600)
 }
