@@ -131,7 +131,7 @@ func (c *condition) lookUp(d document) lookup {
 func (c *condition) isNamed(f field) (named, whole bool) {
 	if len(f.path) == 0 { // a bare number has the name that the chart gives it
 		if c.names.equals(bareName) {
-			_, named = chartValue(f.value)
+			_, _, named = chartValue(f.value)
 		}
 		return named, named
 	}

@@ -38,7 +38,7 @@ type Field struct {
 func (r Record) Fields() []Field {
 	var fields []Field
 	r.preview().walkIndexed(func(f field) bool {
-		_, numeric := chartValue(f.value)
+		_, _, numeric := chartValue(f.value)
 		name := string(f.name())
 		hasName := len(f.path) > 0 || numeric
 		if !hasName || len(name) > maxPathLen || name != escape.TerminalLine(name) {

@@ -44,7 +44,7 @@ func (f field) name() []byte {
 func (r Record) NumericFields() []string {
 	var names []string
 	r.preview().walkIndexed(func(f field) bool {
-		if _, ok := chartValue(f.value); !ok || len(f.path) > maxPathLen {
+		if _, _, ok := chartValue(f.value); !ok || len(f.path) > maxPathLen {
 			return true
 		}
 
@@ -83,25 +83,19 @@ func (v *valueFinder) find(d document) (n float64, states StateSet, ok bool) {
 	}
 
 	v.walker.walk(d, func(f field) bool {
-		if string(f.name()) != v.name {
-			return true
-		}
-
-		n, ok = parseNumber(f.value)
-		if !ok {
-			n, states, ok = parseBoolean(f.value)
+		if string(f.name()) == v.name {
+			n, states, ok = chartValue(f.value)
 		}
 		return !ok
 	})
 	return n, states, ok
 }
 
-func chartValue(text []byte) (float64, bool) {
+func chartValue(text []byte) (n float64, states StateSet, ok bool) {
 	if n, ok := parseNumber(text); ok {
-		return n, true
+		return n, 0, true
 	}
-	n, _, ok := parseBoolean(text)
-	return n, ok
+	return parseBoolean(text)
 }
 
 // parseBoolean accepts any letter case.

@@ -38,13 +38,13 @@ func (r *Reader) findUnixUnit(ctx context.Context, q Query, c *condition) (zeros
 		Since: q.Since, Until: q.Until, After: q.After, Before: q.Before,
 		Backward: true, Limit: hintRecords, Preview: true,
 	}
-	for page := range r.Pages(ctx, largeNumbers) {
+	for page, err := range r.Pages(ctx, largeNumbers) {
 		for _, record := range page.Records {
 			if zeros, ok := c.unixUnit(record.document()); ok {
 				return zeros, true
 			}
 		}
-		if page.Done >= console.MaxScan {
+		if err != nil || page.Done >= console.MaxScan {
 			break
 		}
 	}
