@@ -20,9 +20,9 @@ const (
 	maxMatches     = 1000
 	maxResultBytes = 512 << 10
 
-	// A scan yields its core after yieldEntries entries, which take less than a millisecond. Two scans
+	// A scan yields its core after yieldEntries entries, which take about two milliseconds. Two scans
 	// occupy a small relay, and each step of an append would otherwise wait for their preemption.
-	yieldEntries = 128
+	yieldEntries = 512
 
 	// manyMatches is the number from which a result is allocated at its full size.
 	manyMatches = 32
