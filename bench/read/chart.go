@@ -56,9 +56,14 @@ func chart(ctx context.Context, r *relay) error {
 	return nil
 }
 
-// chartMemory reports how much draw adds to the peaks of this process and of a new relay.
+// chartMemory reports how much draw adds to the peaks of this process and of the relay. As in
+// memory, the relay has served one event before.
 func chartMemory(ctx context.Context, r *relay, draw func() error) error {
 	if err := r.restarter(ctx)(); err != nil {
+		return err
+	}
+
+	if _, _, err := r.peaks(ctx, "read", "small", "--last", "1"); err != nil {
 		return err
 	}
 
