@@ -35,7 +35,7 @@ type Group struct {
 	sortKey sortKey
 }
 
-// Compare puts the numbers first, then the other values, and then the group without a value.
+// Compare orders numbers before texts. The group without a value is last.
 func (g Group) Compare(other Group) int {
 	if g.Key == NoValue || other.Key == NoValue {
 		return cmp.Compare(other.Key, g.Key)

@@ -15,7 +15,7 @@ const maxRangeScans = 8
 
 var errLongRange = errors.New("the range needs too many scans")
 
-// rangeTask reduces one range of a summary in forward scans.
+// rangeTask reduces one range of a summary in up to maxRangeScans forward scans.
 type rangeTask struct {
 	pager  pager // a copy, because tasks run at the same time
 	query  admin.ReduceQuery

@@ -46,7 +46,7 @@ func asSixthRelease(h http.Handler) http.Handler {
 	})
 }
 
-// eachReader runs test in process, and over HTTP with today's scan, those of 0.8 and 0.6, and none.
+// eachReader runs test in process, and over HTTP with the routes of the current relay, 0.8, 0.6 and 0.5.
 func eachReader(t *testing.T, c console.Relay, name string, test func(*testing.T, *browse.Reader)) {
 	handler := func(c console.Relay) http.Handler {
 		return consolehttp.Handler(c, func(*http.Request) error { return nil })

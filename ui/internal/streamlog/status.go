@@ -70,7 +70,7 @@ func (f *footer) render(v *View) {
 	widgets.Relayout(f.line)
 }
 
-// chartStatus says how far an incomplete chart has come, unless the summary says that.
+// chartStatus returns the progress of an incomplete chart, unless the footer already shows it for the search.
 func (v *View) chartStatus() string {
 	s := v.chart.scan
 	switch {
