@@ -25,14 +25,7 @@ func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 	}, nil
 }
 
-// dismissAlerts dismisses the loaded alerts of a rule, or of all rules if only is zero.
-func (v *mainWindow) dismissAlerts(only console.RuleRef) {
-	var refs []console.AlertRef
-	for _, a := range v.inbox.Alerts {
-		if only == (console.RuleRef{Space: a.Space, Name: a.Rule}) || only == (console.RuleRef{}) {
-			refs = append(refs, a.AlertRef)
-		}
-	}
+func (v *mainWindow) dismissAlerts(refs []console.AlertRef) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) { return v.reload, v.env.Console.DismissAlerts(ctx, refs) },
 		func(err error) { widgets.ShowError(v.window, "Cannot dismiss the alert", err) })
 }

@@ -3,9 +3,11 @@ package ui
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/testutil/waittest"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -27,8 +29,7 @@ func TestAlertsStayOnOverview(t *testing.T) {
 	s.Publish(`{"type":"bell","door":"side"}`, `{"type":"bell","door":"back"}`)
 	s.WaitFor("two more", func() bool { return len(s.window.inbox.Alerts) == len(types)+2 && s.window.inbox.DesktopFailed })
 	screen := s.window.overview.Content()
-	uitest.WantText(t, screen, "Visitor at back", "Rule “bell”", "and 2 earlier alerts", "2 more rules have alerts.", "The desktop notification was not shown.")
-	uitest.WantNoText(t, screen, "Visitor at side")
+	uitest.WantText(t, screen, "Visitor at back", "Rule “bell”", "Visitor at side", "2 more rules have alerts.", "The desktop notification was not shown.")
 	if !s.window.overview.NeedsPolling() {
 		t.Error("Overview does not poll for alerts that clear themselves")
 	}
@@ -44,4 +45,46 @@ func TestAlertsStayOnOverview(t *testing.T) {
 	s.Reload()
 	uitest.WantNoText(t, screen, "Visitor")
 	uitest.WantNoText(t, screen, "notification")
+}
+
+func TestDismissRemovesOnlyShownAlerts(t *testing.T) {
+	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
+	desktop.sendNotification = func(fyne.App, string, string, func()) error { return nil }
+	if _, err := s.Relay.Automations().PutRule(t.Context(), console.StreamRef{}, `{name: doors, streams: [house], start: beginning,
+  when: {filter: {kind: on, types: [open]}}, then: {action: notify, params: {title: "The {{event.door}} is open", text: Close it.}}}`); err != nil {
+		t.Fatal(err)
+	}
+
+	count := func() int {
+		alerts, err := s.window.env.Console.Alerts(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(alerts)
+	}
+	open := func(doors ...string) {
+		for _, door := range doors {
+			before := count()
+			s.Publish(`{"type":"open","door":"` + door + `"}`)
+			waittest.Eventually(t, time.Millisecond, "an alert about the "+door, func() bool { return count() > before })
+		}
+	}
+
+	open("gate", "garage", "shed", "cellar", "gate", "porch", "attic")
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	screen := s.window.overview.Content()
+	uitest.WantText(t, screen, "attic", "porch", "gate", "2 times", "cellar", "shed", "1 earlier alert is not shown.", "Dismiss all")
+
+	open("hatch", "attic") // after the row was drawn
+	uitest.WantNoText(t, screen, "garage")
+	uitest.WantNoText(t, screen, "hatch")
+	uitest.TapText(t, screen, "Dismiss")
+	s.Drain()
+	s.Reload()
+	uitest.WantText(t, screen, "attic", "hatch", "garage")
+	uitest.WantNoText(t, screen, "Dismiss all")
+	if got := count(); got != 3 {
+		t.Errorf("%d alerts remain, want 3", got)
+	}
 }

@@ -17,7 +17,7 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.streams.Open(l.Stream, l.Position)
 		v.showScreen(v.streams)
 	case shell.DismissAlerts:
-		v.dismissAlerts(l.Rule)
+		v.dismissAlerts(l.Alerts)
 	case shell.ToOverview:
 		v.showScreen(v.overview)
 	case shell.ToAppGuide:

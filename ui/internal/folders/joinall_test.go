@@ -105,7 +105,7 @@ func TestJoinRestored(t *testing.T) {
 	s.Submit(filepath.Join(home, "notes"))
 	uitest.WantText(t, s.Dialog(), "contents are merged")
 	s.TapDialog("Join")
-	if r.joined[2] != "notes" || s.Dialog() != nil || !slices.Contains(s.Links, shell.Link{To: shell.ToSyncedFolders}) {
+	if r.joined[2] != "notes" || s.Dialog() != nil || !slices.ContainsFunc(s.Links, func(l shell.Link) bool { return l.To == shell.ToSyncedFolders }) {
 		t.Errorf("joined %q; want the chosen directory last, and the Folders screen", r.joined)
 	}
 }

@@ -1,7 +1,7 @@
 package overview
 
 import (
-	"slices"
+	"reflect"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
@@ -27,7 +27,7 @@ func newIssueList(navigate func(shell.Link)) *issueList {
 }
 
 func (l *issueList) show(list []shell.Issue) {
-	if slices.Equal(l.last, list) {
+	if reflect.DeepEqual(l.last, list) {
 		return
 	}
 	l.last = list

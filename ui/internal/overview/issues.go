@@ -16,8 +16,11 @@ import (
 	"hearth/ui/internal/shell"
 )
 
-// maxAlertRows is the number of rules whose alerts get a row.
-const maxAlertRows = 5
+// These limits leave room for the rest of Overview.
+const (
+	maxAlertRows  = 5 // rules whose alerts get a row
+	maxAlertLines = 5 // distinct alerts in a row
+)
 
 // Health is the data from which issues are derived.
 type Health struct {
@@ -190,9 +193,14 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 }
 
 // ByRule groups the alerts by rule. Groups and their alerts are newest first.
-func (s Inbox) ByRule() (groups [][]console.Alert) {
-	for _, a := range s.Alerts {
-		i := slices.IndexFunc(groups, func(g []console.Alert) bool { return g[0].Space == a.Space && g[0].Rule == a.Rule })
+func (s Inbox) ByRule() [][]console.Alert {
+	return groupAlerts(s.Alerts, func(a, b console.Alert) bool { return a.Space == b.Space && a.Rule == b.Rule })
+}
+
+// groupAlerts groups the alerts for which same is true, and keeps their order.
+func groupAlerts(alerts []console.Alert, same func(a, b console.Alert) bool) (groups [][]console.Alert) {
+	for _, a := range alerts {
+		i := slices.IndexFunc(groups, func(g []console.Alert) bool { return same(g[0], a) })
 		if i < 0 {
 			groups = append(groups, []console.Alert{a})
 			continue
@@ -203,32 +211,77 @@ func (s Inbox) ByRule() (groups [][]console.Alert) {
 }
 
 func (s Inbox) issues() (list issues) {
-	and := ", and "
-	if len(s.Alerts) >= console.MaxAlerts { // a full inbox may have dropped some
-		and = ", and at least "
-	}
 	groups := s.ByRule()
+	hidden := len(s.Alerts)
 	for _, alerts := range groups[:min(len(groups), maxAlertRows)] {
-		a := alerts[0]
-		text := format.Shorten(strings.Join(strings.Fields(a.Text), " "), format.MaxNoticeLen)
-		source := fmt.Sprintf("Rule “%s”, %s", format.WithSpace(a.Space, a.Rule), format.DateTime(a.At))
-		if len(alerts) > 1 {
-			source += and + format.Plural(len(alerts)-1, "earlier alert", "earlier alerts")
-		}
-		rule := console.RuleRef{Space: a.Space, Name: a.Rule}
-		list = append(list, shell.Issue{
-			Severity: shell.Warning, Title: cmp.Or(a.Title, a.Rule), Advice: strings.TrimSpace(text + "\n" + source),
-			Button: "Dismiss", Link: shell.Link{To: shell.DismissAlerts, Rule: rule},
-			OtherButton: "View rule", OtherLink: shell.Link{To: shell.ToRule, Rule: rule},
-		})
+		row := s.ruleRow(alerts)
+		hidden -= len(row.Link.Alerts)
+		list = append(list, row)
 	}
-	if more := len(groups) - maxAlertRows; more > 0 {
-		title := format.Plural(more, "more rule has alerts.", "more rules have alerts.")
-		list.add(shell.Warning, title, "Dismiss newer alerts to see older ones.", "Dismiss all", shell.Link{To: shell.DismissAlerts})
+
+	if hidden > 0 {
+		title := format.Plural(hidden, "earlier alert is not shown.", "earlier alerts are not shown.")
+		if more := len(groups) - maxAlertRows; more > 0 {
+			title = format.Plural(more, "more rule has alerts.", "more rules have alerts.")
+		}
+		list.add(shell.Warning, title, "Dismiss newer alerts to see older ones.", "Dismiss all", dismissLink(s.Alerts))
 	}
 	if s.DesktopFailed && len(s.Alerts) > 0 {
 		list.add(shell.Warning, "The desktop notification was not shown.", "This desktop has no working notification service. Alerts stay here, and can go to your phone.",
 			"Channels", toTab(settings.AlertsTab))
 	}
 	return list
+}
+
+// ruleRow lists the newest distinct alerts of one rule. Its button dismisses only the listed alerts and their repeats.
+func (s Inbox) ruleRow(alerts []console.Alert) shell.Issue {
+	distinct := groupAlerts(alerts, func(a, b console.Alert) bool { return a.Title == b.Title && a.Text == b.Text })
+	shown := distinct[:min(len(distinct), maxAlertLines)]
+
+	newest := alerts[0]
+	rule := console.RuleRef{Space: newest.Space, Name: newest.Rule}
+	lines := []string{
+		alertLine(newest.Text),
+		fmt.Sprintf("Rule “%s”, %s", format.WithSpace(rule.Space, rule.Name), s.dateAndCount(shown[0])),
+	}
+	for _, repeats := range shown[1:] {
+		a := repeats[0]
+		text := alertLine(a.Text)
+		if a.Title != newest.Title || text == "" {
+			text = strings.TrimSuffix(alertLine(cmp.Or(a.Title, a.Rule))+": "+text, ": ")
+		}
+		lines = append(lines, fmt.Sprintf("Earlier: %s (%s)", text, s.dateAndCount(repeats)))
+	}
+
+	return shell.Issue{
+		Severity: shell.Warning, Title: cmp.Or(newest.Title, newest.Rule), Advice: strings.TrimSpace(strings.Join(lines, "\n")),
+		Button: "Dismiss", Link: dismissLink(slices.Concat(shown...)),
+		OtherButton: "View rule", OtherLink: shell.Link{To: shell.ToRule, Rule: rule},
+	}
+}
+
+// dateAndCount says when an alert last arrived, and how often.
+func (s Inbox) dateAndCount(repeats []console.Alert) string {
+	date := format.DateTime(repeats[0].At)
+	switch {
+	case len(repeats) == 1:
+		return date
+	case len(s.Alerts) >= console.MaxAlerts: // a full inbox may have dropped some
+		return fmt.Sprintf("%s, at least %d times", date, len(repeats))
+	default:
+		return fmt.Sprintf("%s, %d times", date, len(repeats))
+	}
+}
+
+// alertLine shortens text to one line, so that it cannot pass for another alert.
+func alertLine(text string) string {
+	return format.Shorten(strings.Join(strings.Fields(text), " "), format.MaxNoticeLen)
+}
+
+func dismissLink(alerts []console.Alert) shell.Link {
+	link := shell.Link{To: shell.DismissAlerts}
+	for _, a := range alerts {
+		link.Alerts = append(link.Alerts, a.AlertRef)
+	}
+	return link
 }

@@ -143,10 +143,21 @@ func TestWarningIssues(t *testing.T) {
 }
 
 func TestAlertCount(t *testing.T) {
-	for n, want := range map[int]string{2: ", and 1 earlier alert", console.MaxAlerts: ", and at least 99 earlier alerts"} {
+	for n, want := range map[int]string{2: ", 2 times", console.MaxAlerts: ", at least 100 times"} {
 		list := Inbox{Alerts: make([]console.Alert, n)}.issues()
 		if len(list) != 1 || !strings.HasSuffix(list[0].Advice, want) {
 			t.Errorf("%d alerts: got %+v, want one issue that ends in %q", n, list, want)
+		}
+	}
+}
+
+func TestAlertsDifferByTitleOrText(t *testing.T) {
+	list := Inbox{Alerts: []console.Alert{
+		{Title: "Open", Text: "back"}, {Title: "Open", Text: "the\ngarage"}, {Title: "Stuck", Text: "back"}, {Title: "Open"},
+	}}.issues()
+	for _, want := range []string{"back\nRule", "\nEarlier: the garage (", "\nEarlier: Stuck: back (", "\nEarlier: Open ("} {
+		if len(list) != 1 || !strings.Contains(list[0].Advice, want) {
+			t.Errorf("got %+v, want one issue with %q", list, want)
 		}
 	}
 }

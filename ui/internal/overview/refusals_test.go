@@ -1,7 +1,7 @@
 package overview
 
 import (
-	"slices"
+	"reflect"
 	"testing"
 
 	"fyne.io/fyne/v2/theme"
@@ -25,7 +25,7 @@ func TestLatestRefusals(t *testing.T) {
 	uitest.WantText(t, card.content, "bad_request tasks Laptop just now bad_request notes 127.0.0.1 just now")
 
 	uitest.TapText(t, card.content, "tasks")
-	if want := []shell.Link{{To: shell.ToRefusals}}; !slices.Equal(s.Links, want) {
+	if want := []shell.Link{{To: shell.ToRefusals}}; !reflect.DeepEqual(s.Links, want) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}
 

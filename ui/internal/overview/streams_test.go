@@ -3,6 +3,7 @@ package overview
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -33,7 +34,7 @@ func TestHeads(t *testing.T) {
 	}
 
 	uitest.TapText(t, s.View.Content(), "notes")
-	if want := []shell.Link{{To: shell.ToStream, Stream: ref}}; !slices.Equal(s.Links, want) {
+	if want := []shell.Link{{To: shell.ToStream, Stream: ref}}; !reflect.DeepEqual(s.Links, want) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}
 

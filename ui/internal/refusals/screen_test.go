@@ -7,7 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"slices"
+	"reflect"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -139,7 +139,7 @@ func TestRefusalLinks(t *testing.T) {
 	test.Tap(v.rows[0].fixButton)
 	test.Tap(v.rows[2].fixButton)
 	want := []shell.Link{{To: shell.ToStream, Stream: console.StreamRef{Space: format.DefaultSpace, Name: "notes"}, Position: 7}, {To: shell.ToLog}}
-	if !slices.Equal(s.Links, want) {
+	if !reflect.DeepEqual(s.Links, want) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}
 }

@@ -70,12 +70,13 @@ const (
 // Link points to the place where an issue can be fixed.
 type Link struct {
 	To       Destination
-	Stream   console.StreamRef // for ToStream and ToFolderHistory
-	Position uint64            // for ToStream; 0 for the head
-	Rule     console.RuleRef   // for ToRule and DismissAlerts; zero dismisses all
-	Tab      string            // title, for ToSettings; empty for the first
-	Folder   string            // for UndoMassChange and DismissMassChanges
-	Change   int               // for UndoMassChange
+	Stream   console.StreamRef  // for ToStream and ToFolderHistory
+	Position uint64             // for ToStream; 0 for the head
+	Rule     console.RuleRef    // for ToRule
+	Alerts   []console.AlertRef // for DismissAlerts
+	Tab      string             // title, for ToSettings; empty for the first
+	Folder   string             // for UndoMassChange and DismissMassChanges
+	Change   int                // for UndoMassChange
 }
 
 // Destination is a place in the window.
