@@ -22,7 +22,7 @@ import (
 var (
 	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 	yamlBlock  = regexp.MustCompile("(?s)```yaml\n(.*?)```")
-	hookURL    = regexp.MustCompile(`https?://\S+/hooks/hook_[0-9a-f]{64}`)
+	hookURL    = regexp.MustCompile(`https?://\S+/hooks/hook_[0-9a-f]{32}`)
 
 	// serviceHost matches the hosts that the recipes call.
 	serviceHost = regexp.MustCompile(`homeassistant\.local:8123|192\.168\.[\d.:]+`)

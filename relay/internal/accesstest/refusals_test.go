@@ -89,6 +89,7 @@ func TestRefusalsHideTokens(t *testing.T) {
 	for target, want := range map[string]string{
 		"POST /hook/hook_" + token:                                   "/hook/hook_…",
 		"POST /hooks/" + token[:8] + "x" + token[9:]:                 "/hooks/…x…",
+		"POST /hooks/hook_" + token + token:                          "/hooks/hook_…",
 		"POST /hooks/" + token[:7]:                                   "/hooks/0123456",
 		"GET /v1/limits%3Fkey=secret":                                "/v1/limits%3F…",
 		"GET /v1/limit?key=secret":                                   "/v1/limit",

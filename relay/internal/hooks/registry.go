@@ -24,6 +24,10 @@ const (
 	// tokenPrefix lets [access.Redact] recognize a token anywhere.
 	tokenPrefix = "hook_"
 
+	// tokenSize is the number of random bytes in a new token. The path then has 44 characters, and
+	// some devices take only 64. A lookup accepts any length, because older tokens have 32 bytes.
+	tokenSize = 16
+
 	// maxHooks keeps the list within one backup record and one response.
 	maxHooks = 1000
 
@@ -149,7 +153,7 @@ func (r *Registry) AddHook(ctx context.Context, spec console.HookSpec) (console.
 	case len(r.hooks) >= maxHooks:
 		return console.NewHook{}, fmt.Errorf("a relay holds at most %d hooks: delete one first", maxHooks)
 	}
-	var secret [32]byte
+	var secret [tokenSize]byte
 	rand.Read(secret[:])
 	token := tokenPrefix + hex.EncodeToString(secret[:])
 	state := console.Hook{HookSpec: spec, Created: time.Now().UTC()}
