@@ -13,6 +13,7 @@ const (
 )
 
 // connectionTemplates explains the failures that precede a request. The relay can only infer their causes.
+// Mbed TLS reports a clock in the past as an unknown certificate, so each rejection by a device names the clock.
 var connectionTemplates = []template{
 	{
 		code:  cause.PairingUnfinished,
@@ -65,34 +66,34 @@ var connectionTemplates = []template{
 		code:  cause.TLSFailed,
 		when:  saying(cause.OldCA),
 		title: "A client rejected the relay's certificate.",
-		cause: "It probably lacks the relay's CA, uses another name, or has Mbed TLS, as an ESP32 does.{reason}",
-		hint:  "Make the device use the relay's .local name, and " + hintCA + ". Only for Mbed TLS, first run “hearth ca --replace”.",
+		cause: "It probably lacks the relay's CA, has a wrong clock, uses another name, or has Mbed TLS, as an ESP32 does.{reason}",
+		hint:  "Check the device's clock, make it use the relay's .local name, and " + hintCA + ". Only for Mbed TLS, first run “hearth ca --replace”.",
 	},
 	{
 		code:  cause.TLSFailed,
 		when:  saying(cause.CertificateAge),
 		title: "A client finds the relay's certificate expired.",
-		cause: "Its clock is probably wrong, as on a device that has just started.{reason}",
+		cause: "Its clock is probably wrong.{reason}",
 		hint:  "Set the clocks of the device and of the relay's computer. If you use your own certificate, check that it is current.",
 	},
 	{
 		code:  cause.TLSFailed,
 		when:  saying(cause.OtherName),
 		title: "A client rejected the relay's certificate.",
-		cause: "It probably uses an IP address or another name.{reason}",
+		cause: "It probably uses an IP address or another name. Otherwise it lacks the CA, or its clock is not set.{reason}",
 		hint:  "Use the certificate's name in the app's URL, or as its TLS server name. The app must also trust the issuer. " + hintIssuer,
 	},
 	{
 		code:  cause.TLSFailed,
 		when:  saying(cause.OwnCertificate),
 		title: "A client rejected your certificate.",
-		cause: "It probably does not trust the issuer.{reason}",
-		hint:  "Install the issuer's CA on the device, and check that the file in “tls_cert” holds the whole chain.",
+		cause: "It probably does not trust the issuer, or its clock is not set.{reason}",
+		hint:  "Set the device's clock, install the issuer's CA on it, and check that the file in “tls_cert” holds the whole chain.",
 	},
 	{
 		code:  cause.TLSFailed,
 		title: "A client rejected the relay's certificate.",
-		cause: "It probably lacks the relay's CA, or has an earlier CA.{reason}",
+		cause: "It probably lacks the relay's CA or has an earlier CA, or its clock is not set, as on a device that has just started.{reason}",
 		hint:  "Check the device's clock, and " + hintCA + ". A computer can use “hearth link” instead.",
 	},
 }

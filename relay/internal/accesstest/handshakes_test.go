@@ -105,6 +105,16 @@ func TestFailedHandshakesAreRefusals(t *testing.T) {
 	})
 	f.wantHandshakeRow(before, "clock", false)
 
+	for _, serverName := range []string{name, "127.0.0.1"} {
+		before = time.Now()
+		f.visit(func(conn net.Conn) {
+			handshake(&tls.Config{ServerName: serverName, RootCAs: none, MaxVersion: tls.VersionTLS12})(&muted{Conn: conn})
+			const certificateUnknown = 46 // from Mbed TLS in the year 2000
+			_, _ = conn.Write([]byte{21, 3, 3, 0, 2, 2, certificateUnknown})
+		})
+		f.wantHandshakeRow(before, "CA, or its clock is not set", false)
+	}
+
 	if strings.Contains(log(), "refusal") || strings.Contains(log(), "handshake") {
 		t.Errorf("the log has handshakes: %s", log())
 	}
