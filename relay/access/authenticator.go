@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"hearth/internal/certs"
@@ -66,7 +67,10 @@ func (d *Door) Enter(r *http.Request) (Client, error) {
 	v.Foreign = d.Foreign != nil && d.Foreign(r)
 	direct := !v.Proxied && !v.Foreign // a link forwards pages over its pinned connection
 	v.Pinned = direct && r.TLS != nil && r.TLS.ServerName == certs.IdentityName
-	if _, _, basic := r.BasicAuth(); basic {
+	if user, password, basic := r.BasicAuth(); basic {
+		if containsKey(user) || containsKey(password) {
+			return v, errMisplacedKey
+		}
 		return v, errBasicPassword
 	}
 	var err error
@@ -141,12 +145,29 @@ func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
 		return v, errForeignNoKey
 	case v.Loopback && !d.requiresKeys(), r.URL.Path == "/health":
 		return v, nil
+	case !d.isOpen() && hasMisplacedKey(r):
+		return v, errMisplacedKey
 	case !d.isOpen():
 		return v, errNoKey
 	case d.OpenGrant != nil:
 		v.Grant = d.OpenGrant()
 	}
 	return v, v.Grant.Err()
+}
+
+// hasMisplacedKey reports whether a request without Authorization has a key in another header or in its query.
+func hasMisplacedKey(r *http.Request) bool {
+	for _, values := range r.Header {
+		if slices.ContainsFunc(values, containsKey) {
+			return true
+		}
+	}
+	return r.Header.Get("X-Api-Key") != "" || containsKey(r.URL.RawQuery)
+}
+
+// containsKey checks only for the prefix of a key or an owner token, so a refusal does not reveal whether a key is valid.
+func containsKey(text string) bool {
+	return strings.Contains(text, keyPrefix) || strings.Contains(text, ownerPrefix)
 }
 
 func (d *Door) requiresKeys() bool { return d.RequireKeys || isSet(d.KeysRequired) }

@@ -30,6 +30,7 @@ var (
 	errNotPinned  = &UnauthorizedError{"an administrator's key is valid only through the link on its computer"}
 	errLocalOnly  = &ForbiddenError{"this relay accepts local clients only: its owner can share it with the network"}
 
+	errMisplacedKey = &UnauthorizedError{`the key is in the wrong place: send it in the header "Authorization: Bearer KEY"`}
 	errForeignNoKey = &UnauthorizedError{cause.PageNeedsKey}
 )
 
@@ -51,7 +52,7 @@ func (e *RateLimitError) Error() string {
 }
 
 var errBasicPassword = &UnauthorizedError{
-	"got a Basic password instead of a key: a proxy that asks for a password must drop the Authorization header",
+	`got a Basic password, not "Authorization: Bearer KEY": a proxy that asks for a password must drop the Authorization header`,
 }
 
 // ForbiddenError reports that the client lacks permission.

@@ -27,14 +27,14 @@ type Explanation struct {
 // The relay merges the refusals that have the same explanation, apart from their numbers. So a cause
 // needs {reason} if the messages of its code differ.
 type template struct {
-	code               string
+	code               string             // empty matches all codes
 	when               func(Refusal) bool // nil matches all refusals with the code
 	title, cause, hint string
 	routine            bool
 }
 
 // templates lists all templates. The first that matches is used.
-var templates = slices.Concat(requestTemplates, connectionTemplates)
+var templates = slices.Concat(pathTemplates, requestTemplates, connectionTemplates)
 
 // Explain explains a refusal. An unknown code gets a generic explanation that
 // quotes the refusal's message.
@@ -62,7 +62,8 @@ func Explain(r Refusal) Explanation {
 
 func explainCode(r Refusal) Explanation {
 	for _, e := range templates {
-		if e.code == r.Code && (e.when == nil || e.when(r)) {
+		codeMatches := e.code == "" || e.code == r.Code
+		if codeMatches && (e.when == nil || e.when(r)) {
 			return Explanation{Title: expand(e.title, r), What: expand(e.cause, r), Todo: e.hint, Routine: e.routine}
 		}
 	}

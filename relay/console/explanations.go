@@ -96,10 +96,17 @@ var requestTemplates = []template{
 		hint:  "Correct the URL in the sender's settings, or create a new hook in Automations or with “hearth hooks add”.",
 	},
 	{
+		code:  "not_found",
+		when:  func(r Refusal) bool { return isUnknownPath(r) && strings.HasPrefix(r.Path, "/v1/") },
+		title: "A client requested an unknown URL.",
+		cause: "Hearth does not serve that path, because /v1 has only the routes for entries. Nothing was stored.",
+		hint:  "Correct the URL in the app or script. For events, rules and schedules, replace /v1 with /reflex/v1.",
+	},
+	{
 		// Hearth's own clients never probe a path that a relay of this version lacks: the
 		// headers of /v1/limits announce the optional routes. So no unknown path is routine.
 		code:  "not_found",
-		when:  saying(cause.UnknownPath),
+		when:  isUnknownPath,
 		title: "A client requested an unknown URL.",
 		cause: "Hearth does not serve that path. Nothing was stored.",
 		hint:  "Correct the URL in the app or script. The paths of entries start with /v1/, of events with /reflex/v1/, and of hooks with " + HookPrefix + ".",
@@ -134,6 +141,13 @@ var requestTemplates = []template{
 		title: "Automations triggered each other in a loop.",
 		cause: "Each published an event that triggered the next, so the relay stopped the chain.",
 		hint:  "Find the rules that match their own events and narrow their filters.",
+	},
+	{
+		code:  "unsupported_protocol",
+		when:  func(r Refusal) bool { return r.Action == ActionFollow },
+		title: "A WebSocket client sent no valid hello.",
+		cause: "The relay closed the connection, and sent no events.{reason}",
+		hint:  `Make the client send {"type":"hello","protocol":"reflexr.v1"} each time it connects. If it cannot, send it the events with a rule's webhook.`,
 	},
 	{
 		code:  "unsupported_protocol",
@@ -268,16 +282,9 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "unauthorized",
-		when:  func(r Refusal) bool { return strings.Contains(r.Path, "hook_") }, // the prefix of a hook's token
-		title: "A sender used a wrong hook URL.",
-		cause: "The path has a hook's token, but does not start with " + HookPrefix + ". Nothing was published.",
-		hint:  "Correct the URL in the sender's settings.",
-	},
-	{
-		code:  "unauthorized",
 		title: "A client without a valid key was refused.",
 		cause: "It tried to {action}.{reason}",
-		hint:  "If the device is yours, correct its key, or give it a key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+		hint:  "If the device is yours, check that it sends its key as “Authorization: Bearer KEY”. If it has no valid key, use the Devices screen, “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
 	},
 	{
 		code:  "wrong_kind",

@@ -1,6 +1,8 @@
 package streamhttp
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -32,6 +34,9 @@ func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	e, params, err := router.Match(r)
 	if h.options.Blobs == nil && strings.HasPrefix(r.URL.Path, "/blobs/") {
 		err = httpkit.ErrNotFound
+	}
+	if errors.Is(err, httpkit.ErrNotFound) && strings.HasPrefix(r.URL.Path, "/v1/") {
+		err = fmt.Errorf("%w: /v1 serves entries; events, rules and schedules are under /reflex/v1", err)
 	}
 	if err != nil {
 		e.action = Other

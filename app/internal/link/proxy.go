@@ -63,7 +63,7 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	case strings.HasPrefix(r.URL.Path, console.HookPrefix):
 		authorization = nil // the token in the path is the credential
 	case keyless && l.requireKeys && r.URL.Path != "/health":
-		refuse(w, r, protocol.Unauthorized, `this link requires a key: get it with "hearth link --print-key"`)
+		refuse(w, r, protocol.Unauthorized, `this link requires a key in the header "Authorization: Bearer KEY": get it with "hearth link --print-key"`)
 		return
 	case keyless && !access.Anonymous(r).Loopback:
 		refuse(w, r, protocol.Forbidden, "this link lends its key to local apps only: use 127.0.0.1, or pair the other computer")

@@ -50,6 +50,11 @@ const (
 	outboxSize = 8
 )
 
+var errNoHello = &reflex.Rejection{
+	Type:    reflex.UnsupportedProtocol,
+	Message: "timed out waiting for hello, which must be the first message",
+}
+
 // socket is a WebSocket that follows a stream. One goroutine reads and runs commands;
 // another writes results and events.
 type socket struct {
@@ -178,7 +183,7 @@ func (s *socket) refuse(err error) {
 func (s *socket) record(action Action, err error) *reflex.Rejection {
 	r := reflex.Reject(err)
 	if cause := s.ctx.Err(); cause == nil || !errors.Is(err, cause) {
-		s.handler.options.Observer.Refused(s.ctx, Refusal{
+		s.handler.options.Observer.Refused(context.WithoutCancel(s.ctx), Refusal{
 			Visitor: s.client, Action: action, Stream: s.stream, Rejection: r, Err: err,
 			Method: http.MethodGet, Path: s.path,
 		})
@@ -207,10 +212,13 @@ func (s *socket) handleHello() {
 		s.refuse(s.refusal)
 		return
 	}
-	timer := time.AfterFunc(helloTimeout, func() { s.close(closeNoHello, "timed out waiting for hello") })
+	timer := time.AfterFunc(helloTimeout, func() { s.close(closeNoHello, errNoHello.Message) })
 	hello, err := s.readHello()
-	timer.Stop()
+	timedOut := !timer.Stop()
 	switch _, disconnected := errors.AsType[*guard.BodyError](err); {
+	case disconnected && timedOut:
+		s.record(Follow, errNoHello)
+		return
 	case disconnected, s.isClosing():
 		return
 	case err != nil:

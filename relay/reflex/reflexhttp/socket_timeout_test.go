@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/relay/access"
+	"hearth/relay/reflex/reflexhttp"
 	"hearth/relay/store"
 )
 
@@ -76,6 +77,10 @@ func TestNoHello(t *testing.T) {
 				}
 				c.awaitEOF(t)
 				b.checkBudgetReleased()
+				synctest.Wait()
+				if list := b.refusals.list; len(list) != 1 || list[0].Rejection.Type != "unsupported_protocol" || list[0].Action != reflexhttp.Follow {
+					t.Errorf("got refusals %+v, want one for the hello", list)
+				}
 			})
 		})
 	}

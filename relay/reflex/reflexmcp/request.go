@@ -99,11 +99,18 @@ func (x *request) serve() error {
 	return nil
 }
 
-// recordMalformed records a message that the transport has refused. Its other refusals are
-// normal: they tell a client that a session has ended, or that there is no event stream.
+// recordMalformed records a message or an SSE client that the transport has refused. Its other refusals
+// are normal: they tell a client that a session has ended, or that there is no event stream.
 func (x *request) recordMalformed() {
 	record := x.handler.options.Record
-	if record == nil || x.r.Method != http.MethodPost || x.response.errorText == "" {
+	if record == nil || x.response.errorText == "" {
+		return
+	}
+
+	if usesSSETransport(x.r) {
+		record(x.r, &guard.RefusedError{Code: string(protocol.BadRequest), Message: "the SSE transport is not supported: use Streamable HTTP"})
+	}
+	if x.r.Method != http.MethodPost {
 		return
 	}
 
@@ -113,6 +120,12 @@ func (x *request) recordMalformed() {
 	case http.StatusUnsupportedMediaType:
 		record(x.r, &guard.RefusedError{Code: string(protocol.UnsupportedMediaType), Message: x.response.errorText})
 	}
+}
+
+// usesSSETransport reports whether r opens an event stream before any message, as MCP's old transport does.
+func usesSSETransport(r *http.Request) bool {
+	initialized := r.Header.Get(sessionHeader) != "" || r.Header.Get("Mcp-Protocol-Version") >= statelessVersion
+	return r.Method == http.MethodGet && !initialized && strings.Contains(r.Header.Get("Accept"), "text/event-stream")
 }
 
 // checkBatch rejects a body with too many messages. It leaves syntax errors to the
