@@ -1,0 +1,138 @@
+// Package sender finds the fields in which events say which device has sent them.
+// The warnings about rules, the rule form and the chart all use it.
+package sender
+
+import (
+	"cmp"
+	"hash/maphash"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hearth/internal/series"
+)
+
+// words lists the last words of the fields that can name a sender. People recognize the values
+// of the earlier words more easily.
+var words = strings.Fields(`type room door window place area zone location name friendly device sensor
+	entity host service topic node id channel endpoint src serial mac address ieeeaddr`)
+
+// rank returns the index in words for a dotted path, or -1. The word may have the suffix ID or
+// name, as in deviceId.
+func rank(path string) int {
+	word := strings.ToLower(path[strings.LastIndexAny(path, "._")+1:])
+	stem := strings.TrimSuffix(strings.TrimSuffix(word, "id"), "name")
+	return slices.Index(words, cmp.Or(stem, word))
+}
+
+// IsField reports whether the field with a dotted path can name a sender.
+func IsField(path string) bool {
+	return rank(path) >= 0 && path != "content_type" // hooks record that header
+}
+
+// IsName reports whether a value can name a sender. A state such as open cannot, and neither can
+// a reading such as 20.5. Values are text without quotes, or JSON.
+func IsName(value string) bool {
+	if _, _, isState := series.ParseBoolean([]byte(value)); isState {
+		return false
+	}
+	if !strings.Contains(value, ".") {
+		return true
+	}
+	_, err := strconv.ParseFloat(value, 64)
+	return err != nil
+}
+
+const (
+	// These limits keep a sample below 300 kB.
+	maxFields  = 16
+	maxPathLen = 200
+	maxValues  = 500 // of each field
+
+	// fewEvents is the number of events in which each sender may have reported only once.
+	fewEvents = 9
+)
+
+// Sample collects the values of events in bounded memory. The zero value is an empty sample.
+type Sample struct {
+	fields []*sampledField
+}
+
+// Field is a field that names several senders.
+type Field struct {
+	Path    string
+	Senders int // distinct values, up to 500
+	Events  int // events that have the field
+}
+
+// IsAmong reports whether paths has the field. The event's type stands for fields such as data.type,
+// from which a hook can take it.
+func (f Field) IsAmong(paths []string) bool {
+	return slices.Contains(paths, f.Path) || strings.HasSuffix(f.Path, "type") && slices.Contains(paths, "type")
+}
+
+type sampledField struct {
+	Field
+	hashes   map[uint64]bool
+	repeats  int  // events with a value in hashes
+	excluded bool // a value is not a name
+}
+
+var seed = maphash.MakeSeed()
+
+// Add records the value that a field has in one event.
+func (s *Sample) Add(path, value string) {
+	f := s.field(path)
+	if f == nil {
+		return
+	}
+
+	f.Events++
+	switch hash := maphash.String(seed, value); {
+	case f.hashes[hash]:
+		f.repeats++
+	case !IsName(value):
+		f.excluded = true
+	case f.Senders < maxValues:
+		f.hashes[hash] = true
+		f.Senders++
+	}
+}
+
+// field finds or adds a field. It returns nil if the sample does not collect that field.
+func (s *Sample) field(path string) *sampledField {
+	for _, f := range s.fields {
+		if f.Path == path {
+			return f
+		}
+	}
+	if len(s.fields) == maxFields || len(path) > maxPathLen || !IsField(path) {
+		return nil
+	}
+
+	f := &sampledField{Field: Field{Path: path}, hashes: make(map[uint64]bool)}
+	s.fields = append(s.fields, f)
+	return f
+}
+
+// Fields returns the fields with several repeating values. The field with the most values is first.
+func (s *Sample) Fields() []Field {
+	var found []Field
+	for _, f := range s.fields {
+		if f.Senders > 1 && f.repeating() && !f.excluded {
+			found = append(found, f.Field)
+		}
+	}
+
+	slices.SortFunc(found, func(a, b Field) int {
+		return cmp.Or(b.Senders-a.Senders, rank(a.Path)-rank(b.Path), cmp.Compare(a.Path, b.Path))
+	})
+	return found
+}
+
+// repeating reports whether a quarter of the events repeat a value. In a few events, only an ID
+// must repeat, because it can also identify the event.
+func (f *sampledField) repeating() bool {
+	isID := words[rank(f.Path)] == "id"
+	return 4*f.repeats >= f.Events || f.Events <= fewEvents && !isID
+}
