@@ -130,9 +130,13 @@ type Trial struct {
 	Active  *bool  // whether the last firing starts or ends a state; nil for other patterns
 
 	// Alert is the title and text of a notify action for the last firing, in one line. Without a
-	// firing, it is for the newest event that passes the filter. It is empty if there is no such
+	// firing, it is for a recent event that passes the filter. It is empty if there is no such
 	// event, and from an older relay.
 	Alert string
+
+	// Summary says how many events reached each step of the rule. Each further line names a test
+	// that no event passed. It is empty from a relay before 0.9.
+	Summary string
 }
 
 // TextError lists the validation errors in the text of a rule or schedule.

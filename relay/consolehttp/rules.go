@@ -72,18 +72,19 @@ type Trial struct {
 	Warning string    `json:"warning,omitempty"`
 	Active  *bool     `json:"active,omitempty"`
 	Alert   string    `json:"alert,omitempty"`
+	Summary string    `json:"summary,omitempty"`
 }
 
 // TrialOf converts t to its JSON form.
 func TrialOf(t console.Trial) Trial {
-	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error, t.Warning, t.Active, t.Alert}
+	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error, t.Warning, t.Active, t.Alert, t.Summary}
 }
 
 // Console converts t to the console type.
 func (t Trial) Console() console.Trial {
 	return console.Trial{
 		Stream: console.StreamRef(t.Stream), Events: t.Events, Since: t.Since, Fired: t.Fired, Latest: t.Latest, Errors: t.Errors, Error: t.Error,
-		Warning: t.Warning, Active: t.Active, Alert: t.Alert,
+		Warning: t.Warning, Active: t.Active, Alert: t.Alert, Summary: t.Summary,
 	}
 }
 

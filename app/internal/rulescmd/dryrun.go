@@ -26,7 +26,7 @@ type rulesTestCommand struct {
 
 // Help returns the detailed help text.
 func (rulesTestCommand) Help() string {
-	return `Shows how often and on which existing events each rule would have fired. Nothing is installed, changed or run.
+	return `Shows how often and on which existing events each rule would have fired, and how many events reached each of its steps. Nothing is installed, changed or run.
 
 Examples:
 
@@ -104,6 +104,9 @@ func printDryRun(out io.Writer, pattern rules.Pattern, result dryRunResult) erro
 	}
 	for _, warning := range result.Warnings {
 		terminal.PrintWarning(out, warning)
+	}
+	for _, line := range result.Summary {
+		fmt.Fprintln(out, terminal.Printable(line))
 	}
 	if result.Due != nil {
 		next := "firing"

@@ -16,7 +16,7 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// maxTestTime limits the dry runs with which apply looks for mistakes.
+// maxTestTime is the time after which apply starts no further dry run.
 const maxTestTime = 5 * time.Second
 
 // addEffects adds to the steps what their changes do to devices, and prints the warnings that depend
@@ -37,13 +37,7 @@ func (r *client) addEffects(ctx context.Context, warnings io.Writer, plan []*pla
 		}
 	}
 
-	testCtx, cancel := context.WithTimeout(ctx, maxTestTime)
-	defer cancel()
-	for _, step := range plan {
-		if isState(step.def.rule) {
-			r.printEventWarnings(testCtx, warnings, step.def)
-		}
-	}
+	r.testRules(ctx, warnings, plan)
 	return ctx.Err()
 }
 
@@ -136,6 +130,34 @@ func (r *client) backlogOf(ctx context.Context, step *planStep) (reflex.Backlog,
 		return reflex.Backlog{}, nil
 	}
 	return reflex.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
+}
+
+// testRules dry-runs the rules of a plan, the changed rules first.
+func (r *client) testRules(ctx context.Context, warnings io.Writer, plan []*planStep) {
+	var changed, others []*definition
+	for _, step := range plan {
+		switch {
+		case step.def.Schedule:
+		case step.Action == unchanged:
+			others = append(others, step.def)
+		default:
+			changed = append(changed, step.def)
+		}
+	}
+
+	start := time.Now()
+	left := len(changed)
+	for _, def := range slices.Concat(changed, others) {
+		if time.Since(start) > maxTestTime {
+			break
+		}
+		r.printEventWarnings(ctx, warnings, def)
+		left--
+	}
+
+	if left > 0 {
+		fmt.Fprintf(warnings, "There was no time to try the last %s on past events; use hearth rules test.\n", terminal.Plural(uint64(left), "changed rule", "changed rules"))
+	}
 }
 
 // printEventWarnings prints the warnings that only a dry run on past events finds. They are advice,

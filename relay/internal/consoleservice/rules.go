@@ -172,21 +172,23 @@ func (svc *Service) TryRule(ctx context.Context, in console.StreamRef, text stri
 		r.Warnings = append(r.Warnings, w.String())
 	}
 
-	alert, alertWarning := svc.previewAlert(ctx, in, &rule, r.Firings)
-	trial.Alert = render.Line(alert, maxSummaryLen)
-	if alertWarning != "" {
-		r.Warnings = append(r.Warnings, alertWarning)
-	}
-
-	for i, warning := range r.Warnings {
-		r.Warnings[i] = render.Line(warning, maxSummaryLen)
-	}
-	trial.Warning = strings.Join(r.Warnings, "\n")
+	trial.Alert = render.Line(r.Alert, maxSummaryLen)
+	trial.Warning = joinLines(r.Warnings)
+	trial.Summary = joinLines(r.Summary)
 	if n := len(r.Firings); n > 0 {
 		trial.Latest = r.Firings[n-1].At
 		trial.Active = r.Firings[n-1].Active
 	}
 	return trial, nil
+}
+
+// joinLines makes each text one line that is safe to display, and joins the lines.
+func joinLines(texts []string) string {
+	lines := make([]string, len(texts))
+	for i, text := range texts {
+		lines[i] = render.Line(text, maxSummaryLen)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // SwitchRule implements [console.Automations].

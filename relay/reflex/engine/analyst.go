@@ -19,8 +19,8 @@ const (
 	// maxScanBytes limits the bytes in one scan.
 	maxScanBytes = 256 << 20
 
-	// maxEvalTime limits the evaluation time of one scan, excluding reads. Only rules
-	// that search large strings reach it.
+	// maxEvalTime limits the evaluation time of one scan, excluding reads. A rule
+	// that decodes every event of a busy house can reach it.
 	maxEvalTime = 3 * time.Second
 )
 
@@ -38,6 +38,7 @@ type Analyst struct {
 	historyReader
 	now      func() time.Time
 	maxDepth int
+	actions  Actions // may be nil
 
 	// At most two analyses run at once, to leave CPU for publishers. The owner has a
 	// separate slot and never queues behind other clients.
@@ -51,7 +52,8 @@ func NewAnalyst(o Options) *Analyst {
 		o.MaxDepth = reflex.MaxDepth
 	}
 	return &Analyst{
-		historyReader: historyReader{o.Store}, now: o.Now, maxDepth: o.MaxDepth, ownerSlot: make(chan struct{}, 1), sharedSlot: make(chan struct{}, 1),
+		historyReader: historyReader{o.Store}, now: o.Now, maxDepth: o.MaxDepth, actions: o.Actions,
+		ownerSlot: make(chan struct{}, 1), sharedSlot: make(chan struct{}, 1),
 	}
 }
 
@@ -77,10 +79,11 @@ var errStopScan = errors.New("scan stopped")
 
 // scanner reads the events of a stream. All its scans share one byte and time budget.
 type scanner struct {
-	store    historyStore
-	ref      store.Ref
-	bytes    int           // read so far
-	evalTime time.Duration // spent on visiting events
+	store     historyStore
+	ref       store.Ref
+	bytes     int           // read so far
+	evalTime  time.Duration // spent on visiting events
+	extraTime time.Duration // extends maxEvalTime
 }
 
 // scan calls visit for each event in (after, upTo], in order. The event is valid only
@@ -110,7 +113,7 @@ func (s *scanner) visitPage(page store.Page, visit func(*envelope) error) error 
 			return err
 		}
 		s.bytes += len(entry.Data)
-		if s.bytes > maxScanBytes || s.evalTime+time.Since(start) > maxEvalTime {
+		if s.bytes > maxScanBytes || s.evalTime+time.Since(start) > maxEvalTime+s.extraTime {
 			return errBudgetExceeded
 		}
 		e, err := readEnvelope(entry.Data)

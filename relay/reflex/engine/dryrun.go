@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"hearth/relay/reflex"
@@ -14,7 +15,7 @@ import (
 const maxDryRunFirings = 20
 
 // Rehearse implements [reflex.RuleInspector]. It dry-runs a rule against the newest events that
-// fit the scan limits, and stops early if evaluation exceeds its budget. Absences fire at
+// fit the scan limits, and against fewer events if evaluation exceeds its budget. Absences fire at
 // their deadlines, up to now. A missing stream yields an empty result. The error is a
 // *[rules.InvalidError] or comes from the store.
 func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, r reflex.DryRunRequest) (reflex.DryRunResult, error) {
@@ -39,24 +40,35 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 		return reflex.DryRunResult{}, &store.WrongKindError{Ref: ref, Kind: info.Kind}
 	}
 	from := max(min(r.FromSeq, info.Head), info.Head-min(info.Head, scanLimit(info)))
-	run := dryRun{
+	run, err := a.simulate(ctx, ref, rule, from, info.Head)
+	if errors.Is(err, errBudgetExceeded) && r.FromSeq == 0 && run.Events > 1 {
+		// A new rule is often for a new device, so the newest events matter most.
+		run, err = a.simulate(ctx, ref, rule, info.Head-run.Events/2, info.Head)
+	}
+	if err != nil && !errors.Is(err, errBudgetExceeded) {
+		return reflex.DryRunResult{}, err
+	}
+
+	alert, alertWarning := a.previewAlert(ctx, c, ref, run)
+	run.Alert = alert
+	run.summarize(info.Head, alertWarning)
+	return run.DryRunResult, nil
+}
+
+// simulate evaluates the events in (from, head]. With errBudgetExceeded, the result covers the first events.
+func (a *Analyst) simulate(ctx context.Context, ref store.Ref, rule *version, from, head uint64) (*dryRun, error) {
+	run := &dryRun{
 		DryRunResult: reflex.DryRunResult{FromSeq: from, UpToSeq: from, Firings: []reflex.Firing{}},
 		sim:          simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
+		tally:        rule.spec.NewTally(),
 	}
-	sc := scanner{store: a.store, ref: ref}
-	if err = sc.scan(ctx, from, info.Head, run.visit); err == nil {
-		err = run.finish(a.now())
+
+	sc := scanner{store: a.store, ref: ref, extraTime: maxEvalTime} // the tally repeats each test
+	if err := sc.scan(ctx, from, head, run.visit); err != nil {
+		return run, err
 	}
-	if errors.Is(err, errBudgetExceeded) {
-		err = nil
-	}
-	for _, w := range rule.spec.Warnings {
-		run.Warnings = append(run.Warnings, w.String())
-	}
-	if w := run.log.latest(); w != "" {
-		run.Warnings = append(run.Warnings, w)
-	}
-	return run.DryRunResult, err
+	err := run.finish(a.now())
+	return run, err
 }
 
 // scanLimit returns the number of recent events that fit the scan limits, assuming that
@@ -69,8 +81,33 @@ func scanLimit(info store.Stream) uint64 {
 // dryRun collects the results of a simulation.
 type dryRun struct {
 	reflex.DryRunResult
-	sim simulation
-	log warningLog
+	sim   simulation
+	log   warningLog
+	tally *rules.Tally
+}
+
+// summarize adds the counts and the warnings to the result. The stream ends at head.
+func (r *dryRun) summarize(head uint64, alertWarning string) {
+	r.Counts = new(r.tally.Counts())
+	r.Summary = r.tally.Summary()
+	if r.UpToSeq < head {
+		r.Summary = append(r.Summary, fmt.Sprintf("The dry run reached its limit at position %d of %d, so the counts lack the newest events.", r.UpToSeq, head))
+	}
+
+	for _, w := range r.sim.spec.Warnings {
+		r.Warnings = append(r.Warnings, w.String())
+	}
+	if w := r.log.latest(); w != "" {
+		r.Warnings = append(r.Warnings, w)
+	}
+	r.Warnings = append(r.Warnings, r.tally.Warnings()...)
+
+	if w := r.tally.ActionWarning(); w != "" {
+		alertWarning = w // it also has the cure
+	}
+	if alertWarning != "" {
+		r.Warnings = append(r.Warnings, alertWarning)
+	}
 }
 
 // visit fires the deadlines that precede e, then evaluates e.
@@ -84,6 +121,9 @@ func (r *dryRun) visit(e *envelope) error {
 	outcome, err := r.sim.step(e)
 	if err != nil {
 		return err
+	}
+	if err := r.tally.AddEvent(e.Envelope, e.text); err != nil {
+		return fmt.Errorf("decoding event %d: %w", e.Seq, err)
 	}
 	r.log.add(e.Seq, outcome.Diagnostics)
 	r.Events++
@@ -142,6 +182,7 @@ func (r *dryRun) fireDue(upTo int64) error {
 
 // record adds an outcome to the result.
 func (r *dryRun) record(outcome rules.Outcome, at time.Time) error {
+	r.tally.AddOutcome(outcome)
 	for _, f := range outcome.Failures {
 		r.Errors++
 		if r.Errors == 1 {

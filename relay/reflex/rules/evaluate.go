@@ -74,6 +74,8 @@ type Outcome struct {
 	Firings     []Firing
 	Failures    []Failure
 	Diagnostics Diagnostics
+
+	Starts, Ends int // states that started or ended, with or without a firing
 }
 
 // NoDepth disables the causation depth limit.
@@ -148,7 +150,7 @@ func (v *evaluation) fireAbsence(key string, s *State) error {
 // match filters the envelope and applies it to its scope.
 func (v *evaluation) match() error {
 	e, when := v.envelope, &v.rule.When
-	if e.Type == ruleDue || isAboutRule(e.Type) && e.Event.fieldEquals("rule", v.rule.Name) {
+	if v.rule.ignores(e) {
 		v.outcome.Stage = Own
 		return nil
 	}

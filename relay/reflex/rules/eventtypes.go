@@ -22,13 +22,15 @@ func (r *Rule) EventTypes() (types []string, all bool) {
 	if r.types == nil {
 		return nil, true
 	}
-	return slices.Sorted(maps.Keys(r.types)), false
+	return r.types.sorted(), false
 }
 
 func (r *Rule) matchesType(eventType string) bool { return r.types == nil || r.types[eventType] }
 
 // typeSet is a set of event types. Nil means all types.
 type typeSet map[string]bool
+
+func (t typeSet) sorted() []string { return slices.Sorted(maps.Keys(t)) }
 
 func (t typeSet) intersect(other typeSet) typeSet {
 	if t == nil {

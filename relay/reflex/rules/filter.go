@@ -85,7 +85,7 @@ func (f Where) matches(e *Envelope) (bool, error) {
 // matchesValue compares the value v of the envelope's field.
 func (f Where) matchesValue(e *Envelope, v any) (bool, error) {
 	if kind := f.mixedKind(v); kind != "" && e.diagnostics.Warning == "" && !isOffline(v) {
-		e.warn("%s compares text with a %s: field %s is %s, the rule has %s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value))
+		f.warnOfMixed(e, v, kind)
 	}
 	if f.Op == "matches" {
 		text, ok := v.(string)

@@ -138,6 +138,9 @@ func (v *evaluation) toggle(p *Holds, key string, s *State, cause int64) Stage {
 	t := trigger{members: s.Members, chain: s.Chain, cause: cause, edge: edgeEnd}
 	if s.Active {
 		t.edge = edgeStart
+		v.outcome.Starts++
+	} else {
+		v.outcome.Ends++
 	}
 	return v.fireEdge(p, key, s, t)
 }

@@ -13,6 +13,8 @@ import (
 type inputs struct {
 	fields []string // dotted paths; the event's type is the field "type"
 	time   bool
+
+	literals List // set only for an expression such as event.state == 'on'
 }
 
 func inputsOf(filters ...Filter) (in inputs) {
@@ -44,6 +46,41 @@ func (in inputs) hasData() bool {
 	return slices.ContainsFunc(in.fields, func(field string) bool { return field != "type" })
 }
 
+// onlyField returns the field if the inputs are one field and its parents, and otherwise "".
+func (in inputs) onlyField() string {
+	if len(in.fields) == 0 || in.time {
+		return ""
+	}
+
+	longest := slices.MaxFunc(in.fields, func(a, b string) int { return len(a) - len(b) })
+	for _, field := range in.fields {
+		if !strings.HasPrefix(longest+".", field+".") {
+			return ""
+		}
+	}
+	return longest
+}
+
+// literals returns the values that a single test checks its field for equality with.
+func literals(f Filter) List {
+	switch f := f.(type) {
+	case On:
+		return stringList(f.Types)
+	case Not:
+		return literals(f.Filter)
+	case CEL:
+		return f.inputs.literals
+	case Where:
+		if list, ok := f.Value.(List); ok && f.Op == "in" {
+			return list
+		}
+		if f.Op == "eq" || f.Op == "ne" {
+			return List{f.Value}
+		}
+	}
+	return nil
+}
+
 // celInputs returns the inputs of an expression. The fields include the parents of nested fields.
 func celInputs(root ast.Expr) (in inputs) {
 	for _, path := range celPaths(root) {
@@ -52,6 +89,14 @@ func celInputs(root ast.Expr) (in inputs) {
 			in.fields = append(in.fields, field)
 		}
 		in.time = in.time || path == "ts"
+	}
+
+	call := root.AsCall()
+	if op := call.FunctionName(); op == operators.Equals || op == operators.NotEquals {
+		text, isText := call.Args()[1].AsLiteral().(types.String)
+		if isText && celPath(call.Args()[0]) != "" {
+			in.literals = List{string(text)}
+		}
 	}
 	return in
 }

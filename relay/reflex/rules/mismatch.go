@@ -67,11 +67,20 @@ func (f Where) mismatch(e *Envelope) string {
 	case f.Op == "exists":
 		return fmt.Sprintf("field %s is present", formatValue(f.Field))
 	}
-	wanted := formatValue(f.Value)
-	if list, ok := f.Value.(List); ok && f.Op == "in" {
-		wanted = formatAlternatives(list)
+	return fmt.Sprintf("%s is %s, expected %s", formatValue(f.Field), formatValue(v), f.expected())
+}
+
+// expected describes the values that pass f, as in "less than 30".
+func (f Where) expected() string {
+	switch list, _ := f.Value.(List); {
+	case f.Op == "in":
+		return formatAlternatives(list)
+	case f.Op != "exists":
+		return opPhrases[f.Op] + formatValue(f.Value)
+	case f.Value == true:
+		return "present"
 	}
-	return fmt.Sprintf("%s is %s, expected %s%s", formatValue(f.Field), formatValue(v), opPhrases[f.Op], wanted)
+	return "missing"
 }
 
 const (
@@ -98,6 +107,14 @@ func formatValue(v any) string {
 		v = excerpt(text) // avoid encoding a huge string
 	}
 	return excerpt(string(readable.append(nil, v)))
+}
+
+// plainText returns text as it is, and any other value as shortened JSON.
+func plainText(v any) string {
+	if text, ok := v.(string); ok {
+		return text
+	}
+	return formatValue(v)
 }
 
 // excerpt shortens text that an explanation or warning quotes.

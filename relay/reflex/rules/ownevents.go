@@ -1,5 +1,10 @@
 package rules
 
+// ignores reports whether the envelope's stage is [Own].
+func (r *Rule) ignores(e *Envelope) bool {
+	return e.Type == ruleDue || isAboutRule(e.Type) && e.Event.fieldEquals("rule", r.Name)
+}
+
 // isAboutRule reports whether events of this type describe a rule, its runs or its
 // notifications. Their rule field names the rule, which ignores them so that it cannot
 // trigger itself.

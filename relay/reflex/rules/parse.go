@@ -248,9 +248,10 @@ func (p node) where() Filter {
 	}
 	w.Op = get("op").oneOf(ops...)
 	get("value").checkTypography()
+	get("value").checkTypes(w.types().sorted())
 	switch value := get("value"); w.Op {
 	case "lt", "le", "gt", "ge":
-		value.checkOrdered(w.Op)
+		value.checkOrdered(w)
 	case "in":
 		value.list(0, MaxMembers)
 	case "exists":

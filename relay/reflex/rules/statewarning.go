@@ -1,12 +1,12 @@
 package rules
 
 import (
-	"maps"
+	"fmt"
 	"slices"
 	"strings"
 
 	"hearth/internal/braces"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/sender"
 )
 
 // moveToIs is the cure for a filter that drops the end of a state.
@@ -29,30 +29,33 @@ func (p node) warnOfReports(r *Rule) {
 		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; "+moveToIs)
 	}
 
-	if !inputsOf(h.Is).hasData() || slices.Contains(r.Scope.Fields, "type") {
-		return
+	if types := r.sharedTypes(h); types != "" {
+		filter.warn("state", "%s", r.describeShared(types, "type"))
 	}
-	types := severalTypes(r.outline, outline(h.Is))
-	if types == "" {
-		return
-	}
+}
 
+// describeShared returns the warning that senders, which differ in a field, share one state.
+func (r *Rule) describeShared(senders, field string) string {
 	state := "one shared state"
 	if len(r.Scope.Fields) > 0 {
 		state += " for each " + strings.Join(r.Scope.Fields, " and ")
 	}
-	filter.warn("state", "a report of %s sets %s, so one sensor can end it while another still reports the condition; "+
-		"to track each sensor, add type to the scope, but to switch one device, combine the sensors before they report", types, state)
+	return fmt.Sprintf("a report of %s sets %s, so one sensor can end it while another still reports the condition; "+
+		"to track each sensor, add %s to the scope, but to switch one device, combine the sensors before they report", senders, state, field)
 }
 
-// severalTypes describes the types that pass both filters. It returns "" if there is only one such
+// sharedTypes describes the types whose data sets one state. It returns "" if there is only one such
 // type, or if the filter does not select by type.
-func severalTypes(filter, is Filter) string {
-	types := filter.types().intersect(is.types())
-	if len(types) > 1 {
-		return formatAlternatives(stringList(slices.Sorted(maps.Keys(types))))
+func (r *Rule) sharedTypes(h Holds) string {
+	if !inputsOf(h.Is).hasData() || slices.Contains(r.Scope.Fields, "type") {
+		return ""
 	}
-	if types == nil && slices.ContainsFunc(conjuncts(filter), testsOnlyType) {
+
+	types := r.outline.types().intersect(outline(h.Is).types())
+	if len(types) > 1 {
+		return formatAlternatives(stringList(types.sorted()))
+	}
+	if types == nil && slices.ContainsFunc(conjuncts(r.outline), testsOnlyType) {
 		return "any type that passes the filter"
 	}
 	return ""
@@ -102,7 +105,7 @@ func (p node) warnOfActive(r *Rule) {
 	}
 
 	templates := p.child("params", r.Then.Params, true).templates()
-	i := slices.IndexFunc(templates, func(template node) bool { return template.readsVariable("active") })
+	i := slices.IndexFunc(templates, func(template node) bool { return slices.Contains(template.pathsWith("active"), "active") })
 	switch {
 	case i < 0:
 	case isState:
@@ -112,21 +115,20 @@ func (p node) warnOfActive(r *Rule) {
 	}
 }
 
-// readsVariable reports whether an expression in the string p reads the variable. It skips invalid
-// expressions, which the action refuses.
-func (p node) readsVariable(name string) bool {
+// pathsWith returns the variables and dotted paths of the expressions in the string p that mention
+// a name. It skips invalid expressions, which the action refuses.
+func (p node) pathsWith(name string) (paths []string) {
 	text, _ := p.value.(string)
 	for {
 		_, text, _ = strings.Cut(text, braces.Open)
 		expression, rest, found := braces.Cut(text)
 		if !found {
-			return false
+			return paths
 		}
 		text = rest
 
-		mentioned := strings.Contains(expression, name) && runeCount(expression) <= MaxExpression
-		if mentioned && slices.Contains(filterLanguage.paths(expression), name) {
-			return true
+		if strings.Contains(expression, name) && runeCount(expression) <= MaxExpression {
+			paths = append(paths, filterLanguage.paths(expression)...)
 		}
 	}
 }
@@ -193,16 +195,14 @@ func droppingPart(f Filter, e *Envelope) (cause Filter) {
 	return cause
 }
 
-// senderField matches the fields in which devices and bridges commonly say which sender reports.
-var senderField = lazyregexp.New(`(?i)(^|[._])(` +
-	`type|id|name|friendlyname|room|place|door|window|area|zone|location|device|sensor|entity|node|endpoint|channel|` +
-	`mac|address|ieeeaddr|serial|topic|host|source|src|service)(id|name)?$`)
-
 // dropsOnPurpose reports whether f probably rejects the event because another sender has
 // published it, or because its sensor is offline.
 func dropsOnPurpose(f Filter, e *Event) bool {
 	return slices.ContainsFunc(inputsOf(f).fields, func(field string) bool {
 		value, _, _ := e.field(field) // an unreadable field has no value
-		return isOffline(value) || senderField().MatchString(field)
+		selectsSender := sender.IsField(field) && !isStateOrReading(value) && !slices.ContainsFunc(literals(f), isStateOrReading)
+		return selectsSender || isOffline(value)
 	})
 }
+
+func isStateOrReading(v any) bool { return kindOf(v) != "" && !sender.IsName(plainText(v)) }

@@ -122,6 +122,9 @@ func TestStateWarnsOfDroppedEnd(t *testing.T) {
 		{`{kind: cel, expression: "['hall'].exists(r, r == event.room) && event.lux < 30"}`, isOn, "", litEmpty, "expression event.lux < 30 is not true"},
 		{"{kind: where, field: light, op: eq, value: dim}", isOn, "", litEmpty, `"light" is "bright"`},
 		{"{kind: where, field: state, op: in, value: [open, tilted]}", isOpen, "", `{"state":"closed"}`, `"state" is "closed"`},
+		{where("window", "eq", "closed"), isOn, "", `{"on":false,"window":"open"}`, `"window" is "open"`},
+		{where("window", "eq", "closed"), isOn, "", `{"on":false,"window":"tilted"}`, `"window" is "tilted"`},
+		{expression("event.window == 'closed'"), isOn, "", `{"on":false,"window":"open"}`, "is not true"},
 
 		{dark, isOn, "", `{"on":true,"lux":120}`, ""},
 		{dark, isOn, "", `{"lux":120}`, ""},
@@ -138,7 +141,7 @@ func TestStateWarnsOfDroppedEnd(t *testing.T) {
 		rule := lightRule(t, onPIR+","+test.filter, test.pattern, test.rest)
 		var memory MapMemory
 		var outcome Outcome
-		for i, report := range []string{`{"on":true,"lux":5,"room":"hall","light":"dim","state":"open","sensorName":"a"}`, test.second} {
+		for i, report := range []string{`{"on":true,"lux":5,"room":"hall","light":"dim","state":"open","sensorName":"a","window":"closed"}`, test.second} {
 			var err error
 			outcome, err = rule.Evaluate(new(Progress), &memory, envelopeAt(t, uint64(i+1), Second, "pir", report), NoDepth)
 			if err != nil {

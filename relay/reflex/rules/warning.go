@@ -7,6 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"hearth/internal/celtext"
 	"hearth/internal/lazyregexp"
 )
 
@@ -175,6 +176,15 @@ func (f Where) mixedKind(v any) (kind string) {
 	return kind
 }
 
+// warnOfMixed warns that f compares text with a value of the given kind. The field's value is v.
+func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
+	var cure string
+	if _, isNumeric := numericValue(v); isNumeric && kindOf(v) == kindText {
+		cure = f.conversionCure()
+	}
+	e.warn("%s compares text with a %s: field %s is %s, the rule has %s%s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value), cure)
+}
+
 // warn records that a value is valid but probably a mistake.
 func (p node) warn(kind, format string, args ...any) {
 	if len(p.v.warnings) < maxErrors {
@@ -210,23 +220,41 @@ func (p node) checkTypography() {
 }
 
 // checkOrdered warns about an unsuitable value for lt, le, gt or ge.
-func (p node) checkOrdered(op string) {
+func (p node) checkOrdered(f Where) {
 	switch v := p.value.(type) {
 	case Number:
 	case string:
-		if v == "" || quantity().MatchString(v) {
+		if cure := f.conversionCure(); cure != "" {
+			p.warn("comparison", "%s is text, which is compared letter by letter and never matches a number%s", formatValue(v), cure)
+		} else if v == "" || quantity().MatchString(v) {
 			p.warn("comparison", "%s is text and never matches a number; write a number without quotes or unit, such as 30.5", formatValue(v))
 		}
 	default:
-		p.warn("comparison", "%s never matches with the value %s; write a number, such as 30.5", op, formatValue(v))
+		p.warn("comparison", "%s never matches with the value %s; write a number, such as 30.5", f.Op, formatValue(v))
 	}
 }
+
+// decimal matches a number that both JSON and CEL can read.
+var decimal = lazyregexp.New(`^-?(0|[1-9]\d{0,14})(\.\d{1,15})?$`)
+
+// conversionCure returns the end of a warning, with a filter that compares the field as a number
+// even if it arrives as text. It returns "" unless f compares the field with a number or its text.
+func (f Where) conversionCure() string {
+	number := plainText(f.Value)
+	if celtext.Operators[f.Op] == "" || !decimal().MatchString(number) {
+		return ""
+	}
+	return fmt.Sprintf("; use the filter {kind: cel, expression: %q}", celtext.Compare("double", f.Field, f.Op, number))
+}
+
+// wildcard matches the wildcards of shells, and those of MQTT, which are whole levels of a topic.
+var wildcard = lazyregexp.New(`\*|(^|/)[+#](/|$)`)
 
 // checkTypes warns about event types that are written as patterns.
 func (p node) checkTypes(types []string) {
 	for _, name := range types {
-		if strings.Contains(name, "*") {
-			p.warn("wildcard", "the * in %s is not a wildcard; list each type, or use a where filter with field: type and op: matches", formatValue(name))
+		if symbol := strings.Trim(wildcard().FindString(name), "/"); symbol != "" {
+			p.warn("wildcard", "the %s in %s is not a wildcard; list each type, or use a where filter with field: type and op: matches", symbol, formatValue(name))
 		}
 	}
 }

@@ -114,6 +114,11 @@ func TestWildcardWarning(t *testing.T) {
 	if len(got) != 1 || !strings.HasPrefix(got[0].String(), `when.filter.types: the * in "door.*"`) {
 		t.Errorf("warnings = %v, want one about door.*", got)
 	}
+
+	for name, want := range map[string]string{"zigbee2mqtt/+": "the + in", "tele/+/SENSOR": "the + in", "#": "the # in", "z/Lamp #2": "", "z/Bed+Bath": ""} {
+		wantWarning(t, name, parseWithFilter(t, "{kind: on, types: ['"+name+"']}").Warnings, want)
+		wantWarning(t, name, parseWithFilter(t, where("type", "eq", "'"+name+"'")).Warnings, want)
+	}
 }
 
 func TestDraftWarnings(t *testing.T) {

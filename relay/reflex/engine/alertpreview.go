@@ -1,0 +1,61 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"hearth/internal/escape"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// alertPreviewer is an optional interface of [Actions].
+type alertPreviewer interface {
+	PreviewAlert(ctx context.Context, rule *rules.Rule, in store.Ref, f reflex.Firing) (alert, warning string, err error)
+}
+
+// maxAlertPreview limits the alert of a dry run, in bytes.
+const maxAlertPreview = 4 << 10
+
+// previewAlert returns the alert for the last firing of a dry run, or else for an example, and a
+// warning about its text. Both are empty on failure, because a dry run must work while the action
+// is unfinished.
+func (a *Analyst) previewAlert(ctx context.Context, c reflex.Caller, in store.Ref, run *dryRun) (alert, warning string) {
+	rule := &run.sim.spec
+	previewer, ok := a.actions.(alertPreviewer)
+	if !ok || rule.Then.Name != "notify" {
+		return "", ""
+	}
+
+	// Any reader can ask for a dry run, and the redaction of the preview would confirm a guessed secret.
+	if !c.Owner {
+		return "", ""
+	}
+
+	for _, f := range run.previewFirings() {
+		text, mistake, _ := previewer.PreviewAlert(ctx, rule, in, f)
+		alert = text
+		warning = cmp.Or(mistake, warning)
+	}
+	return escape.Abbreviate(alert, maxAlertPreview), warning
+}
+
+// previewFirings returns the last two firings, because a start and an end can have different texts.
+// Without a firing, it returns an example, or nil.
+func (r *dryRun) previewFirings() []reflex.Firing {
+	if n := len(r.Firings); n > 0 {
+		return r.Firings[max(0, n-2):]
+	}
+
+	example, ok := r.tally.Example()
+	if !ok {
+		return nil
+	}
+	f, err := toFiring(example, time.UnixMicro(example.Cause).UTC())
+	if err != nil {
+		return nil
+	}
+	return []reflex.Firing{f}
+}

@@ -1,0 +1,83 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"hearth/internal/sender"
+)
+
+// maxSampledScopes limits the scopes in which a dry run looks for several senders.
+const maxSampledScopes = 32
+
+// senderTally finds out whether several senders set the state of one scope.
+type senderTally struct {
+	pattern Holds
+	is      Filter // the outline of pattern.Is
+	scopes  map[string]*scopeSample
+}
+
+type scopeSample struct {
+	sender.Sample
+	events int
+}
+
+func newSenderTally(p Holds) *senderTally {
+	return &senderTally{pattern: p, is: outline(p.Is), scopes: make(map[string]*scopeSample)}
+}
+
+// add samples an event with the given result of the test is. It skips the senders that cannot start
+// the state, such as a button that only ends it.
+func (t *senderTally) add(scope string, e *Envelope, result truth) {
+	if result == isUnknown || result == isFalse && droppingPart(t.is, e) == nil {
+		return
+	}
+
+	s := t.scopes[scope]
+	if s == nil && len(t.scopes) == maxSampledScopes {
+		return
+	}
+	if s == nil {
+		s = new(scopeSample)
+		t.scopes[scope] = s
+	}
+
+	s.events++
+	for i := range e.Event.members {
+		m := &e.Event.members[i]
+		m.decode()
+		s.addField("", string(m.name), m.value)
+	}
+}
+
+// addField adds a value, or the members of an object. The prefix is empty or ends with a dot.
+func (s *scopeSample) addField(prefix, name string, v any) {
+	if object, ok := v.(Object); ok && len(prefix)+len(name) < MaxField {
+		prefix += name + "."
+		for name, member := range object {
+			s.addField(prefix, name, member)
+		}
+	} else if kindOf(v) != "" && sender.IsField(name) {
+		s.Add(prefix+name, plainText(v))
+	}
+}
+
+// warning names a field that the scope lacks, or returns "". Every report must have that field,
+// or the advice would make evaluations fail. t may be nil.
+func (t *senderTally) warning(r *Rule) string {
+	if t == nil || r.sharedTypes(t.pattern) != "" { // the definition has the warning
+		return ""
+	}
+
+	tested := inputsOf(t.pattern.Is, t.pattern.Until).fields
+	for _, scope := range slices.Sorted(maps.Keys(t.scopes)) {
+		s := t.scopes[scope]
+		for _, f := range s.Fields() {
+			if f.Events == s.events && !f.IsAmong(tested) {
+				return r.describeShared(fmt.Sprintf("any of %d senders, which differ in %s,", f.Senders, f.Path), f.Path)
+			}
+		}
+	}
+	return ""
+}

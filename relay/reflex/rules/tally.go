@@ -1,0 +1,238 @@
+package rules
+
+import (
+	"fmt"
+	"hash/maphash"
+	"slices"
+)
+
+// Counts says how many events of a dry run reached each step of a rule.
+type Counts struct {
+	Passed int `json:"passed"` // the events that passed the filter
+	Scopes int `json:"scopes"` // the distinct scopes of those events
+
+	Starts *int `json:"starts,omitempty"` // how often a state started, with or without a firing; only for a state rule
+	Ends   *int `json:"ends,omitempty"`   // how often a state ended, with or without a firing; only for a state rule
+
+	Unmatched []UnmatchedTest `json:"unmatched,omitempty"` // the first five tests that no event passed
+}
+
+// UnmatchedTest is a test that events reached but never passed.
+type UnmatchedTest struct {
+	Part    string       `json:"part"`              // filter, is, until, or a step of a sequence, such as step 2
+	Test    string       `json:"test"`              // the test in words
+	Events  int          `json:"events"`            // the events that reached the test
+	Field   string       `json:"field,omitempty"`   // the field that the test reads, unless it reads several
+	Missing int          `json:"missing,omitempty"` // the events without that field
+	Values  []ValueCount `json:"values,omitempty"`  // up to five of the field's values
+}
+
+// ValueCount says how many events had a value.
+type ValueCount struct {
+	Value  string `json:"value"` // the value as JSON text, shortened to 80 bytes
+	Events int    `json:"events"`
+}
+
+// Tally counts what a rule does with the events of a dry run. It repeats the rule's tests, so that
+// [Rule.Evaluate] collects nothing for a running rule. It keeps a hash of each scope, and its
+// other memory is bounded.
+type Tally struct {
+	rule    *Rule
+	types   typeSet // that can pass the filter
+	filter  *testTally
+	steps   []*testTally // is and until, or the steps of a sequence
+	senders *senderTally // nil unless the pattern is a state
+	paths   []*actionPath
+	scopes  map[uint64]bool
+
+	events    int
+	relevant  int // events with one of the types
+	evaluated int // events that reached the pattern without a failure
+	failed    int
+	failure   string // the first reason
+
+	starts, ends, fired int
+
+	example     Firing
+	exampleRank int
+}
+
+// NewTally returns an empty tally for a rule that [Parse] has returned.
+func (r *Rule) NewTally() *Tally {
+	t := &Tally{
+		rule:   r,
+		types:  r.When.Filter.types(),
+		filter: newTestTally(partFilter, outline(r.When.Filter)),
+		paths:  actionPaths(r.Then),
+		scopes: make(map[uint64]bool),
+	}
+
+	switch p := r.When.Pattern.(type) {
+	case Holds:
+		var until Filter = Not{Filter: p.Is}
+		if p.Until != nil {
+			until = outline(p.Until)
+		}
+		t.steps = []*testTally{newTestTally(partIs, outline(p.Is)), newTestTally(partUntil, until)}
+		t.senders = newSenderTally(p)
+	case Sequence:
+		for i, step := range p.Steps {
+			t.steps = append(t.steps, newTestTally(fmt.Sprint("step ", i+1), outline(step)))
+		}
+	}
+	return t
+}
+
+// AddOutcome counts the outcome of an event or of a deadline.
+func (t *Tally) AddOutcome(o Outcome) {
+	if t.failed == 0 && len(o.Failures) > 0 {
+		t.failure = o.Failures[0].Reason
+	}
+	if o.Stage != Own && o.Stage != Filtered && o.Stage != Failed {
+		t.evaluated++
+	}
+
+	t.failed += len(o.Failures)
+	t.fired += len(o.Firings)
+	t.starts += o.Starts
+	t.ends += o.Ends
+}
+
+// AddEvent counts an event. If e.Event is nil and the tally needs it, AddEvent reads it from text,
+// and can fail like [ReadEvent].
+func (t *Tally) AddEvent(e Envelope, text []byte) (err error) {
+	t.events++
+	if t.types != nil && !t.types[e.Type] {
+		e.Event = nil // the event reaches only the tests of its type
+		t.filter.add(&e)
+		return nil
+	}
+
+	if e.Event == nil {
+		if e.Event, err = ReadEvent(text); err != nil {
+			return err
+		}
+	}
+	if t.rule.ignores(&e) {
+		return nil
+	}
+
+	t.relevant++
+	for _, p := range t.paths {
+		p.add(e.Event)
+	}
+	if t.filter.add(&e) == isTrue {
+		t.addPassed(&e)
+	}
+	return nil
+}
+
+var scopeSeed = maphash.MakeSeed()
+
+// addPassed counts an event that has passed the filter.
+func (t *Tally) addPassed(e *Envelope) {
+	key, err := t.rule.scopeKey(e)
+	if err != nil {
+		return // the outcome has the failure
+	}
+	t.scopes[maphash.String(scopeSeed, key)] = true
+
+	rank := 0
+	for _, step := range t.steps {
+		result := step.add(e)
+		if step.part == partIs {
+			t.senders.add(key, e, result)
+		}
+		if step == t.firingStep() {
+			rank = slices.Index([]truth{isUnknown, isFalse, isTrue}, result)
+		}
+	}
+
+	if rank >= t.exampleRank {
+		t.exampleRank = rank
+		t.example = Firing{Seq: e.Seq, Scope: t.rule.scopeOf(e), ScopeKey: key, Cause: e.TS}
+	}
+}
+
+// firingStep returns the step whose event the action receives first.
+func (t *Tally) firingStep() *testTally {
+	if p, ok := t.rule.When.Pattern.(Holds); ok && p.Fire != FireEnd {
+		return t.steps[0]
+	}
+	return t.steps[len(t.steps)-1]
+}
+
+// Example returns an invented firing with which to preview the action. It uses the newest of the
+// events that came closest to firing the rule. It fails if no event has reached the pattern.
+func (t *Tally) Example() (f Firing, ok bool) {
+	f = t.example
+	f.Matched = []uint64{f.Seq}
+
+	switch p := t.rule.When.Pattern.(type) {
+	case Holds:
+		f.Active = new(p.Fire != FireEnd)
+	case Count:
+		f.Matched = slices.Repeat(f.Matched, p.AtLeast)
+	case Sequence:
+		f.Matched = nil
+		for _, step := range t.steps {
+			f.Matched = append(f.Matched, step.newest)
+		}
+	}
+	return f, !slices.Contains(f.Matched, 0)
+}
+
+// maxUnmatched limits Counts.Unmatched.
+const maxUnmatched = 5
+
+// leaves returns the single tests of the filter and the pattern.
+func (t *Tally) leaves() []*testTally {
+	all := t.filter.leaves()
+	for _, step := range t.steps {
+		all = append(all, step.leaves()...)
+	}
+	return all
+}
+
+// unmatched returns the first tests that no event has passed.
+func (t *Tally) unmatched() []*testTally {
+	tests := slices.DeleteFunc(t.leaves(), func(test *testTally) bool { return !test.isUnmatched() })
+	return tests[:min(len(tests), maxUnmatched)]
+}
+
+// Counts returns the counts so far.
+func (t *Tally) Counts() Counts {
+	c := Counts{Passed: t.filter.passed, Scopes: len(t.scopes)}
+	if _, isState := t.rule.When.Pattern.(Holds); isState {
+		c.Starts = new(t.starts)
+		c.Ends = new(t.ends)
+	}
+
+	for _, test := range t.unmatched() {
+		c.Unmatched = append(c.Unmatched, UnmatchedTest{
+			Part: test.part, Test: test.describe(), Events: test.reached,
+			Field: test.field, Missing: test.values.missing, Values: test.values.closest(test.unseen),
+		})
+	}
+	return c
+}
+
+// Warnings returns the probable mistakes that the counts show. A count of zero is not among them,
+// because the awaited event may never have happened.
+func (t *Tally) Warnings() []string {
+	var warnings []string
+	allFailed := t.failed == t.relevant || t.filter.passed > 0 && t.evaluated == 0
+	if t.failed > 0 && allFailed {
+		warnings = append(warnings, "every evaluation failed, so the rule cannot fire: "+t.failure)
+	}
+
+	for _, test := range t.leaves() {
+		if w := test.caseWarning(); w != "" && !slices.Contains(warnings, w) && len(warnings) < maxErrors {
+			warnings = append(warnings, w)
+		}
+	}
+	if w := t.senders.warning(t.rule); w != "" {
+		warnings = append(warnings, w)
+	}
+	return warnings
+}

@@ -1,0 +1,172 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+func where(field, op, value string) string {
+	return fmt.Sprintf("{kind: where, field: '%s', op: %s, value: %s}", field, op, value)
+}
+
+func expression(text string) string { return fmt.Sprintf("{kind: cel, expression: %q}", text) }
+
+// dryRun evaluates events such as `lamp "state":"ON"`, one a second. It returns all warnings too.
+func dryRun(t *testing.T, r Rule, events ...string) (tally *Tally, warnings string) {
+	t.Helper()
+	tally = r.NewTally()
+	var memory MapMemory
+	var latest string
+	for i, event := range events {
+		eventType, members, _ := strings.Cut(event, " ")
+		e := envelopeAt(t, uint64(i+1), Duration(i+1)*Second, eventType, fmt.Sprintf(`{"type":%q,%s}`, eventType, members))
+		outcome, err := r.Evaluate(new(Progress), &memory, e, NoDepth)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := tally.AddEvent(*e, nil); err != nil {
+			t.Fatal(err)
+		}
+		tally.AddOutcome(outcome)
+		latest = outcome.Diagnostics.Warning
+	}
+
+	all := append(tally.Warnings(), latest, tally.ActionWarning())
+	for _, w := range r.Warnings {
+		all = append(all, w.Msg)
+	}
+	return tally, strings.TrimSpace(strings.Join(all, "\n"))
+}
+
+func TestTallyOfStates(t *testing.T) {
+	t.Parallel()
+	const onLamp = "{kind: on, types: [lamp]}"
+	isOn := "is: " + where("state", "eq", "'ON'")
+	for _, test := range []struct{ filter, pattern, rest, summary, warning string }{
+		{onLamp, isOn, "", "5 events; 4 passed the filter, in 1 scope; 2 starts, 2 ends$", ""},
+		{onLamp, isOn + ", until: " + where("state", "eq", "exit"), "", "1 start, 0 ends\n" + `No event matched "until". In those 4, state was "OFF" (2) or "ON" (2).$`, ""},
+		{onLamp, isOn + ", until: " + where("state", "eq", "'off'"), "", `No event matched "until".`, `state was never "off", but it was "OFF"`},
+		{onLamp, isOn + ", until: " + expression("event.state == 'off'"), "", `No event matched "until".`, `never "off"`},
+		{onLamp, "is: " + where("state", "ne", "'off'"), "", "No event would end the state", `never "off"`},
+		{onLamp + "," + where("state", "in", "['ON', 'off']"), isOn, "", `No event passed the test that state is "off". In the 4 events that`, `never "off"`},
+		{onLamp, "is: " + where("state", "in", "['ON', 'on']"), "", "2 starts", ""},
+		{onLamp, "is: " + expression("event.state == 'on' || event.state == 'ON'"), "", "2 starts", ""},
+		{onLamp, isOn + ", for: 10h", "", `2 events matched "is", but no wait of 10 hours was completed.$`, ""},
+		{onLamp, isOn, "scope: {fields: [state]}", "in 2 scopes; 1 start, 0 ends", ""},
+		{onLamp, isOn, "scope: {fields: [door]}", "4 passed the filter; 4 failed; 0 starts, 0 ends$", "every evaluation failed"},
+		{onLamp, isOn, "scope: {fields: [level]}", "in 1 scope; 3 failed", ""},
+		{"{kind: on, types: [door.opened]}", isOn, "", `No event has the type "door.opened". In those 5, type was "z/door" (1) or "lamp" (4).$`, ""},
+		{"{kind: on, types: [lamp, z/Door]}", isOn, "scope: {fields: [type]}", `No event has the type "z/Door".`, `but it was "z/door"`},
+		{where("level", "gt", "9") + "," + onLamp, isOn, "", "In the 4 events that reached this test, level was 3 (1) or missing (3).$", ""},
+	} {
+		rule := lightRule(t, test.filter, test.pattern, test.rest)
+		tally, warnings := dryRun(t, rule, `lamp "state":"ON","level":3`, `lamp "state":"OFF"`, `lamp "state":"ON"`, `lamp "state":"OFF"`, `z/door "level":50`)
+		if summary := strings.Join(tally.Summary(), "\n") + "$"; !strings.Contains(summary, test.summary) || !mentions(warnings, test.warning) {
+			t.Errorf("%v:\n%s\n%s", test, summary, warnings)
+		}
+	}
+}
+
+func TestTallyNamesTheSender(t *testing.T) {
+	t.Parallel()
+	const onAB, fromAToB = "{kind: on, types: [a, b]}", "is: {kind: on, types: [a]}, until: {kind: on, types: [b]}"
+	hasC, frost := where("c", "exists", "true"), "is: "+where("c", "lt", "0")
+	radio := []string{`a "c":-5,"data":{"model":"N","id":181,"channel":1}`, `a "c":21,"data":{"model":"N","id":42,"channel":2}`}
+	for _, test := range []struct {
+		filter, pattern, scope string
+		events                 []string
+		want                   string
+	}{
+		{hasC, frost, "", []string{`a "c":1`, `b "c":1`}, "add type to"},
+		{hasC, frost, "", []string{`a "c":1,"room":"x"`, `a "c":1,"room":"y"`}, "add room to"},
+		{hasC, frost, "", radio, "add data.id to"},
+		{hasC, frost, "data.model", radio, "add data.id to"},
+		{onAB, fromAToB, "", []string{`a "door":"x"`, `a "door":"y"`}, "add door to"},
+
+		{hasC, frost, "data.channel", radio, ""},
+		{where("data.id", "eq", "181"), frost, "", radio, ""},
+		{hasC, frost, "", []string{`a "c":1,"window":"open"`, `a "c":1,"window":"closed"`}, ""},
+		{hasC, frost, "", []string{`a "c":1,"room":"x"`, `a "c":1,"room":"y"`, `a "c":1`}, ""},
+		{hasC, "is: " + where("zone", "ne", "home"), "", []string{`a "c":1,"zone":"work"`, `a "c":1,"zone":"shop"`}, ""},
+		{onAB, fromAToB, "", []string{`a "device":"bell"`, `b "device":"button"`}, ""},
+	} {
+		rule := lightRule(t, test.filter, test.pattern, "scope: {fields: ["+test.scope+"]}")
+		if _, warnings := dryRun(t, rule, append(test.events, test.events...)...); !mentions(warnings, test.want) {
+			t.Errorf("%v: warnings = %q", test, warnings)
+		}
+	}
+}
+
+func TestSuggestedConversionWorks(t *testing.T) {
+	t.Parallel()
+	for _, field := range []string{"gust", "wind:0", "in"} {
+		var events []string
+		for _, gust := range []string{"4.5", "31", "9.2"} {
+			events = append(events, fmt.Sprintf(`w "data":{%q:%q}`, field, gust))
+		}
+
+		for _, test := range [][2]string{{"gt", "25"}, {"gt", `"25"`}, {"eq", "31"}} {
+			_, warning := dryRun(t, parseWithFilter(t, where("data."+field, test[0], test[1])), events...)
+			_, cure, _ := strings.Cut(warning, "use the filter ")
+			if tally, warning := dryRun(t, parseWithFilter(t, cure), events...); tally.fired != 1 || warning != "" {
+				t.Errorf("%s fired %d times: %s", cure, tally.fired, warning)
+			}
+		}
+	}
+}
+
+func TestTallyFindsFieldBelowData(t *testing.T) {
+	t.Parallel()
+	for template, want := range map[string]string{
+		"event.battery":      "write event.data.battery",
+		"event.data.battery": "",
+		"event.reason":       "", // only the awaited event may have it
+		"has(event.battery) ? event.battery : event.data.battery": "",
+	} {
+		rule := parseYAML(t, "{name: r, when: {filter: "+where("data.battery", "lt", "10")+"}, then: {action: webhook, params: {body: '{{"+template+"}}'}}}")
+		if _, warnings := dryRun(t, rule, `a "data":{"battery":80}`); !mentions(warnings, want) {
+			t.Errorf("%s: warnings = %q", template, warnings)
+		}
+	}
+}
+
+func TestTallyBoundsValues(t *testing.T) {
+	t.Parallel()
+	var events []string
+	for i := range 2000 {
+		events = append(events, fmt.Sprintf(`a "n":"%d","note":"%d%s"`, i, i, strings.Repeat("x", 500)))
+	}
+
+	for filter, want := range map[string]string{
+		expression("double(event.n) > 5000"): "n was text between 0 and 1999 (2,000).",
+		where("note", "eq", "a"):             "or something else (1,995).",
+	} {
+		tally, _ := dryRun(t, parseWithFilter(t, filter), events...)
+		if got := tally.Summary()[1]; !strings.HasSuffix(got, want) || len(got) > 600 || len(tally.filter.values.counts) != maxTalliedValues {
+			t.Errorf("%s: %s", filter, got)
+		}
+	}
+}
+
+// The tally splits and reorders a filter, but passes the same events.
+func TestTallyAgreesWithFilter(t *testing.T) {
+	rapid.Check(t, func(r *rapid.T) {
+		rule := drawParsed(r)
+		tally := rule.NewTally()
+		want := 0
+		for _, e := range drawLog(r, rule.Name) {
+			if ok, _ := rule.When.Filter.matches(e); ok && !rule.ignores(e) {
+				want++
+			}
+			if err := tally.AddEvent(*e, nil); err != nil {
+				r.Fatal(err)
+			}
+		}
+		if got := tally.Counts().Passed; got != want {
+			r.Fatalf("%d passed, want %d: %q", got, want, tally.Summary())
+		}
+	})
+}

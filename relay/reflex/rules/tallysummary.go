@@ -1,0 +1,122 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+
+	"hearth/internal/input"
+)
+
+// Summary describes the counts for people. The first line has the counts, and each further line
+// explains a zero. The lines can contain any text of the events.
+func (t *Tally) Summary() []string {
+	lines := []string{t.describeCounts()}
+	for _, test := range t.unmatched() {
+		counted := test.reached == t.events || test.reached == t.filter.passed
+		lines = append(lines, t.describeUnmatched(test)+test.describeValues(counted))
+	}
+
+	p, isState := t.rule.When.Pattern.(Holds)
+	switch {
+	case !isState:
+	case t.starts == 0:
+		lines = append(lines, t.steps[0].describeWait(p.For)...)
+	case t.ends == 0:
+		lines = append(lines, t.steps[1].describeWait(p.UntilFor)...)
+	}
+	return lines
+}
+
+func (t *Tally) describeCounts() string {
+	text := plural(t.events, "event") + "; " + formatCount(t.filter.passed) + " passed the filter"
+	if len(t.scopes) > 0 {
+		text += ", in " + plural(len(t.scopes), "scope")
+	}
+	if t.failed > 0 {
+		text += "; " + formatCount(t.failed) + " failed"
+	}
+
+	if _, isState := t.rule.When.Pattern.(Holds); isState {
+		return text + "; " + plural(t.starts, "start") + ", " + plural(t.ends, "end")
+	}
+	return text + "; " + plural(t.fired, "firing")
+}
+
+// describeUnmatched names a test that no event has passed.
+func (t *Tally) describeUnmatched(test *testTally) string {
+	p, _ := t.rule.When.Pattern.(Holds)
+	_, byType := test.filter.(On)
+
+	switch {
+	case test.part == partFilter && byType:
+		return "No event has the type " + formatAlternatives(test.unseen) + "."
+	case test.part == partFilter:
+		return "No event passed the test that " + test.describe() + "."
+	case test.part == partUntil && p.Until == nil:
+		return `No event would end the state, because none failed "is".`
+	case test.passed > 0 || !slices.Contains(t.steps, test):
+		return fmt.Sprintf("No event passed the test in %q that %s.", test.part, test.describe())
+	}
+	return fmt.Sprintf("No event matched %q.", test.part)
+}
+
+// describeValues returns a space and a sentence about the events that have reached a test.
+// If counted is set, the first line of the summary has their number.
+func (t *testTally) describeValues(counted bool) string {
+	if t.field == "" {
+		return " " + plural(t.reached, "event") + " reached this test."
+	}
+
+	var parts []string
+	others := t.reached
+	add := func(value string, events int) {
+		if events > 0 {
+			parts = append(parts, value+" ("+formatCount(events)+")")
+			others -= events
+		}
+	}
+
+	// Five of many readings say less than their range.
+	v := &t.values
+	areReadings := len(v.counts) > maxAlternatives && 2*v.numbers > t.reached-v.missing
+	if areReadings && len(t.unseen) == 0 {
+		add(v.describeRange(), v.numbers)
+	} else {
+		for _, c := range v.closest(t.unseen) {
+			add(c.Value, c.Events)
+		}
+	}
+	add("missing", v.missing)
+	add("something else", others)
+
+	values := parts[len(parts)-1]
+	if len(parts) > 1 {
+		values = strings.Join(parts[:len(parts)-1], ", ") + " or " + values
+	}
+
+	events := "those " + formatCount(t.reached)
+	if !counted || t.reached == 1 {
+		events = "the " + plural(t.reached, "event") + " that reached this test"
+	}
+	return fmt.Sprintf(" In %s, %s was %s.", events, t.field, values)
+}
+
+// describeWait explains why the events that passed is or until have not changed the state.
+func (t *testTally) describeWait(wait Duration) []string {
+	if t.passed == 0 || wait == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s matched %q, but no wait of %s was completed.", plural(t.passed, "event"), t.part, input.SpellDuration(wait.Time()))}
+}
+
+func plural(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return formatCount(n) + " " + noun + "s"
+}
+
+func formatCount(n int) string { return humanize.Comma(int64(n)) }

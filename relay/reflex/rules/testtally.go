@@ -1,0 +1,211 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Values of UnmatchedTest.Part, apart from the steps of a sequence.
+const (
+	partFilter = "filter"
+	partIs     = "is"
+	partUntil  = "until"
+)
+
+// testTally counts the events that reach and pass a filter. For All and Any, it has a child for each
+// of their filters. Any other filter is a leaf, which also collects the values of its field.
+type testTally struct {
+	part     string
+	filter   Filter
+	children []*testTally
+
+	reached, passed int
+	newest          uint64 // position of the last event that passed
+
+	field    string // empty unless a leaf reads exactly one field
+	values   valueTally
+	unseen   List              // the filter's literals that no event has had
+	variants map[string]string // for such a literal, an event's value that differs only in case
+}
+
+func newTestTally(part string, f Filter) *testTally {
+	if _, ok := f.(Where); ok && f.types() != nil {
+		f = On{Types: f.types().sorted()}
+	}
+
+	t := &testTally{part: part, filter: f}
+	var children []Filter
+	switch f := f.(type) {
+	case All:
+		children = typesFirst(conjuncts(f))
+	case Any:
+		children = f.Of
+	default:
+		t.field = inputsOf(f).onlyField()
+		t.unseen = slices.Clone(literals(f))
+		t.variants = make(map[string]string)
+	}
+
+	for _, child := range children {
+		t.children = append(t.children, newTestTally(part, child))
+	}
+	return t
+}
+
+// typesFirst moves the filters that select types to the front, as the evaluation does.
+func typesFirst(filters []Filter) []Filter {
+	var first, rest []Filter
+	for _, f := range filters {
+		if f.types() != nil {
+			first = append(first, f)
+		} else {
+			rest = append(rest, f)
+		}
+	}
+	return append(first, rest...)
+}
+
+// add counts an event and returns its result. A failure counts as unknown.
+func (t *testTally) add(e *Envelope) truth {
+	e.searched, e.cost = 0, 0
+	return t.count(e, false)
+}
+
+// count is like add for a part of a test. If accepted is set, an alternative accepts the event.
+func (t *testTally) count(e *Envelope, accepted bool) (result truth) {
+	switch t.filter.(type) {
+	case All:
+		for _, child := range t.children {
+			if result = child.count(e, accepted); result != isTrue {
+				break
+			}
+		}
+	case Any:
+		result = t.evaluate(e)
+		for _, child := range t.children {
+			child.count(e, accepted || result == isTrue)
+		}
+	default:
+		if !t.canEvaluate(e) {
+			return isFalse
+		}
+		result = t.evaluate(e)
+		t.collect(e, accepted)
+	}
+
+	t.reached++
+	if result == isTrue {
+		t.passed++
+		t.newest = e.Seq
+	}
+	return result
+}
+
+// canEvaluate reports whether the test needs only the type, or the event was read.
+func (t *testTally) canEvaluate(e *Envelope) bool {
+	_, byType := t.filter.(On)
+	return byType || e.Event != nil
+}
+
+func (t *testTally) evaluate(e *Envelope) truth {
+	if !t.canEvaluate(e) {
+		return isFalse
+	}
+
+	if t.part == partIs || t.part == partUntil {
+		result, err := t.filter.test(e)
+		if err != nil {
+			return isUnknown
+		}
+		return result
+	}
+	ok, _ := t.filter.matches(e) // the outcome has the failure
+	return truthOf(ok)
+}
+
+// collect records the value of the field, for as long as the test may turn out unmatched.
+func (t *testTally) collect(e *Envelope, accepted bool) {
+	if t.field == "" || t.passed > 0 && len(t.unseen) == 0 {
+		return
+	}
+
+	var v any = e.Type
+	if t.field != "type" {
+		var found bool
+		if v, found, _ = e.Event.field(t.field); !found {
+			t.values.missing++
+			return
+		}
+	}
+	t.values.add(v)
+
+	t.unseen = slices.DeleteFunc(t.unseen, func(literal any) bool { return equal(literal, v) })
+	if text, ok := v.(string); ok && !accepted {
+		t.noteVariant(text)
+	}
+}
+
+// noteVariant records text if it differs from an unseen literal only in case, and is no literal itself.
+func (t *testTally) noteVariant(text string) {
+	for _, literal := range t.unseen {
+		wanted, ok := literal.(string)
+		if ok && strings.EqualFold(wanted, text) && !contains(literals(t.filter), text) {
+			t.variants[wanted] = text
+		}
+	}
+}
+
+// caseWarning describes a literal that events have only in another letter case, or returns "".
+func (t *testTally) caseWarning() string {
+	for _, literal := range t.unseen {
+		if variant := t.variants[plainText(literal)]; variant != "" {
+			return fmt.Sprintf("%s was never %s, but it was %s; upper and lower case must match", t.field, formatValue(literal), formatValue(variant))
+		}
+	}
+	return ""
+}
+
+func (t *testTally) leaves() (all []*testTally) {
+	if t.children == nil {
+		return []*testTally{t}
+	}
+	for _, child := range t.children {
+		all = append(all, child.leaves()...)
+	}
+	return all
+}
+
+// isUnmatched reports whether events have reached a leaf, and none has passed it. Each value of a
+// list is a test of its own, because one misspelled door among three is a mistake too.
+func (t *testTally) isUnmatched() bool {
+	return t.reached > 0 && (t.passed == 0 || t.isList() && len(t.unseen) > 0)
+}
+
+func (t *testTally) isList() bool {
+	_, byType := t.filter.(On)
+	w, _ := t.filter.(Where)
+	return byType || w.Op == "in"
+}
+
+// describe says what no event has fulfilled, as in "data.id is 7".
+func (t *testTally) describe() string {
+	if t.isList() {
+		return t.field + " is " + formatAlternatives(t.unseen)
+	}
+	return describeTest(t.filter)
+}
+
+func describeTest(f Filter) string {
+	switch f := f.(type) {
+	case On:
+		return "type is " + formatAlternatives(stringList(f.Types))
+	case Where:
+		return f.Field + " is " + f.expected()
+	case CEL:
+		return excerpt(f.Expression)
+	case Not:
+		return "not (" + describeTest(f.Filter) + ")"
+	}
+	return "…" // All or Any below Not
+}
