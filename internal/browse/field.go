@@ -28,7 +28,6 @@ var (
 type Field struct {
 	Name   string // for [Round.Chart] and [Query.LatestBy]; safe to display
 	Value  string // shortened; safe to display
-	IsText bool   // it is a string that cannot be charted
 	InList bool   // it cannot be a group, because it is a list, an object or in a list
 
 	literal string // the value in a term; empty if it is too long
@@ -46,7 +45,7 @@ func (r Record) Fields() []Field {
 		}
 
 		fields = append(fields, Field{
-			Name: name, Value: f.label(), IsText: f.quoted && !numeric,
+			Name: name, Value: f.label(),
 			InList: f.inList || f.empty != "", literal: f.literal(),
 		})
 		return len(fields) < MaxFields

@@ -7,28 +7,11 @@ import (
 	"strings"
 
 	"hearth/internal/escape"
+	"hearth/internal/series"
 )
 
 // maxPathLen is the length in bytes of the longest path that names a chart or a column.
 const maxPathLen = 200
-
-// booleans are the words that a chart draws as 0 and 1. Their order is part of [admin.ReducedLine].
-var booleans = [][2]string{{"false", "true"}, {"off", "on"}, {"closed", "open"}}
-
-// StateSet has a bit for each pair of words that a chart draws as 0 and 1.
-type StateSet uint8
-
-// Labels returns the words for 0 and for 1. Lamps and blinds can share a field, as in "on/open".
-func (s StateSet) Labels() [2]string {
-	var low, high []string
-	for i, words := range booleans {
-		if s&(1<<i) != 0 {
-			low = append(low, words[0])
-			high = append(high, words[1])
-		}
-	}
-	return [2]string{strings.Join(low, "/"), strings.Join(high, "/")}
-}
 
 // bareName names the value of an entry that has no fields.
 var bareName = []byte("value")
@@ -77,7 +60,7 @@ func newValueFinder(name string) *valueFinder {
 // find returns the finite number in the field. Text such as "21.5" counts, because forms and many
 // sensors send numbers that way. False, off and closed are 0, and their opposites are 1; only
 // such words have states.
-func (v *valueFinder) find(d document) (n float64, states StateSet, ok bool) {
+func (v *valueFinder) find(d document) (n float64, states series.StateSet, ok bool) {
 	if v.name == "" || !bytes.Contains(d.source, v.needle) && bytes.IndexByte(d.source, '\\') < 0 {
 		return 0, 0, false
 	}
@@ -91,28 +74,11 @@ func (v *valueFinder) find(d document) (n float64, states StateSet, ok bool) {
 	return n, states, ok
 }
 
-func chartValue(text []byte) (n float64, states StateSet, ok bool) {
+func chartValue(text []byte) (n float64, states series.StateSet, ok bool) {
 	if n, ok := parseNumber(text); ok {
 		return n, 0, true
 	}
-	return parseBoolean(text)
-}
-
-// parseBoolean accepts any letter case.
-func parseBoolean(text []byte) (n float64, states StateSet, ok bool) {
-	text = bytes.TrimSpace(text)
-	if string(text) == "CLOSE" { // as Zigbee blinds spell it
-		text = []byte("closed")
-	}
-
-	for pair, words := range booleans {
-		for i, word := range words {
-			if len(text) == len(word) && strings.EqualFold(string(text), word) {
-				return float64(i), 1 << pair, true
-			}
-		}
-	}
-	return 0, 0, false
+	return series.ParseBoolean(text)
 }
 
 func (r Record) walkIndexed(visit func(field) bool) {

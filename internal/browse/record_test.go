@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"hearth/internal/escape"
+	"hearth/internal/series"
 	"hearth/internal/testutil/alloctest"
 )
 
@@ -171,7 +172,7 @@ func FuzzEntry(f *testing.F) {
 	})
 }
 
-func chartedValue(r Record, name string) (float64, StateSet, bool) {
+func chartedValue(r Record, name string) (float64, series.StateSet, bool) {
 	return newValueFinder(name).find(r.document())
 }
 

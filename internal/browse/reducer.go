@@ -201,7 +201,7 @@ func (r *Reducer) groupOf(d document) *reducedGroup {
 }
 
 // draw adds a value to the line of its group, unless all lines are taken.
-func (r *Reducer) draw(key GroupKey, m *reducible, value float64, states StateSet) {
+func (r *Reducer) draw(key GroupKey, m *reducible, value float64, states series.StateSet) {
 	l := r.lines[key]
 	if l == nil {
 		if len(r.lines) == MaxLines {

@@ -316,7 +316,7 @@ func (s *Summary) Newest(ctx context.Context, key GroupKey) (record Record, err 
 }
 
 // Line returns a copy of a group's line and the words of its boolean values, or nil if it has no line.
-func (s *Summary) Line(key GroupKey) (*series.Series, StateSet) {
+func (s *Summary) Line(key GroupKey) (*series.Series, series.StateSet) {
 	l := s.lines[key]
 	if l == nil {
 		return nil, 0

@@ -13,7 +13,7 @@ type tally struct {
 
 type chartLine struct {
 	series *series.Series
-	states StateSet
+	states series.StateSet
 }
 
 func newTally(widths map[GroupKey]series.Widths) tally {
@@ -68,7 +68,7 @@ func (t *tally) addLine(key GroupKey, added admin.ReducedLine) {
 		t.lines[key] = l
 	}
 	l.series.Merge(added.Part)
-	l.states |= StateSet(added.States)
+	l.states |= series.StateSet(added.States)
 }
 
 // widths names the lines for the next scan.

@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/celtext"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"
@@ -114,7 +115,7 @@ func priorityOptions(current string) []widgets.Option[string] {
 
 // showHints describes the defaults of the templates, with an event field as an example.
 func (v *actionForm) showHints(t trigger, field string) {
-	example := "{{" + celField(field) + "}}"
+	example := "{{" + celtext.Selector(field) + "}}"
 	fieldHint := "Insert event fields like " + example
 	setHint(v.message, fieldHint)
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/celtext"
 	"hearth/internal/lazyregexp"
 	"hearth/ui/internal/widgets"
 )
@@ -69,29 +70,8 @@ var operators = []widgets.Option[string]{
 	{Value: opMissing, Name: "is missing"},
 }
 
-// celOperators maps the comparing operators to CEL.
-var celOperators = map[string]string{opEqual: "==", opNotEqual: "!=", "gt": ">", "ge": ">=", "lt": "<", "le": "<="}
-
 // textComparison matches the CEL expression that converts a field and compares it.
 var textComparison = lazyregexp.New(`^(?:double|bool)\((?:dyn\()?event((?:\.\w+|\['[\w:-]+'\])+)\)+ ([<>=!]=?) (\S+)$`)
-
-// celField returns the CEL for a dotted path, as in event.data['switch:0'].power.
-func celField(path string) string {
-	var b strings.Builder
-	for name := range strings.SplitSeq(path, ".") {
-		if strings.ContainsAny(name, ":-") {
-			b.WriteString("['" + name + "']")
-		} else {
-			b.WriteString("." + name)
-		}
-	}
-
-	field := "event" + b.String()
-	if strings.HasSuffix(field, "]") { // a relay of 0.6 cannot convert an element without it
-		return "dyn(" + field + ")"
-	}
-	return field
-}
 
 // parseSelector returns the dotted path for the CEL that follows "event".
 func parseSelector(cel string) string {
@@ -119,7 +99,7 @@ func parseCondition(filter jsontext.Value) (*condition, bool) {
 	var cel celJSON
 	if decode(filter, &cel) {
 		m := textComparison().FindStringSubmatch(cel.Expression)
-		for op, symbol := range celOperators {
+		for op, symbol := range celtext.Operators {
 			if len(m) > 0 && m[2] == symbol {
 				c := &condition{field: parseSelector(m[1]), op: op, value: m[3], encoding: encodedEither}
 				if !c.isOrdering() {
@@ -163,7 +143,7 @@ func formatList(list jsontext.Value) string {
 
 func (c *condition) needsValue() bool { return c.op != opExists && c.op != opMissing }
 
-func (c *condition) isOrdering() bool { return strings.ContainsAny(celOperators[c.op], "<>") }
+func (c *condition) isOrdering() bool { return strings.ContainsAny(celtext.Operators[c.op], "<>") }
 
 func (c *condition) marshal() jsontext.Value {
 	w := whereJSON{Kind: "where", Field: strings.TrimSpace(c.field), Op: c.op, Value: parseValue(c.value)}
@@ -171,7 +151,7 @@ func (c *condition) marshal() jsontext.Value {
 	case !c.needsValue():
 		w.Op, w.Value = opExists, encode(c.op == opExists)
 	case convert != "":
-		return encode(celJSON{"cel", convert + "(" + celField(w.Field) + ") " + celOperators[c.op] + " " + string(value)})
+		return encode(celJSON{"cel", celtext.Compare(convert, w.Field, c.op, string(value))})
 	case c.op != opIn:
 		w.Value = c.operand(c.value)
 	case w.Value.Kind() != '[':
@@ -199,10 +179,8 @@ func (c *condition) conversion() (function string, value jsontext.Value) {
 	switch {
 	case c.isOrdering() && c.encoding != encodedJSON:
 		value = parseValue(strings.Trim(c.value, `" `)) // suggestions for a text field are quoted
-	case celOperators[c.op] != "" && c.encoding == encodedEither:
-		if value = parseValue(c.value); value.Kind() == '0' && !strings.ContainsAny(c.value, ".eE") {
-			value = append(value, ".0"...) // CEL's == and != need operands of one type
-		}
+	case celtext.Operators[c.op] != "" && c.encoding == encodedEither:
+		value = parseValue(c.value)
 	}
 	return map[jsontext.Kind]string{'0': "double", 't': "bool", 'f': "bool"}[value.Kind()], value
 }

@@ -218,9 +218,7 @@ func (e *editor[D]) warning() string {
 // showResult displays a preview or an error, and the form's errors.
 func (e *editor[D]) showResult(message string, err error) {
 	list, color := e.formErrors(), style.ColorMuted
-	if strings.Contains(message, warningLine) {
-		color = theme.ColorNameWarning
-	}
+	message = e.inShownWords(message)
 	if err != nil && e.submitted { // before that, the user may still be typing
 		color = theme.ColorNameError
 	}
@@ -237,7 +235,17 @@ func (e *editor[D]) showResult(message string, err error) {
 		message = format.Plural(len(list), "problem:", "problems:")
 	}
 	e.footer.show(message, color, list)
-	e.card.Layout.Layout(e.card.Objects, e.card.Size())
+	for range 2 { // the height of wrapped text is known only after it has a width
+		e.card.Layout.Layout(e.card.Objects, e.card.Size())
+	}
+}
+
+// inShownWords rewords a preview for the form, unless the user edits the text.
+func (e *editor[D]) inShownWords(preview string) string {
+	if e.asText.Checked {
+		return preview
+	}
+	return e.form.reword(preview)
 }
 
 func (e *editor[D]) submit() {

@@ -35,7 +35,11 @@ func (s *fixture[D]) callbacks() Callbacks {
 }
 
 func newRuleFixture(t *testing.T) (*fixture[*simpleRule], *Rule) {
-	s := &fixture[*simpleRule]{Harness: screentest.New(t)}
+	return openRuleEditor(screentest.New(t))
+}
+
+func openRuleEditor(h *screentest.Harness) (*fixture[*simpleRule], *Rule) {
+	s := &fixture[*simpleRule]{Harness: h}
 	v := NewRule(s.Env, s.callbacks())
 	s.editor = v.editor
 	s.Show(v.Content, v.Reload)
@@ -63,12 +67,18 @@ func (s *fixture[D]) set(label, value string) {
 	s.Drain()
 }
 
-// choose picks one of a field's suggestions.
-func (s *fixture[D]) choose(e *widgets.SuggestEntry, suggestion string) {
+// choose picks one of a field's suggestions, or several in a tick list.
+func (s *fixture[D]) choose(e *widgets.SuggestEntry, suggestions ...string) {
 	s.T.Helper()
 	s.Drain()
 	test.Tap(e.ActionItem.(*widgets.Button))
-	uitest.TapText(s.T, s.Canvas.Focused().(fyne.CanvasObject), suggestion)
+	menu := s.Canvas.Focused()
+	for _, suggestion := range suggestions {
+		uitest.TapText(s.T, s.Canvas.Focused().(fyne.CanvasObject), suggestion)
+	}
+	if e.Split != nil {
+		menu.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
+	}
 	s.Drain()
 }
 

@@ -17,30 +17,37 @@ import (
 // maxErrors is the number of errors listed at once. Fixing them reveals the rest.
 const maxErrors = 3
 
+// maxPreviewHeight leaves room for the form in a small window. A longer preview scrolls.
+const maxPreviewHeight = 150
+
 // footer shows the preview, or the errors that no form field shows.
 type footer struct {
-	goTo    func(line int)
-	warning *widgets.Paragraph
-	message *widgets.Paragraph
-	errors  *fyne.Container
-	content *fyne.Container
+	goTo     func(line int)
+	warning  *widgets.Paragraph // about saving
+	mistakes *widgets.Paragraph // the warnings of the preview
+	message  *widgets.Paragraph
+	errors   *fyne.Container
+	content  *fyne.Container
 }
 
 func newFooter(goTo func(line int)) *footer {
 	f := &footer{
-		goTo: goTo, warning: widgets.NewMessage(theme.ColorNameWarning),
+		goTo: goTo, warning: widgets.NewMessage(theme.ColorNameWarning), mistakes: widgets.NewMessage(theme.ColorNameWarning),
 		message: widgets.NewParagraph("", style.ColorMuted), errors: widgets.VBox(0),
 	}
+	preview := widgets.ScrolledUpTo(maxPreviewHeight, widgets.VBox(4, f.mistakes, f.message))
 	f.content = widgets.VBox(0,
 		widget.NewSeparator(),
-		widgets.Padded(widgets.VBox(4, f.warning, f.message, widgets.Padded(f.errors, -style.SmallGap, 0)), style.Gap, 10),
+		widgets.Padded(widgets.VBox(4, f.warning, preview, widgets.Padded(f.errors, -style.SmallGap, 0)), style.Gap, 10),
 	)
 	return f
 }
 
 // show displays a message above errors that link to their lines.
 func (f *footer) show(message string, color fyne.ThemeColorName, list mistakes) {
-	f.message.SetColored(message, color)
+	facts, warnings := cutWarnings(message)
+	f.mistakes.SetOrHide(warnings)
+	f.message.SetColored(facts, color)
 	f.errors.RemoveAll()
 	for _, m := range list[:min(len(list), maxErrors)] {
 		lines := widgets.VBox(1,

@@ -182,6 +182,13 @@ func (r *row) suggestEntry(value *string, hint string, suggestions ...string) *w
 	return e
 }
 
+// tickEntry adds a text field with a tick list for value, which is separated by commas.
+func (r *row) tickEntry(value *string, hint string) *widgets.SuggestEntry {
+	e := r.suggestEntry(value, hint)
+	e.Split = splitNames
+	return e
+}
+
 // duration adds a short text field for a duration.
 func (r *row) duration(value *string, hint string) {
 	r.suggestEntry(value, hint, "1 minute", "5 minutes", "15 minutes", "1 hour", "1 day", "25 hours", "7 days")

@@ -7,124 +7,99 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/browse"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/sender"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
 
-// minIDSamples is the number of events from which a field without a repeated value counts as an
-// ID or a timestamp. In fewer events, each device may have reported once.
-const minIDSamples = 10
-
-// stateWords are values that describe a device's state, as in "door": "open".
-var stateWords = strings.Fields("on off open opened closed true false online offline unavailable unknown ok low high dim dark bright idle")
-
-// stateField matches the fields that commonly say what a device does, and not which device it is.
-var stateField = lazyregexp.New(`(?i)(state|status|mode|action|event|method|level|message|text|title|body)$`)
-
-// numeric matches the start of a time, a reading or a version that is written as text.
-var numeric = lazyregexp.New(`^(-?\d+[-:.,]\d|-?\d+$)`)
-
-// groupOffer is a row that offers a field for Group by. Without that field, several devices share
-// one state, and the report of one device ends the condition of another.
+// groupOffer is a row that offers to change Group by. Without the right field, several devices
+// share one state, and the report of one device ends the condition of another.
 type groupOffer struct {
-	field   string // empty if there is no offer
+	change  regrouping
 	message *widgets.Paragraph
 	button  *widgets.Button
 }
 
-func newGroupOffer(f *form, accept func(field string)) *groupOffer {
-	o := &groupOffer{message: widgets.NewParagraph("", theme.ColorNameWarning)}
-	o.button = widgets.NewButton("Track each separately", func() { accept(o.field) })
+// regrouping is a change to the fields of Group by.
+type regrouping struct {
+	keep, drop []string
+	add        string // may be empty
+	senders    int    // the number of values of add
+}
 
-	r := f.add("", "", func() bool { return o.field != "" })
+func newGroupOffer(f *form, accept func(regrouping)) *groupOffer {
+	o := &groupOffer{message: widgets.NewParagraph("", theme.ColorNameWarning)}
+	o.button = widgets.NewButton("", func() { accept(o.change) })
+
+	r := f.add("", "", func() bool { return o.change.add != "" || len(o.change.drop) > 0 })
 	r.control.Add(o.message)
 	r.control.Add(widgets.HBoxLeft(o.button))
 	return o
 }
 
-// update chooses the field to offer. The form must be laid out afterwards.
+// update chooses the change to offer. The form must be laid out afterwards.
 func (o *groupOffer) update(r *simpleRule, recent *samples) {
-	field, count := r.missingGroup(recent)
-	o.field = field
-	if field != "" {
-		o.message.Set(fmt.Sprintf("These events come from %d values of %s. A report from any of them can end the condition.", count, format.ShortenMiddle(field, format.MaxTitleLen)))
+	g := r.regrouping(recent)
+	o.change = g
+
+	var message string
+	label := "Remove from Group by"
+	if g.add != "" {
+		message = fmt.Sprintf("These events come from %d values of %s. A report from any of them can end the condition. ", g.senders, format.ShortenMiddle(g.add, format.MaxTitleLen))
+		label = "Track each separately"
 	}
+	if len(g.drop) > 0 {
+		message += fmt.Sprintf("Group by needs %s, which no recent event has.", format.ShortenMiddle(strings.Join(g.drop, " and "), format.MaxLineLen))
+	}
+	o.message.Set(strings.TrimSpace(message))
+	o.button.SetText(label)
+}
+
+// regrouping returns the change that gives each sender its own state.
+func (r *simpleRule) regrouping(recent *samples) (g regrouping) {
+	if !r.isState() {
+		return g
+	}
+
+	// The samples say nothing about the rule's events if they lack a field that selects those events.
+	unrelated := slices.ContainsFunc(r.conditions, func(c *condition) bool { return recent.lacks(strings.TrimSpace(c.field)) })
+	for _, field := range splitNames(r.groupBy) {
+		if recent.lacks(field) && !unrelated {
+			g.drop = append(g.drop, field)
+		} else {
+			g.keep = append(g.keep, field)
+		}
+	}
+
+	g.add, g.senders = r.missingGroup(g.keep, recent)
+	return g
 }
 
 // missingGroup returns a field by which a state should be grouped, and the number of its values.
 // The field is empty if there is none.
-func (r *simpleRule) missingGroup(recent *samples) (field string, count int) {
-	if !r.isState() {
-		return "", 0
+func (r *simpleRule) missingGroup(groups []string, recent *samples) (field string, count int) {
+	tested := []string{strings.TrimSpace(r.state.is.field), r.state.endField()}
+	if r.state.byType {
+		tested = []string{"type"}
 	}
 
-	var tested []string
-	if !r.state.byType {
-		tested = []string{strings.TrimSpace(r.state.is.field), r.state.endField()}
+	if types := r.eventTypes(); len(types) > 1 && !slices.Contains(slices.Concat(tested, groups), "type") {
+		field, count = "type", len(types)
+	}
+	if len(groups) > 0 || slices.ContainsFunc(r.conditions, (*condition).selectsSender) {
+		return field, count
 	}
 
-	groups := splitNames(r.groupBy)
-	if len(groups) == 0 {
-		field, count = recent.deviceField(tested)
-		if count > 1 && !r.selectsOneDevice(field) {
-			return field, count
-		}
-	}
-
-	types := r.eventTypes()
-	usesType := r.state.byType || slices.Contains(tested, "type") || slices.Contains(groups, "type")
-	if len(types) > 1 && !usesType {
-		return "type", len(types)
-	}
-	return "", 0
-}
-
-// selectsOneDevice reports whether a condition of the filter fixes the given field, or another field that names a device.
-func (r *simpleRule) selectsOneDevice(field string) bool {
-	return slices.ContainsFunc(r.conditions, func(c *condition) bool {
-		tested := strings.TrimSpace(c.field)
-		return c.op == opEqual && (tested == field || browse.NamesDevice(tested))
-	})
-}
-
-// deviceField returns the field that names the most devices, and their number. It skips the
-// excluded fields. Only if no field has a common name for a device, any text field can qualify.
-func (s *samples) deviceField(excluded []string) (field string, count int) {
-	paths := slices.DeleteFunc(s.paths(), func(path string) bool { return slices.Contains(excluded, path) })
-	common := slices.ContainsFunc(paths, func(path string) bool { return browse.NamesDevice(path) && s.countNames(path) > 0 })
-
-	for _, path := range paths {
-		if common && !browse.NamesDevice(path) || stateField().MatchString(path) {
-			continue
-		}
-		if n := s.countNames(path); n > count {
-			field = path
-			count = n
+	for _, f := range recent.senders.Fields() {
+		inEveryEvent := f.Events == recent.events
+		if f.Senders > count && inEveryEvent && !f.IsAmong(tested) {
+			return f.Path, f.Senders
 		}
 	}
 	return field, count
 }
 
-// countNames returns the number of distinct names in a field. It returns 0 if the field holds
-// states, times, IDs of events, or anything but text.
-func (s *samples) countNames(path string) int {
-	values := s.fields[path]
-	names := make(map[string]bool)
-	for _, value := range values {
-		var name string
-		if !decode(value, &name) || slices.Contains(stateWords, strings.ToLower(name)) {
-			return 0
-		}
-		if !browse.NamesDevice(path) && numeric().MatchString(name) {
-			return 0
-		}
-		names[name] = true
-	}
-
-	if len(names) == len(values) && len(values) >= minIDSamples {
-		return 0
-	}
-	return len(names)
+// selectsSender reports whether c passes only the events of one sender.
+func (c *condition) selectsSender() bool {
+	return c.op == opEqual && sender.IsField(strings.TrimSpace(c.field)) && sender.IsName(c.value)
 }

@@ -87,7 +87,7 @@ func TestOfferToGroupByType(t *testing.T) {
 func TestMissingGroup(t *testing.T) {
 	doors := []string{`{"door":"front"}`, `{"door":"back"}`}
 	var ids []string
-	for i := range minIDSamples {
+	for i := range 10 {
 		ids = append(ids, fmt.Sprintf(`{"name":"message %d"}`, i))
 	}
 
@@ -99,16 +99,18 @@ func TestMissingGroup(t *testing.T) {
 		want   string
 	}{
 		{"doors", doors, keep, "door"},
-		{"any name", []string{`{"fenster":"bad","mode":"a"}`, `{"fenster":"küche","mode":"b"}`, `{"fenster":"bad","mode":"c"}`}, keep, "fenster"},
+		{"unlisted name", []string{`{"fenster":"bad","mode":"a"}`, `{"fenster":"küche","mode":"b"}`, `{"fenster":"bad","mode":"c"}`}, keep, ""},
 		{"one named device", []string{`{"device":"a","wind":"north"}`, `{"device":"a","wind":"west"}`}, keep, ""},
 		{"one door", doors[:1], keep, ""},
 		{"most values", []string{`{"host":"a","room":"x"}`, `{"host":"a","room":"y"}`, `{"host":"b","room":"z"}`}, keep, "room"},
 		{"states", []string{`{"door":"OPEN"}`, `{"door":"CLOSED"}`}, keep, ""},
-		{"numbers", []string{`{"sensor":20.5}`, `{"sensor":21}`}, keep, ""},
+		{"numeric IDs", []string{`{"id":181}`, `{"id":42}`, `{"id":181}`}, keep, "id"},
+		{"readings", []string{`{"sensor":20.5}`, `{"sensor":21}`}, keep, ""},
 		{"timestamps", []string{`{"at":"2026-03-05T12:00:00Z"}`, `{"at":"2026-03-05T12:01:00Z"}`}, keep, ""},
 		{"IDs", ids, keep, ""},
 		{"tested field", doors, func(r *simpleRule) { r.state.is.field = "door" }, ""},
-		{"grouped", doors, func(r *simpleRule) { r.groupBy = "room" }, ""},
+		{"grouped", doors, func(r *simpleRule) { r.groupBy = "door" }, ""},
+		{"grouped by a missing field", doors, func(r *simpleRule) { r.groupBy = "room" }, "door"},
 		{"other trigger", doors, func(r *simpleRule) { r.trigger = triggerEach }, ""},
 		{"filtered", doors, func(r *simpleRule) { r.conditions = []*condition{{field: "door", op: opEqual, value: "back"}} }, ""},
 		{"two types", nil, func(r *simpleRule) { r.state = simpleState{byType: true, startTypes: "a", endTypes: "b"} }, ""},
@@ -119,7 +121,7 @@ func TestMissingGroup(t *testing.T) {
 		r.state.is.field = "contact"
 		test.edit(r)
 
-		if got, _ := r.missingGroup(recent); got != test.want {
+		if got := r.regrouping(recent).add; got != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
 	}
@@ -129,7 +131,7 @@ func TestMissingGroup(t *testing.T) {
 func summarize(events ...string) *samples {
 	s := &samples{fields: make(map[string][]jsontext.Value)}
 	for _, event := range events {
-		s.addFields("", jsontext.Value(event))
+		s.add(jsontext.Value(event))
 	}
 	return s
 }

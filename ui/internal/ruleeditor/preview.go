@@ -51,18 +51,19 @@ func (p *livePreview) finish(result string, err error) {
 	p.onResult(result, err)
 }
 
-// Limits that leave room for the form in a small window.
-const (
-	maxWarnings = 3
-	maxAlertLen = 160 // characters
-)
+// maxAlertLen limits the characters of the previewed alert.
+const maxAlertLen = 160
 
 // warningLine begins each warning of a preview.
 const warningLine = "\nWarning: "
 
 // dryRunSummary describes the result of a rule's dry run.
 func dryRunSummary(t console.Trial, now time.Time) string {
-	return firingSummary(t, now) + alertAndWarnings(t)
+	text := firingSummary(t, now)
+	if t.Summary != "" && t.Events > 0 {
+		text += "\n" + t.Summary
+	}
+	return text + alertAndWarnings(t)
 }
 
 // alertAndWarnings returns the alert and the warnings of a dry run, each after a line feed.
@@ -76,14 +77,16 @@ func alertAndWarnings(t console.Trial) string {
 		text.WriteString("\n" + label + ": “" + format.Shorten(t.Alert, maxAlertLen) + "”")
 	}
 
-	warnings := strings.FieldsFunc(t.Warning, func(r rune) bool { return r == '\n' })
-	for _, warning := range warnings[:min(len(warnings), maxWarnings)] {
-		text.WriteString(warningLine + format.Shorten(warning, format.MaxNoticeLen))
-	}
-	if hidden := len(warnings) - maxWarnings; hidden > 0 {
-		text.WriteString(" (and " + format.Plural(hidden, "more warning", "more warnings") + ")")
+	for warning := range strings.Lines(t.Warning) {
+		text.WriteString(warningLine + strings.TrimSpace(warning))
 	}
 	return text.String()
+}
+
+// cutWarnings splits a preview before its first warning.
+func cutWarnings(preview string) (facts, warnings string) {
+	facts, _, _ = strings.Cut(preview, warningLine)
+	return facts, strings.TrimSpace(preview[len(facts):])
 }
 
 // firingSummary describes the firings and errors of a dry run.
@@ -102,7 +105,7 @@ func firingSummary(t console.Trial, now time.Time) string {
 	if t.Active != nil {
 		text += " That was the " + format.StartOrEnd(*t.Active) + " of the condition."
 	}
-	if t.Errors > 0 {
+	if t.Errors > 0 && !strings.Contains(t.Warning, t.Error) {
 		text += fmt.Sprintf(" Evaluation failed for %s: %s", format.Plural(t.Errors, "event", "events"), escape.Sentence(t.Error))
 	}
 	return text

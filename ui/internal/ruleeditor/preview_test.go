@@ -25,7 +25,7 @@ func TestDryRunSummary(t *testing.T) {
 		"Would not have fired in the last 14 days.\nAlert, filled in from the newest event: “r: open”\nWarning: a\nWarning: b": {
 			Events: 9, Since: since, Alert: "r: open", Warning: "a\nb",
 		},
-		"Would not have fired in the last 14 days.\nWarning: a\nWarning: b\nWarning: c (and 1 more warning)": {
+		"Would not have fired in the last 14 days.\nWarning: a\nWarning: b\nWarning: c\nWarning: d": {
 			Events: 9, Since: since, Warning: "a\nb\nc\nd",
 		},
 	} {

@@ -32,6 +32,7 @@ func NewRule(env *shell.Env, list Callbacks) *Rule {
 		parse:     parseRule,
 		newForm: func(r *simpleRule) *form {
 			v.ruleForm = newRuleForm(env, r, v.onFormEdit, v.sendTest)
+			v.ruleForm.onAdapt = v.onAdapt
 			return v.ruleForm.form
 		},
 		dryRun: v.dryRun,
@@ -86,6 +87,14 @@ func (v *Rule) Reload() {
 	}
 }
 
+// onAdapt takes over a change to r, unless the user has left its form or is saving it.
+func (v *Rule) onAdapt(r *simpleRule) {
+	shown := v.def == r && v.form != nil && !v.asText.Checked
+	if shown && !v.save.Disabled() {
+		v.onFormEdit()
+	}
+}
+
 func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 	trial, err := v.env.Console.TryRule(ctx, console.StreamRef{Space: space}, text)
 	if r, timed := parseTimedRule(space, text); timed && err == nil {
@@ -95,16 +104,42 @@ func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 	return dryRunSummary(trial, v.env.Now()), err
 }
 
-// saveRule saves text, after asking about private addresses and, if it enables a disabled rule,
-// about the waiting events.
+// saveRule saves text, after asking about warnings, about private addresses and, if it enables a
+// disabled rule, about the waiting events.
 func (v *Rule) saveRule(ref console.RuleRef, text string) {
 	put := func() {
 		v.put(text, func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, v.env.Console, ref, text) })
 	}
-	v.allowAddresses(text, v.fail, func() {
-		query := admin.BacklogQuery{RuleName: admin.RuleName(ref), Text: text}
-		ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
+	v.confirmWarnings(ref.Space, text, func() {
+		v.allowAddresses(text, v.fail, func() {
+			query := admin.BacklogQuery{RuleName: admin.RuleName(ref), Text: text}
+			ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
+		})
 	})
+}
+
+// confirmWarnings calls next, after asking if a dry run has warnings. It repeats the dry run,
+// because the preview may be for an earlier text.
+func (v *Rule) confirmWarnings(space, text string, next func()) {
+	onAnswer := func(yes bool) {
+		if yes {
+			next()
+		} else {
+			v.save.Enable()
+		}
+	}
+
+	v.env.RunAsync(func(ctx context.Context) (func(), error) {
+		preview, err := v.dryRun(ctx, space, text)
+		return func() {
+			_, warnings := cutWarnings(v.inShownWords(preview))
+			if warnings == "" {
+				next()
+				return
+			}
+			widgets.Confirm(widgets.WindowOf(v.Content), "Save a rule that may not work?", warnings, "Save anyway", onAnswer)
+		}, err
+	}, func(error) { next() }) // saving reports an invalid rule
 }
 
 // allowAddresses asks the user to allow the private addresses that a rule calls. It calls

@@ -1,12 +1,14 @@
 package ruleeditor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/sender"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -26,6 +28,8 @@ type ruleForm struct {
 	*form
 	env  *shell.Env
 	rule *simpleRule
+
+	onAdapt func(*simpleRule) // called when late samples have changed the rule
 
 	sources []source
 	samples samples
@@ -57,8 +61,8 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 	f.streams = f.add("Stream", "streams", f.usesEvents).suggestEntry(&r.streams, "Choose a stream or hook")
 	addChoice(f.add("Based on", "", r.isState), &r.state.byType, stateSources)
 	hasTypes := func() bool { return f.usesEvents() && !r.isStateByType() }
-	f.types = f.add("Event type", "when.filter", hasTypes).suggestEntry(&r.types, "Such as door.opened")
-	f.groupOffer = newGroupOffer(f.form, f.addGroup)
+	f.types = f.add("Event type", "when.filter", hasTypes).tickEntry(&r.types, "Such as door.opened")
+	f.groupOffer = newGroupOffer(f.form, f.regroup)
 	f.state = newStateForm(f.form, r)
 	f.add("How many", "when.pattern.at_least", is(triggerCount)).entry(&r.times, "").shorten()
 	f.add("Within", "when.pattern.within", is(triggerCount)).duration(&r.within, "")
@@ -91,7 +95,7 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 	f.cooldown = f.add("Cooldown", "when.throttle", hasCooldown)
 	f.cooldown.duration(&r.cooldown, "None")
 	f.groupByRow = f.add("Group by", "scope", f.usesEvents)
-	f.groupBy = f.groupByRow.suggestEntry(&r.groupBy, "A field whose values are tracked separately")
+	f.groupBy = f.groupByRow.tickEntry(&r.groupBy, "A field whose values are tracked separately")
 	expires := f.add("Expires after", "expires", func() bool { return !r.isState() })
 	expires.duration(&r.expires, "Never")
 	f.add("", "", expires.applies).control.Add(widgets.SmallPrint(expiresHint))
@@ -115,9 +119,17 @@ func (f *ruleForm) addCondition(c *condition) *row {
 	return r.row
 }
 
-// addGroup adds a field to Group by.
-func (f *ruleForm) addGroup(field string) {
-	fields := append(splitNames(f.rule.groupBy), field)
+// regroup changes Group by. Where the alert shows a dropped field, it then shows the added field.
+func (f *ruleForm) regroup(g regrouping) {
+	for _, field := range g.drop {
+		text := strings.ReplaceAll(f.action.text.Text, "{{event."+field+"}}", "{{event."+cmp.Or(g.add, "type")+"}}")
+		f.action.text.SetText(text)
+	}
+
+	fields := g.keep
+	if g.add != "" {
+		fields = append(fields, g.add)
+	}
 	f.groupBy.SetText(strings.Join(fields, ", "))
 }
 
@@ -141,7 +153,9 @@ func (f *ruleForm) update() {
 		}
 	}
 	if query := [2]string{f.rule.streams, strings.Join(f.rule.eventTypes(), ",")}; query != f.sampled {
-		f.sampled, f.samples.fields = query, nil
+		f.sampled = query
+		f.samples.fields = nil
+		f.samples.senders = sender.Sample{}
 		f.sampler.Reload()
 	}
 	for i, r := range f.conditions {
@@ -151,14 +165,21 @@ func (f *ruleForm) update() {
 		if i > 0 {
 			r.label.Set("and")
 		}
-		if r.edited {
-			c.adapt(strings.TrimSpace(c.field), &f.samples)
-		}
 	}
-	f.state.update(&f.samples)
+	f.adapt()
 	f.placeGroupBy()
 	f.action.result.SetOrHide("")
 	f.suggest()
+}
+
+// adapt makes the edited conditions compare text or numbers, whichever the samples have.
+func (f *ruleForm) adapt() {
+	for _, r := range f.conditions {
+		if r.edited {
+			r.condition.adapt(strings.TrimSpace(r.condition.field), &f.samples)
+		}
+	}
+	f.state.update(&f.samples)
 }
 
 // reload picks up new streams, hooks and channels, and a first event.
@@ -181,9 +202,14 @@ func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
 			s, _ = loadSamples(ctx, f.env.Console, stream, types) // the stream may not exist yet
 		}
 		return func() {
+			before := f.rule.marshal()
 			f.samples = s
+			f.adapt()
 			f.suggest()
 			f.layOut()
+			if f.rule.marshal() != before {
+				f.onAdapt(f.rule)
+			}
 		}, nil
 	}
 }
@@ -204,7 +230,7 @@ func (f *ruleForm) suggest() {
 	offer(f.tickStreams, tickStreams(f.sources))
 	offer(f.types, types)
 	f.state.suggest(&f.samples, types, paths)
-	offer(f.groupBy, paths)
+	offer(f.groupBy, append([]string{"type"}, paths...))
 	f.groupOffer.update(f.rule, &f.samples)
 	f.action.showHints(f.rule.trigger, f.exampleField())
 	for _, r := range f.conditions {

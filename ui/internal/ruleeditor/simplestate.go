@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"hearth/internal/celtext"
+
 	"github.com/go-json-experiment/json/jsontext"
 )
 
@@ -160,7 +162,7 @@ func (s *simpleState) limitsOverlap() bool {
 		return false
 	}
 
-	switch celOperators[s.is.op] + " " + celOperators[s.until.op] {
+	switch celtext.Operators[s.is.op] + " " + celtext.Operators[s.until.op] {
 	case "> <", "> <=", ">= <":
 		return end > start
 	case "< >", "< >=", "<= >":

@@ -40,11 +40,11 @@ func newStateForm(f *form, r *simpleRule) *stateForm {
 	v := &stateForm{state: s, endHint: widgets.SmallPrint(optionalEndHint)}
 	byField := func() bool { return r.isState() && !s.byType }
 
-	v.startTypes = f.add("Starts with", placeIs, r.isStateByType).suggestEntry(&s.startTypes, "Such as door.opened")
+	v.startTypes = f.add("Starts with", placeIs, r.isStateByType).tickEntry(&s.startTypes, "Such as door.opened")
 	v.is = newConditionRow(f.add("Starts if", placeIs, byField), &s.is, "Field")
 	f.add("Start after", placeFor, r.isState).duration(&s.startWait, "At once")
 
-	v.endTypes = f.add("Ends with", placeUntil, r.isStateByType).suggestEntry(&s.endTypes, "Such as door.closed")
+	v.endTypes = f.add("Ends with", placeUntil, r.isStateByType).tickEntry(&s.endTypes, "Such as door.closed")
 	v.until = newConditionRow(f.add("Ends if", placeUntil, byField), &s.until, "The same field")
 	v.until.control.Add(v.endHint)
 	v.endWait = f.add("End after", placeUntilFor, r.isState)

@@ -10,8 +10,8 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/browse"
 	"hearth/internal/lazyregexp"
+	"hearth/internal/sender"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -68,6 +68,9 @@ type samples struct {
 	fields map[string][]jsontext.Value // values by path, newest first
 
 	example string // a field of newest for hints; empty if it has none
+
+	events  int // the number of sampled events
+	senders sender.Sample
 }
 
 // loadSamples reads recent events of the given types.
@@ -96,19 +99,32 @@ func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef,
 		if json.Unmarshal(data, &envelope) != nil {
 			continue
 		}
-		s.addFields("", envelope.Event)
-		delete(s.fields, "type")
-		if s.newest == nil {
-			s.newest = envelope.Event
-			s.example = chooseExample(s.paths())
-		}
+		s.add(envelope.Event)
 	}
 	return s, err
 }
 
+// add records an event that is older than the previous events.
+func (s *samples) add(event jsontext.Value) {
+	s.events++
+	s.addFields("", event)
+	delete(s.fields, "type")
+	if s.newest == nil {
+		s.newest = event
+		s.example = chooseExample(s.paths())
+	}
+}
+
+// lacks reports whether events were sampled, and none has the field. The start of a path does not
+// count as lacking, because it can name an object, or the user is still typing.
+func (s *samples) lacks(field string) bool {
+	sampled := len(s.fields) > 0 && fieldName().MatchString(strings.ReplaceAll(field, ".", "_"))
+	return sampled && !slices.ContainsFunc(append(s.paths(), "type"), func(path string) bool { return strings.HasPrefix(path, field) })
+}
+
 // chooseExample prefers a field that names a device, then a field that a hook has received.
 func chooseExample(paths []string) string {
-	if i := slices.IndexFunc(paths, browse.NamesDevice); i >= 0 {
+	if i := slices.IndexFunc(paths, sender.IsField); i >= 0 {
 		return paths[i]
 	}
 	if i := slices.IndexFunc(paths, func(path string) bool { return strings.HasPrefix(path, "data.") }); i >= 0 {
@@ -134,6 +150,9 @@ func (s *samples) addFields(path string, value jsontext.Value) {
 		if len(s.fields) < maxFields {
 			s.fields[path] = append(s.fields[path], value)
 		}
+		if value.Kind() != '[' && value.Kind() != 'n' {
+			s.senders.Add(path, strings.Trim(string(value), `"`))
+		}
 	} else if strings.Count(path, ".") < maxFieldDepth && decode(value, &object) {
 		for _, name := range slices.Sorted(maps.Keys(object)) {
 			if fieldName().MatchString(name) {
@@ -156,6 +175,10 @@ func (s *samples) values(path string) (list []string) {
 		if len(value) <= format.MaxLineLen && !slices.Contains(list, formatValue(value)) {
 			list = append(list, formatValue(value))
 		}
+	}
+
+	if len(list) == 1 && (list[0] == "true" || list[0] == "false") { // a leak may never have happened
+		return []string{"true", "false"}
 	}
 	return list
 }

@@ -41,7 +41,7 @@ var Templates = []Template{
 		r.state.startTypes = "door.opened"
 		r.state.endTypes = "door.closed"
 		r.state.startWait = "10 minutes"
-		r.action.notify.Text = "The {{event.data.door}} door is still open."
+		r.action.notify.Text = "Still open: {{event.data.door}}"
 	}},
 	{"The freezer is warm", "Notifies you once when a reading passes a threshold, and again with the all-clear.", func(r *simpleRule) {
 		r.name = "freezer-is-warm"

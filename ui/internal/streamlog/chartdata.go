@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"hearth/internal/browse"
+	"hearth/internal/series"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -16,7 +17,7 @@ const fewLines = 3
 type chartData struct {
 	field, groupField string
 	show              func(chartSnapshot) // runs on the UI thread
-	texts             textSample
+	senders           senderSample
 }
 
 // chartSnapshot is a chart after a step. It never changes.
@@ -37,12 +38,12 @@ func (d *chartData) newConsumer(round *browse.Round) consumer {
 		return c
 	}
 
-	round.Samples = d.texts.wanted()
+	round.Samples = d.senders.wanted()
 	c.visit = func(found browse.Found) {
 		for _, r := range found.Samples {
-			d.texts.add(r)
+			d.senders.add(r)
 		}
-		round.Samples = d.texts.wanted()
+		round.Samples = d.senders.wanted()
 	}
 	return c
 }
@@ -55,8 +56,8 @@ func (d *chartData) snapshot(summary *browse.Summary) chartSnapshot {
 		length = format.MaxTitleLen
 	}
 
-	s := chartSnapshot{offers: d.texts.groupFields()}
-	var allStates browse.StateSet
+	s := chartSnapshot{offers: d.senders.groupFields(d.field)}
+	var allStates series.StateSet
 	for _, g := range groups {
 		values, states := summary.Line(g.Key)
 		if values == nil {

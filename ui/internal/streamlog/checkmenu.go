@@ -88,10 +88,8 @@ func (m *checkMenu) icon(checked bool) fyne.Resource {
 		return theme.RadioButtonCheckedIcon()
 	case m.single:
 		return theme.RadioButtonIcon()
-	case checked:
-		return theme.CheckButtonCheckedIcon()
 	default:
-		return theme.CheckButtonIcon()
+		return widgets.CheckIcon(checked)
 	}
 }
 

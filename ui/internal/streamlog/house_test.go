@@ -122,6 +122,15 @@ func TestRadioRowsShowSensorAndReading(t *testing.T) {
 	uitest.WantText(t, s.list, "model Nexus-TH · id 181 · channel 1 · battery_ok 1 · temperature_C")
 }
 
+func TestChartOffersALinePerRadioSensor(t *testing.T) {
+	s, _, _ := openHouse(t)
+	s.switchTo(housetest.Radio)
+	s.choose("Chart", "data.temperature_C")
+	uitest.WantNoText(t, s.chart.content, "data.model")
+	s.tap("Draw one line per data.id")
+	s.wantLines(map[string]int{"181": 40, "42": 40, "9": 40})
+}
+
 func TestChartOfStates(t *testing.T) {
 	s, _, _ := openHouse(t)
 	s.search("lamp")

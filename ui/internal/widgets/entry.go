@@ -3,10 +3,7 @@ package widgets
 import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
-	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
-
-	"hearth/ui/internal/format"
 )
 
 // Fyne sends keys only to the focused widget. The helpers in this file forward those that
@@ -94,45 +91,6 @@ func TypedKey(o fyne.CanvasObject, e *widget.Entry, k *fyne.KeyEvent) {
 	}
 	e.TypedKey(k)
 }
-
-// SuggestEntry is a text field with a drop-down list of suggestions.
-type SuggestEntry struct {
-	widget.Entry
-	suggestions []string
-}
-
-// maxSuggestions keeps the list short enough to scan.
-const maxSuggestions = 20
-
-// NewSuggestEntry returns an empty text field with a placeholder.
-func NewSuggestEntry(hint string) *SuggestEntry {
-	e := &SuggestEntry{}
-	open := NewIconButton("", theme.MenuDropDownIcon(), e.showSuggestions)
-	open.Importance, e.ActionItem = widget.LowImportance, open
-	e.ExtendBaseWidget(e)
-	e.SetPlaceHolder(hint)
-	return e
-}
-
-// Suggest replaces the suggestions with the first items of list.
-func (e *SuggestEntry) Suggest(list []string) { e.suggestions = list[:min(len(list), maxSuggestions)] }
-
-func (e *SuggestEntry) showSuggestions() {
-	var items []*fyne.MenuItem
-	for _, text := range e.suggestions {
-		items = append(items, NewMenuItem(format.ShortenMiddle(text, format.MaxLineLen), func() { e.SetText(text) }))
-	}
-	if len(items) == 0 {
-		items = append(items, NewMenuItem("No suggestions yet", func() {}))
-	}
-	ShowMenu(e, items...)
-}
-
-// TypedShortcut implements fyne.Shortcutable.
-func (e *SuggestEntry) TypedShortcut(s fyne.Shortcut) { TypedShortcut(e, &e.Entry, s) }
-
-// TypedKey implements fyne.Focusable.
-func (e *SuggestEntry) TypedKey(k *fyne.KeyEvent) { TypedKey(e, &e.Entry, k) }
 
 // HelpKey opens the list of keyboard shortcuts.
 const HelpKey = fyne.KeyF1

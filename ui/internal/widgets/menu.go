@@ -1,6 +1,8 @@
 package widgets
 
 import (
+	"slices"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
@@ -15,6 +17,7 @@ const maxMenuHeight = 320
 // menu is an open pop-up menu. Fyne's has no border, so it blends into a card.
 type menu struct {
 	widget.BaseWidget
+	ticks  bool // the items have checkboxes, and a choice leaves the menu open
 	items  []*Clickable
 	active int // -1 for none
 	scroll *container.Scroll
@@ -23,29 +26,27 @@ type menu struct {
 
 // ShowMenu opens a menu below anchor. A checked item is highlighted first.
 func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) *widget.PopUp {
-	at := fyne.CurrentApp().Driver().AbsolutePositionForObject(anchor).AddXY(0, anchor.Size().Height+2)
-	return showMenu(WindowOf(anchor).Canvas(), at, anchor.Size(), items)
+	return new(menu).showBelow(anchor, items)
 }
 
 // ShowMenuAt opens a menu at a position in the window that contains o.
 func ShowMenuAt(o fyne.CanvasObject, at fyne.Position, items ...*fyne.MenuItem) *widget.PopUp {
-	return showMenu(WindowOf(o).Canvas(), at, fyne.Size{}, items)
+	return new(menu).show(WindowOf(o).Canvas(), at, fyne.Size{}, items)
 }
 
-func showMenu(c fyne.Canvas, at fyne.Position, minSize fyne.Size, items []*fyne.MenuItem) *widget.PopUp {
+func (m *menu) showBelow(anchor fyne.CanvasObject, items []*fyne.MenuItem) *widget.PopUp {
+	at := fyne.CurrentApp().Driver().AbsolutePositionForObject(anchor).AddXY(0, anchor.Size().Height+2)
+	return m.show(WindowOf(anchor).Canvas(), at, anchor.Size(), items)
+}
+
+func (m *menu) show(c fyne.Canvas, at fyne.Position, minSize fyne.Size, items []*fyne.MenuItem) *widget.PopUp {
 	list := VBox(0)
-	m := &menu{active: -1, scroll: container.NewVScroll(list)}
+	m.active = slices.IndexFunc(items, func(item *fyne.MenuItem) bool { return item.Checked })
+	m.scroll = container.NewVScroll(list)
 	m.ExtendBaseWidget(m)
 	for i, item := range items {
-		label := NewLabel(item.Label, theme.ColorNameForeground)
-		m.items = append(m.items, NewClickable(Padded(label, style.SmallGap, 6), func() {
-			m.popup.Hide()
-			item.Action()
-		}))
+		m.items = append(m.items, m.newRow(i, item))
 		list.Objects = append(list.Objects, m.items[i])
-		if item.Checked {
-			m.active = i
-		}
 	}
 	m.scroll.SetMinSize(fyne.NewSize(0, min(list.MinSize().Height, maxMenuHeight)))
 	m.popup = widget.NewPopUp(m, c)
@@ -56,6 +57,34 @@ func showMenu(c fyne.Canvas, at fyne.Position, minSize fyne.Size, items []*fyne.
 	m.activate(m.active)
 	c.Focus(m)
 	return m.popup
+}
+
+// newRow returns the row for the item with index i.
+func (m *menu) newRow(i int, item *fyne.MenuItem) *Clickable {
+	label := NewLabel(item.Label, theme.ColorNameForeground)
+	if !m.ticks {
+		return NewClickable(Padded(label, style.SmallGap, 6), func() {
+			m.popup.Hide()
+			item.Action()
+		})
+	}
+
+	box := widget.NewIcon(CheckIcon(item.Checked))
+	return NewClickable(Padded(HBoxLeft(box, label), style.SmallGap, 5), func() {
+		item.Checked = !item.Checked
+		box.SetResource(CheckIcon(item.Checked))
+		item.Action()
+		m.activate(i)
+		m.popup.Canvas.Focus(m)
+	})
+}
+
+// CheckIcon returns the icon of a checkbox.
+func CheckIcon(checked bool) fyne.Resource {
+	if checked {
+		return theme.CheckButtonCheckedIcon()
+	}
+	return theme.CheckButtonIcon()
 }
 
 // NewMenuButton returns a button with three dots that opens a menu.

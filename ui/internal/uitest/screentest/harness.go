@@ -183,7 +183,7 @@ func (h *Harness) SetSource(text string) {
 	h.Drain()
 }
 
-// SaveRule creates a rule through the editor of the visible Automations screen.
+// SaveRule creates a rule through the editor of the visible Automations screen, also if it has warnings.
 func (h *Harness) SaveRule(text string) {
 	h.T.Helper()
 	content := h.Frame.Content()
@@ -191,6 +191,9 @@ func (h *Harness) SaveRule(text string) {
 	h.SetSource(text)
 	uitest.TapText(h.T, content, "Save")
 	h.Drain()
+	if h.Dialog() != nil {
+		h.TapDialog("Save anyway")
+	}
 	if shown := uitest.VisibleText(content); !strings.Contains(shown, "New rule…") {
 		h.T.Fatalf("the editor is still open:\n%s", shown)
 	}

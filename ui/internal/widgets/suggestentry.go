@@ -1,0 +1,91 @@
+package widgets
+
+import (
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/format"
+)
+
+// SuggestEntry is a text field with a drop-down list of suggestions.
+type SuggestEntry struct {
+	widget.Entry
+
+	// Split, if set, splits the text at its commas. The suggestions are then a tick list.
+	Split func(string) []string
+
+	suggestions []string
+}
+
+// maxSuggestions covers the devices of a house, and keeps the list quick to open.
+const maxSuggestions = 300
+
+// NewSuggestEntry returns an empty text field with a placeholder.
+func NewSuggestEntry(hint string) *SuggestEntry {
+	e := &SuggestEntry{}
+	open := NewIconButton("", theme.MenuDropDownIcon(), e.showSuggestions)
+	open.Importance, e.ActionItem = widget.LowImportance, open
+	e.ExtendBaseWidget(e)
+	e.SetPlaceHolder(hint)
+	return e
+}
+
+// Suggest replaces the suggestions with the first items of list.
+func (e *SuggestEntry) Suggest(list []string) { e.suggestions = list[:min(len(list), maxSuggestions)] }
+
+func (e *SuggestEntry) showSuggestions() {
+	if e.Split != nil && len(e.suggestions) > 0 {
+		e.showTicks()
+		return
+	}
+
+	var items []*fyne.MenuItem
+	for _, text := range e.suggestions {
+		items = append(items, NewMenuItem(format.ShortenMiddle(text, format.MaxLineLen), func() { e.SetText(text) }))
+	}
+	if len(items) == 0 {
+		items = append(items, NewMenuItem("No suggestions yet", func() {}))
+	}
+	ShowMenu(e, items...)
+}
+
+// showTicks lists the typed names that are not suggested, and then the suggestions.
+func (e *SuggestEntry) showTicks() {
+	chosen := e.Split(e.Text)
+	if len(chosen) == 1 && e.isSearch(chosen[0]) {
+		chosen = nil
+	}
+	typed := slices.DeleteFunc(slices.Clone(chosen), func(name string) bool { return slices.Contains(e.suggestions, name) })
+
+	var items []*fyne.MenuItem
+	for _, name := range slices.Concat(typed, e.suggestions) {
+		item := NewMenuItem(format.ShortenMiddle(name, format.MaxLineLen), func() {
+			if slices.Contains(chosen, name) {
+				chosen = slices.DeleteFunc(chosen, func(other string) bool { return other == name })
+			} else {
+				chosen = append(chosen, name)
+			}
+			e.SetText(strings.Join(chosen, ", "))
+		})
+		item.Checked = slices.Contains(chosen, name)
+		items = append(items, item)
+	}
+	m := &menu{ticks: true}
+	m.showBelow(e, items)
+}
+
+// isSearch reports whether text is only a part of a suggestion. The first tick replaces such text.
+func (e *SuggestEntry) isSearch(text string) bool {
+	hasText := func(s string) bool { return strings.Contains(strings.ToLower(s), strings.ToLower(text)) }
+	return !slices.Contains(e.suggestions, text) && slices.ContainsFunc(e.suggestions, hasText)
+}
+
+// TypedShortcut implements fyne.Shortcutable.
+func (e *SuggestEntry) TypedShortcut(s fyne.Shortcut) { TypedShortcut(e, &e.Entry, s) }
+
+// TypedKey implements fyne.Focusable.
+func (e *SuggestEntry) TypedKey(k *fyne.KeyEvent) { TypedKey(e, &e.Entry, k) }
