@@ -6,16 +6,16 @@ import (
 	"cmp"
 	"hash/maphash"
 	"slices"
-	"strconv"
 	"strings"
 
+	"hearth/internal/lazyregexp"
 	"hearth/internal/series"
 )
 
 // words lists the last words of the fields that can name a sender. People recognize the values
 // of the earlier words more easily.
 var words = strings.Fields(`type room door window place area zone location name friendly device sensor
-	entity host service topic node id channel endpoint src serial mac address ieeeaddr`)
+	entity host service topic node id channel endpoint source src serial mac address ieeeaddr`)
 
 // rank returns the index in words for a dotted path, or -1. The word may have the suffix ID or
 // name, as in deviceId.
@@ -25,22 +25,18 @@ func rank(path string) int {
 	return slices.Index(words, cmp.Or(stem, word))
 }
 
-// IsField reports whether the field with a dotted path can name a sender.
-func IsField(path string) bool {
-	return rank(path) >= 0 && path != "content_type" // hooks record that header
-}
+// exceptions matches the fields that end in one of the words, but vary within one sender: the kind
+// of a message, the Wi-Fi channel, and the cause for which a Shelly has switched.
+var exceptions = lazyregexp.New(`(?i)((content|message|event)_type|wifi\.channel|:\d+\.source)$`)
 
-// IsName reports whether a value can name a sender. A state such as open cannot, and neither can
-// a reading such as 20.5. Values are text without quotes, or JSON.
+// IsField reports whether the field with a dotted path can name a sender.
+func IsField(path string) bool { return rank(path) >= 0 && !exceptions().MatchString(path) }
+
+// IsName reports whether a value can name a sender, which a state such as open cannot.
+// The value is text without quotes, or other JSON.
 func IsName(value string) bool {
-	if _, _, isState := series.ParseBoolean([]byte(value)); isState {
-		return false
-	}
-	if !strings.Contains(value, ".") {
-		return true
-	}
-	_, err := strconv.ParseFloat(value, 64)
-	return err != nil
+	_, _, isState := series.ParseBoolean([]byte(value))
+	return !isState
 }
 
 const (
@@ -75,6 +71,7 @@ type sampledField struct {
 	Field
 	hashes   map[uint64]bool
 	repeats  int  // events with a value in hashes
+	numeric  bool // a value is a number
 	excluded bool // a value is not a name
 }
 
@@ -96,6 +93,7 @@ func (s *Sample) Add(path, value string) {
 	case f.Senders < maxValues:
 		f.hashes[hash] = true
 		f.Senders++
+		f.numeric = f.numeric || strings.Trim(value, "-.0123456789") == ""
 	}
 }
 
@@ -130,9 +128,9 @@ func (s *Sample) Fields() []Field {
 	return found
 }
 
-// repeating reports whether a quarter of the events repeat a value. In a few events, only an ID
-// must repeat, because it can also identify the event.
+// repeating reports whether a quarter of the events repeat a value. A few events need no repeat,
+// unless their values could also be readings or the IDs of the events.
 func (f *sampledField) repeating() bool {
-	isID := words[rank(f.Path)] == "id"
-	return 4*f.repeats >= f.Events || f.Events <= fewEvents && !isID
+	ambiguous := f.numeric || words[rank(f.Path)] == "id"
+	return 4*f.repeats >= f.Events || f.Events <= fewEvents && !ambiguous
 }

@@ -44,7 +44,7 @@ func missesHook(r Refusal) bool {
 func usesSSETransport(r Refusal) bool {
 	switch strings.TrimSuffix(r.Path, "/") {
 	case "/mcp":
-		return r.Method == "GET" && r.Code == "bad_request"
+		return r.Method == "GET" && r.Code == "bad_request" //nolint:usestdlibvars // this package must not import net/http
 	case "/sse", "/mcp/sse":
 		return isUnknownPath(r)
 	default:

@@ -146,29 +146,30 @@ func (r *client) testRules(ctx context.Context, warnings io.Writer, plan []*plan
 	}
 
 	start := time.Now()
-	left := len(changed)
-	for _, def := range slices.Concat(changed, others) {
-		if time.Since(start) > maxTestTime {
-			break
+	for i, def := range slices.Concat(changed, others) {
+		for _, stream := range def.rule.Streams {
+			if time.Since(start) > maxTestTime {
+				printUntested(warnings, len(changed)-i)
+				return
+			}
+			r.printEventWarnings(ctx, warnings, def, stream)
 		}
-		r.printEventWarnings(ctx, warnings, def)
-		left--
 	}
+}
 
-	if left > 0 {
-		fmt.Fprintf(warnings, "There was no time to try the last %s on past events; use hearth rules test.\n", terminal.Plural(uint64(left), "changed rule", "changed rules"))
+func printUntested(out io.Writer, changed int) {
+	if changed > 0 {
+		fmt.Fprintf(out, "there was no time to try %s on past events; use hearth rules test\n", terminal.Plural(uint64(changed), "changed rule", "changed rules"))
 	}
 }
 
 // printEventWarnings prints the warnings that only a dry run on past events finds. They are advice,
 // so a failed dry run prints nothing.
-func (r *client) printEventWarnings(ctx context.Context, out io.Writer, def *definition) {
-	for _, stream := range def.rule.Streams {
-		result, _ := r.dryRun(ctx, stream, def, 0)
-		for _, warning := range result.Warnings {
-			if !slices.ContainsFunc(def.warnings(), func(w rules.FieldError) bool { return w.String() == warning }) {
-				terminal.PrintWarning(out, def.errorAt(nil, fmt.Errorf("in %s, %s", stream, warning)).Error())
-			}
+func (r *client) printEventWarnings(ctx context.Context, out io.Writer, def *definition, stream string) {
+	result, _ := r.dryRun(ctx, stream, def, 0)
+	for _, warning := range result.Warnings {
+		if !slices.ContainsFunc(def.warnings(), func(w rules.FieldError) bool { return w.String() == warning }) {
+			terminal.PrintWarning(out, def.errorAt(nil, fmt.Errorf("in %s, %s", stream, warning)).Error())
 		}
 	}
 }

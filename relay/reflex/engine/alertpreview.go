@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"hearth/internal/escape"
@@ -36,6 +37,9 @@ func (a *Analyst) previewAlert(ctx context.Context, c reflex.Caller, in store.Re
 
 	for _, f := range run.previewFirings() {
 		text, mistake, _ := previewer.PreviewAlert(ctx, rule, in, f)
+		if mistake != "" && run.Fired == 0 { // the awaited event may have more fields
+			mistake += fmt.Sprintf(" (tried with event %d, which did not fire the rule)", f.Seq)
+		}
 		alert = text
 		warning = cmp.Or(mistake, warning)
 	}

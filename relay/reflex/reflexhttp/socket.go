@@ -217,7 +217,7 @@ func (s *socket) handleHello() {
 	timedOut := !timer.Stop()
 	switch _, disconnected := errors.AsType[*guard.BodyError](err); {
 	case disconnected && timedOut:
-		s.record(Follow, errNoHello)
+		_ = s.record(Follow, errNoHello) // the connection is already closed
 		return
 	case disconnected, s.isClosing():
 		return

@@ -126,7 +126,7 @@ func celPath(e ast.Expr) string {
 		name = string(key)
 	}
 
-	if parent == "" || name == "" {
+	if parent == "" || name == "" || strings.Contains(name, ".") { // a dotted path cannot express such a name
 		return ""
 	}
 	return parent + "." + name

@@ -92,6 +92,10 @@ const (
 )
 
 func formatAlternatives(values List) string {
+	if len(values) == 0 {
+		return "in an empty list"
+	}
+
 	var all []string
 	for _, v := range values[:min(len(values), maxAlternatives)] {
 		all = append(all, formatValue(v))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"hearth/internal/sender"
 )
@@ -66,7 +67,10 @@ func (s *scopeSample) addField(prefix, name string, v any) {
 // warning names a field that the scope lacks, or returns "". Every report must have that field,
 // or the advice would make evaluations fail. t may be nil.
 func (t *senderTally) warning(r *Rule) string {
-	if t == nil || r.sharedTypes(t.pattern) != "" { // the definition has the warning
+	if t == nil || r.separatesSenders() {
+		return ""
+	}
+	if r.sharedTypes(t.pattern) != "" { // the definition has the warning
 		return ""
 	}
 
@@ -80,4 +84,16 @@ func (t *senderTally) warning(r *Rule) string {
 		}
 	}
 	return ""
+}
+
+// separatesSenders reports whether the scope or the filter already fixes a sender within a type.
+// Other fields may then vary: a radio sensor keeps its channel, but gets a new ID with each battery.
+func (r *Rule) separatesSenders() bool {
+	fields := slices.Clone(r.Scope.Fields)
+	for _, f := range conjuncts(r.outline) {
+		if w, ok := f.(Where); ok && w.Op == "eq" && !isStateWord(w.Value) {
+			fields = append(fields, w.Field)
+		}
+	}
+	return slices.ContainsFunc(fields, func(field string) bool { return sender.IsField(field) && !strings.HasSuffix(field, "type") })
 }

@@ -200,9 +200,9 @@ func droppingPart(f Filter, e *Envelope) (cause Filter) {
 func dropsOnPurpose(f Filter, e *Event) bool {
 	return slices.ContainsFunc(inputsOf(f).fields, func(field string) bool {
 		value, _, _ := e.field(field) // an unreadable field has no value
-		selectsSender := sender.IsField(field) && !isStateOrReading(value) && !slices.ContainsFunc(literals(f), isStateOrReading)
+		selectsSender := sender.IsField(field) && !isStateWord(value) && !slices.ContainsFunc(literals(f), isStateWord)
 		return selectsSender || isOffline(value)
 	})
 }
 
-func isStateOrReading(v any) bool { return kindOf(v) != "" && !sender.IsName(plainText(v)) }
+func isStateWord(v any) bool { return kindOf(v) != "" && !sender.IsName(plainText(v)) }

@@ -52,6 +52,7 @@ type Tally struct {
 	failure   string // the first reason
 
 	starts, ends, fired int
+	earlyEnds           int // events that matched until before the first start
 
 	example     Firing
 	exampleRank int
@@ -90,6 +91,10 @@ func (t *Tally) AddOutcome(o Outcome) {
 	}
 	if o.Stage != Own && o.Stage != Filtered && o.Stage != Failed {
 		t.evaluated++
+	}
+
+	if t.starts == 0 && o.Starts > 0 {
+		t.earlyEnds = t.steps[1].passed
 	}
 
 	t.failed += len(o.Failures)
@@ -163,7 +168,7 @@ func (t *Tally) firingStep() *testTally {
 }
 
 // Example returns an invented firing with which to preview the action. It uses the newest of the
-// events that came closest to firing the rule. It fails if no event has reached the pattern.
+// events that came closest to firing the rule. ok is false if a step has no such event.
 func (t *Tally) Example() (f Firing, ok bool) {
 	f = t.example
 	f.Matched = []uint64{f.Seq}
@@ -196,7 +201,11 @@ func (t *Tally) leaves() []*testTally {
 
 // unmatched returns the first tests that no event has passed.
 func (t *Tally) unmatched() []*testTally {
-	tests := slices.DeleteFunc(t.leaves(), func(test *testTally) bool { return !test.isUnmatched() })
+	p, _ := t.rule.When.Pattern.(Holds)
+	tests := slices.DeleteFunc(t.leaves(), func(test *testTally) bool {
+		repeatsIs := test.part == partUntil && p.Until == nil && t.steps[0].passed == 0
+		return repeatsIs || !test.isUnmatched()
+	})
 	return tests[:min(len(tests), maxUnmatched)]
 }
 
@@ -226,8 +235,9 @@ func (t *Tally) Warnings() []string {
 		warnings = append(warnings, "every evaluation failed, so the rule cannot fire: "+t.failure)
 	}
 
-	for _, test := range t.leaves() {
-		if w := test.caseWarning(); w != "" && !slices.Contains(warnings, w) && len(warnings) < maxErrors {
+	leaves := t.leaves()
+	for _, test := range leaves {
+		if w := test.caseWarning(leaves); w != "" && !slices.Contains(warnings, w) && len(warnings) < maxErrors {
 			warnings = append(warnings, w)
 		}
 	}

@@ -54,6 +54,10 @@ func TestTallyOfStates(t *testing.T) {
 		{onLamp + "," + where("state", "in", "['ON', 'off']"), isOn, "", `No event passed the test that state is "off". In the 4 events that`, `never "off"`},
 		{onLamp, "is: " + where("state", "in", "['ON', 'on']"), "", "2 starts", ""},
 		{onLamp, "is: " + expression("event.state == 'on' || event.state == 'ON'"), "", "2 starts", ""},
+		{onLamp, "is: " + expression("event.state != 'off' && event.state != 'OFF'"), "", "2 starts", ""},
+		{onLamp, "is: " + where("sate", "eq", "a"), "", "sate was missing (4).$", ""},
+		{onLamp, "is: " + where("state", "eq", "'OFF'") + ", until_for: 1h, until: " + where("level", "eq", "3"), "", "1 start, 0 ends$", ""},
+		{onLamp + ", {kind: on, types: [z/door]}", isOn, "", `No event passed the test that type is "z/door". In the 4 events`, ""},
 		{onLamp, isOn + ", for: 10h", "", `2 events matched "is", but no wait of 10 hours was completed.$`, ""},
 		{onLamp, isOn, "scope: {fields: [state]}", "in 2 scopes; 1 start, 0 ends", ""},
 		{onLamp, isOn, "scope: {fields: [door]}", "4 passed the filter; 4 failed; 0 starts, 0 ends$", "every evaluation failed"},
@@ -86,6 +90,7 @@ func TestTallyNamesTheSender(t *testing.T) {
 		{hasC, frost, "data.model", radio, "add data.id to"},
 		{onAB, fromAToB, "", []string{`a "door":"x"`, `a "door":"y"`}, "add door to"},
 
+		{where("channel", "eq", "1"), frost, "", []string{`a "c":1,"channel":1,"id":7`, `a "c":1,"channel":1,"id":8`}, ""},
 		{hasC, frost, "data.channel", radio, ""},
 		{where("data.id", "eq", "181"), frost, "", radio, ""},
 		{hasC, frost, "", []string{`a "c":1,"window":"open"`, `a "c":1,"window":"closed"`}, ""},

@@ -23,9 +23,9 @@ func (t *Tally) Summary() []string {
 	switch {
 	case !isState:
 	case t.starts == 0:
-		lines = append(lines, t.steps[0].describeWait(p.For)...)
+		lines = append(lines, describeWait(partIs, t.steps[0].passed, p.For)...)
 	case t.ends == 0:
-		lines = append(lines, t.steps[1].describeWait(p.UntilFor)...)
+		lines = append(lines, describeWait(partUntil, t.steps[1].passed-t.earlyEnds, p.UntilFor)...)
 	}
 	return lines
 }
@@ -51,7 +51,7 @@ func (t *Tally) describeUnmatched(test *testTally) string {
 	_, byType := test.filter.(On)
 
 	switch {
-	case test.part == partFilter && byType:
+	case test.part == partFilter && byType && test.reached == t.events:
 		return "No event has the type " + formatAlternatives(test.unseen) + "."
 	case test.part == partFilter:
 		return "No event passed the test that " + test.describe() + "."
@@ -105,11 +105,11 @@ func (t *testTally) describeValues(counted bool) string {
 }
 
 // describeWait explains why the events that passed is or until have not changed the state.
-func (t *testTally) describeWait(wait Duration) []string {
-	if t.passed == 0 || wait == 0 {
+func describeWait(part string, events int, wait Duration) []string {
+	if events == 0 || wait == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s matched %q, but no wait of %s was completed.", plural(t.passed, "event"), t.part, input.SpellDuration(wait.Time()))}
+	return []string{fmt.Sprintf("%s matched %q, but no wait of %s was completed.", plural(events, "event"), part, input.SpellDuration(wait.Time()))}
 }
 
 func plural(n int, noun string) string {

@@ -69,29 +69,33 @@ func typesFirst(filters []Filter) []Filter {
 // add counts an event and returns its result. A failure counts as unknown.
 func (t *testTally) add(e *Envelope) truth {
 	e.searched, e.cost = 0, 0
-	return t.count(e, false)
+	return t.count(e)
 }
 
-// count is like add for a part of a test. If accepted is set, an alternative accepts the event.
-func (t *testTally) count(e *Envelope, accepted bool) (result truth) {
+// count is like add for a part of a test, which shares the budget of the whole test.
+func (t *testTally) count(e *Envelope) (result truth) {
 	switch t.filter.(type) {
 	case All:
 		for _, child := range t.children {
-			if result = child.count(e, accepted); result != isTrue {
+			result = child.count(e)
+			if result != isTrue {
 				break
 			}
 		}
 	case Any:
-		result = t.evaluate(e)
+		result = isFalse
 		for _, child := range t.children {
-			child.count(e, accepted || result == isTrue)
+			result = max(result, child.count(e))
+			if result == isTrue {
+				break
+			}
 		}
 	default:
-		if !t.canEvaluate(e) {
+		if _, byType := t.filter.(On); !byType && e.Event == nil {
 			return isFalse
 		}
 		result = t.evaluate(e)
-		t.collect(e, accepted)
+		t.collect(e)
 	}
 
 	t.reached++
@@ -102,17 +106,7 @@ func (t *testTally) count(e *Envelope, accepted bool) (result truth) {
 	return result
 }
 
-// canEvaluate reports whether the test needs only the type, or the event was read.
-func (t *testTally) canEvaluate(e *Envelope) bool {
-	_, byType := t.filter.(On)
-	return byType || e.Event != nil
-}
-
 func (t *testTally) evaluate(e *Envelope) truth {
-	if !t.canEvaluate(e) {
-		return isFalse
-	}
-
 	if t.part == partIs || t.part == partUntil {
 		result, err := t.filter.test(e)
 		if err != nil {
@@ -125,7 +119,7 @@ func (t *testTally) evaluate(e *Envelope) truth {
 }
 
 // collect records the value of the field, for as long as the test may turn out unmatched.
-func (t *testTally) collect(e *Envelope, accepted bool) {
+func (t *testTally) collect(e *Envelope) {
 	if t.field == "" || t.passed > 0 && len(t.unseen) == 0 {
 		return
 	}
@@ -141,25 +135,30 @@ func (t *testTally) collect(e *Envelope, accepted bool) {
 	t.values.add(v)
 
 	t.unseen = slices.DeleteFunc(t.unseen, func(literal any) bool { return equal(literal, v) })
-	if text, ok := v.(string); ok && !accepted {
+	if text, ok := v.(string); ok {
 		t.noteVariant(text)
 	}
 }
 
-// noteVariant records text if it differs from an unseen literal only in case, and is no literal itself.
+// noteVariant records text if it differs from an unseen literal only in case.
 func (t *testTally) noteVariant(text string) {
 	for _, literal := range t.unseen {
 		wanted, ok := literal.(string)
-		if ok && strings.EqualFold(wanted, text) && !contains(literals(t.filter), text) {
+		if ok && strings.EqualFold(wanted, text) {
 			t.variants[wanted] = text
 		}
 	}
 }
 
 // caseWarning describes a literal that events have only in another letter case, or returns "".
-func (t *testTally) caseWarning() string {
+// It skips a spelling that one of the leaves accepts in the same part of the rule.
+func (t *testTally) caseWarning(leaves []*testTally) string {
 	for _, literal := range t.unseen {
-		if variant := t.variants[plainText(literal)]; variant != "" {
+		variant := t.variants[plainText(literal)]
+		hasVariant := func(other *testTally) bool {
+			return other.part == t.part && other.field == t.field && contains(literals(other.filter), variant)
+		}
+		if variant != "" && !slices.ContainsFunc(leaves, hasVariant) {
 			return fmt.Sprintf("%s was never %s, but it was %s; upper and lower case must match", t.field, formatValue(literal), formatValue(variant))
 		}
 	}

@@ -54,6 +54,8 @@ type editor[D definition] struct {
 	list    Callbacks
 	preview livePreview
 
+	saveCheck livePreview // the dry run before saving; leaving the definition cancels it
+
 	opened    console.RuleRef // zero for a new definition
 	ref       console.RuleRef // the space and the last known name of text
 	original  string          // text before the user's changes
@@ -80,6 +82,7 @@ type editor[D definition] struct {
 func newEditor[D definition](env *shell.Env, list Callbacks, kind editorKind[D]) *editor[D] {
 	e := &editor[D]{env: env, kind: kind, list: list, title: widgets.Bold(""), source: newTextArea()}
 	e.preview = livePreview{env: env, onResult: e.showResult}
+	e.saveCheck.env = env
 	e.title.Truncate, e.title.TruncateMiddle, e.title.SizeName = true, true, theme.SizeNameSubHeadingText
 	e.templates = widgets.NewIconButton("Templates", theme.MenuDropDownIcon(), func() {
 		widgets.ShowMenu(e.templates, e.templateMenu...)
@@ -128,6 +131,7 @@ func (e *editor[D]) openExisting(ref console.RuleRef, text string) {
 }
 
 func (e *editor[D]) open(title string) {
+	e.saveCheck.request(nil)
 	e.original, e.submitted = e.text, false
 	e.title.Set(title)
 	e.templates.Hidden = e.opened != console.RuleRef{}
@@ -295,5 +299,6 @@ func (e *editor[D]) confirmDiscard(discard func()) {
 
 func (e *editor[D]) close() {
 	e.preview.request(nil)
+	e.saveCheck.request(nil)
 	e.list.OnClose()
 }

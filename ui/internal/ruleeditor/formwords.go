@@ -35,11 +35,17 @@ var warningPlace = lazyregexp.New(warningLine + `(when|then|scope|expires)[\w.]*
 
 // reword returns a preview in the words of the form.
 func (f *form) reword(preview string) string {
-	for _, w := range formWords {
-		preview = w.pattern().ReplaceAllString(preview, w.words)
+	var text strings.Builder
+	for line := range strings.Lines(preview) {
+		if !strings.HasPrefix(line, alertLabel) { // the alert is the user's text
+			for _, w := range formWords {
+				line = w.pattern().ReplaceAllString(line, w.words)
+			}
+		}
+		text.WriteString(line)
 	}
 
-	return warningPlace().ReplaceAllStringFunc(preview, func(start string) string {
+	return warningPlace().ReplaceAllStringFunc(text.String(), func(start string) string {
 		r := f.rowAt(strings.TrimSuffix(start[len(warningLine):], ": "))
 		if r == nil || r.label.Text == "" || r.label.Text == "and" {
 			return warningLine

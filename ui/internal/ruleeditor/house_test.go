@@ -129,3 +129,17 @@ func TestWarningsUseTheWordsOfTheForm(t *testing.T) {
 		t.Error("the rule was not saved")
 	}
 }
+
+func TestLeavingCancelsSave(t *testing.T) {
+	s, v := newRuleFixture(t)
+	for _, eventType := range []string{"right", "wrong/+"} {
+		v.CreateFor(house, eventType)
+		s.Drain()
+		v.submit()
+		v.Create(nil)
+		s.Drain()
+		if list, err := s.Env.Console.Rules(t.Context()); err != nil || len(list) > 0 || s.Dialog() != nil {
+			t.Errorf("%s: rules = %v, %v; dialog = %v", eventType, list, err, s.Dialog())
+		}
+	}
+}

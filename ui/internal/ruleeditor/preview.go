@@ -54,6 +54,9 @@ func (p *livePreview) finish(result string, err error) {
 // maxAlertLen limits the characters of the previewed alert.
 const maxAlertLen = 160
 
+// alertLabel begins the line with the alert.
+const alertLabel = "Alert"
+
 // warningLine begins each warning of a preview.
 const warningLine = "\nWarning: "
 
@@ -69,9 +72,9 @@ func dryRunSummary(t console.Trial, now time.Time) string {
 // alertAndWarnings returns the alert and the warnings of a dry run, each after a line feed.
 func alertAndWarnings(t console.Trial) string {
 	var text strings.Builder
-	label := "Alert"
+	label := alertLabel
 	if t.Fired == 0 {
-		label = "Alert, filled in from the newest event"
+		label += ", filled in from the newest event"
 	}
 	if t.Alert != "" {
 		text.WriteString("\n" + label + ": “" + format.Shorten(t.Alert, maxAlertLen) + "”")

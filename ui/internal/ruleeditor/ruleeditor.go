@@ -31,8 +31,7 @@ func NewRule(env *shell.Env, list Callbacks) *Rule {
 		backLabel: "Rules",
 		parse:     parseRule,
 		newForm: func(r *simpleRule) *form {
-			v.ruleForm = newRuleForm(env, r, v.onFormEdit, v.sendTest)
-			v.ruleForm.onAdapt = v.onAdapt
+			v.ruleForm = newRuleForm(env, r, v.onFormEdit, v.onSamples, v.sendTest)
 			return v.ruleForm.form
 		},
 		dryRun: v.dryRun,
@@ -87,10 +86,15 @@ func (v *Rule) Reload() {
 	}
 }
 
-// onAdapt takes over a change to r, unless the user has left its form or is saving it.
-func (v *Rule) onAdapt(r *simpleRule) {
-	shown := v.def == r && v.form != nil && !v.asText.Checked
-	if shown && !v.save.Disabled() {
+// onSamples adapts the conditions to new samples, unless the user has left the form or is saving it.
+func (v *Rule) onSamples() {
+	if v.form == nil || v.asText.Checked || v.save.Disabled() {
+		return
+	}
+
+	before := v.def.marshal()
+	v.ruleForm.adapt()
+	if v.def.marshal() != before {
 		v.onFormEdit()
 	}
 }
@@ -129,17 +133,15 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 		}
 	}
 
-	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		preview, err := v.dryRun(ctx, space, text)
-		return func() {
-			_, warnings := cutWarnings(v.inShownWords(preview))
-			if warnings == "" {
-				next()
-				return
-			}
-			widgets.Confirm(widgets.WindowOf(v.Content), "Save a rule that may not work?", warnings, "Save anyway", onAnswer)
-		}, err
-	}, func(error) { next() }) // saving reports an invalid rule
+	v.saveCheck.onResult = func(preview string, _ error) { // saving reports an invalid rule
+		_, warnings := cutWarnings(v.inShownWords(preview))
+		if warnings == "" {
+			next()
+			return
+		}
+		widgets.Confirm(widgets.WindowOf(v.Content), "Save a rule that may not work?", warnings, "Save anyway", onAnswer)
+	}
+	v.saveCheck.request(func(ctx context.Context) (string, error) { return v.dryRun(ctx, space, text) })
 }
 
 // allowAddresses asks the user to allow the private addresses that a rule calls. It calls

@@ -29,7 +29,7 @@ type ruleForm struct {
 	env  *shell.Env
 	rule *simpleRule
 
-	onAdapt func(*simpleRule) // called when late samples have changed the rule
+	onSamples func() // called when samples have arrived
 
 	sources []source
 	samples samples
@@ -45,8 +45,8 @@ type ruleForm struct {
 	action                               *actionForm
 }
 
-func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleForm {
-	f := &ruleForm{env: env, rule: r}
+func newRuleForm(env *shell.Env, r *simpleRule, onEdit, onSamples, sendTest func()) *ruleForm {
+	f := &ruleForm{env: env, rule: r, onSamples: onSamples}
 	f.sampler = shell.Reloader{RunAsync: env.RunAsync, Prepare: f.prepareSamples, OnDone: func(error) {}}
 	f.form = newForm(func() {
 		f.update()
@@ -202,14 +202,10 @@ func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
 			s, _ = loadSamples(ctx, f.env.Console, stream, types) // the stream may not exist yet
 		}
 		return func() {
-			before := f.rule.marshal()
 			f.samples = s
-			f.adapt()
+			f.onSamples()
 			f.suggest()
 			f.layOut()
-			if f.rule.marshal() != before {
-				f.onAdapt(f.rule)
-			}
 		}, nil
 	}
 }

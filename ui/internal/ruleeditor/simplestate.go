@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/internal/celtext"
-
 	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/internal/celtext"
 )
 
 // JSON names of the moments at which a state rule fires.

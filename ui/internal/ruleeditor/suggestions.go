@@ -115,11 +115,10 @@ func (s *samples) add(event jsontext.Value) {
 	}
 }
 
-// lacks reports whether events were sampled, and none has the field. The start of a path does not
-// count as lacking, because it can name an object, or the user is still typing.
+// lacks reports whether events were sampled, and none has the field.
 func (s *samples) lacks(field string) bool {
 	sampled := len(s.fields) > 0 && fieldName().MatchString(strings.ReplaceAll(field, ".", "_"))
-	return sampled && !slices.ContainsFunc(append(s.paths(), "type"), func(path string) bool { return strings.HasPrefix(path, field) })
+	return sampled && !slices.ContainsFunc(append(s.paths(), "type"), func(path string) bool { return strings.HasPrefix(path+".", field+".") })
 }
 
 // chooseExample prefers a field that names a device, then a field that a hook has received.
