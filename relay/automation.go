@@ -85,10 +85,12 @@ func (r *Relay) initAutomation(pages guard.Room) {
 			r.options.Logger.Warn("channel cannot deliver", "channel", c.Name, "reason", c.Warning)
 		}
 	}
+	withoutSecrets := actions.New(actions.Options{Log: r.store, Settings: func() actions.Settings { return actions.Settings{} }})
 	engineOptions := engine.Options{
 		Store: r.store, Hub: r.hub, Now: clock.Now, Logger: r.options.Logger, Actions: a.actions,
-		Restored: datadir.RestoreTime(r.dir, r.options.Logger),
-		Fired:    func() { a.runs.Wake() },
+		PreviewAlert: withoutSecrets.PreviewAlert,
+		Restored:     datadir.RestoreTime(r.dir, r.options.Logger),
+		Fired:        func() { a.runs.Wake() },
 		Changed: func(string) {
 			a.hasRules.Store(true)
 			a.runs.RulesChanged()

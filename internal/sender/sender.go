@@ -15,7 +15,7 @@ import (
 // words lists the last words of the fields that can name a sender. People recognize the values
 // of the earlier words more easily.
 var words = strings.Fields(`type room door window place area zone location name friendly device sensor
-	entity host service topic node id channel endpoint source src serial mac address ieeeaddr`)
+	entity host service topic node id channel endpoint source src serial mac address ieeeaddr model`)
 
 // rank returns the index in words for a dotted path, or -1. The word may have the suffix ID or
 // name, as in deviceId.
@@ -31,6 +31,11 @@ var exceptions = lazyregexp.New(`(?i)((content|message|event)_type|wifi\.channel
 
 // IsField reports whether the field with a dotted path can name a sender.
 func IsField(path string) bool { return rank(path) >= 0 && !exceptions().MatchString(path) }
+
+// Identifies is like [IsField], but excludes a type or a model, which several senders can share.
+func Identifies(path string) bool {
+	return IsField(path) && !slices.Contains([]string{"type", "model"}, words[rank(path)])
+}
 
 // IsName reports whether a value can name a sender, which a state such as open cannot.
 // The value is text without quotes, or other JSON.

@@ -23,7 +23,7 @@ func TestFields(t *testing.T) {
 		{"window", "tilted OPEN tilted", 0},
 		{"door", "true false true", 0},
 		{"sensor", "20.5 21", 0},
-		{"data.model", "a b a", 0},
+		{"data.mode", "a b a", 0},
 		{"data.params.switch:0.source", "button timer button", 0},
 		{"data.Wifi.Channel", "1 1 6", 0},
 		{"valid", "a b a", 0},

@@ -93,7 +93,7 @@ type Rehearsal struct {
 	Firings []Firing   `json:"firings"`                   // the newest 20 firings, oldest first
 	Due     *time.Time `json:"due" jsonschema:"nullable"` // the next deadline, or null
 
-	// Probable mistakes in the definition, then the mistakes that the events show.
+	// Probable mistakes, which the definition or the events show.
 	Warnings []string `json:"warnings,omitempty"`
 
 	// How many events reached each step of the rule. A relay before 0.9 omits this field and the next two.
@@ -102,6 +102,6 @@ type Rehearsal struct {
 	// The counts in words, with a line for each test that no event passed.
 	Summary []string `json:"summary,omitempty"`
 
-	// The alert of a notify action for the last firing, or else for a recent event that passed the filter. Only the owner gets it.
+	// The alert of a notify action for the last firing, or else for a recent event that passed the filter.
 	Alert string `json:"alert,omitempty"`
 }

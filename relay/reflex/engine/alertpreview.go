@@ -8,14 +8,8 @@ import (
 
 	"hearth/internal/escape"
 	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
-
-// alertPreviewer is an optional interface of [Actions].
-type alertPreviewer interface {
-	PreviewAlert(ctx context.Context, rule *rules.Rule, in store.Ref, f reflex.Firing) (alert, warning string, err error)
-}
 
 // maxAlertPreview limits the alert of a dry run, in bytes.
 const maxAlertPreview = 4 << 10
@@ -23,20 +17,13 @@ const maxAlertPreview = 4 << 10
 // previewAlert returns the alert for the last firing of a dry run, or else for an example, and a
 // warning about its text. Both are empty on failure, because a dry run must work while the action
 // is unfinished.
-func (a *Analyst) previewAlert(ctx context.Context, c reflex.Caller, in store.Ref, run *dryRun) (alert, warning string) {
-	rule := &run.sim.spec
-	previewer, ok := a.actions.(alertPreviewer)
-	if !ok || rule.Then.Name != "notify" {
-		return "", ""
-	}
-
-	// Any reader can ask for a dry run, and the redaction of the preview would confirm a guessed secret.
-	if !c.Owner {
+func (a *Analyst) previewAlert(ctx context.Context, in store.Ref, run *dryRun) (alert, warning string) {
+	if a.fillAlert == nil {
 		return "", ""
 	}
 
 	for _, f := range run.previewFirings() {
-		text, mistake, _ := previewer.PreviewAlert(ctx, rule, in, f)
+		text, mistake, _ := a.fillAlert(ctx, &run.sim.spec, in, f)
 		if mistake != "" && run.Fired == 0 { // the awaited event may have more fields
 			mistake += fmt.Sprintf(" (tried with event %d, which did not fire the rule)", f.Seq)
 		}

@@ -36,9 +36,9 @@ type historyStore interface {
 // anything. It implements [reflex.RuleInspector].
 type Analyst struct {
 	historyReader
-	now      func() time.Time
-	maxDepth int
-	actions  Actions // may be nil
+	now       func() time.Time
+	maxDepth  int
+	fillAlert func(context.Context, *rules.Rule, store.Ref, reflex.Firing) (alert, warning string, err error) // may be nil
 
 	// At most two analyses run at once, to leave CPU for publishers. The owner has a
 	// separate slot and never queues behind other clients.
@@ -52,7 +52,7 @@ func NewAnalyst(o Options) *Analyst {
 		o.MaxDepth = reflex.MaxDepth
 	}
 	return &Analyst{
-		historyReader: historyReader{o.Store}, now: o.Now, maxDepth: o.MaxDepth, actions: o.Actions,
+		historyReader: historyReader{o.Store}, now: o.Now, maxDepth: o.MaxDepth, fillAlert: o.PreviewAlert,
 		ownerSlot: make(chan struct{}, 1), sharedSlot: make(chan struct{}, 1),
 	}
 }

@@ -49,7 +49,7 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 		return reflex.DryRunResult{}, err
 	}
 
-	alert, alertWarning := a.previewAlert(ctx, c, ref, run)
+	alert, alertWarning := a.previewAlert(ctx, ref, run)
 	run.Alert = alert
 	run.summarize(info.Head, alertWarning)
 	return run.DryRunResult, nil
@@ -94,13 +94,13 @@ func (r *dryRun) summarize(head uint64, alertWarning string) {
 		r.Summary = append(r.Summary, fmt.Sprintf("The dry run reached its limit at position %d of %d, so the counts lack the newest events.", r.UpToSeq, head))
 	}
 
+	r.Warnings = r.tally.Warnings()
 	for _, w := range r.sim.spec.Warnings {
 		r.Warnings = append(r.Warnings, w.String())
 	}
 	if w := r.log.latest(); w != "" {
 		r.Warnings = append(r.Warnings, w)
 	}
-	r.Warnings = append(r.Warnings, r.tally.Warnings()...)
 
 	if w := r.tally.ActionWarning(); w != "" {
 		alertWarning = w // it also has the cure

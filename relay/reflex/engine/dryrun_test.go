@@ -4,10 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"hearth/relay/reflex"
-	"hearth/relay/reflex/actions"
 )
 
 func TestDryRunAtItsLimitKeepsTheNewestEvents(t *testing.T) {
@@ -31,31 +29,5 @@ func TestDryRunAtItsLimitKeepsTheNewestEvents(t *testing.T) {
 	r, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: rule, FromSeq: 1})
 	if err != nil || r.FromSeq != 1 || !strings.Contains(fmt.Sprint(r.Summary), "the counts lack the newest events") {
 		t.Errorf("got %+v, %v; want the requested start, and a note about the rest", r, err)
-	}
-}
-
-func TestDryRunPreviewsTheAlertOnlyForTheOwner(t *testing.T) {
-	p := newTestEngine(t, 0)
-	p.publish(`{"type":"a"}`)
-	set := actions.New(actions.Options{Log: p.store, Settings: func() actions.Settings {
-		return actions.Settings{Secrets: map[string]string{"pin": "12345678"}}
-	}})
-	a := NewAnalyst(Options{Store: p.store, Now: time.Now, Actions: set})
-
-	for _, test := range []struct {
-		owner      bool
-		text, want string
-	}{
-		{true, "{{ type }}", "r: a"},
-		{false, "12345678", ""},
-		{false, "{{ event['12345678'] }}", ""},
-	} {
-		c := caller
-		c.Owner = test.owner
-		rule := fmt.Appendf(nil, `{"name":"r","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify","params":{"text":%q}}}`, test.text)
-		r, err := a.Rehearse(t.Context(), c, home.Name, reflex.DryRunRequest{Rule: rule})
-		if err != nil || r.Alert != test.want || len(r.Warnings) > 0 {
-			t.Errorf("%v: got %q, %q, %v", test, r.Alert, r.Warnings, err)
-		}
 	}
 }

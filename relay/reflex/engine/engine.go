@@ -33,6 +33,10 @@ type Options struct {
 	// Actions validates rule actions. Nil accepts all.
 	Actions Actions
 
+	// PreviewAlert, if set, fills in the alert of a dry run. Any reader of the stream gets the
+	// result, so the function must know no secrets: a redaction would confirm a guess.
+	PreviewAlert func(ctx context.Context, rule *rules.Rule, in store.Ref, f reflex.Firing) (alert, warning string, err error)
+
 	// Fired is called after new runs are committed. Changed is called after changed rules
 	// of a space are loaded, or its schedules change. Both are optional and must not
 	// block.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"hearth/internal/sender"
 )
@@ -79,7 +78,7 @@ func (t *senderTally) warning(r *Rule) string {
 		s := t.scopes[scope]
 		for _, f := range s.Fields() {
 			if f.Events == s.events && !f.IsAmong(tested) {
-				return r.describeShared(fmt.Sprintf("any of %d senders, which differ in %s,", f.Senders, f.Path), f.Path)
+				return r.describeShared(fmt.Sprintf("any of %d senders", f.Senders), f.Path)
 			}
 		}
 	}
@@ -95,5 +94,5 @@ func (r *Rule) separatesSenders() bool {
 			fields = append(fields, w.Field)
 		}
 	}
-	return slices.ContainsFunc(fields, func(field string) bool { return sender.IsField(field) && !strings.HasSuffix(field, "type") })
+	return slices.ContainsFunc(fields, sender.Identifies)
 }

@@ -40,14 +40,24 @@ func (r *Rule) describeShared(senders, field string) string {
 	if len(r.Scope.Fields) > 0 {
 		state += " for each " + strings.Join(r.Scope.Fields, " and ")
 	}
-	return fmt.Sprintf("a report of %s sets %s, so one sensor can end it while another still reports the condition; "+
-		"to track each sensor, add %s to the scope, but to switch one device, combine the sensors before they report", senders, state, field)
+
+	text := fmt.Sprintf("a report of %s sets %s, so one sensor can end it while another still reports the condition; "+
+		"to track each sensor, add %s to the scope", senders, state, field)
+	if r.Then.Name != "notify" {
+		text += ", but to switch one device, combine the sensors before they report"
+	}
+	return text
 }
 
 // sharedTypes describes the types whose data sets one state. It returns "" if there is only one such
 // type, or if the filter does not select by type.
 func (r *Rule) sharedTypes(h Holds) string {
 	if !inputsOf(h.Is).hasData() || slices.Contains(r.Scope.Fields, "type") {
+		return ""
+	}
+
+	start, end := inputsOf(h.Is).onlyField(), inputsOf(h.Until).onlyField()
+	if start != "" && end != "" && start != end { // another kind of device may end the state
 		return ""
 	}
 

@@ -64,6 +64,7 @@ func TestStateWarnsOfFilter(t *testing.T) {
 		{onBoth, isOccupied, "", shared},
 		{onBoth, `is: {kind: cel, expression: "event['on']"}`, "scope: {fields: [room]}", shared + " for each room, so"},
 		{onBoth, isOccupied, "scope: {fields: [room, type]}", ""},
+		{onBoth, isOccupied + ", until: " + where("contact", "eq", "true"), "", ""},
 		{onBoth, "is: " + onPIR, "", ""},
 		{onBoth, "is: {kind: where, field: type, op: eq, value: pir}", "", ""},
 		{onBoth, `is: {kind: cel, expression: "type == 'pir'"}`, "", ""},
@@ -128,6 +129,7 @@ func TestStateWarnsOfDroppedEnd(t *testing.T) {
 
 		{dark, isOn, "", `{"on":true,"lux":120}`, ""},
 		{dark, isOn, "", `{"lux":120}`, ""},
+		{where("model", "eq", "N"), isOn, "", `{"on":false,"model":"P"}`, ""},
 		{dark, isOn + ", for: 1h", "", litEmpty, ""},
 		{dark, isOn, byRoom, `{"on":false,"lux":120,"room":"attic"}`, ""},
 		{dark, isOn, byRoom, `{"on":false,"lux":120}`, ""},
@@ -141,7 +143,7 @@ func TestStateWarnsOfDroppedEnd(t *testing.T) {
 		rule := lightRule(t, onPIR+","+test.filter, test.pattern, test.rest)
 		var memory MapMemory
 		var outcome Outcome
-		for i, report := range []string{`{"on":true,"lux":5,"room":"hall","light":"dim","state":"open","sensorName":"a","window":"closed"}`, test.second} {
+		for i, report := range []string{`{"on":true,"lux":5,"room":"hall","light":"dim","state":"open","sensorName":"a","window":"closed","model":"N"}`, test.second} {
 			var err error
 			outcome, err = rule.Evaluate(new(Progress), &memory, envelopeAt(t, uint64(i+1), Second, "pir", report), NoDepth)
 			if err != nil {

@@ -42,7 +42,7 @@ type Tally struct {
 	filter  *testTally
 	steps   []*testTally // is and until, or the steps of a sequence
 	senders *senderTally // nil unless the pattern is a state
-	paths   []*actionPath
+	fields  []*usedField
 	scopes  map[uint64]bool
 
 	events    int
@@ -64,7 +64,7 @@ func (r *Rule) NewTally() *Tally {
 		rule:   r,
 		types:  r.When.Filter.types(),
 		filter: newTestTally(partFilter, outline(r.When.Filter)),
-		paths:  actionPaths(r.Then),
+		fields: r.usedFields(),
 		scopes: make(map[uint64]bool),
 	}
 
@@ -123,8 +123,8 @@ func (t *Tally) AddEvent(e Envelope, text []byte) (err error) {
 	}
 
 	t.relevant++
-	for _, p := range t.paths {
-		p.add(e.Event)
+	for _, f := range t.fields {
+		f.add(e.Event)
 	}
 	if t.filter.add(&e) == isTrue {
 		t.addPassed(&e)

@@ -63,6 +63,7 @@ func TestTallyOfStates(t *testing.T) {
 		{onLamp, isOn, "scope: {fields: [door]}", "4 passed the filter; 4 failed; 0 starts, 0 ends$", "every evaluation failed"},
 		{onLamp, isOn, "scope: {fields: [level]}", "in 1 scope; 3 failed", ""},
 		{"{kind: on, types: [door.opened]}", isOn, "", `No event has the type "door.opened". In those 5, type was "z/door" (1) or "lamp" (4).$`, ""},
+		{"{kind: on, types: [frontdoor]}", isOn, "", `type was "z/door" (1) or`, ""},
 		{"{kind: on, types: [lamp, z/Door]}", isOn, "scope: {fields: [type]}", `No event has the type "z/Door".`, `but it was "z/door"`},
 		{where("level", "gt", "9") + "," + onLamp, isOn, "", "In the 4 events that reached this test, level was 3 (1) or missing (3).$", ""},
 	} {
@@ -87,6 +88,7 @@ func TestTallyNamesTheSender(t *testing.T) {
 		{hasC, frost, "", []string{`a "c":1`, `b "c":1`}, "add type to"},
 		{hasC, frost, "", []string{`a "c":1,"room":"x"`, `a "c":1,"room":"y"`}, "add room to"},
 		{hasC, frost, "", radio, "add data.id to"},
+		{where("data.model", "eq", "N"), frost, "", radio, "add data.id to"},
 		{hasC, frost, "data.model", radio, "add data.id to"},
 		{onAB, fromAToB, "", []string{`a "door":"x"`, `a "door":"y"`}, "add door to"},
 
@@ -115,7 +117,7 @@ func TestSuggestedConversionWorks(t *testing.T) {
 
 		for _, test := range [][2]string{{"gt", "25"}, {"gt", `"25"`}, {"eq", "31"}} {
 			_, warning := dryRun(t, parseWithFilter(t, where("data."+field, test[0], test[1])), events...)
-			_, cure, _ := strings.Cut(warning, "use the filter ")
+			_, cure, _ := strings.Cut(warning, "replace this test with ")
 			if tally, warning := dryRun(t, parseWithFilter(t, cure), events...); tally.fired != 1 || warning != "" {
 				t.Errorf("%s fired %d times: %s", cure, tally.fired, warning)
 			}
@@ -134,6 +136,20 @@ func TestTallyFindsFieldBelowData(t *testing.T) {
 		rule := parseYAML(t, "{name: r, when: {filter: "+where("data.battery", "lt", "10")+"}, then: {action: webhook, params: {body: '{{"+template+"}}'}}}")
 		if _, warnings := dryRun(t, rule, `a "data":{"battery":80}`); !mentions(warnings, want) {
 			t.Errorf("%s: warnings = %q", template, warnings)
+		}
+	}
+}
+
+func TestTallyNamesAbsentFields(t *testing.T) {
+	t.Parallel()
+	for rest, want := range map[string]string{
+		"then: {action: notify, params: {text: '{{event.data.batery}}'}}": `"data.batery", which the action's text uses.`,
+		"then: {action: notify}, scope: {fields: [rom]}":                  `"rom", which the rule's scope requires.`,
+	} {
+		rule := parseYAML(t, "{name: r, when: {filter: "+where("data.battery", "lt", "10")+"}, "+rest+"}")
+		tally, warnings := dryRun(t, rule, `a "data":{"battery":80}`)
+		if got := strings.Join(tally.Summary(), "\n"); !strings.HasSuffix(got, want) || warnings != "" {
+			t.Errorf("%s:\n%s\n%s", rest, got, warnings)
 		}
 	}
 }

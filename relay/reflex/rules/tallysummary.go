@@ -14,10 +14,19 @@ import (
 // explains a zero. The lines can contain any text of the events.
 func (t *Tally) Summary() []string {
 	lines := []string{t.describeCounts()}
+	var previous *testTally
 	for _, test := range t.unmatched() {
-		counted := test.reached == t.events || test.reached == t.filter.passed
-		lines = append(lines, t.describeUnmatched(test)+test.describeValues(counted))
+		line := t.describeUnmatched(test)
+
+		// The form repeats a state's values in the filter, whose line has more of the field's values.
+		repeated := previous != nil && previous.part != test.part && previous.field == test.field
+		if !repeated {
+			line += test.describeValues(test.reached == t.events || test.reached == t.filter.passed)
+		}
+		lines = append(lines, line)
+		previous = test
 	}
+	lines = append(lines, t.describeAbsentField()...)
 
 	p, isState := t.rule.When.Pattern.(Holds)
 	switch {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/dustin/go-humanize"
 )
@@ -74,13 +73,14 @@ func numericValue(v any) (n float64, ok bool) {
 	return 0, false
 }
 
-// closest returns the values that share the most words with the wanted values, and then the most
+// closest returns the values that share the most trigrams with the wanted values, and then the most
 // frequent values. Otherwise the plugs of a house would hide the door that a rule misspells.
 func (t *valueTally) closest(wanted List) []ValueCount {
-	var words []string
+	var trigrams []string
 	for _, v := range wanted[:min(len(wanted), maxAlternatives)] {
-		if text, ok := v.(string); ok {
-			words = append(words, splitWords(excerpt(text))...)
+		text := strings.ToLower(excerpt(plainText(v)))
+		for i := range len(text) - 2 {
+			trigrams = append(trigrams, text[i:i+3])
 		}
 	}
 
@@ -93,8 +93,9 @@ func (t *valueTally) closest(wanted List) []ValueCount {
 		}
 		values = append(values, ValueCount{Value: value, Events: events})
 
-		for _, word := range splitWords(key.text) {
-			if slices.Contains(words, word) {
+		text := strings.ToLower(key.text)
+		for _, trigram := range trigrams {
+			if strings.Contains(text, trigram) {
 				shared[value]++
 			}
 		}
@@ -104,8 +105,4 @@ func (t *valueTally) closest(wanted List) []ValueCount {
 		return cmp.Or(shared[b.Value]-shared[a.Value], b.Events-a.Events, cmp.Compare(a.Value, b.Value))
 	})
 	return values[:min(len(values), maxAlternatives)]
-}
-
-func splitWords(text string) []string {
-	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }

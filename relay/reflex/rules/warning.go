@@ -181,8 +181,17 @@ func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
 	var cure string
 	if _, isNumeric := numericValue(v); isNumeric && kindOf(v) == kindText {
 		cure = f.conversionCure()
+	} else if f.isQuotedLiteral() {
+		cure = "; remove the quotes"
 	}
 	e.warn("%s compares text with a %s: field %s is %s, the rule has %s%s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value), cure)
+}
+
+// isQuotedLiteral reports whether f checks for equality with the text of a number or a boolean.
+func (f Where) isQuotedLiteral() bool {
+	text, _ := f.Value.(string)
+	isLiteral := text == "true" || text == "false" || decimal().MatchString(text)
+	return isLiteral && (f.Op == "eq" || f.Op == "ne")
 }
 
 // warn records that a value is valid but probably a mistake.
@@ -244,7 +253,7 @@ func (f Where) conversionCure() string {
 	if celtext.Operators[f.Op] == "" || !decimal().MatchString(number) {
 		return ""
 	}
-	return fmt.Sprintf("; use the filter {kind: cel, expression: %q}", celtext.Compare("double", f.Field, f.Op, number))
+	return fmt.Sprintf("; replace this test with {kind: cel, expression: %q}", celtext.Compare("double", f.Field, f.Op, number))
 }
 
 // wildcard matches the wildcards of shells, and those of MQTT, which are whole levels of a topic.

@@ -50,6 +50,7 @@ func TestDiagnostics(t *testing.T) {
 		{where("matches", "'^5'"), `503`, Filtered, mixed},
 		{where("eq", "true"), `"true"`, Filtered, "text with a boolean"},
 		{where("in", "[on, yes]"), `true`, Filtered, "text with a boolean"},
+		{where("eq", "'181'"), `181`, Filtered, "remove the quotes"},
 		{where("eq", "true"), `true`, Fired, ""},
 		{where("exists", "true"), `"a"`, Fired, ""},
 		{cel("event.c == true"), `"true"`, Filtered, "text with a boolean"},

@@ -21,11 +21,11 @@ var formWords = []struct {
 	{lazyregexp.New(`the filter dropped a report`), "“Only if” dropped a report"},
 	{lazyregexp.New(`(one shared|(?:start|end) the) state`), "$1 condition"},
 	{lazyregexp.New(`still reports the condition`), "still reports it"},
-	{lazyregexp.New(` to the scope, but`), " to Group by, but"},
+	{lazyregexp.New(`(each sensor, add .*) to the scope`), "$1 to Group by"},
 	{lazyregexp.New(`the rule's scope requires`), "Group by needs"},
 	{lazyregexp.New(`list each type, or use a where filter.*`), "tick each type in the list"},
 	{lazyregexp.New(`\b(eq|ne|[lg][te]|in) (compares text|cannot compare|never matches with)`), "the test $2"},
-	{lazyregexp.New(`use the filter \{kind: cel.*`), "enter the number again, and the form converts the text"},
+	{lazyregexp.New(`replace this test with \{kind: cel.*`), "enter the number again, and the form converts the text"},
 	{lazyregexp.New(`of the state; add fire: both to the pattern`), "of the condition; under Fire, choose “At the start and at the end”"},
 	{lazyregexp.New(`in a rule with the pattern state and fire: both`), "with “A condition holds”"},
 }

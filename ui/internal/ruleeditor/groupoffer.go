@@ -81,6 +81,8 @@ func (r *simpleRule) missingGroup(groups []string, recent *samples) (field strin
 	tested := []string{strings.TrimSpace(r.state.is.field), r.state.endField()}
 	if r.state.byType {
 		tested = []string{"type"}
+	} else if tested[0] != tested[1] { // another kind of device may end the condition
+		tested = append(tested, "type")
 	}
 
 	if types := r.eventTypes(); len(types) > 1 && !slices.Contains(slices.Concat(tested, groups), "type") {
@@ -101,5 +103,5 @@ func (r *simpleRule) missingGroup(groups []string, recent *samples) (field strin
 
 // selectsSender reports whether c passes only the events of one sender.
 func (c *condition) selectsSender() bool {
-	return c.op == opEqual && sender.IsField(strings.TrimSpace(c.field)) && sender.IsName(c.value)
+	return c.op == opEqual && sender.Identifies(strings.TrimSpace(c.field)) && sender.IsName(c.value)
 }

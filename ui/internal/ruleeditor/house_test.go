@@ -47,7 +47,7 @@ func TestDoorTemplateOnTheHouse(t *testing.T) {
 	s.choose(f.state.is.field, "data.contact")
 	s.choose(f.state.is.value, "false")
 	s.choose(f.types, "zigbee2mqtt/Living room sensor", "zigbee2mqtt/Front door", "zigbee2mqtt/Garden door", "zigbee2mqtt/Living room sensor")
-	s.wantPreview("Warning: every evaluation failed", "add type to Group by", "before they report")
+	s.wantPreview("Warning: every evaluation failed", "add type to Group by")
 
 	s.tap("Save")
 	uitest.WantText(t, s.Dialog(), "every evaluation failed")

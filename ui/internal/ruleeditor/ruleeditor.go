@@ -139,7 +139,8 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 			next()
 			return
 		}
-		widgets.Confirm(widgets.WindowOf(v.Content), "Save a rule that may not work?", warnings, "Save anyway", onAnswer)
+		paragraphs := strings.ReplaceAll(warnings, "\n", "\n\n")
+		widgets.Confirm(widgets.WindowOf(v.Content), "Save a rule that may not work?", paragraphs, "Save anyway", onAnswer)
 	}
 	v.saveCheck.request(func(ctx context.Context) (string, error) { return v.dryRun(ctx, space, text) })
 }

@@ -53,16 +53,16 @@ func (e *SuggestEntry) showSuggestions() {
 	ShowMenu(e, items...)
 }
 
-// showTicks lists the typed names that are not suggested, and then the suggestions.
+// showTicks lists the chosen names, and then the other suggestions.
 func (e *SuggestEntry) showTicks() {
 	chosen := e.Split(e.Text)
 	if len(chosen) == 1 && e.isSearch(chosen[0]) {
 		chosen = nil
 	}
-	typed := slices.DeleteFunc(slices.Clone(chosen), func(name string) bool { return slices.Contains(e.suggestions, name) })
+	others := slices.DeleteFunc(slices.Clone(e.suggestions), func(name string) bool { return slices.Contains(chosen, name) })
 
 	var items []*fyne.MenuItem
-	for _, name := range slices.Concat(typed, e.suggestions) {
+	for _, name := range slices.Concat(chosen, others) {
 		item := NewMenuItem(format.ShortenMiddle(name, format.MaxLineLen), func() {
 			if slices.Contains(chosen, name) {
 				chosen = slices.DeleteFunc(chosen, func(other string) bool { return other == name })
