@@ -97,7 +97,12 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 				return errors.Join(c.printPlan(out, inEffect), err)
 			}
 		}
-		return c.printPlan(out, plan)
+		if err := c.printPlan(out, plan); err != nil {
+			return err
+		}
+
+		relay.testRules(ctx, os.Stderr, plan) // last, so that it does not delay the change
+		return nil
 	})
 }
 

@@ -82,6 +82,27 @@ func TestApplyIsAllOrNothing(t *testing.T) {
 	}
 }
 
+func TestApplyNamesUntestedRules(t *testing.T) {
+	c, stop := startRelay(t)
+	defer stop()
+	all, err := c.loadDefinitions(writeList(t, ruleItem, 2), c.Stream)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var out strings.Builder
+	err = c.withClient(t.Context(), func(relay *client) error {
+		ctx, interrupt := context.WithCancel(t.Context())
+		plan, err := relay.plan(ctx, all)
+		interrupt()
+		relay.testRules(ctx, &out, plan)
+		return err
+	})
+	if err != nil || !strings.HasPrefix(out.String(), `could not try "r0", "r1" on past events`) {
+		t.Errorf("got %q, %v", out.String(), err)
+	}
+}
+
 // BenchmarkApply applies 100 and 1,000 definitions to empty relays. The goal is a ratio of
 // at most 12.
 func BenchmarkApply(b *testing.B) {

@@ -16,9 +16,6 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// maxTestTime is the time after which apply starts no further dry run.
-const maxTestTime = 5 * time.Second
-
 // addEffects adds to the steps what their changes do to devices, and prints the warnings that depend
 // on the relay. Call it before the plan is committed.
 func (r *client) addEffects(ctx context.Context, warnings io.Writer, plan []*planStep) error {
@@ -36,8 +33,6 @@ func (r *client) addEffects(ctx context.Context, warnings io.Writer, plan []*pla
 			return err
 		}
 	}
-
-	r.testRules(ctx, warnings, plan)
 	return ctx.Err()
 }
 
@@ -130,46 +125,4 @@ func (r *client) backlogOf(ctx context.Context, step *planStep) (reflex.Backlog,
 		return reflex.Backlog{}, nil
 	}
 	return reflex.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
-}
-
-// testRules dry-runs the rules of a plan, the changed rules first.
-func (r *client) testRules(ctx context.Context, warnings io.Writer, plan []*planStep) {
-	var changed, others []*definition
-	for _, step := range plan {
-		switch {
-		case step.def.Schedule:
-		case step.Action == unchanged:
-			others = append(others, step.def)
-		default:
-			changed = append(changed, step.def)
-		}
-	}
-
-	start := time.Now()
-	for i, def := range slices.Concat(changed, others) {
-		for _, stream := range def.rule.Streams {
-			if time.Since(start) > maxTestTime {
-				printUntested(warnings, len(changed)-i)
-				return
-			}
-			r.printEventWarnings(ctx, warnings, def, stream)
-		}
-	}
-}
-
-func printUntested(out io.Writer, changed int) {
-	if changed > 0 {
-		fmt.Fprintf(out, "there was no time to try %s on past events; use hearth rules test\n", terminal.Plural(uint64(changed), "changed rule", "changed rules"))
-	}
-}
-
-// printEventWarnings prints the warnings that only a dry run on past events finds. They are advice,
-// so a failed dry run prints nothing.
-func (r *client) printEventWarnings(ctx context.Context, out io.Writer, def *definition, stream string) {
-	result, _ := r.dryRun(ctx, stream, def, 0)
-	for _, warning := range result.Warnings {
-		if !slices.ContainsFunc(def.warnings(), func(w rules.FieldError) bool { return w.String() == warning }) {
-			terminal.PrintWarning(out, def.errorAt(nil, fmt.Errorf("in %s, %s", stream, warning)).Error())
-		}
-	}
 }
