@@ -54,6 +54,7 @@ type editor[D definition] struct {
 	list    Callbacks
 	preview livePreview
 
+	previewed string      // the last result of preview
 	saveCheck livePreview // the dry run before saving; leaving the definition cancels it
 
 	opened    console.RuleRef // zero for a new definition
@@ -222,6 +223,7 @@ func (e *editor[D]) warning() string {
 // showResult displays a preview or an error, and the form's errors.
 func (e *editor[D]) showResult(message string, err error) {
 	list, color := e.formErrors(), style.ColorMuted
+	e.previewed = message
 	message = e.inShownWords(message)
 	if err != nil && e.submitted { // before that, the user may still be typing
 		color = theme.ColorNameError

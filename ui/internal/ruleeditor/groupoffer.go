@@ -37,9 +37,13 @@ func newGroupOffer(f *form, accept func(regrouping)) *groupOffer {
 	return o
 }
 
-// update chooses the change to offer. The form must be laid out afterwards.
-func (o *groupOffer) update(r *simpleRule, recent *samples) {
+// update chooses the change to offer. The form must be laid out afterwards. If the user has
+// edited Group by, an unfinished name there must not make the row appear.
+func (o *groupOffer) update(r *simpleRule, recent *samples, edited bool) {
 	g := r.regrouping(recent)
+	if edited && g.add == "" {
+		g.drop = nil
+	}
 	o.change = g
 
 	var message string

@@ -130,11 +130,19 @@ func TestWarningsUseTheWordsOfTheForm(t *testing.T) {
 	}
 }
 
+func TestSaveWaitsForThePreview(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.CreateFor(house, "wrong/+")
+	v.submit()
+	uitest.WantText(t, v.footer.content, "Trying the rule")
+	s.wantPreview("is not a wildcard")
+	uitest.WantText(t, s.Dialog(), "is not a wildcard")
+}
+
 func TestLeavingCancelsSave(t *testing.T) {
 	s, v := newRuleFixture(t)
 	for _, eventType := range []string{"right", "wrong/+"} {
 		v.CreateFor(house, eventType)
-		s.Drain()
 		v.submit()
 		v.Create(nil)
 		s.Drain()

@@ -27,7 +27,7 @@ type livePreview struct {
 
 // request supersedes all earlier requests. A nil f only cancels them.
 func (p *livePreview) request(f previewFunc) {
-	if p.cancel != nil {
+	if p.isRunning() {
 		p.next, p.stale = f, true
 		p.cancel()
 		return
@@ -41,6 +41,8 @@ func (p *livePreview) request(f previewFunc) {
 		return func() { p.finish(result, nil) }, err
 	}, func(err error) { p.finish("", err) })
 }
+
+func (p *livePreview) isRunning() bool { return p.cancel != nil }
 
 func (p *livePreview) finish(result string, err error) {
 	p.cancel = nil

@@ -122,8 +122,8 @@ func (v *Rule) saveRule(ref console.RuleRef, text string) {
 	})
 }
 
-// confirmWarnings calls next, after asking if a dry run has warnings. It repeats the dry run,
-// because the preview may be for an earlier text.
+// confirmWarnings calls next, after asking if a dry run has warnings. It uses the preview, unless
+// that is still for an earlier text.
 func (v *Rule) confirmWarnings(space, text string, next func()) {
 	onAnswer := func(yes bool) {
 		if yes {
@@ -133,7 +133,7 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 		}
 	}
 
-	v.saveCheck.onResult = func(preview string, _ error) { // saving reports an invalid rule
+	ask := func(preview string) {
 		_, warnings := cutWarnings(v.inShownWords(preview))
 		if warnings == "" {
 			next()
@@ -141,6 +141,19 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 		}
 		paragraphs := strings.ReplaceAll(warnings, "\n", "\n\n")
 		widgets.Confirm(widgets.WindowOf(v.Content), "Save a rule that may not work?", paragraphs, "Save anyway", onAnswer)
+	}
+	if !v.preview.isRunning() {
+		ask(v.previewed)
+		return
+	}
+
+	v.preview.request(nil)
+	v.showResult("Trying the rule on past events…", nil)
+	v.saveCheck.onResult = func(preview string, err error) {
+		if v.text == text {
+			v.showResult(preview, err)
+		}
+		ask(preview) // after an error, saving reports an invalid rule
 	}
 	v.saveCheck.request(func(ctx context.Context) (string, error) { return v.dryRun(ctx, space, text) })
 }

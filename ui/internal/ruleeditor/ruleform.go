@@ -227,7 +227,7 @@ func (f *ruleForm) suggest() {
 	offer(f.types, types)
 	f.state.suggest(&f.samples, types, paths)
 	offer(f.groupBy, append([]string{"type"}, paths...))
-	f.groupOffer.update(f.rule, &f.samples)
+	f.groupOffer.update(f.rule, &f.samples, f.groupByRow.edited)
 	f.action.showHints(f.rule.trigger, f.exampleField())
 	for _, r := range f.conditions {
 		offer(r.field, paths)
