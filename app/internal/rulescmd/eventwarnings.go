@@ -20,25 +20,33 @@ const (
 	maxUnchangedTestTime = 5 * time.Second
 )
 
+// maxTestedRules keeps apply linear: each installed rule adds an event, which each dry run reads.
+const maxTestedRules = 100
+
 // testRules dry-runs the rules of a plan, the changed rules first. It names the changed rules that
 // it could not try, because silence would suggest that they have no warning.
 func (r *client) testRules(ctx context.Context, out io.Writer, plan []*planStep) {
-	start := time.Now()
-	var untested []string
+	var changed, others []*definition
 	for _, step := range plan {
-		if step.Action == unchanged {
-			continue
-		}
-		tested := r.printEventWarnings(ctx, out, step.def, start.Add(maxChangedTestTime))
-		if !tested {
-			untested = append(untested, strconv.Quote(step.def.name))
+		switch {
+		case step.def.Schedule:
+		case step.Action == unchanged:
+			others = append(others, step.def)
+		default:
+			changed = append(changed, step.def)
 		}
 	}
 
-	for _, step := range plan {
-		if step.Action == unchanged {
-			r.printEventWarnings(ctx, out, step.def, start.Add(maxUnchangedTestTime))
+	start := time.Now()
+	var untested []string
+	for i, def := range changed {
+		tested := i < maxTestedRules && r.printEventWarnings(ctx, out, def, start.Add(maxChangedTestTime))
+		if !tested {
+			untested = append(untested, strconv.Quote(def.name))
 		}
+	}
+	for _, def := range others[:min(len(others), maxTestedRules)] {
+		r.printEventWarnings(ctx, out, def, start.Add(maxUnchangedTestTime))
 	}
 
 	if len(untested) > 0 {
@@ -48,7 +56,7 @@ func (r *client) testRules(ctx context.Context, out io.Writer, plan []*planStep)
 }
 
 // printEventWarnings prints the warnings that only a dry run on past events finds, and reports
-// whether it has tried all streams of a rule. A schedule has nothing to try.
+// whether it has tried all streams of a rule.
 func (r *client) printEventWarnings(ctx context.Context, out io.Writer, def *definition, deadline time.Time) bool {
 	for _, stream := range def.rule.Streams {
 		if time.Now().After(deadline) {
