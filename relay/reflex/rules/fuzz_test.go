@@ -49,8 +49,17 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("round trip changed %s to %s", written, twice)
 		}
 		e := &Envelope{Seq: 1, TS: 1, Type: "log", Event: readEvent(t, text)}
-		if _, err := r.Evaluate(new(r.Begin(0)), new(MapMemory), e, 8); err != nil {
+		outcome, err := r.Evaluate(new(r.Begin(0)), new(MapMemory), e, 8)
+		if err != nil {
 			t.Error(err)
+		}
+
+		tally := r.NewTally()
+		err = tally.AddEvent(*e, nil)
+		tally.AddOutcome(outcome)
+		summary := append(tally.Summary(), tally.Warnings()...)
+		if err != nil || tally.Counts().Passed < len(outcome.Firings) {
+			t.Errorf("the tally says %q, %v", summary, err)
 		}
 	})
 }
