@@ -74,8 +74,8 @@ func (r *Rule) NewTally() *Tally {
 		if p.Until != nil {
 			until = outline(p.Until)
 		}
-		t.steps = []*testTally{newTestTally(partIs, outline(p.Is)), newTestTally(partUntil, until)}
 		t.senders = newSenderTally(p)
+		t.steps = []*testTally{newTestTally(partIs, t.senders.is), newTestTally(partUntil, until)}
 	case Sequence:
 		for i, step := range p.Steps {
 			t.steps = append(t.steps, newTestTally(fmt.Sprint("step ", i+1), outline(step)))

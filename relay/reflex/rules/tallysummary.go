@@ -3,9 +3,9 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"hearth/internal/input"
 )
@@ -101,16 +101,11 @@ func (t *testTally) describeValues(counted bool) string {
 	add("missing", v.missing)
 	add("something else", others)
 
-	values := parts[len(parts)-1]
-	if len(parts) > 1 {
-		values = strings.Join(parts[:len(parts)-1], ", ") + " or " + values
-	}
-
 	events := "those " + formatCount(t.reached)
 	if !counted || t.reached == 1 {
 		events = "the " + plural(t.reached, "event") + " that reached this test"
 	}
-	return fmt.Sprintf(" In %s, %s was %s.", events, t.field, values)
+	return fmt.Sprintf(" In %s, %s was %s.", events, t.field, english.WordSeries(parts, "or"))
 }
 
 // describeWait explains why the events that passed is or until have not changed the state.
@@ -122,10 +117,7 @@ func describeWait(part string, events int, wait Duration) []string {
 }
 
 func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return formatCount(n) + " " + noun + "s"
+	return formatCount(n) + " " + english.PluralWord(n, noun, "")
 }
 
 func formatCount(n int) string { return humanize.Comma(int64(n)) }
