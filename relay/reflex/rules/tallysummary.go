@@ -40,18 +40,18 @@ func (t *Tally) Summary() []string {
 }
 
 func (t *Tally) describeCounts() string {
-	text := plural(t.events, "event") + "; " + formatCount(t.filter.passed) + " passed the filter"
+	text := english.Plural(t.events, "event", "") + "; " + formatCount(t.filter.passed) + " passed the filter"
 	if len(t.scopes) > 0 {
-		text += ", in " + plural(len(t.scopes), "scope")
+		text += ", in " + english.Plural(len(t.scopes), "scope", "")
 	}
 	if t.failed > 0 {
 		text += "; " + formatCount(t.failed) + " failed"
 	}
 
 	if _, isState := t.rule.When.Pattern.(Holds); isState {
-		return text + "; " + plural(t.starts, "start") + ", " + plural(t.ends, "end")
+		return text + "; " + english.Plural(t.starts, "start", "") + ", " + english.Plural(t.ends, "end", "")
 	}
-	return text + "; " + plural(t.fired, "firing")
+	return text + "; " + english.Plural(t.fired, "firing", "")
 }
 
 // describeUnmatched names a test that no event has passed.
@@ -76,7 +76,7 @@ func (t *Tally) describeUnmatched(test *testTally) string {
 // If counted is set, the first line of the summary has their number.
 func (t *testTally) describeValues(counted bool) string {
 	if t.field == "" {
-		return " " + plural(t.reached, "event") + " reached this test."
+		return " " + english.Plural(t.reached, "event", "") + " reached this test."
 	}
 
 	var parts []string
@@ -103,7 +103,7 @@ func (t *testTally) describeValues(counted bool) string {
 
 	events := "those " + formatCount(t.reached)
 	if !counted || t.reached == 1 {
-		events = "the " + plural(t.reached, "event") + " that reached this test"
+		events = "the " + english.Plural(t.reached, "event", "") + " that reached this test"
 	}
 	return fmt.Sprintf(" In %s, %s was %s.", events, t.field, english.WordSeries(parts, "or"))
 }
@@ -113,11 +113,7 @@ func describeWait(part string, events int, wait Duration) []string {
 	if events == 0 || wait == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s matched %q, but no wait of %s was completed.", plural(events, "event"), part, input.SpellDuration(wait.Time()))}
-}
-
-func plural(n int, noun string) string {
-	return formatCount(n) + " " + english.PluralWord(n, noun, "")
+	return []string{fmt.Sprintf("%s matched %q, but no wait of %s was completed.", english.Plural(events, "event", ""), part, input.SpellDuration(wait.Time()))}
 }
 
 func formatCount(n int) string { return humanize.Comma(int64(n)) }
