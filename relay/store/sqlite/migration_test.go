@@ -250,7 +250,11 @@ func TestMigrateEvents(t *testing.T) {
 // createVersion returns the path of a database with an earlier schema, after running statements.
 func createVersion(t *testing.T, version int, statements string) string {
 	t.Helper()
-	path := tempPath(t)
+	return createDatabase(t, schemaScript(t, version)+statements)
+}
+
+func schemaScript(t *testing.T, version int) string {
+	t.Helper()
 	names, err := filepath.Glob("migrations/*.sql")
 	if err != nil {
 		t.Fatal(err)
@@ -263,15 +267,34 @@ func createVersion(t *testing.T, version int, statements string) string {
 		}
 		script += string(text)
 	}
+	return script
+}
+
+func createDatabase(t *testing.T, script string) string {
+	t.Helper()
+	path := tempPath(t)
 	conn, err := native.OpenConn(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = sqlitex.ExecuteScript(conn, script+statements, nil)
+	err = sqlitex.ExecuteScript(conn, script, nil)
 	if err = errors.Join(err, conn.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return path
+}
+
+// Git for Windows checked the migrations of schemas 1 to 11 out with CRLF.
+func TestOpenSchemaWithCRLF(t *testing.T) {
+	t.Parallel()
+	for version := 1; version <= 11; version++ {
+		path := createDatabase(t, strings.ReplaceAll(schemaScript(t, version), "\n", "\r\n"))
+		for range 2 { // the upgrade mixes the line endings
+			if err := open(t, path, sqlite.Options{}).Close(); err != nil {
+				t.Errorf("schema %d: %v", version, err)
+			}
+		}
+	}
 }
 
 // The upgrade starts the count of silent days for the keys that have written to a folder.

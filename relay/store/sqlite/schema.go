@@ -110,12 +110,14 @@ type schemaObject struct {
 	kind, name, sql string
 }
 
-// readSchema lists a database's objects by name.
+// readSchema lists a database's objects by name. It turns CRLF into LF, because a program built from
+// a checkout with Windows line endings has stored them in its statements.
 func readSchema(conn *sqlite.Conn) ([]schemaObject, error) {
 	var list []schemaObject
 	err := sqlitex.ExecuteTransient(conn, "SELECT type, name, coalesce(sql, '') FROM sqlite_schema WHERE name NOT LIKE 'sqlite\\_%' ESCAPE '\\'",
 		&sqlitex.ExecOptions{ResultFunc: func(stmt *sqlite.Stmt) error {
-			list = append(list, schemaObject{stmt.ColumnText(0), stmt.ColumnText(1), stmt.ColumnText(2)})
+			sql := strings.ReplaceAll(stmt.ColumnText(2), "\r\n", "\n")
+			list = append(list, schemaObject{stmt.ColumnText(0), stmt.ColumnText(1), sql})
 			return nil
 		}})
 	slices.SortFunc(list, func(a, b schemaObject) int { return cmp.Compare(a.name, b.name) })
