@@ -68,6 +68,10 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		return err
 	}
 
+	if f.status.Sent > 0 || f.status.Received > 0 {
+		f.queue.noteChange()
+	}
+
 	f.sealIfDue(ctx) // after a reset
 	f.announceIfDue(ctx)
 	f.reportRepeatedMove(ctx)
@@ -141,7 +145,7 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	nextScan := q.scanned.Add(w.ScanDelay(q.scanTime))
+	nextScan := q.scanned.Add(w.ScanDelay(q.scanTime, q.idleTime()))
 	if time.Now().After(nextScan) {
 		return everything(), nil
 	}

@@ -56,3 +56,22 @@ func TestIdlePassesWriteNothing(t *testing.T) {
 		}
 	})
 }
+
+// Without a watcher, the idle time delays the next scan.
+func TestChangeEndsIdleTime(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, b := w.pair(files{"f": "1"})
+		a.queue.changed = time.Now().Add(-time.Hour)
+		b.queue.changed = a.queue.changed
+		syncAll(a, b)
+		if idle := min(a.queue.idleTime(), b.queue.idleTime()); idle < time.Hour {
+			t.Errorf("idle for %v without a change, want an hour", idle)
+		}
+
+		a.apply(files{"f": "edited"})
+		syncAll(a, b)
+		if sender, receiver := a.queue.idleTime(), b.queue.idleTime(); sender != 0 || receiver != 0 {
+			t.Errorf("the sender is idle for %v and the receiver for %v, want 0", sender, receiver)
+		}
+	})
+}

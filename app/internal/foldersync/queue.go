@@ -45,6 +45,7 @@ type queue struct {
 	unsent   map[string]bool // directories that are left off; no watcher sees new files in their subdirectories
 	scanned  time.Time       // the end of the last full scan
 	scanTime time.Duration   // its duration
+	changed  time.Time       // the end of the last pass that sent or received a change, or the start
 	merged   int             // paths in the last round
 
 	problems  map[string]error
@@ -55,6 +56,7 @@ type queue struct {
 
 func newQueue() *queue {
 	return &queue{
+		changed:   time.Now(),
 		dirty:     make(map[string]bool),
 		waiting:   make(map[string]task),
 		excluded:  make(map[string]bool),
@@ -80,6 +82,12 @@ func (q *queue) noteFullScan(start time.Time) {
 	q.scanned = time.Now()
 	q.scanTime = q.scanned.Sub(start)
 }
+
+// noteChange records that a pass has just sent or received a change.
+func (q *queue) noteChange() { q.changed = time.Now() }
+
+// idleTime returns how long nothing had changed when the last full scan ended.
+func (q *queue) idleTime() time.Duration { return max(q.scanned.Sub(q.changed), 0) }
 
 // noteLeftOff records a directory that is left off, so that each retry scans it.
 func (q *queue) noteLeftOff(dir string) { q.unsent[dir] = true }

@@ -31,6 +31,11 @@ const (
 	// pollShare keeps frequent scans of a large folder below 1/20 of the time.
 	pollShare = 20
 
+	// While nothing changes, the delay between those scans grows to a tenth of the idle time, until
+	// they take 1/1000 of the time. So a small folder keeps pollInterval.
+	idleDivisor = 10
+	idleShare   = 1000
+
 	// Changes are reported after a pause, so that a save in several steps is one version.
 	writePause    = 100 * time.Millisecond
 	maxWriteDelay = 2 * time.Second
@@ -125,10 +130,12 @@ func (w *Watcher) Add(dir string) {
 	}
 }
 
-// ScanDelay returns the time until the next full scan, given the duration of the last.
-func (w *Watcher) ScanDelay(last time.Duration) time.Duration {
+// ScanDelay returns the time until the next full scan, given the duration of the last, and how long
+// the folder had been idle at its end.
+func (w *Watcher) ScanDelay(last, idle time.Duration) time.Duration {
 	if w.partial.Load() {
-		return min(max(pollInterval, pollShare*last), scanInterval)
+		backoff := min(idle/idleDivisor, idleShare*last)
+		return min(max(pollInterval, pollShare*last, backoff), scanInterval)
 	}
 	if !w.trusted.Load() {
 		return scanInterval

@@ -49,7 +49,7 @@ func wantChanges(t *testing.T, w *Watcher, want ...string) {
 
 func wantScanDelay(t *testing.T, w *Watcher, last, want time.Duration) {
 	t.Helper()
-	if got := w.ScanDelay(last); got != want {
+	if got := w.ScanDelay(last, 0); got != want {
 		t.Errorf("after a scan of %v: got a delay of %v, want %v", last, got, want)
 	}
 }
@@ -82,6 +82,19 @@ func TestMacOSWatchesNothing(t *testing.T) {
 
 	wantScanDelay(t, w, 10*time.Millisecond, 2*time.Second)
 	wantScanDelay(t, w, time.Second, 20*time.Second)
+
+	for _, c := range []struct{ last, idle, want time.Duration }{
+		{70 * time.Millisecond, 0, 2 * time.Second},
+		{70 * time.Millisecond, time.Minute, 6 * time.Second},
+		{70 * time.Millisecond, 10 * time.Minute, time.Minute},
+		{time.Millisecond, time.Hour, 2 * time.Second},
+		{10 * time.Millisecond, time.Hour, 10 * time.Second},
+		{10 * time.Second, 24 * time.Hour, time.Minute},
+	} {
+		if got := w.ScanDelay(c.last, c.idle); got != c.want {
+			t.Errorf("a scan of %v, idle for %v: got a delay of %v, want %v", c.last, c.idle, got, c.want)
+		}
+	}
 }
 
 func TestWatcherReportsModeOfDirectory(t *testing.T) {

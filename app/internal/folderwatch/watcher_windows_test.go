@@ -41,7 +41,7 @@ func TestWindowsWatchesSubdirectories(t *testing.T) {
 	await(t, w, "d/e")
 	check(t, os.Rename(filepath.Join(dir, "d"), filepath.Join(dir, "x")))
 	await(t, w, "x")
-	if w.ScanDelay(0) != scanInterval {
+	if w.ScanDelay(0, 0) != scanInterval {
 		t.Error("the folder is polled")
 	}
 }
@@ -71,7 +71,7 @@ func TestWindowsScansWhereWatchingFails(t *testing.T) {
 	check(t, os.WriteFile(file, nil, 0o666))
 	for _, name := range []string{file + "-missing", file} { // the first cannot be opened, the second not be read
 		w := New(name, keepAll)
-		waittest.Eventually(t, writePause, "the folder is polled", func() bool { return w.ScanDelay(0) == pollInterval })
+		waittest.Eventually(t, writePause, "the folder is polled", func() bool { return w.ScanDelay(0, 0) == pollInterval })
 		w.Close()
 	}
 }
