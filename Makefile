@@ -46,7 +46,7 @@ EDITION := $(if $(filter-out 0,$(HEADLESS_ONLY)),headless,desktop)
 # An old Go reports only a syntax error in go.mod.
 check-go:
 	@scripts/check-go.sh
-build manual test lint typecheck-windows compat compat-quick soak fuzz schemas: check-go
+build manual test lint typecheck-windows typecheck-macos compat compat-quick soak fuzz schemas: check-go
 
 ##@ Getting started
 
@@ -128,7 +128,7 @@ unexport PKG # or a make that a test starts would list the packages for each com
 # A file system in memory, if it has 4 GB free and may run programs. The quick tests create
 # and sync many small files, and make test-long repeats them on the disk.
 MEMORY_TMP = $(shell grep -s ' /dev/shm ' /proc/mounts | grep -qv noexec && df -Pk /dev/shm | awk 'NR == 2 && $$4 > 4e6 { print $$6 }')
-test test-race: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
+test test-macos test-race: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
 
 # Property tests draw the same cases in every run. RAPID_SEED=0 draws new ones.
 export RAPID_SEED ?= 1
@@ -156,14 +156,21 @@ test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
 	@echo "The quick tests passed. make test-all adds the long tests, the race detector, JavaScript,"
 	@echo "browsers, real windows, mDNS between namespaces and failing disks. It needs root and Debian packages."
 
+test-macos: ## Run the quick tests with a Mac's temporary path, and then also with its code; needs Linux
+	scripts/long-tmp.sh $(MAKE) --no-print-directory test
+	scripts/imitate-macos.sh $(TEST_TAGS) scripts/long-tmp.sh $(MAKE) --no-print-directory test
+
 lint: ## Check format, code, known vulnerabilities and scripts
 	scripts/lint.sh $(TEST_TAGS)
 	+@$(call if-node,lint-js)
 
 typecheck-windows: ## Check the types of the program and its tests for Windows
-	go build -o .cache/bin/ ./scripts/internal/typecheck
-	.cache/bin/typecheck windows -test -tags $(TEST_TAGS) ./{app,assets,discovery,internal,relay,ui}/...
-	.cache/bin/typecheck windows -tags headless ./app ./scripts/internal/demo
+	go run ./scripts/internal/typecheck windows -test -tags $(TEST_TAGS) ./{app,assets,discovery,internal,relay,ui}/...
+	go run ./scripts/internal/typecheck windows -tags headless ./app ./scripts/internal/demo
+
+typecheck-macos: ## The same for macOS, with all packages of make test
+	go run ./scripts/internal/typecheck darwin -test -tags $(TEST_TAGS) ./...
+	go run ./scripts/internal/typecheck darwin -tags headless ./app
 
 # The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
 # made exact. So they run while no other package does, and a failed test runs once more.
@@ -200,7 +207,7 @@ compat-quick: ## The same against only the oldest and the newest release
 # Each step is a target of its own. As in CI, a missing tool or right fails a test instead of skipping it.
 release-check: export CI := true
 release-check: ## Run the checks that .ci/run leaves out; needs root
-	$(MAKE) -j 1 compat test-race-all test-browser test-desktop interop package-test test-arm test-windows folders-windows
+	$(MAKE) -j 1 compat test-macos test-race-all test-browser test-desktop interop package-test test-arm test-windows folders-windows
 
 FUZZTIME ?= 20s
 fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME
@@ -213,7 +220,7 @@ test/no-race: test-long ;
 test/race-short: test-race ;
 test/internal/mishaptest: test/internal/e2e/mishaptest ;
 
-.PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test lint typecheck-windows \
-	$(FULL) test-race test-all compat compat-quick release-check fuzz check
+.PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test test-macos lint \
+	typecheck-windows typecheck-macos $(FULL) test-race test-all compat compat-quick release-check fuzz check
 
 include relay/client/js/js.mk internal/e2e/e2e.mk packaging/packaging.mk bench/bench.mk

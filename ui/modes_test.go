@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -85,6 +86,9 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	m, reload := newModes(h, l)
 	wantKeys := func(want string) {
 		t.Helper()
+		if runtime.GOOS == "darwin" { // the application menu takes Cmd+Q
+			want = strings.ReplaceAll(want, "Q", "")
+		}
 		got := ""
 		for _, s := range m.main.shortcuts() {
 			got += string(s.key)

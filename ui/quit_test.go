@@ -6,6 +6,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -25,7 +26,8 @@ func TestFailureOutlivesDialogBelow(t *testing.T) {
 func TestQuitFromWindow(t *testing.T) {
 	for name, request := range map[string]func(*testing.T, *fixture){
 		"sidebar": func(t *testing.T, s *fixture) { uitest.TapText(t, s.window.sidebar.content, "Quit") },
-		"Ctrl+Q": func(_ *testing.T, s *fixture) {
+		"Ctrl+Q": func(t *testing.T, s *fixture) {
+			needtest.Platform(t, "linux", "windows") // the application menu takes Cmd+Q
 			for _, key := range s.window.shortcuts() {
 				if key.key == fyne.KeyQ {
 					key.run()

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"runtime"
 	"strings"
 	"testing"
 
@@ -25,7 +26,11 @@ func TestDialogsByKeyboard(t *testing.T) {
 	if top == nil {
 		t.Fatal("F1 opened no dialog")
 	}
-	uitest.WantText(t, top, "Keyboard shortcuts", "Ctrl+1", "Show Overview", "Show Settings", "Ctrl+F", "Esc")
+	modifier := "Ctrl"
+	if runtime.GOOS == "darwin" {
+		modifier = "Cmd"
+	}
+	uitest.WantText(t, top, "Keyboard shortcuts", modifier+"+1", "Show Overview", "Show Settings", modifier+"+F", "Esc")
 }
 
 // A screen without a filter falls back to Streams, where the shortcut alternates between two fields.

@@ -2,6 +2,8 @@ package backup_test
 
 import (
 	"errors"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
@@ -14,6 +16,16 @@ import (
 
 // A backup that exceeds a limit on the size of files names the remedy, and leaves nothing behind.
 func TestFileSizeLimit(t *testing.T) {
+	// The limit applies to the whole process, and so to the log that "go test" keeps of all tests.
+	if os.Getenv("HEARTH_TEST_CHILD") == "" {
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), "HEARTH_TEST_CHILD=1")
+		if out, err := child.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return
+	}
+
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

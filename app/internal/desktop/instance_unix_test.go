@@ -154,8 +154,10 @@ func leaveStaleSocket(t *testing.T, folder string) string {
 
 func TestWindowStartsWithoutSocket(t *testing.T) {
 	folder := t.TempDir()
-	if err := os.MkdirAll(filepath.Join(folder, socketName, "blocked"), 0o700); err != nil {
-		t.Fatal(err)
+	for _, name := range []string{socketName, pathFileName} { // the length of folder decides which is used
+		if err := os.MkdirAll(filepath.Join(folder, name, "blocked"), 0o700); err != nil {
+			t.Fatal(err)
+		}
 	}
 	inst, err := acquireInstance(folder)
 	if err != nil {

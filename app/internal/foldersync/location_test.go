@@ -27,7 +27,7 @@ func TestRenamedFolderKeepsItsState(t *testing.T) {
 		a.apply(files{"deleted": gone, "old": gone, "new/f": "1"})
 		syncAll(a)
 
-		first, state := b.o.Dir, b.state
+		first, state := Resolve(b.o.Dir), b.state
 		b.apply(files{"edited": "by b", "removed": gone})
 		for _, dir := range []string{first + "-\xff", first + "-2"} {
 			b.close()

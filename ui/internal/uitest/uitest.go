@@ -2,6 +2,7 @@
 package uitest
 
 import (
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -74,10 +75,9 @@ func visitAll(o fyne.CanvasObject, size fyne.Size, visit func(fyne.CanvasObject)
 // WantText checks that o displays each of the given strings.
 func WantText(t *testing.T, o fyne.CanvasObject, want ...string) {
 	t.Helper()
-	// Collapse whitespace to match wrapped text.
-	got := strings.Join(strings.Fields(VisibleText(o)), " ")
+	got := VisibleText(o)
 	for _, w := range want {
-		if !strings.Contains(got, w) {
+		if !containsWrapped(got, w) {
 			t.Errorf("missing %q in:\n%s", w, got)
 		}
 	}
@@ -86,9 +86,19 @@ func WantText(t *testing.T, o fyne.CanvasObject, want ...string) {
 // WantNoText checks that o does not display unwanted.
 func WantNoText(t *testing.T, o fyne.CanvasObject, unwanted string) {
 	t.Helper()
-	if got := strings.Join(strings.Fields(VisibleText(o)), " "); strings.Contains(got, unwanted) {
+	if got := VisibleText(o); containsWrapped(got, unwanted) {
 		t.Errorf("unexpected %q in:\n%s", unwanted, got)
 	}
+}
+
+// containsWrapped reports whether wrapped text contains part. Lines break at spaces, and
+// anywhere in a temporary path, which can be wider than a line.
+func containsWrapped(text, part string) bool {
+	words := strings.Fields(text)
+	if strings.Contains(part, os.TempDir()) {
+		return strings.Contains(strings.Join(words, ""), strings.ReplaceAll(part, " ", ""))
+	}
+	return strings.Contains(strings.Join(words, " "), part)
 }
 
 // FindButton returns the button with a label, as embedded in a widgets.Button. It cannot
