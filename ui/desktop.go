@@ -306,6 +306,7 @@ func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	l.env = v.env
 	v.env.OnSettingsChanged = l.applySettings
 	v.settings.ReopenHint = l.reopenHint
+	v.settings.HidesByDefault = l.hidesByDefault
 	l.onThemeChange = func() { v.staleThemes.mark(v.screens, int(v.current.Load())) }
 	l.onShowIssue = func(link shell.Link) {
 		// A dialog belongs to its screen, and the welcome would never return.

@@ -34,6 +34,7 @@ type modeSwitcher struct {
 	main          *mainWindow
 	leave         func() // stops main
 	disconnecting bool
+	login         *bool // see openConnect
 }
 
 // mode is the relay that the window shows. The zero value is none.
@@ -50,7 +51,7 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 	}
 	if o.Link != nil {
 		m.link = adaptLink(o.Link)
-		m.connect = devices.NewConnectDialog(env, o.Link, w, m.followLink)
+		m.connect = devices.NewConnectDialog(env, o.Link, w, m.afterConnect)
 	}
 	resume := func() {
 		m.followLink()
@@ -163,7 +164,7 @@ func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 	env.Erase = m.erase
 	env.Repair = m.repair
 	if m.connect != nil {
-		env.ConnectToRelay = func() { m.openConnect(nil) }
+		env.ConnectToRelay = func() { m.openConnect(nil, nil) }
 	}
 	if m.restore != nil {
 		env.Restore, env.Restorer = m.restore.Open, m.options.Restorer
@@ -180,12 +181,29 @@ func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 	return env
 }
 
-// openConnect asks for a pairing code. chosen may be nil.
-func (m *modeSwitcher) openConnect(chosen *devices.AnnouncedRelay) {
+// openConnect asks for a pairing code. chosen may be nil. Unless login is nil, it sets start at
+// login once the computer is paired.
+func (m *modeSwitcher) openConnect(chosen *devices.AnnouncedRelay, login *bool) {
+	m.login = login
+
 	var announced []devices.AnnouncedRelay
 	if !m.mode.linked {
 		announced = devices.AnnouncedRelays(m.main.network.Status.Found)
 	}
 	relayInUse := !m.mode.linked && !m.main.unused
 	m.connect.Open(relayInUse, announced, chosen)
+}
+
+// afterConnect follows an attempt to pair, which may have failed.
+func (m *modeSwitcher) afterConnect() {
+	m.followLink()
+	if !m.mode.linked || m.login == nil {
+		return
+	}
+
+	// The call only writes a small file. A task would be canceled when the link turns out to be an administrator.
+	if err := m.link.SetLogin(*m.login); err != nil {
+		widgets.ShowError(m.window, "Connected, but cannot set up start at login", err)
+	}
+	m.main.env.Reload()
 }

@@ -9,8 +9,7 @@ import (
 )
 
 // onCloseRequest hides the window, quits, or asks which to do. It never hides a window that the
-// user could not reopen. A linked computer with a tray hides the window by default, because apps
-// depend on the link.
+// user could not reopen.
 func (di *desktopIntegration) onCloseRequest() {
 	di.window.Canvas().Unfocus() // saves a setting that is being typed
 	keep := di.values.Tray
@@ -21,12 +20,16 @@ func (di *desktopIntegration) onCloseRequest() {
 		di.hide()
 	case di.isViewer() || keep.Origin != console.OriginDefault:
 		di.requestQuit()
-	case di.env.Link != nil && di.hasTray:
+	case di.hidesByDefault():
 		di.hide()
 	default:
 		di.askKeepRunning()
 	}
 }
+
+// hidesByDefault reports whether closing hides the window although the user has not chosen that.
+// A linked computer with a tray does, because apps depend on the link.
+func (di *desktopIntegration) hidesByDefault() bool { return di.env.Link != nil && di.hasTray }
 
 // canReopen reports whether the user can show a hidden window again.
 func (di *desktopIntegration) canReopen() bool { return di.hasTray || di.canRaise }

@@ -14,7 +14,7 @@ import (
 
 // showWelcome replaces the screens with the choices of a first start. The relay runs meanwhile,
 // with its saved settings. restore may be nil.
-func (v *mainWindow) showWelcome(restore *backups.RestoreDialog, connect func(chosen *devices.AnnouncedRelay)) {
+func (v *mainWindow) showWelcome(restore *backups.RestoreDialog, connect func(chosen *devices.AnnouncedRelay, login *bool)) {
 	actions := welcome.Actions{Run: v.runRelay, Connect: connect}
 	if restore != nil {
 		actions.Recover = restore.OpenRecoveryFile

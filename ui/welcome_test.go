@@ -2,7 +2,10 @@ package ui
 
 import (
 	"errors"
+	"slices"
 	"testing"
+
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
@@ -40,4 +43,48 @@ func TestWelcomeListsRelays(t *testing.T) {
 	reload()
 	uitest.TapText(t, h.Frame.Content(), "Attic")
 	uitest.WantText(t, h.Dialog(), "Attic · 192.0.2.7:2451")
+}
+
+func TestPairingAppliesLoginTick(t *testing.T) {
+	for _, ticked := range []bool{true, false} {
+		h := screentest.New(t)
+		l := &screentest.FakeLink{Local: h.Env.Console}
+		m, reload := newModes(h, l)
+		reload()
+		findCheck(t, h, "Start Hearth when I log in").SetChecked(ticked) // of the other choice
+		uitest.TapText(t, h.Frame.Content(), "Connect to my Hearth")
+		m.afterConnect()
+		if len(l.Calls) > 0 {
+			t.Errorf("calls after a failed attempt: %q", l.Calls)
+		}
+
+		l.Local = nil
+		m.afterConnect()
+		if slices.Contains(l.Calls, "login true") != ticked {
+			t.Errorf("ticked %t: got the calls %q", ticked, l.Calls)
+		}
+	}
+}
+
+func TestSettingsShowWhatClosingDoes(t *testing.T) {
+	h := screentest.New(t)
+	m, reload := newModes(h, newFakeLink())
+	m.main.showTitle(settingsTitle)
+	for _, hasTray := range []bool{true, false} {
+		m.desktop.hasTray = hasTray
+		reload()
+		if got := findCheck(t, h, "Keep running in the background").Checked; got != hasTray {
+			t.Errorf("tray %t: the tick is %t", hasTray, got)
+		}
+	}
+}
+
+func findCheck(t *testing.T, h *screentest.Harness, label string) *widget.Check {
+	t.Helper()
+	checks := uitest.FindAll[*widget.Check](h.Frame.Content())
+	i := slices.IndexFunc(checks, func(c *widget.Check) bool { return c.Text == label })
+	if i < 0 {
+		t.Fatalf("no checkbox %q", label)
+	}
+	return checks[i]
 }

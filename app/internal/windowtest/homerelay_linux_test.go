@@ -33,9 +33,6 @@ func TestHomeRelay(t *testing.T) {
 	home.runRelay()
 	waitForAvahi(t, guestNet, "Shelf")
 	home.waitForText(apptest.HomeAddr + ":2451")
-	if _, err := os.Stat(filepath.Join(home.home, "autostart", "hearth.desktop")); err != nil {
-		t.Errorf("Hearth does not start at login: %v", err)
-	}
 
 	home.click("Add device")
 	code := home.readCode()
@@ -46,6 +43,11 @@ func TestHomeRelay(t *testing.T) {
 	guest.waitForText("Connected to Shelf")
 	home.waitForText("is connected")
 	home.clickLast("Close")
+	for _, dir := range []string{home.home, guest.home} {
+		if _, err := os.Stat(filepath.Join(dir, "autostart", "hearth.desktop")); err != nil {
+			t.Errorf("Hearth does not start at login: %v", err)
+		}
+	}
 
 	guest.appendBatch("groceries", 2, 137, "200")
 	guest.appendBatch("groceries", 1, 1, "409")

@@ -76,7 +76,7 @@ func (v *Screen) saveNext() {
 		}
 	}
 	next.start(func(values console.Values, reply string) {
-		v.values = values
+		v.values = v.withTrayDefault(values)
 		if v.tab == next.tab {
 			v.status.SetColored("Saved. "+reply, theme.ColorNameSuccess)
 			v.savedAt = v.env.Now()

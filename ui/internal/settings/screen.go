@@ -53,7 +53,8 @@ type Screen struct {
 	savedAt       time.Time // zero unless the status says "Saved."
 	body          *fyne.Container
 
-	ReopenHint func() string // says how to show a hidden window again; empty if there is no way
+	ReopenHint     func() string // says how to show a hidden window again; empty if there is no way
+	HidesByDefault func() bool   // reports whether closing keeps Hearth running while the user has not chosen
 }
 
 const addressesPlaceholder = "Such as a VPN address or a public name"
@@ -62,7 +63,7 @@ const addressesPlaceholder = "Such as a VPN address or a public name"
 // loads and shows n, which is nil if env.Console is.
 func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *network.Screen) *Screen {
 	v := &Screen{
-		env: env, network: n, ReopenHint: func() string { return "" },
+		env: env, network: n, ReopenHint: func() string { return "" }, HidesByDefault: func() bool { return false },
 		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window), requireKeys: shell.NewRequireKeysSwitch(env, window),
 		folder: widget.NewLabel(folder), log: newLogPane(),
 		tabBar: widgets.HBox(4), notice: widgets.NewMessage(style.ColorMuted),
@@ -275,8 +276,17 @@ func (v *Screen) keepDesktop(values console.Values) console.Values {
 	return values
 }
 
+// withTrayDefault fills in what closing the window does while the user has not chosen.
+func (v *Screen) withTrayDefault(values console.Values) console.Values {
+	if values.Tray.Origin == console.OriginDefault {
+		values.Tray.Value = v.HidesByDefault()
+	}
+	return values
+}
+
 func (v *Screen) show(values console.Values) {
 	v.desktop.updateTrayHint(v.ReopenHint())
+	values = v.withTrayDefault(values)
 	if len(v.pending) > 0 || v.loaded && reflect.DeepEqual(values, v.values) {
 		return
 	}

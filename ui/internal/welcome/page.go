@@ -30,8 +30,8 @@ type Actions struct {
 	// Run receives the settings that the ticks change. An unchanged setting is nil.
 	Run func(share, login *bool)
 
-	// Connect receives the chosen relay, or nil.
-	Connect func(chosen *devices.AnnouncedRelay)
+	// Connect receives the chosen relay, or nil, and login as Run does.
+	Connect func(chosen *devices.AnnouncedRelay, login *bool)
 
 	// Recover restores with a recovery file, and Restore without one. Both may be nil.
 	Recover, Restore func()
@@ -42,6 +42,7 @@ type Page struct {
 	Content fyne.CanvasObject
 
 	actions      Actions
+	login        *tick // of connect
 	run, connect fyne.CanvasObject
 	choices      *fyne.Container // run and connect, in either order
 	relays       []devices.AnnouncedRelay
@@ -50,10 +51,10 @@ type Page struct {
 
 // New returns the page for a relay with the given settings.
 func New(logo fyne.CanvasObject, values console.Values, actions Actions) *Page {
-	p := &Page{actions: actions, relayRows: widgets.VBox(0)}
-	p.run = newRunChoice(values, actions.Run)
-	connect := newHeading(theme.LoginIcon(), "Connect to my Hearth", "Hearth already runs on another computer or a NAS.", func() { actions.Connect(nil) })
-	p.connect = widgets.Card(widgets.VBox(0, connect, p.relayRows))
+	p := &Page{actions: actions, login: newLoginTick(values.Login), relayRows: widgets.VBox(0)}
+	p.run = p.newRunChoice(values)
+	connect := newHeading(theme.LoginIcon(), "Connect to my Hearth", "Hearth already runs on another computer or a NAS.", func() { p.connectTo(nil) })
+	p.connect = widgets.Card(widgets.VBox(0, connect, indentTicks(p.login.content), p.relayRows))
 	p.choices = widgets.VBox(12, p.run, p.connect)
 
 	title := widgets.Bold("Welcome to Hearth")
@@ -71,6 +72,20 @@ func New(logo fyne.CanvasObject, values console.Values, actions Actions) *Page {
 	return p
 }
 
+// newRunChoice returns the choice that makes this computer a home relay.
+func (p *Page) newRunChoice(values console.Values) fyne.CanvasObject {
+	share := newShareTick(values)
+	login := newLoginTick(values.Login)
+	login.mirror(p.login)
+
+	heading := newHeading(theme.ComputerIcon(), "Run the relay on this computer", "Best on a computer that is usually on.", func() {
+		p.actions.Run(share.change(), login.change())
+	})
+	return widgets.Card(widgets.VBox(0, heading, indentTicks(share.content, login.content)))
+}
+
+func (p *Page) connectTo(chosen *devices.AnnouncedRelay) { p.actions.Connect(chosen, p.login.change()) }
+
 // ShowRelays lists the announced relays, and makes connecting the first choice. It stays first
 // when the relays leave, so that a click for a relay cannot share this computer instead.
 func (p *Page) ShowRelays(relays []devices.AnnouncedRelay) {
@@ -82,11 +97,11 @@ func (p *Page) ShowRelays(relays []devices.AnnouncedRelay) {
 
 	var rows []fyne.CanvasObject
 	for _, r := range relays[:min(len(relays), maxRelays)] {
-		rows = append(rows, widget.NewSeparator(), newRow(widgets.Bold(r.Name), r.LAN, func() { p.actions.Connect(&r) }))
+		rows = append(rows, widget.NewSeparator(), newRow(widgets.Bold(r.Name), r.LAN, func() { p.connectTo(&r) }))
 	}
 	if more := len(relays) - maxRelays; more > 0 {
 		text := widgets.NewLabel(format.Plural(more, "more relay", "more relays"), theme.ColorNameForeground)
-		rows = append(rows, widget.NewSeparator(), newRow(text, "", func() { p.actions.Connect(nil) }))
+		rows = append(rows, widget.NewSeparator(), newRow(text, "", func() { p.connectTo(nil) }))
 	}
 	p.relayRows.Objects = rows
 	p.relayRows.Refresh()

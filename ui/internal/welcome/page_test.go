@@ -56,7 +56,7 @@ func TestTicks(t *testing.T) {
 				}
 			}})
 			uitest.WantText(t, p.Content, c.text)
-			for _, check := range uitest.FindAll[*widget.Check](p.Content) {
+			for _, check := range uitest.FindAll[*widget.Check](p.run) {
 				if c.tap {
 					test.Tap(check)
 				}
@@ -72,7 +72,7 @@ func TestTicks(t *testing.T) {
 
 func TestAnnouncedRelays(t *testing.T) {
 	var chosen *devices.AnnouncedRelay
-	p := open(t, console.Values{}, Actions{Connect: func(r *devices.AnnouncedRelay) { chosen = r }})
+	p := open(t, console.Values{}, Actions{Connect: func(r *devices.AnnouncedRelay, _ *bool) { chosen = r }})
 	connectIsFirst := func() bool {
 		text := uitest.VisibleText(p.Content)
 		return strings.Index(text, "Connect to my Hearth") < strings.Index(text, runLabel)

@@ -3,7 +3,6 @@ package welcome
 import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/layout"
-	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
@@ -18,17 +17,10 @@ const (
 	noteIndent  = 32
 )
 
-// newRunChoice returns the choice that makes this computer a home relay.
-func newRunChoice(values console.Values, run func(share, login *bool)) fyne.CanvasObject {
-	share := newShareTick(values)
-	login := newLoginTick(values.Login)
-	heading := newHeading(theme.ComputerIcon(), "Run the relay on this computer", "Best on a computer that is usually on.", func() {
-		run(share.change(), login.change())
-	})
-
+// indentTicks lays out the ticks of a choice.
+func indentTicks(ticks ...fyne.CanvasObject) fyne.CanvasObject {
 	margins := layout.NewCustomPaddedLayout(0, 10, checkIndent, 0)
-	ticks := widgets.NewContainer(margins, widgets.VBox(0, share.content, login.content))
-	return widgets.Card(widgets.VBox(0, heading, ticks))
+	return widgets.NewContainer(margins, widgets.VBox(0, ticks...))
 }
 
 // tick is a checkbox for a setting, which only the choice applies.
@@ -60,6 +52,12 @@ func (t *tick) change() *bool {
 		return nil
 	}
 	return new(t.check.Checked)
+}
+
+// mirror keeps two ticks of one setting equal.
+func (t *tick) mirror(other *tick) {
+	t.check.OnChanged = widgets.GuardArg(other.check.SetChecked)
+	other.check.OnChanged = widgets.GuardArg(t.check.SetChecked)
 }
 
 func newShareTick(values console.Values) *tick {
