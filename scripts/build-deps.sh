@@ -9,6 +9,12 @@ if [[ $OSTYPE == darwin* ]]; then
 	exit 1
 fi
 
+if [[ $OSTYPE == msys* || $OSTYPE == cygwin* ]]; then
+	echo "On Windows, build without make: go build -tags headless -o bin/hearth.exe ./app
+For the window, see the section Windows in docs/install.md." >&2
+	exit 1
+fi
+
 # Columns: a command or pkg-config module, and its package on Debian, Fedora and Arch.
 # The last two are for Go's own commands: without make's x11 tag, Fyne also builds for Wayland.
 requirements='gcc gcc gcc gcc
