@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"hearth/internal/rulestate"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -102,7 +103,7 @@ func (b *backlogCount) start(ctx context.Context, stream store.Stream) (uint64, 
 	}
 
 	switch row := status.Rules[i]; row.Definition {
-	case lostDefinition:
+	case rulestate.LostDefinition:
 		return row.SilentThrough, nil
 	case b.rule.spec.Definition():
 		return max(row.Cursor, row.SilentThrough), nil

@@ -9,17 +9,10 @@ import (
 	"time"
 
 	"hearth/internal/clock"
+	"hearth/internal/rulestate"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
-
-// retiredDefinition is stored as the definition of a rule that is archived or no longer
-// lists the stream. It equals no digest, so the rule is reset if it returns.
-const retiredDefinition = "out of use"
-
-// lostDefinition is stored by a repair of the database, for a rule whose state is damaged or
-// includes lost events. The rule does not fire again up to its SilentThrough; see reset.recover.
-const lostDefinition = ""
 
 // load reads the stored progress and reconciles it with new, changed, disabled and
 // retired rules. It loads nothing if the stream is missing or opaque.
@@ -111,8 +104,8 @@ func (l *loader) pause(rule string, row store.Progress) {
 
 // retire drops the state of a rule that no longer applies to the stream.
 func (l *loader) retire(rule string, row store.Progress) {
-	if row.Definition != retiredDefinition {
-		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: retiredDefinition}
+	if row.Definition != rulestate.RetiredDefinition {
+		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: rulestate.RetiredDefinition}
 		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now, DropStates: true})
 	}
 }
@@ -163,11 +156,11 @@ func (l *loader) restart(ctx context.Context, m *activeRule) (states []store.Sco
 	r.stream.Head = l.status.Head
 	reason := reasonChanged
 	switch {
-	case r.was.Definition == lostDefinition && r.keepsStates():
+	case r.was.Definition == rulestate.LostDefinition && r.keepsStates():
 		reason = reasonReplayed
 		err = r.recover(ctx)
 		l.stateBytes = r.size
-	case r.was.Definition == lostDefinition:
+	case r.was.Definition == rulestate.LostDefinition:
 		reason = reasonReplayed
 		r.progress = m.spec.Rebuild(m.progress, 0, r.was.SilentThrough)
 		r.states, err = l.arm(ctx, m.version, 0)

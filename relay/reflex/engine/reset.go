@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"hearth/internal/rulestate"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -79,7 +80,7 @@ func (r *reset) replay(ctx context.Context, from uint64, refire bool) (err error
 func (r *reset) skip(ctx context.Context) error {
 	head := r.stream.Head
 	r.progress = r.rule.spec.Rebuild(r.previous(), head, head)
-	evaluated := r.was != store.Progress{} && r.was.Definition != retiredDefinition
+	evaluated := r.was != store.Progress{} && r.was.Definition != rulestate.RetiredDefinition
 	switch {
 	case r.rule.isAbsence():
 		return r.skipAbsence(ctx)

@@ -3,6 +3,7 @@ package sqlite
 import (
 	"slices"
 
+	"hearth/internal/rulestate"
 	"hearth/relay/store"
 )
 
@@ -81,42 +82,14 @@ func (j *repairJob) nameStateRules() error {
 	})
 }
 
-// A rule without a definition in its progress gets its state back from the engine. With a cursor
-// of 0, it replays the stream up to silent_through. After a cut, its cursor is the head: its scopes
-// know what has fired in the lost events, and the remaining events do not.
-
-// addLostProgress gives each rule that lists stream ?1 a row, or it would fire for its old events
-// again. Run IDs depend on the generation, so that must be new: each generation began with an
-// event, so none exceeds the earlier head, ?2. ?3 is true if the stream is cut.
-const addLostProgress = `INSERT OR IGNORE INTO progress
-	SELECT s.key, v.rule, 0, ?3 * s.head, ?2, '', s.head, 0 FROM stream s, ` + latestVersions + `
-	AND s.key = ?1 AND v.space = s.space AND s.name IN (SELECT value FROM json_each(` + specJSON + `, '$.streams'))`
-
-// evaluatedThrough is the last position that a rule may have fired for. Without the shared
-// cursor, it is past any head.
-const evaluatedThrough = `max(cursor, silent_through,
-	iif(in_step, ifnull((SELECT e.cursor FROM evaluation e WHERE e.stream = progress.stream), ?2 * 0x7fffffffffffffff), 0))`
-
 // scopeCount is the number of scopes of a row of progress.
 const scopeCount = "(SELECT count(*) FROM scope c WHERE c.stream = progress.stream AND c.rule = progress.rule)"
 
-// resetProgress clears the definition of each rule in stream ?1 whose state is damaged or past the
-// head. ?2 and ?3 say that cursors and scopes may be lost, and ?4 that the stream is cut.
-const resetProgress = `UPDATE progress SET definition = '', in_step = 0,
-		cursor = iif(?4 AND ` + evaluatedThrough + ` > ` + streamHead + `, ` + streamHead + `, 0),
-		silent_through = iif(definition = 'out of use', ` + streamHead + `, min(` + evaluatedThrough + `, ` + streamHead + `))
-	WHERE stream = ?1 AND (` + evaluatedThrough + ` > ` + streamHead + ` OR ?3 AND scopes > 0 OR scopes <> ` + scopeCount + `)`
-
-// addActiveScopes restores the lost scopes of stream ?1 whose last run has started a state. After a
-// cut, the log may no longer show that start.
-const addActiveScopes = `INSERT OR IGNORE INTO scope
-	SELECT f.stream, f.rule, f.scope_key, 0, CAST(json_object('scope', json(CAST(f.scope AS TEXT)), 'active', json('true'),
-		'members', json_array(json_object('seq', f.seq, 'ts', f.created_at))) AS BLOB)
-	FROM firing f JOIN progress p USING (stream, rule)
-	WHERE f.stream = ?1 AND p.definition = '' AND f.active AND json_valid(CAST(f.scope AS TEXT))
-		AND f.number = (SELECT max(number) FROM firing l WHERE l.stream = f.stream AND l.rule = f.rule AND l.scope_key = f.scope_key)`
-
 // mendProgress makes the rules rebuild their lost state, and lowers their cursors to the heads.
+//
+// A rule with [rulestate.LostDefinition] gets its state back from the engine. With a cursor of 0,
+// it replays the stream up to silent_through. After a cut, its cursor is the head: its scopes know
+// what has fired in the lost events, and the remaining events do not.
 func (j *repairJob) mendProgress() error {
 	lostProgress := j.damaged["progress"]
 	for _, s := range j.streams {
@@ -125,7 +98,7 @@ func (j *repairJob) mendProgress() error {
 		}
 
 		if lostProgress {
-			if err := j.exec(addLostProgress, s.key, s.before, !s.complete); err != nil {
+			if err := j.addLostProgress(s); err != nil {
 				return err
 			}
 		}
@@ -144,12 +117,65 @@ func (j *repairJob) mendProgress() error {
 	)
 }
 
+// addLostProgress gives each rule that lists a stream a row, or it would fire for its old events
+// again. Run IDs depend on the generation, so that must be new: each generation began with an
+// event, so none exceeds the earlier head.
+func (j *repairJob) addLostProgress(s *salvagedStream) error {
+	var cursor uint64
+	if !s.complete {
+		cursor = s.Head
+	}
+
+	const insert = `INSERT OR IGNORE INTO progress (stream, rule, in_step, cursor, generation, definition, silent_through, scopes)
+		SELECT s.key, v.rule, 0, ?, ?, ?, s.head, 0 FROM stream s, ` + latestVersions + `
+		AND s.key = ? AND v.space = s.space AND s.name IN (SELECT value FROM json_each(` + specJSON + `, '$.streams'))`
+	return j.exec(insert, cursor, s.before, rulestate.LostDefinition, s.key)
+}
+
+// planResets returns the new progress of each rule whose state is damaged or past the head, by the rule's key.
+func (j *repairJob) planResets(s *salvagedStream) (map[int64]store.Progress, error) {
+	const query = `SELECT rule, definition, max(progress.cursor, silent_through, iif(in_step, ifnull(e.cursor, 0), 0)),
+		in_step AND e.cursor IS NULL, scopes, ` + scopeCount + ` FROM progress LEFT JOIN evaluation e USING (stream) WHERE stream = ?`
+
+	resets := make(map[int64]store.Progress)
+	err := j.each(query, func(c *columns) error {
+		rule := c.int()
+		retired := c.text() == rulestate.RetiredDefinition
+		evaluated := c.uint() // the last position that the rule may have fired for
+		lacksSharedCursor := c.bool()
+		wantScopes := c.int()
+		haveScopes := c.int()
+
+		pastHead := evaluated > s.Head || lacksSharedCursor && j.damaged["evaluation"]
+		lostScopes := haveScopes != wantScopes || wantScopes > 0 && j.damaged["scope"]
+		if !pastHead && !lostScopes {
+			return nil
+		}
+
+		p := store.Progress{Definition: rulestate.LostDefinition, SilentThrough: evaluated}
+		if pastHead || retired {
+			p.SilentThrough = s.Head
+		}
+		if pastHead && !s.complete {
+			p.Cursor = s.Head
+		}
+		resets[rule] = p
+		return nil
+	}, s.key)
+	return resets, err
+}
+
 func (j *repairJob) resetProgress(s *salvagedStream) error {
-	if err := j.exec(resetProgress, s.key, j.damaged["evaluation"], j.damaged["scope"], !s.complete); err != nil {
+	resets, err := j.planResets(s)
+	if err != nil || len(resets) == 0 {
 		return err
 	}
-	if j.conn.Changes() == 0 {
-		return nil
+
+	const update = "UPDATE progress SET in_step = 0, definition = ?, cursor = ?, silent_through = ? WHERE stream = ? AND rule = ?"
+	for rule, p := range resets {
+		if err := j.exec(update, p.Definition, p.Cursor, p.SilentThrough, s.key, rule); err != nil {
+			return err
+		}
 	}
 
 	j.damaged["progress"] = true
@@ -157,7 +183,22 @@ func (j *repairJob) resetProgress(s *salvagedStream) error {
 	if s.complete || !j.damaged["scope"] {
 		return nil
 	}
-	return j.exec(addActiveScopes, s.key)
+	return j.addActiveScopes(s)
+}
+
+// addActiveScopes restores the lost scopes of a stream whose last run has started a state. After a
+// cut, the log may no longer show that start.
+func (j *repairJob) addActiveScopes(s *salvagedStream) error {
+	const starts = `SELECT f.rule, f.scope_key, json(CAST(f.scope AS TEXT)), f.seq, f.created_at FROM firing f JOIN progress p USING (stream, rule)
+		WHERE f.stream = ? AND p.definition = ? AND f.active AND json_valid(CAST(f.scope AS TEXT))
+		AND f.number = (SELECT max(number) FROM firing l WHERE l.stream = f.stream AND l.rule = f.rule AND l.scope_key = f.scope_key)`
+
+	return j.each(starts, func(c *columns) error {
+		rule := c.int()
+		scopeKey := c.text()
+		state := rulestate.Active(c.text(), c.uint(), c.int())
+		return j.exec("INSERT OR IGNORE INTO scope VALUES (?, ?, ?, 0, ?)", s.key, rule, scopeKey, state)
+	}, s.key, rulestate.LostDefinition)
 }
 
 // forgetLostCommands deletes the results that are not older than the cut of a stream. They name
