@@ -68,7 +68,8 @@ func automationRecords(conn *connection, stream int64, unsavedCursor uint64) (li
 }
 
 // backupRuns selects the unfinished and dead-lettered runs of a stream.
-const backupRuns = selectRuns + "INDEXED BY firing_with_status" + joinRuns + "WHERE f.stream = ? AND f.status <> 4 AND f.status < 4 ORDER BY f.number"
+const backupRuns = selectRuns + "INDEXED BY firing_with_status" + joinRuns +
+	"WHERE f.stream = ? AND f." + statusNotSucceeded + " AND f." + statusNotOver + " ORDER BY f.number"
 
 // Carried writes one record of automation state. A stream's records follow its End, in
 // order. Rules and schedules follow all streams, with rule versions ascending. Unfinished

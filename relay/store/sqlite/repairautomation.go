@@ -89,8 +89,8 @@ func (j *repairJob) dropOrphans() error {
 // dropRevivedRuns deletes the unfinished runs that an index lists as finished. Their status is
 // altered, and they must not run again.
 func (j *repairJob) dropRevivedRuns() error {
-	_, err := j.old.query("SELECT number, updated_at FROM firing INDEXED BY firing_over WHERE status > 3", func(row *sqlite.Stmt) error {
-		return j.dropRows("firing", "number = ? AND updated_at = ? AND status < 4", row.ColumnInt64(0), row.ColumnInt64(1))
+	_, err := j.old.query("SELECT number, updated_at FROM firing INDEXED BY firing_over WHERE "+statusOver, func(row *sqlite.Stmt) error {
+		return j.dropRows("firing", "number = ? AND updated_at = ? AND "+statusNotOver, row.ColumnInt64(0), row.ColumnInt64(1))
 	})
 	return err
 }
@@ -99,11 +99,11 @@ func (j *repairJob) dropRevivedRuns() error {
 // the other runs.
 func (j *repairJob) mendRuns() error {
 	now := clock.Now().UnixMicro()
-	const doomed = "status < 4 AND (seq > " + streamHead + " OR " + lostCheckpoint + ")"
+	const doomed = statusNotOver + " AND (seq > " + streamHead + " OR " + lostCheckpoint + ")"
 	if err := j.exec("UPDATE attempt SET ended = ? WHERE ended = 0 AND run IN (SELECT number FROM firing WHERE "+doomed+")", now); err != nil {
 		return err
 	}
-	err := j.exec(`UPDATE firing SET status = 6, held = 0, due = NULL, lease = 0, epoch = epoch + 1, updated_at = ?,
+	err := j.exec(`UPDATE firing SET `+statusCancelled+`, held = 0, due = NULL, lease = 0, epoch = epoch + 1, updated_at = ?,
 		error = 'its data was lost in a repair of the database' WHERE `+doomed, now)
 	if err != nil {
 		return err
@@ -113,24 +113,24 @@ func (j *repairJob) mendRuns() error {
 	}
 
 	err = j.dropRows("letter", "seq > "+streamHead+` OR run IS NOT NULL
-		AND NOT EXISTS (SELECT 1 FROM firing f WHERE f.stream = letter.stream AND f.id = letter.run AND f.status = 3)`)
+		AND NOT EXISTS (SELECT 1 FROM firing f WHERE f.stream = letter.stream AND f.id = letter.run AND f.`+statusDeadLettered+`)`)
 	if err != nil {
 		return err
 	}
 
 	err = j.execAll(
 		"UPDATE firing SET checkpoints = 0, step = '' WHERE "+lostCheckpoint,
-		"UPDATE firing SET due = next_at WHERE status IN (0, 2) AND held = 0 AND ordered = 0",
+		"UPDATE firing SET due = next_at WHERE "+statusWaiting+" AND held = 0 AND ordered = 0",
 		`INSERT INTO attempt SELECT number, (SELECT ifnull(max(a.number), 0) + 1 FROM attempt a WHERE a.run = f.number), updated_at, 0, '', ''
-			FROM firing f WHERE status = 1 AND NOT EXISTS (SELECT 1 FROM attempt a WHERE a.run = f.number AND a.ended = 0)`,
+			FROM firing f WHERE `+statusRunning+` AND NOT EXISTS (SELECT 1 FROM attempt a WHERE a.run = f.number AND a.ended = 0)`,
 		`INSERT INTO letter (stream, rule, seq, run, error, reason, at) SELECT stream, rule, seq, id, error, reason, updated_at
-			FROM firing f WHERE status = 3 AND NOT EXISTS (SELECT 1 FROM letter l WHERE l.stream = f.stream AND l.run = f.id)`,
+			FROM firing f WHERE `+statusDeadLettered+` AND NOT EXISTS (SELECT 1 FROM letter l WHERE l.stream = f.stream AND l.run = f.id)`,
 	)
 	if err != nil {
 		return err
 	}
 
-	return j.each("SELECT DISTINCT stream, rule, scope_key FROM firing WHERE ordered = 1 AND status < 3", func(c *columns) error {
+	return j.each("SELECT DISTINCT stream, rule, scope_key FROM firing WHERE ordered = 1 AND "+statusUnfinished, func(c *columns) error {
 		stream := c.int()
 		queue := scopeQueue{rule: c.int(), scope: c.text()}
 		return queue.scheduleNext(j.conn, stream)

@@ -28,7 +28,7 @@ func (j *repairJob) takeAutomations() error {
 
 func (j *repairJob) replaceAutomations(s *salvagedStream) error {
 	// The unfinished runs that the backup lacks had finished by then.
-	for _, rows := range []string{"evaluation WHERE", "progress WHERE", "scope WHERE", "letter WHERE", "firing WHERE status < 4 AND"} {
+	for _, rows := range []string{"evaluation WHERE", "progress WHERE", "scope WHERE", "letter WHERE", "firing WHERE " + statusNotOver + " AND"} {
 		if err := j.exec("DELETE FROM "+rows+" stream = ?", s.key); err != nil {
 			return err
 		}
@@ -60,7 +60,7 @@ func (j *repairJob) nameStateRules() error {
 
 	// Each row is a stream in which the rule has a state or a run that may be lost.
 	const atRisk = `SELECT stream, 0 FROM scope WHERE rule = ?1
-		UNION SELECT stream, ` + lostCheckpoint + ` FROM firing WHERE rule = ?1 AND status < 4`
+		UNION SELECT stream, ` + lostCheckpoint + ` FROM firing WHERE rule = ?1 AND ` + statusNotOver
 
 	return j.each("SELECT v.rule, (SELECT name FROM rule WHERE key = v.rule), v.spec FROM "+latestVersions, func(c *columns) error {
 		rule := c.int()

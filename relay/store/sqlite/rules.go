@@ -151,7 +151,7 @@ func fillRuleStats(conn *connection, stream int64, at map[int64]int, list []stor
 		return err
 	}
 	err = bind(conn.Prep(`SELECT rule, status, count(*) FROM firing INDEXED BY firing_unfinished
-		WHERE stream = ? AND status < 3 GROUP BY rule, status`)).int(stream).each(func(c *columns) bool {
+		WHERE stream = ? AND ` + statusUnfinished + ` GROUP BY rule, status`)).int(stream).each(func(c *columns) bool {
 		s := statusOf(c.int())
 		if store.RunStatus(c.int()) == store.Running {
 			s.Running += int(c.int())

@@ -12,6 +12,20 @@ import (
 	"hearth/relay/store"
 )
 
+// Conditions on a [store.RunStatus]. They are constant text, because SQLite uses a partial index
+// only for a query that repeats the index's condition.
+const (
+	statusRunning      = "status = 1"
+	statusNotRunning   = "status <> 1"
+	statusWaiting      = "status IN (0, 2)" // pending or retrying
+	statusUnfinished   = "status < 3"       // waiting or running
+	statusDeadLettered = "status = 3"
+	statusOver         = "status > 3" // succeeded, skipped or cancelled
+	statusNotOver      = "status < 4"
+	statusNotSucceeded = "status <> 4"
+	statusCancelled    = "status = 6"
+)
+
 // The queries name their indexes. Each index holds exactly the wanted rows in the wanted
 // order.
 const (
@@ -34,9 +48,9 @@ const (
 		ORDER BY stream, rule LIMIT 1`
 
 	unfinishedRuns = `SELECT p.name, s.name, r.name, f.runs
-		FROM (SELECT stream, rule, count(*) AS runs FROM firing INDEXED BY firing_unfinished WHERE status < 3 GROUP BY stream, rule) f` + joinRuns
+		FROM (SELECT stream, rule, count(*) AS runs FROM firing INDEXED BY firing_unfinished WHERE ` + statusUnfinished + ` GROUP BY stream, rule) f` + joinRuns
 
-	leasedRuns = selectRuns + `INDEXED BY firing_running` + joinRuns + `WHERE f.status = 1 AND f.lease < ? ORDER BY f.lease, f.number LIMIT ?+0`
+	leasedRuns = selectRuns + `INDEXED BY firing_running` + joinRuns + `WHERE f.` + statusRunning + ` AND f.lease < ? ORDER BY f.lease, f.number LIMIT ?+0`
 )
 
 // runQuery adapts a query that starts with selectRuns to a read-only database that
@@ -162,7 +176,7 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 		where += " AND f.status = ?+0"
 		if *status != store.Succeeded { // most runs succeed, so any index finds those quickly
 			index = "firing_with_status"
-			where += " AND f.status <> 4"
+			where += " AND f." + statusNotSucceeded
 		}
 	}
 	if f.Held {

@@ -226,13 +226,13 @@ func (q scopeQueue) compare(other scopeQueue) int {
 
 const (
 	// firstInQueue selects the first run of a queue, whether it may start, and when.
-	firstInQueue = `SELECT number, status IN (0, 2) AND held = 0, next_at FROM firing INDEXED BY firing_in_line
-		WHERE stream = ? AND rule = ? AND scope_key = ? AND ordered = 1 AND (status < 3 OR status = 3 AND blocks = 1)
+	firstInQueue = `SELECT number, ` + statusWaiting + ` AND held = 0, next_at FROM firing INDEXED BY firing_in_line
+		WHERE stream = ? AND rule = ? AND scope_key = ? AND ordered = 1 AND (` + statusUnfinished + ` OR ` + statusDeadLettered + ` AND blocks = 1)
 		AND (held = 0 OR blocks = 1) ORDER BY seq, number LIMIT 1`
 
 	// activeInQueue selects the one run of a queue that is running or due.
 	activeInQueue = `SELECT number, status FROM firing INDEXED BY firing_one_by_one
-		WHERE stream = ? AND rule = ? AND scope_key = ? AND ordered = 1 AND (status = 1 OR due IS NOT NULL)`
+		WHERE stream = ? AND rule = ? AND scope_key = ? AND ordered = 1 AND (` + statusRunning + ` OR due IS NOT NULL)`
 )
 
 // scheduleNext marks the first run of the queue as due, unless a run is running or the
@@ -243,7 +243,7 @@ func (q scopeQueue) scheduleNext(conn *connection, stream int64) error {
 	var ready bool
 	hasActive, err := bind(conn.Prep(activeInQueue)).int(stream).int(q.rule).text(q.scope).
 		one(func(c *columns) { active, status = c.int(), c.int() })
-	if err != nil || hasActive && status == int64(1) {
+	if err != nil || hasActive && status == int64(store.Running) {
 		return err
 	}
 	_, err = bind(conn.Prep(firstInQueue)).int(stream).int(q.rule).text(q.scope).
@@ -272,7 +272,7 @@ const pruneBatch = 1000
 // newest run of each rule in a stream records its last firing. It is excluded before the
 // LIMIT, so that such runs cannot fill the batch.
 const pruneRuns = `DELETE FROM firing WHERE number IN (
-	SELECT number FROM (SELECT number, updated_at FROM firing f INDEXED BY firing_over WHERE status > 3
+	SELECT number FROM (SELECT number, updated_at FROM firing f INDEXED BY firing_over WHERE ` + statusOver + `
 		AND number < (SELECT max(number) FROM firing INDEXED BY firing_of_rule WHERE stream = f.stream AND rule = f.rule)
 		ORDER BY updated_at, number LIMIT ?)
 	WHERE updated_at < ? OR number <= (SELECT max(number) FROM firing) - ?)`

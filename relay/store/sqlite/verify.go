@@ -384,21 +384,22 @@ var automationInvariants = []struct {
 		"Rule %q has a wrong scope count.",
 	},
 	{
-		`SELECT f.id FROM firing f INDEXED BY firing_unfinished WHERE f.status < 3 AND f.status <> 1
+		`SELECT f.id FROM firing f INDEXED BY firing_unfinished WHERE f.` + statusUnfinished + ` AND f.` + statusNotRunning + `
 			AND (f.due IS NOT NULL) <> (f.held = 0 AND (f.ordered = 0 OR NOT EXISTS (
 				SELECT 1 FROM firing o INDEXED BY firing_in_line WHERE o.stream = f.stream AND o.rule = f.rule AND o.scope_key = f.scope_key
-				AND o.ordered = 1 AND (o.status < 3 OR o.status = 3 AND o.blocks = 1) AND (o.held = 0 OR o.blocks = 1 OR o.status = 1)
-				AND ((o.seq, o.number) < (f.seq, f.number) OR o.status = 1)))) LIMIT 1`,
+				AND o.ordered = 1 AND (o.` + statusUnfinished + ` OR o.` + statusDeadLettered + ` AND o.blocks = 1)
+				AND (o.held = 0 OR o.blocks = 1 OR o.` + statusRunning + `)
+				AND ((o.seq, o.number) < (f.seq, f.number) OR o.` + statusRunning + `)))) LIMIT 1`,
 		"Run %q is scheduled out of order.",
 	},
 	{
-		`SELECT f.id FROM firing f INDEXED BY firing_with_status WHERE f.status <> 4 AND f.status = 3
+		`SELECT f.id FROM firing f INDEXED BY firing_with_status WHERE f.` + statusNotSucceeded + ` AND f.` + statusDeadLettered + `
 			AND NOT EXISTS (SELECT 1 FROM letter WHERE run = f.id AND stream = f.stream) LIMIT 1`,
 		"Run %q is dead-lettered but has no dead letter.",
 	},
 	{
 		`SELECT l.run FROM letter l WHERE l.run IS NOT NULL
-			AND NOT EXISTS (SELECT 1 FROM firing WHERE stream = l.stream AND id = l.run AND status = 3) LIMIT 1`,
+			AND NOT EXISTS (SELECT 1 FROM firing WHERE stream = l.stream AND id = l.run AND ` + statusDeadLettered + `) LIMIT 1`,
 		"Run %q has a dead letter but is not dead-lettered.",
 	},
 }
