@@ -17,6 +17,28 @@ var errFilled = errors.New("all gaps are filled")
 // backupReader passes the records of a backup to visit, and verifies it.
 type backupReader = func(visit func(archive.Record) error) (RepairBackup, error)
 
+// backupClass says how the database relates to a verified backup, and so how far the repair trusts
+// the backup. Each class allows what the classes before it allow:
+//
+//   - A foreign backup only fills the gaps that a link proves.
+//   - A related backup is in the database's lineage, or shares a stream while a lineage is unknown.
+//     The repair compares keys, hooks and definitions with it, and checks whether a restore saves more.
+//   - A partly continued backup was kept by an earlier repair, and differs in the streams which that
+//     repair has cut. Its other streams supply blob lists, and entries that no link proves.
+//   - A continued backup is in the lineage, and no stream has diverged. A repair that loses data
+//     and finds no such backup keeps all backups from pruning.
+//   - An authoritative backup is also from the current timeline, in which no stream shrinks and no
+//     key, hook or rule goes. If the database lacks any of these, it has lost them.
+type backupClass int
+
+const (
+	backupForeign backupClass = iota
+	backupRelated
+	backupPartlyContinued
+	backupContinued
+	backupAuthoritative
+)
+
 // backupPass is one reading of a backup.
 type backupPass struct {
 	RepairBackup
@@ -32,7 +54,7 @@ type backupPass struct {
 
 	// These are known once the backup is verified.
 	ancestry
-	diverged bool // one of its streams has diverged
+	class backupClass
 }
 
 // backupStream is a stream of a backup.
@@ -74,7 +96,8 @@ func (j *repairJob) needsBackup() bool {
 		}
 	}
 	return !slices.ContainsFunc(j.backups, func(p *backupPass) bool {
-		return p.continued() && len(p.Lacking) == 0 && !p.Undated && !p.Guest
+		conclusive := len(p.Lacking) == 0 && !p.Undated && !p.Guest
+		return p.continued() && conclusive
 	})
 }
 
@@ -85,15 +108,13 @@ func (j *repairJob) readBackup(name string, read backupReader) error {
 	}
 	j.report.Searched++
 
-	matched := slices.ContainsFunc(p.streams, func(b *backupStream) bool { return b.local != nil })
-	unknown := len(j.lineage) == 0 || len(p.Lineage) == 0
-	if p.inLineage || unknown && matched {
+	if p.class >= backupRelated {
 		j.backups = append(j.backups, p)
 	}
 
 	// The end of a backup shows whether the database continues it. Its later entries need a second reading.
 	reopened := false
-	if p.current && !p.diverged {
+	if p.class == backupAuthoritative {
 		reopened, err = p.reopenStreams()
 	}
 	if reopened && err == nil {
@@ -203,11 +224,12 @@ func (p *backupPass) classify() error {
 	p.ancestry = j.ancestryOf(p.RepairBackup)
 
 	matched, missing := 0, 0
+	diverged := false
 	for _, b := range p.streams {
 		if err := p.classifyStream(b); err != nil {
 			return err
 		}
-		p.diverged = p.diverged || b.diverged
+		diverged = diverged || b.diverged
 		if b.local != nil {
 			matched++
 			continue
@@ -222,10 +244,22 @@ func (p *backupPass) classify() error {
 		}
 	}
 
-	holdsAll := matched > 0 && missing == 0 && !p.diverged && len(p.Lacking) == 0
+	holdsAll := matched > 0 && missing == 0 && !diverged && len(p.Lacking) == 0
 	if len(j.lineage) == 0 && holdsAll {
 		j.lineage = p.Lineage
 		p.ancestry = j.ancestryOf(p.RepairBackup)
+	}
+
+	unknownLineage := len(j.lineage) == 0 || len(p.Lineage) == 0
+	switch {
+	case p.current && !diverged:
+		p.class = backupAuthoritative
+	case p.inLineage && !diverged:
+		p.class = backupContinued
+	case p.kept:
+		p.class = backupPartlyContinued
+	case p.inLineage, unknownLineage && matched > 0:
+		p.class = backupRelated
 	}
 	return nil
 }
@@ -249,12 +283,11 @@ func (p *backupPass) classifyStream(b *backupStream) error {
 }
 
 // continued reports whether the database continues the whole backup.
-func (p *backupPass) continued() bool { return p.inLineage && !p.diverged }
+func (p *backupPass) continued() bool { return p.class >= backupContinued }
 
-// continuedBy reports whether the database continues a stream of the backup. A backup that an earlier
-// repair has kept differs in the streams which that repair has cut, and still serves the other streams.
+// continuedBy reports whether the database continues a stream of the backup.
 func (p *backupPass) continuedBy(b *backupStream) bool {
-	return b.local != nil && (p.continued() || p.kept && !b.diverged)
+	return b.local != nil && !b.diverged && p.class >= backupPartlyContinued
 }
 
 // keepNewest links each stream to the newest backup that it continues, and frees the other lists.

@@ -31,7 +31,7 @@ func (j *repairJob) mendKeys() error {
 // shouldBeIn reports whether a table that lacks a row of the backup has lost it. Within a timeline,
 // no key, hook or rule loses its row.
 func (p *backupPass) shouldBeIn(table string) bool {
-	return p.job.damaged[table] || p.current && !p.diverged
+	return p.job.damaged[table] || p.class == backupAuthoritative
 }
 
 // noteLostRow records that a table lacks a row of the backup.

@@ -91,7 +91,7 @@ func (j *repairJob) compareWithBackups() error {
 // weigh counts the entries of a backup without the erased streams, and reports whether the new
 // database lacks any of them.
 func (p *backupPass) weigh() (entries uint64, holdsMore bool, err error) {
-	holdsMore = p.diverged
+	holdsMore = slices.ContainsFunc(p.streams, func(b *backupStream) bool { return b.diverged })
 	for _, b := range p.streams {
 		erased, err := p.job.isErased(b.Ref)
 		if err != nil {

@@ -65,7 +65,7 @@ func (j *repairJob) mendRules() error {
 	if err := j.dropLostRules(); err != nil {
 		return err
 	}
-	if len(j.backups) > 0 && j.backups[0].current && !j.backups[0].diverged {
+	if len(j.backups) > 0 && j.backups[0].class == backupAuthoritative {
 		if err := j.backups[0].dropOutdated(); err != nil {
 			return err
 		}
