@@ -22,7 +22,7 @@
 // tasks that a round has left for later.
 //
 // A job is the upload or download of one large file. A transfer (transfer.go) is a goroutine that
-// runs jobs of one direction. The type transfers (transfers.go) holds a folder's jobs, and decides
+// runs jobs of one direction. The transfer pool (transferpool.go) holds a folder's jobs, and decides
 // when a transfer starts. A follower is a download that starts just before the current one ends.
 // A line is the connection to one relay, and its windows limit the bytes in flight.
 //
@@ -39,7 +39,7 @@
 // is a deleted file with the base name of a former head, and may be all that is left of that file.
 //
 // To seal a folder's key is to encrypt it to the recovery file, which then covers the folder.
-// seal.go writes sealed keys, and sealed.go opens them with the recovery file. (Where a chunk or a
+// sealer.go writes sealed keys, and sealedkey.go opens them with the recovery file. (Where a chunk or a
 // piece is sealed, the word means encryption with the folder's key.)
 //
 // # The engine

@@ -12,7 +12,7 @@ type downloader struct {
 	tree       *tree
 	queue      *queue
 	temps      *temps
-	transfers  *transfers
+	transfers  *transferPool
 	progress   *progress
 	crashPoint func()
 	lostBefore int // see [replica.losses]; at the pull

@@ -40,7 +40,7 @@ type Folder struct {
 	previewed *replica // has read the log for Confirm; the first pass takes it
 
 	queue      *queue
-	transfers  *transfers
+	transfers  *transferPool
 	ignore     ignoreRules
 	status     Status
 	mass       massWatch
@@ -135,7 +135,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		damagedBlobs: make(map[client.BlobID]bool),
 		runID:        newRun(), crashPoint: func() {},
 	}
-	f.transfers = newTransfers(filepath.Join(f.state, indexFile))
+	f.transfers = newTransferPool(filepath.Join(f.state, indexFile))
 	f.progress = progress{status: &f.status, notify: f.notify, background: f.transfers.moved, outage: f.transfers.outage}
 
 	if err := durable.MakeFolder(f.state); err != nil {

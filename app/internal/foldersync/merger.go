@@ -18,7 +18,7 @@ type merger struct {
 	renames   *renames
 	uploads   *uploader
 	downloads *downloader
-	transfers *transfers
+	transfers *transferPool
 	batch     *batch
 
 	device       uint64

@@ -8,8 +8,8 @@ const progressInterval = 100 * time.Millisecond
 type progress struct {
 	status     *Status
 	notify     func(Status)
-	background func() int64 // see [transfers.moved]
-	outage     func() error // see [transfers.outage]
+	background func() int64 // see [transferPool.moved]
+	outage     func() error // see [transferPool.outage]
 	reported   time.Time
 
 	settled int64 // bytes of the files that are done

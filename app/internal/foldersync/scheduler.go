@@ -16,7 +16,7 @@ const roundFiles = 2 * batchFiles
 type scheduler struct {
 	index     *index
 	queue     *queue
-	transfers *transfers
+	transfers *transferPool
 	uploads   *uploader
 	renames   *renames
 	temps     *temps

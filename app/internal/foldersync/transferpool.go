@@ -26,9 +26,9 @@ const (
 	outagePatience = 2 * time.Minute
 )
 
-// transfers moves the content of large files in the background, across rounds and passes. Only
+// transferPool moves the content of large files in the background, across rounds and passes. Only
 // the goroutine that syncs may call its methods.
-type transfers struct {
+type transferPool struct {
 	indexPath string
 	patience  time.Duration // see [replica.patience]
 	ended     chan struct{} // signals that a transfer has ended
@@ -42,25 +42,27 @@ type transfers struct {
 	active []*transfer // running, or ended with results that no round has used yet
 }
 
-func newTransfers(indexPath string) *transfers {
-	return &transfers{
+func newTransferPool(indexPath string) *transferPool {
+	return &transferPool{
 		indexPath: indexPath, ended: make(chan struct{}, 1), smallFile: smallFile,
 		hold: func(context.Context) {}, jobs: make(map[string]*job),
 	}
 }
 
 // add queues a job. It replaces one that has ended.
-func (ts *transfers) add(j *job) {
-	ts.jobs[j.file.Path] = j
-	ts.queued = append(ts.queued, j)
+func (tp *transferPool) add(j *job) {
+	tp.jobs[j.file.Path] = j
+	tp.queued = append(tp.queued, j)
 }
 
 // hasRoom reports whether a file of a size in bytes can leave the backlog.
-func (ts *transfers) hasRoom(size int64) bool { return size <= ts.smallFile || len(ts.jobs) < maxJobs }
+func (tp *transferPool) hasRoom(size int64) bool {
+	return size <= tp.smallFile || len(tp.jobs) < maxJobs
+}
 
 // result returns the job that has ended for l, unless l has changed since.
-func (ts *transfers) result(l local) *job {
-	j := ts.jobs[l.Path]
+func (tp *transferPool) result(l local) *job {
+	j := tp.jobs[l.Path]
 	if j == nil || !j.hasEnded() || !j.file.sameFile(l) {
 		return nil
 	}
@@ -68,8 +70,8 @@ func (ts *transfers) result(l local) *job {
 }
 
 // writerOf returns the started job with a temporary file, or nil.
-func (ts *transfers) writerOf(temp string) *job {
-	for _, t := range ts.active {
+func (tp *transferPool) writerOf(temp string) *job {
+	for _, t := range tp.active {
 		for _, j := range t.jobs {
 			if !j.isUpload() && j.staged.temp == temp {
 				return j
@@ -80,42 +82,42 @@ func (ts *transfers) writerOf(temp string) *job {
 }
 
 // start runs the queued jobs that need not wait.
-func (ts *transfers) start(ctx context.Context, log *replica, t *tree) error {
-	for _, next := range []func(*flow.Line) *transfer{ts.nextUpload, ts.nextDownload, ts.nextFollower} {
+func (tp *transferPool) start(ctx context.Context, log *replica, t *tree) error {
+	for _, next := range []func(*flow.Line) *transfer{tp.nextUpload, tp.nextDownload, tp.nextFollower} {
 		tr := next(log.line)
 		if tr == nil {
 			continue
 		}
 
-		if err := ts.open(tr, log, t); err != nil {
+		if err := tp.open(tr, log, t); err != nil {
 			return err
 		}
-		ts.launch(ctx, tr)
+		tp.launch(ctx, tr)
 	}
 	return nil
 }
 
 // nextUpload returns an upload that may start, or nil. The first uploads are short, because the
 // other computers see no file of a transfer before its end.
-func (ts *transfers) nextUpload(l *flow.Line) *transfer {
-	return ts.next(true, capacity(l.Up), transferWindows*l.Up.RampSize())
+func (tp *transferPool) nextUpload(l *flow.Line) *transfer {
+	return tp.next(true, capacity(l.Up), transferWindows*l.Up.RampSize())
 }
 
 // nextDownload returns a download that may start, or nil.
-func (ts *transfers) nextDownload(l *flow.Line) *transfer {
+func (tp *transferPool) nextDownload(l *flow.Line) *transfer {
 	limit := capacity(l.Down)
-	return ts.next(false, limit, limit)
+	return tp.next(false, limit, limit)
 }
 
 // next returns a transfer of one file, or of several with up to batch bytes. It returns nil if
 // all jobs must wait. limit is the [capacity].
-func (ts *transfers) next(upload bool, limit, batch int64) *transfer {
-	if len(ts.blockers(upload, limit)) > 0 {
+func (tp *transferPool) next(upload bool, limit, batch int64) *transfer {
+	if len(tp.blockers(upload, limit)) > 0 {
 		return nil
 	}
 
-	jobs := ts.sorted(upload, limit)
-	if len(jobs) == 0 || len(ts.blockers(upload, max(jobs[0].size, limit))) > 0 {
+	jobs := tp.sorted(upload, limit)
+	if len(jobs) == 0 || len(tp.blockers(upload, max(jobs[0].size, limit))) > 0 {
 		return nil
 	}
 	return newTransfer(jobs, limit, batch)
@@ -124,14 +126,14 @@ func (ts *transfers) next(upload bool, limit, batch int64) *transfer {
 // nextFollower returns a download that keeps a fast line busy while the files of the current
 // download are synced and installed, or nil. On a slow line, that pause hardly counts, and new
 // files would wait for both transfers.
-func (ts *transfers) nextFollower(l *flow.Line) *transfer {
+func (tp *transferPool) nextFollower(l *flow.Line) *transfer {
 	limit := capacity(l.Down)
-	blockers := ts.blockers(false, limit)
+	blockers := tp.blockers(false, limit)
 	if len(blockers) != 1 || !l.Down.IsFast() {
 		return nil
 	}
 
-	jobs := ts.sorted(false, limit)
+	jobs := tp.sorted(false, limit)
 	if len(jobs) == 0 || jobs[0].size > limit {
 		return nil
 	}
@@ -146,8 +148,8 @@ func (ts *transfers) nextFollower(l *flow.Line) *transfer {
 
 // sorted returns the queued jobs of a direction: the smallest first, and among equals the newest.
 // All sizes up to limit count as equal.
-func (ts *transfers) sorted(upload bool, limit int64) []*job {
-	jobs := slices.DeleteFunc(slices.Clone(ts.queued), func(j *job) bool { return j.isUpload() != upload })
+func (tp *transferPool) sorted(upload bool, limit int64) []*job {
+	jobs := slices.DeleteFunc(slices.Clone(tp.queued), func(j *job) bool { return j.isUpload() != upload })
 	slices.SortStableFunc(jobs, func(a, b *job) int {
 		return cmp.Or(cmp.Compare(max(a.size, limit), max(b.size, limit)), cmp.Compare(b.found, a.found))
 	})
@@ -159,15 +161,15 @@ func capacity(w *flow.Window) int64 { return transferWindows * w.Size() }
 
 // blockers returns the transfers for which a new transfer must wait. Files of equal size wait for
 // each other, so a copy finds the content of its original.
-func (ts *transfers) blockers(upload bool, weight int64) []*transfer {
-	return slices.DeleteFunc(slices.Clone(ts.active), func(t *transfer) bool {
+func (tp *transferPool) blockers(upload bool, weight int64) []*transfer {
+	return slices.DeleteFunc(slices.Clone(tp.active), func(t *transfer) bool {
 		return t.isUpload() != upload || t.weight >= overtakeFactor*weight
 	})
 }
 
 // open gives tr its own view of the log and of the folder.
-func (ts *transfers) open(tr *transfer, log *replica, t *tree) error {
-	x, err := openIndex(ts.indexPath)
+func (tp *transferPool) open(tr *transfer, log *replica, t *tree) error {
+	x, err := openIndex(tp.indexPath)
 	if err != nil {
 		return err
 	}
@@ -178,20 +180,20 @@ func (ts *transfers) open(tr *transfer, log *replica, t *tree) error {
 	tr.log = newReplica(x, log.stream)
 	tr.log.line = log.line
 	tr.log.queued = true
-	tr.log.patience = ts.patience
+	tr.log.patience = tp.patience
 	tr.log.addDamage(log)
 	return nil
 }
 
-func (ts *transfers) launch(ctx context.Context, t *transfer) {
+func (tp *transferPool) launch(ctx context.Context, t *transfer) {
 	ctx, t.cancel = context.WithCancel(ctx)
 	for _, j := range t.jobs {
 		j.transfer = t
 	}
-	ts.active = append(ts.active, t)
-	ts.queued = slices.DeleteFunc(ts.queued, func(j *job) bool { return j.transfer != nil })
+	tp.active = append(tp.active, t)
+	tp.queued = slices.DeleteFunc(tp.queued, func(j *job) bool { return j.transfer != nil })
 
-	hold := ts.hold
+	hold := tp.hold
 	go func() {
 		t.awaitTurn(ctx)
 		hold(ctx)
@@ -199,18 +201,18 @@ func (ts *transfers) launch(ctx context.Context, t *transfer) {
 		hold(ctx)
 
 		close(t.done)
-		wake.Signal(ts.ended)
+		wake.Signal(tp.ended)
 	}()
 }
 
 // collect returns the transfers that have ended since the last call.
-func (ts *transfers) collect() (ended []*transfer) {
+func (tp *transferPool) collect() (ended []*transfer) {
 	select {
-	case <-ts.ended:
+	case <-tp.ended:
 	default:
 	}
 
-	for _, t := range ts.active {
+	for _, t := range tp.active {
 		select {
 		case <-t.done:
 			if !t.collected {
@@ -225,14 +227,14 @@ func (ts *transfers) collect() (ended []*transfer) {
 }
 
 // remove ends and returns the jobs that match, and those that share a running transfer with one.
-func (ts *transfers) remove(match func(*job) bool) (removed []*job) {
+func (tp *transferPool) remove(match func(*job) bool) (removed []*job) {
 	canceled := make(map[*transfer]bool)
-	for name, j := range ts.jobs {
+	for name, j := range tp.jobs {
 		if !match(j) {
 			continue
 		}
 		removed = append(removed, j)
-		delete(ts.jobs, name)
+		delete(tp.jobs, name)
 		if j.transfer != nil && !j.hasEnded() {
 			canceled[j.transfer] = true
 			j.transfer.cancel()
@@ -242,31 +244,31 @@ func (ts *transfers) remove(match func(*job) bool) (removed []*job) {
 	for t := range canceled {
 		<-t.done
 		for _, j := range t.jobs {
-			if ts.jobs[j.file.Path] == j {
+			if tp.jobs[j.file.Path] == j {
 				removed = append(removed, j)
-				delete(ts.jobs, j.file.Path)
+				delete(tp.jobs, j.file.Path)
 			}
 		}
 	}
 
-	isRemoved := func(j *job) bool { return ts.jobs[j.file.Path] != j }
+	isRemoved := func(j *job) bool { return tp.jobs[j.file.Path] != j }
 	isKept := func(j *job) bool { return !isRemoved(j) }
-	ts.queued = slices.DeleteFunc(ts.queued, isRemoved)
-	ts.active = slices.DeleteFunc(ts.active, func(t *transfer) bool { return !slices.ContainsFunc(t.jobs, isKept) })
+	tp.queued = slices.DeleteFunc(tp.queued, isRemoved)
+	tp.active = slices.DeleteFunc(tp.active, func(t *transfer) bool { return !slices.ContainsFunc(t.jobs, isKept) })
 	return removed
 }
 
 // moved returns the bytes that the active transfers have completed.
-func (ts *transfers) moved() (bytes int64) {
-	for _, t := range ts.active {
+func (tp *transferPool) moved() (bytes int64) {
+	for _, t := range tp.active {
 		bytes += t.moved.Load()
 	}
 	return bytes
 }
 
 // outage returns the error with which an active transfer keeps failing, or nil.
-func (ts *transfers) outage() error {
-	for _, t := range ts.active {
+func (tp *transferPool) outage() error {
+	for _, t := range tp.active {
 		if err := t.log.outage.Load(); err != nil {
 			return *err
 		}
@@ -275,14 +277,14 @@ func (ts *transfers) outage() error {
 }
 
 // roomAt returns the bytes that further downloads may add to dir's disk, after the jobs have added theirs.
-func (ts *transfers) roomAt(dir string) int64 {
+func (tp *transferPool) roomAt(dir string) int64 {
 	room := roomAt(dir)
-	for _, j := range ts.jobs {
+	for _, j := range tp.jobs {
 		if !j.isUpload() && !j.hasEnded() {
 			room -= j.size - j.present
 		}
 	}
-	for _, t := range ts.active {
+	for _, t := range tp.active {
 		if !t.isUpload() && !t.collected {
 			room += max(t.moved.Load()-t.present(), 0)
 		}
@@ -291,7 +293,7 @@ func (ts *transfers) roomAt(dir string) int64 {
 }
 
 // runsAbove reports whether a running transfer holds a file above a size in bytes.
-func (ts *transfers) runsAbove(size int64) bool {
+func (tp *transferPool) runsAbove(size int64) bool {
 	isAbove := func(j *job) bool { return j.size > size && !j.hasEnded() }
-	return slices.ContainsFunc(ts.active, func(t *transfer) bool { return slices.ContainsFunc(t.jobs, isAbove) })
+	return slices.ContainsFunc(tp.active, func(t *transfer) bool { return slices.ContainsFunc(t.jobs, isAbove) })
 }
