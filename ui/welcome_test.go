@@ -70,6 +70,8 @@ func TestSettingsShowWhatClosingDoes(t *testing.T) {
 	h := screentest.New(t)
 	m, reload := newModes(h, newFakeLink())
 	m.main.showTitle(settingsTitle)
+	reload()
+	uitest.TapText(t, h.Frame.Content(), "General")
 	for _, hasTray := range []bool{true, false} {
 		m.desktop.hasTray = hasTray
 		reload()
