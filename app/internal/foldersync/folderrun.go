@@ -174,8 +174,18 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 		}
 	}
 
+	var requests <-chan time.Time
+	if w.Partial() {
+		requests = time.Tick(scanRequestPoll)
+	}
+
+	progress := f.nextProgress()
 	for {
 		select {
+		case <-requests:
+			if takeScanRequest(f.state) {
+				return everything(), nil
+			}
 		case <-closed:
 			return open, nil
 		case <-retry:
@@ -191,7 +201,8 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 			return q.takeGrowing(), nil
 		case err := <-remote:
 			return q.takeGrowing(), err
-		case <-f.nextProgress():
+		case <-progress:
+			progress = f.nextProgress()
 			f.progress.report(Syncing)
 			if f.mustHoldTransfer() {
 				return nil, nil //nolint:nilnil // no path is dirty

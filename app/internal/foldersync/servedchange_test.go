@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/folderwatch"
 	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
 )
@@ -79,6 +81,31 @@ func TestServedWaitsForTheHistory(t *testing.T) {
 	if stored := b.stored(); !stored["1"] || !stored["2"] {
 		t.Errorf("the history holds %v", stored)
 	}
+}
+
+func TestServedWakesSyncWithoutWatcher(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, nil)
+	w := folderwatch.New(a.path("missing"), pathToScan)
+	defer w.Close()
+	a.queue.scanned = time.Now().Add(time.Hour) // no scan is due
+
+	p := a.phone()
+	p.patience = time.Minute
+	check(t, p.put("f", "1", nil))
+	ctx, saved := context.WithCancel(t.Context())
+	var saveErr error
+	go func() {
+		saveErr = p.put("f", "2", nil)
+		saved()
+	}()
+
+	dirty, err := a.wait(ctx, w, nil)
+	check(t, err)
+	check(t, a.sync(t.Context(), dirty, w.Add))
+	<-ctx.Done()
+	check(t, saveErr)
+	wantFiles(files{"f": "2"}, a)
 }
 
 func TestServedWaitsUntilALargeFileCanSync(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"sync"
 	"time"
 
 	"hearth/internal/escape"
@@ -120,6 +121,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 		unsaved[l.Path] = l
 	}
 
+	wakeSync := sync.OnceFunc(func() { requestScan(v.state) })
 	for deadline := time.Now().Add(patience); ; time.Sleep(historyPoll) {
 		for name, l := range unsaved {
 			saved, err := v.isSaved(l)
@@ -134,6 +136,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 		if len(unsaved) == 0 || time.Now().After(deadline) || ctx.Err() != nil {
 			break
 		}
+		wakeSync()
 	}
 
 	for name := range unsaved {

@@ -130,6 +130,9 @@ func (w *Watcher) Add(dir string) {
 	}
 }
 
+// Partial reports whether some or all directories are not watched.
+func (w *Watcher) Partial() bool { return w.partial.Load() }
+
 // ScanDelay returns the time until the next full scan, given the duration of the last, and how long
 // the folder had been idle at its end.
 func (w *Watcher) ScanDelay(last, idle time.Duration) time.Duration {
