@@ -133,7 +133,9 @@ window() {
 	exec 4< <(exec Xvfb -displayfd 1 -noreset -screen 0 1280x800x24 +extension GLX -nolisten tcp 2>/dev/null)
 	read -r number <&4
 	export DISPLAY=:$number
-	openbox >/dev/null 2>&1 &
+	# A window that opens while the window manager starts may never be shown.
+	openbox --startup "touch '$root/tmp/managed'" >/dev/null 2>&1 &
+	eventually test -e "$root/tmp/managed"
 
 	# shellcheck disable=SC2046 # word splitting is intended
 	as_person $(entry Exec) 2>"$folder/window.log" &
