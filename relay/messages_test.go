@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -246,6 +247,17 @@ func TestJobIsProblemUntilItSucceeds(t *testing.T) {
 
 		c.request("", hook.URL+"/2", "")
 		p.want(c, "borg failed")
+		lastsUntilSuccess()
+
+		c.request("", hook.URL+"?status=fail", "")
+		p.want(c, "borg failed")
+		folder := c.t.TempDir()
+		b, err := c.console.BackUp(c.t.Context(), folder, nil)
+		c.must(err)
+		c.close()
+		_, err = Restore{File: filepath.Join(folder, b.Name)}.Run(c.t.Context(), c.dir)
+		c.must(err)
+		c.open(c.dir)
 		lastsUntilSuccess()
 
 		c.sleep(time.Hour)

@@ -241,9 +241,11 @@ func describe(hook console.Hook, rules map[string]console.Rule) Job {
 
 	// A later /start or /log hides a failure from the hook, but not from the rules.
 	var failedAt, recoveredAt time.Time
+	var awaitsSuccess bool
 	if rules[failed].On && rules[recovered].On {
 		failedAt = rules[failed].Streams[0].FiredAt
 		recoveredAt = rules[recovered].Streams[0].FiredAt
+		awaitsSuccess = rules[recovered].Streams[0].Scopes > 0
 	}
 
 	switch {
@@ -251,6 +253,8 @@ func describe(hook console.Hook, rules map[string]console.Rule) Job {
 		job.Status = "failed"
 	case watch.Streams[0].Overdue:
 		job.Status = "late"
+	case awaitsSuccess && failedAt.IsZero() && watch.Streams[0].FiredAt.IsZero():
+		job.Status = "failed" // a restore keeps the states of rules, but not their firings
 	case job.LastReport.IsZero():
 		job.Status = "waiting"
 	default:
