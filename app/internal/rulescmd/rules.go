@@ -79,7 +79,7 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 		const empty, head = `No rules. Create them with "hearth rules apply".`, "RULE\tSTREAM\tSTATUS\tLAG\tRUNS\tDEAD LETTERS\tLAST FIRED"
 		err = terminal.PrintList(out, c.JSON, all, empty, head, func(t io.Writer, status streamRuleStatus) {
-			fired := "never"
+			fired := "-" // the rule may have fired before a restore
 			if status.LastFiredAt != nil {
 				fired = terminal.FormatTime(*status.LastFiredAt)
 			}

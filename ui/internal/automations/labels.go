@@ -28,6 +28,14 @@ func streamsShort(names []string) string {
 	}
 }
 
+// lastFired does not say "never", because a restore drops the record of earlier firings.
+func lastFired(s console.RuleInStream, now time.Time) string {
+	if s.FiredAt.IsZero() {
+		return "–"
+	}
+	return format.Ago(s.FiredAt, now)
+}
+
 // ruleTotals aggregates a rule's state over its streams and returns their names.
 func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
 	for _, s := range r.Streams {

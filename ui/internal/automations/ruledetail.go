@@ -144,11 +144,11 @@ func ruleStatus(r console.Rule, now time.Time) string {
 		}
 		if len(r.Streams) > 1 && i < maxStreamLines {
 			state, _ := ruleState(console.Rule{On: r.On, Streams: []console.RuleInStream{s}}, now)
-			lines = append(lines, fmt.Sprintf("%s: %s, %s behind, last fired %s",
-				where, state,
-				format.Number(s.Behind),
-				format.Ago(s.FiredAt, now),
-			))
+			line := fmt.Sprintf("%s: %s, %s behind", where, state, format.Number(s.Behind))
+			if !s.FiredAt.IsZero() {
+				line += ", last fired " + lastFired(s, now)
+			}
+			lines = append(lines, line)
 		}
 	}
 	if more := len(r.Streams) - maxStreamLines; more > 0 {

@@ -210,7 +210,7 @@ func (r *ruleRows) Row(i int) widgets.RowState {
 	all, names := ruleTotals(*rule)
 	state, color := ruleState(*rule, now)
 	return widgets.RowState{Colors: []fyne.ThemeColorName{"", "", "", "", color}, Cells: []string{
-		format.RuleName(rule.RuleRef), streamsShort(names), format.Ago(all.FiredAt, now), format.Number(all.Behind), state,
+		format.RuleName(rule.RuleRef), streamsShort(names), lastFired(all, now), format.Number(all.Behind), state,
 	}}
 }
 

@@ -49,7 +49,7 @@ func TestRuleTemplates(t *testing.T) {
 		s.Reload()
 		uitest.WantText(t, v.rules.detail.content, name, "version 1", "This rule has no recent runs.")
 	}
-	uitest.WantText(t, v.rules.list, "no-backup-for-a-day", "this relay", "never", "watching")
+	uitest.WantText(t, v.rules.list, "no-backup-for-a-day", "this relay –", "watching")
 	if got := len(v.rules.all); got != len(ruleeditor.Templates) {
 		t.Errorf("got %d rules, want one per template", got)
 	}
