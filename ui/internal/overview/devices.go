@@ -6,6 +6,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
@@ -76,6 +77,8 @@ func (v *Screen) linkLines() []line {
 	relayColor := color
 	switch {
 	case s.Status != console.LinkConnected, report.Time.IsZero(), v.stale(report):
+	case v.health.OnTrial && slices.Equal(report.Problems, []string{problem.Summary(problem.NoBackup).Title}):
+		// The backup is still a next step.
 	case len(report.Problems) > 0:
 		relay, relayColor = "Needs attention", theme.ColorNameWarning
 	default:

@@ -122,6 +122,15 @@ func TestDevices(t *testing.T) {
 	uitest.WantText(t, card, "Desktop this computer Online shelf relay Online and healthy Phone Online Work laptop Last seen 2 h ago Tablet Never connected")
 	uitest.WantNoText(t, card, "more")
 
+	// On the first day, a missing backup needs no attention here either.
+	l.Report.Problems = []string{"The relay's data has no backup."}
+	health := s.View.health
+	for onTrial, want := range map[bool]string{true: "relay Online Phone", false: "relay Needs attention"} {
+		health.OnTrial = onTrial
+		s.View.SetStatus(health, nil)
+		uitest.WantText(t, card, want)
+	}
+
 	// Out of reach, the administrator keeps the last figures and claims nobody is online.
 	used := s.View.storage.note.Text
 	l.Current.Status = console.LinkUnreachable
