@@ -41,6 +41,12 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 
 	var start bytes.Buffer
 	r, err := archive.NewReader(io.TeeReader(from, &start))
+	if bytes.HasPrefix(start.Bytes(), []byte("age-encryption")) {
+		return nil, &console.ImportError{
+			Reason: "cannot import the file, because it is encrypted", Err: err,
+			Todo: `nothing was changed; open it with "hearth restore --recovery-file RECOVERY_FILE --data EMPTY_FOLDER FILE", and export from there`,
+		}
+	}
 	if err != nil {
 		return nil, toImportError(err)
 	}

@@ -296,7 +296,8 @@ func TestImportBackup(t *testing.T) {
 		t.Errorf("imported (-want +got):\n%s", diff)
 	}
 	_, err = to.Archives().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
-	if !relaytest.IsError[*console.ImportError](err) || !strings.Contains(err.Error(), "it is encrypted") {
+	refused, ok := errors.AsType[*console.ImportError](err)
+	if !ok || !strings.Contains(refused.Reason, "it is encrypted") || !strings.Contains(refused.Todo, "hearth restore") {
 		t.Errorf("got %v, want an ImportError about encryption", err)
 	}
 }
