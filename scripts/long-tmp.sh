@@ -5,6 +5,7 @@ set -euo pipefail
 
 top=$(mktemp -d -t XXXX)
 trap 'rm -rf "$top"' EXIT
+chmod 755 "$top" # as root, a test runs Hearth as another user
 
 dir=var/folders/k7/x2mq8v_d5hn3w9rt6zbc4p1y0000gn/T
 mkdir -p "$top/private/$dir"
