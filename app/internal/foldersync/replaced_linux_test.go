@@ -168,8 +168,9 @@ func TestUnknownFingerprintIsOnlyRecorded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			_, a, b := pair(t, files{"deleted": "0", "old/video": "1"})
 			state := b.state
+			dir := readRemembered(state).Dir // without symbolic links
 			wantOfflineChangesSynced(a, b, func() {
-				check(t, os.WriteFile(filepath.Join(state, pathsFile), []byte("1\x00"+b.o.Dir+former+"\x00/former"), 0o600))
+				check(t, os.WriteFile(filepath.Join(state, pathsFile), []byte("1\x00"+dir+former+"\x00/former"), 0o600))
 			})
 
 			current, err := readFingerprint(b.o.Dir)
