@@ -26,7 +26,9 @@ func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 // newBackupManagers returns the managers of a data folder's backups in a folder and in a bucket.
 // Only a running relay has changed and idle. Unless it is idle, its backups are throttled like
 // background verification.
-func newBackupManagers(dir string, source *sqlite.Reader, blobs *blobstore.Service, id string, o Options, changed func(), idle func() bool) (local, offsite *backup.Manager) {
+func newBackupManagers(dir string, source *sqlite.Reader, readHooks transfer.HookReader, blobs *blobstore.Service,
+	id string, o Options, changed func(), idle func() bool,
+) (local, offsite *backup.Manager) {
 	ownFiles := datadir.BackupFiles(dir)
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
@@ -42,7 +44,7 @@ func newBackupManagers(dir string, source *sqlite.Reader, blobs *blobstore.Servi
 			if err != nil {
 				return nil, err
 			}
-			hooks, err := transfer.BackUpHooks(context.Background(), source)
+			hooks, err := transfer.BackUpHooks(context.Background(), readHooks)
 			return append(files, keys, hooks), err
 		},
 	}

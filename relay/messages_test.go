@@ -227,6 +227,16 @@ func TestSleepRestartsDelay(t *testing.T) {
 	})
 }
 
+func (c *clockTest) backUpAndRestore() {
+	folder := c.t.TempDir()
+	b, err := c.console.BackUp(c.t.Context(), folder, nil)
+	c.must(err)
+	c.close()
+	_, err = Restore{File: filepath.Join(folder, b.Name)}.Run(c.t.Context(), c.dir)
+	c.must(err)
+	c.open(c.dir)
+}
+
 func TestJobIsProblemUntilItSucceeds(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
 		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: 20 * time.Minute, Channel: "phone"})
@@ -251,17 +261,26 @@ func TestJobIsProblemUntilItSucceeds(t *testing.T) {
 
 		c.request("", hook.URL+"?status=fail", "")
 		p.want(c, "borg failed")
-		folder := c.t.TempDir()
-		b, err := c.console.BackUp(c.t.Context(), folder, nil)
-		c.must(err)
-		c.close()
-		_, err = Restore{File: filepath.Join(folder, b.Name)}.Run(c.t.Context(), c.dir)
-		c.must(err)
-		c.open(c.dir)
+		c.backUpAndRestore()
 		lastsUntilSuccess()
 
 		c.sleep(time.Hour)
 		p.want(c, "borg did not report")
 		lastsUntilSuccess()
+	})
+}
+
+func TestBackupHasLastReportOfJob(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: day})
+		c.must(err)
+		c.request("", hook.URL+"/fail", "")
+		c.sleep(time.Hour)
+		c.wantCode(problem.JobFailed, true)
+
+		c.request("", hook.URL+"/0", "")
+		c.sleep(time.Second) // the hook has not saved the request
+		c.backUpAndRestore()
+		c.wantCode(problem.JobFailed, false)
 	})
 }

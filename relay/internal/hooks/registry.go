@@ -186,6 +186,20 @@ func (r *Registry) DeleteHook(ctx context.Context, name string) error {
 	return nil
 }
 
+// Records returns the stored hooks with their last requests, even if these are not saved yet.
+func (r *Registry) Records(ctx context.Context) ([]store.Hook, error) {
+	records, err := r.store.Hooks(ctx)
+	for i, stored := range records {
+		var digest access.Digest
+		copy(digest[:], stored.Digest) // a damaged row may have a shorter one
+		value, _ := r.byDigest.Load(digest)
+		if h, ok := value.(*hook); ok {
+			records[i] = h.record()
+		}
+	}
+	return records, err
+}
+
 // Run saves each hook's last request periodically, and when ctx ends.
 func (r *Registry) Run(ctx context.Context, logger *slog.Logger) {
 	for stopping := false; !stopping; {

@@ -10,7 +10,6 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/store"
-	"hearth/relay/store/sqlite"
 )
 
 // hooksFile is the file record that holds a backup's hooks. Older versions skip it.
@@ -18,9 +17,12 @@ const hooksFile = "hooks.json"
 
 var errInvalidHooks = &archive.CorruptError{Reason: "its list of hooks is invalid"}
 
+// HookReader returns all hooks, including the deleted ones.
+type HookReader func(context.Context) ([]store.Hook, error)
+
 // BackUpHooks returns the hooks of a store as a file record.
-func BackUpHooks(ctx context.Context, r *sqlite.Reader) (archive.File, error) {
-	list, err := r.Hooks(ctx)
+func BackUpHooks(ctx context.Context, read HookReader) (archive.File, error) {
+	list, err := read(ctx)
 	if err != nil {
 		return archive.File{}, err
 	}
