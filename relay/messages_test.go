@@ -284,3 +284,25 @@ func TestBackupHasLastReportOfJob(t *testing.T) {
 		c.wantCode(problem.JobFailed, false)
 	})
 }
+
+// Enabling a rule from now skips its backlog, so its sequence starts over.
+func TestJobRecoversAfterItsRuleStartsOver(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: day})
+		c.must(err)
+		c.sleep(time.Minute)
+		c.request("", hook.URL+"/fail", "")
+		c.sleep(time.Minute)
+
+		const skip = `{"type":"command","command_id":"1","command":{"type":"replay_rule","rule":"borg works again","mode":"skip"}}`
+		w := c.request("", "/reflex/v1/streams/"+hook.Stream+"/commands", skip)
+		if w.Code != http.StatusOK {
+			c.t.Fatalf("status %d: %s", w.Code, w.Body)
+		}
+		c.wantCode(problem.JobFailed, true)
+
+		c.request("", hook.URL+"/0", "")
+		c.sleep(time.Minute)
+		c.wantCode(problem.JobFailed, false)
+	})
+}

@@ -239,7 +239,8 @@ func describe(hook console.Hook, rules map[string]console.Rule) Job {
 	}
 	job.Due = watch.Streams[0].Due
 
-	// A later /start or /log hides a failure from the hook, but not from the rules.
+	// A later /start or /log hides a failure from the hook, but not from the rules. They count only
+	// while one awaits a success: a rule that has started over would never end the failure.
 	var failedAt, recoveredAt time.Time
 	var awaitsSuccess bool
 	if rules[failed].On && rules[recovered].On {
@@ -249,7 +250,7 @@ func describe(hook console.Hook, rules map[string]console.Rule) Job {
 	}
 
 	switch {
-	case hook.LastEvent.Type == hook.Type+".fail", failedAt.After(recoveredAt) && failedAt.After(hook.Created):
+	case hook.LastEvent.Type == hook.Type+".fail", awaitsSuccess && failedAt.After(recoveredAt) && failedAt.After(hook.Created):
 		job.Status = "failed"
 	case watch.Streams[0].Overdue:
 		job.Status = "late"
