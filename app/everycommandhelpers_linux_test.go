@@ -209,7 +209,7 @@ func (o *originals) state() map[string]string {
 }
 
 // ownWrites matches the files that the running relay writes by itself, and their temporary files.
-var ownWrites = regexp.MustCompile(`^relay/\.?(hearth\.db|(fetches|announced|alerts|unsent)\.json)`)
+var ownWrites = regexp.MustCompile(`^relay/\.?(hearth\.db|(addresses|fetches|announced|alerts|unsent)\.json)`)
 
 func (o *originals) readFiles(state map[string]string, label, root string) {
 	o.t.Helper()
