@@ -40,11 +40,11 @@ type index struct {
 	conn *sqlite.Conn
 
 	// From the folder table.
-	start             *start // nil in format 1
-	maxFileSize       int64
-	hasJoined         bool
-	joined, forgotten uint64
-	restored          bool // see setRestored
+	start       *start // nil in format 1
+	maxFileSize int64
+	hasJoined   bool
+	joined      uint64
+	restored    bool // see setRestored
 
 	hasPurges bool // if not, each file saves three queries
 	frozen    bool // see freeze
@@ -117,13 +117,12 @@ func (x *index) prepare() error {
 }
 
 func (x *index) readFolder() error {
-	return x.query("SELECT start, max_file_size, EXISTS (SELECT 1 FROM purges), joined, forgotten, restored FROM folder", func(s *sqlite.Stmt) error {
+	return x.query("SELECT start, max_file_size, EXISTS (SELECT 1 FROM purges), joined, restored FROM folder", func(s *sqlite.Stmt) error {
 		x.maxFileSize = s.ColumnInt64(1)
 		x.hasPurges = s.ColumnBool(2)
 		x.hasJoined = !s.ColumnIsNull(3)
 		x.joined = uint64(s.ColumnInt64(3))
-		x.forgotten = uint64(s.ColumnInt64(4))
-		x.restored = s.ColumnBool(5)
+		x.restored = s.ColumnBool(4)
 		return readColumn(s, 0, &x.start)
 	})
 }
@@ -166,14 +165,17 @@ func (x *index) setMaxFileSize(size int64) error {
 	return x.exec("UPDATE folder SET max_file_size = ?", size)
 }
 
-// setJoined records the end of the first pull, and the position of a forgotten folder's cursor.
+// setJoined records the end of the first pull. Only earlier releases read the column forgotten.
 // After a restore of the relay or a move, the changes to files that exist here are still news.
-func (x *index) setJoined(forgotten string) error {
-	err := x.exec(`UPDATE folder SET joined = (SELECT ifnull(max(seq), 0) FROM entries),
-		forgotten = (SELECT seq FROM entries WHERE cursor = ?),
+func (x *index) setJoined() error {
+	if x.hasJoined {
+		return nil
+	}
+
+	err := x.exec(`UPDATE folder SET joined = (SELECT ifnull(max(seq), 0) FROM entries), forgotten = NULL,
 		announced = ifnull(
 			(SELECT min(seq) - 1 FROM files INDEXED BY pending JOIN versions USING (path) WHERE head IS NOT base AND stamp IS NOT NULL AND record = head),
-			(SELECT max(seq) FROM entries))`, forgotten)
+			(SELECT max(seq) FROM entries))`)
 	return cmp.Or(err, x.readFolder())
 }
 

@@ -12,9 +12,7 @@ type lineage struct {
 	ancestor   bool // the file equals an ancestor of the head
 	applied    bool // an interrupted sync has written that ancestor
 	unseen     bool // the file's content was lost when a version replaced it, and has not returned
-
-	joining  bool // the head is older than the join, and has never been applied
-	resuming bool // the directory held the head when it was forgotten
+	joining    bool // the head is older than the join, and has never been applied
 }
 
 // readLineage compares l with the history of its path. pulledBefore is the last position that an
@@ -64,7 +62,6 @@ func readLineage(x *index, l local, f fileState, device, pulledBefore uint64) (n
 
 		if base == nil && maps.Equal(v.Vector, head) {
 			n.joining = seq <= x.joined
-			n.resuming = seq <= x.forgotten
 		}
 		return nil
 	})

@@ -65,7 +65,7 @@ func TestBackupIsKept(t *testing.T) {
 
 		a.reopen()
 		syncAll(a, b)
-		wantFiles(files{"f": "good", "g": "another edit", "g(a)": "an edit"}, a, b)
+		wantFiles(files{"f": "garbage", "f(a)": "good", "g": "another edit", "g(a)": "an edit"}, a, b)
 	})
 
 	t.Run("on a new computer", func(t *testing.T) {
@@ -120,4 +120,18 @@ func TestOlderCopyRevivesNothing(t *testing.T) {
 		syncAll(c, a)
 		wantFiles(files{"new/f": "1", "edited": "3", "d/deleted": "0"}, a, c)
 	})
+}
+
+func TestForgottenDirectoryRevertsNothing(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"thesis": "one chapter"})
+	a.apply(files{"thesis": "two chapters"})
+	syncAll(a, b)
+
+	a.close()
+	a.apply(files{"thesis": "one chapter"})
+	check(t, Forget(a.o.Data, a.o.Dir))
+	a.reopen()
+	syncAll(a, b)
+	wantFiles(files{"thesis": "two chapters", "thesis(a)": "one chapter"}, a, b)
 }

@@ -128,7 +128,6 @@ func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error 
 
 	unchanged := n.descends && l.sameContent(base)
 	deletedBeforeJoin := head.Kind == kindNone && n.joining && n.ancestor
-	onlyLocalEdit := n.resuming && head.Kind == kindFile || n.nothingNew
 	switch {
 	case keep && head.Kind == kindNone:
 		return m.uploadChange(ctx, l, f) // which refuses purged content
@@ -146,7 +145,7 @@ func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error 
 		return m.uploadChange(ctx, l, f)
 	case l.sameContent(head):
 		return m.download(ctx, l, f)
-	case l.Kind == kindFile && onlyLocalEdit:
+	case l.Kind == kindFile && n.nothingNew:
 		return m.uploadChange(ctx, l, f)
 	}
 

@@ -174,7 +174,7 @@ func (p *pass) pull(ctx context.Context) (before uint64, err error) {
 	}
 
 	f.status.Format = int(f.db.format())
-	return cursor.Seq, noteJoined(f.db, f.options.Data, f.options.Dir)
+	return cursor.Seq, f.db.setJoined()
 }
 
 // newRound connects the parts of a round.

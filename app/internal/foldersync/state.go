@@ -156,8 +156,6 @@ func Forget(data, dir string) error {
 		return err
 	}
 
-	noteForgotten(data, dir)
-
 	// Each step runs even if an earlier one failed.
 	var markerErr error
 	if m, invalid := readState(state); invalid == nil && m.check(state, dir) == nil {
