@@ -51,8 +51,9 @@ func Conflicts(data, dir string, copies []string) (list []admin.Conflict, err er
 }
 
 func describeConflict(x *index, t *tree, name string) (c admin.Conflict, err error) {
-	c.Copy, _, err = describeFile(x, t, name)
-	if err != nil || c.Copy.Deleted {
+	var isDir bool // only the user can resolve that
+	c.Copy, isDir, err = describeFile(x, t, name)
+	if err != nil || c.Copy.Deleted || isDir {
 		return c, err
 	}
 

@@ -55,7 +55,7 @@ var (
 	errLost      = errors.New(`the relay has lost the content; run "hearth verify --repair" on the relay, restart the sync on a computer that has the file, get it with "hearth restore BACKUP --to DIR", or run "hearth cleanup DIR --give-up"`)
 	errLastCopy  = errors.New("it stays as it is, because the relay lacks this content and does not take it")
 	errPurged    = errors.New("its content was removed from the relay for good, so it stays on this computer only")
-	errDeleted   = errors.New("it was deleted from the folder before this computer joined, so it stays on this computer only")
+	errDeleted   = errors.New("it was deleted from the folder before this computer joined or was restored, so it stays on this computer only")
 	errRenaming  = errors.New("the deletion waits until the new name") // the name follows
 	errOccupied  = errors.New("the deletion waits for a file within")  // which is reported instead
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/internal/appstate"
 	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/durable"
@@ -31,6 +32,7 @@ type Folder struct {
 	relay   client.Relay
 	client  *client.Stream // nil until the relay's address is known
 
+	joining      bool       // see joiningFile
 	indexChecked bool       // see checkIndex
 	keysSaved    bool       // see saveEarlierKeys
 	startKeys    streamKeys // for the start entry, if a reset recreates the stream
@@ -174,6 +176,7 @@ func (f *Folder) resume(ctx context.Context) (err error) {
 	if f.marker, err = readState(f.state); err != nil {
 		return err
 	}
+	f.joining = appstate.ReadOptional[bool](f.state, joiningFile, nil)
 	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
 		return err
 	}
@@ -229,6 +232,10 @@ func (f *Folder) join(ctx context.Context) (err error) {
 	}
 
 	if err := f.confirmJoin(ctx); err != nil {
+		return err
+	}
+
+	if err := f.beginJoin(); err != nil {
 		return err
 	}
 

@@ -2,22 +2,32 @@ package foldersync
 
 import (
 	"context"
-	"time"
+	"errors"
+	"slices"
 
 	"github.com/dustin/go-humanize/english"
 )
 
-// copyBlock divides the size of a file that an interrupted tar or a full disk has cut short.
-// An unsynced edit that shrinks a file to such a size becomes a conflict copy too.
-const copyBlock = 512
+// longComparison is the number of bytes above which the user is told that a copy is being read.
+const longComparison = 1 << 30
 
-// adoptCopy drops the bases of the paths that a copy of the folder lacks, or has in an outdated
-// version. These paths then merge as in a join.
+const comparisonNotice = "the folder was moved, or replaced by a copy. Hearth reads all its files before it syncs again, " +
+	"and an edit during that time can become a conflict copy"
+
+// adoptCopy makes a copy of the folder join again.
+//
+// No date or size tells an edit from an outdated or half-restored file, so a path keeps its base only
+// if it has the base's content. That base saves a conflict copy if the head is newer, and is sent
+// if the relay lacks it. Every other path merges as in a join, where the head keeps the name.
 func (f *Folder) adoptCopy(ctx context.Context) error {
 	f.stopTransfers()
 	f.forgetWork()
 	f.queue.clearPostponed()
 	f.disk = disk{}
+
+	if err := f.beginJoin(); err != nil {
+		return err
+	}
 
 	t, err := openTree(f.options.Dir, f.db.sizeLimit(), f.db.chunking)
 	if err != nil {
@@ -25,95 +35,70 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 	}
 	defer t.root.Close()
 
-	known, err := f.db.stamps(".")
+	names, size, err := f.db.listBases()
 	if err != nil {
 		return err
 	}
-
-	files, err := countDeleted(f.db, t)
-	if err != nil {
-		return err
+	if size > longComparison {
+		f.options.OnCopy(comparisonNotice)
 	}
 
-	var outdated []string
-	for name, stamp := range known {
-		drop, err := isOutdated(ctx, f.db, t, name)
+	differing := 0
+	for part := range slices.Chunk(names, roundFiles) {
+		files, err := compareBases(ctx, f.db, t, part)
 		if err != nil {
 			return err
 		}
-		if drop {
-			outdated = append(outdated, name)
-		}
-		if drop && !stamp.isDir() && stamp != stampHidden {
-			files++
-		}
+		differing += files
 	}
 
-	if err := f.db.rejoin(); err != nil {
-		return err
-	}
-	if err := f.db.dropBases(outdated); err != nil {
-		return err
-	}
-
-	if files > 0 && f.options.OnCopy != nil {
-		f.options.OnCopy(copyNotice(files))
+	if differing > 0 {
+		f.options.OnCopy(copyNotice(differing))
 	}
 	return nil
 }
 
-// countDeleted counts the files in a copy whose deletion this computer has synced. They return.
-func countDeleted(x *index, t *tree) (files int, err error) {
-	err = x.heads(func(head record) error {
-		if head.Kind != kindNone || t.isAbsent(head.Path) {
-			return nil
+// compareBases drops the bases whose content the paths do not have, and counts the files among them.
+func compareBases(ctx context.Context, x *index, t *tree, names []string) (files int, err error) {
+	var kept []fileState
+	var dropped []string
+	for _, name := range names {
+		f, err := x.file(name)
+		if err != nil {
+			return 0, err
 		}
 
-		f, err := x.file(head.Path)
-		if at, _ := t.lookup(head.Path); at.isFile() && f.hasApplied() {
-			files++
+		l, unreadable := t.readContext(ctx, name)
+		switch {
+		case ctx.Err() != nil:
+			return 0, ctx.Err()
+		case unreadable != nil || !l.sameContent(f.base):
+			dropped = append(dropped, name)
+			if f.stamp != stampHidden && (f.base.Kind == kindFile || l.isFile()) {
+				files++
+			}
+		case f.base.Kind != kindNone:
+			kept = append(kept, keepBase(t, l, f))
 		}
-		return err
-	})
-	return files, err
+	}
+	return files, errors.Join(x.saveBases(kept), x.dropBases(dropped))
 }
 
-// isOutdated reports whether a path in a copy is neither its base nor a later edit.
-func isOutdated(ctx context.Context, x *index, t *tree, name string) (bool, error) {
-	f, err := x.file(name)
-	if err != nil {
-		return false, err
+// keepBase returns the row of a path with the content of its base. The copy's date and permissions
+// are no changes: an interrupted restore leaves files that are private, and dated now.
+func keepBase(t *tree, l local, f fileState) fileState {
+	state := l.syncedAs(f.base)
+	if l.Kind == kindFile && l.Modified != f.modified {
+		state = t.redate(l, f.base)
 	}
-
-	at, _ := t.lookup(name) // an unreadable path counts as missing
-	if at.info == nil || at.isFile() != (f.base.Kind == kindFile) {
-		return true, nil
+	if f.stamp == stampHidden {
+		state.stamp = stampHidden
 	}
-	if !at.isFile() {
-		return false, nil
-	}
-
-	size := at.info.Size()
-	modified := at.info.ModTime().UnixNano()
-	age := time.Unix(0, f.base.Modified).Sub(time.Unix(0, widenModified(t.root, at.disk, modified)))
-	truncated := size < f.base.size() && size%copyBlock == 0
-	if age > timestampTick || truncated {
-		return true, nil
-	}
-	if !f.base.hasAncestors() || size == f.base.size() && modified == f.modified {
-		return false, nil
-	}
-
-	// A copy need not keep the dates, but the history knows an earlier version by its content.
-	l, err := t.readContext(ctx, name)
-	if err != nil || l.sameContent(f.base) {
-		return err != nil, ctx.Err()
-	}
-	return x.hasVersion(name, l.sameContent)
+	return state
 }
 
 func copyNotice(files int) string {
-	return "the folder was replaced by a copy with " + english.Plural(files, "missing or outdated file", "") +
-		". Hearth downloads the current versions, and keeps outdated files as conflict copies. " +
-		"Files that were deleted since the copy was made may return"
+	return "the folder was replaced by a copy with " + english.Plural(files, "missing or different file", "") +
+		". Hearth downloads the current versions, and keeps the different files as conflict copies. " +
+		"Unchanged copies of deleted files stay on this computer only"
 }

@@ -3,8 +3,46 @@ package foldersync
 import (
 	"context"
 	"maps"
+	"math"
+	"path/filepath"
 	"slices"
+
+	"hearth/internal/appstate"
 )
+
+// joiningFile is in the state directory from the start of a join until its first complete pull.
+// A copy of the folder joins with its index, which can be as old as the copy.
+const joiningFile = "joining.json"
+
+func (f *Folder) beginJoin() error {
+	f.joining = true
+	return appstate.WriteJSON(f.state, joiningFile, true)
+}
+
+// joinPosition returns the last position of the log that is older than the join.
+func (f *Folder) joinPosition() uint64 {
+	if f.joining {
+		return math.MaxUint64
+	}
+	return f.db.joined
+}
+
+// endJoin ends a join at the current position. It must follow loadRules, which needs the earlier position.
+func (f *Folder) endJoin(m *merger) error {
+	if !f.joining {
+		return nil
+	}
+
+	if err := m.moveDirectoriesAside(); err != nil {
+		return err
+	}
+	if err := f.db.rejoin(); err != nil {
+		return err
+	}
+
+	f.joining = false
+	return appstate.Remove(filepath.Join(f.state, joiningFile))
+}
 
 // Preview describes the stream that a folder is about to join.
 type Preview struct {

@@ -181,7 +181,7 @@ func (x *index) setJoined() error {
 
 // rejoin moves the end of the first pull to the current position.
 func (x *index) rejoin() error {
-	err := x.exec("UPDATE folder SET joined = (SELECT max(seq) FROM entries), forgotten = NULL")
+	err := x.exec("UPDATE folder SET joined = (SELECT ifnull(max(seq), 0) FROM entries), forgotten = NULL")
 	return cmp.Or(err, x.readFolder())
 }
 
@@ -289,6 +289,16 @@ func (x *index) saveBases(files []fileState) error {
 		}
 		return nil
 	})
+}
+
+// listBases returns the sorted paths that have a base, and the total size of the bases in bytes.
+func (x *index) listBases() (names []string, size int64, err error) {
+	err = x.queryRecords("SELECT base FROM files WHERE base IS NOT NULL ORDER BY path", func(base record, _ *sqlite.Stmt) error {
+		names = append(names, base.Path)
+		size += base.size()
+		return nil
+	})
+	return names, size, err
 }
 
 // dropBases forgets that the paths existed locally.

@@ -16,8 +16,8 @@ type lineage struct {
 }
 
 // readLineage compares l with the history of its path. pulledBefore is the last position that an
-// earlier round can have applied.
-func readLineage(x *index, l local, f fileState, device, pulledBefore uint64) (n lineage, err error) {
+// earlier round can have applied, and joined is the position at which the last join ends.
+func readLineage(x *index, l local, f fileState, device, pulledBefore, joined uint64) (n lineage, err error) {
 	head, base := f.head.Vector, f.base.Vector
 	n.descends = head.after(base)
 
@@ -46,7 +46,7 @@ func readLineage(x *index, l local, f fileState, device, pulledBefore uint64) (n
 			common = v
 		}
 
-		if seq <= x.joined {
+		if seq <= joined {
 			n.applied = false // the earlier version was replaced before this computer could write it
 		}
 		if l.sameContent(v) && !base.includes(v.Vector) {
@@ -61,7 +61,7 @@ func readLineage(x *index, l local, f fileState, device, pulledBefore uint64) (n
 		}
 
 		if base == nil && maps.Equal(v.Vector, head) {
-			n.joining = seq <= x.joined
+			n.joining = seq <= joined
 		}
 		return nil
 	})

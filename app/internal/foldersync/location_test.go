@@ -66,7 +66,7 @@ func TestIncompleteCopyDeletesNothing(t *testing.T) {
 		check(t, os.Chtimes(b.path("older"), time.Time{}, time.Now().Add(-time.Hour)))
 		b.reopen()
 		syncAll(b, a)
-		wantFiles(files{"d/missing": "1", "older": "new", "older(b)": "old", "edited": "by b", "added": "3"}, a, b)
+		wantFiles(files{"d/missing": "1", "older": "new", "older(b)": "old", "edited": "2", "edited(b)": "by b", "added": "3"}, a, b)
 		if b.marker.Device != device {
 			t.Error("the folder has joined again")
 		}

@@ -25,6 +25,7 @@ type merger struct {
 	author       author
 	found        int64          // see [task.found]; of the current path
 	pulledBefore uint64         // the position that the index had reached before the round
+	joined       uint64         // see [Folder.joinPosition]
 	metered      bool           // see [Options.Metered]
 	attempts     map[string]int // jobs of the pass, by path
 	uploadPurged []string       // see [Options.UploadPurged]
@@ -116,7 +117,7 @@ func (m *merger) merge(ctx context.Context, name string) error {
 // mergeExisting handles a new head for a path whose local state differs from it.
 func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error {
 	head, base := f.head, f.base
-	n, err := readLineage(m.log.index, l, f, m.device, m.pulledBefore)
+	n, err := readLineage(m.log.index, l, f, m.device, m.pulledBefore, m.joined)
 	if err != nil {
 		return err
 	}

@@ -57,10 +57,8 @@ func (m *merger) adopt(l local, f fileState) {
 	if isNew := !f.isSynced(); isNew && l.Kind == kindDir {
 		m.batch.dates.received[l.Path] = true
 	} else if isNew && l.Kind == kindFile && l.Modified != f.head.Modified {
-		setModified(m.tree.root, l.disk, f.head.Modified)
-		if info, err := m.tree.root.Lstat(l.disk); err == nil && info.ModTime().UnixNano() != l.Modified {
-			state.modified = info.ModTime().UnixNano()
-			state.stamp = stampUnknown // a write may have come between
+		state = m.tree.redate(l, f.head)
+		if state.modified != l.Modified {
 			m.batch.status.Received++
 		}
 	}

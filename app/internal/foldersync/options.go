@@ -63,8 +63,8 @@ type Options struct {
 	// OnMoveRepeated is called on that goroutine after a sync has repeated a move that a restore had undone.
 	OnMoveRepeated func(context.Context, *Folder)
 
-	// OnCopy receives a notice for the user if the folder turns out to be an incomplete or outdated
-	// copy. [Open] can call it too.
+	// OnCopy receives a notice for the user if the folder turns out to be a copy that differs, or
+	// that takes long to read. [Open] can call it too.
 	OnCopy func(notice string)
 
 	Space string // on the relay, if the access key is the owner's token
@@ -73,6 +73,9 @@ type Options struct {
 }
 
 func (o Options) withDefaults() Options {
+	if o.OnCopy == nil {
+		o.OnCopy = func(string) {}
+	}
 	o.Dir = Resolve(o.Dir)
 	o.Passphrase = normalizePassphrase(o.Passphrase)
 	o.MaxFileSize = min(o.MaxFileSize, MaxFileSizeLimit)

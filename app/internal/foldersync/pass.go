@@ -204,12 +204,13 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, renames: renames,
 		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, metered: order.metered, attempts: p.attempts,
 		device: f.marker.Device, author: author{computer: p.computer, run: f.runID}, found: time.Now().Unix(),
-		pulledBefore: pulledBefore, uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
+		pulledBefore: pulledBefore, joined: f.joinPosition(), uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
 	}
 	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q}
 	return &round{
 		queue: q, scanner: s, scheduler: order, merger: m, renames: renames, batch: b, former: former, progress: &f.progress,
 		loadRules: func() (bool, error) { return f.loadRules(&f.ignore, t) },
+		endJoin:   func() error { return f.endJoin(m) },
 	}
 }
 

@@ -118,7 +118,7 @@ func TestIncompleteRestoreDeletesNothing(t *testing.T) {
 		b.reopen()
 		syncAll(b, a)
 		wantFiles(all, a, b)
-		if len(notices) != 1 || !strings.Contains(notices[0], "2 missing or outdated files") {
+		if len(notices) != 1 || !strings.Contains(notices[0], "2 missing or different files") {
 			t.Errorf("notices: %q", notices)
 		}
 
@@ -148,7 +148,7 @@ func TestReplacedAtEachStep(t *testing.T) {
 
 func TestOlderCopyRevertsNothing(t *testing.T) {
 	t.Parallel()
-	long := randomText(3 * copyBlock)
+	long := randomText(1500)
 	_, a, b := pair(t, files{"note": "old", "kind/f": "0", "cut": long, "edited": "1"})
 	needBirthTime(b)
 	b.shell(`cp -r "$1" "$1-old"`)
@@ -159,7 +159,7 @@ func TestOlderCopyRevertsNothing(t *testing.T) {
 	b.shell(`rm -r "$1" "$1-old/kind/f"; cp -r "$1-old" "$1"; truncate -s 512 "$1/cut"`)
 	b.apply(files{"edited": "by b"})
 	syncAll(b, a)
-	wantFiles(files{"note": "new", "note(b)": "old", "kind": "file", "cut": long, "cut(b)": long[:copyBlock], "edited": "by b"}, a, b)
+	wantFiles(files{"note": "new", "note(b)": "old", "kind": "file", "cut": long, "cut(b)": long[:512], "edited": "1", "edited(b)": "by b"}, a, b)
 }
 
 func TestUnknownFingerprintIsOnlyRecorded(t *testing.T) {
@@ -195,22 +195,6 @@ func TestCopyWithHardLinks(t *testing.T) {
 	b.shell(`mv "$1" "$2"; mv "$1-snapshot" "$1"`)
 	syncAll(b, a)
 	wantFiles(files{"old": "0", "new": "1"}, a, b)
-}
-
-func TestCopyWithDeletedFileIsAnnounced(t *testing.T) {
-	t.Parallel()
-	_, _, b := pair(t, files{"deleted": "0"})
-	needBirthTime(b)
-	b.shell(`cp -a "$1" "$1-old"; rm "$1/deleted"`)
-	syncAll(b)
-
-	var notice string
-	b.options.OnCopy = func(text string) { notice = text }
-	b.shell(`rm -r "$1"; mv "$1-old" "$1"`)
-	syncAll(b)
-	if !strings.Contains(notice, "may return") {
-		t.Errorf("notice: %q", notice)
-	}
 }
 
 func TestDataFolderIsReplacedToo(t *testing.T) {

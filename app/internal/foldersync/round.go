@@ -22,12 +22,17 @@ type round struct {
 	progress  *progress
 
 	loadRules func() (changed bool, err error)
+	endJoin   func() error
 
 	committing []string // the merged files, which are done after the commit
 }
 
 func (r *round) run(ctx context.Context) error {
 	if err := r.updateIgnoreRules(ctx); err != nil {
+		return err
+	}
+
+	if err := r.endJoin(); err != nil {
 		return err
 	}
 

@@ -161,6 +161,16 @@ func (t *tree) list(disk string) (names map[string]string, duplicates map[string
 	return names, duplicates, nil
 }
 
+// holdsOnly reports whether every path below a directory is known.
+func (t *tree) holdsOnly(dir local, known map[string]stamp) bool {
+	return fs.WalkDir(t.root.FS(), dir.disk, func(disk string, _ fs.DirEntry, err error) error {
+		if _, ok := known[norm.NFC.String(disk)]; !ok && disk != dir.disk {
+			return fs.ErrExist
+		}
+		return err
+	}) == nil
+}
+
 func (t *tree) mkdir(l local) error {
 	if l.collides {
 		return failFile(l.Path, errCollision)
@@ -229,7 +239,7 @@ func (t *tree) conflictCopy(r record) (local, error) {
 	for n := 1; ; n++ {
 		l, err := t.read(conflictName(r, n))
 		unused := l.Kind == kindNone && !l.collides
-		if err != nil || unused || l.sameContent(r) {
+		if err != nil || unused || l.Kind != kindDir && l.sameContent(r) {
 			return l, err
 		}
 	}

@@ -124,6 +124,18 @@ func setModified(root *os.Root, disk string, modified int64) {
 	_ = chtimes(root, disk, time.Now(), time.Unix(0, modified)) // some shares refuse this
 }
 
+// redate gives a file the time of a version with its content, and returns the row with that base.
+func (t *tree) redate(l local, base record) fileState {
+	setModified(t.root, l.disk, base.Modified)
+
+	state := l.syncedAs(base)
+	if info, err := t.root.Lstat(l.disk); err == nil && info.ModTime().UnixNano() != l.Modified {
+		state.modified = info.ModTime().UnixNano()
+		state.stamp = stampUnknown // a write may have come between
+	}
+	return state
+}
+
 // install renames a synced temporary file to its target, unless the target has changed.
 // After a failure, the caller must discard it.
 func (t *tree) install(s *stagedFile) (fileState, error) {

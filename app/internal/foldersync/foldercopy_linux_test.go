@@ -1,0 +1,221 @@
+package foldersync
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"hearth/relay/client"
+)
+
+const (
+	takeCopy = `cp -a "$1" "$1-old"`
+	putBack  = `rm -r "$1"; mv "$1-old" "$1"`
+)
+
+// copiedPair is like pair, but also takes a copy of b's folder for putBack.
+func copiedPair(t *testing.T, initial files) (w *world, a, b *computer) {
+	w, a, b = pair(t, initial)
+	needBirthTime(b)
+	b.shell(takeCopy)
+	return w, a, b
+}
+
+func TestHalfRestoredFileReplacesNothing(t *testing.T) {
+	t.Parallel()
+	_, a, b := copiedPair(t, files{"now": "video", "dated": "video"})
+	b.shell(`cd "$1-old"; truncate -s 2 now dated; truncate -s 5 now dated; touch -r "$1/dated" dated`)
+	b.shell(putBack)
+	syncAll(b, a)
+
+	const broken = "vi\x00\x00\x00"
+	wantFiles(files{"now": "video", "now(b)": broken, "dated": "video", "dated(b)": broken}, a, b)
+}
+
+func TestCopySendsNoMetadata(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"d/newer": "1", "older": "2", "script": "3"})
+	needBirthTime(b)
+	a.shell(`chmod +x "$1/script"`)
+	syncAll(a, b)
+
+	b.shell(takeCopy + `; cd "$1-old"; touch d/newer; touch -d 2001-01-01 older; chmod -R go= .; chmod -x script`)
+	b.shell(putBack)
+	for range 2 {
+		if s := b.mustSync(); s.Sent != 0 {
+			t.Errorf("sent %d changes", s.Sent)
+		}
+	}
+
+	for name := range a.files() {
+		want, err := os.Stat(a.path(name))
+		check(t, err)
+		got, err := os.Stat(b.path(name))
+		check(t, err)
+		if !got.ModTime().Equal(want.ModTime()) {
+			t.Errorf("%s has the date %v, want %v", name, got.ModTime(), want.ModTime())
+		}
+	}
+}
+
+func TestCopyRevivesNothing(t *testing.T) {
+	t.Parallel()
+	_, a, b := copiedPair(t, files{"letter": "0", "old/1": "1", "old/2": "2"})
+	b.shell(`cd "$1"; rm letter; mv old new`)
+	syncAll(b, a)
+
+	var notice string
+	b.options.OnCopy = func(text string) { notice = text }
+	b.shell(putBack)
+	for range 2 {
+		b.wantProblems(map[string]string{"letter": "was deleted"})
+		b.reopen()
+	}
+	syncAll(a)
+	wantFiles(files{"new/1": "1", "new/2": "2"}, a)
+	wantFiles(files{"new/1": "1", "new/2": "2", "letter": "0"}, b)
+	if !strings.Contains(notice, "5 missing or different files") {
+		t.Errorf("notice: %q", notice)
+	}
+}
+
+func TestCopyThatIsBehindHasNoConflict(t *testing.T) {
+	t.Parallel()
+	_, a, b := copiedPair(t, files{"edited": "1", "deleted": "2", "kind/f": "3"})
+	a.apply(files{"edited": "new", "deleted": gone, "kind": "file"})
+	syncAll(a)
+
+	b.shell(putBack)
+	syncAll(b, a)
+	wantFiles(files{"edited": "new", "kind": "file"}, a, b)
+}
+
+func TestCopySendsBasesThatRelayLacks(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"edited": "1", "deleted": "2"})
+	needBirthTime(b)
+	backup := w.backUp()
+	b.apply(files{"edited": "new", "deleted": gone})
+	syncAll(b)
+
+	w.restore(backup)
+	b.shell(takeCopy + ";" + putBack)
+	syncAll(b, a)
+	wantFiles(files{"edited": "new"}, a, b)
+}
+
+func TestJoinOfCopyEndsAfterNextPull(t *testing.T) {
+	t.Parallel()
+	_, a, b := copiedPair(t, files{"letter": "1", "later": "2"})
+	a.apply(files{"letter": "edited"})
+	syncAll(a, b)
+	a.apply(files{"letter": gone})
+	syncAll(a)
+
+	b.shell(putBack)
+	b.failAfter.Store(0)
+	_, err := b.Sync(t.Context())
+	wantError(t, err, client.ErrUnavailable)
+	b.failAfter.Store(never)
+	for range 2 {
+		b.reopen()
+		b.wantProblems(map[string]string{"letter": "was deleted"})
+	}
+
+	// After the join, a directory wins over a file again.
+	a.apply(files{"kind": "file"})
+	b.apply(files{"kind/f": "3", "later": "edited", "letter": gone})
+	b.reopen()
+	syncAll(a, b, a)
+	wantFiles(files{"later": "edited", "kind/f": "3", "kind(a)": "file"}, a, b)
+}
+
+func TestOlderDirectoryDisplacesNoFile(t *testing.T) {
+	t.Parallel()
+	for _, forget := range []bool{false, true} {
+		_, a, b := copiedPair(t, files{"report/index": "1"})
+		a.apply(files{"report": "file"})
+		syncAll(a, b)
+
+		b.close()
+		b.shell(putBack)
+		if forget {
+			check(t, Forget(b.o.Data, b.o.Dir))
+		}
+		b.reopen()
+		syncAll(b, a)
+		wantFiles(files{"report": "file", "report(b)/index": "1"}, a, b)
+
+		conflicts, err := Conflicts(b.o.Data, b.o.Dir, b.status.Conflicts)
+		check(t, err)
+		if len(conflicts) == 0 || conflicts[0].Original.Path != "" {
+			t.Errorf("conflicts: %+v, want the directory without a choice", conflicts)
+		}
+	}
+}
+
+func TestCopyKeepsIgnoredFilesHidden(t *testing.T) {
+	t.Parallel()
+	all := files{"d/intact": "1", "d/broken": "2"}
+	_, a, b := pair(t, all)
+	needBirthTime(b)
+	b.apply(files{localIgnoreName: "/d\n"})
+	b.mustSync()
+
+	b.shell(takeCopy + `; printf x >"$1-old/d/broken";` + putBack)
+	b.reopen()
+	b.apply(files{localIgnoreName: gone, "d/intact": gone})
+	syncAll(b, a)
+	all["d/broken(b)"] = "x"
+	wantFiles(all, a, b)
+}
+
+func TestCopyFollowsRenameOfLeftOffDirectory(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"old/video": "1"})
+	needBirthTime(b)
+	b.leaveOff(nil, "old")
+	a.shell(`cd "$1"; mv old new`)
+	syncAll(a)
+
+	b.shell(takeCopy + ";" + putBack)
+	b.mustSync()
+	if names := slices.Collect(maps.Keys(b.files())); !slices.Equal(names, []string{localIgnoreName}) {
+		t.Errorf("the copy has %q", names)
+	}
+}
+
+func TestCopyKeepsNoticeOfMassChange(t *testing.T) {
+	t.Parallel()
+	photos := make(files)
+	for i := range 60 {
+		photos[fmt.Sprint("d/", i)] = fmt.Sprint(i)
+	}
+	_, a, b := copiedPair(t, photos)
+	a.apply(files{"d": gone})
+	syncAll(a, b)
+
+	b.shell(putBack)
+	b.reopen()
+	if s := b.mustSync(); len(s.MassChanges) != 1 {
+		t.Errorf("mass changes: %+v", s.MassChanges)
+	}
+}
+
+func TestLongComparisonIsAnnounced(t *testing.T) {
+	t.Parallel()
+	_, _, b := copiedPair(t, nil)
+	video := record{Path: "video", Kind: kindFile, Chunks: slices.Repeat([]chunk{{Size: 1 << 20}}, 1025)}
+	check(t, b.db.saveBases([]fileState{{base: video}}))
+
+	var notices []string
+	b.o.OnCopy = func(notice string) { notices = append(notices, notice) }
+	b.shell(putBack)
+	b.reopen()
+	if !slices.Equal(notices, []string{comparisonNotice, copyNotice(1)}) {
+		t.Errorf("notices: %q", notices)
+	}
+}
