@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -28,7 +27,7 @@ type faults struct {
 	format                        int
 	restores, cleanups, lostBlobs bool
 	transfers                     bool // they move all content, and last across other operations
-	copies                        bool // a folder is replaced by an older, incomplete copy
+	copies                        bool // a folder is replaced by an older, damaged copy
 }
 
 // TestModel applies random operations to three folders. In the end they must be equal, hold
@@ -50,6 +49,7 @@ func TestModel(t *testing.T) {
 			{format: 2, restores: true, cleanups: true, lostBlobs: true, transfers: true},
 			{format: 2, copies: true, cleanups: true},
 			{format: 2, copies: true, restores: true, transfers: true},
+			{format: 2, copies: true, lostBlobs: true},
 		} {
 			t.Run(fmt.Sprintf("seed=%d,%+v", seed, f), func(t *testing.T) {
 				t.Parallel()
@@ -119,41 +119,6 @@ func (m *model) fault() {
 	case n > 112 && m.faults.copies:
 		m.copyOrReplace()
 	}
-}
-
-// copyOrReplace copies most files of a synced folder, or later puts that copy in the folder's
-// place. No content may be lost, but a file that was deleted since the copy may return.
-func (m *model) copyOrReplace() {
-	if m.copied == nil {
-		c := m.computers[m.random.IntN(3)]
-		m.sync(c)
-		m.copied = c
-		m.copyDir = c.copyFolder()
-		for _, name := range slices.Sorted(maps.Keys(userFiles(c))) {
-			info, err := os.Stat(c.path(name))
-			check(m.t, err)
-			check(m.t, os.Chtimes(filepath.Join(m.copyDir, name), time.Time{}, info.ModTime()))
-			if m.random.IntN(3) == 0 {
-				check(m.t, os.Remove(filepath.Join(m.copyDir, name)))
-			}
-		}
-		return
-	}
-
-	c := m.copied
-	m.copied = nil
-	if c.fingerprint.inode == 0 && c.fingerprint.born == 0 {
-		needtest.Missing(m.t, "needs a file system that tells a copy")
-	}
-
-	m.sync(c)
-	check(m.t, os.RemoveAll(c.o.Dir))
-	check(m.t, os.Rename(m.copyDir, c.o.Dir))
-	if m.random.IntN(2) == 0 {
-		c.reopen()
-	}
-	c.killAt(1 + m.random.IntN(10))
-	m.sync(c)
 }
 
 // interleave starts transfers, or lets them go on by one step.
@@ -412,7 +377,10 @@ func (m *model) sync(c *computer) {
 		}
 	}
 	dismiss(c)
-	for _, content := range userFiles(c) {
+	for name, content := range userFiles(c) {
+		if errors.Is(c.queue.problems[name], errDeleted) { // it is from a copy, and was reported as not synced
+			continue
+		}
 		m.synced[content] = !m.faults.lostBlobs || m.repaired
 	}
 }
