@@ -99,6 +99,7 @@ func (f *Folder) Run(ctx context.Context) error {
 	dirty := everything()
 	backoff := minBackoff
 	for {
+		f.queue.setUnwatched(w.Partial())
 		err := f.sync(ctx, dirty, w.Add)
 		if err == nil {
 			dirty, err = f.wait(ctx, w, retry.C)

@@ -52,6 +52,7 @@ type queue struct {
 	postponed map[string]postponement
 	growing   map[string]time.Time // files that are still being written, and since when
 	running   bool                 // in Run, where a large file can wait until it is complete
+	unwatched bool                 // in Run, where no event reports the changes in some or all directories
 }
 
 func newQueue() *queue {
@@ -70,6 +71,9 @@ func newQueue() *queue {
 
 // setRunning records whether [Folder.Run] is active.
 func (q *queue) setRunning(running bool) { q.running = running }
+
+// setUnwatched records whether only a full scan finds all changes.
+func (q *queue) setUnwatched(unwatched bool) { q.unwatched = unwatched }
 
 // rescan makes the next round scan a path and everything below it.
 func (q *queue) rescan(name string) { q.dirty[name] = true }

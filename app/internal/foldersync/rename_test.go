@@ -85,3 +85,41 @@ func TestRenameBelowAndAboveTheOldName(t *testing.T) {
 		wantTraffic(t, "the receiver", &b.downloaded, len(content)/10)
 	})
 }
+
+func TestRenameWithoutWatcherIsOneChange(t *testing.T) {
+	t.Parallel()
+	for name, remote := range map[string]files{"edit": {"old/7": "edited"}, "new file": {"old/new": "new"}, "retry": nil} {
+		t.Run(name, func(t *testing.T) {
+			initial, want := make(files), make(files)
+			for i := range 60 {
+				initial[fmt.Sprint("old/", i)] = fmt.Sprint(i)
+				want[fmt.Sprint("new/", i)] = fmt.Sprint(i)
+			}
+			maps.Copy(want, remote)
+			_, a, b := pair(t, initial)
+
+			check(t, os.Rename(a.path("old"), a.path("new")))
+			b.apply(remote)
+			syncAll(b)
+
+			a.queue.setUnwatched(true)
+			if remote == nil {
+				a.queue.rescan("old")
+			}
+			a.pass()
+			syncAll(b)
+			wantFiles(want, a, b)
+			if warnings := slices.Concat(a.status.MassChanges, b.status.MassChanges); len(warnings) > 0 {
+				t.Errorf("mass changes: %+v", warnings)
+			}
+
+			scanned := a.queue.scanned
+			b.apply(files{"new/1": "edited", "new/2": gone, "added": "1"})
+			syncAll(b)
+			a.pass()
+			if !a.queue.scanned.Equal(scanned) {
+				t.Error("an everyday change has caused a full scan")
+			}
+		})
+	}
+}

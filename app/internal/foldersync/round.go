@@ -73,6 +73,10 @@ func (r *round) run(ctx context.Context) error {
 
 // plan returns the paths to merge, as [scheduler.plan] does.
 func (r *round) plan(ctx context.Context) (early, late []string, err error) {
+	if err := r.scanner.widenForRenames(); err != nil {
+		return nil, nil, err
+	}
+
 	dirty := r.queue.takeDirty()
 	if err := r.scheduler.cancelStale(dirty); err != nil {
 		return nil, nil, err

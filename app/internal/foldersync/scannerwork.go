@@ -3,7 +3,9 @@ package foldersync
 import (
 	"context"
 	"errors"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 	"time"
 )
@@ -28,6 +30,41 @@ func (s *scanner) findWork(ctx context.Context, dirty map[string]bool) (wanted m
 		s.queue.noteFullScan(start)
 	}
 	return wanted, nil
+}
+
+// widenForRenames asks for a full scan if the round would find a synced path missing, and no
+// watcher reports its new name. The deletion would otherwise be sent long before that name.
+func (s *scanner) widenForRenames() error {
+	q := s.queue
+	if !q.unwatched || q.dirty["."] {
+		return nil
+	}
+
+	check := func(name string) {
+		if at, err := s.tree.lookup(name); err == nil && at.info == nil {
+			q.rescanAll()
+		}
+	}
+
+	for _, dir := range slices.Collect(maps.Keys(q.dirty)) {
+		known, err := s.log.index.stamps(dir)
+		if err != nil {
+			return err
+		}
+		for name := range known {
+			check(name)
+		}
+	}
+
+	isKnown := func(name string) bool {
+		_, waits := q.waiting[name]
+		return waits || q.excluded[name] || q.problems[name] != nil
+	}
+	return s.log.index.pendingExcept(isKnown, func(name string, f fileState) {
+		if f.base.Kind != kindNone {
+			check(name)
+		}
+	})
 }
 
 func (s *scanner) addPending(dirty map[string]bool) (wanted map[hash]bool, err error) {
