@@ -49,7 +49,7 @@ func (l *List) addDisk(o console.Overview, largest console.Stream) {
 // diskCode returns the code for a value like [console.Overview.DiskFree], or "" if there is no problem.
 func diskCode(free uint64) string {
 	switch {
-	case free == 0, free >= lowDisk:
+	case free == 0, free >= diskspace.Low:
 		return ""
 	case free < diskspace.Reserve:
 		return DiskFull

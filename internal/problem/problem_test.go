@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/cause"
+	"hearth/internal/diskspace"
 	"hearth/internal/jobs"
 	"hearth/relay/console"
 )
@@ -27,7 +28,7 @@ func TestRelayProblems(t *testing.T) {
 		facts Facts
 		want  string
 	}{
-		{Facts{Overview: console.Overview{DiskFree: lowDisk}, HasData: true, Protection: &admin.Protection{Protected: true}}, ""},
+		{Facts{Overview: console.Overview{DiskFree: diskspace.Low}, HasData: true, Protection: &admin.Protection{Protected: true}}, ""},
 		{Facts{Overview: console.Overview{DiskFree: 419e6}}, "disk_low"},
 		{Facts{Overview: console.Overview{DiskFree: 1, Problem: "It is full."}}, "disk_full"},
 		{Facts{Overview: console.Overview{DiskFree: 1, Problem: "It is full. " + cause.PublicClient}}, "disk_full exposed"},
@@ -58,9 +59,9 @@ func TestBlobDisk(t *testing.T) {
 		want            string
 	}{
 		{0, 1e9, ""},
-		{lowDisk, 1e9, ""},
+		{diskspace.Low, 1e9, ""},
 		{1e9, 1e9, ""},
-		{1e9, lowDisk, DiskLow},
+		{1e9, diskspace.Low, DiskLow},
 		{1e6, 1e9, DiskFull},
 	} {
 		if got := codes(OfBlobDisk("blobs", c.blobs, c.database)); got != c.want {

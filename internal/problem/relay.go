@@ -16,10 +16,9 @@ import (
 )
 
 const (
-	lowDisk    = 2_000_000_000 // free bytes; a few days of photos
-	maxNamed   = 3             // corrupt streams, failed rules or broken hooks that are named
-	maxCounted = 100           // dead letters that are read; the advice is the same for any number
-	maxHeld    = 1000          // held runs that are read
+	maxNamed   = 3    // corrupt streams, failed rules or broken hooks that are named
+	maxCounted = 100  // dead letters that are read; the advice is the same for any number
+	maxHeld    = 1000 // held runs that are read
 )
 
 // Facts is what the problems of a relay follow from.

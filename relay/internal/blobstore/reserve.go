@@ -9,8 +9,7 @@ import (
 )
 
 // Puts leave a reserve on the disk and in a quota, so that the log can still record
-// deletions. A small blob may use half of it, so that a note syncs after a video has filled
-// the relay. A clean-up may use seven eighths of the disk's reserve to repack blobs.
+// deletions. A small blob may use half of it.
 const (
 	maxQuotaReserve = 64 << 20 // or a tenth of a smaller quota
 	smallBlob       = 512 << 10
@@ -33,13 +32,13 @@ func (svc *Service) admit(u Upload) (release func(), err error) {
 	defer pending.mu.Unlock()
 
 	limit, used, limited := svc.Database.Quota(u.Space)
-	diskReserve := diskspace.ReserveOf(total)
+	floor := diskspace.FileFloor
 	quotaReserve := min(limit/10, maxQuotaReserve)
 	switch {
 	case u.UseReserve:
-		diskReserve /= 8
+		floor = diskspace.RepackFloor
 	case u.Size <= smallBlob:
-		diskReserve /= 2
+		floor = diskspace.SmallBlobFloor
 		quotaReserve /= 2
 	}
 
@@ -47,7 +46,7 @@ func (svc *Service) admit(u Upload) (release func(), err error) {
 	if limited && !u.IgnoreQuota && used+pending.bySpace[u.Space]+size+quotaReserve > limit {
 		return nil, &store.QuotaError{Space: u.Space, Limit: limit}
 	}
-	if total > 0 && pending.total+size+diskReserve > free {
+	if total > 0 && pending.total+size+floor.Bytes(total) > free {
 		return nil, errReserve
 	}
 

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/diskspace"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
@@ -151,7 +151,7 @@ var forwarderWarning = console.Warning{
 
 // diskProblem returns a warning if disk space is low, or "".
 func diskProblem(o console.Overview) string {
-	if o.DiskFree > 0 && o.DiskFree < datadir.LowSpace {
+	if o.DiskFree > 0 && o.DiskFree < diskspace.Reserve {
 		return "The disk is nearly full or full, and writes can fail. Free some space; stored data is safe."
 	}
 	return ""

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 
 	"hearth/internal/datafolder"
-	"hearth/internal/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 )
@@ -36,10 +35,6 @@ const (
 	// SettingsFile belongs to the program. The relay backs it up, restores it and reads blob_store.
 	SettingsFile = "settings.json"
 )
-
-// LowSpace is the number of free bytes below which the disk counts as nearly
-// full. It fits a few maximum-size batches, each written twice, and cleanup.
-const LowSpace = diskspace.Reserve
 
 // Files lists the files that a restore replaces. The database is last, so that everything
 // else is in place before it.

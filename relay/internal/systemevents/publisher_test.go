@@ -20,9 +20,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/cause"
+	"hearth/internal/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/backup"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
@@ -40,7 +40,7 @@ type fixture struct {
 
 func newFixture(t *testing.T, kinds ...reflex.SystemEventKind) *fixture {
 	f := new(fixture)
-	f.free.Store(10 * datadir.LowSpace)
+	f.free.Store(10 * diskspace.Reserve)
 	f.publisher = New(kinds, f.free.Load, slog.New(slog.DiscardHandler))
 	var err error
 	f.Store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: f.publisher.ReportHeads})
@@ -305,16 +305,16 @@ func TestDiskEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, reflex.DiskRoom, reflex.StreamsMoved, reflex.StreamsCreated)
-		f.free.Store(datadir.LowSpace - 1)
+		f.free.Store(diskspace.Reserve - 1)
 		time.Sleep(time.Hour + diskCheckInterval/2) // no space is in use yet; wake between two checks
 		f.append(t, "default", "notes")
 		time.Sleep(2 * time.Second)
 		want := readEvents(t, f.Store, "default")
-		for _, free := range []uint64{datadir.LowSpace - 1, datadir.LowSpace + 1, datadir.LowSpace - 2, 0, datadir.LowSpace + datadir.LowSpace/4, datadir.LowSpace + 1} {
+		for _, free := range []uint64{diskspace.Reserve - 1, diskspace.Reserve + 1, diskspace.Reserve - 2, 0, diskspace.Reserve + diskspace.Reserve/4, diskspace.Reserve + 1} {
 			f.free.Store(free)
 			time.Sleep(2 * diskCheckInterval)
 		}
-		want = append(want, fmt.Sprintf(`{"type":"disk_low","free":%d}`, datadir.LowSpace-1), fmt.Sprintf(`{"type":"disk_ok","free":%d}`, datadir.LowSpace+datadir.LowSpace/4))
+		want = append(want, fmt.Sprintf(`{"type":"disk_low","free":%d}`, diskspace.Reserve-1), fmt.Sprintf(`{"type":"disk_ok","free":%d}`, diskspace.Reserve+diskspace.Reserve/4))
 		expectEvents(t, f.Store, "default", want...)
 
 		f.full.Store(true)

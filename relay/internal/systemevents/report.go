@@ -7,10 +7,10 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/internal/cause"
+	"hearth/internal/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -123,16 +123,15 @@ func (p *Publisher) ReportVerification(only console.StreamRef, v console.Verific
 	}
 }
 
-// checkDisk reports when disk space becomes low and when it recovers. Recovery needs a
-// margin of 25%, which prevents flapping.
+// checkDisk reports when disk space becomes low and when it recovers.
 func (p *Publisher) checkDisk() {
 	free := p.free()
 	switch {
 	case free == 0:
-	case !p.diskLow && free < datadir.LowSpace && p.hasStreams():
+	case !p.diskLow && free < diskspace.Reserve && p.hasStreams():
 		p.diskLow = true
 		p.broadcast(reflex.DiskLow{Free: free})
-	case p.diskLow && free >= datadir.LowSpace+datadir.LowSpace/4:
+	case p.diskLow && free >= diskspace.Recovered:
 		p.diskLow = false
 		p.broadcast(reflex.DiskOK{Free: free})
 	}

@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"testing"
 
+	"hearth/internal/diskspace"
 	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/backup"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/store"
 )
@@ -45,7 +45,7 @@ func TestImportOfCompressedBackupNeedsRoom(t *testing.T) {
 	file, err := os.ReadFile(backUpZeros(t, 12))
 	to.must(err)
 
-	mounttest.Tmpfs(t, to.dir, strconv.Itoa(datadir.LowSpace+6<<20))
+	mounttest.Tmpfs(t, to.dir, strconv.Itoa(diskspace.Reserve+6<<20))
 	if err := to.load(file); !relaytest.IsError[*store.FullError](err) {
 		t.Errorf("got %v, want a *store.FullError", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/store"
@@ -64,7 +65,7 @@ func (s *spool) checkRoom(size uint64) error {
 	}
 
 	free := min(datadir.FreeBytes(s.dir), datadir.DatabaseFreeBytes(s.dir))
-	if free > 0 && free < size+datadir.LowSpace {
+	if free > 0 && free < size+diskspace.Reserve {
 		return &store.FullError{Err: errors.New("not enough disk space for the archive")}
 	}
 	s.nextCheck = size + diskCheckStep

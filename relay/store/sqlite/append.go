@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -175,7 +176,7 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 	if err != nil || !hasBlobs {
 		return s, dedupNew, cmp.Or(err, refusal)
 	}
-	return s, dedupNew, t.reserveDisk(a.Ref, a.size, upkeepFloor) // it may be a clean-up
+	return s, dedupNew, t.reserveDisk(a.Ref, a.size, diskspace.UpkeepFloor) // it may be a clean-up
 }
 
 // write adds entries at the stream's tail: all of a small batch, or as much of a large

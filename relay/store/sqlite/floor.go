@@ -12,21 +12,6 @@ import (
 	"hearth/relay/store"
 )
 
-// floor is the free space that new entries leave on the disk, as a divisor of [diskspace.ReserveOf].
-//
-// On a disk without any space, SQLite cannot even open the database, so the owner could not erase
-// what has filled it. Writes that lead out of a full disk, or report it, have a lower floor.
-// Writes without entries, such as a revocation, have none.
-type floor uint64
-
-const (
-	entryFloor  floor = 4  // 64 MiB: less than small blobs leave, and more than a clean-up's blobs
-	systemFloor floor = 16 // for system events, and the rules that alert of them
-	upkeepFloor floor = 32 // for a clean-up, a change of a rule, and the end of an attempt
-)
-
-func (f floor) bytes(total uint64) uint64 { return diskspace.ReserveOf(total) / uint64(f) }
-
 var errFloor = &store.FullError{Err: errors.New("the relay needs the rest of its disk to keep running")}
 
 // diskRoom is a transaction's view of the disk, in bytes.
@@ -43,7 +28,7 @@ func (r diskRoom) claim(size int) diskRoom {
 }
 
 // reserveDisk reserves space for size bytes of entries, or returns errFloor.
-func (t *transaction) reserveDisk(ref store.Ref, size int, f floor) error {
+func (t *transaction) reserveDisk(ref store.Ref, size int, f diskspace.Floor) error {
 	if t.w.diskSpace == nil {
 		return nil
 	}
@@ -52,10 +37,10 @@ func (t *transaction) reserveDisk(ref store.Ref, size int, f floor) error {
 	}
 
 	if ref.Name == systemStream {
-		f = max(f, systemFloor)
+		f = min(f, diskspace.SystemFloor)
 	}
 	room := t.room.claim(size)
-	if room.total > 0 && room.claimed+f.bytes(room.total) > room.free {
+	if room.total > 0 && room.claimed+f.Bytes(room.total) > room.free {
 		return errFloor
 	}
 	t.room = room
@@ -90,12 +75,12 @@ func (t *transaction) claimStarted(group []*request) {
 
 // floor returns the floor for the events of r. An attempt that cannot record its end would be
 // repeated after a restart.
-func (r *automationOp) floor() floor {
+func (r *automationOp) floor() diskspace.Floor {
 	starts := slices.ContainsFunc(r.Runs, func(c store.RunChange) bool { return c.Status == store.Running })
 	if r.Rule != nil || len(r.Runs) > 0 && !starts {
-		return upkeepFloor
+		return diskspace.UpkeepFloor
 	}
-	return entryFloor
+	return diskspace.EntryFloor
 }
 
 // scaleWAL makes checkpoints more frequent on a small disk, where the WAL could outgrow the floor.
@@ -108,6 +93,6 @@ func scaleWAL(conn *sqlite.Conn, diskSpace func() (free, total uint64)) error {
 		return nil
 	}
 
-	pages := min(upkeepFloor.bytes(total)/pageSize+1, autoCheckpointPages)
+	pages := min(diskspace.UpkeepFloor.Bytes(total)/pageSize+1, autoCheckpointPages)
 	return sqlitex.ExecuteTransient(conn, fmt.Sprintf("PRAGMA wal_autocheckpoint = %d", pages), nil)
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"sync"
 
+	"hearth/internal/diskspace"
 	"hearth/relay/store"
 )
 
@@ -69,7 +70,7 @@ func (s *Store) Quota(space string) (limit, used uint64, ok bool) {
 	return math.MaxUint64, used, false
 }
 
-// meteredOp is an operation that a quota or the disk's [floor] can refuse.
+// meteredOp is an operation that a quota or a [diskspace.Floor] can refuse.
 type meteredOp interface {
 	operation
 
@@ -114,7 +115,7 @@ func (t *transaction) admit(op meteredOp) error {
 	if err := t.reserveQuota(op); err != nil {
 		return err
 	}
-	return t.reserveDisk(op.ref(), op.wireBytes(), entryFloor)
+	return t.reserveDisk(op.ref(), op.wireBytes(), diskspace.EntryFloor)
 }
 
 // reserveQuota reserves quota for all of op, or returns a *store.QuotaError.
