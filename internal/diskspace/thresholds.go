@@ -1,5 +1,7 @@
 package diskspace
 
+import "math"
+
 // The thresholds of a disk, in free bytes. The warnings are the same on every disk.
 //
 // On a disk without any space, SQLite cannot even open the database, so the owner could not erase
@@ -26,3 +28,11 @@ func (f Floor) Bytes(total uint64) uint64 { return uint64(f) * ReserveOf(total) 
 
 // ReserveOf returns [Reserve] for a disk of total bytes, or a quarter of a smaller disk.
 func ReserveOf(total uint64) uint64 { return min(total/4, Reserve) }
+
+// Room returns the bytes that files may add to a disk. It is negative within the reserve.
+func Room(free, total uint64) int64 {
+	if total == 0 { // unknown
+		return math.MaxInt64 / 2
+	}
+	return int64(min(free, math.MaxInt64/2)) - int64(FileFloor.Bytes(total))
+}

@@ -2,10 +2,9 @@ package transfer_test
 
 import (
 	"os"
-	"strconv"
+	"regexp"
 	"testing"
 
-	"hearth/internal/diskspace"
 	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/backup"
@@ -45,9 +44,33 @@ func TestImportOfCompressedBackupNeedsRoom(t *testing.T) {
 	file, err := os.ReadFile(backUpZeros(t, 12))
 	to.must(err)
 
-	mounttest.Tmpfs(t, to.dir, strconv.Itoa(diskspace.Reserve+6<<20))
+	mounttest.Tmpfs(t, to.dir, "8m") // 6 MiB besides the reserve
 	if err := to.load(file); !relaytest.IsError[*store.FullError](err) {
 		t.Errorf("got %v, want a *store.FullError", err)
 	}
 	to.must(newBlobRelay(t).load(file))
+}
+
+// The reserve of an import shrinks with the disk, and a refusal says how much room there is.
+func TestImportOnSmallDisk(t *testing.T) {
+	from := newBlobRelay(t)
+	srv := relaytest.Start(t, from.dir)
+	for range 55 {
+		srv.Append(t, "notes", 0, make([]byte, 100_000))
+	}
+	srv.Stop(t)
+	file := from.export("notes")
+
+	load := func(disk string) error {
+		to := newBlobRelay(t)
+		mounttest.Tmpfs(t, to.dir, disk)
+		return to.load(file)
+	}
+	from.must(load("200m"))
+	from.must(load("16m"))
+
+	err := load("12m") // the archive fits twice only with the reserve
+	if !relaytest.IsError[*store.FullError](err) || !regexp.MustCompile(`more than the [89]\.\d MB`).MatchString(err.Error()) {
+		t.Errorf("got %v, want a *store.FullError with the room of about 9 MB", err)
+	}
 }

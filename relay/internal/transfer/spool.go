@@ -2,9 +2,12 @@ package transfer
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/diskspace"
 	"hearth/relay/internal/blobstore"
@@ -16,7 +19,7 @@ import (
 // verified ones.
 const spoolFile = "import.part"
 
-// diskCheckStep is the number of bytes written between disk space checks.
+// diskCheckStep is the largest number of bytes written between disk space checks.
 const diskCheckStep = 8 << 20
 
 // spool is the temporary copy of an incoming archive.
@@ -24,6 +27,7 @@ type spool struct {
 	*os.File
 	dir       string
 	size      uint64
+	startRoom uint64 // importRoom before the first write
 	nextCheck uint64 // size at which to check the disk space again
 }
 
@@ -33,7 +37,7 @@ func newSpool(dir string) (*spool, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &spool{File: f, dir: dir}, nil
+	return &spool{File: f, dir: dir, startRoom: importRoom(dir)}, nil
 }
 
 // RemoveSpool removes the temporary file of an import from dir, if there is one.
@@ -64,12 +68,20 @@ func (s *spool) checkRoom(size uint64) error {
 		return nil
 	}
 
-	free := min(datadir.FreeBytes(s.dir), datadir.DatabaseFreeBytes(s.dir))
-	if free > 0 && free < size+diskspace.Reserve {
-		return &store.FullError{Err: errors.New("not enough disk space for the archive")}
+	room := importRoom(s.dir)
+	if size >= room {
+		const format = "the archive and its content together need more than the %s that the disk has free besides the relay's reserve"
+		return &store.FullError{Err: fmt.Errorf(format, humanize.Bytes(s.startRoom))}
 	}
-	s.nextCheck = size + diskCheckStep
+	s.nextCheck = size + min(diskCheckStep, (room-size)/2) // each byte is stored twice
 	return nil
+}
+
+// importRoom returns the bytes that fit both into dir and into its database.
+func importRoom(dir string) uint64 {
+	spool := diskspace.Room(diskspace.Of(dir))
+	database := diskspace.Room(datadir.DatabaseDisk(dir))
+	return uint64(max(0, min(spool, database)))
 }
 
 func (s *spool) rewind() error {
