@@ -88,3 +88,14 @@ func TestKeptBackupsFillDisk(t *testing.T) {
 	c.Run(0, "Deleted 1 backup", append(strings.Fields(advice[1]), "--yes")...)
 	c.Run(0, "verified", "backup")
 }
+
+func TestDefaultBackupFolderOnSmallDisk(t *testing.T) {
+	disk := t.TempDir()
+	mounttest.Tmpfs(t, disk, "16m")
+	home, _ := apptest.NewNamespaces(t)
+	c := apptest.NewComputer(t, headlessBinary(t), home)
+	c.Folder = filepath.Join(disk, "data")
+	appendNoise(t, c, 20)
+
+	c.Run(0, "verified", "backup")
+}

@@ -61,8 +61,7 @@ func newBackupManagers(dir string, source *sqlite.Reader, readHooks transfer.Hoo
 }
 
 // availableBytes returns the disk space that backups may use in folder, or 0 if it is
-// unknown. On a disk of the relay, it leaves the reserve. Only for a folder that the owner has
-// chosen does that reserve shrink with a small disk.
+// unknown. On a disk of the relay, it leaves the reserve.
 func availableBytes(dir, folder string) uint64 {
 	free := datadir.FreeBytes(folder)
 	if free == 0 || !sharesDisk(dir, folder) {
@@ -70,10 +69,7 @@ func availableBytes(dir, folder string) uint64 {
 	}
 
 	_, total := diskspace.Of(folder)
-	reserve := diskspace.ReserveOf(total)
-	if folder == BackupFolder(dir) || folder == dir {
-		reserve = diskspace.Reserve
-	}
+	reserve := diskspace.FileFloor.Bytes(total)
 	return max(1, free-min(free, reserve+backupListBytes))
 }
 
