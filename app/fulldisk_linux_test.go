@@ -116,3 +116,42 @@ func TestEventsFillDisk(t *testing.T) {
 	elsewhere.Run(0, "Released", commands(c.Run(1, "was erased", event...))[0]...)
 	c.Run(0, "", event...)
 }
+
+// Only --wait waits for space. The input is then stored once.
+func TestWritesWaitForSpace(t *testing.T) {
+	disk := t.TempDir()
+	mounttest.Tmpfs(t, disk, "64m")
+	network, _ := apptest.NewNamespaces(t)
+	c := apptest.NewComputer(t, headlessBinary(t), network)
+	c.Folder = filepath.Join(disk, "data")
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, waitFor := c.Start("serve", "--listen", "127.0.0.1:0")
+	waitFor("listening on")
+
+	passphrase := filepath.Join(t.TempDir(), "passphrase")
+	check(os.WriteFile(passphrase, []byte("maple otter lantern brick"), 0o600))
+	ballast := filepath.Join(disk, "ballast")
+	for _, write := range [][]string{
+		{"publish", "events", `{"type":"patient"}`},
+		{"append", "plain", "patient"},
+		{"append", "encrypted", "patient", "--passphrase-file", passphrase},
+	} {
+		check(os.WriteFile(ballast, make([]byte, 60<<20), 0o600))
+		c.Run(1, "disk is full", write...)
+		writer, waitFor := c.Start(append(write, "--wait")...)
+		waitFor("disk is full; its owner must free up space; retrying")
+
+		check(os.Remove(ballast))
+		waitFor("the relay has space again")
+		check(writer.Wait())
+		stored := c.Run(0, "", append([]string{"read", write[1]}, write[3:]...)...)
+		if strings.Count(string(stored), "patient") != 1 {
+			t.Errorf("%q has stored %q", write, stored)
+		}
+	}
+}

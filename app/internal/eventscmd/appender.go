@@ -110,7 +110,7 @@ func (a *appender) append(ctx context.Context, items protocol.Entries) (protocol
 func (a *appender) tryAppend(ctx context.Context, items protocol.Entries) (protocol.Written, error) {
 	switch {
 	case a.passphrase == "":
-		return a.appendPlain(ctx, items)
+		return a.send(ctx, items)
 	case a.identity == nil:
 		return a.createEncrypted(ctx, items)
 	default:
@@ -124,14 +124,6 @@ func (a *appender) addSealed(batch, items protocol.Entries) protocol.Entries {
 		batch = batch.Add(a.sealer.Seal(item))
 	}
 	return batch
-}
-
-func (a *appender) appendPlain(ctx context.Context, entries protocol.Entries) (protocol.Written, error) {
-	// The batch cannot be repeated, so a harmless request waits out an outage first.
-	if _, err := a.stream.exists(ctx); err != nil {
-		return protocol.Written{}, err
-	}
-	return a.send(ctx, entries)
 }
 
 // createEncrypted writes a key entry and the items in one batch, so that the stream never looks
@@ -178,6 +170,12 @@ func (a *appender) send(ctx context.Context, entries protocol.Entries) (written 
 	err = a.stream.relay.Retry(ctx, func() (err error) {
 		if err := ctx.Err(); err != nil {
 			return err
+		}
+
+		if a.passphrase == "" { // a harmless request waits out an outage first
+			if _, err := a.stream.exists(ctx); err != nil {
+				return err
+			}
 		}
 
 		written, err = a.stream.post(request, batch)

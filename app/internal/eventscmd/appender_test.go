@@ -11,11 +11,14 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/fxamacker/cbor/v2"
+
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/client"
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 )
 
 const appendPassphrase = "maple otter lantern brick"
@@ -218,5 +221,47 @@ func TestInterruptReportsTheProgress(t *testing.T) {
 			t.Errorf("%+v: got %v with the hint %q", test, err, terminal.Hint(err))
 		}
 		r.wantHead(1)
+	}
+}
+
+// fullTransport refuses two writes for lack of space, and then fails two requests like a crashed relay.
+type fullTransport struct {
+	*http.Transport
+	refused, failed int
+}
+
+func (t *fullTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	switch {
+	case t.refused < 2 && r.Method == http.MethodPost:
+		t.refused++
+		w := httptest.NewRecorder()
+		w.WriteHeader(http.StatusInsufficientStorage)
+		err := cbor.NewEncoder(w).Encode(protocol.Problem{Code: protocol.StorageFull, Message: "full"})
+		return w.Result(), err
+	case t.refused == 2 && t.failed < 2:
+		t.failed++
+		return nil, io.ErrUnexpectedEOF
+	}
+	return t.Transport.RoundTrip(r)
+}
+
+func TestWaitForSpaceOutlastsOutage(t *testing.T) {
+	t.Parallel()
+	for passphrase, head := range map[string]uint64{"": 2, appendPassphrase: 3} {
+		r := newLossyRelay(t)
+		a := r.open(passphrase)
+		var notices strings.Builder
+		a.stream.relay.Close()
+		a.stream.relay.HTTP.Transport = &fullTransport{Transport: new(http.Transport)}
+		a.stream.relay.Stderr = &notices
+		a.stream.relay.WaitForSpace = isStorageFull
+
+		if err := r.append(a, "one", "two"); err != nil {
+			t.Fatal(err)
+		}
+		r.wantHead(head)
+		if got := notices.String(); strings.Count(got, "storage_full") != 1 || strings.Count(got, "unavailable") != 1 {
+			t.Errorf("got %q, want each reason once", got)
+		}
 	}
 }

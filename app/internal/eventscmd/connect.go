@@ -9,12 +9,18 @@ import (
 // connectFlags holds the flags that append, publish and read share.
 type connectFlags struct {
 	remote.Flags
-	Wait bool `help:"If the relay or link is not running yet, wait for it instead of failing."`
+	Wait bool `help:"If the relay or link is not running yet, wait for it instead of failing. A write also waits while the relay's disk is full."`
 }
 
 func (f connectFlags) connect(ctx context.Context) (*remote.Client, error) {
-	if f.Wait {
-		return f.Await(ctx)
+	if !f.Wait {
+		return f.Connect(ctx)
 	}
-	return f.Connect(ctx)
+
+	client, err := f.Await(ctx)
+	if err != nil {
+		return nil, err
+	}
+	client.WaitForSpace = isStorageFull
+	return client, nil
 }

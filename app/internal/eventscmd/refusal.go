@@ -9,6 +9,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/relay/protocol"
+	"hearth/relay/reflex"
 )
 
 // refusalError is a refusal of protocol v1.
@@ -44,6 +45,12 @@ func decodeRefusal(status string, body []byte) error {
 func hasCode(err error, codes ...protocol.Code) bool {
 	refusal, ok := errors.AsType[*refusalError](err)
 	return ok && slices.Contains(codes, refusal.Code)
+}
+
+// isStorageFull reports whether either API has refused a write, and stored none of it, because the disk is full.
+func isStorageFull(err error) bool {
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	return ok && rejection.Type == reflex.StorageFull || hasCode(err, protocol.StorageFull)
 }
 
 // mayBeStored reports whether a batch can be on the relay although its request has failed. A link

@@ -110,6 +110,9 @@ type Client struct {
 	HTTP          http.Client
 	Stderr        io.Writer // receives connection notices
 
+	// WaitForSpace, if set, selects the errors of a full disk that [Client.Retry] also waits out.
+	WaitForSpace func(error) bool
+
 	admin bool // whether requests through a link need an administrator
 }
 
@@ -231,21 +234,27 @@ func IsRetryable(err error) bool {
 }
 
 // Retry calls do with exponential backoff until it succeeds, fails permanently, or ctx is
-// canceled. It reports an outage and the recovery once each.
+// canceled. It reports an outage or a full disk, and the recovery, once each.
 func (c *Client) Retry(ctx context.Context, do func() error) error {
-	reported := false
+	var awaited string // the recovery from the last reported failure
 	for backoff := MinBackoff; ; backoff = min(2*backoff, maxBackoff) {
 		err := do()
+		full := c.WaitForSpace != nil && c.WaitForSpace(err)
+		recovery := "reconnected to the relay"
+		if full {
+			recovery = "the relay has space again"
+		}
+
 		switch {
-		case err == nil || !IsRetryable(err):
-			if reported && err == nil {
-				fmt.Fprintln(c.Stderr, "hearth: reconnected to the relay")
+		case !full && !IsRetryable(err):
+			if awaited != "" && err == nil {
+				fmt.Fprintln(c.Stderr, "hearth:", awaited)
 			}
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !reported && backoff > MinBackoff: // do not report a single failure
-			reported = true
+		case awaited != recovery && backoff > MinBackoff: // do not report a single failure
+			awaited = recovery
 			fmt.Fprintf(c.Stderr, "hearth: %s; retrying\n", terminal.Printable(err.Error()))
 		}
 		select {
