@@ -120,6 +120,7 @@ type FolderDetails struct {
 	Held        string   // says which large files wait for the home network, or is ""
 	Warning     string   // about a name that Windows forbids, or ""; untrusted text
 	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
+	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
 
 	// If the directory was replaced by an incomplete or outdated copy.
 	Copy      string // the notice

@@ -35,6 +35,9 @@ func OfFolder(f console.Folder, d admin.FolderDetails) (l List) {
 		p.Hint = "Try again with hearth sync DIR --once, at its new path if it has moved. " +
 			"If it is lost, and you have neither its passphrase nor a recovery file, first rescue the files with hearth history DIR --as-of now --to NEW_DIR. " +
 			"To stop syncing it, run hearth sync DIR --forget."
+		if d.NeedsSpace {
+			p.Hint = "A running sync continues when there is space. Otherwise, run hearth sync DIR --once after you have made room."
+		}
 		return l
 	}
 

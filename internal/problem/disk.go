@@ -12,8 +12,9 @@ import (
 	"hearth/relay/console"
 )
 
-// minNamedStream is the size in bytes from which a warning about the disk names a stream.
-const minNamedStream = 1_000_000
+// minNamedStream returns the size in bytes from which a warning about the disk names a stream.
+// Erasing a smaller stream would destroy its events and hardly change the free space.
+func minNamedStream(free uint64) uint64 { return max(10_000_000, free/4) }
 
 // largestEventStream returns the zero value if there is none that the owner can erase.
 func largestEventStream(ctx context.Context, owner admin.Owner) (largest console.Stream) {
@@ -36,7 +37,7 @@ func (l *List) addDisk(o console.Overview, largest console.Stream) {
 	if admin.DiskFree(o) > 0 {
 		p.Title = "Only " + humanize.Bytes(o.DiskFree) + " of disk space left."
 	}
-	if largest.Bytes < minNamedStream {
+	if largest.Bytes < minNamedStream(o.DiskFree) {
 		return
 	}
 

@@ -53,6 +53,26 @@ func TestRelayProblems(t *testing.T) {
 	}
 }
 
+func TestErasureIsAdvisedOnlyIfItMatters(t *testing.T) {
+	for _, c := range []struct {
+		free, stream uint64
+		want         bool
+	}{
+		{1.4e9, 2.3e6, false},
+		{1.4e9, 349e6, false},
+		{1.4e9, 350e6, true},
+		{67e6, 17e6, true},
+		{1, 2.3e6, false},
+		{1, 10e6, true},
+	} {
+		facts := Facts{Overview: console.Overview{DiskFree: c.free}, largest: console.Stream{Bytes: c.stream}}
+		p := facts.Problems()[0]
+		if strings.Contains(p.Advice+p.Hint, "erase") != c.want {
+			t.Errorf("%+v: got %q and %q", c, p.Advice, p.Hint)
+		}
+	}
+}
+
 func TestBlobDisk(t *testing.T) {
 	for _, c := range []struct {
 		blobs, database uint64

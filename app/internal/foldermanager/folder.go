@@ -22,6 +22,7 @@ import (
 	"hearth/internal/wake"
 	"hearth/relay/client"
 	"hearth/relay/console"
+	"hearth/relay/durable"
 )
 
 // reopenInterval is how often a stopped folder checks whether its disk or relay is back.
@@ -309,6 +310,8 @@ func (f *folder) reportWeekly(_ int64, err error) {
 
 func (f *folder) fail(err error) {
 	f.endTransfer()
+	f.update(func(d *admin.FolderDetails) { d.NeedsSpace = needsSpace(err) })
+
 	state, message := console.FolderFailed, reword(err).Error()
 	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {
 	case isMoved:
@@ -330,7 +333,7 @@ func (f *folder) fail(err error) {
 			"Files that left the folder while it was syncing count as deleted, and History restores them"
 	case errors.Is(err, foldersync.ErrCopy):
 		message += ". To sync from this copy instead, quit Hearth on the other copy, and rename that copy"
-	case errors.Is(err, foldersync.ErrDataFull), errors.Is(err, cause.ErrNoMmap):
+	case needsSpace(err), errors.Is(err, cause.ErrNoMmap):
 	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
 		message += ". To start over, remove the folder here and join it again, which needs its passphrase or the recovery file"
 	}
@@ -341,6 +344,11 @@ func (f *folder) publish(next console.Folder, state console.FolderState, message
 	next.State, next.Message = state, message
 	f.status.Store(&next)
 	wake.Signal(f.changed)
+}
+
+// needsSpace reports whether err comes from a full disk or quota, on this computer or on the relay.
+func needsSpace(err error) bool {
+	return errors.Is(err, client.ErrQuota) || foldersync.IsDatabaseFull(err) || durable.DiskFull(err)
 }
 
 // IsOffline reports whether the relay is out of reach. That includes a refused token, which means

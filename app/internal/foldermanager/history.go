@@ -142,7 +142,9 @@ func (m *Manager) DismissMassChanges(dir string) error {
 		if err := foldersync.DismissMassChanges(m.data, dir); err != nil {
 			return err
 		}
-		saveProblems(f.state, problem.OfFolder(*f.status.Load(), admin.FolderDetails{Dropped: m.Details(dir).Dropped}))
+		details := m.Details(dir)
+		details.MassChanges = nil
+		saveProblems(f.state, problem.OfFolder(*f.status.Load(), details))
 		f.update(func(d *admin.FolderDetails) { d.MassChanges = nil })
 		return nil
 	})

@@ -1,7 +1,10 @@
 package foldermanager
 
 import (
+	"errors"
 	"slices"
+	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -134,4 +137,27 @@ func TestPausingOrQuittingWindowIsNoProblem(t *testing.T) {
 	ExpectSync(state)
 	RecordFailure(state, f.dir, foldersync.Status{Err: foldersync.ErrMissing})
 	want(nil, nil)
+}
+
+func TestFolderThatNeedsSpaceGetsNoAdviceToStartOver(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	check(t, f.Pause(f.dir))
+	for err, want := range map[error]bool{
+		client.ErrQuota: false,
+		errors.Join(foldersync.ErrState, foldersync.ErrDataFull): false,
+		errors.Join(foldersync.ErrState, syscall.ENOSPC):         false,
+		foldersync.ErrState: true,
+	} {
+		folder := f.folders[0]
+		folder.report(foldersync.Status{Phase: foldersync.Retrying, Err: err})
+		saved := savedProblems(folder.state)[0]
+		shown := problem.OfFolder(*folder.status.Load(), f.Details(f.dir))[0]
+		if strings.Contains(saved.Hint, "--forget") != want || shown.Hint != saved.Hint {
+			t.Errorf("%v: got the hints %q and %q", err, saved.Hint, shown.Hint)
+		}
+		if strings.Contains(shown.Advice, "start over") != want {
+			t.Errorf("%v: got the advice %q", err, shown.Advice)
+		}
+	}
 }

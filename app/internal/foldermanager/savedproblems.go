@@ -82,7 +82,7 @@ func recordPause(state string) {
 // RecordFailure saves that s.Err has stopped the folder at dir, until a sync succeeds.
 func RecordFailure(state, dir string, s foldersync.Status) {
 	f := console.Folder{Dir: dir, State: console.FolderFailed, Message: s.Err.Error()}
-	list := problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped})
+	list := problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped, NeedsSpace: needsSpace(s.Err)})
 
 	// A failure says nothing about the files that were lost before.
 	var losses problem.List
