@@ -38,6 +38,8 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+	o.Logger = telemetry.LimitFullDiskLog(o.Logger)
+
 	if err := cmp.Or(withDefaults(dir, o.Backups).Check(), offsiteDefaults(o.Offsite).Check()); err != nil {
 		return nil, err
 	}

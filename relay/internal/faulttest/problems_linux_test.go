@@ -3,6 +3,7 @@ package faulttest_test
 import (
 	"bytes"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"hearth/internal/diskspace"
 	"hearth/internal/problem"
 	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
@@ -108,4 +110,31 @@ func TestFullDiskEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	relaytest.Eventually(t, "the problem to end", func() bool { return !isFull() })
+}
+
+// Refusals must not use up the floor of a disk that also holds the log.
+func TestLogLeavesFloor(t *testing.T) {
+	disk := t.TempDir()
+	mounttest.Tmpfs(t, disk, "4m")
+	log, err := os.Create(filepath.Join(disk, "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	srv := relaytest.StartWith(t, filepath.Join(disk, "data"), relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil))})
+
+	const left = 200 << 10 // below the floor, and less than a line for each refusal
+	free, _ := diskspace.Of(disk)
+	if err := os.WriteFile(filepath.Join(disk, "filler"), make([]byte, free-left), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for range 1000 {
+		if status := srv.Append(t, "notes", 1, []byte("a")); status != http.StatusInsufficientStorage {
+			t.Fatalf("got status %d, want a refusal", status)
+		}
+	}
+
+	if free, _ := diskspace.Of(disk); free < left/2 {
+		t.Errorf("only %d bytes are free", free)
+	}
 }

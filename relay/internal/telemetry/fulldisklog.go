@@ -1,0 +1,53 @@
+package telemetry
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"hearth/internal/cause"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// LimitFullDiskLog returns a logger that repeats each message about a full disk only once a minute.
+// The log may be a file on that disk, where retrying devices and rules would use up the floor.
+func LimitFullDiskLog(logger *slog.Logger) *slog.Logger {
+	return slog.New(fullDiskHandler{logger.Handler(), new(sync.Map)})
+}
+
+type fullDiskHandler struct {
+	slog.Handler
+	limits *sync.Map // a *rate.Sometimes for each message; messages are constants
+}
+
+func (h fullDiskHandler) Handle(ctx context.Context, r slog.Record) (err error) {
+	if !reportsFullDisk(r) {
+		return h.Handler.Handle(ctx, r)
+	}
+
+	limit, _ := h.limits.LoadOrStore(r.Message, &rate.Sometimes{Interval: time.Minute})
+	limit.(*rate.Sometimes).Do(func() { err = h.Handler.Handle(ctx, r) })
+	return err
+}
+
+func (h fullDiskHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return fullDiskHandler{h.Handler.WithAttrs(attrs), h.limits}
+}
+
+func reportsFullDisk(r slog.Record) (full bool) {
+	r.Attrs(func(a slog.Attr) bool {
+		switch a.Key {
+		case "code", "result":
+			full = a.Value.String() == string(protocol.StorageFull)
+		case "error":
+			err, _ := a.Value.Any().(error)
+			full = cause.Has[*store.FullError](err)
+		}
+		return !full
+	})
+	return full
+}
