@@ -98,7 +98,7 @@ const raiseQuota = `Raise or remove the quota under "quotas" in settings.json, a
 var Catalog = []Kind{
 	{Corrupt, Critical, everywhere, "corrupt data", "Some stored data is corrupt.", "The relay refuses requests for it until it is repaired."},
 	{DiskFull, Critical, everywhere, "disk full", "The relay's storage is full.", "Uploads are refused. Below about 70 MB, apps and events are refused too, and rules stop. Free some space; stored data is safe."},
-	{DatabaseFailing, Critical, everywhere, "database failing", "The relay's storage is failing.", "Check the disk and the log, then repair the database."},
+	{DatabaseFailing, Critical, everywhere, "database failing", "The relay's storage is failing.", "Check the disk, its quota and the log. If there is space, repair the database."},
 	{console.WarningDatabaseLost, Critical, everywhere, "database lost", "The relay has lost its database and started empty.", ""},
 	{IdentityChanged, Critical, everywhere, "identity changed", "The relay's identity key has changed.", "A repair takes the earlier key from an encrypted backup. If you meant to replace the key, or have no such backup, accept the new key and pair your devices again."},
 	{Exposed, Critical, everywhere, "open to the internet", "The relay can be used from the internet without a key.", ""},

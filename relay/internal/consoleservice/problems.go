@@ -57,6 +57,7 @@ func (svc *Service) storageWarnings(o console.Overview, readErr error) (warnings
 	explained := stalled || failure != nil || known.Has(problem.Corrupt, console.WarningBlobsLost)
 	if !explained && svc.refusedSince(protocol.Internal, svc.relay.Started) {
 		const advice = "A request has failed with an internal error in the last hour. Check the disk and the log. " +
+			"If a disk quota is used up, raise it instead of repairing. " +
 			"This problem ends an hour after the last failure."
 		warnings = append(warnings, problem.New(problem.DatabaseFailing, "", advice).Warning())
 	}

@@ -2,16 +2,20 @@ package faulttest_test
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	"hearth/internal/diskspace"
 	"hearth/internal/problem"
@@ -136,5 +140,40 @@ func TestLogLeavesFloor(t *testing.T) {
 
 	if free, _ := diskspace.Of(disk); free < left/2 {
 		t.Errorf("only %d bytes are free", free)
+	}
+}
+
+// A quota looks like a failing disk, so the problem and the error of a start name both causes.
+func TestQuotaIsNamedAsCause(t *testing.T) {
+	d := mountFaultDisk(t)
+	p := startProcess(t, d.dir)
+	d.fail(fault{opWrite, "hearth.db-wal", syscall.EDQUOT})
+	c := &http.Client{Transport: &http.Transport{}}
+	defer c.CloseIdleConnections()
+	if code, err := tryAppend(c, "http://"+p.address, "notes", []byte("x")); code == "" {
+		t.Fatalf("the write was not refused: %v", err)
+	}
+
+	owner := consolehttp.NewClient(func() (url, token string, err error) { return "http://" + p.address, p.token, nil })
+	defer owner.Close()
+	relaytest.Eventually(t, "advice about a quota", func() bool {
+		return slices.ContainsFunc(consoleservice.Problems(t.Context(), owner), func(p problem.Problem) bool {
+			return p.Code == problem.DatabaseFailing && strings.Contains(p.Advice, "quota")
+		})
+	})
+	p.kill()
+
+	d.fail(fault{opWrite, "hearth.db-shm", syscall.EDQUOT})
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute) // in case the relay starts
+	defer cancel()
+	start := exec.CommandContext(ctx, self)
+	start.Env = append(os.Environ(), envServeDir+"="+d.dir)
+	if out, err := start.CombinedOutput(); err == nil || !strings.Contains(string(out), "a disk quota may be used up") {
+		t.Errorf("got %q, %v; want a failure that names a quota", out, err)
 	}
 }

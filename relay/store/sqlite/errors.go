@@ -78,16 +78,27 @@ type AccessError struct {
 }
 
 func (e *AccessError) Error() string {
-	return fmt.Sprintf("%s cannot be opened (%v): make the file and its folder writable, or choose another data folder", e.Path, e.Err)
+	return fmt.Sprintf("%s cannot be opened (%v): make the file and its folder writable, check the disk quota, or choose another data folder", e.Path, e.Err)
 }
 
 func (e *AccessError) Unwrap() error { return e.Err }
 
+// explainIOError names the likely causes of what SQLite calls a "disk I/O error". SQLite reports
+// EDQUOT like a failing disk, and the free space does not show a quota of btrfs or of a user.
+func explainIOError(err error) error {
+	switch sqlite.ErrCode(err) {
+	case sqlite.ResultIOErrSHMMap:
+		return cause.ErrNoMmap
+	case sqlite.ResultIOErrWrite, sqlite.ResultIOErrFsync, sqlite.ResultIOErrTruncate, sqlite.ResultIOErrSHMOpen, sqlite.ResultIOErrSHMSize:
+		return fmt.Errorf("%w (a disk quota may be used up, or the disk is full or failing)", err)
+	default:
+		return err
+	}
+}
+
 // openError classifies an error from opening a database.
 func openError(path string, err error) error {
-	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
-		err = cause.ErrNoMmap
-	}
+	err = explainIOError(err)
 
 	if code := sqlite.ErrCode(err); code == sqlite.ResultFull || code == sqlite.ResultIOErrSHMSize {
 		return fmt.Errorf("opening %s: %w", path, &store.FullError{Err: err})
@@ -105,9 +116,7 @@ func openError(path string, err error) error {
 
 // wrapError adds context to a statement's error. SQLITE_FULL becomes a *store.FullError.
 func wrapError(action string, err error) error {
-	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
-		err = cause.ErrNoMmap
-	}
+	err = explainIOError(err)
 
 	switch sqlite.ErrCode(err).ToPrimary() {
 	case sqlite.ResultFull:
