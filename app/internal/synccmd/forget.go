@@ -45,7 +45,7 @@ func (c *Sync) forget(ctx context.Context, data string, out io.Writer) error {
 	}
 
 	fmt.Fprintf(out, "%s is no longer synced. The files on this computer and the folder on the relay are kept. "+
-		"To join again, you need the passphrase or the recovery file.\n", terminal.Printable(c.Dir))
+		"To join again, you need the passphrase or the recovery file. Files that differ by then become conflict copies.\n", terminal.Printable(c.Dir))
 	return folderkey.Delete(ctx, state)
 }
 

@@ -33,7 +33,7 @@ type Sync struct {
 	RecoveryFile     string   `aliases:"identity" help:"Join with the recovery file instead of the passphrase. Also named --identity." type:"path" placeholder:"FILE"`
 	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE" type:"size"`
 	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
-	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
+	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined or was restored (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
 	LeaveOff         []string `help:"Upload a directory, free its space on this computer only, and stop downloading it; then sync (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
 	BringBack        []string `help:"Sync a directory again that was left off (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
 	Directories      bool     `help:"List the directories with their sizes as of the last sync, and exit." xor:"mode,move"`
