@@ -2,8 +2,10 @@ package foldersync
 
 import (
 	"maps"
+	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"hearth/internal/admin"
 )
@@ -97,5 +99,22 @@ func TestResolveConflictLosesNothing(t *testing.T) {
 	refuses(c.Copy.Path, true, "fits several files")
 	if c.Original.Path != "" {
 		t.Errorf("original = %q, want none", c.Original.Path)
+	}
+}
+
+// The conflict copy of a long name is truncated, so its own conflict copy can have the same name.
+func TestConflictOfTruncatedConflictCopy(t *testing.T) {
+	t.Parallel()
+	needLinux(t)
+	date := time.Unix(1e9, 0)
+	name := conflictName(record{Path: strings.Repeat("n", 250) + ".txt", Computer: "b", Modified: date.UnixNano()}, 1)
+	_, a, b := pair(t, files{name: "0"})
+
+	a.apply(files{name: "by a"})
+	b.apply(files{name: "by b"})
+	check(t, os.Chtimes(b.path(name), date, date))
+	syncAll(a, b, a)
+	if found := a.files(); len(found) != 2 || found[name] != "by a" {
+		t.Errorf("files: %q", found)
 	}
 }

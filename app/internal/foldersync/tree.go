@@ -239,7 +239,8 @@ func (t *tree) conflictCopy(r record) (local, error) {
 	for n := 1; ; n++ {
 		l, err := t.read(conflictName(r, n))
 		unused := l.Kind == kindNone && !l.collides
-		if err != nil || unused || l.Kind != kindDir && l.sameContent(r) {
+		isEarlier := l.Kind == kindFile && l.Path != r.Path && l.sameContent(r) // truncation can yield the name of r
+		if err != nil || unused || isEarlier {
 			return l, err
 		}
 	}
