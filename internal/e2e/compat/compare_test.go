@@ -15,7 +15,8 @@ import (
 // variable matches the paths of values that are compared by type only: sentences for
 // people and values that differ between two processes.
 var variable = regexp.MustCompile(`\.(told|message|error|quiet|trouble|backed_up|disk_used|took_ns|started|checked|pid|urls\[0\]|(backup_)?folder(\.value)?|\w*free\w*|\w+_bytes)$` +
-	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$`)
+	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$` +
+	`|^rules test.*\.(summary\[\d+\]|test)$`)
 
 // unordered matches the paths of lists that are sets.
 var unordered = regexp.MustCompile(`^/admin/events.*\]\.(types|actors)$`)

@@ -51,3 +51,41 @@ func TestReleasedFolderPaths(t *testing.T) {
 	original.serve(t)
 	original.run(t, "sync", dir, "--once")
 }
+
+// The fingerprint that the release has recorded decides whether a missing file is a deletion.
+func TestReleasedFingerprint(t *testing.T) {
+	t.Parallel()
+	all := map[string]string{"todo.md": "kept", "old.md": "missing"}
+	for _, test := range []struct {
+		name     string
+		replaced bool
+		want     map[string]string
+	}{
+		{"original", false, map[string]string{"todo.md": "kept"}},
+		{"copy", true, all},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			released, current := programsAfterEighthRelease(t)
+			current.data = released.data
+			dir := filepath.Join(t.TempDir(), "notes")
+			writeTree(t, dir, all)
+
+			stop := released.serve(t)
+			released.join(t, dir)
+			stop()
+
+			if test.replaced {
+				// The original stays, so that the copy cannot get its inode.
+				check(t, os.Rename(dir, dir+"-original"))
+				check(t, os.CopyFS(dir, os.DirFS(dir+"-original")))
+			}
+			check(t, os.Remove(filepath.Join(dir, "old.md")))
+
+			current.serve(t)
+			current.run(t, "sync", dir, "--once")
+			wantTree(t, dir, test.want)
+			current.wantJoin(t, test.want)
+		})
+	}
+}

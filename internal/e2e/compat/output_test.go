@@ -242,6 +242,23 @@ func stateOutput(t *testing.T, p *program) map[string]string {
 	return output
 }
 
+// TestDryRunOutput covers the counts of a dry run, with a test that no event passes.
+func TestDryRunOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEighthRelease(t)
+	current.data = released.data
+	dryRun := []string{"rules", "test", "testdata/state.json", "--json"}
+
+	stop := released.serve(t)
+	released.run(t, "publish", "house", `{"type":"window","open":false}`)
+	released.run(t, "publish", "house", `{"type":"window"}`)
+	want := released.await(t, `"unmatched"`, 1, dryRun...)
+	stop()
+
+	current.serve(t)
+	compareJSON(t, "rules test", want, current.run(t, dryRun...), "warnings")
+}
+
 // TestProtectionOutput covers the output about a folder's protection, repair and undo. Each
 // program creates its own data, because a backup folder belongs to one data folder.
 func TestProtectionOutput(t *testing.T) {

@@ -44,6 +44,10 @@ const (
 	// seventhRelease has no command for refusals, and no folder paths, device addresses, key hints,
 	// held ticks, active scopes or replacement of the CA.
 	seventhRelease = "05c823c4"
+
+	// eighthRelease has no directory fingerprints, compressed full backups, reductions, chosen CSV
+	// columns, counts in dry runs or unproven repairs.
+	eighthRelease = "9a15ed14"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -149,6 +153,16 @@ func programsAfterSeventhRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterEighthRelease is like programs, but skips the test for the first eight releases.
+func programsAfterEighthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterEighthRelease() {
+		t.Skip("the first eight releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -178,6 +192,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterEighthRelease() bool {
+	return p.isAfterSeventhRelease() && filepath.Base(p.build) != eighthRelease
+}
 
 func (p *program) isAfterSeventhRelease() bool {
 	return p.isAfterSixthRelease() && filepath.Base(p.build) != seventhRelease

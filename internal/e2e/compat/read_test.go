@@ -61,6 +61,43 @@ func TestReadOutput(t *testing.T) {
 	compareJSON(t, position, released.get(t, position), current.get(t, position))
 }
 
+// Both versions compute the same groups, charts and chosen columns.
+func TestReductionOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEighthRelease(t)
+	stop := released.serve(t)
+	released.run(t, "publish", "house", `{"type":"climate","room":"attic","celsius":12,"fan":"on"}`)
+	released.run(t, "publish", "house", `{"type":"climate","room":"hall","celsius":20}`)
+	released.run(t, "publish", "house", `{"type":"climate","room":"attic","celsius":13.5,"fan":"off"}`)
+	stop()
+
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+	released.serve(t)
+	current.serve(t)
+
+	read := []string{"read", "house", "--latest-by", "room", "--csv", "--columns", "celsius,fan"}
+	want := released.await(t, `,13.5,"off"`, 1, read...)
+	for _, p := range []*program{current, current.on(released.data), released.on(current.data)} {
+		if got := p.run(t, read...); got != want {
+			t.Errorf("%q printed %q, want %q", read, got, want)
+		}
+	}
+
+	for member, options := range map[string]string{
+		`"rows"`:    `"list": true, "user_data": true, "rows": 2`,
+		`"samples"`: `"group_by": "room", "chart": "celsius", "samples": 2`,
+		`"states"`:  `"chart": "fan", "lines": {"0": {"time": 20, "position": 2}}`,
+		`"groups"`:  `"group_by": "fan", "known": [0]`,
+	} {
+		query := `{"scan": {"stream": {"space": "default", "name": "house"}}, ` + options + "}"
+		reduction := released.request(t, http.MethodPost, "/admin/reduce", query)
+		if !strings.Contains(reduction, member) {
+			t.Errorf("%s: got %s, want the member %s", options, reduction, member)
+		}
+		compareJSON(t, "/admin/reduce", reduction, current.request(t, http.MethodPost, "/admin/reduce", query))
+	}
+}
+
 // A linked computer without the owner's rights appends and reads with a relay of the other version.
 func TestReadAcrossVersions(t *testing.T) {
 	t.Parallel()

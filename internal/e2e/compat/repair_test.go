@@ -68,3 +68,27 @@ func TestRepairOutput(t *testing.T) {
 	current.serve(t)
 	current.await(t, "milk\n", 1, "read", "list")
 }
+
+// Without the timelines, both versions mark the entries from a backup as unproven.
+func TestUnprovenRepairOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEighthRelease(t)
+
+	stop := released.serve(t)
+	released.run(t, "append", "list", "milk")
+	released.run(t, "backup")
+	released.run(t, "append", "list", "bread")
+	stop()
+
+	for _, table := range []string{"run", "timeline"} {
+		check(t, rottest.ZeroRoot(filepath.Join(released.data, "hearth.db"), table))
+	}
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+
+	repair := []string{"verify", "--repair", "--accept-loss", "--json"}
+	want := released.run(t, repair...)
+	if !strings.Contains(want, `"unproven": true`) {
+		t.Fatalf("got %s, want unproven entries", want)
+	}
+	wantMembers(t, "verify --repair", want, current.run(t, repair...))
+}
