@@ -198,6 +198,11 @@ test-all: ## Run test-long, test-race, test-js and test-desktop
 test/%: build test-deps # the long tests of one package, as in make test/app, or make test/app WITH_RACE=1
 	$(if $(filter discovery %/windowtest,$*),scripts/rerun.sh) $(GO_TEST) $(if $(WITH_RACE),$(RACE)) $(ISOLATE) -count 1 ./$*
 
+# The releases are built without the window, so fixtures stand in for the window's files.
+compat compat-quick: compat-window
+compat-window: check-go
+	$(GO_TEST) -run '^TestReleased' ./ui/internal/streamlog
+
 compat: ## Check the Go API, stored data and JSON output against all releases
 	scripts/compat.sh $(TEST_TAGS) 0 $(RELEASES)
 
@@ -221,6 +226,6 @@ test/race-short: test-race ;
 test/internal/mishaptest: test/internal/e2e/mishaptest ;
 
 .PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test test-macos lint \
-	typecheck-windows typecheck-macos $(FULL) test-race test-all compat compat-quick release-check fuzz check
+	typecheck-windows typecheck-macos $(FULL) test-race test-all compat compat-quick compat-window release-check fuzz check
 
 include relay/client/js/js.mk internal/e2e/e2e.mk packaging/packaging.mk bench/bench.mk
