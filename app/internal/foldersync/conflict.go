@@ -242,3 +242,11 @@ func firstOriginal(name string) string {
 	}
 	return name
 }
+
+// originalPath applies firstOriginal to each element of a path, because a directory can be a conflict copy too.
+func originalPath(name string) string {
+	if !strings.Contains(name, conflictTag) {
+		return name
+	}
+	return path.Join(originalPath(path.Dir(name)), firstOriginal(path.Base(name)))
+}

@@ -151,10 +151,26 @@ func TestOlderDirectoryDisplacesNoFile(t *testing.T) {
 
 		conflicts, err := Conflicts(b.o.Data, b.o.Dir, b.status.Conflicts)
 		check(t, err)
-		if len(conflicts) == 0 || conflicts[0].Original.Path != "" {
+		if len(conflicts) != 1 || conflicts[0].Original.Path != "" {
 			t.Errorf("conflicts: %+v, want the directory without a choice", conflicts)
 		}
 	}
+}
+
+func TestOlderDirectoryUploadsNoIgnoredFile(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{ignoreName: "report/key\n", "report/index": "1"})
+	needBirthTime(b)
+	b.shell(takeCopy + `; printf secret >"$1-old/report/key"`)
+	a.apply(files{"report": "file"})
+	syncAll(a, b)
+
+	b.shell(putBack)
+	syncAll(b, a)
+	want := files{ignoreName: "report/key\n", "report": "file", "report(b)/index": "1"}
+	wantFiles(want, a)
+	want["report(b)/key"] = "secret"
+	wantFiles(want, b)
 }
 
 func TestCopyKeepsIgnoredFilesHidden(t *testing.T) {

@@ -229,6 +229,11 @@ func (r *ignoreRules) check(name string, isDir bool) error {
 	actual := name
 	name = firstOriginal(name)
 	base := path.Base(name)
+	original := originalPath(name)
+	matches := func(f ignoreFile) bool {
+		return f.exact.MatchPath(name, isDir) || original != name && f.exact.MatchPath(original, isDir)
+	}
+
 	switch {
 	case s.err != nil:
 		return s.err
@@ -236,7 +241,7 @@ func (r *ignoreRules) check(name string, isDir bool) error {
 		return errIgnored
 	case isStub(base), isIgnoreLike(base) && strings.Contains(strings.ToLower(base), "local"):
 		return errIgnored
-	case slices.ContainsFunc(s.files, func(f ignoreFile) bool { return f.exact.MatchPath(name, isDir) }):
+	case slices.ContainsFunc(s.files, matches):
 		return errIgnored
 	case s.backups && backupName().MatchString(base):
 		return errBackup

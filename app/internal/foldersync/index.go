@@ -6,7 +6,9 @@ import (
 	_ "embed" // for the schema
 	"errors"
 	"fmt"
+	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"zombiezen.com/go/sqlite"
@@ -332,7 +334,9 @@ func (x *index) stamps(dir string) (map[string]stamp, error) {
 func (x *index) conflicts() (names []string, err error) {
 	err = x.query("SELECT path FROM files INDEXED BY conflicts WHERE stamp IS NOT NULL AND instr(path, '"+conflictTag+"') ORDER BY path",
 		func(s *sqlite.Stmt) error { names = append(names, s.ColumnText(0)); return nil })
-	return names, err
+
+	// A directory that is a conflict copy counts once.
+	return slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(path.Base(name), conflictTag) }), err
 }
 
 // outgrown visits the heads with [record.Outgrown] that have been applied.

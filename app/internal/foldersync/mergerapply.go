@@ -103,41 +103,6 @@ func (m *merger) keepDirectory(ctx context.Context, l local, f fileState) error 
 	return m.uploadChange(ctx, l, f)
 }
 
-// moveDirectoriesAside turns each directory that would win over a file into a conflict copy. It is
-// for a join, where the directory may be older than the file.
-func (m *merger) moveDirectoriesAside() error {
-	var dirs []local
-	err := m.log.index.pending(func(name string, f fileState) {
-		if f.head.Kind != kindFile || f.hasApplied() {
-			return
-		}
-		l, _ := m.tree.stat(name) // its merge reports a failure
-		if l.Kind == kindDir && !m.ignore.excludes(l.record, f.head) {
-			l.Computer = m.author.computer
-			dirs = append(dirs, l)
-		}
-	})
-	if err != nil {
-		return err
-	}
-
-	for _, l := range dirs {
-		synced, err := m.log.index.stamps(l.Path)
-		if err != nil {
-			return err
-		}
-		if m.tree.holdsOnly(l, synced) { // their merges will empty it
-			continue
-		}
-
-		if err := m.queue.tolerate(m.moveAside(l)); err != nil {
-			return err
-		}
-		clear(m.tree.dirs)
-	}
-	return nil
-}
-
 // makeParents creates the missing parents of l and returns l with its path on disk. A file
 // in their place becomes a conflict copy.
 func (m *merger) makeParents(ctx context.Context, l local) (local, error) {

@@ -161,16 +161,6 @@ func (t *tree) list(disk string) (names map[string]string, duplicates map[string
 	return names, duplicates, nil
 }
 
-// holdsOnly reports whether every path below a directory is known.
-func (t *tree) holdsOnly(dir local, known map[string]stamp) bool {
-	return fs.WalkDir(t.root.FS(), dir.disk, func(disk string, _ fs.DirEntry, err error) error {
-		if _, ok := known[norm.NFC.String(disk)]; !ok && disk != dir.disk {
-			return fs.ErrExist
-		}
-		return err
-	}) == nil
-}
-
 func (t *tree) mkdir(l local) error {
 	if l.collides {
 		return failFile(l.Path, errCollision)
