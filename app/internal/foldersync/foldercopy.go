@@ -52,7 +52,7 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 		differing += files
 	}
 
-	if differing > 0 {
+	if differing > 0 || size > longComparison {
 		f.options.OnCopy(copyNotice(differing))
 	}
 	return nil
@@ -98,7 +98,10 @@ func keepBase(t *tree, l local, f fileState) fileState {
 }
 
 func copyNotice(files int) string {
+	if files == 0 {
+		return "the folder was moved, or replaced by a copy. Hearth has read it, and no synced file differs"
+	}
 	return "the folder was replaced by a copy with " + english.Plural(files, "missing or different file", "") +
 		". Hearth downloads the current versions, and keeps the different files as conflict copies. " +
-		"Unchanged copies of deleted files stay on this computer only"
+		"Do not repeat or continue a restore now: its files would replace the current versions on all computers"
 }
