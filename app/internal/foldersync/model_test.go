@@ -62,7 +62,7 @@ func TestModel(t *testing.T) {
 				m := &model{
 					world: w, faults: f, random: rand.New(rand.NewPCG(seed, 0)), clock: time.Unix(1e9, 0),
 					live: map[string]bool{}, synced: map[string]bool{}, purged: map[string]bool{}, removed: map[string]bool{},
-					computers: []*computer{w.computer("a"), w.computer("b"), w.computer("c")},
+					rewound: map[string]bool{}, computers: []*computer{w.computer("a"), w.computer("b"), w.computer("c")},
 				}
 				for _, c := range m.computers {
 					if f.transfers {
@@ -90,6 +90,7 @@ type model struct {
 	backup    string
 	clock     time.Time
 	live      map[string]bool // contents that no user has replaced or deleted
+	rewound   map[string]bool // live contents that a rewind may have replaced while their blobs were lost
 	synced    map[string]bool // contents that were in a folder after a complete sync
 	purged    map[string]bool // contents that a purge has selected
 	removed   map[string]bool // those of them that have left the relay, and must stay away
@@ -156,7 +157,20 @@ func (m *model) rewind() {
 	for content := range c.stored() {
 		delete(m.live, content)
 	}
+	for content := range m.live { // with a lost blob, it must return to the history instead
+		m.rewound[content] = m.faults.lostBlobs && m.isLogged(c, content)
+	}
 	c.rewind(admin.Rewind{Path: ".", Before: len(changes) - m.random.IntN(3)})
+}
+
+// isLogged reports whether a version in the log has the content.
+func (m *model) isLogged(c *computer, content string) (found bool) {
+	want := recordOf(content)
+	check(m.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
+		found = found || v.sameContent(want)
+		return nil
+	}))
+	return found
 }
 
 // loseBlob deletes or damages the blob of a current file. The relay may not notice it at once.
@@ -427,7 +441,11 @@ func (m *model) converge() {
 		}
 	}
 	for content := range m.live {
-		if !slices.Contains(present, content) {
+		switch {
+		case slices.Contains(present, content):
+		case m.rewound[content] && a.stored()[content]:
+			delete(m.live, content)
+		default:
 			m.t.Fatalf("%q was lost", content)
 		}
 	}
