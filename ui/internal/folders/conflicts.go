@@ -22,7 +22,7 @@ func (v *Screen) conflictRows(dir string, conflicts []admin.Conflict) (rows []fy
 	for i, c := range conflicts {
 		sameFile := func(other admin.Conflict) bool { return other.Original.Path == c.Original.Path }
 		if c.Original.Path == "" {
-			rows = append(rows, widgets.NewParagraph(printable(c.Copy.Path), theme.ColorNameForeground))
+			rows = append(rows, widgets.NewParagraph(printable(c.Copy.Path)+": rename or delete it yourself.", theme.ColorNameForeground))
 			continue
 		}
 		if slices.ContainsFunc(conflicts[:i], sameFile) {
@@ -50,7 +50,12 @@ func (v *Screen) conflictRows(dir string, conflicts []admin.Conflict) (rows []fy
 // versionRow describes versions[n]. The first version is the original, which isDir describes.
 func (v *Screen) versionRow(dir string, versions []console.FileVersion, n int, isDir bool) fyne.CanvasObject {
 	file := versions[n]
-	text := size(file.Size) + " · " + v.origin(file.Time, file.Computer)
+	role := "Conflict copy"
+	if n == 0 { // a half-restored file can have the same size and computer, and a newer date
+		role = "Current"
+	}
+
+	text := role + " · " + size(file.Size) + " · " + v.origin(file.Time, file.Computer)
 	open := widgets.NewButton("Open", func() {
 		v.run("Cannot open the file", func(context.Context) error { return platform.OpenDocument(filepath.Join(dir, file.Path)) })
 	})

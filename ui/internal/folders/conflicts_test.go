@@ -37,7 +37,7 @@ func TestKeepVersion(t *testing.T) {
 		s, m := openManaged(t, console.Folder{Dir: "/notes"})
 		m.Detail.Conflicts = conflictsOf("desktop", "laptop", "nas")
 		s.Reload()
-		uitest.WantText(t, s.View.content, "2.0 kB · 2020-03-14 09:26, desktop Keep desktop's Open 3.0 kB · 2020-03-14 10:26, laptop Keep laptop's Open")
+		uitest.WantText(t, s.View.content, "Current · 2.0 kB · 2020-03-14 09:26, desktop Keep desktop's Open Conflict copy · 3.0 kB · 2020-03-14 10:26, laptop Keep laptop's Open")
 		s.tap(label)
 		s.wantCalls(want...)
 	}
@@ -83,7 +83,7 @@ func TestConflictWithoutOriginalFile(t *testing.T) {
 	c.Original.Deleted = true
 	m.Detail.Conflicts = []admin.Conflict{c}
 	s.Reload()
-	uitest.WantText(t, s.View.content, "Deleted Keep it deleted 3.0 kB", "Keep laptop's")
+	uitest.WantText(t, s.View.content, "Deleted Keep it deleted Conflict copy · 3.0 kB", "Keep laptop's")
 
 	c.IsDir = true
 	m.Detail.Conflicts = []admin.Conflict{c}

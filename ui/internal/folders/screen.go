@@ -230,7 +230,7 @@ func (v *Screen) confirmRemove(f console.Folder) {
 	v.withLacking(f, func(lacking, rescue string) {
 		text := "This computer stops syncing " + quotedName(f) + ". The files on this computer and the folder on the relay are kept. " +
 			"This computer deletes its key for the folder. To join again, you need the passphrase, or a recovery file that covers it. " +
-			"Files that you edit until then become conflict copies, so choose Pause to stop only for a while."
+			"Files that you edit before you join again become conflict copies. To stop temporarily, choose Pause."
 		if lacking != "" {
 			advice := cmp.Or(rescue, "To keep them here, bring them back first.")
 			text = lacking + " The relay may have the only copy of these files. " + advice + "\n\n" + text
