@@ -52,6 +52,22 @@ func (m *merger) moveDirectoryAside(l local) error {
 	}
 
 	l.Computer = m.author.computer
-	defer clear(m.tree.dirs)
-	return m.moveAside(l)
+	name, err := m.tree.moveAside(l)
+	if err != nil {
+		return err
+	}
+	clear(m.tree.dirs)
+	m.queue.rescan(name)
+	m.batch.crashPoint()
+
+	// The new name can belong to a file that has not been downloaded yet.
+	f, err := m.log.index.file(name)
+	if err != nil || f.head.Kind != kindFile {
+		return err
+	}
+	moved, err := m.tree.stat(name)
+	if err != nil {
+		return err
+	}
+	return m.moveDirectoryAside(moved)
 }
