@@ -77,13 +77,19 @@ type meteredOp interface {
 	// entryBytes returns an upper bound for the entry data that the operation adds.
 	entryBytes() uint64
 
-	// wireBytes estimates the size of these entries with their framing.
+	// wireBytes estimates the size of these entries with their framing and index.
 	wireBytes() int
 }
 
 func (a *appendOp) wireBytes() int { return a.size }
 
-func (p *publishOp) wireBytes() int { return p.size }
+// maxIDPages is about the size of the index of event IDs on a small disk. The floor of a larger disk
+// has room for further pages.
+const maxIDPages = 256
+
+// wireBytes counts an index page for each ID from the client, because these IDs are scattered.
+// The page takes new space only in the WAL, but [diskRoom.claim] counts it twice.
+func (p *publishOp) wireBytes() int { return p.size + min(p.clientIDs, maxIDPages)*pageSize/2 }
 
 func (a *appendOp) entryBytes() uint64 { return uint64(a.Batch.Entries.Bytes()) }
 
