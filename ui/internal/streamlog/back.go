@@ -4,7 +4,6 @@ import (
 	"reflect"
 
 	"hearth/internal/browse"
-	"hearth/ui/internal/shell"
 )
 
 // parkedGroups spares the way back from a group a second scan of the whole stream.
@@ -14,66 +13,50 @@ type parkedGroups struct {
 	chart   string
 }
 
-// park keeps the summary of the groups, unless a step uses it.
-func (v *View) park() {
-	s := v.listing.search
-	idle := !s.job.Running() && s.err == nil
-	if idle && v.listing.groups.latest.values <= manyGroups {
-		v.parked = parkedGroups{summary: s.summary, query: s.query, chart: v.chart.menu.field}
+// park keeps the summary of a scan of groups, unless a step uses it.
+func park(s *scan) parkedGroups {
+	if s.job.Running() || s.err != nil || s.listing.groups.latest.values > manyGroups {
+		return parkedGroups{}
 	}
+	return parkedGroups{summary: s.summary, query: s.query, chart: s.chartField()}
 }
 
-// unpark gives the parked summary to a new scan of the same groups and chart, and otherwise drops it.
-func (v *View) unpark(s *scan) {
-	p := v.parked
-	v.parked = parkedGroups{}
-	if p.chart == v.chart.menu.field && reflect.DeepEqual(p.query, s.query) {
+// resume gives the summary to a new scan of the same groups and chart, and otherwise drops it.
+func (p *parkedGroups) resume(s *scan) {
+	if p.chart == s.chartField() && reflect.DeepEqual(p.query, s.query) {
 		s.summary = p.summary
 	}
+	*p = parkedGroups{}
 }
 
-// leaveGroups ends the grouping, and notes the way back to the groups of a search.
-func (v *View) leaveGroups(search string) {
-	v.park()
-	v.back = shell.Grouping{Group: v.groupBy.field, Search: search}
-	v.groupBy.set("")
-	v.restart()
+// openGroup lists the matches of the group in row i. A group without a term stays selected, so the
+// pane shows its newest match.
+func (v *View) openGroup(i int) {
+	groups := v.listing.groups
+	if groups == nil || groups.shown.rows[i].Term == "" {
+		return
+	}
+
+	search := v.state.Search
+	if err := v.state.addTerm(groups.shown.rows[i].Term); err != nil {
+		v.banner.showError(err)
+		return
+	}
+	v.pane.close()
+	v.state.leaveGroups(search)
 }
 
-// liftFilter lists all entries. The kept view stays as it is until the user's next choice.
-func (v *View) liftFilter() {
-	v.lifted = v.lifted || v.listing.search != nil
-	v.filter.clear()
-	v.groupBy.set("")
-	v.rescan()
-	v.render()
+// Reveal lifts the search and the grouping, and opens the entry at a position.
+func (v *View) Reveal(position uint64) {
+	v.state.lift()
+	v.goTo.findPosition(position)
 }
 
-func (v *View) canGoBack() bool { return v.lifted || v.back.Group != "" }
-
-// goBack undoes liftFilter, or else leaveGroups.
+// goBack undoes openGroup or Reveal.
 func (v *View) goBack() {
 	v.held = false
-	v.goToField.SetText("")
-	v.closeEntry()
-
-	if v.lifted {
-		v.setView(v.keptView())
-	} else {
-		v.filter.setText(v.back.Search)
-		v.groupBy.choose(v.back.Group)
-	}
+	v.goTo.clear()
+	v.pane.close()
+	v.state.goBack()
 	v.focus(v.list) // the list is still empty, so this selects no row
-}
-
-func (v *View) renderBackButton() {
-	text := "‹ Groups"
-	if v.lifted {
-		text = "‹ Back"
-	}
-
-	v.backButton.Hidden = !v.canGoBack()
-	if v.backButton.Text != text {
-		v.backButton.SetText(text)
-	}
 }

@@ -5,6 +5,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/browse"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -13,8 +15,9 @@ const noChart = "No chart"
 
 // chart draws one numeric or boolean field of the matches, with one line for each group.
 type chart struct {
-	scan  *scan // nil while the chart is off
-	lines []widgets.Line
+	scan   *scan // nil while the chart is off
+	lines  []widgets.Line
+	marked uint64
 
 	menu    *fieldSelect
 	line    *widgets.LineChart
@@ -22,16 +25,15 @@ type chart struct {
 	content *fyne.Container
 }
 
-// newChart returns a chart that is off. It calls onField when the user chooses a field or none,
-// onSelect for a click, onPeriod for a drag, and onGroup for an offered group field.
-func newChart(onField func(), onSelect func(position uint64), onPeriod func(period), onGroup func(field string)) *chart {
+// newChart returns a chart that is off. It calls onSelect for a click.
+func newChart(s *state, onSelect func(position uint64)) *chart {
 	c := &chart{
-		menu:   newFieldSelect("Chart", noChart, "", onField),
+		menu:   newFieldSelect("Chart", noChart, "", s.chooseChart),
 		line:   widgets.NewLineChart(onSelect),
-		legend: newLegend(onGroup),
+		legend: newLegend(s.chooseGroup),
 	}
-	c.line.OnPeriod = func(since, until time.Time) { onPeriod(roundedPeriod(since, until)) }
-	c.line.OnPositions = func(first, last uint64) { onPeriod(period{first: first, last: last}) }
+	c.line.OnPeriod = func(since, until time.Time) { s.choosePeriod(roundedPeriod(since, until).saved()) }
+	c.line.OnPositions = func(first, last uint64) { s.choosePeriod(shell.ViewPeriod{First: first, Last: last}) }
 
 	body := widgets.HeaderBody(c.legend.content, c.line)
 	c.content = widgets.NewContainer(widgets.TopMargin(style.SmallGap), widgets.Padded(body, style.Gap, 0))
@@ -46,19 +48,35 @@ func (c *chart) height(width float32) float32 {
 
 // reset turns the chart off, and drops all names and values.
 func (c *chart) reset() {
-	c.stop()
-	c.line.Mark(0, time.Time{})
+	c.attach(nil)
+	c.mark(browse.Record{})
 	c.menu.reset()
 }
 
-// attach makes the stopped chart draw the matches of s, which has not started yet.
-func (c *chart) attach(s *scan, groupField string) {
+// field returns the drawn field, or "".
+func (c *chart) field() string { return c.scan.chartField() }
+
+// attach makes the chart draw the lines of s, or turns it off for nil.
+func (c *chart) attach(s *scan) {
+	if c.scan != nil {
+		c.scan.dropChart()
+	}
+
 	c.scan = s
-	s.chart = &chartData{field: c.menu.field, groupField: groupField, show: func(snapshot chartSnapshot) {
-		if c.scan == s { // a shared scan outlives its chart
-			c.show(snapshot)
-		}
-	}}
+	if s == nil {
+		c.show(chartSnapshot{})
+		return
+	}
+	s.chart.show = c.show
+	c.show(s.chart.latest)
+}
+
+// mark marks the open entry.
+func (c *chart) mark(r browse.Record) {
+	if r.Position != c.marked {
+		c.marked = r.Position
+		c.line.Mark(r.Position, r.Time)
+	}
 }
 
 func (c *chart) show(s chartSnapshot) {
@@ -71,17 +89,4 @@ func (c *chart) advance(head uint64) {
 	if c.scan != nil {
 		c.scan.advance(head)
 	}
-}
-
-func (c *chart) stop() {
-	if c.scan == nil {
-		return
-	}
-
-	c.scan.chart = nil
-	if c.scan.listing == nil {
-		c.scan.stop()
-	}
-	c.scan = nil
-	c.show(chartSnapshot{})
 }

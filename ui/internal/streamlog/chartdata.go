@@ -13,11 +13,13 @@ import (
 // Up to fewLines lines get longer names, because so few names may share no word that can be omitted.
 const fewLines = 3
 
-// chartData turns the lines of a summary into a plot. Only the steps of its scan use it, in the background.
+// chartData turns the lines of a summary into a plot.
 type chartData struct {
 	field, groupField string
-	show              func(chartSnapshot) // runs on the UI thread
-	senders           senderSample
+	senders           senderSample // only the steps use it, in the background
+
+	latest chartSnapshot
+	show   func(chartSnapshot) // nil unless the chart is attached
 }
 
 // chartSnapshot is a chart after a step. It never changes.
@@ -32,7 +34,7 @@ func (d *chartData) newConsumer(round *browse.Round) consumer {
 	round.Chart = d.field
 	c := consumer{finish: func(_ context.Context, summary *browse.Summary) (func(), error) {
 		snapshot := d.snapshot(summary)
-		return func() { d.show(snapshot) }, nil
+		return func() { d.apply(snapshot) }, nil
 	}}
 	if d.groupField != "" {
 		return c
@@ -46,6 +48,13 @@ func (d *chartData) newConsumer(round *browse.Round) consumer {
 		round.Samples = d.senders.wanted()
 	}
 	return c
+}
+
+func (d *chartData) apply(s chartSnapshot) {
+	d.latest = s
+	if d.show != nil {
+		d.show(s)
+	}
 }
 
 func (d *chartData) snapshot(summary *browse.Summary) chartSnapshot {

@@ -3,6 +3,8 @@ package streamlog
 import (
 	"fmt"
 	"slices"
+
+	"hearth/relay/console"
 )
 
 // maxChosenColumns limits the fields that the user can make columns. With the charted field, they
@@ -22,60 +24,39 @@ const (
 
 func fieldKey(field string) string { return "." + field }
 
-// columnMenu holds the user's choice of columns. Its lists are replaced instead of changed.
+// columnMenu lets the user choose the columns.
 type columnMenu struct {
 	*checkMenu
-	fields fieldList
-	chosen []string // fields, in the order of their choice
-	hidden []string // keys
+	state   *state
+	onError func(error)
+	fields  fieldList
+	events  bool // the stream holds events
 }
 
-// set applies a kept view, which someone may have edited.
-func (m *columnMenu) set(chosen, hidden []string) {
-	m.hidden = hidden
-	m.chosen = nil
-	for _, field := range chosen {
-		if field != "" && len(m.chosen) < maxChosenColumns && !slices.Contains(m.chosen, field) {
-			m.chosen = append(m.chosen, field)
-		}
-	}
+func newColumnMenu(s *state, onError func(error)) *columnMenu {
+	m := &columnMenu{state: s, onError: onError}
+	m.checkMenu = newCheckMenu(m.columnItems, func() {})
+	m.Selected = "Columns"
+	return m
 }
 
-// reset closes and empties the menu, which can list decrypted names.
-func (m *columnMenu) reset() {
+// reset closes and empties the menu for another stream.
+func (m *columnMenu) reset(s console.Stream) {
 	m.closeMenu()
 	m.fields = nil
-	m.set(nil, nil)
-}
-
-func (m *columnMenu) shows(key string) bool { return !slices.Contains(m.hidden, key) }
-
-func (m *columnMenu) setShown(key string, shown bool) {
-	if m.shows(key) != shown {
-		m.hidden = toggled(m.hidden, key)
-	}
-}
-
-// fieldColumns returns the fields that have a column: the charted field, and then the chosen fields.
-func (v *View) fieldColumns() []string {
-	m := v.columnMenu
-	charted := v.chart.menu.field
-	if charted == "" || !m.shows(chartKey) || slices.Contains(m.chosen, charted) {
-		return m.chosen
-	}
-	return append([]string{charted}, m.chosen...)
+	m.events = s.Kind == console.KindEvents
 }
 
 // columnItems lists the columns that can be hidden, and then the fields.
-func (v *View) columnItems() ([]checkItem, string) {
-	m := v.columnMenu
+func (m *columnMenu) columnItems() ([]checkItem, string) {
+	s := m.state
 	var items []checkItem
 	addFixed := func(key, label string) {
-		items = append(items, checkItem{key: key, label: label, checked: m.shows(key), toggle: func() { v.toggleFixedColumn(key) }})
+		items = append(items, checkItem{key: key, label: label, checked: s.shows(key), toggle: func() { m.toggleFixedColumn(key) }})
 	}
 
-	grouped := v.groupBy.field != ""
-	hasType := !grouped && v.kind == Events
+	grouped := s.Group != ""
+	hasType := !grouped && m.events
 	if !grouped {
 		addFixed(positionKey, "Position")
 	}
@@ -84,62 +65,39 @@ func (v *View) columnItems() ([]checkItem, string) {
 	}
 	addFixed(contentKey, "Content")
 
-	shown := v.fieldColumns()
+	shown := s.fields()
 	for _, field := range m.fields.sorted(shown...) {
 		checked := slices.Contains(shown, field)
-		redundant := field == v.groupBy.field || field == typeField && hasType
+		redundant := field == s.Group || field == typeField && hasType
 		if checked || !redundant {
-			items = append(items, checkItem{key: fieldKey(field), label: nameLabel(field), checked: checked, toggle: func() { v.toggleColumn(field) }})
+			items = append(items, checkItem{key: fieldKey(field), label: nameLabel(field), checked: checked, toggle: func() { m.toggleColumn(field) }})
 		}
 	}
 	return items, fmt.Sprintf("Choose up to %d fields.", maxChosenColumns)
 }
 
-func (v *View) toggleFixedColumn(key string) {
-	v.columnMenu.hidden = toggled(v.columnMenu.hidden, key)
-	v.applyColumns()
+func (m *columnMenu) toggleFixedColumn(key string) {
+	m.state.Hidden = toggled(m.state.Hidden, key)
+	m.state.changed()
 }
 
 // toggleColumn gives a field a column, or removes its column.
-func (v *View) toggleColumn(field string) {
-	m := v.columnMenu
-	shown := slices.Contains(v.fieldColumns(), field)
-	chosen := slices.Contains(m.chosen, field)
-	charted := field == v.chart.menu.field
-	if !shown && !charted && len(m.chosen) == maxChosenColumns {
+func (m *columnMenu) toggleColumn(field string) {
+	s := m.state
+	shown := slices.Contains(s.fields(), field)
+	chosen := slices.Contains(s.Columns, field)
+	charted := field == s.Chart
+	if !shown && !charted && len(s.Columns) == maxChosenColumns {
 		m.closeMenu() // it would cover the message
-		v.showError(fmt.Errorf("cannot add the column, because the limit is %d fields; remove another field under “Columns” first", maxChosenColumns))
+		m.onError(fmt.Errorf("cannot add the column, because the limit is %d fields; remove another field under “Columns” first", maxChosenColumns))
 		return
 	}
 
 	if charted {
-		m.setShown(chartKey, !shown)
+		s.setShown(chartKey, !shown)
 	}
 	if chosen || !charted {
-		m.chosen = toggled(m.chosen, field)
+		s.Columns = toggled(s.Columns, field)
 	}
-	v.applyColumns()
-}
-
-// manyGroups is the number of groups above which a summary may lack their entries. A new scan is then
-// faster than a request for each entry.
-const manyGroups = 1000
-
-// applyColumns shows the chosen columns.
-func (v *View) applyColumns() {
-	fields := v.fieldColumns()
-	groups := v.listing.groups
-	switch {
-	case slices.Equal(fields, v.listing.fields):
-	case groups != nil && groups.latest.values > manyGroups:
-		v.rescan()
-	default:
-		v.listing.setFields(fields)
-	}
-
-	v.note = ""
-	v.applyOrder()
-	v.columnMenu.update()
-	v.keepView()
-	v.render()
+	s.changed()
 }

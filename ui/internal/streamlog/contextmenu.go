@@ -8,15 +8,24 @@ import (
 	"unicode/utf8"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/browse"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
 // maxChoiceLen is in characters. A name and its value share them.
 const maxChoiceLen = 2 * maxShortLabel
+
+// contextMenu offers the actions for a row of a view.
+type contextMenu struct {
+	v     *View
+	job   *shell.Job    // loads the entry for the menu, or to copy it
+	popup *widget.PopUp // may be nil
+}
 
 // menuEntry is what the context menu needs of an entry.
 type menuEntry struct {
@@ -74,9 +83,10 @@ func copiedText(content []byte) string {
 	}
 }
 
-// loadMenuEntry reads the entry in row i, and passes it to use. A row holds too little of it.
-func (v *View) loadMenuEntry(i int, use func(menuEntry)) {
-	v.closeMenu()
+// load reads the entry in row i, and passes it to use. A row holds too little of it.
+func (m *contextMenu) load(i int, use func(menuEntry)) {
+	m.close()
+	v := m.v
 	rows := (*logRows)(v)
 	if i >= rows.Count() {
 		return
@@ -85,7 +95,7 @@ func (v *View) loadMenuEntry(i int, use func(menuEntry)) {
 	position := rows.position(i)
 	reader := v.reader
 	query := v.listing.query
-	v.menuJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
+	m.job = v.env.StartJob(func(ctx context.Context) (func(), error) {
 		record, err := reader.Record(ctx, position)
 		if err != nil {
 			return nil, fmt.Errorf("cannot load the entry: %w", err)
@@ -93,70 +103,61 @@ func (v *View) loadMenuEntry(i int, use func(menuEntry)) {
 
 		e := newMenuEntry(record, query)
 		return func() { use(e) }, nil
-	}, v.showError)
+	}, v.banner.showError)
 }
 
 func (e menuEntry) copy() { fyne.CurrentApp().Clipboard().SetContent(e.text) }
 
-func (v *View) copyRow(i int) { v.loadMenuEntry(i, menuEntry.copy) }
+func (m *contextMenu) copyRow(i int) { m.load(i, menuEntry.copy) }
 
-// openMenu shows the actions for row i. Each action then lists its fields in the same place, so
+// open shows the actions for row i. Each action then lists its fields in the same place, so
 // that the menu fits a small window whatever the number of fields.
-func (v *View) openMenu(i int, at fyne.Position) {
-	v.loadMenuEntry(i, func(e menuEntry) {
+func (m *contextMenu) open(i int, at fyne.Position) {
+	v := m.v
+	m.load(i, func(e menuEntry) {
 		items := []*fyne.MenuItem{widgets.NewMenuItem("Copy", e.copy)}
 		add := func(title string, choices []menuChoice, choose func(string)) {
 			if len(choices) > 0 {
-				items = append(items, widgets.NewMenuItem(title+" ›", func() { v.showChoices(at, choices, choose) }))
+				items = append(items, widgets.NewMenuItem(title+" ›", func() { m.showChoices(at, choices, choose) }))
 			}
 		}
 
 		hasColumn := func(c menuChoice) bool { return slices.Contains(v.listing.fields, c.argument) }
-		add("Only this value", e.only, v.narrow)
-		add("Not this value", e.not, v.narrow)
-		add("Show as column", slices.DeleteFunc(e.columns, hasColumn), v.toggleColumn)
-		add("Chart", e.chart, v.chart.menu.choose)
-		add("Group by", e.groups, v.groupBy.choose)
-		v.showMenu(at, items)
+		add("Only this value", e.only, m.narrow)
+		add("Not this value", e.not, m.narrow)
+		add("Show as column", slices.DeleteFunc(e.columns, hasColumn), v.columnMenu.toggleColumn)
+		add("Chart", e.chart, v.state.chooseChart)
+		add("Group by", e.groups, v.state.chooseGroup)
+		m.show(at, items)
 	})
 }
 
-func (v *View) showChoices(at fyne.Position, choices []menuChoice, choose func(string)) {
+func (m *contextMenu) showChoices(at fyne.Position, choices []menuChoice, choose func(string)) {
 	var items []*fyne.MenuItem
 	for _, choice := range choices {
 		items = append(items, widgets.NewMenuItem(choice.label, func() { choose(choice.argument) }))
 	}
-	v.showMenu(at, items)
+	m.show(at, items)
 }
 
-func (v *View) showMenu(at fyne.Position, items []*fyne.MenuItem) {
-	v.menu = widgets.ShowMenuAt(v.Content, at, items...)
+func (m *contextMenu) show(at fyne.Position, items []*fyne.MenuItem) {
+	m.popup = widgets.ShowMenuAt(m.v.Content, at, items...)
 }
 
-// closeMenu drops the context menu, which can hold decrypted names and values.
-func (v *View) closeMenu() {
-	v.menuJob.Cancel()
-	if v.menu != nil && v.menu.Visible() {
-		v.menu.Hide()
+// close drops the context menu, which can hold decrypted names and values.
+func (m *contextMenu) close() {
+	m.job.Cancel()
+	if m.popup != nil && m.popup.Visible() {
+		m.popup.Hide()
 	}
-	v.menu = nil
+	m.popup = nil
 }
 
 // narrow adds a term, and searches again.
-func (v *View) narrow(term string) {
-	if v.addTerm(term) {
-		v.restart()
+func (m *contextMenu) narrow(term string) {
+	if err := m.v.state.addTerm(term); err != nil {
+		m.v.banner.showError(err)
+		return
 	}
-}
-
-// addTerm writes a term into the search field, or says why it cannot. It does not search.
-func (v *View) addTerm(term string) (ok bool) {
-	search := browse.AddTerm(v.filter.text.Text, term)
-	if utf8.RuneCountInString(search) > browse.MaxSearch {
-		v.showError(fmt.Errorf("cannot add the term, because a search has at most %s characters; remove another term first", format.Number(browse.MaxSearch)))
-		return false
-	}
-
-	v.filter.setText(search + " ") // ready for the next term
-	return true
+	m.v.state.changed()
 }

@@ -50,7 +50,7 @@ func (s fixture) press(keys ...fyne.KeyName) {
 
 func (s fixture) wantSearch(want string) {
 	s.T.Helper()
-	if got := s.filter.query().Search; got != strings.TrimSpace(want) {
+	if got := s.listing.selection.Search; got != strings.TrimSpace(want) {
 		s.T.Errorf("the search is %q, want %q", got, want)
 	}
 }
@@ -125,7 +125,7 @@ func TestLockClosesTheMenu(t *testing.T) {
 	s := openLog(h)
 
 	for name, open := range map[string]func(){
-		"loading": func() { s.openMenu(0, fyne.Position{}) },
+		"loading": func() { s.menu.open(0, fyne.Position{}) },
 		"actions": func() { s.rightClick("milk") },
 		"fields":  func() { s.rightClick("milk", "Only this value ›") },
 		"groups":  func() { s.groupBy.Tapped(nil) },
@@ -139,9 +139,9 @@ func TestLockClosesTheMenu(t *testing.T) {
 		s.LockAll()
 		h.Drain()
 
-		everything := fmt.Sprint(uitest.VisibleText(s.Content), s.groupBy.fields, s.columns, s.header.State, s.chart.legend.names, s.chart.line.Plot)
+		everything := fmt.Sprint(uitest.VisibleText(s.Content), s.groupBy.fields, s.columns.List, s.columns.header.State, s.chart.legend.names, s.chart.line.Plot)
 		for _, secret := range []string{"drink", "milk", "litres"} {
-			if strings.Contains(everything, secret) || h.Dialog() != nil || s.menu != nil {
+			if strings.Contains(everything, secret) || h.Dialog() != nil || s.menu.popup != nil {
 				t.Fatalf("%s: the lock left the menu %v and:\n%s", name, h.Dialog(), everything)
 			}
 		}

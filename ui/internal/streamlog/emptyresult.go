@@ -77,7 +77,7 @@ func (v *View) emptyReason() string {
 		return "This stream is encrypted. Unlock it to search it."
 	case !search.complete():
 		return ""
-	case v.filter.period.value != period{}:
+	case v.state.bounds != period{}:
 		return "Nothing matches in this period."
 	default:
 		return "Nothing matches."

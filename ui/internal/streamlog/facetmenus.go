@@ -19,8 +19,8 @@ const (
 // typeItems lists the known types. A kept view can select types that the facets have yet to find.
 func (f *filter) typeItems() ([]checkItem, string) {
 	items := []checkItem{
-		{key: "all", label: allTypes, checked: len(f.types) == 0 && !f.hidesRelayEvents, toggle: f.showAllTypes},
-		{key: "hide", label: hideRelayEvents, checked: f.hidesRelayEvents, toggle: f.toggleRelayEvents},
+		{key: "all", label: allTypes, checked: len(f.state.Types) == 0 && !f.state.HideRelayEvents, toggle: f.showAllTypes},
+		{key: "hide", label: hideRelayEvents, checked: f.state.HideRelayEvents, toggle: f.toggleRelayEvents},
 	}
 
 	types, names := f.knownTypes()
@@ -28,7 +28,7 @@ func (f *filter) typeItems() ([]checkItem, string) {
 		items = append(items, checkItem{
 			key:     "=" + name,
 			label:   names.Shorten(nameLabel(name), format.MaxLineLen),
-			checked: slices.Contains(f.types, name),
+			checked: slices.Contains(f.state.Types, name),
 			toggle:  func() { f.toggleType(name) },
 		})
 	}
@@ -37,7 +37,7 @@ func (f *filter) typeItems() ([]checkItem, string) {
 
 // knownTypes returns the sorted types, and the set of their labels.
 func (f *filter) knownTypes() ([]string, *format.NameSet) {
-	types := slices.AppendSeq(slices.Clone(f.types), maps.Keys(f.facets.types))
+	types := slices.AppendSeq(slices.Clone(f.state.Types), maps.Keys(f.facets.types))
 	slices.Sort(types)
 
 	names := new(format.NameSet)
@@ -48,19 +48,19 @@ func (f *filter) knownTypes() ([]string, *format.NameSet) {
 }
 
 func (f *filter) showAllTypes() {
-	f.types = nil
-	f.hidesRelayEvents = false
-	f.onFacetChange()
+	f.state.Types = nil
+	f.state.HideRelayEvents = false
+	f.state.changed()
 }
 
 func (f *filter) toggleRelayEvents() {
-	f.hidesRelayEvents = !f.hidesRelayEvents
-	f.onFacetChange()
+	f.state.HideRelayEvents = !f.state.HideRelayEvents
+	f.state.changed()
 }
 
 func (f *filter) toggleType(name string) {
-	f.types = toggled(f.types, name)
-	f.onFacetChange()
+	f.state.Types = toggled(f.state.Types, name)
+	f.state.changed()
 }
 
 // toggled returns a copy of list without value, or with value if list lacks it. An empty result is nil.
@@ -73,12 +73,12 @@ func toggled(list []string, value string) []string {
 
 func (f *filter) typesTitle() string {
 	switch {
-	case len(f.types) == 1:
+	case len(f.state.Types) == 1:
 		_, names := f.knownTypes()
-		return names.Shorten(nameLabel(f.types[0]), format.MaxTitleLen)
-	case len(f.types) > 1:
-		return format.Number(len(f.types)) + " types"
-	case f.hidesRelayEvents:
+		return names.Shorten(nameLabel(f.state.Types[0]), format.MaxTitleLen)
+	case len(f.state.Types) > 1:
+		return format.Number(len(f.state.Types)) + " types"
+	case f.state.HideRelayEvents:
 		return "No relay events"
 	default:
 		return allTypes
@@ -88,9 +88,9 @@ func (f *filter) typesTitle() string {
 // writerLabels returns the labels of the known writers by their participants, and of "" for all.
 func (f *filter) writerLabels() map[string]string {
 	labels := map[string]string{"": allWriters}
-	if f.writer != "" {
-		kind, id, _ := strings.Cut(f.writer, ":")
-		labels[f.writer] = actorLabel(f.env, console.Actor{Kind: kind, ID: id})
+	if f.state.Writer != "" {
+		kind, id, _ := strings.Cut(f.state.Writer, ":")
+		labels[f.state.Writer] = actorLabel(f.env, console.Actor{Kind: kind, ID: id})
 	}
 	for actor := range f.facets.actors {
 		labels[actor.Participant()] = actorLabel(f.env, actor)
@@ -102,7 +102,7 @@ func (f *filter) writerItems() ([]checkItem, string) {
 	labels := f.writerLabels()
 	var items []checkItem
 	for _, writer := range slices.Sorted(maps.Keys(labels)) {
-		items = append(items, checkItem{key: writer, label: labels[writer], checked: writer == f.writer, toggle: func() { f.chooseWriter(writer) }})
+		items = append(items, checkItem{key: writer, label: labels[writer], checked: writer == f.state.Writer, toggle: func() { f.chooseWriter(writer) }})
 	}
 
 	slices.SortStableFunc(items[1:], func(a, b checkItem) int { return cmp.Compare(a.label, b.label) })
@@ -110,19 +110,14 @@ func (f *filter) writerItems() ([]checkItem, string) {
 }
 
 func (f *filter) chooseWriter(writer string) {
-	f.writer = writer
+	f.state.Writer = writer
 	f.writerMenu.closeMenu()
-	f.onFacetChange()
-}
-
-func (f *filter) onFacetChange() {
-	f.showFacets()
-	f.onChange()
+	f.state.changed()
 }
 
 func (f *filter) showFacets() {
 	f.typeMenu.Selected = f.typesTitle()
-	f.writerMenu.Selected = f.writerLabels()[f.writer]
+	f.writerMenu.Selected = f.writerLabels()[f.state.Writer]
 	for _, menu := range []*checkMenu{f.typeMenu, f.writerMenu} {
 		menu.Refresh()
 		menu.update()

@@ -10,16 +10,16 @@ import (
 type fieldSelect struct {
 	*widgets.DropDown // the window holds this widget, which locates its list by itself
 
-	none     string // the option for no field
-	prefix   string // of the other options
-	onChange func()
+	none   string // the option for no field
+	prefix string // of the other options
+	choose func(field string)
 
 	fields fieldList
 	field  string // empty for none
 }
 
-func newFieldSelect(placeHolder, none, prefix string, onChange func()) *fieldSelect {
-	s := &fieldSelect{none: none, prefix: prefix, onChange: onChange}
+func newFieldSelect(placeHolder, none, prefix string, choose func(field string)) *fieldSelect {
+	s := &fieldSelect{none: none, prefix: prefix, choose: choose}
 	s.DropDown = widgets.NewDropDown(nil, s.onOption)
 	s.PlaceHolder = placeHolder
 	return s
@@ -36,13 +36,7 @@ func (s *fieldSelect) onOption(option string) {
 	s.choose(field)
 }
 
-// choose selects a field, or none for "".
-func (s *fieldSelect) choose(field string) {
-	s.set(field)
-	s.onChange()
-}
-
-// set is like choose, but does not call onChange.
+// set shows the chosen field.
 func (s *fieldSelect) set(field string) {
 	s.field = field
 	s.render()

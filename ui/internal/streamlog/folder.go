@@ -16,23 +16,23 @@ import (
 // folderProbe is the number of entries in which holdsFolder expects the first item.
 const folderProbe = 16
 
-// localFolders returns this computer's folders, or nil if none can be in the open stream's space.
-func (v *View) localFolders() console.Folders {
+// localFolders returns this computer's folders, or nil if none can be in a stream's space.
+func localFolders(env *shell.Env, s console.Stream) console.Folders {
 	space := format.DefaultSpace
-	if v.env.Link != nil {
-		space = cmp.Or(v.env.Link.State().Space, space)
+	if env.Link != nil {
+		space = cmp.Or(env.Link.State().Space, space)
 	}
-	if v.stream.Space != space {
+	if s.Space != space {
 		return nil
 	}
-	return v.env.Folders
+	return env.Folders
 }
 
-// isSyncedHere reports whether this window syncs a folder through the open stream. Blobs are no
+// isSyncedHere reports whether this window syncs a folder through a stream. Blobs are no
 // evidence of a folder, because apps store blobs too.
-func (v *View) isSyncedHere() bool {
-	folders := v.localFolders()
-	return folders != nil && slices.ContainsFunc(folders.List(), func(f console.Folder) bool { return f.Stream == v.stream.Name })
+func isSyncedHere(env *shell.Env, s console.Stream) bool {
+	folders := localFolders(env, s)
+	return folders != nil && slices.ContainsFunc(folders.List(), func(f console.Folder) bool { return f.Stream == s.Name })
 }
 
 // isSyncedByCommand reports whether "hearth sync" syncs a folder through a stream. It reads files.
@@ -52,13 +52,4 @@ func holdsFolder(ctx context.Context, reader *browse.Reader) (bool, error) {
 		}
 	}
 	return false, nil
-}
-
-func (v *View) onFolderFound(id shell.StreamID) {
-	v.folders[id] = true
-	if v.shows(id) {
-		v.note = "This stream holds a synced folder, so it stays locked. Join it under Folders to see its files and history."
-		v.render()
-		v.onChange()
-	}
 }

@@ -7,56 +7,62 @@ import (
 	"strings"
 	"time"
 
-	"fyne.io/fyne/v2"
-
+	"hearth/internal/browse"
 	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
-// FocusGoTo gives the keyboard to the "Go to" field, and selects its text.
-func (v *View) FocusGoTo() {
-	v.focus(v.goToField)
-	v.goToField.TypedShortcut(&fyne.ShortcutSelectAll{})
+// goToField is the field "Go to". It finds the position of the entry to open.
+type goToField struct {
+	env    *shell.Env
+	state  *state
+	banner *banner
+	text   *widgets.Entry
+
+	stream console.StreamRef
+	job    *shell.Job
+	target uint64 // the position to open once the search reaches it; 0 for none
 }
 
-// Reveal lifts the search and the grouping, and opens the entry at a position.
-func (v *View) Reveal(position uint64) {
-	v.liftFilter()
-	v.goToPosition(position)
+func newGoToField(env *shell.Env, s *state, b *banner) *goToField {
+	g := &goToField{env: env, state: s, banner: b, text: widgets.NewEntry()}
+	g.text.OnSubmitted = widgets.GuardArg(g.find)
+	return g
 }
 
-// goTo opens the entry at a typed position, cursor or time. It ends the grouping, because only the
+// find looks up a typed position, cursor or time. It ends the grouping, because only the
 // log has a place for the entry.
-func (v *View) goTo(text string) {
-	v.cancelGoTo()
+func (g *goToField) find(text string) {
+	g.cancel()
 	if strings.TrimSpace(text) == "" {
-		v.render()
+		g.banner.showNote("")
 		return
 	}
 
-	target, err := input.ParseTarget(text, v.env.Now())
+	target, err := input.ParseTarget(text, g.env.Now())
 	if err != nil {
-		v.showError(err)
+		g.banner.showError(err)
 		return
 	}
 
-	if v.listing.groups != nil {
-		v.leaveGroups(v.filter.text.Text)
+	if g.state.Group != "" {
+		g.state.leaveGroups(g.state.Search)
 	}
 	switch {
 	case target.Cursor != "":
-		v.goToCursor(target.Cursor)
+		g.findCursor(target.Cursor)
 	case !target.Time.IsZero():
-		v.goToTime(target.Time)
+		g.findTime(target.Time)
 	default:
-		v.goToPosition(target.Position)
+		g.findPosition(target.Position)
 	}
 }
 
-func (v *View) goToPosition(position uint64) {
-	v.lookUp(func(_ context.Context, s console.Stream) (uint64, string, error) {
+func (g *goToField) findPosition(position uint64) {
+	g.lookUp(func(_ context.Context, s console.Stream) (uint64, string, error) {
 		if position > s.Head {
 			return s.Head, fmt.Sprintf("The stream ends at position %s, before %s.", format.Number(s.Head), format.Number(position)), nil
 		}
@@ -64,9 +70,9 @@ func (v *View) goToPosition(position uint64) {
 	})
 }
 
-func (v *View) goToCursor(cursor string) {
-	v.lookUp(func(ctx context.Context, s console.Stream) (uint64, string, error) {
-		verdict, err := v.env.Console.Check(ctx, s.StreamRef, cursor)
+func (g *goToField) findCursor(cursor string) {
+	g.lookUp(func(ctx context.Context, s console.Stream) (uint64, string, error) {
+		verdict, err := g.env.Console.Check(ctx, s.StreamRef, cursor)
 		switch {
 		case err != nil:
 			return 0, "", err
@@ -80,10 +86,9 @@ func (v *View) goToCursor(cursor string) {
 	})
 }
 
-func (v *View) goToTime(t time.Time) {
-	reader := v.reader
-	v.lookUp(func(ctx context.Context, s console.Stream) (position uint64, note string, err error) {
-		position, err = reader.PositionAt(ctx, t)
+func (g *goToField) findTime(t time.Time) {
+	g.lookUp(func(ctx context.Context, s console.Stream) (position uint64, note string, err error) {
+		position, err = browse.NewReader(g.env.Console, s).PositionAt(ctx, t)
 		if position == s.Head && t.Sub(s.WrittenAt) > time.Second {
 			note = "The stream ends before " + format.DateTime(t) + "."
 		}
@@ -91,54 +96,54 @@ func (v *View) goToTime(t time.Time) {
 	})
 }
 
-// lookUp runs find in the background, and opens the position that it returns. It reads the stream
+// lookUp runs find in the background, and makes its result the target. It reads the stream
 // first, because the window's copy may lack the newest entries.
-func (v *View) lookUp(find func(context.Context, console.Stream) (position uint64, note string, err error)) {
-	v.cancelGoTo()
-	ref := v.stream.StreamRef
-	v.goToJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
-		s, err := v.env.Console.Stream(ctx, ref)
+func (g *goToField) lookUp(find func(context.Context, console.Stream) (position uint64, note string, err error)) {
+	g.cancel()
+	ref := g.stream
+	g.job = g.env.StartJob(func(ctx context.Context) (func(), error) {
+		s, err := g.env.Console.Stream(ctx, ref)
 		if err != nil {
 			return nil, err
 		}
 
 		position, note, err := find(ctx, s)
 		return func() {
-			v.target = min(max(position, 1), s.Head)
-			v.note = note
-			v.render()
-			v.env.Reload()
+			g.target = min(max(position, 1), s.Head)
+			g.banner.showNote(note)
+			g.env.Reload()
 		}, err
-	}, v.showError)
+	}, g.banner.showError)
 }
 
-// openTarget opens the match that is nearest to the target, as soon as the listing has reached it.
-func (v *View) openTarget() {
-	l := v.listing
-	reached := v.target <= l.head
+// take returns the match that is nearest to the target, once, as soon as l has reached the target.
+func (g *goToField) take(l *listing) (position uint64, ok bool) {
+	reached := g.target <= l.head
 	if l.search != nil {
-		reached = (l.truncated() || l.search.oldest <= v.target) && v.target <= l.search.newest
+		reached = (l.truncated() || l.search.oldest <= g.target) && g.target <= l.search.newest
 	}
-	if v.target == 0 || !reached || l.total() == 0 {
-		return
+	if g.target == 0 || !reached || l.total() == 0 {
+		return 0, false
 	}
 
-	position := l.nearest(v.target)
-	v.target = 0
-	l.include(position)
-	v.openEntry(position, v.list.Center)
-	if widgets.WindowOf(v.Content).Canvas().Focused() == v.goToField {
-		v.focus(v.list)
-	}
+	position = l.nearest(g.target)
+	g.target = 0
+	return position, true
 }
 
-func (v *View) showError(err error) {
-	v.note = format.Error(err)
-	v.render()
+func (g *goToField) cancel() {
+	g.job.Cancel()
+	g.target = 0
+	g.banner.note = ""
 }
 
-func (v *View) cancelGoTo() {
-	v.goToJob.Cancel()
-	v.target = 0
-	v.note = ""
+// clear is like cancel, but also empties the field.
+func (g *goToField) clear() {
+	g.cancel()
+	g.text.SetText("")
+}
+
+func (g *goToField) reset(s console.Stream) {
+	g.clear()
+	g.stream = s.StreamRef
 }

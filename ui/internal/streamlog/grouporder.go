@@ -14,46 +14,48 @@ import (
 const unsorted = -1
 
 // sortKeys returns the key of each column by which the groups can be sorted.
-func (v *View) sortKeys() []string {
+func (s *state) sortKeys() []string {
 	keys := []string{valueColumn: valueKey, numberColumn: matchesKey, timeColumn: timeKey, columnCount - 1: ""}
 	fieldKeys := keys[fieldColumn:contentColumn]
-	for i, field := range v.listing.fields {
+	for i, field := range s.fields() {
 		fieldKeys[i] = fieldKey(field)
 	}
-	if v.columnMenu.shows(contentKey) {
+	if s.shows(contentKey) {
 		keys[contentColumn] = contentKey
 	}
 	return keys
 }
 
-// onSort applies a click on a heading.
-func (v *View) onSort(o widgets.SortOrder) {
-	v.order = shell.GroupOrder{Column: v.sortKeys()[o.Column], Descending: o.Descending}
-	v.applyOrder()
-	v.list.ScrollToTop()
-	v.keepView()
-	v.render()
+// sortColumn returns the index of the column that sorts the groups, or unsorted.
+func (s *state) sortColumn() int {
+	column := slices.Index(s.sortKeys(), s.Sort.Column)
+	if s.Sort.Column == "" || column < 0 {
+		return unsorted
+	}
+	return column
 }
 
-// applyOrder sorts the groups, if there are any. An order ends with its column or its grouping.
+// onSort applies a click on a heading.
+func (v *View) onSort(o widgets.SortOrder) {
+	v.list.ScrollToTop()
+	v.state.Sort = shell.GroupOrder{Column: v.state.sortKeys()[o.Column], Descending: o.Descending}
+	v.state.changed()
+}
+
+// applyOrder sorts the groups, if there are any.
 func (v *View) applyOrder() {
+	header := v.columns.header
 	groups := v.listing.groups
-	column := slices.Index(v.sortKeys(), v.order.Column)
-	ungrouped := groups == nil && v.back.Group == ""
-	if v.order.Column == "" || column < 0 || ungrouped {
-		v.order = shell.GroupOrder{}
-		column = unsorted
-	}
 	if groups == nil {
-		v.header.Disable()
+		header.Disable()
 		return
 	}
 
-	groups.order = widgets.SortOrder{Column: column, Descending: v.order.Descending}
+	groups.order = widgets.SortOrder{Column: v.state.sortColumn(), Descending: v.state.Sort.Descending}
 	groups.sort(groups.shown.rows)
 	groups.sort(groups.latest.rows)
-	v.header.Order = groups.order
-	v.header.Enable()
+	header.Order = groups.order
+	header.Enable()
 }
 
 // sort puts rows into the table's order. Blank cells are last in both directions.

@@ -6,7 +6,6 @@ import (
 
 	"hearth/internal/browse"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
@@ -190,29 +189,4 @@ func (t *groupTable) index(position uint64) int {
 func (t *groupTable) summary() string {
 	values := format.Plural(t.shown.values, "value", "values")
 	return values + " of " + shortLabel(t.field) + " in " + format.Plural(t.shown.matches, "match", "matches")
-}
-
-// regroup applies the chosen group field. It closes the open entry, which would pause the groups.
-func (v *View) regroup() {
-	v.back = shell.Grouping{}
-	if v.groupBy.field != "" {
-		v.closeEntry()
-	}
-	v.restart()
-}
-
-// openGroup lists the matches of the group in row i. A group without a term stays selected, so the
-// pane shows its newest match.
-func (v *View) openGroup(i int) {
-	if v.listing.groups == nil {
-		return
-	}
-	search := v.filter.text.Text
-	term := v.listing.groups.shown.rows[i].Term
-	if term == "" || !v.addTerm(term) {
-		return
-	}
-
-	v.closeEntry()
-	v.leaveGroups(search)
 }

@@ -174,7 +174,7 @@ func TestGroupsFollowAndPause(t *testing.T) {
 
 func TestNarrowGroupsKeepTheirContent(t *testing.T) {
 	s := openRooms(t)
-	uitest.WantText(t, s.header, "room Matches Newest Content")
+	uitest.WantText(t, s.columns.header, "room Matches Newest Content")
 	s.Frame.Resize(fyne.NewSize(360, 600))
 	uitest.WantText(t, s.list, "attic 1 c 12", "hall 2 c 21")
 }
@@ -395,7 +395,7 @@ func TestSortGroups(t *testing.T) {
 		{fieldColumn, "hall, attic, cellar, bath, no room"},
 		{fieldColumn, "cellar, attic, hall, bath, no room"},
 	} {
-		s.header.SortBy(click.column)
+		s.columns.header.SortBy(click.column)
 		wantOrder(click.want)
 	}
 
@@ -410,7 +410,7 @@ func TestBackFromAGroup(t *testing.T) {
 	s := openRooms(t)
 	s.search("c>0")
 	s.choose("Chart", "c")
-	s.header.SortBy(fieldColumn)
+	s.columns.header.SortBy(fieldColumn)
 
 	for _, back := range []func(){
 		func() { s.tap("‹ Groups") },
@@ -424,7 +424,7 @@ func TestBackFromAGroup(t *testing.T) {
 	} {
 		s.click(0)
 		s.wantRows(4, 1)
-		uitest.WantText(t, s.header, "Time c Content")
+		uitest.WantText(t, s.columns.header, "Time c Content")
 		back()
 		s.wantSearch("c>0")
 		s.wantGroups("hall 2: [21] ", "attic 1: [12] ")

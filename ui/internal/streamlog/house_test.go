@@ -107,7 +107,7 @@ func TestTableOfLatestReadings(t *testing.T) {
 			t.Errorf("got %v\nwant %v", got, want)
 		}
 
-		uitest.WantText(t, s.header, "Newest temperature battery")
+		uitest.WantText(t, s.columns.header, "Newest temperature battery")
 		uitest.WantText(t, s.toolbar, "temperature By type Columns")
 		uitest.WantText(t, s.chart.content, "…/Bedroom sensor", "…/Guest bedroom sensor")
 		uitest.WantText(t, s.list, "…/Attic sensor")

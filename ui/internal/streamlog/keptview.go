@@ -5,7 +5,9 @@ import (
 	"reflect"
 	"slices"
 
+	"hearth/internal/browse"
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -17,78 +19,83 @@ type unsavedView struct {
 	encrypted bool
 }
 
-// currentView returns the state of the controls, without the stream's ID.
-func (v *View) currentView() shell.StreamView {
-	view := v.filter.view()
-	view.Chart = v.chart.menu.field
-	view.Group = v.groupBy.field
-	view.Sort = v.order
-	view.Back = v.back
-	view.Columns = v.columnMenu.chosen
-	view.Hidden = v.columnMenu.hidden
-	return view
-}
-
-// setView sets all controls, and lists the entries.
-func (v *View) setView(view shell.StreamView) {
-	v.filter.set(view)
-	v.chart.menu.set(view.Chart)
-	v.groupBy.set(view.Group)
-	v.order = view.Sort
-	v.back = view.Back
-	v.columnMenu.set(view.Columns, view.Hidden)
-	v.restart()
-}
-
 // HasView reports whether the user has made any choice for the open stream.
-func (v *View) HasView() bool { return v.hasView }
+func (v *View) HasView() bool { return hasChoices(v.state.kept()) }
+
+func hasChoices(view shell.StreamView) bool { return !reflect.ValueOf(view).IsZero() }
 
 // ResetView undoes all choices for the open stream.
 func (v *View) ResetView() {
-	v.setView(shell.StreamView{})
+	v.state.set(shell.StreamView{})
+	v.state.changed()
 	widgets.WindowOf(v.Content).Canvas().Unfocus() // the button has disappeared
 }
 
-// keptView returns the view that the open stream had last.
-func (v *View) keptView() shell.StreamView {
-	id := shell.IDOf(v.stream)
-	for _, view := range v.env.State.Views.Streams {
-		if view.StreamID == id {
-			return view
-		}
-	}
-	return v.unsaved[id].StreamView
-}
+// DropViews forgets the views of the streams that are gone. It needs all streams of the relay.
+func (v *View) DropViews(all []console.Stream) { v.views.dropMissing(all) }
 
 // keepView records the open stream and its view. Each change calls it, so a crash loses nothing.
 func (v *View) keepView() {
-	v.lifted = false
-	id := shell.IDOf(v.stream)
-	view := v.currentView()
-	hadView := v.hasView
-	v.hasView = !reflect.ValueOf(view).IsZero()
-	view.StreamID = id
-
-	saved := &v.env.State.Views
-	saved.Stream = id
-	saved.Streams = slices.DeleteFunc(saved.Streams, func(old shell.StreamView) bool { return old.StreamID == id })
-	delete(v.unsaved, id)
-	switch {
-	case !v.hasView:
-	case v.kind == Events:
-		saved.Streams = append(saved.Streams, view)
-	default:
-		v.unsaved[id] = unsavedView{StreamView: view, encrypted: v.kind == Encrypted || v.Unlocked()}
+	kind := v.kind
+	if v.Unlocked() { // readKind may not have returned yet
+		kind = Encrypted
 	}
-	v.env.SaveViews()
 
-	if v.hasView != hadView {
+	id := shell.IDOf(v.stream)
+	hadView := hasChoices(v.views.get(id))
+	v.views.put(id, v.state.kept(), kind)
+	if v.HasView() != hadView {
 		v.onChange()
 	}
 }
 
-// DropViews forgets the views of the streams that are gone. It needs all streams of the relay.
-func (v *View) DropViews(all []console.Stream) {
+// viewStore holds the view that each stream had last.
+type viewStore struct {
+	env     *shell.Env
+	unsaved map[shell.StreamID]unsavedView
+}
+
+func newViewStore(env *shell.Env) viewStore {
+	return viewStore{env: env, unsaved: map[shell.StreamID]unsavedView{}}
+}
+
+func (s viewStore) get(id shell.StreamID) shell.StreamView {
+	for _, view := range s.env.State.Views.Streams {
+		if view.StreamID == id {
+			return view
+		}
+	}
+	return s.unsaved[id].StreamView
+}
+
+// put records the view of a stream, and that this stream is open.
+func (s viewStore) put(id shell.StreamID, view shell.StreamView, kind Kind) {
+	isEmpty := !hasChoices(view)
+	view.StreamID = id
+	view.Search = format.Shorten(view.Search, browse.MaxSearch) // a longer search stays an error
+
+	saved := &s.env.State.Views
+	saved.Stream = id
+	saved.Streams = slices.DeleteFunc(saved.Streams, func(old shell.StreamView) bool { return old.StreamID == id })
+	s.dropUnsaved(id)
+	switch {
+	case isEmpty:
+	case kind == Events:
+		saved.Streams = append(saved.Streams, view)
+	default:
+		s.unsaved[id] = unsavedView{StreamView: view, encrypted: kind == Encrypted}
+	}
+	s.env.SaveViews()
+}
+
+func (s viewStore) dropUnsaved(id shell.StreamID) { delete(s.unsaved, id) }
+
+func (s viewStore) dropEncrypted() {
+	maps.DeleteFunc(s.unsaved, func(_ shell.StreamID, view unsavedView) bool { return view.encrypted })
+}
+
+// dropMissing forgets the views of the streams that all lacks.
+func (s viewStore) dropMissing(all []console.Stream) {
 	isGone := func(id shell.StreamID) bool {
 		for i := range all {
 			if all[i].Name == id.Name && shell.IDOf(all[i]) == id {
@@ -97,13 +104,13 @@ func (v *View) DropViews(all []console.Stream) {
 		}
 		return true
 	}
-	maps.DeleteFunc(v.unsaved, func(id shell.StreamID, _ unsavedView) bool { return isGone(id) })
+	maps.DeleteFunc(s.unsaved, func(id shell.StreamID, _ unsavedView) bool { return isGone(id) })
 
-	saved := &v.env.State.Views
+	saved := &s.env.State.Views
 	count := len(saved.Streams)
 	saved.Streams = slices.DeleteFunc(saved.Streams, func(view shell.StreamView) bool { return isGone(view.StreamID) })
 	if len(saved.Streams) < count {
-		v.env.SaveViews()
+		s.env.SaveViews()
 	}
 }
 
@@ -113,10 +120,6 @@ func (v *View) RenewPeriod() {
 		return
 	}
 
-	s := v.filter.period
-	before := s.value
-	s.restore(s.saved())
-	if s.value != before {
-		v.restart()
-	}
+	v.state.setPeriod(v.state.Period)
+	v.update()
 }

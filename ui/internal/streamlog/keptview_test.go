@@ -86,8 +86,8 @@ func TestLockForgetsTheSearch(t *testing.T) {
 
 		uitest.WantNoText(t, s.Content, "milk")
 		uitest.WantNoText(t, s.Content, "litres")
-		if h.Dialog() != nil || len(s.unsaved) > 0 {
-			t.Fatalf("a lock %s left the menu %v and the searches %v", name, h.Dialog(), s.unsaved)
+		if h.Dialog() != nil || len(s.views.unsaved) > 0 {
+			t.Fatalf("a lock %s left the menu %v and the searches %v", name, h.Dialog(), s.views.unsaved)
 		}
 	}
 }
@@ -122,7 +122,7 @@ func TestViewIsKeptAndReset(t *testing.T) {
 	s.tick(allTypes, hideRelayEvents)
 	s.tick("Columns", "Content", "c")
 	s.choose("Group by", "By room")
-	s.header.SortBy(fieldColumn)
+	s.columns.header.SortBy(fieldColumn)
 	s.click(1)
 
 	s = s.restarted(dir)
@@ -130,7 +130,7 @@ func TestViewIsKeptAndReset(t *testing.T) {
 	s.tap("‹ Groups")
 	s.wantGroups("hall 1: [20] ", "attic 1: [12] ")
 	uitest.WantText(t, s.Content, "No relay events", "c ↓")
-	uitest.WantNoText(t, s.header, "Content")
+	uitest.WantNoText(t, s.columns.header, "Content")
 
 	s.ResetView()
 	s = s.restarted(dir)
@@ -140,7 +140,7 @@ func TestViewIsKeptAndReset(t *testing.T) {
 
 	s.tick("Columns", "Type", "Type", "c", "c")
 	if s.HasView() {
-		t.Errorf("undone choices left %+v", s.currentView())
+		t.Errorf("undone choices left %+v", s.state.StreamView)
 	}
 }
 
@@ -156,7 +156,7 @@ func TestNamedPeriodMovesOn(t *testing.T) {
 	s.RenewPeriod()
 	uitest.WantText(t, s.toolbar, "16 Jun 22:00 – 17 Jun 06:00")
 
-	s.filter.period.choose(s.filter.period.value) // as if typed
+	s.state.choosePeriod(s.state.bounds.saved()) // as if typed
 	s.Now = s.Now.AddDate(0, 0, 1)
 	s = s.restarted(dir)
 	uitest.WantText(t, s.toolbar, "16 Jun 22:00 – 17 Jun 06:00")
@@ -194,7 +194,7 @@ func TestViewsOfEntriesStayInMemory(t *testing.T) {
 		s.search("secret")
 		s.tick("Columns", "secret")
 		s.switchTo(stream)
-		uitest.WantText(t, s.header, "secret")
+		uitest.WantText(t, s.columns.header, "secret")
 		if saved := s.savedViews(dir); strings.Contains(saved, "secret") {
 			t.Errorf("saved %s", saved)
 		}
@@ -204,7 +204,7 @@ func TestViewsOfEntriesStayInMemory(t *testing.T) {
 	s.switchTo("diary")
 	uitest.WantNoText(t, s.Content, "secret")
 	s.switchTo("notes")
-	uitest.WantText(t, s.header, "secret")
+	uitest.WantText(t, s.columns.header, "secret")
 }
 
 func TestDamagedViews(t *testing.T) {

@@ -37,12 +37,12 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	widthChanged := v.toolbar.Size().Width != width
 	paneOpen := v.pane.content.Visible()
 	if widthChanged && v.listing != nil {
-		v.fitColumns(width)
-		v.renderBanner()
+		v.columns.fit(v.listing, width)
+		v.banner.render(v)
 	}
 
 	y := widgets.PlaceRow(v.toolbar, 0, width, widgets.WrappedHeight(v.toolbar, width))
-	y = widgets.PlaceRow(v.banner, y, width, widgets.WrappedHeight(v.banner, width))
+	y = widgets.PlaceRow(v.banner.content, y, width, widgets.WrappedHeight(v.banner.content, width))
 	bottom := size.Height - widgets.WrappedHeight(v.footer.content, width)
 	widgets.PlaceRow(v.footer.content, bottom, width, size.Height-bottom)
 
@@ -51,7 +51,7 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	minPane := widgets.WrappedHeight(v.pane.top, width) + minPaneBody
 	crowded := paneOpen && bottom-y < chartHeight+headingHeight+minRowsHeight+minPane
 	v.chart.content.Hidden = v.chart.scan == nil || crowded
-	if v.chart.scan != nil && v.groupBy.field != "" && !paneOpen {
+	if v.chart.scan != nil && v.state.Group != "" && !paneOpen {
 		spare := bottom - y - chartHeight - headingHeight - roomyRowsHeight
 		chartHeight += min(max(spare, 0), maxChartGrowth)
 	}
@@ -78,7 +78,8 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 }
 
 // moveDivider lets the pane start at the edge of a row that is nearest to the pointer.
-func (v *View) moveDivider(to fyne.Position) {
+func (l viewLayout) moveDivider(to fyne.Position) {
+	v := l.v
 	top := v.body.Position().Y
 	bottom := v.footer.content.Position().Y
 	v.env.State.Views.EntryShare = (bottom - to.Y - v.list.Height/2) / (bottom - top)

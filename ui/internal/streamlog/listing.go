@@ -3,6 +3,7 @@ package streamlog
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"sort"
 
@@ -28,13 +29,14 @@ var errTruncated = errors.New("the stream has fewer entries than expected")
 // them, and loads rows as they are shown. With groups, it lists no entries, and its search fills the
 // groups instead. Use it on the UI thread.
 type listing struct {
-	env      *shell.Env
-	reader   *browse.Reader
-	query    browse.Query
-	fields   []string    // each has a cell in each row
-	groups   *groupTable // nil unless the matches are grouped
-	onRows   func([]row) // receives each loaded row
-	onChange func()
+	env       *shell.Env
+	reader    *browse.Reader
+	selection browse.Query // of the matches and their groups
+	query     browse.Query // of the rows
+	fields    []string     // each has a cell in each row
+	groups    *groupTable  // nil unless the matches are grouped
+	onRows    func([]row)  // receives each loaded row
+	onChange  func()
 
 	head uint64
 	top  uint64 // later entries are counted, but not listed
@@ -54,10 +56,10 @@ type listing struct {
 	err            error // pauses loading until the next advance
 }
 
-// needsSearch reports whether the rows depend on a scan.
-func (l *listing) needsSearch() bool {
-	return l.groups != nil || isFiltered(l.query) || l.query.UserData
-}
+// needsSearch reports whether the rows of a selection depend on a scan.
+func needsSearch(q browse.Query) bool { return q.LatestBy != "" || isFiltered(q) || q.UserData }
+
+func (l *listing) selects(q browse.Query) bool { return reflect.DeepEqual(l.selection, q) }
 
 // truncated reports whether the search skips the older entries. It still visits new entries.
 func (l *listing) truncated() bool { return l.cutoff != 0 }
@@ -128,6 +130,10 @@ func (l *listing) explainEmpty() {
 
 // setFields has the rows formatted again, with other cells.
 func (l *listing) setFields(fields []string) {
+	if slices.Equal(fields, l.fields) {
+		return
+	}
+
 	l.job.Cancel()
 	l.fields = fields
 	l.rows = map[uint64]row{}

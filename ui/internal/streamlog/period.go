@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/input"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 )
 
 // period limits the log by time or, after a drag across a chart of batches, by position. The
@@ -15,6 +16,11 @@ import (
 type period struct {
 	since, until time.Time
 	first, last  uint64
+}
+
+// saved returns the period as a view keeps it.
+func (p period) saved() shell.ViewPeriod {
+	return shell.ViewPeriod{Since: p.since, Until: p.until, First: p.first, Last: p.last}
 }
 
 // parsePeriod reads two typed times, of which either may be empty. A day counts in full.

@@ -111,8 +111,8 @@ func TestPeriodIncludesItsLastSecond(t *testing.T) {
 	s := openLog(h)
 
 	shown := time.Date(2026, 6, 15, 12, 0, 5, 0, time.Local)
-	s.filter.period.set("", period{until: shown})
-	if got, want := s.filter.query().Until, shown.Add(time.Second-time.Nanosecond); !got.Equal(want) {
+	s.state.choosePeriod(period{until: shown}.saved())
+	if got, want := s.listing.selection.Until, shown.Add(time.Second-time.Nanosecond); !got.Equal(want) {
 		t.Errorf("the query ends at %v, want %v", got, want)
 	}
 }

@@ -27,24 +27,20 @@ const periodDialogWidth = 460
 
 // periodSelect is the menu of periods, with a button that removes the chosen period.
 type periodSelect struct {
-	env      *shell.Env
-	onChange func()
-	value    period
-	name     string // the option that gave the value; empty for fixed bounds
-
+	state   *state
 	menu    *widgets.DropDown
 	remove  *widgets.Button
 	content *fyne.Container
 	dialog  *widgets.PagedDialog // nil until first opened
 }
 
-func newPeriodSelect(env *shell.Env, onChange func()) *periodSelect {
-	s := &periodSelect{env: env, onChange: onChange}
+func newPeriodSelect(state *state) *periodSelect {
+	s := &periodSelect{state: state}
 	s.menu = widgets.NewDropDown([]string{allTime, lastHour, today, lastNight, yesterday, lastWeek, typedPeriod}, s.onOption)
 	s.menu.PlaceHolder = allTime
 	s.remove = widgets.NewIconButton("", theme.CancelIcon(), func() {
 		widgets.WindowOf(s.menu).Canvas().Focus(s.menu)
-		s.choose(period{})
+		state.choosePeriod(shell.ViewPeriod{})
 	})
 	s.content = widgets.HBoxGrow(2, 0, s.menu, s.remove)
 	return s
@@ -52,12 +48,11 @@ func newPeriodSelect(env *shell.Env, onChange func()) *periodSelect {
 
 func (s *periodSelect) onOption(option string) {
 	if option == typedPeriod {
-		s.set(s.name, s.value) // restores the label
+		s.render() // restores the label
 		s.askTimes()
 		return
 	}
-	s.restore(shell.ViewPeriod{Name: option})
-	s.onChange()
+	s.state.choosePeriod(shell.ViewPeriod{Name: option})
 }
 
 // presetPeriod returns the period that an option of the menu means now.
@@ -78,34 +73,10 @@ func presetPeriod(option string, now time.Time) period {
 	}
 }
 
-func (s *periodSelect) choose(p period) {
-	s.set("", p)
-	s.onChange()
-}
-
-// saved returns the period as a view keeps it.
-func (s *periodSelect) saved() shell.ViewPeriod {
-	if s.name != "" {
-		return shell.ViewPeriod{Name: s.name}
-	}
-	return shell.ViewPeriod{Since: s.value.since, Until: s.value.until, First: s.value.first, Last: s.value.last}
-}
-
-// restore shows a saved period, and computes a named period for the present. It does not call onChange.
-func (s *periodSelect) restore(saved shell.ViewPeriod) {
-	if named := presetPeriod(saved.Name, s.env.Now()); named != (period{}) {
-		s.set(saved.Name, named)
-		return
-	}
-	s.set("", period{since: saved.Since, until: saved.Until, first: saved.First, last: saved.Last})
-}
-
-func (s *periodSelect) set(name string, p period) {
-	s.name = name
-	s.value = p
-	s.menu.Current = name
-	s.menu.Selected = p.label(s.env.Now())
-	s.remove.Hidden = p == period{}
+func (s *periodSelect) render() {
+	s.menu.Current = s.state.Period.Name
+	s.menu.Selected = s.state.bounds.label(s.state.now())
+	s.remove.Hidden = s.state.bounds == period{}
 	s.content.Refresh()
 }
 
@@ -128,12 +99,12 @@ func (s *periodSelect) askTimes() {
 	from.SetPlaceHolder("the first entry")
 	to := widgets.NewEntry()
 	to.SetPlaceHolder("no end")
-	from.Text, to.Text = s.value.texts(s.env.Now())
+	from.Text, to.Text = s.state.bounds.texts(s.state.now())
 	message := widgets.NewMessage(theme.ColorNameError)
 
 	var page fyne.CanvasObject
 	submit := func() {
-		p, err := parsePeriod(from.Text, to.Text, s.env.Now())
+		p, err := parsePeriod(from.Text, to.Text, s.state.now())
 		if err != nil {
 			message.SetOrHide(format.Error(err))
 			d.Show(page, nil)
@@ -141,7 +112,7 @@ func (s *periodSelect) askTimes() {
 		}
 
 		d.Close()
-		s.choose(p)
+		s.state.choosePeriod(p.saved())
 	}
 
 	from.OnSubmitted = widgets.GuardArg(func(string) { submit() })

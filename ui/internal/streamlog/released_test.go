@@ -34,7 +34,7 @@ func openReleased(t *testing.T, stream string) fixture {
 
 	// The controls drop a period or an order that they do not know.
 	view.StreamID = shell.StreamID{}
-	if diff := cmp.Diff(view, s.currentView()); diff != "" {
+	if diff := cmp.Diff(view, s.state.StreamView); diff != "" {
 		t.Errorf("the view of %s (-saved +shown):\n%s", stream, diff)
 	}
 	return s
@@ -64,7 +64,7 @@ func TestReleasedViewsLoseNoMember(t *testing.T) {
 func TestReleasedViewOfGroups(t *testing.T) {
 	s := openReleased(t, "groups")
 	uitest.WantText(t, s.toolbar, "climate", "this computer (apps)", "Since")
-	uitest.WantText(t, s.header, "c ↓")
+	uitest.WantText(t, s.columns.header, "c ↓")
 	uitest.WantText(t, s.list, "hall", "attic")
 }
 
@@ -73,7 +73,7 @@ func TestReleasedViewOfOneGroup(t *testing.T) {
 	s.wantRows(1)
 	uitest.WantText(t, s.toolbar, "No relay events")
 	for _, hidden := range []string{"Position", "Type", "Content"} {
-		uitest.WantNoText(t, s.header, hidden)
+		uitest.WantNoText(t, s.columns.header, hidden)
 	}
 
 	s.tap("‹ Groups")

@@ -93,11 +93,11 @@ func (v *logRows) groupRow(g groupRow) widgets.RowState {
 	groups := v.listing.groups
 	names := groups.shown.names
 	if v.kind == Events && groups.field == typeField { // includes the types that the filter hides
-		names = &v.sample.typeNames
+		names = &v.columns.sample.typeNames
 	}
 
 	state.Cells[numberColumn] = format.Number(g.Count)
-	state.Cells[valueColumn] = v.labels.fit(names, groupLabel(g.Group, groups.field), v.columns.List[valueColumn].Width)
+	state.Cells[valueColumn] = v.columns.label(valueColumn, names, groupLabel(g.Group, groups.field))
 	if g.Key == browse.NoValue {
 		state.Colors = []fyne.ThemeColorName{valueColumn: style.ColorMuted}
 	}
@@ -108,7 +108,7 @@ func (v *logRows) entryRow(r row) widgets.RowState {
 	state := widgets.RowState{
 		Cells: []string{
 			numberColumn: format.Number(r.Position),
-			timeColumn:   r.Time.Local().Format(v.timeLayout),
+			timeColumn:   r.Time.Local().Format(v.columns.timeLayout),
 			writerColumn: writerName(v.env, r.Record),
 		},
 		Segments: r.content,
@@ -117,12 +117,12 @@ func (v *logRows) entryRow(r row) widgets.RowState {
 		state.Cells[fieldColumn+i] = cell.Text
 	}
 
-	switch column := v.columns.List[typeColumn]; {
+	switch {
 	case v.kind != Events:
 		state.Cells[typeColumn] = format.Number(r.Epoch)
 		state.GroupLine = v.batchLine(r)
-	case !column.Hidden:
-		state.Cells[typeColumn] = v.labels.fit(&v.sample.typeNames, nameLabel(r.Type), column.Width)
+	case !v.columns.List[typeColumn].Hidden:
+		state.Cells[typeColumn] = v.columns.label(typeColumn, &v.columns.sample.typeNames, nameLabel(r.Type))
 	}
 	return state
 }
@@ -149,6 +149,6 @@ func (v *logRows) SelectedRow() int {
 
 func (v *logRows) SelectRow(i int) {
 	v.motion.moved()
-	(*View)(v).cancelGoTo()
+	v.goTo.cancel()
 	(*View)(v).openEntry(v.position(i), v.list.ScrollTo)
 }

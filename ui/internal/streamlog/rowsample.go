@@ -1,7 +1,6 @@
 package streamlog
 
 import (
-	"context"
 	"strings"
 	"time"
 
@@ -92,23 +91,6 @@ func (s *rowSample) addValues(fields []string, rows []row) {
 		}
 		s.fields[field] = sample
 	}
-}
-
-// sampleTypes reads the newest types if a kept filter hides them. A type alone does not show which
-// of its words name the device.
-func (v *View) sampleTypes() {
-	if v.kind != Events || !isFiltered(v.listing.query) {
-		return
-	}
-
-	reader := v.reader
-	v.sampleJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
-		rows, err := readRows(ctx, reader, browse.Query{Backward: true, Preview: true, Limit: pageRows}, nil, 0)
-		return func() {
-			v.sample.addValues(nil, rows)
-			v.render()
-		}, err
-	}, func(error) {}) // loading the rows reports the error
 }
 
 // timeRange holds the earliest and the latest of some times.

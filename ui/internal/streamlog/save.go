@@ -25,8 +25,8 @@ func (v *View) chooseFormat() {
 // chooseFile asks where to save the matches. A typed extension overrides the suggested format.
 func (v *View) chooseFile(extension string) {
 	title := strings.TrimSuffix(v.footer.save.Text, "…")
-	if v.groupBy.field != "" {
-		title = "Save " + newestOfEach(v.groupBy.field)
+	if v.state.Group != "" {
+		title = "Save " + newestOfEach(v.state.Group)
 	}
 	if v.Unlocked() {
 		title += ", decrypted"
@@ -51,12 +51,11 @@ func (v *View) chooseFile(extension string) {
 func (v *View) save(title, path string) {
 	fileFormat := browse.JSONLines
 	if strings.EqualFold(filepath.Ext(path), ".csv") {
-		fileFormat = browse.CSVWith(browse.Columns{Names: v.fieldColumns()})
+		fileFormat = browse.CSVWith(browse.Columns{Names: v.state.fields()})
 	}
 	reader := v.reader
 	kind := v.kind
-	query := v.filter.query()
-	query.LatestBy = v.groupBy.field
+	query := v.listing.selection
 
 	transfer := shell.Transfer{Title: title, Noun: "Saving", Amount: percent}
 	transfer.Run(v.env, widgets.WindowOf(v.Content), func(ctx context.Context, progress func(done, total uint64)) (string, error) {

@@ -58,22 +58,41 @@ type step struct {
 	consumers []consumer
 }
 
-// newScan returns a scan of the view's matches and groups, which starts with its first step.
-func (v *View) newScan() *scan {
-	q := v.filter.query()
-	q.LatestBy = v.groupBy.field
+// newScan returns a scan of the matches and the charted field, which starts with its first advance.
+func (v *View) newScan(q browse.Query) *scan {
 	head := v.stream.Head
-	return &scan{
+	s := &scan{
 		env: v.env, summary: v.reader.Summarize(q, head), query: q,
 		motion: &v.motion, offScreen: &v.offScreen, onChange: v.onStep,
 		head: head, oldest: head + 1, newest: head, progress: percent(0, head),
+	}
+	if v.state.Chart != "" {
+		s.chart = &chartData{field: v.state.Chart, groupField: q.LatestBy}
+	}
+	return s
+}
+
+// chartField returns the field that the scan draws, or "". The scan may be nil.
+func (s *scan) chartField() string {
+	if s == nil || s.chart == nil {
+		return ""
+	}
+	return s.chart.field
+}
+
+// dropChart ends the chart, also for a running step. A scan that feeds a listing continues.
+func (s *scan) dropChart() {
+	s.chart.show = nil
+	s.chart = nil
+	if s.listing == nil {
+		s.stop()
 	}
 }
 
 // onStep shows the outcome of a step. It drops the groups and their lines at their limit, because
 // they stay incomplete.
 func (v *View) onStep() {
-	v.banner.Hidden = true // ends the error of an earlier step
+	v.banner.hide() // ends the error of an earlier step
 	if groups := v.listing.groups; groups != nil && v.listing.search.hasTooManyValues() {
 		groups.clear()
 		v.chart.show(chartSnapshot{})

@@ -107,7 +107,7 @@ func TestSearchModel(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		word := rapid.SampledFrom([]string{"", "note", "odd", "77", "nothing"}).Draw(t, "word")
-		s.filter.setText(word)
+		s.state.Search = word
 		s.stream.Head = rapid.Uint64Range(1, 2000).Draw(t, "head")
 		s.rescan()
 		l := s.listing
@@ -294,7 +294,7 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 	s.Canvas.Focus(types.options["=b"].Clickable)
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
 	s.Drain()
-	if diff := cmp.Diff([]string{"b"}, e.filter.types); diff != "" || types.Selected != "b" || e.rows().Count() != 1 {
+	if diff := cmp.Diff([]string{"b"}, e.state.Types); diff != "" || types.Selected != "b" || e.rows().Count() != 1 {
 		t.Errorf("field = %q, want b; %s", types.Selected, diff)
 	}
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
@@ -303,7 +303,7 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 	}
 	types.TypedKey(&fyne.KeyEvent{Name: fyne.KeyDown})
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
-	if len(e.filter.types) != 0 || types.Selected != "All types" {
-		t.Errorf("selection = %q, want none", e.filter.types)
+	if len(e.state.Types) != 0 || types.Selected != "All types" {
+		t.Errorf("selection = %q, want none", e.state.Types)
 	}
 }

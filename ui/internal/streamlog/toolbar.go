@@ -62,7 +62,7 @@ func newToolbar(v *View) *fyne.Container {
 func (l *toolbarLayout) fields() []control {
 	v := l.v
 	searchWidth := labelWidth(format.Shorten(v.filter.text.Text, format.MaxNoticeLen)) + 2*style.Gap
-	return []control{{v.backButton, v.backButton.MinSize().Width}, {v.filter.text, max(minSearchWidth, searchWidth)}, {v.goToField, minGoToWidth}}
+	return []control{{v.backButton, v.backButton.MinSize().Width}, {v.filter.text, max(minSearchWidth, searchWidth)}, {v.goTo.text, minGoToWidth}}
 }
 
 func (l *toolbarLayout) menus() []control {
@@ -123,7 +123,7 @@ func (l *toolbarLayout) widenFields(fields []control, room float32) {
 	search.width += room - lineWidth(fields)
 
 	setHint(l.v.filter.text, "Search", ", as in room=attic", search.width >= fullSearchWidth)
-	setHint(l.v.goToField, "Go to", " position or time", goTo.width >= fullGoToWidth)
+	setHint(l.v.goTo.text, "Go to", " position or time", goTo.width >= fullGoToWidth)
 }
 
 func setHint(field *widgets.Entry, hint, rest string, isWide bool) {

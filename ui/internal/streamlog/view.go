@@ -7,7 +7,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/browse"
@@ -32,53 +31,34 @@ const (
 type View struct {
 	Content *fyne.Container
 
-	env       *shell.Env
-	onChange  func()
-	stream    console.Stream
-	kind      Kind       // never Folder
-	kindJob   *shell.Job // nil if the kind has yet to be read
-	reader    *browse.Reader
-	listing   *listing // nil unless a stream is open
-	held      bool     // the user chose Pause
+	env      *shell.Env
+	onChange func()
+	stream   console.Stream
+	kind     Kind       // never Folder
+	kindJob  *shell.Job // nil if the kind has yet to be read
+	reader   *browse.Reader
+	keys     *keyring
+
+	state *state
+	views viewStore
+
+	listing   *listing     // nil unless a stream is open
+	parked    parkedGroups // the groups that state.Back leads to; may be zero
+	held      bool         // the user chose Pause
 	motion    motion
 	offScreen bool
 
-	order   shell.GroupOrder
-	back    shell.Grouping // zero unless the user came from groups
-	parked  parkedGroups   // those that back leads to; may be zero
-	hasView bool
-	lifted  bool // see liftFilter
-	unsaved map[shell.StreamID]unsavedView
-
-	sample     rowSample
-	sampleJob  *shell.Job
-	labels     labelCache // of the types, or of the groups
-	timeLayout string
-	crowdedOut int // the number of fields that have no room
-
-	unlocked     map[shell.StreamID]*browse.Reader
-	folders      map[shell.StreamID]bool // the known folders that this window does not sync
-	unlockDialog *widgets.PagedDialog    // may be nil
-
-	menuJob *shell.Job    // loads the entry for its context menu, or to copy it
-	menu    *widget.PopUp // the context menu; may be nil
-
-	goToJob *shell.Job
-	target  uint64 // the position to open once the search reaches it; 0 for none
-	note    string // about the last "Go to" or choice from the context menu
-
 	filter     *filter
-	goToField  *widgets.Entry
+	goTo       *goToField
 	chart      *chart
 	groupBy    *fieldSelect
 	columnMenu *columnMenu
 	backButton *widgets.Button
 	toolbar    *fyne.Container
-	message    *widgets.Paragraph
-	banner     *fyne.Container
-	columns    widgets.Columns
-	header     *widgets.SortHeader
+	banner     *banner
+	columns    *columnSizer
 	list       *widgets.RowList
+	menu       *contextMenu
 	empty      *emptyResult
 	pane       *pane
 	footer     *footer
@@ -89,45 +69,35 @@ type View struct {
 
 // New returns an empty view. It calls onChange when the result of Kind, Unlocked or HasView changes.
 func New(env *shell.Env, onChange func()) *View {
-	v := &View{
-		env:       env,
-		onChange:  onChange,
-		unsaved:   map[shell.StreamID]unsavedView{},
-		unlocked:  map[shell.StreamID]*browse.Reader{},
-		folders:   map[shell.StreamID]bool{},
-		goToField: widgets.NewEntry(),
-		message:   widgets.NewParagraph("", theme.ColorNameError),
-		empty:     newEmptyResult(),
-	}
+	v := &View{env: env, onChange: onChange, keys: newKeyring(env), views: newViewStore(env), empty: newEmptyResult()}
+	v.state = &state{now: env.Now, onChange: v.update}
+	v.banner = newBanner(v.render)
 	v.pane = newPane(env, v.openRelated, v.closeEntry)
+	v.menu = &contextMenu{v: v}
 	v.footer = newFooter(v)
 
-	v.filter = newFilter(env, v.restart)
-	v.groupBy = newFieldSelect("Group by", noGroups, "By ", v.regroup)
-	v.chart = newChart(v.onChartField, v.openPoint, v.filter.period.choose, v.groupBy.choose)
+	v.filter = newFilter(env, v.state)
 	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
-	v.goToField.OnSubmitted = widgets.GuardArg(v.goTo)
-	v.columnMenu = &columnMenu{checkMenu: newCheckMenu(v.columnItems, func() {})}
-	v.columnMenu.Selected = "Columns"
+	v.goTo = newGoToField(env, v.state, v.banner)
+	v.groupBy = newFieldSelect("Group by", noGroups, "By ", v.state.chooseGroup)
+	v.chart = newChart(v.state, v.openPoint)
+	v.columnMenu = newColumnMenu(v.state, v.banner.showError)
 	v.backButton = widgets.NewButton("", v.goBack)
 	v.toolbar = newToolbar(v)
-	v.banner = widgets.Padded(v.message, style.Gap, 6)
 
-	v.columns.List = make([]widgets.Column, columnCount)
-	v.header = widgets.NewSortHeader(&v.columns, v.onSort)
-	v.fitColumns(0)
-	v.list = widgets.NewRowList(&v.columns, rowHeight, (*logRows)(v))
+	v.columns = newColumnSizer(env, v.state, &v.columnMenu.fields, v.onSort)
+	v.list = widgets.NewRowList(&v.columns.Columns, rowHeight, (*logRows)(v))
 	v.list.HideSeparators = true
 	v.list.OnScrolled = widgets.Guard(v.onScrolled)
 	v.list.OnClick = v.openGroup
 	v.list.OnActivate = v.openGroup
-	v.list.OnMenu = v.openMenu
-	v.list.OnCopy = v.copyRow
+	v.list.OnMenu = v.menu.open
+	v.list.OnCopy = v.menu.copyRow
 	v.body = container.NewStack(v.list.Content(), v.empty.content)
 
-	v.divider = widgets.NewDivider(v.moveDivider, env.SaveViews)
-	v.heading = widgets.VBox(0, v.header, widget.NewSeparator())
-	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner, v.chart.content, v.heading, v.body, v.pane.content, v.footer.content, v.divider)
+	v.divider = widgets.NewDivider(viewLayout{v}.moveDivider, env.SaveViews)
+	v.heading = widgets.VBox(0, v.columns.header, widget.NewSeparator())
+	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner.content, v.chart.content, v.heading, v.body, v.pane.content, v.footer.content, v.divider)
 	return v
 }
 
@@ -135,10 +105,7 @@ func New(env *shell.Env, onChange func()) *View {
 func (v *View) Open(s console.Stream) {
 	v.Close()
 	v.stream = s
-	v.reader = v.unlocked[shell.IDOf(s)]
-	if v.reader == nil {
-		v.reader = browse.NewReader(v.env.Console, s)
-	}
+	v.reader = v.keys.reader(s)
 
 	v.kind = Entries
 	if s.Kind == console.KindEvents {
@@ -150,9 +117,11 @@ func (v *View) Open(s console.Stream) {
 	if s.Head > maxCompactRows {
 		v.list.Height = style.DenseRowHeight
 	}
-	v.filter.reset(s)
-	v.setView(v.keptView())
-	v.sampleTypes()
+	v.resetControls(s)
+
+	v.state.set(v.views.get(shell.IDOf(s)))
+	v.state.changed()
+	v.columns.sampleTypes(v.listing)
 }
 
 // Close stops all work, and drops all content. The stream keeps its view, and stays unlocked.
@@ -163,24 +132,25 @@ func (v *View) Close() {
 	v.listing = nil
 	v.reader = nil
 	v.held = false
-	v.order = shell.GroupOrder{}
-	v.back = shell.Grouping{}
 	v.parked = parkedGroups{}
-	v.sample = rowSample{fields: map[string]fieldSample{}}
-	v.sampleJob.Cancel()
-	v.labels = labelCache{}
 	v.kindJob.Cancel()
 	v.kindJob = nil
 
-	v.cancelGoTo()
-	v.goToField.SetText("")
-	v.filter.reset(console.Stream{})
+	v.state.set(shell.StreamView{})
+	v.state.lifted = nil
+	v.resetControls(console.Stream{})
+}
+
+// resetControls prepares the controls for a stream. It drops all names, which can be decrypted.
+func (v *View) resetControls(s console.Stream) {
+	v.filter.reset(s)
+	v.goTo.reset(s)
+	v.columnMenu.reset(s)
+	v.columns.reset(s)
 	v.chart.reset()
 	v.groupBy.reset()
-	v.columnMenu.reset()
-	v.closeMenu()
+	v.menu.close()
 	v.pane.close()
-	v.fitColumns(v.Content.Size().Width) // a title can be a decrypted name
 }
 
 // Advance passes on the latest state of the open stream. It also retries work that has failed.
@@ -207,7 +177,7 @@ func (v *View) SetOffScreen(off bool) { v.offScreen = off }
 // Kind returns what the open stream holds. It is Entries until the first entry has been read.
 func (v *View) Kind() Kind {
 	locked := v.kind == Encrypted && !v.Unlocked()
-	if locked && (v.folders[shell.IDOf(v.stream)] || v.isSyncedHere()) {
+	if locked && v.keys.isFolder(v.stream) {
 		return Folder
 	}
 	return v.kind
@@ -220,13 +190,13 @@ func (v *View) readKind() {
 
 	reader := v.reader
 	id := shell.IDOf(v.stream)
-	folders := v.localFolders()
+	folders := localFolders(v.env, v.stream)
 	v.kindJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
 		encrypted, err := reader.Encrypted(ctx)
 		isFolder := encrypted && isSyncedByCommand(folders, id.Name)
 		return func() {
 			if isFolder {
-				v.folders[id] = true
+				v.keys.markFolder(id)
 			}
 			if encrypted {
 				v.kind = Encrypted
@@ -252,7 +222,7 @@ func (v *View) Escape() {
 		v.columnMenu.closeMenu()
 	case c.Focused() == v.filter.text && v.filter.text.Text != "":
 		v.filter.text.SetText("")
-	case v.pane.position == 0 && v.canGoBack():
+	case v.pane.position == 0 && v.state.backLabel() != "":
 		v.goBack()
 	default:
 		v.closeEntry()
@@ -261,87 +231,15 @@ func (v *View) Escape() {
 
 func (v *View) focus(o fyne.Focusable) { widgets.WindowOf(v.Content).Canvas().Focus(o) }
 
-// restart lists and charts the entries that match the filter. Without a filter, the open entry stays in view.
-func (v *View) restart() {
-	v.rescan()
-	v.keepView()
-	v.render()
-
-	if i := v.listing.index(v.pane.position); i >= 0 {
-		v.list.Center(i)
-	}
-}
-
-// rescan replaces the listing and the chart's lines, and starts one scan for both.
-func (v *View) rescan() {
-	if v.listing != nil {
-		v.listing.stop()
-	}
-	v.cancelGoTo()
-
-	query := v.filter.query()
-	query.Preview = true
-	l := &listing{
-		env: v.env, reader: v.reader, query: query, fields: v.fieldColumns(), onRows: v.onRows, onChange: v.render,
-		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{},
-	}
-	if field := v.groupBy.field; field != "" {
-		l.groups = newGroupTable(field, l.fields, query, v.onRows)
-	}
-	v.listing = l
-	v.applyOrder()
-
-	s := v.newScan()
-	if l.groups != nil {
-		v.unpark(s)
-	}
-	if l.needsSearch() {
-		s.listing = l
-		l.search = s
-	}
-	v.startScan(s)
-
-	v.banner.Hidden = true
-	v.list.ScrollToTop()
-}
-
-// onRows sizes the columns for loaded rows, and offers their fields in the menus. Rows that
-// scrolling loads widen a column only for a value, and not for a name.
+// onRows sizes the columns for loaded rows, and offers their fields in the menus.
 func (v *View) onRows(rows []row) {
-	v.sample.addValues(v.listing.fields, rows)
-	atStart := v.list.GetScrollOffset() == 0 || v.sample.types.width == 0
-	if atStart && v.listing.groups == nil {
-		v.sample.addNames(v.env, rows)
-	}
+	v.columns.measure(v.listing, rows, v.list.GetScrollOffset() > 0)
 
 	v.chart.menu.offer(rows, func(f fieldNames) []string { return f.numbers })
 	v.groupBy.offer(rows, func(f fieldNames) []string { return f.groups })
 	changed := v.columnMenu.fields.offer(rows, func(f fieldNames) []string { return f.columns })
 	if changed {
 		v.columnMenu.update()
-	}
-}
-
-// onChartField draws the chosen field, and gives it a column. Groups share the chart's scan, and
-// start again with it. A log keeps its rows.
-func (v *View) onChartField() {
-	v.columnMenu.setShown(chartKey, true)
-	if v.listing.groups != nil && v.chart.menu.field != "" {
-		v.rescan()
-	} else {
-		v.startScan(v.newScan())
-	}
-	v.applyColumns()
-}
-
-// startScan moves the chart, if it is on, to a new scan. It starts that scan if it feeds anything.
-func (v *View) startScan(s *scan) {
-	v.chart.stop()
-	if v.chart.menu.field != "" {
-		v.chart.attach(s, v.groupBy.field)
-	}
-	if s.listing != nil || s.chart != nil {
-		s.step()
 	}
 }
 
@@ -354,8 +252,7 @@ func (v *View) paused() bool {
 func (v *View) togglePause() {
 	v.held = !v.paused()
 	if !v.held {
-		v.cancelGoTo()
-		v.goToField.SetText("")
+		v.goTo.clear()
 		v.list.ScrollToTop()
 	}
 	v.closeEntry()
@@ -377,7 +274,6 @@ func (v *View) onScrolled() {
 // openEntry selects a position. Once the pane has taken its room, scroll brings the row into view.
 func (v *View) openEntry(position uint64, scroll func(row int)) {
 	v.pane.open(v.reader, v.stream, position, func() {
-		v.chart.line.Mark(v.pane.entry.Position, v.pane.entry.Time)
 		v.render()
 		if i := (*logRows)(v).SelectedRow(); i >= 0 {
 			scroll(i)
@@ -385,10 +281,30 @@ func (v *View) openEntry(position uint64, scroll func(row int)) {
 	})
 }
 
+// FocusGoTo gives the keyboard to the "Go to" field, and selects its text.
+func (v *View) FocusGoTo() {
+	v.focus(v.goTo.text)
+	v.goTo.text.TypedShortcut(&fyne.ShortcutSelectAll{})
+}
+
+// openTarget opens the target of "Go to", as soon as the listing has reached it.
+func (v *View) openTarget() {
+	position, ok := v.goTo.take(v.listing)
+	if !ok {
+		return
+	}
+
+	v.listing.include(position)
+	v.openEntry(position, v.list.Center)
+	if widgets.WindowOf(v.Content).Canvas().Focused() == v.goTo.text {
+		v.focus(v.list)
+	}
+}
+
 // openPoint opens the entry of a point in the chart. Groups stay, so that the chart keeps its lines.
 func (v *View) openPoint(position uint64) {
 	if v.listing.groups == nil {
-		v.goToPosition(position)
+		v.goTo.findPosition(position)
 		return
 	}
 	v.openEntry(position, v.list.ScrollTo)
@@ -401,25 +317,36 @@ func (v *View) openRelated(e console.Event) {
 }
 
 func (v *View) closeEntry() {
-	v.note = ""
+	v.banner.note = ""
 	v.pane.close()
-	v.chart.line.Mark(v.pane.entry.Position, v.pane.entry.Time)
 	v.render()
 }
 
-// render brings all widgets up to date.
+// renderControls shows the state in the toolbar.
+func (v *View) renderControls() {
+	v.filter.render()
+	v.chart.menu.set(v.state.Chart)
+	v.groupBy.set(v.state.Group)
+	v.columnMenu.update()
+
+	label := v.state.backLabel()
+	v.backButton.Hidden = label == ""
+	v.backButton.SetText(label)
+}
+
+// render shows the listing.
 func (v *View) render() {
-	v.renderBackButton()
 	v.openTarget()
 	if !v.paused() {
 		v.listing.follow()
 	}
 
-	v.fitColumns(v.Content.Size().Width)
+	v.columns.fit(v.listing, v.Content.Size().Width)
+	v.chart.mark(v.pane.entry.Record)
 	v.list.Refresh()
 	v.empty.render(v)
 	v.pane.describe(v.listing)
-	v.renderBanner()
+	v.banner.render(v)
 	v.footer.render(v)
 	widgets.Relayout(v.Content)
 }

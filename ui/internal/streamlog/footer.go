@@ -2,22 +2,16 @@ package streamlog
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/browse"
-	"hearth/internal/cause"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
-
-const oldRelayNote = "Searching, saving and charts are slow until the relay is updated to Hearth 0.6."
 
 // footer counts the rows, and says whether the log follows the head.
 type footer struct {
@@ -83,19 +77,9 @@ func (v *View) chartStatus() string {
 	}
 }
 
-// fetchesAllMatches reports whether a scan is slow because of the relay's version.
-func (v *View) fetchesAllMatches() bool {
-	s := v.chart.scan
-	if v.listing.groups != nil {
-		s = v.listing.search
-	}
-	return s != nil && !s.complete() && v.reader.RelayCannotReduce()
-}
-
-// clearFilter ends the search. The relay's own events stay hidden, like a column.
 func (v *View) clearFilter() {
-	v.filter.set(shell.StreamView{HideRelayEvents: v.filter.hidesRelayEvents})
-	v.restart()
+	v.state.clearFilter()
+	v.state.changed()
 	v.focus(v.filter.text)
 }
 
@@ -131,48 +115,4 @@ func (v *View) summary() string {
 	default:
 		return matches + ", searching… " + search.progress
 	}
-}
-
-// renderBanner shows the most important error or note above the rows.
-func (v *View) renderBanner() {
-	busy, err := v.listing.status()
-	if err == nil && v.chart.scan != nil {
-		err = v.chart.scan.err
-	}
-	search := v.listing.search
-	showsError := v.banner.Visible() && v.message.Style.ColorName == theme.ColorNameError
-	warning := browse.MatchWarning(v.listing.query.Search)
-
-	switch {
-	case v.stream.Damage != "": // the status bar reports it, with the Repair button
-		v.banner.Hidden = true
-		return
-	case err != nil && strings.Contains(err.Error(), cause.CorruptStream):
-		v.env.Reload() // this read has found the corruption, and the relay signals no change
-		v.banner.Hidden = true
-		return
-	case errors.Is(err, browse.ErrTooManyValues):
-		v.message.SetColored(format.Error(err), theme.ColorNameWarning)
-	case err != nil && !errors.Is(err, browse.ErrLocked):
-		v.message.SetColored(format.Error(fmt.Errorf("cannot read the stream: %w", err)), theme.ColorNameError)
-	case showsError && busy: // the error stays while the retry runs
-	case v.note != "":
-		v.message.SetColored(v.note, theme.ColorNameWarning)
-	case v.listing.hint != "" && v.listing.matches() == 0 && !search.complete():
-		v.message.SetColored(v.listing.hint, theme.ColorNameWarning)
-	case warning != "" && v.listing.matches() > 0:
-		v.message.SetColored(warning, theme.ColorNameWarning)
-	case v.listing.truncated():
-		v.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
-	case v.crowdedOut > 0:
-		v.message.SetColored("Widen the window to see "+format.Plural(v.crowdedOut, "more column.", "more columns."), style.ColorMuted)
-	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
-		v.message.SetColored(oldRelayNote, style.ColorMuted)
-	case v.fetchesAllMatches():
-		v.message.SetColored("Groups and charts download every match until the relay is updated to Hearth 0.9.", style.ColorMuted)
-	default:
-		v.banner.Hidden = true
-		return
-	}
-	v.banner.Hidden = false
 }

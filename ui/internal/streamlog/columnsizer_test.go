@@ -36,8 +36,8 @@ func TestContentGetsHalfOfTheWidth(t *testing.T) {
 				t.Errorf("%s: the content has %v of %v pixels", stream, content, width)
 			}
 		}
-		uitest.WantText(t, s.header, "Writer")
-		uitest.WantNoText(t, s.header, "Epoch")
+		uitest.WantText(t, s.columns.header, "Writer")
+		uitest.WantNoText(t, s.columns.header, "Epoch")
 	}
 }
 
@@ -48,7 +48,7 @@ func TestColumnsStayWhileScrolling(t *testing.T) {
 	h.Publish(screentest.NumberedEvents("door", 3*pageRows)...)
 	s := openLog(h)
 	before := s.columns.List
-	uitest.WantNoText(t, s.header, "Writer")
+	uitest.WantNoText(t, s.columns.header, "Writer")
 
 	s.list.ScrollToBottom()
 	h.Drain()
@@ -70,7 +70,7 @@ func TestChooseColumns(t *testing.T) {
 
 	s.rightClick("wind", "Show as column ›", "data.gust")
 	s.tick("Columns", "data.update.state")
-	uitest.WantText(t, s.header, "Position Time Type gust update.state Content")
+	uitest.WantText(t, s.columns.header, "Position Time Type gust update.state Content")
 	uitest.WantText(t, s.list, "wind 9.2 dir N", "lamp idle state ON")
 	if c := s.columns.List[fieldColumn:]; c[0].Align != fyne.TextAlignTrailing || c[1].Align != fyne.TextAlignLeading {
 		t.Errorf("the columns are %+v", c[:2])
@@ -78,13 +78,13 @@ func TestChooseColumns(t *testing.T) {
 
 	s.choose("Chart", "data.state")
 	s.tick("Columns", "Position", "Type", "Content", "data.gust")
-	if got := uitest.VisibleText(s.header); got != "Time\ndata.state\nupdate.state" {
+	if got := uitest.VisibleText(s.columns.header); got != "Time\ndata.state\nupdate.state" {
 		t.Errorf("the headings are %q", got)
 	}
 	uitest.WantNoText(t, s.list, "dir")
 
 	s.tick("Columns", "data.state")
-	uitest.WantText(t, s.header, "Time update.state")
+	uitest.WantText(t, s.columns.header, "Time update.state")
 	s.wantLines(map[string]int{"": 1})
 }
 
@@ -93,7 +93,7 @@ func TestNewColumnKeepsThePlace(t *testing.T) {
 	h.Publish(screentest.NumberedEvents("door", 3*pageRows)...)
 	s := openLog(h)
 	s.filter.text.SetText("door") // the search is still running
-	s.toggleColumn("message")
+	s.columnMenu.toggleColumn("message")
 	h.Drain()
 	uitest.WantText(t, s.list, "door it is 383")
 
@@ -111,7 +111,7 @@ func TestLimitOfColumns(t *testing.T) {
 	uitest.WantText(t, s.Content, "the limit is 8 fields")
 
 	s.choose("Chart", "i")
-	uitest.WantText(t, s.header, "i a b c d e f g h")
+	uitest.WantText(t, s.columns.header, "i a b c d e f g h")
 	for width := float32(1000); width >= smallWidth; width -= 20 {
 		s.resize(width)
 		uitest.WantNoText(t, s.list, "…")
@@ -139,12 +139,12 @@ func TestColumnsByArrowKeys(t *testing.T) {
 	s, _ := openClimate(t)
 	s.Canvas.Focus(s.columnMenu.checkMenu)
 	s.press(fyne.KeySpace, fyne.KeyDown, fyne.KeyDown, fyne.KeyDown, fyne.KeySpace, fyne.KeyUp, fyne.KeySpace, fyne.KeyEscape)
-	uitest.WantText(t, s.header, "Type c")
-	uitest.WantNoText(t, s.header, "Content")
+	uitest.WantText(t, s.columns.header, "Type c")
+	uitest.WantNoText(t, s.columns.header, "Content")
 
 	s.choose("Columns", "Content")
 	s.press(fyne.KeyDown, fyne.KeySpace)
-	uitest.WantText(t, s.header, "Type Content")
+	uitest.WantText(t, s.columns.header, "Type Content")
 }
 
 func TestContentCutsNoNumber(t *testing.T) {

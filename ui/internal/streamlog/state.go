@@ -1,0 +1,184 @@
+package streamlog
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"hearth/internal/browse"
+	"hearth/internal/input"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+)
+
+// state holds the user's choices for the open stream. A handler changes them and calls changed,
+// and [View.update] does the rest. Lists are replaced instead of changed, because queries share them.
+type state struct {
+	shell.StreamView // without the stream's ID
+
+	bounds period            // of Period
+	lifted *shell.StreamView // the choices before lift; may be nil
+
+	now      func() time.Time
+	onChange func()
+}
+
+func (s *state) changed() {
+	s.lifted = nil
+	s.onChange()
+}
+
+// set replaces all choices. It does not call changed.
+func (s *state) set(view shell.StreamView) {
+	s.StreamView = view
+	s.StreamID = shell.StreamID{}
+	s.setPeriod(view.Period)
+}
+
+// setPeriod computes a named period for the present, and drops an unknown name.
+func (s *state) setPeriod(p shell.ViewPeriod) {
+	s.bounds = presetPeriod(p.Name, s.now())
+	s.Period = shell.ViewPeriod{Name: p.Name}
+	if s.bounds == (period{}) {
+		s.bounds = period{since: p.Since, until: p.Until, first: p.First, last: p.Last}
+		s.Period = s.bounds.saved()
+	}
+}
+
+// normalize drops the choices that cannot apply. Someone may have edited a kept view, and an order
+// ends with its column or its grouping.
+func (s *state) normalize() {
+	var columns []string
+	for _, field := range s.Columns {
+		if field != "" && len(columns) < maxChosenColumns && !slices.Contains(columns, field) {
+			columns = append(columns, field)
+		}
+	}
+	s.Columns = columns
+
+	if s.sortColumn() == unsorted || !s.hasGrouping() {
+		s.Sort = shell.GroupOrder{}
+	}
+}
+
+// hasGrouping reports whether the view shows groups, or leads back to groups.
+func (s *state) hasGrouping() bool { return s.Group != "" || s.Back.Group != "" }
+
+// query returns the query for the matches and their groups within a period.
+func (s *state) query(p period) browse.Query {
+	q := browse.Query{
+		Search: strings.TrimSpace(s.Search), Types: s.Types, Actor: s.Writer, UserData: s.HideRelayEvents,
+		Since: p.since, Until: input.EndOfSecond(p.until), LatestBy: s.Group,
+	}
+	if p.last != 0 {
+		q.After, q.Before = p.first-1, p.last+1
+	}
+	return q
+}
+
+func (s *state) choosePeriod(p shell.ViewPeriod) {
+	s.setPeriod(p)
+	s.changed()
+}
+
+// chooseChart draws a field, or none for "", and gives it a column.
+func (s *state) chooseChart(field string) {
+	s.Chart = field
+	s.setShown(chartKey, true)
+	s.changed()
+}
+
+// chooseGroup groups by a field, or by none for "".
+func (s *state) chooseGroup(field string) {
+	s.Group = field
+	s.Back = shell.Grouping{}
+	s.changed()
+}
+
+// leaveGroups ends the grouping, and notes the way back to the groups of a search.
+func (s *state) leaveGroups(search string) {
+	s.Back = shell.Grouping{Group: s.Group, Search: search}
+	s.Group = ""
+	s.changed()
+}
+
+// addTerm extends the search. It does not call changed.
+func (s *state) addTerm(term string) error {
+	search := browse.AddTerm(s.Search, term)
+	if utf8.RuneCountInString(search) > browse.MaxSearch {
+		return fmt.Errorf("cannot add the term, because a search has at most %s characters; remove another term first", format.Number(browse.MaxSearch))
+	}
+
+	s.Search = search + " " // ready for the next term
+	return nil
+}
+
+// clearFilter ends the search. The relay's own events stay hidden, like a column. It does not call changed.
+func (s *state) clearFilter() {
+	s.Search = ""
+	s.Types = nil
+	s.Writer = ""
+	s.setPeriod(shell.ViewPeriod{})
+}
+
+// lift lists all entries. The kept view stays as it is until the user's next choice.
+func (s *state) lift() {
+	if needsSearch(s.query(s.bounds)) {
+		s.lifted = new(s.kept())
+	}
+	s.clearFilter()
+	s.HideRelayEvents = false
+	s.Group = ""
+	s.onChange()
+}
+
+// kept returns the choices for the next visit.
+func (s *state) kept() shell.StreamView {
+	if s.lifted != nil {
+		return *s.lifted
+	}
+	return s.StreamView
+}
+
+// backLabel names the place to which goBack leads, or returns "".
+func (s *state) backLabel() string {
+	switch {
+	case s.lifted != nil:
+		return "‹ Back"
+	case s.Back.Group != "":
+		return "‹ Groups"
+	default:
+		return ""
+	}
+}
+
+// goBack undoes lift, or else leaveGroups.
+func (s *state) goBack() {
+	if s.lifted != nil {
+		s.set(s.kept())
+		s.changed()
+		return
+	}
+
+	s.Search = s.Back.Search
+	s.chooseGroup(s.Back.Group)
+}
+
+// shows reports whether the user has left the column with a key visible.
+func (s *state) shows(key string) bool { return !slices.Contains(s.Hidden, key) }
+
+func (s *state) setShown(key string, shown bool) {
+	if s.shows(key) != shown {
+		s.Hidden = toggled(s.Hidden, key)
+	}
+}
+
+// fields returns the fields that have a column: the charted field, and then the chosen fields.
+func (s *state) fields() []string {
+	if s.Chart == "" || !s.shows(chartKey) || slices.Contains(s.Columns, s.Chart) {
+		return s.Columns
+	}
+	return append([]string{s.Chart}, s.Columns...)
+}

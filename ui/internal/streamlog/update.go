@@ -1,0 +1,115 @@
+package streamlog
+
+import (
+	"slices"
+)
+
+// manyGroups is the number of groups above which a summary may lack their entries. A new scan is then
+// faster than a request for each entry.
+const manyGroups = 1000
+
+// update applies the state. It alone decides what a choice scans, saves and draws.
+func (v *View) update() {
+	s := v.state
+	s.normalize()
+	v.banner.note = ""
+	if v.endsEntry() {
+		v.pane.close()
+	}
+
+	rescan := v.needsRescan()
+	if rescan {
+		v.rescan()
+	} else {
+		v.listing.setFields(s.fields())
+	}
+	if s.Chart != v.chart.field() || rescan {
+		v.chart.attach(v.chartScan())
+	}
+	v.listing.advance(v.stream.Head)
+	v.chart.advance(v.stream.Head)
+
+	v.applyOrder()
+	v.keepView()
+	v.renderControls()
+	v.render()
+	if i := v.listing.index(v.pane.position); rescan && i >= 0 {
+		v.list.Center(i)
+	}
+}
+
+// endsEntry reports whether the state closes the open entry, which would pause new groups.
+func (v *View) endsEntry() bool {
+	return v.listing != nil && v.state.Group != "" && v.state.Group != v.listing.selection.LatestBy
+}
+
+// needsRescan reports whether the listing cannot serve the state. Groups share the chart's scan,
+// and start again with a new chart. A log keeps its rows.
+func (v *View) needsRescan() bool {
+	s := v.state
+	l := v.listing
+	switch {
+	case l == nil || l.reader != v.reader || !l.selects(s.query(s.bounds)):
+		return true
+	case l.groups == nil:
+		return false
+	case s.Chart != "" && s.Chart != v.chart.field():
+		return true
+	default:
+		return l.groups.latest.values > manyGroups && !slices.Equal(s.fields(), l.fields)
+	}
+}
+
+// rescan replaces the listing.
+func (v *View) rescan() {
+	if old := v.listing; old != nil {
+		if old.groups != nil && v.state.Back.Group != "" {
+			v.parked = park(old.search)
+		}
+		old.stop()
+	}
+
+	v.listing = v.newListing(v.state.bounds)
+	if v.listing.groups != nil {
+		v.parked.resume(v.listing.search)
+	}
+
+	v.goTo.cancel()
+	v.banner.hide()
+	v.list.ScrollToTop()
+}
+
+// newListing returns the state's matches within a period. Its search also feeds the chart, and
+// starts with the first advance.
+func (v *View) newListing(p period) *listing {
+	selection := v.state.query(p)
+	query := selection
+	query.LatestBy = ""
+	query.Preview = true
+	l := &listing{
+		env: v.env, reader: v.reader, selection: selection, query: query, fields: v.state.fields(),
+		onRows: v.onRows, onChange: v.render,
+		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{},
+	}
+
+	if v.state.Group != "" {
+		l.groups = newGroupTable(v.state.Group, l.fields, query, v.onRows)
+	}
+	if needsSearch(selection) {
+		l.search = v.newScan(selection)
+		l.search.listing = l
+	}
+	return l
+}
+
+// chartScan returns a scan that draws the charted field, or nil if the chart is off.
+func (v *View) chartScan() *scan {
+	switch {
+	case v.state.Chart == "":
+		return nil
+	case v.state.Chart == v.listing.search.chartField():
+		return v.listing.search
+	default:
+		return v.newScan(v.listing.selection)
+	}
+}
