@@ -58,5 +58,5 @@ func (v *View) goBack() {
 	v.goTo.clear()
 	v.pane.close()
 	v.state.goBack()
-	v.focus(v.list) // the list is still empty, so this selects no row
+	v.focus(v.list)
 }

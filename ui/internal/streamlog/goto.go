@@ -122,6 +122,9 @@ func (g *goToField) take(l *listing) (position uint64, ok bool) {
 	if l.search != nil {
 		reached = (l.truncated() || l.search.oldest <= g.target) && g.target <= l.search.newest
 	}
+	if reached && l.total() == 0 && (l.search == nil || l.search.complete()) {
+		g.target = 0 // a later match must not open by itself
+	}
 	if g.target == 0 || !reached || l.total() == 0 {
 		return 0, false
 	}

@@ -38,9 +38,14 @@ func (v *View) update() {
 	}
 }
 
-// endsEntry reports whether the state closes the open entry, which would pause new groups.
+// endsEntry reports whether the state starts a search that the open entry may not match. The entry
+// stays when the filter is cleared, so that the user can see what happened around it.
 func (v *View) endsEntry() bool {
-	return v.listing != nil && v.state.Group != "" && v.state.Group != v.listing.selection.LatestBy
+	q := v.state.query(v.state.bounds)
+	if v.listing == nil || v.listing.selects(q) {
+		return false
+	}
+	return isFiltered(q) || q.LatestBy != "" || q.UserData && q.SkipsEvent(v.pane.entry.Record)
 }
 
 // needsRescan reports whether the listing cannot serve the state. Groups share the chart's scan,

@@ -88,6 +88,7 @@ func New(env *shell.Env, onChange func()) *View {
 	v.columns = newColumnSizer(env, v.state, &v.columnMenu.fields, v.onSort)
 	v.list = widgets.NewRowList(&v.columns.Columns, rowHeight, (*logRows)(v))
 	v.list.HideSeparators = true
+	v.list.ManualSelect = true // an open entry pauses the log
 	v.list.OnScrolled = widgets.Guard(v.onScrolled)
 	v.list.OnClick = v.openGroup
 	v.list.OnActivate = v.openGroup
@@ -243,9 +244,11 @@ func (v *View) onRows(rows []row) {
 	}
 }
 
-// paused reports whether the rows stay in place when entries arrive.
+// paused reports whether the rows stay in place when entries arrive. Groups are a table of the
+// present wherever they are scrolled to.
 func (v *View) paused() bool {
-	return v.held || v.pane.position != 0 || v.list.GetScrollOffset() > 0
+	scrolledBack := v.state.Group == "" && v.list.GetScrollOffset() > 0
+	return v.held || v.pane.position != 0 || scrolledBack
 }
 
 // togglePause holds the rows in place, or returns to the head.
@@ -253,6 +256,8 @@ func (v *View) togglePause() {
 	v.held = !v.paused()
 	if !v.held {
 		v.goTo.clear()
+	}
+	if !v.held && v.state.Group == "" {
 		v.list.ScrollToTop()
 	}
 	v.closeEntry()

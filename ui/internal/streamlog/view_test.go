@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"fyne.io/fyne/v2"
-
 	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
@@ -131,9 +129,7 @@ func TestPauseAndFollow(t *testing.T) {
 	for name, pause := range map[string]func(fixture){
 		"select": func(s fixture) { s.click(0) },
 		"button": func(s fixture) { s.tap("Pause") },
-		"scroll": func(s fixture) {
-			uitest.FindAll[fyne.Scrollable](s.list)[0].Scrolled(&fyne.ScrollEvent{Scrolled: fyne.NewDelta(0, -50)})
-		},
+		"scroll": func(s fixture) { s.scroll(50) },
 	} {
 		for search, button := range map[string]string{"": "3 new", "note": "2 new"} {
 			t.Run(name+" "+search, func(t *testing.T) {

@@ -31,7 +31,7 @@ const (
 type RowState struct {
 	Cells     []string
 	selected  bool
-	focused   bool                  // selected in a list with keyboard focus
+	focused   bool                  // shows the keyboard focus of its list
 	IsError   bool                  // the first cell reports an error
 	Colors    []fyne.ThemeColorName // per-cell overrides of the column colors
 	Segments  []Segment             // drawn in the flexible column, whose cell must be empty

@@ -28,6 +28,11 @@ type RowList struct {
 	Height  float32
 	focused bool
 
+	// ManualSelect keeps the focus from selecting a row. A window's return to the front also gives
+	// the focus. The first visible row is then only marked, until a key selects it.
+	ManualSelect bool
+	marked       int // the row that shows the focus while none is selected
+
 	Resized    func(fyne.Size) // called on resize; may be nil
 	OnScrolled func()          // called when the user scrolls; may be nil
 
@@ -75,8 +80,10 @@ func (l *RowList) Configure(c *Columns, height float32, rows RowModel) {
 
 		err := RecoverPanic(func() {
 			s := rows.Row(i)
-			s.selected = i == rows.SelectedRow()
-			s.focused = s.selected && l.focused
+			selected := rows.SelectedRow()
+			marked := l.ManualSelect && selected < 0 && i == l.marked
+			s.selected = i == selected
+			s.focused = l.focused && (s.selected || marked)
 			row.Set(s)
 		})
 		if err != nil { // report it in the row instead of opening a dialog per row
@@ -100,6 +107,14 @@ func (l *RowList) click(i int) {
 	case l.OnClick != nil:
 		l.OnClick(i)
 	}
+}
+
+// Refresh implements fyne.Widget.
+func (l *RowList) Refresh() {
+	if l.ManualSelect {
+		l.marked = l.firstVisible()
+	}
+	l.List.Refresh()
 }
 
 // Resize resizes the list and calls Resized.
@@ -163,7 +178,7 @@ func (l *RowList) PreserveScroll(rows int) {
 // FocusGained marks the selected row, and selects the first visible row if none is.
 func (l *RowList) FocusGained() {
 	l.focused = true
-	if l.rows.SelectedRow() < 0 && l.Length() > 0 {
+	if !l.ManualSelect && l.rows.SelectedRow() < 0 && l.Length() > 0 {
 		GuardArg(l.rows.SelectRow)(l.firstVisible())
 	}
 	l.Refresh()
@@ -187,7 +202,13 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 	last := l.Length() - 1
 	page := max(1, int(l.Size().Height/(l.Height+1))-1)
 	i := l.rows.SelectedRow()
-	if enter := e.Name == fyne.KeyReturn || e.Name == fyne.KeyEnter; enter && i >= 0 && l.OnActivate != nil {
+	enter := e.Name == fyne.KeyReturn || e.Name == fyne.KeyEnter
+	canSelect := l.ManualSelect && i < 0 && last >= 0
+	if canSelect && (enter || isMenuKey(e.Name)) {
+		i = l.firstVisible()
+		GuardArg(l.selectRow)(i)
+	}
+	if enter && i >= 0 && l.OnActivate != nil {
 		GuardArg(l.OnActivate)(i)
 		return
 	}
