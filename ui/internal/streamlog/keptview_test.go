@@ -274,3 +274,32 @@ func TestTypingAfterASelectedSearchWasReset(t *testing.T) {
 	test.Type(s.filter.text, "hall")
 	s.wantSearch("hall")
 }
+
+func TestChoiceAfterALinkKeepsTheFilter(t *testing.T) {
+	for name, c := range map[string]struct {
+		choose func(fixture)
+		want   string
+	}{
+		"column": {func(s fixture) { s.tick("Columns", "c") }, "attic 1: [12] "},
+		"chart":  {func(s fixture) { s.choose("Chart", "c") }, "attic 1: [12] "},
+		"search": {func(s fixture) { s.search("hall") }, "hall 1: c 20"},
+		"group":  {func(s fixture) { s.choose("Group by", "By c") }, "12 1: room attic"},
+		"link":   {func(s fixture) { s.Reveal(1) }, "attic 1: c 12"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, dir := openClimate(t)
+			s.search("attic")
+			s.choose("Group by", "By room")
+			s.Reveal(2)
+			s.Drain()
+			c.choose(s)
+			saved := s.savedViews(dir)
+
+			s.tap("‹ Back")
+			s.wantGroups(c.want)
+			if got := s.savedViews(dir); got != saved {
+				t.Errorf("saved %s, but went back to %s", saved, got)
+			}
+		})
+	}
+}

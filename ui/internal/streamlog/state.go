@@ -1,7 +1,9 @@
 package streamlog
 
 import (
+	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -18,22 +20,18 @@ import (
 type state struct {
 	shell.StreamView // without the stream's ID
 
-	bounds period            // of Period
-	lifted *shell.StreamView // the choices before lift; may be nil
+	bounds period           // of Period
+	lifted shell.StreamView // the choices before lift; zero unless a filter is lifted
 
-	now      func() time.Time
-	onChange func()
-}
-
-func (s *state) changed() {
-	s.lifted = nil
-	s.onChange()
+	now     func() time.Time
+	changed func()
 }
 
 // set replaces all choices. It does not call changed.
 func (s *state) set(view shell.StreamView) {
 	s.StreamView = view
 	s.StreamID = shell.StreamID{}
+	s.lifted = shell.StreamView{}
 	s.setPeriod(view.Period)
 }
 
@@ -123,40 +121,49 @@ func (s *state) clearFilter() {
 	s.setPeriod(shell.ViewPeriod{})
 }
 
-// lift lists all entries. The kept view stays as it is until the user's next choice.
+// lift lists all entries for now. The kept view stays as it is.
 func (s *state) lift() {
-	if needsSearch(s.query(s.bounds)) {
-		s.lifted = new(s.kept())
-	}
+	s.lifted = s.kept()
 	s.clearFilter()
 	s.HideRelayEvents = false
 	s.Group = ""
-	s.onChange()
+	s.Back = shell.Grouping{}
+	s.changed()
 }
 
-// kept returns the choices for the next visit.
+// kept returns the choices for the next visit. They include each lifted choice that the user has not replaced.
 func (s *state) kept() shell.StreamView {
-	if s.lifted != nil {
-		return *s.lifted
+	view := s.StreamView
+	view.Search = cmp.Or(view.Search, s.lifted.Search)
+	view.Writer = cmp.Or(view.Writer, s.lifted.Writer)
+	view.Period = cmp.Or(view.Period, s.lifted.Period)
+	view.HideRelayEvents = view.HideRelayEvents || s.lifted.HideRelayEvents
+	if view.Types == nil {
+		view.Types = s.lifted.Types
 	}
-	return s.StreamView
+	if !s.hasGrouping() {
+		view.Group = s.lifted.Group
+		view.Sort = s.lifted.Sort
+		view.Back = s.lifted.Back
+	}
+	return view
 }
 
 // backLabel names the place to which goBack leads, or returns "".
 func (s *state) backLabel() string {
 	switch {
-	case s.lifted != nil:
-		return "‹ Back"
 	case s.Back.Group != "":
 		return "‹ Groups"
+	case !reflect.DeepEqual(s.kept(), s.StreamView):
+		return "‹ Back"
 	default:
 		return ""
 	}
 }
 
-// goBack undoes lift, or else leaveGroups.
+// goBack undoes leaveGroups, or else lift.
 func (s *state) goBack() {
-	if s.lifted != nil {
+	if s.Back.Group == "" {
 		s.set(s.kept())
 		s.changed()
 		return

@@ -68,7 +68,7 @@ func (v *View) needsRescan() bool {
 // rescan replaces the listing.
 func (v *View) rescan() {
 	if old := v.listing; old != nil {
-		if old.groups != nil && v.state.Back.Group != "" {
+		if old.groups != nil && v.state.backLabel() != "" {
 			v.parked = park(old.search)
 		}
 		old.stop()

@@ -70,7 +70,7 @@ type View struct {
 // New returns an empty view. It calls onChange when the result of Kind, Unlocked or HasView changes.
 func New(env *shell.Env, onChange func()) *View {
 	v := &View{env: env, onChange: onChange, keys: newKeyring(env), views: newViewStore(env), empty: newEmptyResult()}
-	v.state = &state{now: env.Now, onChange: v.update}
+	v.state = &state{now: env.Now, changed: v.update}
 	v.banner = newBanner(v.render)
 	v.pane = newPane(env, v.openRelated, v.closeEntry)
 	v.menu = &contextMenu{v: v}
@@ -138,7 +138,6 @@ func (v *View) Close() {
 	v.kindJob = nil
 
 	v.state.set(shell.StreamView{})
-	v.state.lifted = nil
 	v.resetControls(console.Stream{})
 }
 
