@@ -17,14 +17,15 @@ const (
 )
 
 // scan extends a summary in background steps: from the head back to the start of the stream, and
-// then over the new entries as they arrive. One scan can feed both the rows and the chart. Use it
-// on the UI thread.
+// over the new entries as they arrive. One scan can feed both the rows and the chart. Use it on
+// the UI thread.
 type scan struct {
 	env       *shell.Env
 	summary   *browse.Summary // only the steps use it, which never overlap
 	query     browse.Query    // of the summary
 	motion    *motion
 	offScreen *bool
+	paused    func() bool
 	onChange  func()
 
 	listing *listing   // nil if the scan feeds only a chart
@@ -35,6 +36,7 @@ type scan struct {
 	progress       string // as in "40 %"
 	job            *shell.Job
 	stopped        bool
+	wentBack       bool  // the last step was backward
 	stale          bool  // a step must run even without new entries
 	err            error // pauses the scan until the next advance
 }
@@ -63,7 +65,7 @@ func (v *View) newScan(q browse.Query) *scan {
 	head := v.stream.Head
 	s := &scan{
 		env: v.env, summary: v.reader.Summarize(q, head), query: q,
-		motion: &v.motion, offScreen: &v.offScreen, onChange: v.onStep,
+		motion: &v.motion, offScreen: &v.offScreen, paused: v.paused, onChange: v.onStep,
 		head: head, oldest: head + 1, newest: head, progress: percent(0, head),
 	}
 	if v.state.Chart != "" {
@@ -132,12 +134,21 @@ func (s *scan) complete() bool { return s.oldest <= 1 }
 // scanned returns the number of scanned positions.
 func (s *scan) scanned() uint64 { return s.newest + 1 - s.oldest }
 
+func (s *scan) needsOlder() bool { return !s.complete() && (s.chart != nil || !s.listing.truncated()) }
+
+// prefersNewer gives every other step to new entries, so that they appear during a long scan.
+// Paused groups must wait, because the next backward step would show the new entries too.
+func (s *scan) prefersNewer() bool {
+	pausedGroups := s.query.LatestBy != "" && s.paused()
+	return s.wentBack && s.newest < s.head && !pausedGroups
+}
+
 // step starts the next step, unless a step is running or nothing is left to do.
 func (s *scan) step() {
 	if s.stopped || *s.offScreen || s.job.Running() {
 		return
 	}
-	backward := !s.complete() && (s.chart != nil || !s.listing.truncated())
+	backward := s.needsOlder() && !s.prefersNewer()
 	if !backward && !s.stale && s.newest >= s.head {
 		return
 	}
@@ -155,6 +166,7 @@ func (s *scan) step() {
 	}
 
 	s.stale = false
+	s.wentBack = backward
 	s.job = s.env.StartJob(func(ctx context.Context) (func(), error) {
 		rounds, readErr := st.read(ctx, s.motion)
 		if rounds == 0 || errors.Is(readErr, browse.ErrTooManyValues) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"hearth/internal/admin"
@@ -205,4 +206,34 @@ func TestWayBackScansOnlyNewEntries(t *testing.T) {
 	s.choose("c", "ts")
 	s.tap("‹ Groups")
 	s.wantLines(map[string]int{"attic": 2000, "hall": 2000})
+}
+
+func TestNewEntriesAppearDuringALongScan(t *testing.T) {
+	for _, group := range []string{noGroups, "By room"} {
+		for _, paused := range []bool{false, true} {
+			h := writeReadings(t)
+			gate := &reduceGate{Owner: h.Env.Console, err: errors.New("no answer")}
+			h.Env.Console = gate
+			s := openLog(h)
+			s.choose("Group by", group)
+			s.choose("Chart", "c")
+			s.held = paused
+
+			gate.upTo = 1000 // the scan cannot end
+			s.filter.text.SetText("room")
+			h.Write("house", `{"room":"cellar","c":-7}`)
+			h.Reload()
+			if shown := strings.Contains(uitest.VisibleText(s.list), "cellar"); shown == paused || s.listing.search.complete() {
+				t.Errorf("%s, paused %v: the log shows\n%s", group, paused, uitest.VisibleText(s.Content))
+			}
+
+			gate.upTo = 0
+			s.held = false
+			h.Reload()
+			uitest.WantText(t, s.Content, "4,001 matches")
+			if got := s.charted(); got != readings+1 {
+				t.Errorf("%s: charted %d values", group, got)
+			}
+		}
+	}
 }
