@@ -57,14 +57,14 @@ type desktopIntegration struct {
 
 	question *widgets.Dialog // the last one about closing; may be nil
 
-	quit           func()
-	onThemeChange  func()
-	onHide, onShow func()
-	onShowIssue    func(shell.Link)
+	quit          func()
+	onThemeChange func()
+	onHide        func()
+	onShowIssue   func(shell.Link)
 }
 
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
-	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onThemeChange: func() {}, onHide: func() {}, onShow: func() {}}
+	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onThemeChange: func() {}, onHide: func() {}}
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
 		di.tray = platform.NewTray(desk, platform.TrayActions{
@@ -134,7 +134,6 @@ func (di *desktopIntegration) show() {
 		platform.Maximize(di.window)
 	}
 	di.window.RequestFocus()
-	di.onShow()
 	di.env.Reload()
 }
 
@@ -317,11 +316,6 @@ func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	l.onHide = func() {
 		if v.streams != nil {
 			v.streams.Suspend()
-		}
-	}
-	l.onShow = func() {
-		if v.shows(v.streams) {
-			v.streams.RenewPeriod()
 		}
 	}
 }

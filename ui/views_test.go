@@ -133,6 +133,8 @@ func TestNightInTheTray(t *testing.T) {
 	s.Now = s.Now.AddDate(0, 0, 1)
 	l.show()
 	s.Reload()
+	uitest.WantText(t, s.window.slot, "Last night")
+	uitest.TapText(t, s.window.slot, "Pause")
 	uitest.WantText(t, s.window.slot, "15 Jun 22:00 – 16 Jun 06:00")
 
 	uitest.TapText(t, s.window.slot, "Reset view")

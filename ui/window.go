@@ -152,9 +152,6 @@ func (v *mainWindow) displayScreen(s shell.Screen) {
 	}
 	v.endWelcome()
 	v.chooseUntil = time.Time{}
-	if s == v.streams && v.currentScreen() != s {
-		v.streams.RenewPeriod()
-	}
 	if v.streams != nil {
 		v.streams.SetOffScreen(s != v.streams)
 	}

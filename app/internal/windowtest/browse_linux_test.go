@@ -109,7 +109,7 @@ func TestBrowsingGuide(t *testing.T) {
 	r.typeText("battery<10")
 	r.waitForText("Garage door")
 	r.press("Tab", "Tab", "space", "Down", "Return")
-	r.waitForText("Since")
+	r.waitForText("Last hour")
 	r.choose("Clear")
 	r.waitForText("washer")
 }

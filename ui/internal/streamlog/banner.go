@@ -45,6 +45,9 @@ func (b *banner) render(v *View) {
 	if err == nil && v.chart.scan != nil {
 		err = v.chart.scan.err
 	}
+	if err == nil && v.next != nil {
+		busy, err = v.next.status()
+	}
 	search := v.listing.search
 	showsError := b.content.Visible() && b.message.Style.ColorName == theme.ColorNameError
 	warning := browse.MatchWarning(v.listing.query.Search)

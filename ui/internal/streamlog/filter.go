@@ -43,7 +43,6 @@ func (f *filter) render() {
 		f.text.CursorColumn = utf8.RuneCountInString(search)
 		f.text.Refresh()
 	}
-	f.period.render()
 	f.showFacets()
 }
 

@@ -78,11 +78,8 @@ func summarize(reports []report, passes func(report) bool) (rows []string, count
 }
 
 func TestQuestionsByMouse(t *testing.T) {
-	midnight := time.Date(2026, 6, 15, 0, 0, 0, 0, time.Local)
 	start := midnight.Add(-30*time.Hour + 10*time.Minute)
-	testhook.ClockOffset.Store(int64(time.Until(start)))
-	t.Cleanup(func() { testhook.ClockOffset.Store(0) })
-	h := screentest.New(t)
+	h := newHarnessAt(t, start)
 	h.Now = midnight.Add(9 * time.Hour)
 
 	var rooms, doors []report

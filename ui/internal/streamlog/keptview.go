@@ -113,13 +113,3 @@ func (s viewStore) dropMissing(all []console.Stream) {
 		s.env.SaveViews()
 	}
 }
-
-// RenewPeriod computes a named period again, unless the user has paused the log to read it.
-func (v *View) RenewPeriod() {
-	if v.listing == nil || v.paused() {
-		return
-	}
-
-	v.state.setPeriod(v.state.Period)
-	v.update()
-}

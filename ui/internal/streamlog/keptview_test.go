@@ -151,9 +151,14 @@ func TestNamedPeriodMovesOn(t *testing.T) {
 
 	s.Now = s.Now.AddDate(0, 0, 1)
 	s = s.restarted(dir)
-	uitest.WantText(t, s.toolbar, "15 Jun 22:00 – 16 Jun 06:00")
+	uitest.WantText(t, s.toolbar, lastNight)
+	s.tap("Pause")
 	s.Now = s.Now.AddDate(0, 0, 1)
-	s.RenewPeriod()
+	s.Reload()
+	uitest.WantText(t, s.toolbar, "15 Jun 22:00 – 16 Jun 06:00")
+	s.tap("Follow")
+	uitest.WantText(t, s.toolbar, lastNight)
+	s.tap("Pause")
 	uitest.WantText(t, s.toolbar, "16 Jun 22:00 – 17 Jun 06:00")
 
 	s.state.choosePeriod(s.state.bounds.saved()) // as if typed
@@ -262,7 +267,7 @@ func TestLinkToAnEntrySparesTheView(t *testing.T) {
 	s.wantRows(2, 1)
 	s.tap("‹ Back")
 	s.wantRows(1)
-	uitest.WantText(t, s.toolbar, "Since")
+	uitest.WantText(t, s.toolbar, lastWeek)
 	uitest.WantNoText(t, s.toolbar, "‹")
 }
 

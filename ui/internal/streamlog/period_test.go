@@ -160,12 +160,17 @@ func TestPeriod(t *testing.T) {
 			uitest.WantText(t, s.Content, "Nothing matches in this period")
 
 			s.choose("14 Jun 22:00 – 15 Jun 06:00", lastHour)
-			h.Now = noon.AddDate(0, 0, 1)
 			s.search("door")
 			write(h)
 			h.Reload()
 			s.wantMatches(6, 5)
-			uitest.WantText(t, s.toolbar, "Since 15 Jun 11:00")
+
+			h.Now = noon.AddDate(0, 0, 1)
+			setClock(24)
+			write(h)
+			h.Reload()
+			s.wantMatches(7)
+			uitest.WantText(t, s.toolbar, lastHour)
 		})
 	}
 }

@@ -27,11 +27,12 @@ const periodDialogWidth = 460
 
 // periodSelect is the menu of periods, with a button that removes the chosen period.
 type periodSelect struct {
-	state   *state
-	menu    *widgets.DropDown
-	remove  *widgets.Button
-	content *fyne.Container
-	dialog  *widgets.PagedDialog // nil until first opened
+	dates, label string
+	state        *state
+	menu         *widgets.DropDown
+	remove       *widgets.Button
+	content      *fyne.Container
+	dialog       *widgets.PagedDialog // nil until first opened
 }
 
 func newPeriodSelect(state *state) *periodSelect {
@@ -48,20 +49,23 @@ func newPeriodSelect(state *state) *periodSelect {
 
 func (s *periodSelect) onOption(option string) {
 	if option == typedPeriod {
-		s.render() // restores the label
+		s.showLabel()
 		s.askTimes()
 		return
 	}
 	s.state.choosePeriod(shell.ViewPeriod{Name: option})
 }
 
-// presetPeriod returns the period that an option of the menu means now.
+// presetPeriod returns the period that an option of the menu means now. Its bounds move in steps,
+// because each move costs a scan.
 func presetPeriod(option string, now time.Time) period {
 	switch option {
 	case lastHour:
-		return period{since: now.Add(-time.Hour).Truncate(time.Second)}
+		return period{since: now.Add(-time.Hour).Truncate(5 * time.Minute)}
 	case lastWeek:
-		return period{since: now.Add(-7 * format.Day).Truncate(time.Second)}
+		start := now.Add(-7 * format.Day).Truncate(time.Minute)
+		minutes := time.Duration(start.Minute()) * time.Minute // Truncate would find an hour of UTC
+		return period{since: start.Add(-minutes)}
 	case lastNight:
 		night, _ := parsePeriod("yesterday 22:00", "06:00", now) // both times are valid
 		return night
@@ -73,19 +77,39 @@ func presetPeriod(option string, now time.Time) period {
 	}
 }
 
-func (s *periodSelect) render() {
-	s.menu.Current = s.state.Period.Name
-	s.menu.Selected = s.state.bounds.label(s.state.now())
-	s.remove.Hidden = s.state.bounds == period{}
-	s.content.Refresh()
+// render shows the name of a period that moves, and otherwise its dates.
+func (s *periodSelect) render(frozen bool) {
+	name := s.state.Period.Name
+	s.dates = s.state.bounds.label(s.state.now())
+	s.label = name
+	if frozen || name == "" {
+		s.label = s.dates
+	}
+
+	s.menu.Current = name
+	s.showLabel()
+	if s.state.bounds == (period{}) {
+		s.remove.Hide()
+	} else {
+		s.remove.Show()
+	}
+	widgets.Relayout(s.content)
 }
 
-// width returns the width that shows the whole period.
+func (s *periodSelect) showLabel() {
+	if s.menu.Selected != s.label {
+		s.menu.Selected = s.label
+		s.menu.Refresh()
+	}
+}
+
+// width fits both the name and the dates, so that a pause does not move the rows.
 func (s *periodSelect) width() float32 {
 	if s.remove.Hidden {
 		return s.content.MinSize().Width
 	}
-	return max(menuWidth(s.menu)+s.remove.MinSize().Width, s.content.MinSize().Width)
+	text := max(labelWidth(s.menu.Current), labelWidth(s.dates))
+	return max(text+dropDownMargin+s.remove.MinSize().Width, s.content.MinSize().Width)
 }
 
 func (s *periodSelect) askTimes() {

@@ -63,7 +63,7 @@ func TestReleasedViewsLoseNoMember(t *testing.T) {
 
 func TestReleasedViewOfGroups(t *testing.T) {
 	s := openReleased(t, "groups")
-	uitest.WantText(t, s.toolbar, "climate", "this computer (apps)", "Since")
+	uitest.WantText(t, s.toolbar, "climate", "this computer (apps)", lastWeek)
 	uitest.WantText(t, s.columns.header, "c ↓")
 	uitest.WantText(t, s.list, "hall", "attic")
 }

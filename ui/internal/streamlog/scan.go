@@ -94,6 +94,7 @@ func (s *scan) dropChart() {
 // onStep shows the outcome of a step. It drops the groups and their lines at their limit, because
 // they stay incomplete.
 func (v *View) onStep() {
+	v.movePeriod()
 	v.banner.hide() // ends the error of an earlier step
 	if groups := v.listing.groups; groups != nil && v.listing.search.hasTooManyValues() {
 		groups.clear()
@@ -106,7 +107,7 @@ func (v *View) onStep() {
 // advance extends the scan to head, and retries a failed step.
 func (s *scan) advance(head uint64) {
 	s.head = head
-	if errors.Is(s.err, browse.ErrLocked) || s.hasTooManyValues() { // only another reader or query helps
+	if s.failedForGood() {
 		return
 	}
 
@@ -121,6 +122,14 @@ func (s *scan) refresh() {
 }
 
 func (s *scan) hasTooManyValues() bool { return errors.Is(s.err, browse.ErrTooManyValues) }
+
+// failedForGood reports whether only another reader or query can mend the scan's error.
+func (s *scan) failedForGood() bool {
+	return errors.Is(s.err, browse.ErrLocked) || s.hasTooManyValues()
+}
+
+// ended reports whether the scan has no older entries left to visit.
+func (s *scan) ended() bool { return !s.needsOlder() || s.failedForGood() }
 
 // stop ends the scan for good.
 func (s *scan) stop() {

@@ -4,6 +4,7 @@ package streamlog
 
 import (
 	"context"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -42,7 +43,9 @@ type View struct {
 	state *state
 	views viewStore
 
-	listing   *listing     // nil unless a stream is open
+	listing   *listing // nil unless a stream is open
+	next      *listing // nil unless the period is moving; see movePeriod
+	nextSince time.Time
 	parked    parkedGroups // the groups that state.Back leads to; may be zero
 	held      bool         // the user chose Pause
 	motion    motion
@@ -131,6 +134,7 @@ func (v *View) Close() {
 		v.listing.stop()
 	}
 	v.listing = nil
+	v.dropNext()
 	v.reader = nil
 	v.held = false
 	v.parked = parkedGroups{}
@@ -161,10 +165,13 @@ func (v *View) Advance(s console.Stream) {
 	v.filter.facets.head = s.Head
 	v.listing.advance(s.Head)
 	v.chart.advance(s.Head)
+	if v.next != nil {
+		v.next.advance(s.Head)
+	}
 	v.render()
 }
 
-// RefreshTimes updates relative times, and retries work that has failed.
+// RefreshTimes updates relative times and a named period, and retries work that has failed.
 func (v *View) RefreshTimes() {
 	v.Advance(v.stream)
 	v.pane.chain.refreshTimes()
@@ -269,6 +276,8 @@ func (v *View) onScrolled() {
 	}
 
 	// Fyne also scrolls while it lays out the list, so this must not redraw the list itself.
+	v.movePeriod()
+	v.filter.period.render(v.paused())
 	v.footer.render(v)
 	if !v.paused() && v.listing.pending() > 0 {
 		v.env.Reload()
@@ -341,6 +350,7 @@ func (v *View) renderControls() {
 // render shows the listing.
 func (v *View) render() {
 	v.openTarget()
+	v.movePeriod()
 	if !v.paused() {
 		v.listing.follow()
 	}
@@ -350,6 +360,7 @@ func (v *View) render() {
 	v.list.Refresh()
 	v.empty.render(v)
 	v.pane.describe(v.listing)
+	v.filter.period.render(v.paused() || v.periodLags())
 	v.banner.render(v)
 	v.footer.render(v)
 	widgets.Relayout(v.Content)

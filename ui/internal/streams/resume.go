@@ -45,6 +45,3 @@ func (v *Screen) resume() {
 		v.applyFilter()
 	}
 }
-
-// RenewPeriod computes the open stream's named period again.
-func (v *Screen) RenewPeriod() { v.detail.log.RenewPeriod() }
