@@ -39,6 +39,11 @@ type House struct {
 	// own events stand between the reports. They leave no alerts. Store then sets the clock of the
 	// whole process until it returns, so no relay or parallel test may run meanwhile.
 	Rules bool
+
+	// Quirks adds five devices to the stream [MQTT]: a plug with partial messages, a leak sensor that
+	// dies, a doorbell that rings once a week, and two thermometers. Ten types then have the field
+	// data.temperature. The random values and times of the other devices' reports change too.
+	Quirks bool
 }
 
 // Event is a device's report, or a note before its encryption.
@@ -55,6 +60,10 @@ func (h House) Events() iter.Seq[Event] {
 	return func(yield func(Event) bool) {
 		g := &generator{end: h.End, random: rand.New(rand.NewPCG(h.Seed, 0))} //nolint:gosec // the events must repeat
 		devices := g.devices()
+		if h.Quirks {
+			devices = append(devices, g.quirks(h.Span)...)
+		}
+
 		for _, d := range devices {
 			phase := time.Duration(g.random.Int64N(int64(d.interval)))
 			d.next = h.start().Add(phase).Truncate(time.Millisecond)
