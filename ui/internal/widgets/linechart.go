@@ -27,6 +27,7 @@ type LineChart struct {
 	onSelect func(position uint64)
 
 	Plot
+	start, end time.Time // see SetSpan
 
 	cursor  int        // index of the point under the pointer or the keyboard; -1 for none
 	marked  point      // has position 0 for none
@@ -52,6 +53,34 @@ func (c *LineChart) Set(plot Plot) {
 	}
 	c.Plot = plot
 	c.Refresh()
+}
+
+// SetSpan makes the time axis of this and later plots run from start to end. A zero bound stands for
+// the first or last point, and the axis widens to contain all points. An axis of positions ignores
+// the span. SetSpan redraws the chart only if the axis changes.
+func (c *LineChart) SetSpan(start, end time.Time) {
+	oldFirst, oldLast := c.axis()
+	c.start, c.end = start, end
+
+	if first, last := c.axis(); first != oldFirst || last != oldLast {
+		c.Refresh()
+	}
+}
+
+// axis returns the ends of the horizontal axis, or zeros for a chart without points.
+func (c *LineChart) axis() (first, last int64) {
+	if len(c.points) == 0 {
+		return 0, 0
+	}
+
+	first, last = c.points[0].x, c.points[len(c.points)-1].x
+	if !c.byPosition && !c.start.IsZero() {
+		first = min(first, c.start.UnixMilli())
+	}
+	if !c.byPosition && !c.end.IsZero() {
+		last = max(last, c.end.UnixMilli())
+	}
+	return first, last
 }
 
 // Mark draws a vertical line at the entry with a position and time. Position 0 removes the line.
@@ -130,9 +159,10 @@ func (c *LineChart) keyCursor() int {
 		return c.cursor
 	}
 
+	last := len(c.points) - 1
 	x, ok := c.markedX()
-	if !ok {
-		return len(c.points) - 1
+	if !ok || x > c.points[last].x {
+		return last
 	}
 	return slices.IndexFunc(c.points, func(p linePoint) bool { return p.x >= x })
 }

@@ -147,11 +147,14 @@ func (r *lineChartRenderer) refreshAxis() {
 
 // axisLabels returns the labels for the start, middle and end of the horizontal axis.
 func (r *lineChartRenderer) axisLabels() [3]string {
-	if !r.chart.byPosition {
-		return axisTimes(r.chart.points)
+	if len(r.chart.points) == 0 {
+		return [3]string{1: "No values"}
 	}
 
 	first, last := r.chart.axis()
+	if !r.chart.byPosition {
+		return axisTimes(first, last)
+	}
 	return [3]string{r.xLabel(first), "By position: a batch has only one time", r.xLabel(last)}
 }
 
@@ -204,14 +207,35 @@ func (r *lineChartRenderer) draw(width, height int) image.Image {
 
 	scale := float32(width) / area.Width
 	path := new(vector.Rasterizer)
+	r.drawHeldValues(img, path, scale)
 	for _, line := range r.chart.lines {
 		path.Reset(width, height)
 		for _, stroke := range line.strokes {
 			r.trace(path, stroke, scale)
 		}
+		if line.boolean { // the last state may have no width
+			r.trace(path, []point{line.last}, scale)
+		}
 		path.Draw(img, img.Bounds(), image.NewUniform(r.color(line.color)), image.Point{})
 	}
 	return img
+}
+
+// drawHeldValues draws a faint line from each held value to the end of the axis. The image must be
+// blank. It fades as a whole, because overlapping faint lines would add up to a solid line.
+func (r *lineChartRenderer) drawHeldValues(img *image.RGBA, path *vector.Rasterizer, scale float32) {
+	_, end := r.chart.axis()
+	for _, line := range r.chart.lines {
+		if line.holds {
+			path.Reset(img.Rect.Dx(), img.Rect.Dy())
+			r.trace(path, []point{line.last, {x: end, value: line.last.value}}, scale)
+			path.Draw(img, img.Bounds(), image.NewUniform(r.color(line.color)), image.Point{})
+		}
+	}
+
+	for i := range img.Pix {
+		img.Pix[i] /= 3
+	}
 }
 
 // trace joins points. If they are too close together to be seen, it draws a dot.
@@ -267,12 +291,7 @@ func axisValue(value float64) string {
 }
 
 // axisTimes returns the labels for the start, middle and end of the time axis.
-func axisTimes(points []linePoint) [3]string {
-	if len(points) == 0 {
-		return [3]string{1: "No values"}
-	}
-
-	first, last := points[0].at, points[len(points)-1].at
+func axisTimes(first, last int64) [3]string {
 	layout := "2 Jan 2006"
 	switch span := time.UnixMilli(last).Sub(time.UnixMilli(first)); {
 	case span < 10*time.Minute:
@@ -287,5 +306,5 @@ func axisTimes(points []linePoint) [3]string {
 	if first == last {
 		return [3]string{1: label(first)}
 	}
-	return [3]string{label(first), label((first + last) / 2), label(last)}
+	return [3]string{label(first), label((first + last + 1) / 2), label(last)}
 }

@@ -35,6 +35,9 @@ type plotLine struct {
 	name    string
 	color   fyne.ThemeColorName
 	strokes [][]point // the corners of each unbroken part
+	last    point
+	boolean bool
+	holds   bool // the last value continues to the end of the axis
 }
 
 // point is a [series.Point] on the plot's axis.
@@ -86,7 +89,12 @@ func NewPlot(lines []Line) Plot {
 
 func (p *Plot) add(line Line, axis series.Axis) {
 	index := len(p.lines)
-	var strokes [][]point
+	drawn := plotLine{
+		name:  line.Name,
+		color: style.LineColors[index],
+		holds: axis == series.Time && line.Series.HoldsLastValue(),
+	}
+
 	for _, stroke := range line.Series.Strokes(axis) {
 		corners := make([]point, len(stroke))
 		for i, at := range stroke {
@@ -96,10 +104,12 @@ func (p *Plot) add(line Line, axis series.Axis) {
 
 		if line.Series.IsBoolean() {
 			corners = steps(corners)
+			drawn.boolean = true
 		}
-		strokes = append(strokes, corners)
+		drawn.strokes = append(drawn.strokes, corners)
+		drawn.last = corners[len(corners)-1]
 	}
-	p.lines = append(p.lines, plotLine{name: line.Name, color: style.LineColors[index], strokes: strokes})
+	p.lines = append(p.lines, drawn)
 }
 
 // steps returns the corners of a line that keeps each value until the next point.
@@ -113,9 +123,6 @@ func steps(points []point) []point {
 	}
 	return corners
 }
-
-// axis returns the ends of the horizontal axis. The plot must have points.
-func (p *Plot) axis() (first, last int64) { return p.points[0].x, p.points[len(p.points)-1].x }
 
 // valueRange returns the ends of the vertical axis.
 func (p *Plot) valueRange() (low, high float64) {
