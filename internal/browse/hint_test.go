@@ -35,3 +35,33 @@ func TestHints(t *testing.T) {
 		}
 	}
 }
+
+func TestHintsSayWhatFailsInPlainText(t *testing.T) {
+	const text = `status=500 at=2027-01-31T18:00`
+	const fields = `{"status":500,"at":"2027-01-31T18:00","room":"attic"}`
+
+	for search, advised := range map[string]string{
+		"-status":       "room!=status",
+		"NOT status":    "room!=status",
+		"-status=200":   "status!=200",
+		"status<>200":   "status!=200",
+		"status:>400":   "status>400",
+		"status=>400":   "status>=400",
+		".status>400":   "status>400",
+		"at=2027-01-31": "at>=2027-01-31 at<=2027-01-31",
+		".status=500":   "status=500",
+		"status:500":    "status=500",
+		"stat*":         "stat",
+	} {
+		m, err := newMatcher("", advised)
+		if err != nil || !m.matchEntry([]byte(fields)) {
+			t.Fatalf("%q does not match the fields: %v", advised, err)
+		}
+
+		hint := SearchHint(search)
+		works := m.matchEntry([]byte(text))
+		if !strings.Contains(hint, advised) || strings.Contains(hint, "plain text") == works {
+			t.Errorf("the hint for %q is %q; %q works in plain text: %v", search, hint, advised, works)
+		}
+	}
+}
