@@ -9,6 +9,7 @@ import (
 // parkedGroups spares the way back from a group a second scan of the whole stream.
 type parkedGroups struct {
 	summary *browse.Summary
+	last    lastValues
 	query   browse.Query
 	chart   string
 }
@@ -18,13 +19,14 @@ func park(s *scan) parkedGroups {
 	if s.job.Running() || s.err != nil || s.listing.groups.latest.values > manyGroups {
 		return parkedGroups{}
 	}
-	return parkedGroups{summary: s.summary, query: s.query, chart: s.chartField()}
+	return parkedGroups{summary: s.summary, last: s.listing.groups.last, query: s.query, chart: s.chartField()}
 }
 
 // resume gives the summary to a new scan of the same groups and chart, and otherwise drops it.
 func (p *parkedGroups) resume(s *scan) {
 	if p.chart == s.chartField() && reflect.DeepEqual(p.query, s.query) {
 		s.summary = p.summary
+		s.listing.groups.last = p.last
 	}
 	*p = parkedGroups{}
 }

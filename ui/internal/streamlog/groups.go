@@ -20,6 +20,7 @@ type groupTable struct {
 
 	// Only the steps use these, in the background.
 	newest    map[browse.GroupKey]*row
+	last      lastValues
 	formatted []string        // the columns of the rows in newest
 	names     *format.NameSet // of the values; replaced when a value is new
 	named     int             // the groups in names
@@ -42,11 +43,12 @@ type groupSnapshot struct {
 
 type groupRow struct {
 	browse.Group
-	newest *row
+	newest  *row
+	earlier string // the field whose cell is from an earlier match, if any
 }
 
 func newGroupTable(field string, columns []string, q browse.Query, onRows func([]row)) *groupTable {
-	return &groupTable{field: field, columns: columns, query: q, onRows: onRows, newest: map[browse.GroupKey]*row{}}
+	return &groupTable{field: field, columns: columns, query: q, onRows: onRows, newest: map[browse.GroupKey]*row{}, last: lastValues{}}
 }
 
 // groupLabel returns the value of a group, or says that its matches have none.
@@ -65,16 +67,32 @@ func groupNames(groups []browse.Group) *format.NameSet {
 	return names
 }
 
-func (t *groupTable) newConsumer(backward bool) consumer {
+// newConsumer returns the table's part of a step of s.
+func (t *groupTable) newConsumer(s *scan, backward bool) consumer {
 	columns := t.columns
-	return consumer{finish: func(ctx context.Context, summary *browse.Summary) (func(), error) {
+	charted := slices.Index(columns, s.chartField())
+	reader := s.listing.reader
+	return consumer{finish: func(ctx context.Context, summary *browse.Summary) (_ func(), err error) {
+		done := true
+		if charted >= 0 {
+			done, err = t.last.read(ctx, reader, summary.Groups(), columns[charted])
+			if err != nil {
+				return nil, err
+			}
+		}
 		added, err := t.formatRows(ctx, summary, columns)
 		if err != nil {
 			return nil, err
 		}
 
 		snapshot := t.snapshot(summary.Groups())
-		return func() { t.apply(snapshot, added, backward) }, nil
+		if charted >= 0 {
+			added = append(added, t.last.fill(snapshot, charted)...)
+		}
+		return func() {
+			t.apply(snapshot, added, backward)
+			s.stale = s.stale || !done
+		}, nil
 	}}
 }
 
@@ -113,7 +131,7 @@ func (t *groupTable) snapshot(groups []browse.Group) groupSnapshot {
 
 	s := groupSnapshot{columns: t.formatted, names: t.names}
 	for _, g := range groups {
-		s.rows = append(s.rows, groupRow{g, t.newest[g.Key]})
+		s.rows = append(s.rows, groupRow{Group: g, newest: t.newest[g.Key]})
 		s.times.add(t.newest[g.Key].Time)
 		s.matches += int(g.Count)
 		if g.Key != browse.NoValue {

@@ -16,16 +16,20 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/testutil/testhook"
 	"hearth/relay/console"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
 
-// groupRows returns each row as "value count: [cell] content".
+// groupRows returns each row as "value count: [cell] content". A dimmed cell has a tilde.
 func (s fixture) groupRows() (rows []string) {
 	for i := range s.rows().Count() {
 		state := s.rows().Row(i)
 		text := state.Cells[valueColumn] + " " + state.Cells[numberColumn] + ": "
-		for _, cell := range state.Cells[fieldColumn:][:len(s.listing.fields)] {
+		for j, cell := range state.Cells[fieldColumn:][:len(s.listing.fields)] {
+			if len(state.Colors) > 0 && state.Colors[fieldColumn+j] == style.ColorMuted {
+				cell = "~" + cell
+			}
 			text += "[" + cell + "] "
 		}
 		for _, segment := range state.Segments {

@@ -74,7 +74,7 @@ func isFiltered(q browse.Query) bool {
 // newConsumer returns the listing's part of a step.
 func (l *listing) newConsumer(round *browse.Round, backward bool) consumer {
 	if l.groups != nil {
-		return l.groups.newConsumer(backward)
+		return l.groups.newConsumer(l.search, backward)
 	}
 	return l.newMatchConsumer(round, backward)
 }

@@ -98,8 +98,13 @@ func (v *logRows) groupRow(g groupRow) widgets.RowState {
 
 	state.Cells[numberColumn] = format.Number(g.Count)
 	state.Cells[valueColumn] = v.columns.label(valueColumn, names, groupLabel(g.Group, groups.field))
+
+	state.Colors = make([]fyne.ThemeColorName, columnCount)
 	if g.Key == browse.NoValue {
-		state.Colors = []fyne.ThemeColorName{valueColumn: style.ColorMuted}
+		state.Colors[valueColumn] = style.ColorMuted
+	}
+	if i := slices.Index(groups.shown.columns, g.earlier); i >= 0 {
+		state.Colors[fieldColumn+i] = style.ColorMuted
 	}
 	return state
 }

@@ -86,6 +86,7 @@ func (s *scan) chartField() string {
 func (s *scan) dropChart() {
 	s.chart.show = nil
 	s.chart = nil
+	s.stale = true // the groups drop their last values
 	if s.listing == nil {
 		s.stop()
 	}
