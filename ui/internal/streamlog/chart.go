@@ -13,6 +13,9 @@ import (
 
 const noChart = "No chart"
 
+// spanStep is the step in which the axis follows the clock. Each step draws the lines again.
+const spanStep = 10 * time.Second
+
 // chart draws one numeric or boolean field of the matches, with one line for each group.
 type chart struct {
 	scan   *scan // nil while the chart is off
@@ -69,6 +72,20 @@ func (c *chart) attach(s *scan) {
 	}
 	s.chart.show = c.show
 	c.show(s.chart.latest)
+}
+
+// setSpan makes the time axis span a period, but not beyond now. All time ends at the last write.
+func (c *chart) setSpan(p period, lastWrite, now time.Time) {
+	end := now.Truncate(spanStep)
+	switch {
+	case p == period{}:
+		end = lastWrite
+	case p.last != 0: // positions have no known times
+		end = time.Time{}
+	case !p.until.IsZero() && p.until.Before(end):
+		end = p.until
+	}
+	c.line.SetSpan(p.since, end)
 }
 
 // mark marks the open entry.

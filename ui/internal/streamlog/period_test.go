@@ -188,3 +188,33 @@ func TestDragWithinABatch(t *testing.T) {
 	s.wantMatches(4, 3, 2)
 	uitest.WantText(t, s.toolbar, "Positions 2 – 4")
 }
+
+func TestChartSpansItsPeriod(t *testing.T) {
+	h := newHarnessAt(t, midnight.Add(-14*time.Hour))
+	h.Publish(`{"type":"cellar","c":9}`)
+	s := openLog(h)
+	s.pass(15 * time.Hour)
+	h.Publish(`{"type":"cellar","c":8}`)
+	s.pass(3 * time.Hour)
+	h.Publish(`{"type":"door"}`)
+	s.pass(4 * time.Hour)
+	h.Reload()
+	s.choose("Chart", "c")
+
+	for name, ends := range map[string][]string{
+		allTime:   {"14 Jun 10:00", "15 Jun 04:00"},
+		today:     {"15 Jun 00:00", "15 Jun 08:00"},
+		yesterday: {"14 Jun 00:00", "14 Jun 23:59"},
+		lastNight: {"14 Jun 22:00", "15 Jun 06:00"},
+		lastWeek:  {"8 Jun 11 Jun 15 Jun"},
+	} {
+		s.filter.period.menu.SetSelected(name)
+		h.Drain()
+		uitest.WantText(t, s.chart.line, ends...)
+	}
+
+	s.filter.period.menu.SetSelected(today)
+	h.Drain()
+	s.pass(time.Hour)
+	uitest.WantText(t, s.chart.line, "15 Jun 09:00")
+}
