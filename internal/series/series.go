@@ -150,11 +150,10 @@ func (s *Series) IsBoolean() bool { return s.booleans == s.count }
 func (s *Series) reportsChanges() bool { return s.IsBoolean() && 2*s.repeats < s.count }
 
 // HoldsLastValue reports whether silence after the last value probably means an unchanged state, and
-// not a dead sensor. That takes two changes, and more changes than repeats: the last few reports of a
-// periodic sensor can also lack a repeat.
+// not a dead sensor. That takes more changes than repeats, which a single report cannot show.
 func (s *Series) HoldsLastValue() bool {
 	changes := s.count - 1 - s.repeats
-	return s.reportsChanges() && changes >= 2 && changes > s.repeats
+	return s.reportsChanges() && changes > s.repeats
 }
 
 // Strokes returns the points to draw from left to right, divided at outages.

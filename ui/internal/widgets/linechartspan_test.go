@@ -127,7 +127,7 @@ func TestOnlyReportedChangesContinue(t *testing.T) {
 		"a lamp with a repeat": {hourlyStates("10110"), true},
 		"one value":            {hourlyStates("0"), false},
 		"one repeat":           {hourlyStates("00"), false},
-		"one change":           {hourlyStates("10"), false},
+		"one change":           {hourlyStates("10"), true},
 		"a past leak":          {hourlyStates("00100"), false},
 		"numbers":              {&numbers, false},
 	} {
