@@ -91,9 +91,9 @@ func groupKey(folded []byte) GroupKey {
 	return GroupKey(binary.BigEndian.Uint64(sum[:]))
 }
 
-// label names a group by the value in d, unless it has a name or needs none.
+// label names a group by the value in d, unless it needs no name.
 func (g *grouper) label(group *Group, d document) {
-	if group.Key == NoValue || group.Value != "" {
+	if group.Key == NoValue {
 		return
 	}
 

@@ -289,7 +289,7 @@ func (f *Found) add(other Found, backward bool) {
 }
 
 // Groups returns the groups sorted by [Group.Compare]. A group gets its value and term, and so its
-// place, from the first call of [Summary.Newest] for it.
+// place, from each call of [Summary.Newest] for it.
 func (s *Summary) Groups() []Group {
 	groups := make([]Group, 0, len(s.groups))
 	for _, g := range s.groups {

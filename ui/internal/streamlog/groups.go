@@ -23,7 +23,7 @@ type groupTable struct {
 	last      lastValues
 	formatted []string        // the columns of the rows in newest
 	names     *format.NameSet // of the values; replaced when a value is new
-	named     int             // the groups in names
+	named     []browse.Group  // the groups in names
 
 	shown, latest groupSnapshot // differ while the log is paused
 	provisional   bool          // the shown rows lack the cells of a new column
@@ -124,9 +124,9 @@ func (t *groupTable) formatRows(ctx context.Context, summary *browse.Summary, co
 }
 
 func (t *groupTable) snapshot(groups []browse.Group) groupSnapshot {
-	if len(groups) != t.named {
+	if !slices.EqualFunc(groups, t.named, func(a, b browse.Group) bool { return a.Value == b.Value }) {
 		t.names = groupNames(groups)
-		t.named = len(groups)
+		t.named = groups
 	}
 
 	s := groupSnapshot{columns: t.formatted, names: t.names}

@@ -1,6 +1,7 @@
 package streamlog
 
 import (
+	"cmp"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
@@ -177,4 +178,60 @@ func TestKeptFilterStillNamesItsDevice(t *testing.T) {
 	s.switchTo(housetest.MQTT)
 	uitest.WantText(t, s.list, "/Bedroom sens")
 	uitest.WantText(t, s.chart.content, "zigbee2mqtt/Bedroom sensor")
+}
+
+// The table of a house with a dead sensor and a plug with partial messages stays open overnight.
+func TestHouseTableOvernight(t *testing.T) {
+	const power = "data.params.switch:0.apower"
+	house := housetest.House{Seed: 1, End: midnight.Add(3 * time.Hour), Span: 5 * time.Hour, Quirks: true}
+	events := slices.DeleteFunc(slices.Collect(house.Events()), func(e housetest.Event) bool { return e.Stream != housetest.MQTT })
+	h := newHarnessAt(t, midnight.Add(-2*time.Hour))
+	h.Publish(`{"type":"start"}`)
+	s := openLog(h)
+	s.choose(allTime, today)
+	s.groupBy.choose("type")
+	s.chart.menu.choose(power)
+
+	counts := map[string]uint64{"start": 1}
+	watts := map[string]string{}
+	for _, passed := range []time.Duration{119 * time.Minute, 2 * time.Minute, 3 * time.Hour} {
+		day := h.Now.Day()
+		s.pass(passed)
+		if h.Now.Day() != day {
+			clear(counts)
+			clear(watts)
+		}
+
+		var due []string
+		for ; len(events) > 0 && events[0].Time.Before(h.Now); events = events[1:] {
+			var event struct {
+				Type string
+				Data struct {
+					Params struct {
+						Switch struct{ Apower json.Number } `json:"switch:0"`
+					}
+				}
+			}
+			if err := json.Unmarshal(events[0].JSON, &event); err != nil {
+				t.Fatal(err)
+			}
+			counts[event.Type]++
+			watts[event.Type] = cmp.Or(string(event.Data.Params.Switch.Apower), watts[event.Type])
+			due = append(due, string(events[0].JSON))
+		}
+		for batch := range slices.Chunk(due, 500) {
+			h.Publish(batch...)
+		}
+		h.Reload()
+
+		uitest.WantText(t, s.Content, today, fmt.Sprint(len(counts), " values of type"))
+		for i, g := range s.listing.groups.shown.rows {
+			if cell := s.rows().Row(i).Cells[fieldColumn]; g.Count != counts[g.Value] || cell != watts[g.Value] {
+				t.Errorf("at %v, %s has %d matches and %q, want %d and %q", h.Now, g.Value, g.Count, cell, counts[g.Value], watts[g.Value])
+			}
+		}
+	}
+	if rows := strings.Join(s.groupRows(), "\n"); !strings.Contains(rows, "[~4") {
+		t.Errorf("the plug's last value is not dimmed:\n%s", rows)
+	}
 }
