@@ -1,5 +1,9 @@
 // Package streamlog implements the log of a stream's entries or events, with its search, columns,
 // groups, chart and the pane for one entry.
+//
+// The state holds the user's choices. A listing holds the entries or groups that they select, and a
+// scan fills a listing and the chart in the background. Once its scans have ended, a visible view
+// equals a fresh view with the same choices, or it says "paused".
 package streamlog
 
 import (
@@ -248,91 +252,6 @@ func (v *View) onRows(rows []row) {
 	if changed {
 		v.columnMenu.update()
 	}
-}
-
-// paused reports whether the rows stay in place when entries arrive. Groups are a table of the
-// present wherever they are scrolled to.
-func (v *View) paused() bool {
-	scrolledBack := v.state.Group == "" && v.list.GetScrollOffset() > 0
-	return v.held || v.pane.position != 0 || scrolledBack
-}
-
-// togglePause holds the rows in place, or returns to the head.
-func (v *View) togglePause() {
-	v.held = !v.paused()
-	if !v.held {
-		v.goTo.clear()
-	}
-	if !v.held && v.state.Group == "" {
-		v.list.ScrollToTop()
-	}
-	v.closeEntry()
-}
-
-func (v *View) onScrolled() {
-	v.motion.scrolledTo(v.list.GetScrollOffset())
-	if v.listing == nil || v.paused() == v.footer.paused {
-		return
-	}
-
-	// Fyne also scrolls while it lays out the list, so this must not redraw the list itself.
-	v.movePeriod()
-	v.filter.period.render(v.paused())
-	v.footer.render(v)
-	if !v.paused() && v.listing.pending() > 0 {
-		v.env.Reload()
-	}
-}
-
-// openEntry selects a position. Once the pane has taken its room, scroll brings the row into view.
-func (v *View) openEntry(position uint64, scroll func(row int)) {
-	v.pane.open(v.reader, v.stream, position, func() {
-		v.render()
-		if i := (*logRows)(v).SelectedRow(); i >= 0 {
-			scroll(i)
-		}
-	})
-}
-
-// FocusGoTo gives the keyboard to the "Go to" field, and selects its text.
-func (v *View) FocusGoTo() {
-	v.focus(v.goTo.text)
-	v.goTo.text.TypedShortcut(&fyne.ShortcutSelectAll{})
-}
-
-// openTarget opens the target of "Go to", as soon as the listing has reached it.
-func (v *View) openTarget() {
-	position, ok := v.goTo.take(v.listing)
-	if !ok {
-		return
-	}
-
-	v.listing.include(position)
-	v.openEntry(position, v.list.Center)
-	if widgets.WindowOf(v.Content).Canvas().Focused() == v.goTo.text {
-		v.focus(v.list)
-	}
-}
-
-// openPoint opens the entry of a point in the chart. Groups stay, so that the chart keeps its lines.
-func (v *View) openPoint(position uint64) {
-	if v.listing.groups == nil {
-		v.goTo.findPosition(position)
-		return
-	}
-	v.openEntry(position, v.list.ScrollTo)
-}
-
-// openRelated opens a cause or effect, also if the search does not list it.
-func (v *View) openRelated(e console.Event) {
-	v.listing.include(e.Position)
-	v.openEntry(e.Position, v.list.ScrollTo)
-}
-
-func (v *View) closeEntry() {
-	v.banner.note = ""
-	v.pane.close()
-	v.render()
 }
 
 // renderControls shows the state in the toolbar.

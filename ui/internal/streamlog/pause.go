@@ -1,0 +1,35 @@
+package streamlog
+
+// paused reports whether the rows stay in place when entries arrive. Groups are a table of the
+// present wherever they are scrolled to.
+func (v *View) paused() bool {
+	scrolledBack := v.state.Group == "" && v.list.GetScrollOffset() > 0
+	return v.held || v.pane.position != 0 || scrolledBack
+}
+
+// togglePause holds the rows in place, or returns to the head.
+func (v *View) togglePause() {
+	v.held = !v.paused()
+	if !v.held {
+		v.goTo.clear()
+	}
+	if !v.held && v.state.Group == "" {
+		v.list.ScrollToTop()
+	}
+	v.closeEntry()
+}
+
+func (v *View) onScrolled() {
+	v.motion.scrolledTo(v.list.GetScrollOffset())
+	if v.listing == nil || v.paused() == v.footer.paused {
+		return
+	}
+
+	// Fyne also scrolls while it lays out the list, so this must not redraw the list itself.
+	v.movePeriod()
+	v.filter.period.render(v.paused())
+	v.footer.render(v)
+	if !v.paused() && v.listing.pending() > 0 {
+		v.env.Reload()
+	}
+}
