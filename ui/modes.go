@@ -153,6 +153,7 @@ func (m *modeSwitcher) enter(local console.Console) {
 	v.updateFolders()
 	v.updateIssues()
 	runner.Go(v.runRefreshLoop)
+	runner.Go(v.recoverFromSleep)
 	if next.linked {
 		runner.Go(func(ctx context.Context) { m.watchLink(ctx, v, next) })
 	}

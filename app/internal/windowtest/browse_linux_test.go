@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -112,4 +113,23 @@ func TestBrowsingGuide(t *testing.T) {
 	r.waitForText("Last hour")
 	r.choose("Clear")
 	r.waitForText("washer")
+}
+
+// The window draws new entries after a sleep that outlasts Fyne's cache.
+func TestLogAfterSleep(t *testing.T) {
+	t.Parallel()
+	network, _ := apptest.NewNamespaces(t)
+	d := startDesktop(t, network, "Hearth at home")
+	d.Run(0, "", "append", "notes", "water the plants")
+	d.waitForText("notes")
+	d.press("ctrl+2")
+	d.waitForText("water the plants")
+
+	d.signal(syscall.SIGSTOP)
+	time.Sleep(65 * time.Second)
+	d.signal(syscall.SIGCONT)
+	for _, note := range []string{"book the dentist", "order the seeds"} {
+		d.Run(0, "", "append", "notes", note)
+		d.waitForText(note)
+	}
 }

@@ -124,13 +124,18 @@ func TestRestoreFromMovedDisk(t *testing.T) {
 // stop ends the program as a logout does, and waits for a clean exit.
 func (d *desktop) stop() {
 	d.t.Helper()
+	d.signal(syscall.SIGTERM)
+	d.wait()
+	d.session.wantVisible(d.t, false, "after the exit")
+}
+
+func (d *desktop) signal(s syscall.Signal) {
+	d.t.Helper()
 	run, err := remote.ReadRunFile(d.Folder)
 	if err != nil || run == nil {
 		d.t.Fatalf("no run file: %v", err)
 	}
-	if err := syscall.Kill(run.PID, syscall.SIGTERM); err != nil {
+	if err := syscall.Kill(run.PID, s); err != nil {
 		d.t.Fatal(err)
 	}
-	d.wait()
-	d.session.wantVisible(d.t, false, "after the exit")
 }
