@@ -1,9 +1,45 @@
 package streamlog
 
-import "time"
+import (
+	"context"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+)
 
 // maxPeriodLag is how long the menu keeps the period's name while the rows have its old bounds.
 const maxPeriodLag = 2 * time.Second
+
+// nextListing is the listing of a moved period, before it is shown.
+type nextListing struct {
+	*listing
+	started time.Time
+	goal    uint64 // the head that its search must reach; 0 until read
+	goalJob *shell.Job
+}
+
+// readGoal reads the stream's head, unless it is known. After a sleep, the window's own head is
+// old, and the new period would look empty.
+func (n *nextListing) readGoal(ref console.StreamRef) {
+	if n.goal != 0 || n.goalJob.Running() {
+		return
+	}
+
+	n.goalJob = n.env.StartJob(func(ctx context.Context) (func(), error) {
+		s, err := n.env.Console.Stream(ctx, ref)
+		return func() {
+			n.goal = s.Head
+			n.search.onChange()
+		}, err
+	}, func(error) {}) // the search reports the error, and the next render tries again
+}
+
+func (n *nextListing) ready() bool {
+	s := n.search
+	complete := n.goal != 0 && s.newest >= n.goal && !s.needsOlder()
+	return complete || s.failedForGood()
+}
 
 // movePeriod keeps a named period current, unless the view is paused. When a bound changes, a second
 // listing scans the new period, and replaces the first once it is complete. The rows and the chart
@@ -15,19 +51,22 @@ func (v *View) movePeriod() {
 		return
 	}
 
-	if v.next != nil && v.next.search.ended() {
+	if v.next != nil && v.next.ready() {
 		v.showNext()
 	}
 	if p := presetPeriod(name, v.env.Now()); v.next == nil && p != v.state.bounds {
-		v.next = v.newListing(p)
-		v.nextSince = v.env.Now()
+		v.next = &nextListing{listing: v.newListing(p), started: v.env.Now()}
 		v.next.advance(v.stream.Head)
+	}
+	if v.next != nil {
+		v.next.readGoal(v.stream.StreamRef)
 	}
 }
 
 func (v *View) showNext() {
 	v.listing.stop()
-	v.listing = v.next
+	v.listing = v.next.listing
+	v.next.goalJob.Cancel()
 	v.next = nil
 	v.state.bounds = v.listing.period
 	v.chart.attach(v.chartScan())
@@ -37,11 +76,12 @@ func (v *View) showNext() {
 func (v *View) dropNext() {
 	if v.next != nil {
 		v.next.stop()
+		v.next.goalJob.Cancel()
 		v.next = nil
 	}
 }
 
 // periodLags reports whether the rows stay with the old period for a noticeable time.
 func (v *View) periodLags() bool {
-	return v.next != nil && (v.next.search.err != nil || v.env.Now().Sub(v.nextSince) > maxPeriodLag)
+	return v.next != nil && (v.next.search.err != nil || v.env.Now().Sub(v.next.started) > maxPeriodLag)
 }

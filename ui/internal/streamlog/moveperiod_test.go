@@ -123,3 +123,22 @@ func TestMovingPeriodKeepsItsPlace(t *testing.T) {
 		t.Errorf("a single row has the offset %v", offset)
 	}
 }
+
+// After a sleep, the timer can tick before the window has learned of the night's entries.
+func TestGroupsKeepTheirPlaceOverASleep(t *testing.T) {
+	h := newHarnessAt(t, midnight.Add(-time.Hour))
+	h.Publish(doors("closed")...)
+	s := openLog(h)
+	s.choose(allTime, today)
+	s.choose("Group by", "By type")
+	s.scroll(600)
+
+	s.pass(9 * time.Hour)
+	h.Publish(doors("open")...)
+	h.Drain()
+	h.Reload()
+	uitest.WantText(t, s.Content, today, "state open", "in 60 matches")
+	if offset := s.list.GetScrollOffset(); offset != 600 {
+		t.Errorf("the offset is %v, want 600", offset)
+	}
+}

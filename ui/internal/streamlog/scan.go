@@ -129,9 +129,6 @@ func (s *scan) failedForGood() bool {
 	return errors.Is(s.err, browse.ErrLocked) || s.hasTooManyValues()
 }
 
-// ended reports whether the scan has no older entries left to visit.
-func (s *scan) ended() bool { return !s.needsOlder() || s.failedForGood() }
-
 // stop ends the scan for good.
 func (s *scan) stop() {
 	s.stopped = true

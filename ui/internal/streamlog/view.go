@@ -8,7 +8,6 @@ package streamlog
 
 import (
 	"context"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -47,9 +46,8 @@ type View struct {
 	state *state
 	views viewStore
 
-	listing   *listing // nil unless a stream is open
-	next      *listing // nil unless the period is moving; see movePeriod
-	nextSince time.Time
+	listing   *listing     // nil unless a stream is open
+	next      *nextListing // nil unless the period is moving; see movePeriod
 	parked    parkedGroups // the groups that state.Back leads to; may be zero
 	held      bool         // the user chose Pause
 	motion    motion
