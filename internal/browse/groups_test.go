@@ -43,8 +43,8 @@ func TestGroups(t *testing.T) {
 	}
 
 	want := []string{
-		"-3|room=-3|1|9", "21.0|room=21|2|7", `021|room="021"|1|8`, "30.1|room=30.1|1|12", `""|room=""|1|10`, "attic|room=attic|2|5",
-		"null|room=null|1|11", `room 2|room="room 2"|2|3`, `Room 10|room="Room 10"|1|1`, "||4|16",
+		"-3|room=-3|1|9", "21|room=21|2|7", `021|room="021"|1|8`, "30.1|room=30.1|1|12", `""|room=""|1|10`, "attic|room=attic|2|5",
+		"null|room=null|1|11", `ROOM 2|room="ROOM 2"|2|3`, `Room 10|room="Room 10"|1|1`, "||4|16",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
