@@ -4,6 +4,7 @@ import (
 	"image"
 	"image/color"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -224,6 +225,10 @@ func (r *lineChartRenderer) draw(width, height int) image.Image {
 // drawHeldValues draws a faint line from each held value to the end of the axis. The image must be
 // blank. It fades as a whole, because overlapping faint lines would add up to a solid line.
 func (r *lineChartRenderer) drawHeldValues(img *image.RGBA, path *vector.Rasterizer, scale float32) {
+	if !slices.ContainsFunc(r.chart.lines, func(l plotLine) bool { return l.holds }) {
+		return
+	}
+
 	_, end := r.chart.axis()
 	for _, line := range r.chart.lines {
 		if line.holds {
