@@ -31,7 +31,6 @@ var errTruncated = errors.New("the stream has fewer entries than expected")
 type listing struct {
 	env       *shell.Env
 	reader    *browse.Reader
-	period    period
 	selection browse.Query // of the matches and their groups
 	query     browse.Query // of the rows
 	fields    []string     // each has a cell in each row

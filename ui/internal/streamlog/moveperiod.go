@@ -14,6 +14,7 @@ const maxPeriodLag = 2 * time.Second
 // nextListing is the listing of a moved period, before it is shown.
 type nextListing struct {
 	*listing
+	bounds  period
 	started time.Time
 	goal    uint64 // the head that its search must reach; 0 until read
 	goalJob *shell.Job
@@ -55,7 +56,7 @@ func (v *View) movePeriod() {
 		v.showNext()
 	}
 	if p := presetPeriod(name, v.env.Now()); v.next == nil && p != v.state.bounds {
-		v.next = &nextListing{listing: v.newListing(p), started: v.env.Now()}
+		v.next = &nextListing{listing: v.newListing(p), bounds: p, started: v.env.Now()}
 		v.next.advance(v.stream.Head)
 	}
 	if v.next != nil {
@@ -66,9 +67,9 @@ func (v *View) movePeriod() {
 func (v *View) showNext() {
 	v.listing.stop()
 	v.listing = v.next.listing
+	v.state.bounds = v.next.bounds
 	v.next.goalJob.Cancel()
 	v.next = nil
-	v.state.bounds = v.listing.period
 	v.chart.attach(v.chartScan())
 	v.applyOrder()
 }

@@ -93,7 +93,7 @@ func (v *View) newListing(p period) *listing {
 	query.LatestBy = ""
 	query.Preview = true
 	l := &listing{
-		env: v.env, reader: v.reader, period: p, selection: selection, query: query, fields: v.state.fields(),
+		env: v.env, reader: v.reader, selection: selection, query: query, fields: v.state.fields(),
 		onRows: v.onRows, onChange: v.render,
 		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{},
 	}
