@@ -25,7 +25,7 @@ func (r Record) Cells(names []string) []Cell {
 	r.walkIndexed(func(f field) bool {
 		last = f.indexIn(names)
 		if last >= 0 && cells[last].Text == "" && !f.null {
-			cells[last] = newCell(f.label())
+			cells[last] = newCell(f.label(maxRowLen))
 		}
 		return true
 	})

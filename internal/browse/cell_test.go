@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func cellTexts(cells []Cell) (texts []string) {
@@ -57,6 +58,37 @@ func TestRowOrder(t *testing.T) {
 
 	if got := event(`{"type":"a","data":{"c":1,"d":2},"c":3}`).Row("", "data.c").String(); got != "d 2 · c 3" {
 		t.Errorf("without data.c, the row is %q", got)
+	}
+}
+
+func TestRowStartsWithItsHeadline(t *testing.T) {
+	long := strings.Repeat("x", 190)
+	for content, want := range map[string]string{
+		`{"op":"put","updated":"2027-01-02T10:38:00Z","id":"7f","title":"Seeds"}`: "title Seeds · op put · id 7f · updated 2027",
+		`{"_PID":"1","MESSAGE":"` + long + `"}`:                                   "MESSAGE " + long + " · _PID 1",
+		`{"Text":"Dear diary","Title":"2027-01-02"}`:                              "Title 2027-01-02 · Text Dear diary",
+		`{"ink":[` + strings.Repeat("1,", 500) + `1],"title":"Sketch"}`:           "title Sketch · ink 1, 1",
+		"\xa2\x62id\x07\x65title\x62Hi":                                           "title Hi · id 7",
+		`{"c":21,"device":{"name":"attic"},"data":1}`:                             "c 21 · device.name attic · data 1",
+		`["2027-01-02",{"n":1,"name":"a"}]`:                                       "2027-01-02 · n 1 · name a",
+	} {
+		if got := entry(content).Row("").String(); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want the start %q", got, want)
+		}
+	}
+}
+
+func TestRowEndsWithRepetitions(t *testing.T) {
+	for content, want := range map[string]string{
+		`{"type":"plug-1/events/rpc","data":{"src":"plug-1","dst":"plug-1/events","ts":1800000000.5,"w":47}}`: "w 47 · ts 1800000000.5 · src plug-1 · dst plug-1/events",
+		`{"type":"z/Attic","name":"Attic","at":1800000001000,"bytes":1700000000}`:                             "bytes 1700000000 · at 1800000001000 · name Attic",
+		`{"type":"smoke/0/on","a":"0","b":"on","c":"ok","d":5}`:                                               "a 0 · b on · c ok · d 5",
+	} {
+		record := event(content)
+		record.Time = time.Unix(1_800_000_000, 0)
+		if got := record.Row("").String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

@@ -45,7 +45,7 @@ func (r Record) Fields() []Field {
 		}
 
 		fields = append(fields, Field{
-			Name: name, Value: f.label(),
+			Name: name, Value: f.label(maxValueLen),
 			InList: f.inList || f.empty != "", literal: f.literal(),
 		})
 		return len(fields) < MaxFields
@@ -93,12 +93,12 @@ func AddTerm(search, term string) string {
 	return term + " " + search
 }
 
-// label returns the value as a menu or a group shows it.
-func (f field) label() string {
+// label returns the value as a menu, a group or a cell shows it, in about limit characters.
+func (f field) label(limit int) string {
 	if f.empty != "" {
 		return f.empty
 	}
-	if text := line(f.value, maxValueLen); text != "" {
+	if text := line(f.value, limit); text != "" {
 		return text
 	}
 	return quote(escape.Abbreviate(string(f.value), maxNameLen)) // empty, or white space

@@ -98,7 +98,7 @@ func (g *grouper) label(group *Group, d document) {
 	}
 
 	g.field.visitValue(d, func(f field, _ bool) {
-		group.Value = f.label()
+		group.Value = f.label(maxValueLen)
 		group.Term = formatTerm(g.field.name, "=", f.literal())
 	})
 	group.sortKey = newSortKey(group.Value)

@@ -1,7 +1,6 @@
 package browse
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -16,18 +15,16 @@ const (
 	// maxRowLen is in characters, and exceeds the width of any row.
 	maxRowLen = 240
 
-	// maxNameLen and maxValueLen leave room for further fields, in characters.
-	maxNameLen  = 40
-	maxValueLen = 120
+	// These lengths leave room for further fields, in characters.
+	maxNameLen     = 40
+	maxValueLen    = 120
+	maxHeadlineLen = 200
 
-	// maxRowFields limits the fields from which a row chooses.
+	// maxRowFields limits the fields from which a row chooses. As many headlines may follow them.
 	maxRowFields = 64
 )
 
 const fieldSeparator = " · "
-
-// headlines are the fields that describe an event best, and so come first in its row.
-var headlines = []string{"message", "title", "summary", "text", "subject", "description", "name", "error", "reason"}
 
 // Row is a record's content as one short line that is safe to display.
 type Row []Span
@@ -101,16 +98,16 @@ type rowField struct {
 	name, value string
 	path        string // empty in a list, or if it is long
 	passed      bool
-	rank        int // only in an event
+	rank        int
 }
 
 func (f rowField) length() int {
 	return utf8.RuneCountInString(fieldSeparator + f.name + " " + f.value)
 }
 
-// rowFields lists the first fields that have a value, at least up to the first index in passed. It omits
-// an event's type, which has its own column. The members of "data", where hooks put the payload, replace
-// a later "body", which repeats them.
+// rowFields lists the first fields that have a value, at least up to the first index in passed, and
+// the later headlines. It omits an event's type, which has its own column. The members of "data", where
+// hooks put the payload, replace a later "body", which repeats them.
 func (r Record) rowFields(d document, passed []int) []rowField {
 	var fields []rowField
 	isEvent := r.isEvent()
@@ -119,6 +116,15 @@ func (r Record) rowFields(d document, passed []int) []rowField {
 	new(walker).walk(d, func(f field) bool {
 		index++
 		if f.null || len(f.value) == 0 {
+			return true
+		}
+
+		limit, length := maxRowFields, maxValueLen
+		if r.headline(f) >= 0 {
+			limit, length = 2*maxRowFields, maxHeadlineLen
+		}
+		beforeMatch := len(passed) > 0 && index <= passed[0]
+		if len(fields) >= limit && !beforeMatch {
 			return true
 		}
 
@@ -132,46 +138,16 @@ func (r Record) rowFields(d document, passed []int) []rowField {
 		}
 
 		_, isPassed := slices.BinarySearch(passed, index)
-		shown := rowField{name: name, value: line(f.value, maxValueLen), passed: isPassed}
+		shown := rowField{name: name, value: line(f.value, length), passed: isPassed, rank: r.rank(f)}
 		if !f.inList && len(f.path) <= maxPathLen {
 			shown.path = string(f.path)
 		}
-		if isEvent {
-			shown.rank = r.rank(f, name)
-		}
 		fields = append(fields, shown)
-		return len(fields) < maxRowFields || len(passed) > 0 && index < passed[0]
+		return true
 	})
 
 	slices.SortStableFunc(fields, func(a, b rowField) int { return a.rank - b.rank })
 	return fields
-}
-
-// Ranks of an event's fields, in the order of a row.
-const (
-	headlineRank = iota
-	dataRank     // the payload of a bridge or a hook
-	otherRank
-	relayIDRank // the ID of a firing or a run
-	dateRank    // the row has a time of its own
-)
-
-// rank returns the rank of a field of the event r, which the row shows under a name.
-func (r Record) rank(f field, name string) int {
-	_, isDate := parseDate(f.value)
-	root, _, _ := bytes.Cut(f.path, []byte("."))
-	switch {
-	case isDate:
-		return dateRank
-	case slices.Contains(headlines, name):
-		return headlineRank
-	case string(root) == "data":
-		return dataRank
-	case strings.HasSuffix(name, "_id") && r.isRelayEvent():
-		return relayIDRank
-	default:
-		return otherRank
-	}
 }
 
 // skipToMatch replaces fields by an ellipsis if the first field that has passed a test would be beyond
