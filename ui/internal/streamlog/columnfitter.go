@@ -27,8 +27,13 @@ type fittedField struct {
 // A row must tell its device and the chosen readings, so these stay longest. The writer and the end
 // of a long name appear only if half of the width remains for the fields and the content. After
 // that, these shrink or disappear in turn: the content beside fields, the position or count, long titles and
-// texts, the time, and the last fields.
+// texts, the time, and the last fields. Any room that then remains goes to the columns that are cut.
 func (f columnFitter) fit() (crowdedOut int) {
+	full := slices.Clone(f.columns)
+	for i, c := range full {
+		f.columns[i].Width = min(c.Width, maxNameWidth)
+	}
+
 	content := &f.columns[contentColumn]
 	var least, ample float32 // the room that the content needs and wants
 	if !content.Hidden {
@@ -41,7 +46,6 @@ func (f columnFitter) fit() (crowdedOut int) {
 		ample = max(ample, least)
 	}
 
-	fullName := f.name.Width
 	f.narrow(&f.columns[writerColumn], minNameWidth, ample)
 	f.hideFor(writerColumn, ample)
 	f.narrow(f.name, shortNameWidth, ample)
@@ -57,9 +61,39 @@ func (f columnFitter) fit() (crowdedOut int) {
 	}
 
 	if content.Hidden {
-		f.name.Width = min(fullName, f.name.Width+max(0, f.spare()))
+		f.widen(full, f.spare())
+	} else {
+		f.widen(full, f.spare()-max(ample, minContentWidth)-1) // a pixel for rounding
 	}
 	return crowdedOut
+}
+
+// widen shares room among the visible columns that lack their full width.
+func (f columnFitter) widen(full []widgets.Column, room float32) {
+	lacks := make([]float32, len(full))
+	for i, c := range f.columns {
+		if !c.Hidden {
+			lacks[i] = full[i].Width - c.Width
+		}
+	}
+
+	limit := fairShare(lacks, room)
+	for i, lack := range lacks {
+		f.columns[i].Width += min(lack, limit)
+	}
+}
+
+// fairShare returns the limit up to which room can meet each demand.
+func fairShare(demands []float32, room float32) float32 {
+	rest := room
+	for i, demand := range slices.Sorted(slices.Values(demands)) {
+		share := rest / float32(len(demands)-i)
+		if demand > share {
+			return max(0, share)
+		}
+		rest -= demand
+	}
+	return room
 }
 
 func (f columnFitter) fitFields() (crowdedOut int) {

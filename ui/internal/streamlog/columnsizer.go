@@ -36,7 +36,7 @@ const (
 	// shortNameWidth fits the two words that tell a device from others.
 	shortNameWidth = 116
 
-	// maxNameWidth keeps one long name from taking the content's room in a wide window.
+	// maxNameWidth limits a column until all other columns have their room.
 	maxNameWidth = 220
 
 	// minContentWidth fits two short fields. Beside the columns of fields, half of it is enough.
@@ -135,7 +135,7 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 	show := func(i int, title string, width float32) *widgets.Column {
 		c := &columns[i]
 		c.Title = title
-		c.Width = min(max(width, titleWidth(title, groups != nil && groups.order.Column == i)), maxNameWidth)
+		c.Width = max(width, titleWidth(title, groups != nil && groups.order.Column == i))
 		c.Hidden = false
 		return c
 	}
@@ -169,8 +169,8 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 	for i, field := range l.fields {
 		sample := s.sample.fields[field]
 		c := show(fieldColumn+i, fieldTitle(field, known), sample.width)
-		c.TruncateMiddle = true
-		if sample.hasNumber {
+		c.TruncateMiddle = !sample.hasSentence
+		if sample.hasNumber && !sample.hasSentence {
 			c.Align = fyne.TextAlignTrailing
 		}
 		f.fields = append(f.fields, fittedField{Column: c, minWidth: min(max(sample.width, minFieldWidth), shortNameWidth)})

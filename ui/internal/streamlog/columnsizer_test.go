@@ -157,3 +157,26 @@ func TestContentCutsNoNumber(t *testing.T) {
 	}
 	uitest.WantText(t, s.list, "8888888")
 }
+
+func TestCutColumnsGetTheSpareRoom(t *testing.T) {
+	const message = "Device: /dev/sda [SAT], 8 currently unreadable (pending) sectors"
+	long := strings.Repeat("the disk is slow, ", 11) + "the end"
+	h := screentest.New(t)
+	h.Write("journal", `{"_PID":"7","MESSAGE":"`+message+`"}`, `{"MESSAGE":"42"}`, `{"MESSAGE":"`+long+`"}`)
+	s := openLog(h)
+
+	s.tick("Columns", "MESSAGE")
+	s.resize(970)
+	uitest.WantText(t, s.list, message+" _PID 7")
+
+	s.tick("Columns", "Content")
+	s.resize(defaultWidth)
+	uitest.WantText(t, s.list, message)
+	uitest.WantNoText(t, s.list, "the end")
+	if s.columns.List[fieldColumn].Align != fyne.TextAlignLeading {
+		t.Error("one number has aligned the messages to the right")
+	}
+
+	s.resize(1700)
+	uitest.WantText(t, s.list, long)
+}

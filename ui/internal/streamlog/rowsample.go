@@ -40,15 +40,27 @@ func (s *columnSample) add(value string) {
 
 // fieldSample describes the loaded cells of a field.
 type fieldSample struct {
-	width     float32
-	hasNumber bool
+	width       float32
+	length      int // of the longest measured cell, in bytes
+	hasNumber   bool
+	hasSentence bool
 }
 
+// add measures a cell. Measuring each message of a journal would stall the window, so a wide column
+// measures only a longer cell, and allows for a shorter cell with wider letters.
 func (s *fieldSample) add(c browse.Cell) {
 	s.hasNumber = s.hasNumber || c.IsNumber
-	if c.Text != "" && s.width < maxNameWidth {
-		s.width = max(s.width, labelWidth(strings.Map(zeroDigit, c.Text)))
+	s.hasSentence = s.hasSentence || strings.Count(c.Text, " ") >= 3
+	if c.Text == "" || s.width > maxNameWidth && len(c.Text) <= s.length {
+		return
 	}
+
+	width := labelWidth(strings.Map(zeroDigit, c.Text))
+	if width > maxNameWidth {
+		width *= 1.2
+	}
+	s.width = max(s.width, width)
+	s.length = max(s.length, len(c.Text))
 }
 
 // zeroDigit lets readings share an entry in Fyne's cache of widths. All digits are equally wide.
