@@ -21,6 +21,10 @@ type Columns struct {
 
 	// Empty, if set with Only, receives each name for which no match had a value.
 	Empty func(name string)
+
+	// Ambiguous, if set with Only, is called once for each name that fits several fields of one
+	// match. It receives the path that fills the cell, and the next path.
+	Ambiguous func(name, used, other string)
 }
 
 // Check returns an error if the names exceed their limits, or if a name is empty or repeated.
@@ -47,13 +51,31 @@ type chosenColumn struct {
 	field *condition
 	found bool // the current record has the whole path
 	used  bool // some record had a value
+
+	ambiguous func(name, used, other string) // nil after its call
+}
+
+// reportPaths calls c.ambiguous if the column's name fits two paths in d. The elements of a list share a path.
+func (c *chosenColumn) reportPaths(d document) {
+	var used string
+	c.field.walker.walk(d, func(f field) bool {
+		switch named, _ := c.field.isNamed(f); {
+		case !named || len(f.path) > maxPathLen:
+		case used == "":
+			used = string(f.path)
+		case used != string(f.path):
+			c.ambiguous(c.field.name, used, string(f.path))
+			c.ambiguous = nil
+		}
+		return c.ambiguous != nil
+	})
 }
 
 // choose adds the first columns to an empty table.
 func (t *table) choose(c Columns) {
 	for _, name := range c.Names {
 		if c.Only {
-			t.only = append(t.only, chosenColumn{field: newCondition(term{name: name, operator: "="})})
+			t.only = append(t.only, chosenColumn{field: newCondition(term{name: name, operator: "="}), ambiguous: c.Ambiguous})
 		} else if t.events && name == "type" { // a fixed column
 			continue
 		}
@@ -84,7 +106,10 @@ func (t *table) fillChosen(d document) {
 	for i := range t.only {
 		c := &t.only[i]
 		if !c.found {
-			c.field.visitValue(d, func(f field, isValue bool) { set(i, f, isValue) })
+			several := c.field.visitValue(d, func(f field, isValue bool) { set(i, f, isValue) })
+			if several && c.ambiguous != nil {
+				c.reportPaths(d)
+			}
 		}
 		c.found = false
 		c.used = c.used || len(t.cells[i]) > 0

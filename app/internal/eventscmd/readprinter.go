@@ -37,6 +37,7 @@ type printer struct {
 func (c Read) newPrinter(out, warnings io.Writer) *printer {
 	p := &printer{warnings: warnings, json: c.JSON, csv: c.CSV, columns: c.columns()}
 	p.columns.Empty = p.warnEmpty
+	p.columns.Ambiguous = p.warnAmbiguous
 	if file, ok := out.(*os.File); ok {
 		p.file = file
 		p.escaped = term.IsTerminal(int(file.Fd()))
@@ -108,6 +109,11 @@ func (p *printer) sync() error {
 
 func (p *printer) warnEmpty(column string) {
 	p.warnf("no match has a value in the field %s; a list or an object is not a value", escape.Quote(column))
+}
+
+func (p *printer) warnAmbiguous(column, used, other string) {
+	p.warnf("the column %s shows %s, but its name also fits %s; write the whole path to choose a field",
+		escape.Quote(column), escape.Quote(used), escape.Quote(other))
 }
 
 func (p *printer) warnf(format string, args ...any) {
