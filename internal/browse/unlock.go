@@ -32,9 +32,16 @@ func (r *Reader) Encrypted(ctx context.Context) (bool, error) {
 	if r.events {
 		return false, nil
 	}
-	first, err := r.recordAt(ctx, 1, true)
+	first, err := r.First(ctx)
 	return first.State == StreamKey, err
 }
+
+// First returns a preview of the first entry, which shows whether the stream is encrypted.
+func (r *Reader) First(ctx context.Context) (Record, error) { return r.recordAt(ctx, 1, true) }
+
+// IsPlaintext reports whether the record is stored as text or CBOR. Other bytes may come from an
+// app's own encryption.
+func (r Record) IsPlaintext() bool { return r.State == Plain && r.document().syntax != syntaxBinary }
 
 // Unlocked reports whether r decrypts.
 func (r *Reader) Unlocked() bool { return r.key != nil }
@@ -45,7 +52,7 @@ func (r *Reader) Key() *seal.Key { return r.key }
 // Unlock returns a new reader that decrypts the stream. It accepts the first passphrase and
 // the latest changed ones, and writes nothing to the stream.
 func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error) {
-	record, err := r.recordAt(ctx, 1, true)
+	record, err := r.First(ctx)
 	if err != nil {
 		return nil, err
 	}

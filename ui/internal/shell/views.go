@@ -9,7 +9,7 @@ import (
 
 const viewsName = "views.json"
 
-// Views says where the user left the window, and how each stream of events is shown.
+// Views says where the user left the window, and how each unencrypted stream is shown.
 type Views struct {
 	Screen  string       `json:"screen,omitempty"` // a title
 	Stream  StreamID     `json:"stream,omitzero"`  // the selected stream

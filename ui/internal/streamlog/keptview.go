@@ -12,11 +12,20 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// unsavedView is the view of a stream of entries. It never reaches the disk, because its words and
-// names can come from decrypted entries.
+// retention says how long a view is kept. The words and names in the view of an encrypted stream can
+// come from decrypted entries, so they never reach the disk.
+type retention int
+
+const (
+	untilQuit retention = iota // the stream may be encrypted
+	untilLock
+	onDisk
+)
+
+// unsavedView is a view that is only in memory.
 type unsavedView struct {
 	shell.StreamView
-	encrypted bool
+	retention retention
 }
 
 // HasView reports whether the user has made any choice for the open stream.
@@ -36,14 +45,17 @@ func (v *View) DropViews(all []console.Stream) { v.views.dropMissing(all) }
 
 // keepView records the open stream and its view. Each change calls it, so a crash loses nothing.
 func (v *View) keepView() {
-	kind := v.kind
-	if v.Unlocked() { // readKind may not have returned yet
-		kind = Encrypted
+	keep := untilQuit
+	switch {
+	case v.kind == Encrypted || v.Unlocked(): // readKind may not have returned yet
+		keep = untilLock
+	case v.plain:
+		keep = onDisk
 	}
 
 	id := shell.IDOf(v.stream)
 	hadView := hasChoices(v.views.get(id))
-	v.views.put(id, v.state.kept(), kind)
+	v.views.put(id, v.state.kept(), keep)
 	if v.HasView() != hadView {
 		v.onChange()
 	}
@@ -60,30 +72,35 @@ func newViewStore(env *shell.Env) viewStore {
 }
 
 func (s viewStore) get(id shell.StreamID) shell.StreamView {
+	if view, ok := s.unsaved[id]; ok {
+		return view.StreamView
+	}
 	for _, view := range s.env.State.Views.Streams {
 		if view.StreamID == id {
 			return view
 		}
 	}
-	return s.unsaved[id].StreamView
+	return shell.StreamView{}
 }
 
 // put records the view of a stream, and that this stream is open.
-func (s viewStore) put(id shell.StreamID, view shell.StreamView, kind Kind) {
+func (s viewStore) put(id shell.StreamID, view shell.StreamView, keep retention) {
 	isEmpty := !hasChoices(view)
 	view.StreamID = id
 	view.Search = format.Shorten(view.Search, browse.MaxSearch) // a longer search stays an error
 
 	saved := &s.env.State.Views
 	saved.Stream = id
-	saved.Streams = slices.DeleteFunc(saved.Streams, func(old shell.StreamView) bool { return old.StreamID == id })
+	if isEmpty || keep != untilQuit { // a saved view must survive a failure of readKind
+		saved.Streams = slices.DeleteFunc(saved.Streams, func(old shell.StreamView) bool { return old.StreamID == id })
+	}
 	s.dropUnsaved(id)
 	switch {
 	case isEmpty:
-	case kind == Events:
+	case keep == onDisk:
 		saved.Streams = append(saved.Streams, view)
 	default:
-		s.unsaved[id] = unsavedView{StreamView: view, encrypted: kind == Encrypted}
+		s.unsaved[id] = unsavedView{StreamView: view, retention: keep}
 	}
 	s.env.SaveViews()
 }
@@ -91,7 +108,7 @@ func (s viewStore) put(id shell.StreamID, view shell.StreamView, kind Kind) {
 func (s viewStore) dropUnsaved(id shell.StreamID) { delete(s.unsaved, id) }
 
 func (s viewStore) dropEncrypted() {
-	maps.DeleteFunc(s.unsaved, func(_ shell.StreamID, view unsavedView) bool { return view.encrypted })
+	maps.DeleteFunc(s.unsaved, func(_ shell.StreamID, view unsavedView) bool { return view.retention == untilLock })
 }
 
 // dropMissing forgets the views of the streams that all lacks.

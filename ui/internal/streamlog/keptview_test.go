@@ -1,6 +1,7 @@
 package streamlog
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -185,31 +186,81 @@ func TestViewEndsWithItsStream(t *testing.T) {
 	}
 }
 
-func TestViewsOfEntriesStayInMemory(t *testing.T) {
+func TestPlainEntriesKeepTheirView(t *testing.T) {
 	dir := t.TempDir()
 	h := screentest.NewIn(t, dir)
-	h.WriteEncrypted("diary", "open sesame", `{"secret":"milk"}`)
-	h.Write("notes", `{"secret":"bread"}`)
+	h.Write("journal", `{"MESSAGE":"up"}`, `{"MESSAGE":"down"}`)
+	spy := spyOn(h)
 	s := openLog(h)
-	s.ToggleLock()
-	h.Submit("open sesame")
+	s.tick("Columns", "MESSAGE")
+	s.Open(s.stream)
+	s.search("down") // before the kind is known
+	s.LockAll()
 
-	for _, stream := range []string{"diary", "notes"} {
-		s.switchTo(stream)
-		s.search("secret")
-		s.tick("Columns", "secret")
-		s.switchTo(stream)
-		uitest.WantText(t, s.columns.header, "secret")
-		if saved := s.savedViews(dir); strings.Contains(saved, "secret") {
-			t.Errorf("saved %s", saved)
+	spy.err = errors.New("no answer")
+	s = s.restarted(dir)
+	spy.err = nil
+	s = s.restarted(dir)
+	s.wantRows(2)
+	uitest.WantText(t, s.columns.header, "MESSAGE")
+
+	s.ResetView()
+	if s.restarted(dir).HasView() {
+		t.Error("the view has survived its reset")
+	}
+}
+
+func TestNoWordOfAnEncryptedStreamReachesTheDisk(t *testing.T) {
+	dir := t.TempDir()
+	h := screentest.NewIn(t, dir)
+	h.WriteEncrypted("diary", "open sesame", `{"quince":2}`)
+	h.Write("notes", "bread")
+	h.Write("own-cipher", "\xff\x00\x91\x07")
+	spy := spyOn(h)
+	s := openLog(h)
+	diary := s.stream
+	s.switchTo("own-cipher")
+	opaque := s.stream
+	s.switchTo("notes")
+	notes := s.stream
+
+	// Each save writes the state as it is then, so the state must be clean after each step.
+	chooseIn := func(stream console.Stream) {
+		t.Helper()
+		s.switchTo("notes")
+		s.Open(notes) // its kind arrives after the next stream has opened
+		s.Open(stream)
+		s.filter.text.SetText("quince")
+		s.state.chooseChart("quince")
+		s.state.chooseGroup("quince")
+		for more := true; more; s.step() {
+			more = len(h.Queue) > 0
+			if views := h.Env.State.Views.Streams; len(views) > 0 {
+				t.Fatalf("saved %+v", views)
+			}
 		}
 	}
 
-	s.LockAll()
+	spy.err = errors.New("no answer")
+	chooseIn(diary)
+	spy.err = nil
+	chooseIn(opaque)
+	chooseIn(diary)
+	s.ToggleLock()
+	h.Submit("open sesame")
+	chooseIn(diary)
 	s.switchTo("diary")
-	uitest.WantNoText(t, s.Content, "secret")
-	s.switchTo("notes")
-	uitest.WantText(t, s.columns.header, "secret")
+	s.wantGroups("2 1: [2] ")
+
+	s.LockAll()
+	s.Drain()
+	uitest.WantNoText(t, s.Content, "quince")
+	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	for _, file := range files {
+		if data, _ := os.ReadFile(file); strings.Contains(string(data), "quince") {
+			t.Errorf("%s has the word", file)
+		}
+	}
 }
 
 func TestDamagedViews(t *testing.T) {

@@ -48,7 +48,7 @@ func newTwin(s fixture) func() []string {
 	w.Resize(s.Canvas.Size())
 
 	return func() []string {
-		twin.views.put(shell.IDOf(s.stream), s.state.StreamView, Entries)
+		twin.views.put(shell.IDOf(s.stream), s.state.StreamView, onDisk)
 		twin.Open(s.stream)
 		s.Drain()
 		return twin.table()

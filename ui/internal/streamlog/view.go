@@ -39,6 +39,7 @@ type View struct {
 	onChange func()
 	stream   console.Stream
 	kind     Kind       // never Folder
+	plain    bool       // the stream is known to be unencrypted
 	kindJob  *shell.Job // nil if the kind has yet to be read
 	reader   *browse.Reader
 	keys     *keyring
@@ -117,6 +118,7 @@ func (v *View) Open(s console.Stream) {
 	if s.Kind == console.KindEvents {
 		v.kind = Events
 	}
+	v.plain = v.kind == Events
 	v.readKind()
 
 	v.list.Height = rowHeight
@@ -201,7 +203,9 @@ func (v *View) readKind() {
 	id := shell.IDOf(v.stream)
 	folders := localFolders(v.env, v.stream)
 	v.kindJob = v.env.StartJob(func(ctx context.Context) (func(), error) {
-		encrypted, err := reader.Encrypted(ctx)
+		first, err := reader.First(ctx)
+		plain := first.IsPlaintext()
+		encrypted := first.State == browse.StreamKey
 		isFolder := encrypted && isSyncedByCommand(folders, id.Name)
 		return func() {
 			if isFolder {
@@ -209,8 +213,9 @@ func (v *View) readKind() {
 			}
 			if encrypted {
 				v.kind = Encrypted
-				v.keepView() // so that LockAll drops it
 			}
+			v.plain = plain
+			v.keepView()
 			v.render()
 			v.onChange()
 		}, err
