@@ -49,6 +49,9 @@ type Round struct {
 	// Chart is the [Field.Name] to draw. Later rounds may omit it, but cannot name another field.
 	Chart   string
 	Samples int // limits Found.Samples for each range
+
+	// Preferred names groups that get a line with their first value, even if another group loses its line.
+	Preferred []GroupKey
 }
 
 // Found holds the matches of a round. Its records are previews.
@@ -186,12 +189,19 @@ func (s *Summary) run(ctx context.Context, round Round, ranges []positionRange, 
 	}
 
 	// A forward scan gives the free lines to the groups that it meets first. If that has left out a
-	// chosen group, all lines are now taken, so a summary repeats at most one round.
-	q.Lines = s.chooseLines(tasks)
+	// chosen group, all lines are now taken. So a summary repeats at most one round, and one for
+	// each preferred group.
+	q.Lines = s.chooseLines(tasks, round.Preferred)
 	if slices.ContainsFunc(tasks, func(t *rangeTask) bool { return !t.hasLines(q.Lines) }) {
 		tasks, err = s.reduce(ctx, q, ranges)
 		if err != nil {
 			return Found{}, err
+		}
+	}
+
+	for key := range s.lines {
+		if _, chosen := q.Lines[key]; !chosen {
+			delete(s.lines, key)
 		}
 	}
 
@@ -239,22 +249,31 @@ func (s *Summary) reduce(ctx context.Context, q admin.ReduceQuery, ranges []posi
 	return tasks, err
 }
 
-// chooseLines returns the summary's lines, and gives the free lines to the groups with the newest values.
-func (s *Summary) chooseLines(tasks []*rangeTask) map[GroupKey]series.Widths {
-	lines := s.widths()
-	var candidates []*Group
+// chooseLines gives the lines to the preferred groups, then to the groups that have a line, and then
+// to the groups with the newest values. A line starts only with the first values of its group, so
+// it lacks none.
+func (s *Summary) chooseLines(tasks []*rangeTask, preferred []GroupKey) map[GroupKey]series.Widths {
+	var added []*Group
 	for _, t := range tasks {
 		for key, g := range t.groups {
-			if g.Charted != 0 && s.lines[key] == nil && len(lines) < MaxLines {
-				candidates = append(candidates, g)
+			hadValues := s.groups[key] != nil && s.groups[key].Charted != 0
+			if g.Charted != 0 && !hadValues {
+				added = append(added, g)
 			}
 		}
 	}
+	slices.SortFunc(added, func(a, b *Group) int { return cmp.Compare(b.Charted, a.Charted) })
 
-	slices.SortFunc(candidates, func(a, b *Group) int { return cmp.Compare(b.Charted, a.Charted) })
-	for _, g := range candidates {
-		if len(lines) < MaxLines {
-			lines[g.Key] = series.Widths{}
+	candidates := slices.Sorted(maps.Keys(s.lines))
+	for _, g := range added {
+		candidates = append(candidates, g.Key)
+	}
+
+	widths := s.widths()
+	lines := make(map[GroupKey]series.Widths)
+	for _, key := range slices.Concat(preferred, candidates) {
+		if len(lines) < MaxLines && slices.Contains(candidates, key) {
+			lines[key] = widths[key]
 		}
 	}
 	return lines

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 )
 
@@ -48,6 +49,9 @@ type StreamView struct {
 	Group   string     `json:"group,omitempty"`
 	Sort    GroupOrder `json:"sort,omitzero"`
 	Back    Grouping   `json:"back,omitzero"` // the groups from which the user came
+
+	// Lines holds the groups that the chart has drawn, in the order of their colors.
+	Lines []admin.GroupKey `json:"lines,omitempty"`
 }
 
 // ViewPeriod is a period by its name, its times or its positions.

@@ -21,6 +21,7 @@ type chart struct {
 	scan   *scan // nil while the chart is off
 	lines  []widgets.Line
 	marked uint64
+	keep   func([]browse.GroupKey)
 
 	menu    *fieldSelect
 	line    *widgets.LineChart
@@ -28,9 +29,11 @@ type chart struct {
 	content *fyne.Container
 }
 
-// newChart returns a chart that is off. It calls onSelect for a click.
-func newChart(s *state, onSelect func(position uint64)) *chart {
+// newChart returns a chart that is off. It calls onSelect for a click, and keep with the groups
+// in the order of their colors.
+func newChart(s *state, onSelect func(position uint64), keep func([]browse.GroupKey)) *chart {
 	c := &chart{
+		keep:   keep,
 		menu:   newFieldSelect("Chart", noChart, "", s.chooseChart),
 		line:   widgets.NewLineChart(onSelect),
 		legend: newLegend(s.chooseGroup),
@@ -100,6 +103,9 @@ func (c *chart) show(s chartSnapshot) {
 	c.lines = s.lines
 	c.line.Set(s.plot)
 	c.legend.set(s)
+	if s.kept != nil {
+		c.keep(s.kept)
+	}
 }
 
 func (c *chart) advance(head uint64) {

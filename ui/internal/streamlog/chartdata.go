@@ -15,6 +15,7 @@ const fewLines = 3
 
 // chartData turns the lines of a summary into a plot.
 type chartData struct {
+	state             *state
 	field, groupField string
 	senders           senderSample // only the steps use it, in the background
 
@@ -28,12 +29,17 @@ type chartSnapshot struct {
 	plot   widgets.Plot
 	others int      // the number of groups without a line
 	offers []string // fields by which the single line could be divided
+
+	kept []browse.GroupKey // replaces the view's Lines, unless it is nil
 }
 
 func (d *chartData) newConsumer(round *browse.Round) consumer {
 	round.Chart = d.field
+	if d.groupField != "" {
+		round.Preferred = d.state.Lines
+	}
 	c := consumer{finish: func(_ context.Context, summary *browse.Summary) (func(), error) {
-		snapshot := d.snapshot(summary)
+		snapshot := d.snapshot(summary, round.Preferred)
 		return func() { d.apply(snapshot) }, nil
 	}}
 	if d.groupField != "" {
@@ -57,7 +63,7 @@ func (d *chartData) apply(s chartSnapshot) {
 	}
 }
 
-func (d *chartData) snapshot(summary *browse.Summary) chartSnapshot {
+func (d *chartData) snapshot(summary *browse.Summary, kept []browse.GroupKey) chartSnapshot {
 	groups := slices.DeleteFunc(summary.Groups(), func(g browse.Group) bool { return g.Charted == 0 })
 	names := groupNames(groups)
 	length := maxShortLabel
@@ -66,6 +72,7 @@ func (d *chartData) snapshot(summary *browse.Summary) chartSnapshot {
 	}
 
 	s := chartSnapshot{offers: d.senders.groupFields(d.field)}
+	var drawn []browse.GroupKey
 	var allStates series.StateSet
 	for _, g := range groups {
 		values, states := summary.Line(g.Key)
@@ -79,10 +86,40 @@ func (d *chartData) snapshot(summary *browse.Summary) chartSnapshot {
 			line.Name = names.Shorten(groupLabel(g, d.groupField), length)
 		}
 		s.lines = append(s.lines, line)
+		drawn = append(drawn, g.Key)
 		allStates |= states
+	}
+
+	order := placeLines(kept, drawn)
+	for i, key := range drawn {
+		s.lines[i].Color = slices.Index(order, key)
+	}
+
+	// Only a complete scan shows that a group has no values.
+	oldest, _ := summary.Covered()
+	final := oldest <= 1 || slices.Equal(order[:len(kept)], kept)
+	if final && d.groupField != "" {
+		s.kept = order
 	}
 
 	s.plot = widgets.NewPlot(s.lines)
 	s.plot.States = allStates.Labels()
 	return s
+}
+
+// placeLines returns kept with a place for each drawn group. A group without a line loses its place
+// only when no other place is free, so a search or a quiet day changes no color.
+func placeLines(kept, drawn []browse.GroupKey) []browse.GroupKey {
+	order := slices.Clone(kept)
+	isFree := func(key browse.GroupKey) bool { return !slices.Contains(drawn, key) }
+	for _, key := range drawn {
+		switch {
+		case slices.Contains(order, key):
+		case len(order) < browse.MaxLines:
+			order = append(order, key)
+		default:
+			order[slices.IndexFunc(order, isFree)] = key
+		}
+	}
+	return order
 }

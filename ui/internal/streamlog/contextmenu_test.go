@@ -139,7 +139,7 @@ func TestLockClosesTheMenu(t *testing.T) {
 		s.LockAll()
 		h.Drain()
 
-		everything := fmt.Sprint(uitest.VisibleText(s.Content), s.groupBy.fields, s.columns.List, s.columns.header.State, s.chart.legend.names, s.chart.line.Plot)
+		everything := fmt.Sprint(uitest.VisibleText(s.Content), s.groupBy.fields, s.columns.List, s.columns.header.State, s.chart.legend.lines, s.chart.line.Plot)
 		for _, secret := range []string{"drink", "milk", "litres"} {
 			if strings.Contains(everything, secret) || h.Dialog() != nil || s.menu.popup != nil {
 				t.Fatalf("%s: the lock left the menu %v and:\n%s", name, h.Dialog(), everything)

@@ -61,6 +61,14 @@ func (v *View) keepView() {
 	}
 }
 
+// keepLines records the groups that the chart has drawn.
+func (v *View) keepLines(lines []browse.GroupKey) {
+	if !slices.Equal(lines, v.state.Lines) {
+		v.state.Lines = lines
+		v.keepView()
+	}
+}
+
 // viewStore holds the view that each stream had last.
 type viewStore struct {
 	env     *shell.Env

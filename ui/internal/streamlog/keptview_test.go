@@ -272,6 +272,7 @@ func TestDamagedViews(t *testing.T) {
 	for _, content := range []string{
 		"", "null", "\x00\x00", saved[:len(saved)/2], edited(`"search":7`),
 		edited(`"columns":["","a","a","\u001b","b","c","d","e","f","g","h","i"],"chart":"j","hidden":["time"]`),
+		edited(`"lines":[1,1,2,3,4,5,6,7,8,9],"chart":"c"`),
 		edited(`"period":{"name":"Next year"},"sort":{"column":".gone"},"later":true`),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, "views.json"), []byte(content), 0o600); err != nil {
@@ -353,6 +354,7 @@ func TestChoiceAfterALinkKeepsTheFilter(t *testing.T) {
 
 			s.tap("‹ Back")
 			s.wantGroups(c.want)
+			s.keepLines(nil) // the groups are drawn only now
 			if got := s.savedViews(dir); got != saved {
 				t.Errorf("saved %s, but went back to %s", saved, got)
 			}

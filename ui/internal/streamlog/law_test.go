@@ -29,8 +29,8 @@ func (s fixture) table() []string {
 	}
 
 	lines := []string{s.footer.summary.Text, s.filter.period.menu.Selected}
-	if s.state.Group != "type" { // which eight of many groups have a line depends on their history
-		lines = append(lines, fmt.Sprint(s.charted(), " values"))
+	for _, line := range s.chart.lines {
+		lines = append(lines, fmt.Sprintf("%s: %d values in color %d", line.Name, line.Series.Len(), line.Color))
 	}
 	for i, text := range s.groupRows() {
 		lines = append(lines, fmt.Sprint(s.rows().position(i), " ", s.rows().Row(i).Cells[timeColumn], " ", text))

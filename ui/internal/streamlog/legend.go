@@ -19,8 +19,9 @@ type legend struct {
 	onGroup func(field string)
 	content *fyne.Container
 
-	names, offers []string
-	others        int
+	lines  []widgets.Line // without their series
+	offers []string
+	others int
 }
 
 func newLegend(onGroup func(field string)) *legend {
@@ -29,21 +30,21 @@ func newLegend(onGroup func(field string)) *legend {
 
 // set keeps the widgets of an unchanged legend, so that they keep the focus.
 func (l *legend) set(s chartSnapshot) {
-	var names []string
+	var lines []widgets.Line
 	for _, line := range s.lines {
-		names = append(names, line.Name)
+		lines = append(lines, widgets.Line{Name: line.Name, Color: line.Color})
 	}
-	if slices.Equal(names, l.names) && slices.Equal(s.offers, l.offers) && s.others == l.others {
+	if slices.Equal(lines, l.lines) && slices.Equal(s.offers, l.offers) && s.others == l.others {
 		return
 	}
-	l.names = names
+	l.lines = lines
 	l.offers = s.offers
 	l.others = s.others
 
 	var items []fyne.CanvasObject
-	for i, name := range names {
-		if name != "" {
-			items = append(items, newLegendItem(name, style.LineColors[i]))
+	for _, line := range lines {
+		if line.Name != "" {
+			items = append(items, newLegendItem(line.Name, style.LineColors[line.Color]))
 		}
 	}
 	if s.others > 0 {

@@ -34,6 +34,7 @@ func openReleased(t *testing.T, stream string) fixture {
 
 	// The controls drop a period or an order that they do not know.
 	view.StreamID = shell.StreamID{}
+	view.Lines = s.state.Lines // the release kept none
 	if diff := cmp.Diff(view, s.state.StreamView); diff != "" {
 		t.Errorf("the view of %s (-saved +shown):\n%s", stream, diff)
 	}

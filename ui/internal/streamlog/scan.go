@@ -69,7 +69,7 @@ func (v *View) newScan(q browse.Query) *scan {
 		head: head, oldest: head + 1, newest: head, progress: percent(0, head),
 	}
 	if v.state.Chart != "" {
-		s.chart = &chartData{field: v.state.Chart, groupField: q.LatestBy}
+		s.chart = &chartData{state: v.state, field: v.state.Chart, groupField: q.LatestBy}
 	}
 	return s
 }

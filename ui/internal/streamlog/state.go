@@ -48,17 +48,27 @@ func (s *state) setPeriod(p shell.ViewPeriod) {
 // normalize drops the choices that cannot apply. Someone may have edited a kept view, and an order
 // ends with its column or its grouping.
 func (s *state) normalize() {
-	var columns []string
-	for _, field := range s.Columns {
-		if field != "" && len(columns) < maxChosenColumns && !slices.Contains(columns, field) {
-			columns = append(columns, field)
-		}
+	named := slices.DeleteFunc(slices.Clone(s.Columns), func(field string) bool { return field == "" })
+	s.Columns = firstDistinct(named, maxChosenColumns)
+	s.Lines = firstDistinct(s.Lines, browse.MaxLines)
+
+	if !s.hasGrouping() {
+		s.Lines = nil
 	}
-	s.Columns = columns
 
 	if s.sortColumn() == unsorted || !s.hasGrouping() {
 		s.Sort = shell.GroupOrder{}
 	}
+}
+
+// firstDistinct returns up to n different values of a list. An empty result is nil.
+func firstDistinct[T comparable](list []T, n int) (values []T) {
+	for _, value := range list {
+		if len(values) < n && !slices.Contains(values, value) {
+			values = append(values, value)
+		}
+	}
+	return values
 }
 
 // hasGrouping reports whether the view shows groups, or leads back to groups.
@@ -90,6 +100,9 @@ func (s *state) chooseChart(field string) {
 
 // chooseGroup groups by a field, or by none for "".
 func (s *state) chooseGroup(field string) {
+	if field != cmp.Or(s.Group, s.Back.Group) {
+		s.Lines = nil
+	}
 	s.Group = field
 	s.Back = shell.Grouping{}
 	s.changed()
@@ -145,6 +158,7 @@ func (s *state) kept() shell.StreamView {
 		view.Group = s.lifted.Group
 		view.Sort = s.lifted.Sort
 		view.Back = s.lifted.Back
+		view.Lines = s.lifted.Lines
 	}
 	return view
 }

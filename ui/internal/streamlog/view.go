@@ -86,7 +86,7 @@ func New(env *shell.Env, onChange func()) *View {
 	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
 	v.goTo = newGoToField(env, v.state, v.banner)
 	v.groupBy = newFieldSelect("Group by", noGroups, "By ", v.state.chooseGroup)
-	v.chart = newChart(v.state, v.openPoint)
+	v.chart = newChart(v.state, v.openPoint, v.keepLines)
 	v.columnMenu = newColumnMenu(v.state, v.banner.showError)
 	v.backButton = widgets.NewButton("", v.goBack)
 	v.toolbar = newToolbar(v)

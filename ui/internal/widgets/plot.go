@@ -17,6 +17,7 @@ const MaxLines = len(style.LineColors)
 type Line struct {
 	Name   string
 	Series *series.Series
+	Color  int // index in [style.LineColors]
 }
 
 // Plot is the content of a [LineChart]. The zero value is empty.
@@ -58,8 +59,7 @@ type linePoint struct {
 	line int // index in Plot.lines
 }
 
-// NewPlot puts up to [MaxLines] lines on common axes, in the order of [style.LineColors]. It may
-// run in the background.
+// NewPlot puts up to [MaxLines] lines on common axes. It may run in the background.
 func NewPlot(lines []Line) Plot {
 	if len(lines) == 0 {
 		return Plot{}
@@ -91,7 +91,7 @@ func (p *Plot) add(line Line, axis series.Axis) {
 	index := len(p.lines)
 	drawn := plotLine{
 		name:  line.Name,
-		color: style.LineColors[index],
+		color: style.LineColors[line.Color],
 		holds: axis == series.Time && line.Series.HoldsLastValue(),
 	}
 

@@ -66,13 +66,13 @@ func TestLinesHaveTheirColorAndName(t *testing.T) {
 		return seriesWithGaps(gaps, func(s *series.Series, i int, at time.Time) { s.Add(uint64(i+1), at, value) })
 	}
 	c := showChart(t, new(series.Series), func(time.Time) {})
-	c.Set(NewPlot([]Line{{"attic", level(20)}, {"cellar", level(10)}}))
+	c.Set(NewPlot([]Line{{"attic", level(20), 3}, {"cellar", level(10), 4}}))
 	size := c.view.plot.Size()
 	img := c.view.draw(int(size.Width), int(size.Height)).(*image.RGBA)
 
 	for i, want := range []string{"attic: 20 on", "cellar: 10 on"} {
 		lone := c.locate(c.lines[i].strokes[1][0], size)
-		if got := img.At(int(lone.X), int(lone.Y)); got != color.RGBAModel.Convert(c.view.color(style.LineColors[i])) {
+		if got := img.At(int(lone.X), int(lone.Y)); got != color.RGBAModel.Convert(c.view.color(style.LineColors[3+i])) {
 			t.Errorf("the lone point of line %d has the color %v", i, got)
 		}
 		if got := img.RGBAAt(int(lone.X)+20, int(lone.Y)); got.A != 0 {
