@@ -127,7 +127,7 @@ func TestQuestionsByMouse(t *testing.T) {
 		return r.at.After(midnight.Add(-2*time.Hour)) && r.at.Before(midnight.Add(6*time.Hour))
 	})
 	s.wantLines(counts)
-	uitest.WantText(t, s.chart.content, "attic bedroom 1 hall", "26 0")
+	uitest.WantText(t, s.chart.content, "attic bedroom 1 hall", "0 5 10 15 20 25 30 22:00")
 	s.tap("Clear")
 
 	// How often was each door open yesterday?

@@ -136,9 +136,9 @@ func TestChartOfStates(t *testing.T) {
 	s, _, _ := openHouse(t)
 	s.search("lamp")
 	s.choose("Chart", "data.state")
-	uitest.WantText(t, s.chart.line, "on off")
+	uitest.WantText(t, s.chart.line, "off on")
 	s.search("blind")
-	uitest.WantText(t, s.chart.line, "open closed")
+	uitest.WantText(t, s.chart.line, "closed open")
 }
 
 func TestCSVFollowsTheView(t *testing.T) {

@@ -2,6 +2,7 @@ package streamlog
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -138,7 +139,7 @@ func TestPeriod(t *testing.T) {
 			h.Now = noon
 			s := openLog(h)
 			s.choose("Chart", "open")
-			uitest.WantText(t, s.chart.line, "true false")
+			uitest.WantText(t, s.chart.line, "false true")
 
 			s.choose(allTime, yesterday)
 			s.wantMatches(3, 2)
@@ -201,20 +202,22 @@ func TestChartSpansItsPeriod(t *testing.T) {
 	h.Reload()
 	s.choose("Chart", "c")
 
-	for name, ends := range map[string][]string{
-		allTime:   {"14 Jun 10:00", "15 Jun 04:00"},
-		today:     {"15 Jun 00:00", "15 Jun 08:00"},
-		yesterday: {"14 Jun 00:00", "14 Jun 23:59"},
-		lastNight: {"14 Jun 22:00", "15 Jun 06:00"},
-		lastWeek:  {"8 Jun 11 Jun 15 Jun"},
+	for name, ticks := range map[string]string{
+		allTime:   `^8 8.5 9 (10:00 )?12:00 .* 15 Jun 02:00 04:00$`, // the first event can be just after 10:00
+		today:     `^8 15 Jun 01:00 .* 08:00$`,
+		yesterday: `^9 14 Jun 02:00 .* 22:00$`,
+		lastNight: `^8 22:00 23:00 15 Jun .* 06:00$`,
+		lastWeek:  `^8 8.5 9 12:00 9 Jun .* 15 Jun$`,
 	} {
 		s.filter.period.menu.SetSelected(name)
 		h.Drain()
-		uitest.WantText(t, s.chart.line, ends...)
+		if got := strings.ReplaceAll(uitest.VisibleText(s.chart.line), "\n", " "); !regexp.MustCompile(ticks).MatchString(got) {
+			t.Errorf("%s has the ticks %s, want %s", name, got, ticks)
+		}
 	}
 
 	s.filter.period.menu.SetSelected(today)
 	h.Drain()
 	s.pass(time.Hour)
-	uitest.WantText(t, s.chart.line, "15 Jun 09:00")
+	uitest.WantText(t, s.chart.line, "08:00 09:00")
 }

@@ -44,7 +44,7 @@ func TestOnePassFeedsRowsAndChart(t *testing.T) {
 
 		spy.reductions = nil
 		s.search("hall")
-		uitest.WantText(t, s.chart.line, "4,000 2")
+		uitest.WantText(t, s.chart.line, "4,000 500 1,000")
 		s.tick("Columns", "ts")
 		s.choose("c", noChart)
 		uitest.WantText(t, s.Content, summary, "1798828727")
@@ -85,7 +85,7 @@ func TestNewestPartAppearsFirst(t *testing.T) {
 	gate.upTo = 3000
 	s.groupBy.choose("room")
 	s.afterFirstStep(func() {
-		uitest.WantText(t, s.Content, "in 1,000 matches, searching… 25 %", "4,000 3,001")
+		uitest.WantText(t, s.Content, "in 1,000 matches, searching… 25 %", "hall 3,000 3,200 3,400 3,600 3,800 4,000")
 		s.wantLines(map[string]int{"attic": 500, "hall": 500})
 		s.Close() // only this ends the next step
 	})

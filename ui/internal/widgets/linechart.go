@@ -106,7 +106,8 @@ func (c *LineChart) markedX() (x int64, ok bool) {
 // locate returns the position of p in a plot of the given size. The chart must have points.
 func (c *LineChart) locate(p point, size fyne.Size) fyne.Position {
 	first, last := c.axis()
-	low, high := c.valueRange()
+	ticks := c.view.y.ticks
+	low, high := ticks[0].value, ticks[len(ticks)-1].value
 	x := fraction(float64(p.x), float64(first), float64(last))
 	y := 1 - fraction(p.value, low, high)
 	return fyne.NewPos(plotInset+x*(size.Width-2*plotInset), plotInset+y*(size.Height-2*plotInset))

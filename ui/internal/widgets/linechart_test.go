@@ -22,7 +22,7 @@ func TestBooleansAreSteps(t *testing.T) {
 		s.AddBoolean(uint64(i+1), time.Unix(second, 0), float64(i%2))
 	}
 	c := showChart(t, &s, func(time.Time) {})
-	uitest.WantText(t, c, "true false")
+	uitest.WantText(t, c, "false true")
 
 	var got [][2]int64
 	for _, p := range c.lines[0].strokes[0] {
@@ -82,7 +82,7 @@ func TestLineChartLeadsToASpike(t *testing.T) {
 
 	var chosen time.Time
 	c := showChart(t, &s, func(at time.Time) { chosen = at })
-	uitest.WantText(t, c, "1,234.5", "12.5", "19 Dec", "24 Dec", "29 Dec")
+	uitest.WantText(t, c, "0 500 1,000 1,500", "21 Dec 23 Dec 25 Dec 27 Dec 29 Dec")
 
 	test.TapAt(c, c.view.plot.Position().AddXY(c.view.plot.Size().Width/4, 10))
 	if !chosen.Equal(spike) {

@@ -32,8 +32,8 @@ type lineChartRenderer struct {
 	plot             fyne.CanvasObject
 	frame, mark, dot *canvas.Rectangle
 	selection        *canvas.Rectangle // of a drag
-	high, low        *Label
-	axis             [3]*Label // start, middle and end; the middle describes the cursor, if any
+	x, y             chartAxis
+	caption          *Label // describes the cursor, a drag or the axis
 }
 
 func newLineChartRenderer(c *LineChart) *lineChartRenderer {
@@ -43,16 +43,15 @@ func newLineChartRenderer(c *LineChart) *lineChartRenderer {
 		selection: new(canvas.Rectangle),
 		mark:      new(canvas.Rectangle),
 		dot:       &canvas.Rectangle{CornerRadius: plotDotSize / 2.0},
-		high:      Caption(""),
-		low:       Caption(""),
-		axis:      [3]*Label{Caption(""), Caption(""), Caption("")},
+		caption:   Caption(""),
 	}
 	r.plot = newRasterRenderer(fyne.Size{}, r.draw).Objects()[0]
 	return r
 }
 
 func (r *lineChartRenderer) Objects() []fyne.CanvasObject {
-	return []fyne.CanvasObject{r.selection, r.frame, r.mark, r.plot, r.dot, r.high, r.low, r.axis[0], r.axis[1], r.axis[2]}
+	axes := r.x.appendObjects(r.y.appendObjects(nil))
+	return append(axes, r.selection, r.frame, r.mark, r.plot, r.dot, r.caption)
 }
 
 func (r *lineChartRenderer) MinSize() fyne.Size { return fyne.NewSize(240, 104) }
@@ -66,26 +65,22 @@ func (r *lineChartRenderer) Refresh() {
 }
 
 func (r *lineChartRenderer) Layout(size fyne.Size) {
-	var low, high string
-	if len(r.chart.points) > 0 {
-		bottom, top := r.chart.valueRange()
-		low = r.valueLabel(bottom)
-		high = r.valueLabel(top)
+	line := r.caption.measure("0").Height
+	height := size.Height - line
+	if r.chart.byPosition { // the caption always has a text, so it needs its own line
+		height -= line
 	}
-	r.low.Set(low)
-	r.high.Set(high)
 
-	label := r.high.MinSize().Max(r.low.MinSize())
-	left := label.Width + style.SmallGap
-	area := fyne.NewSize(max(0, size.Width-left), max(0, size.Height-label.Height))
+	left := r.y.set(r.chart.yTicks(height)).Width + style.SmallGap/2
+	area := fyne.NewSize(max(0, size.Width-left), max(0, height))
+	r.x.set(r.chart.xTicks(area.Width))
 	setBounds(r.plot, fyne.NewPos(left, 0), area)
 	setBounds(r.frame, r.plot.Position(), area)
-	setBounds(r.high, fyne.NewPos(0, 0), label)
-	setBounds(r.low, fyne.NewPos(0, area.Height-label.Height), label)
+	r.layoutAxes(left, area)
 	r.refreshOverlay()
 }
 
-// refreshOverlay updates the focus frame, the selection, the mark, the cursor and the horizontal axis.
+// refreshOverlay updates the focus frame, the selection, the mark, the cursor and the caption.
 func (r *lineChartRenderer) refreshOverlay() {
 	c := r.chart
 	origin := r.plot.Position()
@@ -122,41 +117,34 @@ func (r *lineChartRenderer) refreshOverlay() {
 	r.selection.Refresh()
 	r.mark.Refresh()
 	r.dot.Refresh()
-	r.refreshAxis()
+	r.refreshCaption()
 }
 
-func (r *lineChartRenderer) refreshAxis() {
-	texts := r.axisLabels()
-	middleColor := style.ColorMuted
-	if text := r.pointerLabel(); text != "" {
-		texts[1] = text
-		middleColor = theme.ColorNameForeground
+// refreshCaption centers the caption below the plot, and hides the labels that would overlap.
+func (r *lineChartRenderer) refreshCaption() {
+	switch text := r.pointerLabel(); {
+	case len(r.chart.points) == 0:
+		r.caption.SetColored("No values", style.ColorMuted)
+	case text == "" && r.chart.byPosition:
+		r.caption.SetColored("By position: a batch has only one time", style.ColorMuted)
+	default:
+		r.caption.SetColored(text, theme.ColorNameForeground)
 	}
-	r.axis[1].SetColored(texts[1], middleColor)
 
-	area := r.plot.Size()
-	room := (area.Width-r.axis[1].MinSize().Width)/2 - style.SmallGap // beside the middle label
-	for i, label := range r.axis {
-		size := label.measure(texts[i])
-		if i != 1 && size.Width > room {
-			texts[i] = ""
-		}
-		label.Set(texts[i])
-		setBounds(label, r.plot.Position().AddXY(float32(i)/2*(area.Width-size.Width), area.Height), size)
+	size := r.caption.MinSize()
+	room := r.chart.Size().Subtract(size)
+	setBounds(r.caption, fyne.NewPos(room.Width/2, room.Height), size)
+
+	sharesLine := r.caption.Text != "" && !r.chart.byPosition
+	for _, label := range r.x.labels {
+		label.Hidden = sharesLine && tooClose(label, r.caption)
 	}
 }
 
-// axisLabels returns the labels for the start, middle and end of the horizontal axis.
-func (r *lineChartRenderer) axisLabels() [3]string {
-	if len(r.chart.points) == 0 {
-		return [3]string{1: "No values"}
-	}
-
-	first, last := r.chart.axis()
-	if !r.chart.byPosition {
-		return axisTimes(first, last)
-	}
-	return [3]string{r.xLabel(first), "By position: a batch has only one time", r.xLabel(last)}
+// tooClose reports whether two labels on one line lack a gap.
+func tooClose(a, b *Label) bool {
+	end := func(l *Label) float32 { return l.Position().X + l.Size().Width + style.SmallGap }
+	return a.Position().X < end(b) && b.Position().X < end(a)
 }
 
 // pointerLabel describes the dragged range or the point under the cursor, or returns "".
@@ -293,23 +281,4 @@ func axisValue(value float64) string {
 
 	rounded, _ := strconv.ParseFloat(text, 64) // text is a number
 	return humanize.Commaf(rounded)
-}
-
-// axisTimes returns the labels for the start, middle and end of the time axis.
-func axisTimes(first, last int64) [3]string {
-	layout := "2 Jan 2006"
-	switch span := time.UnixMilli(last).Sub(time.UnixMilli(first)); {
-	case span < 10*time.Minute:
-		layout = "2 Jan 15:04:05"
-	case span < 4*format.Day:
-		layout = "2 Jan 15:04"
-	case span < 180*format.Day:
-		layout = "2 Jan"
-	}
-
-	label := func(at int64) string { return time.UnixMilli(at).Format(layout) }
-	if first == last {
-		return [3]string{1: label(first)}
-	}
-	return [3]string{label(first), label((first + last + 1) / 2), label(last)}
 }

@@ -28,20 +28,22 @@ func TestSpanSetsTheAxis(t *testing.T) {
 	c := showChart(t, new(series.Series), func(time.Time) {})
 	for _, span := range []struct {
 		start, end time.Time
-		want       [3]string
+		want       string
 	}{
-		{chartHour(-12), chartHour(12).Add(-time.Nanosecond), [3]string{"19 Dec 00:00", "19 Dec 12:00", "19 Dec 23:59"}},
-		{chartHour(-96), chartHour(96), [3]string{"15 Dec", "19 Dec", "23 Dec"}},
-		{time.Time{}, chartHour(8), [3]string{"19 Dec 12:00", "19 Dec 16:00", "19 Dec 20:00"}},
-		{chartHour(-2), time.Time{}, [3]string{"19 Dec 10:00", "19 Dec 13:00", "19 Dec 16:00"}},
-		{chartHour(1), chartHour(2), [3]string{"19 Dec 12:00", "19 Dec 14:00", "19 Dec 16:00"}},
+		{chartHour(-12), chartHour(12).Add(-time.Nanosecond), "19 Dec 00:00 to 19 Dec 23:59"},
+		{chartHour(-96), chartHour(96), "15 Dec 12:00 to 23 Dec 12:00"},
+		{time.Time{}, chartHour(8), "19 Dec 12:00 to 19 Dec 20:00"},
+		{chartHour(-2), time.Time{}, "19 Dec 10:00 to 19 Dec 16:00"},
+		{chartHour(1), chartHour(2), "19 Dec 12:00 to 19 Dec 16:00"},
 	} {
 		c.Set(Plot{})
 		c.SetSpan(span.start, span.end)
 		uitest.WantText(t, c, "No values")
 
 		c.Set(NewPlot([]Line{{Series: hourlyStates("00000")}}))
-		if got := c.view.axisLabels(); got != span.want {
+		first, last := c.axis()
+		got := time.UnixMilli(first).Format("2 Jan 15:04 to ") + time.UnixMilli(last).Format("2 Jan 15:04")
+		if got != span.want {
 			t.Errorf("the axis from %v to %v reads %q, want %q", span.start, span.end, got, span.want)
 		}
 	}

@@ -123,11 +123,3 @@ func steps(points []point) []point {
 	}
 	return corners
 }
-
-// valueRange returns the ends of the vertical axis.
-func (p *Plot) valueRange() (low, high float64) {
-	if p.boolean {
-		return 0, 1
-	}
-	return p.low.value, p.high.value
-}
