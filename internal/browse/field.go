@@ -14,8 +14,8 @@ const (
 	// maxTermValue is the length in bytes of the longest value that gets a term.
 	maxTermValue = 400
 
-	// MaxFields limits the fields that a record offers. A heat pump or an inverter reports over 100.
-	MaxFields = 256
+	// MaxFields limits the fields that a record offers. A pull request from GitHub has about 500.
+	MaxFields = 1000
 )
 
 var (
@@ -33,6 +33,11 @@ type Field struct {
 	literal string // the value in a term; empty if it is too long
 }
 
+// IsFieldName reports whether a path is short enough for a [Field.Name], and safe to display.
+func IsFieldName(path string) bool {
+	return len(path) <= maxPathLen && path == escape.TerminalLine(path)
+}
+
 // Fields lists the record's first fields. Text has none, unless it is a bare number.
 func (r Record) Fields() []Field {
 	var fields []Field
@@ -40,7 +45,7 @@ func (r Record) Fields() []Field {
 		_, _, numeric := chartValue(f.value)
 		name := string(f.name())
 		hasName := len(f.path) > 0 || numeric
-		if !hasName || len(name) > maxPathLen || name != escape.TerminalLine(name) {
+		if !hasName || !IsFieldName(name) {
 			return true
 		}
 

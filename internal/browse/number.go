@@ -2,11 +2,9 @@ package browse
 
 import (
 	"bytes"
-	"slices"
 	"strconv"
 	"strings"
 
-	"hearth/internal/escape"
 	"hearth/internal/series"
 )
 
@@ -26,13 +24,15 @@ func (f field) name() []byte {
 // NumericFields lists the first fields that a chart can draw. The names are safe to display.
 func (r Record) NumericFields() []string {
 	var names []string
+	seen := make(map[string]bool)
 	r.preview().walkIndexed(func(f field) bool {
 		if _, _, ok := chartValue(f.value); !ok || len(f.path) > maxPathLen {
 			return true
 		}
 
 		name := string(f.name())
-		if name == escape.TerminalLine(name) && !slices.Contains(names, name) {
+		if IsFieldName(name) && !seen[name] {
+			seen[name] = true
 			names = append(names, name)
 		}
 		return len(names) < MaxFields

@@ -74,7 +74,7 @@ func (s *fixture[D]) choose(e *widgets.SuggestEntry, suggestions ...string) {
 	test.Tap(e.ActionItem.(*widgets.Button))
 	menu := s.Canvas.Focused()
 	for _, suggestion := range suggestions {
-		uitest.TapText(s.T, s.Canvas.Focused().(fyne.CanvasObject), suggestion)
+		s.TapMenu(suggestion)
 	}
 	if e.Split != nil {
 		menu.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/widgets"
 )
 
 // maxChosenColumns limits the fields that the user can make columns. With the charted field, they
@@ -26,33 +27,36 @@ func fieldKey(field string) string { return "." + field }
 
 // columnMenu lets the user choose the columns.
 type columnMenu struct {
-	*checkMenu
+	*pickerButton
 	state   *state
 	onError func(error)
 	fields  fieldList
-	events  bool // the stream holds events
+	first   []string // the fields that had a column when the menu opened
+	events  bool     // the stream holds events
 }
 
 func newColumnMenu(s *state, onError func(error)) *columnMenu {
 	m := &columnMenu{state: s, onError: onError}
-	m.checkMenu = newCheckMenu(m.columnItems, func() {})
+	picker := widgets.Picker{Choices: m.columnItems, Other: typedPath(m.toggleColumn), Multiple: true}
+	m.pickerButton = newPickerButton(picker, func() { m.first = s.fields() })
 	m.Selected = "Columns"
 	return m
 }
 
 // reset closes and empties the menu for another stream.
 func (m *columnMenu) reset(s console.Stream) {
-	m.closeMenu()
+	m.Close()
 	m.fields = nil
+	m.first = nil
 	m.events = s.Kind == console.KindEvents
 }
 
-// columnItems lists the columns that can be hidden, and then the fields.
-func (m *columnMenu) columnItems() ([]checkItem, string) {
+// columnItems lists the columns that can be hidden, the chosen fields, and then the other fields.
+func (m *columnMenu) columnItems() ([]widgets.Choice, string) {
 	s := m.state
-	var items []checkItem
+	var items []widgets.Choice
 	addFixed := func(key, label string) {
-		items = append(items, checkItem{key: key, label: label, checked: s.shows(key), toggle: func() { m.toggleFixedColumn(key) }})
+		items = append(items, widgets.Choice{Label: label, Checked: s.shows(key), Choose: func() { m.toggleFixedColumn(key) }})
 	}
 
 	grouped := s.Group != ""
@@ -66,14 +70,15 @@ func (m *columnMenu) columnItems() ([]checkItem, string) {
 	addFixed(contentKey, "Content")
 
 	shown := s.fields()
-	for _, field := range m.fields.sorted(shown...) {
+	others := slices.DeleteFunc(m.fields.sorted(shown...), func(field string) bool { return slices.Contains(m.first, field) })
+	for _, field := range slices.Concat(m.first, others) {
 		checked := slices.Contains(shown, field)
 		redundant := field == s.Group || field == typeField && hasType
 		if checked || !redundant {
-			items = append(items, checkItem{key: fieldKey(field), label: nameLabel(field), checked: checked, toggle: func() { m.toggleColumn(field) }})
+			items = append(items, widgets.Choice{Label: nameLabel(field), Name: field, Checked: checked, Choose: func() { m.toggleColumn(field) }})
 		}
 	}
-	return items, fmt.Sprintf("Choose up to %d fields.", maxChosenColumns)
+	return items, fmt.Sprintf("Choose up to %d fields. %s", maxChosenColumns, pathNote)
 }
 
 func (m *columnMenu) toggleFixedColumn(key string) {
@@ -88,7 +93,7 @@ func (m *columnMenu) toggleColumn(field string) {
 	chosen := slices.Contains(s.Columns, field)
 	charted := field == s.Chart
 	if !shown && !charted && len(s.Columns) == maxChosenColumns {
-		m.closeMenu() // it would cover the message
+		m.Close() // it would cover the message
 		m.onError(fmt.Errorf("cannot add the column, because the limit is %d fields; remove another field under “Columns” first", maxChosenColumns))
 		return
 	}

@@ -137,7 +137,7 @@ func TestTimeTakesWhatItNeeds(t *testing.T) {
 
 func TestColumnsByArrowKeys(t *testing.T) {
 	s, _ := openClimate(t)
-	s.Canvas.Focus(s.columnMenu.checkMenu)
+	s.Canvas.Focus(s.columnMenu.pickerButton)
 	s.press(fyne.KeySpace, fyne.KeyDown, fyne.KeyDown, fyne.KeyDown, fyne.KeySpace, fyne.KeyUp, fyne.KeySpace, fyne.KeyEscape)
 	uitest.WantText(t, s.columns.header, "Type c")
 	uitest.WantNoText(t, s.columns.header, "Content")

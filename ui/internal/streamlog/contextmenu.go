@@ -22,9 +22,10 @@ const maxChoiceLen = 2 * maxShortLabel
 
 // contextMenu offers the actions for a row of a view.
 type contextMenu struct {
-	v     *View
-	job   *shell.Job    // loads the entry for the menu, or to copy it
-	popup *widget.PopUp // may be nil
+	v      *View
+	job    *shell.Job     // loads the entry for the menu, or to copy it
+	popup  *widget.PopUp  // may be nil
+	picker widgets.Picker // lists the fields of an action
 }
 
 // menuEntry is what the context menu needs of an entry.
@@ -128,20 +129,17 @@ func (m *contextMenu) open(i int, at fyne.Position) {
 		add("Show as column", slices.DeleteFunc(e.columns, hasColumn), v.columnMenu.toggleColumn)
 		add("Chart", e.chart, v.state.chooseChart)
 		add("Group by", e.groups, v.state.chooseGroup)
-		m.show(at, items)
+		m.popup = widgets.ShowMenuAt(v.Content, at, items...)
 	})
 }
 
 func (m *contextMenu) showChoices(at fyne.Position, choices []menuChoice, choose func(string)) {
-	var items []*fyne.MenuItem
+	var items []widgets.Choice
 	for _, choice := range choices {
-		items = append(items, widgets.NewMenuItem(choice.label, func() { choose(choice.argument) }))
+		items = append(items, widgets.Choice{Label: choice.label, Name: choice.argument, Choose: func() { choose(choice.argument) }})
 	}
-	m.show(at, items)
-}
-
-func (m *contextMenu) show(at fyne.Position, items []*fyne.MenuItem) {
-	m.popup = widgets.ShowMenuAt(m.v.Content, at, items...)
+	m.picker.Choices = func() ([]widgets.Choice, string) { return items, "" }
+	m.picker.ShowAt(m.v.Content, at)
 }
 
 // close drops the context menu, which can hold decrypted names and values.
@@ -151,6 +149,8 @@ func (m *contextMenu) close() {
 		m.popup.Hide()
 	}
 	m.popup = nil
+	m.picker.Close()
+	m.picker.Choices = nil
 }
 
 // narrow adds a term, and searches again.

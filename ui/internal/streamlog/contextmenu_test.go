@@ -96,7 +96,7 @@ func TestMenuAndCopyByKeyboard(t *testing.T) {
 	if got := clipboard.Content(); got != entry {
 		t.Errorf("the menu copied %q", got)
 	}
-	s.press(fyne.KeyF10, fyne.KeyDown, fyne.KeyDown, fyne.KeyReturn, fyne.KeyDown, fyne.KeyReturn)
+	s.press(fyne.KeyF10, fyne.KeyDown, fyne.KeyDown, fyne.KeyReturn, fyne.KeyReturn)
 	s.wantSearch("room=attic")
 }
 

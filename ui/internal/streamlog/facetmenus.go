@@ -8,6 +8,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/widgets"
 )
 
 const (
@@ -17,19 +18,19 @@ const (
 )
 
 // typeItems lists the known types. A kept view can select types that the facets have yet to find.
-func (f *filter) typeItems() ([]checkItem, string) {
-	items := []checkItem{
-		{key: "all", label: allTypes, checked: len(f.state.Types) == 0 && !f.state.HideRelayEvents, toggle: f.showAllTypes},
-		{key: "hide", label: hideRelayEvents, checked: f.state.HideRelayEvents, toggle: f.toggleRelayEvents},
+func (f *filter) typeItems() ([]widgets.Choice, string) {
+	items := []widgets.Choice{
+		{Label: allTypes, Checked: len(f.state.Types) == 0 && !f.state.HideRelayEvents, Choose: f.showAllTypes},
+		{Label: hideRelayEvents, Checked: f.state.HideRelayEvents, Choose: f.toggleRelayEvents},
 	}
 
 	types, names := f.knownTypes()
 	for _, name := range types {
-		items = append(items, checkItem{
-			key:     "=" + name,
-			label:   names.Shorten(nameLabel(name), format.MaxLineLen),
-			checked: slices.Contains(f.state.Types, name),
-			toggle:  func() { f.toggleType(name) },
+		items = append(items, widgets.Choice{
+			Name:    name,
+			Label:   names.Shorten(nameLabel(name), format.MaxLineLen),
+			Checked: slices.Contains(f.state.Types, name),
+			Choose:  func() { f.toggleType(name) },
 		})
 	}
 	return items, f.facets.note(len(f.facets.types))
@@ -98,28 +99,23 @@ func (f *filter) writerLabels() map[string]string {
 	return labels
 }
 
-func (f *filter) writerItems() ([]checkItem, string) {
+func (f *filter) writerItems() ([]widgets.Choice, string) {
 	labels := f.writerLabels()
-	var items []checkItem
+	var items []widgets.Choice
 	for _, writer := range slices.Sorted(maps.Keys(labels)) {
-		items = append(items, checkItem{key: writer, label: labels[writer], checked: writer == f.state.Writer, toggle: func() { f.chooseWriter(writer) }})
+		items = append(items, widgets.Choice{Label: labels[writer], Checked: writer == f.state.Writer, Choose: func() { f.chooseWriter(writer) }})
 	}
 
-	slices.SortStableFunc(items[1:], func(a, b checkItem) int { return cmp.Compare(a.label, b.label) })
+	slices.SortStableFunc(items[1:], func(a, b widgets.Choice) int { return cmp.Compare(a.Label, b.Label) })
 	return items, f.facets.note(len(f.facets.actors))
 }
 
 func (f *filter) chooseWriter(writer string) {
 	f.state.Writer = writer
-	f.writerMenu.closeMenu()
 	f.state.changed()
 }
 
 func (f *filter) showFacets() {
-	f.typeMenu.Selected = f.typesTitle()
-	f.writerMenu.Selected = f.writerLabels()[f.state.Writer]
-	for _, menu := range []*checkMenu{f.typeMenu, f.writerMenu} {
-		menu.Refresh()
-		menu.update()
-	}
+	f.typeMenu.render(f.typesTitle())
+	f.writerMenu.render(f.writerLabels()[f.state.Writer])
 }

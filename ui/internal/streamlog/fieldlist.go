@@ -8,6 +8,7 @@ import (
 	"hearth/internal/browse"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/widgets"
 )
 
 // maxShortLabel is in characters. A name and a value of this length fit the smallest window.
@@ -39,6 +40,16 @@ func newFieldNames(r browse.Record, q browse.Query) fieldNames {
 func nameLabel(name string) string { return render.Line(name, format.MaxNoticeLen) }
 
 func shortLabel(text string) string { return format.ShortenMiddle(nameLabel(text), maxShortLabel) }
+
+// pathNote ends each menu of fields, because a menu knows only some fields of the loaded rows.
+const pathNote = "If a field is not listed, type its whole path."
+
+// typedPath returns the [widgets.Picker.Other] of a menu of fields.
+func typedPath(choose func(field string)) func(string) (widgets.Choice, bool) {
+	return func(path string) (widgets.Choice, bool) {
+		return widgets.Choice{Label: "Use the path “" + nameLabel(path) + "”", Name: path, Choose: func() { choose(path) }}, browse.IsFieldName(path)
+	}
+}
 
 // fieldList holds the fields that a menu offers, latest last. It keeps the [browse.MaxFields] fields
 // that rows have shown most recently.

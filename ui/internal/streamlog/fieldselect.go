@@ -1,50 +1,47 @@
 package streamlog
 
-import (
-	"slices"
+import "hearth/ui/internal/widgets"
 
-	"hearth/ui/internal/widgets"
-)
-
-// fieldSelect is a drop-down list of the fields of the loaded rows. It is hidden while it is empty.
+// fieldSelect is a menu that chooses one field.
 type fieldSelect struct {
-	*widgets.DropDown // the window holds this widget, which locates its list by itself
+	*pickerButton // the window holds this widget, which locates its picker by itself
 
-	none   string // the option for no field
-	prefix string // of the other options
+	title  string // while no field is chosen
+	none   string // the choice for no field
+	prefix string // of the other choices
 	choose func(field string)
 
 	fields fieldList
 	field  string // empty for none
 }
 
-func newFieldSelect(placeHolder, none, prefix string, choose func(field string)) *fieldSelect {
-	s := &fieldSelect{none: none, prefix: prefix, choose: choose}
-	s.DropDown = widgets.NewDropDown(nil, s.onOption)
-	s.PlaceHolder = placeHolder
+func newFieldSelect(title, none, prefix string, choose func(field string)) *fieldSelect {
+	s := &fieldSelect{title: title, none: none, prefix: prefix, choose: choose}
+	s.pickerButton = newPickerButton(widgets.Picker{Choices: s.choices, Other: typedPath(choose)}, func() {})
 	return s
 }
 
-func (s *fieldSelect) label(field string) string { return s.prefix + nameLabel(field) }
-
-func (s *fieldSelect) onOption(option string) {
-	field := ""
-	fields := s.fields.sorted(s.field)
-	if i := slices.IndexFunc(fields, func(field string) bool { return s.label(field) == option }); i >= 0 {
-		field = fields[i]
+func (s *fieldSelect) choices() ([]widgets.Choice, string) {
+	choices := []widgets.Choice{{Label: s.none, Checked: s.field == "", Choose: func() { s.choose("") }}}
+	for _, field := range s.fields.sorted(s.field) {
+		choices = append(choices, widgets.Choice{Label: s.prefix + nameLabel(field), Name: field, Checked: field == s.field, Choose: func() { s.choose(field) }})
 	}
-	s.choose(field)
+	return choices, pathNote
 }
 
-// set shows the chosen field.
+// set shows the chosen field. The button has room only for the end of its path.
 func (s *fieldSelect) set(field string) {
 	s.field = field
-	s.render()
+	if field == "" {
+		s.render(s.title)
+	} else {
+		s.render(s.prefix + shortLabel(fieldTitle(field, s.fields)))
+	}
 }
 
 // reset closes and empties the menu, which can list decrypted names.
 func (s *fieldSelect) reset() {
-	s.CloseMenu()
+	s.Close()
 	s.fields = nil
 	s.set("")
 }
@@ -52,23 +49,6 @@ func (s *fieldSelect) reset() {
 // offer adds the fields that pick chooses from each row.
 func (s *fieldSelect) offer(rows []row, pick func(fieldNames) []string) {
 	if changed := s.fields.offer(rows, pick); changed {
-		s.render()
+		s.set(s.field)
 	}
-}
-
-// render lists the whole paths. The button has room only for the end of the chosen path.
-func (s *fieldSelect) render() {
-	s.Current = ""
-	s.Selected = ""
-	if s.field != "" {
-		s.Current = s.label(s.field)
-		s.Selected = s.prefix + shortLabel(fieldTitle(s.field, s.fields))
-	}
-
-	options := []string{s.none}
-	for _, field := range s.fields.sorted(s.field) {
-		options = append(options, s.label(field))
-	}
-	s.Hidden = len(options) == 1
-	s.SetOptions(options)
 }

@@ -15,7 +15,7 @@ type filter struct {
 	facets *facets
 
 	text                 *widgets.Entry
-	typeMenu, writerMenu *checkMenu
+	typeMenu, writerMenu *pickerButton
 	period               *periodSelect
 }
 
@@ -29,9 +29,8 @@ func newFilter(env *shell.Env, s *state) *filter {
 	})
 
 	onOpen := func() { f.facets.update() }
-	f.typeMenu = newCheckMenu(f.typeItems, onOpen)
-	f.writerMenu = newCheckMenu(f.writerItems, onOpen)
-	f.writerMenu.single = true
+	f.typeMenu = newPickerButton(widgets.Picker{Choices: f.typeItems, Multiple: true}, onOpen)
+	f.writerMenu = newPickerButton(widgets.Picker{Choices: f.writerItems}, onOpen)
 	f.period = newPeriodSelect(s)
 	return f
 }
@@ -58,7 +57,7 @@ func (f *filter) reset(s console.Stream) {
 }
 
 func (f *filter) closeMenus() {
-	f.typeMenu.closeMenu()
-	f.writerMenu.closeMenu()
+	f.typeMenu.Close()
+	f.writerMenu.Close()
 	f.period.close()
 }

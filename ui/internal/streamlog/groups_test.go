@@ -342,12 +342,12 @@ func TestMenusOpenBelowTheirButtons(t *testing.T) {
 	driver := fyne.CurrentApp().Driver()
 	for _, menu := range []*fieldSelect{s.groupBy, s.chart.menu} {
 		test.Tap(menu)
-		button := driver.AbsolutePositionForObject(menu.DropDown)
+		button := driver.AbsolutePositionForObject(menu.pickerButton)
 		list := driver.AbsolutePositionForObject(driver.CanvasForObject(s.Content).Focused().(fyne.CanvasObject))
 		if button.IsZero() || list.Y < button.Y+menu.Size().Height {
-			t.Errorf("the list of %s at %v opens at %v", menu.PlaceHolder, button, list)
+			t.Errorf("the list of %s at %v opens at %v", menu.title, button, list)
 		}
-		menu.CloseMenu()
+		menu.Close()
 	}
 }
 

@@ -210,7 +210,7 @@ func TestChart(t *testing.T) {
 	h.Drain()
 	uitest.WantText(t, s.Content, "Event 2")
 
-	s.chart.menu.SetSelected(noChart)
+	s.chart.menu.choose("")
 	wantPoints(0)
 }
 
@@ -270,7 +270,7 @@ func TestUnlock(t *testing.T) {
 
 	s.search("milk")
 	s.click(0)
-	s.chart.menu.SetSelected("litres") // its scan ends after the lock
+	s.chart.menu.choose("litres") // its scan ends after the lock
 	s.pane.save.Tapped(nil)
 	s.LockAll()
 	h.Submit(filepath.Join(t.TempDir(), "late.json"))
@@ -291,7 +291,7 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 	types.TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace}) // selects all types again
 	s.Drain()
-	s.Canvas.Focus(types.options["=b"].Clickable)
+	e.press(fyne.KeyPageDown)
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
 	s.Drain()
 	if diff := cmp.Diff([]string{"b"}, e.state.Types); diff != "" || types.Selected != "b" || e.rows().Count() != 1 {

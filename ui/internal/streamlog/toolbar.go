@@ -67,15 +67,15 @@ func (l *toolbarLayout) fields() []control {
 
 func (l *toolbarLayout) menus() []control {
 	v := l.v
-	checks := func(m *checkMenu) control { return control{m, menuWidth(&m.DropDown)} }
-	fields := func(s *fieldSelect) control { return control{s.DropDown, menuWidth(s.DropDown)} }
+	checks := func(m *pickerButton) control { return control{m, menuWidth(&m.DropDown)} }
+	fields := func(s *fieldSelect) control { return checks(s.pickerButton) }
 	return []control{
 		{v.filter.period.content, v.filter.period.width()},
 		checks(v.filter.typeMenu),
 		checks(v.filter.writerMenu),
 		fields(v.chart.menu),
 		fields(v.groupBy),
-		checks(v.columnMenu.checkMenu),
+		checks(v.columnMenu.pickerButton),
 	}
 }
 

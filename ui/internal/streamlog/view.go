@@ -233,7 +233,10 @@ func (v *View) Escape() {
 	case v.listing == nil:
 	case c.Overlays().Top() != nil:
 		v.filter.closeMenus()
-		v.columnMenu.closeMenu()
+		v.columnMenu.Close()
+		v.chart.menu.Close()
+		v.groupBy.Close()
+		v.menu.close()
 	case c.Focused() == v.filter.text && v.filter.text.Text != "":
 		v.filter.text.SetText("")
 	case v.pane.position == 0 && v.state.backLabel() != "":
@@ -253,7 +256,7 @@ func (v *View) onRows(rows []row) {
 	v.groupBy.offer(rows, func(f fieldNames) []string { return f.groups })
 	changed := v.columnMenu.fields.offer(rows, func(f fieldNames) []string { return f.columns })
 	if changed {
-		v.columnMenu.update()
+		v.columnMenu.Update()
 	}
 }
 
@@ -262,7 +265,7 @@ func (v *View) renderControls() {
 	v.filter.render()
 	v.chart.menu.set(v.state.Chart)
 	v.groupBy.set(v.state.Group)
-	v.columnMenu.update()
+	v.columnMenu.Update()
 
 	label := v.state.backLabel()
 	v.backButton.Hidden = label == ""

@@ -12,10 +12,6 @@ import (
 // Clickable is a container that can be tapped, focused and marked as selected.
 type Clickable struct {
 	widget.BaseWidget
-
-	// InMenu lets Up and Down move the focus, as Tab does.
-	InMenu bool
-
 	onTap                      func()
 	selected, hovered, focused bool
 	background                 *Panel
@@ -23,9 +19,15 @@ type Clickable struct {
 
 // NewClickable wraps content and calls onTap when it is activated.
 func NewClickable(content fyne.CanvasObject, onTap func()) *Clickable {
-	c := &Clickable{onTap: Guard(onTap), background: NewPanel(style.ColorNone, style.ColorNone, 6, content)}
+	c := new(Clickable)
+	c.configure(content, onTap)
 	c.ExtendBaseWidget(c)
 	return c
+}
+
+func (c *Clickable) configure(content fyne.CanvasObject, onTap func()) {
+	c.onTap = Guard(onTap)
+	c.background = NewPanel(style.ColorNone, style.ColorNone, 6, content)
 }
 
 // SetSelected turns the selection highlight on or off.
@@ -52,12 +54,7 @@ func (c *Clickable) restyle() {
 }
 
 // Tapped implements fyne.Tappable.
-func (c *Clickable) Tapped(*fyne.PointEvent) {
-	if c.InMenu {
-		WindowOf(c).Canvas().Focus(c)
-	}
-	c.onTap()
-}
+func (c *Clickable) Tapped(*fyne.PointEvent) { c.onTap() }
 
 // Cursor implements desktop.Cursorable.
 func (c *Clickable) Cursor() desktop.Cursor { return desktop.PointerCursor }
@@ -82,26 +79,9 @@ func (c *Clickable) TypedKey(e *fyne.KeyEvent) {
 	switch e.Name {
 	case fyne.KeySpace, fyne.KeyReturn, fyne.KeyEnter:
 		c.onTap()
-	case fyne.KeyUp, fyne.KeyDown:
-		c.typedArrow(e)
 	default:
 		ForwardKey(c, e)
 	}
-}
-
-func (c *Clickable) typedArrow(e *fyne.KeyEvent) {
-	if !c.InMenu {
-		ForwardKey(c, e)
-		return
-	}
-
-	canvas := WindowOf(c).Canvas()
-	if e.Name == fyne.KeyUp {
-		canvas.FocusPrevious()
-	} else {
-		canvas.FocusNext()
-	}
-	RevealFocus(canvas)
 }
 
 // TypedRune forwards the character to the window.

@@ -17,7 +17,6 @@ const maxMenuHeight = 320
 // menu is an open pop-up menu. Fyne's has no border, so it blends into a card.
 type menu struct {
 	widget.BaseWidget
-	ticks  bool // the items have checkboxes, and a choice leaves the menu open
 	items  []*Clickable
 	active int // -1 for none
 	scroll *container.Scroll
@@ -26,7 +25,7 @@ type menu struct {
 
 // ShowMenu opens a menu below anchor. A checked item is highlighted first.
 func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) *widget.PopUp {
-	return new(menu).showBelow(anchor, items)
+	return new(menu).show(WindowOf(anchor).Canvas(), below(anchor), anchor.Size(), items)
 }
 
 // ShowMenuAt opens a menu at a position in the window that contains o.
@@ -34,9 +33,9 @@ func ShowMenuAt(o fyne.CanvasObject, at fyne.Position, items ...*fyne.MenuItem) 
 	return new(menu).show(WindowOf(o).Canvas(), at, fyne.Size{}, items)
 }
 
-func (m *menu) showBelow(anchor fyne.CanvasObject, items []*fyne.MenuItem) *widget.PopUp {
-	at := fyne.CurrentApp().Driver().AbsolutePositionForObject(anchor).AddXY(0, anchor.Size().Height+2)
-	return m.show(WindowOf(anchor).Canvas(), at, anchor.Size(), items)
+// below returns the position in the window at which the menu of anchor starts.
+func below(anchor fyne.CanvasObject) fyne.Position {
+	return fyne.CurrentApp().Driver().AbsolutePositionForObject(anchor).AddXY(0, anchor.Size().Height+2)
 }
 
 func (m *menu) show(c fyne.Canvas, at fyne.Position, minSize fyne.Size, items []*fyne.MenuItem) *widget.PopUp {
@@ -45,7 +44,7 @@ func (m *menu) show(c fyne.Canvas, at fyne.Position, minSize fyne.Size, items []
 	m.scroll = container.NewVScroll(list)
 	m.ExtendBaseWidget(m)
 	for i, item := range items {
-		m.items = append(m.items, m.newRow(i, item))
+		m.items = append(m.items, m.newRow(item))
 		list.Objects = append(list.Objects, m.items[i])
 	}
 	m.scroll.SetMinSize(fyne.NewSize(0, min(list.MinSize().Height, maxMenuHeight)))
@@ -59,32 +58,12 @@ func (m *menu) show(c fyne.Canvas, at fyne.Position, minSize fyne.Size, items []
 	return m.popup
 }
 
-// newRow returns the row for the item with index i.
-func (m *menu) newRow(i int, item *fyne.MenuItem) *Clickable {
+func (m *menu) newRow(item *fyne.MenuItem) *Clickable {
 	label := NewLabel(item.Label, theme.ColorNameForeground)
-	if !m.ticks {
-		return NewClickable(Padded(label, style.SmallGap, 6), func() {
-			m.popup.Hide()
-			item.Action()
-		})
-	}
-
-	box := widget.NewIcon(CheckIcon(item.Checked))
-	return NewClickable(Padded(HBoxLeft(box, label), style.SmallGap, 5), func() {
-		item.Checked = !item.Checked
-		box.SetResource(CheckIcon(item.Checked))
+	return NewClickable(Padded(label, style.SmallGap, 6), func() {
+		m.popup.Hide()
 		item.Action()
-		m.activate(i)
-		m.popup.Canvas.Focus(m)
 	})
-}
-
-// CheckIcon returns the icon of a checkbox.
-func CheckIcon(checked bool) fyne.Resource {
-	if checked {
-		return theme.CheckButtonCheckedIcon()
-	}
-	return theme.CheckButtonIcon()
 }
 
 // NewMenuButton returns a button with three dots that opens a menu.
@@ -131,10 +110,10 @@ func (*menu) FocusLost()       {}
 
 // CreateRenderer implements fyne.Widget.
 func (m *menu) CreateRenderer() fyne.WidgetRenderer {
-	return widget.NewSimpleRenderer(MenuFrame(m.scroll))
+	return widget.NewSimpleRenderer(menuFrame(m.scroll))
 }
 
-// MenuFrame draws the border of a pop-up around content.
-func MenuFrame(content fyne.CanvasObject) *Panel {
+// menuFrame draws the border of a pop-up around content.
+func menuFrame(content fyne.CanvasObject) *Panel {
 	return NewPanel(style.ColorNone, theme.ColorNameInputBorder, style.CornerRadius, Padded(content, 4, 4))
 }

@@ -21,7 +21,7 @@ type SuggestEntry struct {
 	suggestions []string
 }
 
-// maxSuggestions covers the devices of a house, and keeps the list quick to open.
+// maxSuggestions keeps a plain list quick to open. A tick list has no limit.
 const maxSuggestions = 300
 
 // NewSuggestEntry returns an empty text field with a placeholder.
@@ -34,8 +34,8 @@ func NewSuggestEntry(hint string) *SuggestEntry {
 	return e
 }
 
-// Suggest replaces the suggestions with the first items of list.
-func (e *SuggestEntry) Suggest(list []string) { e.suggestions = list[:min(len(list), maxSuggestions)] }
+// Suggest replaces the suggestions.
+func (e *SuggestEntry) Suggest(list []string) { e.suggestions = list }
 
 func (e *SuggestEntry) showSuggestions() {
 	if e.Split != nil && len(e.suggestions) > 0 {
@@ -44,7 +44,7 @@ func (e *SuggestEntry) showSuggestions() {
 	}
 
 	var items []*fyne.MenuItem
-	for _, text := range e.suggestions {
+	for _, text := range e.suggestions[:min(len(e.suggestions), maxSuggestions)] {
 		items = append(items, NewMenuItem(format.ShortenMiddle(text, format.MaxLineLen), func() { e.SetText(text) }))
 	}
 	if len(items) == 0 {
@@ -60,22 +60,32 @@ func (e *SuggestEntry) showTicks() {
 		chosen = nil
 	}
 	others := slices.DeleteFunc(slices.Clone(e.suggestions), func(name string) bool { return slices.Contains(chosen, name) })
+	names := slices.Concat(chosen, others)
 
-	var items []*fyne.MenuItem
-	for _, name := range slices.Concat(chosen, others) {
-		item := NewMenuItem(format.ShortenMiddle(name, format.MaxLineLen), func() {
-			if slices.Contains(chosen, name) {
-				chosen = slices.DeleteFunc(chosen, func(other string) bool { return other == name })
-			} else {
-				chosen = append(chosen, name)
-			}
-			e.SetText(strings.Join(chosen, ", "))
-		})
-		item.Checked = slices.Contains(chosen, name)
-		items = append(items, item)
+	toggle := func(name string) {
+		if slices.Contains(chosen, name) {
+			chosen = slices.DeleteFunc(chosen, func(other string) bool { return other == name })
+		} else {
+			chosen = append(chosen, name)
+		}
+		e.SetText(strings.Join(chosen, ", "))
 	}
-	m := &menu{ticks: true}
-	m.showBelow(e, items)
+
+	p := &Picker{Multiple: true}
+	p.Choices = func() (choices []Choice, note string) {
+		for _, name := range names {
+			label := format.ShortenMiddle(name, format.MaxLineLen)
+			choices = append(choices, Choice{Label: label, Name: name, Checked: slices.Contains(chosen, name), Choose: func() { toggle(name) }})
+		}
+		return choices, ""
+	}
+	p.Other = func(name string) (Choice, bool) {
+		return Choice{Label: "Add “" + format.ShortenMiddle(name, format.MaxLineLen) + "”", Name: name, Choose: func() {
+			names = append(names, name)
+			toggle(name)
+		}}, len(e.Split(name)) == 1
+	}
+	p.ShowBelow(e)
 }
 
 // isSearch reports whether text is only a part of a suggestion. The first tick replaces such text.

@@ -3,6 +3,7 @@ package screentest
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/layout"
+	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
@@ -219,8 +221,28 @@ func (h *Harness) TapDialog(label string) {
 // TapMenu taps an item of the open menu and finishes all background work.
 func (h *Harness) TapMenu(label string) {
 	h.T.Helper()
-	uitest.TapText(h.T, uitest.FindAll[*container.Scroll](h.Dialog())[0], label)
-	h.Drain()
+	var items fyne.CanvasObject = uitest.FindAll[*container.Scroll](h.Dialog())[0]
+	for _, list := range uitest.FindAll[*widget.List](h.Dialog()) { // a list has only the rows in view
+		for i := 0; i < list.Length() && !slices.Contains(strings.Split(uitest.VisibleText(list), "\n"), label); i++ {
+			list.ScrollTo(i)
+		}
+		items = list
+	}
+	for _, item := range uitest.FindAll[menuItem](items) {
+		if uitest.VisibleText(item) == label {
+			test.Tap(item)
+			h.Drain()
+			return
+		}
+	}
+	h.T.Fatalf("cannot tap %q in:\n%s", label, uitest.VisibleText(items))
+}
+
+// menuItem is a row of a menu, without the wrapper that a list adds.
+type menuItem interface {
+	fyne.CanvasObject
+	fyne.Tappable
+	SetSelected(selected bool)
 }
 
 // Submit replaces the text of the focused field, presses Enter and finishes all
