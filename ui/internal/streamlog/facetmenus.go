@@ -76,7 +76,7 @@ func (f *filter) typesTitle() string {
 	switch {
 	case len(f.state.Types) == 1:
 		_, names := f.knownTypes()
-		return names.Shorten(nameLabel(f.state.Types[0]), format.MaxTitleLen)
+		return names.Shorten(nameLabel(f.state.Types[0]), maxShortLabel)
 	case len(f.state.Types) > 1:
 		return format.Number(len(f.state.Types)) + " types"
 	case f.state.HideRelayEvents:

@@ -27,12 +27,12 @@ const periodDialogWidth = 460
 
 // periodSelect is the menu of periods, with a button that removes the chosen period.
 type periodSelect struct {
-	dates, label string
-	state        *state
-	menu         *widgets.DropDown
-	remove       *widgets.Button
-	content      *fyne.Container
-	dialog       *widgets.PagedDialog // nil until first opened
+	label   string
+	state   *state
+	menu    *widgets.DropDown
+	remove  *widgets.Button
+	content *fyne.Container
+	dialog  *widgets.PagedDialog // nil until first opened
 }
 
 func newPeriodSelect(state *state) *periodSelect {
@@ -80,10 +80,9 @@ func presetPeriod(option string, now time.Time) period {
 // render shows the name of a period that moves, and otherwise its dates.
 func (s *periodSelect) render(frozen bool) {
 	name := s.state.Period.Name
-	s.dates = s.state.bounds.label(s.state.now())
 	s.label = name
 	if frozen || name == "" {
-		s.label = s.dates
+		s.label = s.state.bounds.label(s.state.now())
 	}
 
 	s.menu.Current = name
@@ -103,13 +102,13 @@ func (s *periodSelect) showLabel() {
 	}
 }
 
-// width fits both the name and the dates, so that a pause does not move the rows.
-func (s *periodSelect) width() float32 {
-	if s.remove.Hidden {
-		return s.content.MinSize().Width
+// control returns the widths that the menu needs in the toolbar.
+func (s *periodSelect) control() control {
+	c := control{s.content, dropDownMargin, labelWidth(s.label)}
+	if s.remove.Visible() {
+		c.fixed += s.remove.MinSize().Width + 2
 	}
-	text := max(labelWidth(s.menu.Current), labelWidth(s.dates))
-	return max(text+dropDownMargin+s.remove.MinSize().Width, s.content.MinSize().Width)
+	return c
 }
 
 func (s *periodSelect) askTimes() {

@@ -1,7 +1,6 @@
 package streamlog
 
 import (
-	"cmp"
 	"slices"
 
 	"fyne.io/fyne/v2"
@@ -11,9 +10,15 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// Widths of the toolbar from which it has one line, and two lines. A narrower toolbar has three.
+const (
+	oneLineWidth = 1140
+	twoLineWidth = 550
+)
+
 // Widths of the controls in the toolbar.
 const (
-	minSearchWidth  = 108 // saves a line on a laptop
+	minSearchWidth  = 108
 	fullSearchWidth = 170 // fits the hint
 	fullGoToWidth   = 156
 	minGoToWidth    = 60
@@ -22,127 +27,117 @@ const (
 	dropDownMargin = 43
 )
 
-// menuWidth returns the width that shows a menu's whole choice.
-func menuWidth(d *widgets.DropDown) float32 {
-	return labelWidth(cmp.Or(d.Selected, d.PlaceHolder)) + dropDownMargin
-}
-
-// control is a part of the toolbar with the width that it needs.
+// control is a part of the toolbar with the widths that it needs.
 type control struct {
 	fyne.CanvasObject
-	width float32
+	fixed float32
+	text  float32 // may be cut
 }
 
-// lineWidth returns the width of controls, with a gap after each.
-func lineWidth(controls []control) (width float32) {
-	for _, c := range controls {
-		width += c.width + style.SmallGap
-	}
-	return width
-}
-
-// toolbarLayout arranges the fields and the menus. The search and each menu get room for their whole
-// text, so that no kept filter is hidden. The menus fill lines from the bottom, until
-// the rest fits beside the fields.
+// toolbarLayout arranges the fields and the menus. Only its width decides the lines, so that no
+// choice moves a control to another line, or the rows of the log.
 type toolbarLayout struct {
-	v          *View
-	extraLines int
+	v      *View
+	height float32 // of the latest layout
 }
 
 func newToolbar(v *View) *fyne.Container {
 	l := &toolbarLayout{v: v}
 	var objects []fyne.CanvasObject
-	for _, c := range slices.Concat(l.fields(), l.menus()) {
+	for _, c := range slices.Concat(l.lines(0)...) {
 		objects = append(objects, c.CanvasObject)
 	}
 	return widgets.NewContainer(l, objects...)
 }
 
-// fields returns the controls that start the first line. The search and "Go to" are the last two.
-func (l *toolbarLayout) fields() []control {
+// lines returns the controls of each line, also if they are hidden.
+func (l *toolbarLayout) lines(width float32) [][]control {
 	v := l.v
+	menu := func(b *pickerButton) control { return control{b, dropDownMargin, labelWidth(b.Selected)} }
 	searchWidth := labelWidth(format.Shorten(v.filter.text.Text, format.MaxNoticeLen)) + 2*style.Gap
-	return []control{{v.backButton, v.backButton.MinSize().Width}, {v.filter.text, max(minSearchWidth, searchWidth)}, {v.goTo.text, minGoToWidth}}
-}
+	fields := []control{
+		{v.backButton, v.backButton.MinSize().Width, 0},
+		{v.filter.text, minSearchWidth, max(0, searchWidth-minSearchWidth)},
+		{v.goTo.text, minGoToWidth, 0},
+	}
+	period := []control{v.filter.period.control()}
+	facets := []control{menu(v.filter.typeMenu), menu(v.filter.writerMenu)}
+	shape := []control{menu(v.chart.menu.pickerButton), menu(v.groupBy.pickerButton), menu(v.columnMenu.pickerButton)}
 
-func (l *toolbarLayout) menus() []control {
-	v := l.v
-	checks := func(m *pickerButton) control { return control{m, menuWidth(&m.DropDown)} }
-	fields := func(s *fieldSelect) control { return checks(s.pickerButton) }
-	return []control{
-		{v.filter.period.content, v.filter.period.width()},
-		checks(v.filter.typeMenu),
-		checks(v.filter.writerMenu),
-		fields(v.chart.menu),
-		fields(v.groupBy),
-		checks(v.columnMenu.pickerButton),
+	switch {
+	case width >= oneLineWidth:
+		return [][]control{slices.Concat(fields, period, facets, shape)}
+	case width >= twoLineWidth:
+		return [][]control{slices.Concat(fields, period), slices.Concat(facets, shape)}
+	default:
+		return [][]control{fields, slices.Concat(period, facets), shape}
 	}
 }
 
-func (l *toolbarLayout) MinSize([]fyne.CanvasObject) fyne.Size {
-	height := l.v.filter.text.MinSize().Height
-	return fyne.NewSize(0, height+float32(l.extraLines)*(style.SmallGap+height))
-}
+func (l *toolbarLayout) MinSize([]fyne.CanvasObject) fyne.Size { return fyne.NewSize(0, l.height) }
 
 func (l *toolbarLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
-	isHidden := func(c control) bool { return !c.Visible() }
-	fields := slices.DeleteFunc(l.fields(), isHidden)
-	menus := slices.DeleteFunc(l.menus(), isHidden)
-	room := size.Width - 2*style.Gap + style.SmallGap
+	height := l.v.filter.text.MinSize().Height
+	for i, line := range l.lines(size.Width) {
+		line = slices.DeleteFunc(line, func(c control) bool { return !c.Visible() })
+		spare := cutTexts(line, size.Width-2*style.Gap)
 
-	var lines [][]control
-	for len(menus) > 0 && lineWidth(fields)+lineWidth(menus) > room {
-		start := len(menus) - 1
-		for start > 0 && lineWidth(menus[start-1:]) <= room {
-			start--
+		at := fyne.NewPos(style.Gap, float32(i)*(style.SmallGap+height))
+		for _, c := range line {
+			extra := spare / float32(len(line))
+			if i == 0 {
+				extra = l.fieldShare(c, spare)
+			}
+			c.Move(at)
+			c.Resize(fyne.NewSize(c.fixed+c.text+extra, height))
+			at.X += c.Size().Width + style.SmallGap
 		}
-		lines = slices.Insert(lines, 0, justify(menus[start:], room))
-		menus = menus[:start]
+		l.height = at.Y + height
 	}
 
-	l.widenFields(fields, room-lineWidth(menus))
-	l.extraLines = len(lines)
-	l.place(slices.Insert(lines, 0, slices.Concat(fields, menus)))
+	setHint(l.v.filter.text, "Search", ", as in room=attic", fullSearchWidth)
+	setHint(l.v.goTo.text, "Go to", " position or time", fullGoToWidth)
 }
 
-// justify shares the spare room of a line among its controls.
-func justify(line []control, room float32) []control {
-	extra := (room - lineWidth(line)) / float32(len(line))
-	for i := range line {
-		line[i].width += extra
+// cutTexts shortens the longest texts until a line fits a width, and returns the spare width.
+func cutTexts(line []control, width float32) (spare float32) {
+	spare = width + style.SmallGap
+	var texts []float32
+	for _, c := range line {
+		spare -= c.fixed + style.SmallGap
+		texts = append(texts, c.text)
 	}
-	return line
-}
 
-// widenFields gives the spare room to the search, and a part of much room to "Go to".
-func (l *toolbarLayout) widenFields(fields []control, room float32) {
-	search, goTo := &fields[len(fields)-2], &fields[len(fields)-1]
-	if room-lineWidth(fields) >= fullSearchWidth {
-		goTo.width = fullGoToWidth
+	limit := fairShare(texts, spare)
+	for i, c := range line {
+		line[i].text = min(c.text, limit)
+		spare -= line[i].text
 	}
-	search.width += room - lineWidth(fields)
-
-	setHint(l.v.filter.text, "Search", ", as in room=attic", search.width >= fullSearchWidth)
-	setHint(l.v.goTo.text, "Go to", " position or time", goTo.width >= fullGoToWidth)
+	return spare
 }
 
-func setHint(field *widgets.Entry, hint, rest string, isWide bool) {
-	if isWide {
+// fieldShare gives the spare room of the first line to the search, and a part of much room to "Go to".
+func (l *toolbarLayout) fieldShare(c control, spare float32) float32 {
+	var goTo float32
+	if spare >= fullSearchWidth {
+		goTo = fullGoToWidth - minGoToWidth
+	}
+
+	switch c.CanvasObject {
+	case l.v.goTo.text:
+		return goTo
+	case l.v.filter.text:
+		return spare - goTo
+	default:
+		return 0
+	}
+}
+
+func setHint(field *widgets.Entry, hint, rest string, fullWidth float32) {
+	if field.Size().Width >= fullWidth {
 		hint += rest
 	}
 	if field.PlaceHolder != hint {
 		field.SetPlaceHolder(hint)
-	}
-}
-
-func (l *toolbarLayout) place(lines [][]control) {
-	height := l.v.filter.text.MinSize().Height
-	for i, line := range lines {
-		at := fyne.NewPos(style.Gap, float32(i)*(style.SmallGap+height))
-		for _, c := range line {
-			c.Move(at)
-			c.Resize(fyne.NewSize(c.width, height))
-			at.X += c.width + style.SmallGap
-		}
 	}
 }
