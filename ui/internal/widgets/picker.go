@@ -149,20 +149,18 @@ func (m *pickerPopUp) fit(all []Choice) {
 	Relayout(m.body)
 }
 
-// search applies the filter. It highlights the shortest listed name that ends with the typed text,
-// or without a text the current choice.
+// search applies the filter. It highlights the shortest match, or without a text the current choice.
 func (m *pickerPopUp) search() {
 	m.update()
 
-	best := -1
-	typed := strings.ToLower(m.typed())
+	best := 0
+	typed := m.typed()
 	for i, c := range m.shown[:m.matches] {
-		fits := strings.HasSuffix(strings.ToLower(c.name()), typed)
+		better := len(c.name()) < len(m.shown[best].name()) || c.name() == typed
 		if typed == "" {
-			fits = c.Checked && !m.picker.Multiple
+			better = c.Checked && !m.picker.Multiple
 		}
-		shorter := best < 0 || len(c.name()) < len(m.shown[best].name())
-		if fits && shorter || c.name() == m.typed() {
+		if better {
 			best = i
 		}
 	}
