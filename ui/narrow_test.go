@@ -280,3 +280,38 @@ func TestSmallWindowNamesTheRelay(t *testing.T) {
 	uitest.WantText(t, s.window.statusBar.content, relayName, lanAddress, "issues need attention")
 	uitest.WantText(t, s.window.sidebar.content, "Overview", "Automations", "Settings")
 }
+
+func TestEncryptedStreamWithAllButtonsFits(t *testing.T) {
+	h := screentest.New(t)
+	h.WriteEncrypted("diary", "correct horse", "dear diary")
+	s := openWindow(t, h, Options{})
+	s.window.showTitle(streamsTitle)
+	s.Reload()
+	s.window.streams.FilterField().TypedRune('a')
+	uitest.WantText(t, s.window.slot, "Reset view", "Unlock…")
+	s.fits("a locked stream")
+	s.tap("Details")
+}
+
+func TestFoldedListLeavesRowsBelowAChart(t *testing.T) {
+	h := screentest.New(t)
+	h.Env.Console = sharedRelay{h.Env.Console}
+	for _, letter := range "abcdefghij" {
+		h.Publish(`{"type":"` + strings.Repeat(string(letter), 40) + `","celsius":21}`)
+	}
+	h.Env.State.Views.ListFolded = true
+	s := openWindow(t, h, Options{})
+	s.window.showTitle(streamsTitle)
+	s.Reload()
+	for menu, choice := range map[string]string{"Group by": "By type", "Chart": "celsius", "All time": "Last 7 days"} {
+		uitest.TapText(t, s.window.slot, menu)
+		s.TapMenu(choice)
+	}
+	s.tap("Pause")
+
+	s.fitsSize("a grouped chart", fyne.NewSize(680, 620))
+	uitest.WantText(t, s.window.slot, "2 other values are not drawn")
+	if lists := uitest.FindAll[*widgets.RowList](s.window.slot); len(lists) != 1 || lists[0].Size().Height < 3*(lists[0].Height+1) {
+		t.Errorf("the first of %d lists has the size %v", len(lists), lists[0].Size())
+	}
+}

@@ -33,7 +33,7 @@ func newFooter(v *View) *footer {
 
 	f.buttons = widgets.HBox(style.SmallGap, f.clear, f.save, f.pause)
 	f.line = widgets.Bar(f.buttons, f.summary)
-	f.content = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(f.line, style.Gap, 5))
+	f.content = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(f.line, style.Gap, 3))
 	return f
 }
 

@@ -22,6 +22,9 @@ const (
 	maxChartGrowth  = 72
 	roomyRowsHeight = 6 * (rowHeight + 1)
 
+	// headerHeight is less than in other lists, so that 15 rows fit a laptop.
+	headerHeight = 22
+
 	dividerHeight = 8
 )
 

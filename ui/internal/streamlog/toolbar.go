@@ -82,7 +82,7 @@ func (l *toolbarLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 		line = slices.DeleteFunc(line, func(c control) bool { return !c.Visible() })
 		spare := cutTexts(line, size.Width-2*style.Gap)
 
-		at := fyne.NewPos(style.Gap, float32(i)*(style.SmallGap+height))
+		at := fyne.NewPos(style.Gap, float32(i)*(style.SmallGap/2+height))
 		for _, c := range line {
 			extra := spare / float32(len(line))
 			if i == 0 {

@@ -103,7 +103,7 @@ func New(env *shell.Env, onChange func()) *View {
 	v.body = container.NewStack(v.list.Content(), v.empty.content)
 
 	v.divider = widgets.NewDivider(viewLayout{v}.moveDivider, env.SaveViews)
-	v.heading = widgets.VBox(0, v.columns.header, widget.NewSeparator())
+	v.heading = widgets.VBox(0, widgets.NewContainer(widgets.FixedHeight(headerHeight), v.columns.header), widget.NewSeparator())
 	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner.content, v.chart.content, v.heading, v.body, v.pane.content, v.footer.content, v.divider)
 	return v
 }

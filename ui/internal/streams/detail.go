@@ -27,14 +27,15 @@ type detail struct {
 	shown   bool
 	fetches shell.Reloader
 
-	name, facts, behind        *widgets.Label
-	reset, lock, history, fold *widgets.Button
-	title                      *fyne.Container
-	verify                     *shell.VerifyTask
-	properties                 *properties
-	log                        *streamlog.View
-	view, content              *fyne.Container
-	placeholder                fyne.CanvasObject
+	name, facts, behind           *widgets.Label
+	reset, lock, history, details *widgets.Button
+	foldList                      *widgets.Button
+	title                         *fyne.Container
+	verify                        *shell.VerifyTask
+	properties                    *properties
+	log                           *streamlog.View
+	view, content                 *fyne.Container
+	placeholder                   fyne.CanvasObject
 }
 
 func newDetail(v *Screen) *detail {
@@ -57,11 +58,12 @@ func newDetail(v *Screen) *detail {
 	d.history = widgets.NewButton("History", func() {
 		d.env.Navigate(shell.Link{To: shell.ToFolderHistory, Stream: d.stream.StreamRef})
 	})
-	d.fold = widgets.NewButton("Details", d.toggleProperties)
+	d.details = widgets.NewButton("Details", d.toggleProperties)
+	d.foldList = widgets.NewIconButton("", theme.ViewFullScreenIcon(), func() { v.foldList(!v.listCard.Hidden) })
 	more := widgets.NewMenuButton(func() []*fyne.MenuItem { return d.actions(v) })
-	d.title = widgets.Bar(widgets.HBox(style.SmallGap, d.reset, d.lock, d.history, d.fold, more), d.name, d.facts, d.behind)
+	d.title = widgets.Bar(widgets.HBox(style.SmallGap, d.reset, d.lock, d.history, d.details, d.foldList, more), d.name, d.facts, d.behind)
 
-	top := widgets.Padded(widgets.VBox(4, d.title, d.verify.ProgressRow, d.verify.Message), style.Gap, 6)
+	top := widgets.Padded(widgets.VBox(4, d.title, d.verify.ProgressRow, d.verify.Message), style.Gap, 4)
 	d.view = widgets.NewContainer(detailLayout{}, top, d.properties.content, d.log.Content)
 	d.placeholder = widgets.EmptyState("No stream selected",
 		widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted),
@@ -147,7 +149,7 @@ func (d *detail) render() {
 		d.properties.show(d.stream)
 	}
 
-	d.reset.Hidden = !d.log.HasView()
+	d.reset.Hidden = !d.log.HasView() || d.properties.content.Visible() // the smallest window has no room for all buttons
 	d.history.Hidden = kind != streamlog.Folder || d.env.Folders == nil
 	d.lock.Hidden = kind != streamlog.Encrypted
 	d.lock.Text = "Unlock…"
@@ -179,10 +181,10 @@ func summarize(s console.Stream, kind streamlog.Kind) string {
 func (d *detail) toggleProperties() {
 	if d.properties.content.Visible() {
 		d.properties.content.Hide()
-		d.fold.SetText("Details")
+		d.details.SetText("Details")
 	} else {
 		d.properties.content.Show()
-		d.fold.SetText("Hide details")
+		d.details.SetText("Hide details")
 	}
 	d.render()
 }

@@ -34,7 +34,7 @@ func TestNameInPunycode(t *testing.T) {
 	s := newFixture(t)
 	s.Write(raw, "one")
 	d := openDetail(s)
-	test.Tap(d.fold)
+	test.Tap(d.details)
 	uitest.WantText(t, d.content, "Документы", raw)
 	for _, query := range []string{"докум", raw} {
 		if got := filterAndSort(s.View.All, query, widgets.SortOrder{}); len(got) != 1 {
@@ -52,7 +52,7 @@ func TestEventsAreListed(t *testing.T) {
 	s.Publish(`{"type":"door.opened","door":"front"}`, `{"type":"service.error","service":"auth","message":"token check failed"}`)
 	s.Write("notes", "one")
 	d := openDetail(s)
-	test.Tap(d.fold)
+	test.Tap(d.details)
 	uitest.WantText(t, d.content, "house", "events", "service.error", "service auth", "door front")
 	uitest.WantNoText(t, d.content, "Epoch")
 	uitest.WantNoText(t, d.content, "Writer") // both events have the same writer
@@ -130,7 +130,7 @@ func TestEpochs(t *testing.T) {
 		s.Post("notes", protocol.Batch{Epoch: epoch + 1, Entries: protocol.NewEntries([]byte("a"), []byte("b"))}.Append(nil))
 	}
 	d := openDetail(s)
-	test.Tap(d.fold)
+	test.Tap(d.details)
 	s.Drain()
 	uitest.WantText(t, d.content, "Epoch 4 since position 7")
 	if !d.properties.epochs.all.Visible() {
@@ -209,7 +209,7 @@ func TestShortWindow(t *testing.T) {
 	s.Write("notes", "milk")
 	d := openDetail(s)
 	s.Frame.Resize(fyne.NewSize(960, 500))
-	test.Tap(d.fold)
+	test.Tap(d.details)
 	uitest.WantText(t, d.content, "Identity")
 	uitest.WantNoText(t, d.content, "milk")
 
@@ -242,7 +242,7 @@ func TestReaderIsBehind(t *testing.T) {
 		s.Write("notes", make([]string, 40)...)
 		d := openDetail(s)
 		uitest.WantText(t, d.title, "desktop is 40 behind")
-		test.Tap(d.fold)
+		test.Tap(d.details)
 		uitest.WantText(t, d.content, "desktop: fetched up to 4, 40 behind")
 
 		s.Fetch("notes")
@@ -257,7 +257,7 @@ func TestReadersOfAnOlderRelay(t *testing.T) {
 	s.Env.Console, _ = admin.Adapt(struct{ console.Console }{s.Env.Console})
 	s.Write("notes", "milk")
 	d := openDetail(s)
-	test.Tap(d.fold)
+	test.Tap(d.details)
 	uitest.WantText(t, d.content, "needs Hearth 0.6", "milk")
 }
 
@@ -313,7 +313,7 @@ func TestBlobsAreShown(t *testing.T) {
 	s := newFixture(t)
 	s.Write("photos", "log")
 	d := openDetail(s)
-	test.Tap(d.fold)
+	test.Tap(d.details)
 	uitest.WantNoText(t, d.content, "Blobs")
 
 	stream := s.View.All[0]

@@ -16,6 +16,7 @@ type detailLayout struct{}
 
 func (detailLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	title, log := objects[0].MinSize(), objects[2].MinSize()
+	title.Width++ // at exactly its least width, a Bar would not wrap
 	return fyne.NewSize(max(title.Width, log.Width), title.Height+log.Height)
 }
 

@@ -1,6 +1,7 @@
 package streams
 
 import (
+	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -59,4 +60,37 @@ func TestLongHeaderWraps(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestListFolds(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "milk")
+	d := openDetail(s)
+	wantFolded := func(v *Screen, want bool) {
+		t.Helper()
+		if got := !strings.Contains(uitest.VisibleText(v.content), "Filter streams"); got != want {
+			t.Errorf("folded = %v, want %v", got, want)
+		}
+	}
+
+	d.foldList.Tapped(nil)
+	wantFolded(s.View, true)
+	if spare := s.View.content.Size().Width - d.log.Content.Size().Width; spare > 2 {
+		t.Errorf("the log leaves %v pixels", spare)
+	}
+
+	restarted := New(s.Env)
+	restarted.show(s.View.All, false)
+	wantFolded(restarted, false) // no stream is selected, so only the list leads on
+	restarted.selectFirst()
+	wantFolded(restarted, true)
+
+	d.foldList.Tapped(nil)
+	wantFolded(s.View, false)
+
+	d.foldList.Tapped(nil)
+	s.Canvas.Focus(s.View.FilterField())
+	wantFolded(s.View, true)
+	s.Canvas.Focus(s.View.FilterField())
+	wantFolded(s.View, false)
 }

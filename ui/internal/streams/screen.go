@@ -63,7 +63,8 @@ type Screen struct {
 	list         *widgets.RowList
 	detail       *detail
 	body         *fyne.Container
-	listView     fyne.CanvasObject
+	listCard     *widgets.Panel
+	listView     *fyne.Container
 	emptyView    fyne.CanvasObject
 	urlLabel     *widgets.Label
 	systemButton *widgets.Button // opens the system stream while it is the only one
@@ -105,8 +106,9 @@ func New(env *shell.Env) *Screen {
 	filterRow := widgets.HBoxGrow(style.SmallGap, 0, v.filter, widgets.NewMenuButton(v.listActions))
 	controls := widgets.Padded(widgets.VBox(4, filterRow, v.showHidden, v.summary), style.SmallGap, 0)
 	v.listPane = widgets.HeaderBody(widgets.VBox(0, tabs(0), controls), v.list.WithHeader(v.header))
+	v.listCard = widgets.Card(v.listPane)
 	share := cmp.Or(env.State.Views.LogShare, detailShare)
-	v.listView = widgets.KeptMasterDetail(share, v.keepShare, widgets.Card(v.listPane), widgets.Card(v.detail.content))
+	v.listView = widgets.KeptMasterDetail(share, v.keepShare, v.listCard, widgets.Card(v.detail.content))
 
 	v.urlLabel = widgets.Mono("")
 	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef, 0) })
@@ -200,6 +202,7 @@ func (v *Screen) FilterField() fyne.Focusable {
 	v.showActivity(false)
 	search := v.detail.log.SearchField()
 	if !v.detail.shown || widgets.WindowOf(v.content).Canvas().Focused() == search {
+		v.foldList(false)
 		return v.filter
 	}
 
@@ -282,6 +285,7 @@ func (v *Screen) updateLayout() {
 		v.systemButton.Hidden = !hasSystem
 		v.emptyView.Refresh()
 	}
+	v.renderFold()
 	widgets.Swap(v.body, content)
 }
 

@@ -35,9 +35,9 @@ func TestStreamInDetail(t *testing.T) {
 	s.Drain()
 	stream := v.detail.stream
 	uitest.WantNoText(t, v.detail.content, stream.Identity)
-	test.Tap(v.detail.fold)
+	test.Tap(v.detail.details)
 	uitest.WantText(t, v.detail.content, "notes", stream.Identity, "chain link "+stream.Link[:12], "1.2 kB", "third")
-	test.Tap(v.detail.fold)
+	test.Tap(v.detail.details)
 	if got := uitest.VisibleText(v.detail.content); strings.Index(got, "third") > strings.Index(got, "first") {
 		t.Errorf("the newest entry is not first:\n%s", got)
 	}

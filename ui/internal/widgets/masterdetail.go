@@ -15,7 +15,7 @@ const (
 )
 
 // MasterDetail puts a list next to a detail pane. The pane gets a share of the width, which the
-// user changes by dragging the gap.
+// user changes by dragging the gap. If the list is hidden, the pane gets the whole width.
 func MasterDetail(share float32, list, detail fyne.CanvasObject) *fyne.Container {
 	return KeptMasterDetail(share, func(float32) {}, list, detail)
 }
@@ -42,6 +42,12 @@ func (*masterDetailLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 
 func (l *masterDetailLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	list, detail, divider := objects[0], objects[1], objects[2]
+	divider.(*Divider).Hidden = !list.Visible()
+	if !list.Visible() {
+		setBounds(detail, fyne.Position{}, size)
+		return
+	}
+
 	width := size.Width - style.Gap
 	wanted := min(width*l.share, width-list.MinSize().Width)
 	detailWidth := max(minDetailWidth, detail.MinSize().Width, wanted)
