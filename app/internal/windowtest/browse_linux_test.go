@@ -3,7 +3,6 @@ package windowtest
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -75,8 +74,9 @@ func TestBrowsingGuide(t *testing.T) {
 	r.choose("Group by", "By type")
 	r.waitForText("26 values")
 	r.choose("Chart")
-	r.press(slices.Repeat([]string{"Down"}, 30)...)
-	r.click("data.temperature")
+	r.waitForText("whole path")
+	r.typeText("temp")
+	r.press("Return")
 	r.choose("Columns")
 	r.click("data.battery")
 	r.press("Escape")
