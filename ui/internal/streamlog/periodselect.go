@@ -38,7 +38,7 @@ type periodSelect struct {
 func newPeriodSelect(state *state) *periodSelect {
 	s := &periodSelect{state: state}
 	s.menu = widgets.NewDropDown([]string{allTime, lastHour, today, lastNight, yesterday, lastWeek, typedPeriod}, s.onOption)
-	s.menu.PlaceHolder = allTime
+	s.menu.PlaceHolder = " " // never shown, but it sets the least width
 	s.remove = widgets.NewIconButton("", theme.CancelIcon(), func() {
 		widgets.WindowOf(s.menu).Canvas().Focus(s.menu)
 		state.choosePeriod(shell.ViewPeriod{})
