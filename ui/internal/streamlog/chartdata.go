@@ -108,7 +108,7 @@ func (d *chartData) snapshot(summary *browse.Summary, kept []browse.GroupKey) ch
 }
 
 // placeLines returns kept with a place for each drawn group. A group without a line loses its place
-// only when no other place is free, so a search or a quiet day changes no color.
+// only when no other place is free, so up to eight groups keep their colors through any search.
 func placeLines(kept, drawn []browse.GroupKey) []browse.GroupKey {
 	order := slices.Clone(kept)
 	isFree := func(key browse.GroupKey) bool { return !slices.Contains(drawn, key) }

@@ -81,7 +81,7 @@ func (p *Picker) Close() {
 type pickerPopUp struct {
 	picker  *Picker
 	shown   []Choice
-	matches int // the number of shown choices, without that of Picker.Other
+	matches int // the number of shown choices before the typed name
 	active  int // the highlighted choice; 0 if none is shown
 
 	at           fyne.Position
@@ -117,7 +117,11 @@ func (m *pickerPopUp) update() {
 			m.shown = append(m.shown, c)
 		}
 	}
-	m.active = max(0, slices.IndexFunc(m.shown, func(c Choice) bool { return c.name() == active.name() }))
+
+	isActive := func(c Choice) bool { return c.name() == active.name() }
+	if m.active >= len(m.shown) || !isActive(m.shown[m.active]) {
+		m.active = max(0, slices.IndexFunc(m.shown, isActive))
+	}
 
 	if len(m.shown) == 0 {
 		note = strings.TrimSpace("Nothing matches. " + note)
