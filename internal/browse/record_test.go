@@ -135,7 +135,7 @@ func TestRowBufferIsBounded(t *testing.T) {
 func FuzzEntry(f *testing.F) {
 	for _, seed := range []string{
 		`{"a":[1e400,{"b":"\u00fc\ud800"}],"":{}}`, "{\n}", " [1]", `[12345678901234567890]`, `]}"\`, "text\r\n", "",
-		"\xff\x00", "\xa1\x81\x01\x7f\x61a\xff", "\xc2\x41\x01",
+		"\xff\x00", "\xa1\x81\x01\x7f\x61a\xff", "\xc2\x41\x01", `{"MESSAGE":[27,65]}`,
 	} {
 		f.Add(seed, "a.b Ü")
 	}
@@ -143,7 +143,7 @@ func FuzzEntry(f *testing.F) {
 		record := entry(data)
 		partial := record
 		partial.Partial = true
-		for _, row := range []string{record.Row("").String(), partial.Row("").String()} {
+		for _, row := range []string{record.Row("").String(), record.WithJournalText().Row("").String(), partial.Row("").String()} {
 			if row != escape.TerminalLine(row) {
 				t.Errorf("unsafe row %q", row)
 			}

@@ -180,3 +180,13 @@ func TestCutColumnsGetTheSpareRoom(t *testing.T) {
 	s.resize(1700)
 	uitest.WantText(t, s.list, long)
 }
+
+func TestColoredMessageOfAJournal(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("journal", `{"_PID":"7","MESSAGE":[27,91,51,50,109,117,112]}`)
+	s := openLog(h)
+	uitest.WantText(t, s.list, "MESSAGE up")
+
+	s.tick("Columns", "MESSAGE")
+	uitest.WantText(t, s.list, "up _PID 7")
+}
