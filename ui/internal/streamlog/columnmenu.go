@@ -73,7 +73,7 @@ func (m *columnMenu) columnItems() ([]widgets.Choice, string) {
 	others := slices.DeleteFunc(m.fields.sorted(shown...), func(field string) bool { return slices.Contains(m.first, field) })
 	for _, field := range slices.Concat(m.first, others) {
 		checked := slices.Contains(shown, field)
-		redundant := field == s.Group || field == typeField && hasType
+		redundant := field == typeField && hasType
 		if checked || !redundant {
 			items = append(items, widgets.Choice{Label: nameLabel(field), Name: field, Checked: checked, Choose: func() { m.toggleColumn(field) }})
 		}

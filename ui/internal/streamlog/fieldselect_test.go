@@ -80,3 +80,12 @@ func TestMenuRefusesAnImpossiblePath(t *testing.T) {
 		t.Errorf("the view is %+v", s.state.StreamView)
 	}
 }
+
+func TestColumnsOfferTheGroupedField(t *testing.T) {
+	s := openWide(t, 1)
+	s.enterInto(s.groupBy.pickerButton, "sender.login")
+	s.enterInto(s.columnMenu.pickerButton, "sender.login")
+	if !slices.Equal(s.state.Columns, []string{"data.sender.login"}) {
+		t.Errorf("the columns are %q", s.state.Columns)
+	}
+}
