@@ -79,6 +79,9 @@ func (s *fixture[D]) choose(e *widgets.SuggestEntry, suggestions ...string) {
 	if e.Split != nil {
 		menu.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
 	}
+	if s.Canvas.Focused() != e {
+		s.T.Errorf("after the menu, the keyboard is at %T", s.Canvas.Focused())
+	}
 	s.Drain()
 }
 

@@ -38,6 +38,7 @@ func NewSuggestEntry(hint string) *SuggestEntry {
 func (e *SuggestEntry) Suggest(list []string) { e.suggestions = list }
 
 func (e *SuggestEntry) showSuggestions() {
+	WindowOf(e).Canvas().Focus(e) // the keyboard returns here
 	if e.Split != nil && len(e.suggestions) > 0 {
 		e.showTicks()
 		return
