@@ -187,6 +187,10 @@ func TestColoredMessageOfAJournal(t *testing.T) {
 	s := openLog(h)
 	uitest.WantText(t, s.list, "MESSAGE up")
 
-	s.tick("Columns", "MESSAGE")
+	s.rightClick("up", "Only this value ›")
+	uitest.WantNoText(t, s.Dialog(), "MESSAGE") // the term would find nothing
+	s.Escape()
+
+	s.rightClick("up", "Show as column ›", "MESSAGE")
 	uitest.WantText(t, s.list, "up _PID 7")
 }

@@ -47,6 +47,8 @@ func newMenuEntry(r browse.Record, q browse.Query) menuEntry {
 		}
 	}
 
+	stored := r.Fields()
+	r = r.WithJournalText()
 	fields := r.Fields()
 	paths := new(format.NameSet)
 	for _, f := range fields {
@@ -57,8 +59,10 @@ func newMenuEntry(r browse.Record, q browse.Query) menuEntry {
 	for _, f := range fields {
 		label := paths.Shorten(f.Name, max(maxShortLabel, maxChoiceLen-utf8.RuneCountInString(f.Value)))
 		label += ": " + format.ShortenMiddle(f.Value, maxChoiceLen-utf8.RuneCountInString(label))
-		add(&e.only, label, f.Term("="))
-		add(&e.not, label, f.Term("!="))
+		if slices.Contains(stored, f) { // a search sees only the stored content
+			add(&e.only, label, f.Term("="))
+			add(&e.not, label, f.Term("!="))
+		}
 		addField(&e.columns, f.Name)
 	}
 
