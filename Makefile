@@ -147,7 +147,9 @@ $(FULL) test/%: export HEARTH_BIN := $(CURDIR)/bin/hearth
 $(FULL) test/%: export HEARTH_PYTHON := $(CURDIR)/.cache/python/bin/python
 $(FULL) test/%: export PATH := $(CURDIR)/.cache/servers:$(PATH)
 
+# A test builds an app without a network, and that needs the modules of all platforms.
 test-deps:
+	@go mod download
 	@scripts/test-deps.sh .cache/servers .cache/python
 
 test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
