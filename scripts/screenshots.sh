@@ -159,9 +159,9 @@ for theme in light dark; do
 	shot "streams$suffix"
 	xdotool mousemove --window "$window" 300 341 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 900 280 click 1
+	xdotool mousemove --window "$window" 900 266 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 1025 513 click 1 mousemove --window "$window" 400 700
+	xdotool mousemove --window "$window" 1025 497 click 1 mousemove --window "$window" 400 700
 	shot "events$suffix"
 
 	install_rules
