@@ -10,13 +10,26 @@ import (
 	"hearth/internal/certs"
 )
 
-// DialTimeout limits connecting and the TLS handshake. It allows for one lost packet.
+// DialTimeout limits connecting, and then the TLS handshake. It allows for one lost packet in each,
+// or for a round trip of almost that length.
 const DialTimeout = 3 * time.Second
 
 // Dial connects to addr and verifies that it is the relay whose ID starts with pin.
 func Dial(ctx context.Context, addr, pin string) (net.Conn, error) {
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: DialTimeout}, Config: certs.Pinned(pin)}
-	return dialer.DialContext(ctx, "tcp", addr)
+	dialer := net.Dialer{Timeout: DialTimeout}
+	tcp, err := dialer.DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, DialTimeout)
+	defer cancel()
+	conn := tls.Client(tcp, certs.Pinned(pin))
+	if err := conn.HandshakeContext(ctx); err != nil {
+		_ = tcp.Close() // a canceled handshake has closed it
+		return nil, err
+	}
+	return conn, nil
 }
 
 // ResetOnClose sets whether closing a TCP or TLS connection discards its unsent data. By default

@@ -38,10 +38,14 @@ type progress struct {
 	sampled   time.Time     // when the connections were last read
 	last      time.Time     // when a sample last found progress
 	roundTrip time.Duration // the longest in the last sample
+	confirmed time.Time     // when the line last kept its connections; see closeDead
 }
 
 type trackedConn struct {
-	raw syscall.RawConn
+	conn   net.Conn
+	raw    syscall.RawConn
+	opened time.Time
+	last   time.Time // when a sample last found progress
 	tcpInfo
 }
 
@@ -61,7 +65,7 @@ func (p *progress) track(conn *net.TCPConn) {
 	if err != nil {
 		return // already closed
 	}
-	c := &trackedConn{raw: raw}
+	c := &trackedConn{conn: conn, raw: raw, opened: time.Now(), last: time.Now()}
 	local := conn.LocalAddr().(*net.TCPAddr).IP
 
 	p.mu.Lock()
@@ -92,6 +96,7 @@ func (p *progress) sample() (last time.Time, roundTrip time.Duration) {
 			return true
 		}
 		if c.transferred > before {
+			c.last = p.sampled
 			p.last = p.sampled
 		}
 		p.roundTrip = max(p.roundTrip, c.roundTrip)
@@ -100,9 +105,45 @@ func (p *progress) sample() (last time.Time, roundTrip time.Duration) {
 	return p.last, p.roundTrip
 }
 
+// confirm records that the relay has answered a probe that started at t.
+func (p *progress) confirm(t time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if t.After(p.confirmed) {
+		p.confirmed = t
+	}
+}
+
+// closeDead handles a probe that has waited for limit while some connection makes progress.
+//
+// A router that forgets its connections still carries new ones. So only a connection that is older
+// than the last answered probe shows that the probe is merely slow. Without that proof, closeDead
+// closes the silent connections, and their requests start again. The others stay, because the probe
+// may be waiting behind a transfer that has just begun.
+func (p *progress) closeDead(limit time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.confirmed.IsZero() {
+		return // the first probe has the only connection
+	}
+	for _, c := range p.conns {
+		if c.opened.Before(p.confirmed) && time.Since(c.last) < limit {
+			return
+		}
+	}
+
+	for _, c := range p.conns {
+		if time.Since(c.last) >= limit/2 {
+			_ = c.conn.Close() // its request may have closed it
+		}
+	}
+	p.confirmed = time.Now()
+}
+
 // withTimeout is like [context.WithTimeout], but progress on any connection restarts the
-// timeout. Two round trips are added, because a lost packet stalls a transfer that long.
-func (p *progress) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+// timeout. Two round trips are added, because a lost packet stalls a transfer that long. While only
+// that progress extends the wait, withTimeout calls overdue, if not nil, with the extended timeout.
+func (p *progress) withTimeout(ctx context.Context, timeout time.Duration, overdue func(time.Duration)) (context.Context, context.CancelFunc) {
 	start := time.Now()
 	p.sample() // earlier progress does not count
 
@@ -115,9 +156,13 @@ func (p *progress) withTimeout(ctx context.Context, timeout time.Duration) (cont
 			}
 
 			last, roundTrip := p.sample()
-			silence := min(time.Since(start), time.Since(last))
-			if silence >= timeout+2*min(roundTrip, maxRoundTrip) {
+			limit := timeout + 2*min(roundTrip, maxRoundTrip)
+			switch {
+			case time.Since(start) < limit:
+			case time.Since(last) >= limit:
 				cancel(os.ErrDeadlineExceeded)
+			case overdue != nil:
+				overdue(limit)
 			}
 		}
 	}()

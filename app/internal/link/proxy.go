@@ -12,6 +12,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +25,7 @@ import (
 	"hearth/relay/consolehttp"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
+	"hearth/relay/reflex/reflexhttp"
 )
 
 const noAdminKey = `this computer is not an administrator, and was paired by an older version: ` +
@@ -154,13 +156,28 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 			if guard.IsForeign(r) {
 				message = unreachableForPage
 			}
-			if _, unsent := errors.AsType[dialError](err); !unsent && r.Method != http.MethodGet {
+			if _, unsent := errors.AsType[dialError](err); !unsent && !isRead(r) {
 				message += "; the request may have been applied"
 			}
 			refuse(w, r, protocol.Busy, message)
 		},
 	}
 	proxy.ServeHTTP(w, r.WithContext(ctx))
+}
+
+// postedReads lists the owner's operations that change nothing, but use POST for their arguments.
+var postedReads = []string{
+	"actions/blocked", "backups/others", "blobs/lost", "blobs/protected", "reduce", "rules/backlog",
+	"scan", "selftest", "streams/cutoff", "tryrule", "tryschedule", "verify",
+}
+
+// isRead reports whether r changes nothing on the relay.
+func isRead(r *http.Request) bool {
+	if operation, ok := strings.CutPrefix(r.URL.Path, consolehttp.Prefix); ok && slices.Contains(postedReads, operation) {
+		return true
+	}
+	isDryRun := strings.HasPrefix(r.URL.Path, reflexhttp.Prefix) && strings.HasSuffix(r.URL.Path, "/rules/test")
+	return isDryRun || r.Method == http.MethodGet || r.Method == http.MethodHead
 }
 
 // localizeHook replaces the relay's loopback URL of a new hook with the link's, which serves

@@ -82,12 +82,22 @@ func TestProxyRequireKeys(t *testing.T) {
 
 func TestProxyLostResponse(t *testing.T) {
 	t.Parallel()
-	l := startLink(t, startServer(t, func(_ http.ResponseWriter, r *http.Request) {
+	c := startServer(t, func(_ http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost {
 			panic(http.ErrAbortHandler)
 		}
-	}), config.File{})
+	})
+	c.AdminKey = "admin-key"
+	l := startLink(t, c, config.File{})
 	do(t, l, eventsPath, event).want(t, http.StatusServiceUnavailable, "may have been applied")
+
+	for _, path := range []string{"/admin/scan", "/admin/reduce", "/reflex/v1/streams/door/rules/test"} {
+		r := do(t, l, path, "{}", "Authorization", "Bearer "+l.token)
+		r.want(t, http.StatusServiceUnavailable, "unreachable")
+		if strings.Contains(r.body, "applied") {
+			t.Errorf("%s is a read, but got %s", path, r.body)
+		}
+	}
 }
 
 // The relay refuses an oversized body without reading it, which must not look like an outage.

@@ -63,7 +63,8 @@ func IsUnreachable(err error) bool { return strings.Contains(err.Error(), `"`+ca
 // unreachable returns the message for a connection error on the operating system goos.
 func unreachable(goos string, state console.LinkState, err error) string {
 	reason := err.Error()
-	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() || errors.Is(err, context.Canceled) {
+	abandoned := errors.Is(err, context.Canceled) || errors.Is(err, net.ErrClosed)
+	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() || abandoned {
 		reason = "no response"
 	} else if e, ok := errors.AsType[*os.SyscallError](err); ok {
 		reason = e.Err.Error()

@@ -80,15 +80,20 @@ func newUpstream(addr, relayID string) *upstream {
 // dial is like [locate.Dial], but waits while other connections make progress. It returns a
 // dialError.
 func (u *upstream) dial() (net.Conn, error) {
-	ctx, cancel := u.progress.withTimeout(u.ctx, locate.DialTimeout)
+	ctx, cancel := u.progress.withTimeout(u.ctx, locate.DialTimeout, nil)
 	defer cancel()
 
-	dialer := tls.Dialer{Config: certs.Pinned(u.relayID)}
-	conn, err := dialer.DialContext(ctx, "tcp", u.addr)
+	tcp, err := new(net.Dialer).DialContext(ctx, "tcp", u.addr)
 	if err != nil {
 		return nil, dialError{err}
 	}
-	u.progress.track(conn.(*tls.Conn).NetConn().(*net.TCPConn))
+	u.progress.track(tcp.(*net.TCPConn)) // its round-trip time extends the timeout
+
+	conn := tls.Client(tcp, certs.Pinned(u.relayID))
+	if err := conn.HandshakeContext(ctx); err != nil {
+		_ = tcp.Close() // a canceled handshake has closed it
+		return nil, dialError{err}
+	}
 	u.home.Store(staysHome(conn))
 	return conn, nil
 }
@@ -135,7 +140,8 @@ type reply struct {
 // send makes one of the link's own requests and reads the response. Of the relay's refusals, only
 // those that deny access are errors.
 func (u *upstream) send(ctx context.Context, method, path, key string) (reply, error) {
-	ctx, cancel := u.progress.withTimeout(ctx, probeTimeout)
+	start := time.Now()
+	ctx, cancel := u.progress.withTimeout(ctx, probeTimeout, u.progress.closeDead)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, "https://"+certs.IdentityName+path, http.NoBody)
 	if err != nil {
@@ -147,6 +153,7 @@ func (u *upstream) send(ctx context.Context, method, path, key string) (reply, e
 		return reply{}, err
 	}
 	defer resp.Body.Close()
+	u.progress.confirm(start)
 
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxProbeBytes))
 	switch resp.StatusCode {
