@@ -2,6 +2,7 @@ package consolehttp
 
 import (
 	"context"
+	"math"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -11,18 +12,21 @@ import (
 	"hearth/relay/console"
 )
 
+// These timeouts limit the silence before and within a response, so that a slow line is no error.
 const (
-	// getTimeout bounds a read. Reads are local and served from memory or an index, so a
+	// getTimeout applies to a read. Reads are served from memory or an index, so a
 	// slower relay is hung.
 	getTimeout = 10 * time.Second
 
-	// postTimeout bounds an action. A self-test takes seconds, and a settings change may
+	// postTimeout applies to an action. A self-test takes seconds, and a settings change may
 	// move the relay to another port.
 	postTimeout = 30 * time.Second
 
-	// responseTimeout bounds sending a response. An entry can need that long on an
-	// administrator's slow line: 16 MiB pass at 1.2 Mbit/s.
+	// responseTimeout applies to a large response, which may share a slow line with others.
 	responseTimeout = 2 * time.Minute
+
+	// noTimeout applies to an action that can wait for hours.
+	noTimeout time.Duration = math.MaxInt64
 )
 
 // Find returns the relay's URL, such as http://127.0.0.1:2451, and its owner token. It is
@@ -43,6 +47,9 @@ type Client struct {
 	operations
 	find Find
 	http http.Client
+
+	streams  knownList[Stream] // the first page
+	refusals knownList[Refused]
 }
 
 // operations is the released part of admin.Client. Its newer methods stay internal.
@@ -88,7 +95,12 @@ func (c *Client) Overview(ctx context.Context) (console.Overview, error) {
 
 // Streams implements [console.Relay]. It returns at most 1,000 items.
 func (c *Client) Streams(ctx context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
-	streams, err := get[[]Stream](ctx, c, "streams", url.Values{
+	known := &c.streams
+	if after != (console.StreamRef{}) {
+		known = new(knownList[Stream])
+	}
+
+	streams, err := known.get(ctx, c, "streams", url.Values{
 		"after_space": {after.Space}, "after_name": {after.Name}, "limit": {formatLimit(limit)},
 	})
 	return mapSlice(streams, Stream.Console), err
@@ -113,10 +125,8 @@ func (c *Client) Entries(ctx context.Context, ref console.StreamRef, before uint
 func (c *Client) EntryData(ctx context.Context, ref console.StreamRef, position uint64) ([]byte, error) {
 	q := streamQuery(ref)
 	q.Set("position", strconv.FormatUint(position, 10))
-
-	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
-	defer cancel()
-	return c.roundTrip(ctx, http.MethodGet, "entry?"+q.Encode(), nil)
+	body, _, err := c.roundTrip(ctx, responseTimeout, http.MethodGet, withQuery("entry", q), nil, make(http.Header))
+	return body, err
 }
 
 // Epochs implements [console.Relay]. It returns at most 1,000 items.
@@ -143,7 +153,7 @@ func (c *Client) Activity(ctx context.Context) (console.Activity, error) {
 
 // Refusals implements [console.Relay].
 func (c *Client) Refusals(ctx context.Context) ([]console.Refusal, error) {
-	refusals, err := get[[]Refused](ctx, c, "refusals", nil)
+	refusals, err := c.refusals.get(ctx, c, "refusals", nil)
 	return mapSlice(refusals, Refused.Console), err
 }
 

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -87,7 +88,18 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodHead {
 		return
 	}
-	_, _ = w.Write(body)
+	writeBody(w, body)
+}
+
+// writeBody sends a body for as long as it makes progress.
+func writeBody(w http.ResponseWriter, body []byte) {
+	const step = 256 << 10 // passes within responseTimeout at 18 kbit/s
+	for piece := range slices.Chunk(body, step) {
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(responseTimeout))
+		if _, err := w.Write(piece); err != nil {
+			return // the client has disconnected
+		}
+	}
 }
 
 // dispatch authorizes first, so that other clients cannot discover the routes.

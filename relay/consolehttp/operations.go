@@ -72,12 +72,11 @@ func (c *Client) Call(ctx context.Context, route string, request, response any) 
 	var err error
 	switch method {
 	case http.MethodPost:
-		if !slices.ContainsFunc(admin.Endpoints(), func(e admin.Endpoint) bool { return e.Pattern == route && e.Slow }) {
-			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(ctx, postTimeout)
-			defer cancel()
+		timeout := postTimeout
+		if slices.ContainsFunc(admin.Endpoints(), func(e admin.Endpoint) bool { return e.Pattern == route && e.Slow }) {
+			timeout = noTimeout
 		}
-		body, err = c.postJSON(ctx, path, request)
+		body, err = c.postJSON(ctx, timeout, path, request)
 	case http.MethodGet:
 		var q url.Values
 		if q, err = encodeQuery(request); err == nil {

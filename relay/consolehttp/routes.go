@@ -28,7 +28,10 @@ func relayRoutes(c console.Relay) map[string]route {
 		"GET /streams": {params: "after_space after_name limit", serve: func(r *request) (any, error) {
 			after := console.StreamRef{Space: r.query.Get("after_space"), Name: r.query.Get("after_name")}
 			streams, err := c.Streams(r.Context(), after, r.limit)
-			return mapSlice(streams, StreamOf), err
+			if err != nil {
+				return nil, err
+			}
+			return omitKnown(r, mapSlice(streams, StreamOf))
 		}},
 		"GET /stream": {params: "space name", serve: func(r *request) (any, error) {
 			stream, err := c.Stream(r.Context(), r.ref)
@@ -58,7 +61,10 @@ func relayRoutes(c console.Relay) map[string]route {
 		}},
 		"GET /refusals": {serve: func(r *request) (any, error) {
 			refusals, err := c.Refusals(r.Context())
-			return mapSlice(refusals, RefusedOf), err
+			if err != nil {
+				return nil, err
+			}
+			return omitKnown(r, mapSlice(refusals, RefusedOf))
 		}},
 		"POST /verify": {params: "space name", serve: func(r *request) (any, error) {
 			return jobHandler[Verification]{verifyJob(c, r.ref), verifySlot, errVerifyRunning}, nil

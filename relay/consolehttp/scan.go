@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strconv"
 	"sync"
@@ -33,33 +32,27 @@ func (p packedScan) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 
 	w.Header().Set("Content-Type", packedScanType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
-	_, _ = w.Write(body)
+	writeBody(w, body)
 }
 
 // scan sends a scan to its path.
 func (c *Client) scan(ctx context.Context, path string, q admin.ScanQuery, result *admin.ScanResult) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*postTimeout) // two scans may share a slow line
-	defer cancel()
 	payload, err := json.Marshal(q)
 	if err != nil {
 		return err
 	}
 
+	const timeout = 2 * postTimeout // two scans may share a slow line
 	header := http.Header{"Content-Type": {"application/json"}, "Accept": {packedScanType}}
-	response, err := c.sendWithHeader(ctx, http.MethodPost, path, bytes.NewReader(payload), header)
+	body, header, err := c.roundTrip(ctx, timeout, http.MethodPost, path, bytes.NewReader(payload), header)
 	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == "bad_request" && q.Search != "" {
 		return fmt.Errorf("%w: %w", admin.ErrOldScan, err)
 	}
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
 
-	body, err := readSized(response)
 	switch {
 	case err != nil:
 		return err
-	case response.Header.Get("Content-Type") == packedScanType:
+	case header.Get("Content-Type") == packedScanType:
 		*result, err = unpackScan(body)
 		return err
 	case jsonv2.Unmarshal(body, result) == nil: // several times as fast, but stricter
@@ -67,15 +60,4 @@ func (c *Client) scan(ctx context.Context, path string, q admin.ScanQuery, resul
 	default:
 		return decodeResponse(body, result)
 	}
-}
-
-// readSized is like readLimited, but allocates once if the length is known.
-func readSized(response *http.Response) ([]byte, error) {
-	if response.ContentLength < 0 || response.ContentLength > maxResponse {
-		return readLimited(response.Body)
-	}
-
-	body := make([]byte, response.ContentLength)
-	_, err := io.ReadFull(response.Body, body)
-	return body, err
 }

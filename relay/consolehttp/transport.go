@@ -9,7 +9,9 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"time"
 
+	"hearth/internal/netkit"
 	"hearth/relay/console"
 )
 
@@ -17,7 +19,9 @@ import (
 // 16 MiB.
 const maxResponse = 16 << 20
 
-// UnreachableError reports that the relay did not respond.
+var errTooLarge = fmt.Errorf("the relay's response exceeds %d bytes", maxResponse)
+
+// UnreachableError reports that the relay did not respond, or that its response broke off.
 type UnreachableError struct {
 	URL string
 	Err error
@@ -35,9 +39,7 @@ func get[T any](ctx context.Context, c *Client, path string, q url.Values) (T, e
 
 // post sends payload as JSON and decodes the JSON response.
 func post[T any](ctx context.Context, c *Client, path string, payload any) (T, error) {
-	ctx, cancel := context.WithTimeout(ctx, postTimeout)
-	defer cancel()
-	body, err := c.postJSON(ctx, path, payload)
+	body, err := c.postJSON(ctx, postTimeout, path, payload)
 	return decodeJSON[T](body, err)
 }
 
@@ -60,32 +62,69 @@ func decodeResponse(body []byte, result any) error {
 }
 
 // postJSON sends payload as JSON and returns the response body.
-func (c *Client) postJSON(ctx context.Context, path string, payload any) ([]byte, error) {
+func (c *Client) postJSON(ctx context.Context, timeout time.Duration, path string, payload any) ([]byte, error) {
 	data, err := json.Marshal(payload)
 	if err != nil {
 		return nil, err
 	}
-	return c.roundTrip(ctx, http.MethodPost, path, bytes.NewReader(data))
+	header := http.Header{"Content-Type": {"application/json"}}
+	body, _, err := c.roundTrip(ctx, timeout, http.MethodPost, path, bytes.NewReader(data), header)
+	return body, err
 }
 
 // fetch sends a GET request and returns the response body.
 func (c *Client) fetch(ctx context.Context, path string, q url.Values) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, getTimeout)
-	defer cancel()
-	if len(q) > 0 {
-		path += "?" + q.Encode()
-	}
-	return c.roundTrip(ctx, http.MethodGet, path, nil)
+	body, _, err := c.roundTrip(ctx, getTimeout, http.MethodGet, withQuery(path, q), nil, make(http.Header))
+	return body, err
 }
 
-// roundTrip sends a request and returns the response body.
-func (c *Client) roundTrip(ctx context.Context, method, path string, payload io.Reader) (body []byte, err error) {
-	response, err := c.sendJSON(ctx, method, path, payload)
+func withQuery(path string, q url.Values) string {
+	if len(q) == 0 {
+		return path
+	}
+	return path + "?" + q.Encode()
+}
+
+// roundTrip sends a request, and returns the body and header of the response. It fails once the
+// relay has been silent for timeout.
+func (c *Client) roundTrip(
+	ctx context.Context, timeout time.Duration, method, path string, payload io.Reader, header http.Header,
+) ([]byte, http.Header, error) {
+	ctx, watchdog := netkit.NewWatchdog(ctx, timeout)
+	defer watchdog.Stop()
+	response, err := c.sendWithHeader(ctx, method, path, payload, header)
 	if err != nil {
+		return nil, nil, err
+	}
+	defer response.Body.Close()
+
+	body, err := readSized(watchdog.Watch(response.Body), response.ContentLength)
+	if err != nil && !errors.Is(err, errTooLarge) {
+		err = noResponse(ctx, response.Request.URL.Scheme+"://"+response.Request.URL.Host, err)
+	}
+	return body, response.Header, err
+}
+
+// noResponse returns the error for a response that is missing or incomplete.
+func noResponse(ctx context.Context, baseURL string, err error) error {
+	timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(context.Cause(ctx), context.DeadlineExceeded)
+	if ctx.Err() != nil && !timedOut {
+		return ctx.Err()
+	}
+	return &UnreachableError{baseURL, err}
+}
+
+// readSized is like readLimited, but allocates once if the length is known.
+func readSized(from io.Reader, length int64) ([]byte, error) {
+	if length < 0 || length > maxResponse {
+		return readLimited(from)
+	}
+
+	body := make([]byte, length)
+	if _, err := io.ReadFull(from, body); err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, response.Body.Close()) }()
-	return readLimited(response.Body)
+	return body, nil
 }
 
 // readLimited reads up to maxResponse bytes and fails on more.
@@ -95,7 +134,7 @@ func readLimited(from io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	if len(body) > maxResponse {
-		return nil, fmt.Errorf("the relay's response exceeds %d bytes", maxResponse)
+		return nil, errTooLarge
 	}
 	return body, nil
 }
@@ -129,10 +168,7 @@ func (c *Client) sendWithHeader(ctx context.Context, method, path string, payloa
 	request.Header.Set("Authorization", "Bearer "+token)
 	response, err := c.http.Do(request)
 	if err != nil {
-		if ctx.Err() != nil && !errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			return nil, ctx.Err()
-		}
-		return nil, &UnreachableError{baseURL, err}
+		return nil, noResponse(ctx, baseURL, err)
 	}
 	if response.StatusCode == http.StatusOK {
 		return response, nil
