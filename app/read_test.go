@@ -255,6 +255,21 @@ func runInFolder(folder, args string) (string, int) {
 // received counts the bytes that commands on that folder receive.
 func withoutScan(t *testing.T, folder string) (other string, received *atomic.Int64) {
 	t.Helper()
+	return behindProxy(t, folder, hideScan)
+}
+
+func hideScan(relay http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/", relay)
+	mux.HandleFunc("/admin/scan", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"code":"not_found"}`, http.StatusNotFound)
+	})
+	return mux
+}
+
+// behindProxy is like withoutScan, but wrap decides what happens on the way to the relay.
+func behindProxy(t *testing.T, folder string, wrap func(relay http.Handler) http.Handler) (other string, received *atomic.Int64) {
+	t.Helper()
 	runFile, err := remote.ReadRunFile(folder)
 	if err != nil {
 		t.Fatal(err)
@@ -264,13 +279,9 @@ func withoutScan(t *testing.T, folder string) (other string, received *atomic.In
 		t.Fatal(err)
 	}
 
-	mux := http.NewServeMux()
-	mux.Handle("/", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }})
-	mux.HandleFunc("/admin/scan", func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, `{"code":"not_found"}`, http.StatusNotFound)
-	})
+	relay := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }}
 	received = new(atomic.Int64)
-	proxy := httptest.NewUnstartedServer(mux)
+	proxy := httptest.NewUnstartedServer(wrap(relay))
 	proxy.Listener = countingListener{proxy.Listener, received}
 	proxy.Start()
 	t.Cleanup(proxy.Close)

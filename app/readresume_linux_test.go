@@ -265,6 +265,31 @@ func TestRestoreBetweenPages(t *testing.T) {
 	h.run(1, "hearth read notes --cursor-file cursor")
 }
 
+// The owner's read continues after a restart, but not in the history of a restored relay.
+func TestRestartDuringRead(t *testing.T) {
+	t.Parallel()
+	h := newReaderHome(t)
+	h.run(0, "hearth append notes first && hearth backup && "+strings.Repeat(appendLong+" && ", 3)+"true")
+	want := h.run(0, "hearth read notes")
+
+	cmd, finish := h.pause("hearth read notes")
+	h.killRelay()
+	h.killRelay = startRelay(t, h.data)
+	if out, errs := finish(); cmd.ProcessState.ExitCode() != 0 || out != want {
+		t.Errorf("%v with %d of %d bytes: %s", cmd.ProcessState, len(out), len(want), errs)
+	}
+
+	cmd, finish = h.pause("hearth read notes")
+	h.killRelay()
+	h.run(0, `hearth restore "$HEARTH_DATA"/backups/*.backup --force`)
+	h.killRelay = startRelay(t, h.data)
+	h.run(0, "seq -f other%g 10000 | hearth append notes -")
+	out, errs := finish()
+	if cmd.ProcessState.ExitCode() != 1 || strings.Contains(out, "other") || !strings.Contains(errs, "has changed") {
+		t.Errorf("%v: %s", cmd.ProcessState, errs)
+	}
+}
+
 // An interrupted export ends by the signal, although its reader has stalled.
 func TestInterruptedRead(t *testing.T) {
 	t.Parallel()

@@ -38,6 +38,13 @@ type ScanQuery struct {
 // ErrOldScan means that a relay of 0.6 has refused a query because of its Search.
 var ErrOldScan = errors.New("the relay is too old for this search")
 
+// Filters reports whether the query can omit entries within its range.
+func (q ScanQuery) Filters() bool {
+	hasPeriod := !q.Since.IsZero() || !q.Until.IsZero()
+	hasFacets := len(q.Types) > 0 || q.Actor != ""
+	return hasPeriod || hasFacets || q.Search+q.Text != "" || q.KeyEntries
+}
+
 // Range returns the first and last position of the query in a stream with the given head.
 // The range is empty if first exceeds last.
 func (q ScanQuery) Range(head uint64) (first, last uint64) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -155,11 +156,10 @@ func (c Read) read(ctx context.Context, relay *remote.Client, p *printer, q brow
 		return t.run(ctx)
 	}
 
-	reader, head, release, err := openReader(ctx, relay, c.Stream)
+	reader, head, err := openReader(ctx, relay, c.Stream)
 	if err != nil {
 		return err
 	}
-	defer release()
 
 	reader, err = c.unlock(ctx, reader)
 	if err != nil {
@@ -259,34 +259,52 @@ func (c Read) selectRange(ctx context.Context, p *printer, r *browse.Reader, q b
 	if c.Last == nil {
 		return q, nil
 	}
-	return narrowToLast(ctx, r, q, *c.Last)
+	return narrowToLast(ctx, r, q, head, *c.Last)
 }
 
 // narrowToLast returns q with the range that holds its last n readable matches.
-func narrowToLast(ctx context.Context, r *browse.Reader, q browse.Query, n uint) (browse.Query, error) {
+func narrowToLast(ctx context.Context, r *browse.Reader, q browse.Query, head uint64, n uint) (browse.Query, error) {
+	hasPeriod := !q.Since.IsZero() || !q.Until.IsZero()
+	filtered := hasPeriod || q.Search+q.Text+q.LatestBy != ""
+	if !filtered && !r.Unlocked() { // every position counts
+		q.After = max(q.After, head-min(head, uint64(n)))
+		q.Before = head + 1
+		return q, nil
+	}
+
 	search := q
 	search.Backward = true
 	search.Preview = true
 
 	const empty = 1 // no position precedes it
 	q.Before = empty
-	if n == 0 {
-		return q, nil
-	}
-
-	for record, err := range r.Records(ctx, search, nil) {
-		if err != nil {
-			return q, err
+	for n > 0 {
+		// A key entry or an unreadable entry takes a place within the limit, and causes another round.
+		if !filtered {
+			search.Limit = int(min(n, math.MaxInt32))
 		}
-		q.After = record.Position - 1
-		q.Before = max(q.Before, record.Position+1)
 
-		if !r.Unlocked() || record.State == browse.Decrypted {
-			n--
+		found := 0
+		for record, err := range r.Records(ctx, search, nil) {
+			if err != nil {
+				return q, err
+			}
+			found++
+			q.After = record.Position - 1
+			q.Before = max(q.Before, record.Position+1)
+
+			if !r.Unlocked() || record.State == browse.Decrypted {
+				n--
+			}
+			if n == 0 {
+				break
+			}
 		}
-		if n == 0 {
+
+		if filtered || found < search.Limit {
 			break
 		}
+		search.Before = q.After + 1
 	}
 	return q, nil
 }

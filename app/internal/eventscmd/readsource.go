@@ -1,6 +1,7 @@
 package eventscmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -20,31 +21,32 @@ import (
 	"hearth/relay/store"
 )
 
+// A page of the events API aims at pageBytes, because a dropout repeats it, and nothing is printed
+// until it is complete. The first page has firstPageSize entries, whose size is not known yet.
+const (
+	pageBytes     = 512 << 10
+	firstPageSize = 32
+)
+
 // openReader returns a reader for a stream, and its head. It uses the relay's scan if the relay has
-// one and this computer has the owner's rights, and otherwise the events API. The caller must
-// call release. The error for a missing stream wraps [console.ErrNotFound].
-func openReader(ctx context.Context, relay *remote.Client, stream string) (r *browse.Reader, head uint64, release func(), err error) {
+// one and this computer has the owner's rights, and otherwise the events API. The error for
+// a missing stream wraps [console.ErrNotFound].
+func openReader(ctx context.Context, relay *remote.Client, stream string) (r *browse.Reader, head uint64, err error) {
 	ref := console.StreamRef{Space: relay.Space, Name: stream}
 	if client, _ := remote.AttachIfOwner(ctx, relay.Folder); client != nil {
-		release = func() { _ = client.Close() }
-		owner, _ := admin.Adapt(client)
-		s, err := owner.Stream(ctx, ref)
-		if err == nil {
-			_, err = owner.Scan(ctx, admin.ScanQuery{Stream: admin.StreamName(ref), Before: 1})
+		_ = client.Close() // cannot fail
+		source := newOwnerSource(relay)
+		if err := source.open(ctx, ref); err == nil {
+			return browse.NewReader(source, source.stream), source.stream.Head, nil
 		}
-		if err == nil {
-			return browse.NewReader(owner, s), s.Head, release, nil
-		}
-
-		release()
 	}
 
 	// This also serves a link that has just lost its rights, and explains a missing stream.
 	source, err := openEventSource(ctx, relay, ref)
 	if err != nil {
-		return nil, 0, nil, err
+		return nil, 0, err
 	}
-	return browse.NewReader(source, source.stream), source.stream.Head, func() {}, nil
+	return browse.NewReader(source, source.stream), source.stream.Head, nil
 }
 
 // eventSource is a [browse.Source] that fetches one stream through the events API, and matches
@@ -61,6 +63,9 @@ type eventSource struct {
 
 	// first caches position 1, which each search reads to learn whether the stream is encrypted.
 	first atomic.Pointer[store.Record]
+
+	// pageSize is the number of entries that fill pageBytes, judging by the last scan; 0 before it.
+	pageSize atomic.Int64
 }
 
 // newEventSource returns a source that is not yet open. If known is not nil, the stream's history
@@ -266,12 +271,14 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 	if q.Backward {
 		side = "last"
 	}
-	page, err := s.getRecords(ctx, first-1, fmt.Sprintf("before_seq=%d&%s=%d", last+1, side, reflex.DefaultLimit))
+	page, err := s.getRecords(ctx, first-1, fmt.Sprintf("before_seq=%d&%s=%d", last+1, side, s.limitFor(q)))
 	if err != nil {
 		return admin.ScanResult{}, err
 	}
 	if last == 1 {
 		s.first.Store(&page[0])
+	} else {
+		s.pageSize.Store(entriesPerPage(page))
 	}
 	if q.Backward {
 		slices.Reverse(page)
@@ -281,6 +288,24 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 		collector.Add(&record)
 	}
 	return collector.Result(), nil
+}
+
+// limitFor returns the number of entries to fetch for q.
+func (s *eventSource) limitFor(q admin.ScanQuery) int {
+	limit := int(cmp.Or(s.pageSize.Load(), firstPageSize))
+	if q.Limit > 0 && !q.Filters() {
+		return min(limit, q.Limit)
+	}
+	return limit
+}
+
+// entriesPerPage returns how many entries like those in sample fill a page.
+func entriesPerPage(sample []store.Record) int64 {
+	size := 1
+	for _, record := range sample {
+		size += len(record.Data)
+	}
+	return int64(min(max(pageBytes*len(sample)/size, 1), reflex.DefaultLimit))
 }
 
 // PositionAt implements [admin.Scanner].

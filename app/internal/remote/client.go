@@ -12,19 +12,23 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
+	"hearth/internal/cause"
+	"hearth/internal/netkit"
 	"hearth/relay/access"
+	"hearth/relay/consolehttp"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"
 )
 
 const (
-	// requestTimeout limits one request. A 16 MiB body commits in about a second, but may
-	// wait for earlier writes.
+	// requestTimeout is how long the relay may be silent during a request. A 16 MiB body commits
+	// in about a second, but may wait for earlier writes.
 	requestTimeout = time.Minute
 
 	// maxResponseBytes limits a response. A page holds up to 8 MiB, or a single event of
@@ -161,8 +165,8 @@ var ErrNotRunning = errors.New("not running")
 // if the relay cannot be reached and a [*reflex.Rejection] if the relay rejects the
 // request.
 func (c *Client) Do(ctx context.Context, method, path string, body []byte) (data []byte, header http.Header, err error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
+	ctx, watchdog := netkit.NewWatchdog(ctx, requestTimeout)
+	defer watchdog.Stop()
 	baseURL, auth, err := c.Endpoint()
 	if err != nil {
 		return nil, nil, err
@@ -180,7 +184,7 @@ func (c *Client) Do(ctx context.Context, method, path string, body []byte) (data
 		return nil, nil, &UnavailableError{UnwrapURLError(err)}
 	}
 	defer response.Body.Close()
-	data, err = io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
+	data, err = io.ReadAll(io.LimitReader(watchdog.Watch(response.Body), maxResponseBytes+1))
 	switch {
 	case err != nil:
 		return nil, nil, &UnavailableError{err}
@@ -216,9 +220,13 @@ func ResponseError(status string, data []byte) error {
 
 // IsRetryable reports whether repeating the request may succeed.
 func IsRetryable(err error) bool {
-	if _, unavailable := errors.AsType[*UnavailableError](err); unavailable {
+	if cause.Has[*UnavailableError](err) || cause.Has[*consolehttp.UnreachableError](err) {
 		return true
 	}
+	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); ok {
+		return slices.Contains([]int{http.StatusServiceUnavailable, http.StatusTooManyRequests, http.StatusUnauthorized}, refusal.Status)
+	}
+
 	rejection, ok := errors.AsType[*reflex.Rejection](err)
 	if !ok {
 		return false
