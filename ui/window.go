@@ -2,7 +2,6 @@ package ui
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -15,7 +14,6 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/escape"
 	"hearth/internal/problem"
-	"hearth/internal/wake"
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/devices"
@@ -38,7 +36,8 @@ type mainWindow struct {
 	runner         *shell.TaskRunner
 	window         fyne.Window
 	reloadRequests chan struct{}
-	current        atomic.Int32 // index into screens
+	liveRequests   chan struct{} // see runLiveLoop
+	current        atomic.Int32  // index into screens
 	version        string
 
 	facts     problem.Facts
@@ -77,12 +76,15 @@ type mainWindow struct {
 	offline     fyne.CanvasObject // see fillSlot
 	errorText   *widgets.Paragraph
 	errorBanner *fyne.Container
-	frame       fyne.CanvasObject // sidebar, status bar and screen
-	content     *fyne.Container   // holds frame or the welcome page
+	loadErrors  struct{ live, rest error } // of the current screen
+	frame       fyne.CanvasObject          // sidebar, status bar and screen
+	content     *fyne.Container            // holds frame or the welcome page
 }
 
 func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options) *mainWindow {
-	v := &mainWindow{env: env, runner: a, window: w, reloadRequests: make(chan struct{}, 1), version: o.Version}
+	v := &mainWindow{env: env, runner: a, window: w, version: o.Version}
+	v.reloadRequests = make(chan struct{}, 1)
+	v.liveRequests = make(chan struct{}, 1)
 	env.Reload = v.reload
 	env.Navigate = v.navigate
 	env.SampleCommand = o.SampleCommand
@@ -158,6 +160,8 @@ func (v *mainWindow) displayScreen(s shell.Screen) {
 
 	v.current.Store(int32(slices.Index(v.screens, s)))
 	v.sidebar.selectItem(s.Title())
+	v.loadErrors.live = nil
+	v.loadErrors.rest = nil
 	v.showError("")
 	v.fillSlot()
 	v.staleThemes.reapply(s)
@@ -177,137 +181,6 @@ func (v *mainWindow) fillSlot() {
 	}
 	widgets.Swap(v.slot, content)
 	v.statusBar.setScreen(s, usable)
-}
-
-// reload requests an immediate reload.
-func (v *mainWindow) reload() { wake.Signal(v.reloadRequests) }
-
-// runRefreshLoop keeps the window up to date until ctx is done.
-func (v *mainWindow) runRefreshLoop(ctx context.Context) {
-	var changed <-chan struct{}
-	if v.env.Console != nil {
-		var stop func()
-		changed, stop = v.env.Console.Changes()
-		defer stop()
-	}
-	refreshLoop(ctx, changed, v.reloadRequests, func() time.Duration {
-		v.runner.Do(v.load(ctx))
-		return v.reloadInterval()
-	}, func() { v.runner.Do(v.refreshTimes) })
-}
-
-func (v *mainWindow) reloadInterval() time.Duration {
-	if v.env.Link != nil && v.hidden() {
-		return trayReloadInterval
-	}
-	return minReloadInterval
-}
-
-// load reads all visible data and returns a function that displays it.
-func (v *mainWindow) load(ctx context.Context) func() {
-	screen := v.currentScreen()
-	hidden := v.hidden() // a hidden window updates only the tray and notifications
-	showRelay := func() {}
-	switch {
-	case v.env.Console == nil:
-	case v.env.Connected():
-		showRelay = v.loadRelay(ctx, screen != v.refusals || hidden)
-	default: // a request would hold up the window and the tray until it times out
-		showRelay = func() { v.reachable = false }
-	}
-	show, err := func() {}, error(nil)
-	if !hidden {
-		show, err = widgets.RecoverValue(func() (func(), error) { return screen.Load(ctx) })
-	}
-	phones := phoneProblems(v.env.Folders)
-
-	return func() {
-		v.phones = phones
-		showRelay()
-		if v.env.Link != nil {
-			v.fillSlot()
-		}
-		defer v.updateDesktop()
-		defer v.updateIssues()
-		if v.currentScreen() != screen || hidden || v.hidden() {
-			return // the screen is no longer visible
-		}
-		if err == nil {
-			err = widgets.RecoverPanic(show)
-		}
-		if err != nil && !v.statusBarExplains() {
-			v.showError(format.Error(err))
-		} else {
-			v.showError("")
-		}
-	}
-}
-
-// statusBarExplains reports whether a service or a linked relay is out of reach, which is then
-// the cause of any other error.
-func (v *mainWindow) statusBarExplains() bool {
-	if v.env.Link != nil {
-		return !v.env.Connected()
-	}
-	return !v.reachable && v.statusBar.serviceHint != ""
-}
-
-// loadRelay reads what every screen shows of the relay, and returns a function that displays it.
-func (v *mainWindow) loadRelay(ctx context.Context, withRefusals bool) func() {
-	facts, err := widgets.RecoverValue(func() (problem.Facts, error) {
-		o, err := v.env.Console.Overview(ctx)
-		if err != nil {
-			return problem.Facts{}, err
-		}
-		return problem.Read(ctx, v.env.Console, o, admin.ProtectionQuery{}), nil
-	})
-	if err != nil {
-		return func() { v.showUnreachable(err) }
-	}
-
-	// Each screen reports the errors of its own part.
-	var parts []func()
-	add := func(load func(context.Context) (func(), error)) {
-		show, err := widgets.RecoverValue(func() (func(), error) { return load(ctx) })
-		if err == nil {
-			parts = append(parts, show)
-		}
-	}
-	add(func(ctx context.Context) (func(), error) {
-		keys, err := v.env.Console.Keys(ctx) // several screens show their names
-		unused := v.env.Link == nil && !facts.HasData && !v.hasSetup(ctx, keys)
-		return func() { v.env.Keys, v.unused = keys, unused }, err
-	})
-	add(func(ctx context.Context) (func(), error) {
-		end := overview.TrialEnd(ctx, v.env.Console, facts, v.env.Now())
-		return func() { v.trialEnd = end }, nil
-	})
-	if withRefusals {
-		add(v.refusals.Load)
-	}
-	add(func(ctx context.Context) (func(), error) { return v.pollAutomations(ctx, facts) })
-	add(v.loadInbox)
-	add(v.network.Load)
-
-	return func() {
-		v.facts = facts
-		err := widgets.RecoverPanic(func() {
-			v.showOverview(facts.Overview)
-			v.recheckIfDue()
-			for _, show := range parts {
-				show()
-			}
-		})
-		if err != nil {
-			v.showUnreachable(err)
-		}
-		// A full disk must not hide the choices, because they never return.
-		onlyDiskLow := v.statusBar.issues == 1 && facts.Problems().Has(problem.DiskLow, problem.DiskFull)
-		if !v.unused || v.statusBar.issues > 0 && !onlyDiskLow {
-			v.endWelcome()
-		}
-		v.updateWelcome()
-	}
 }
 
 func (v *mainWindow) showUnreachable(err error) {
@@ -380,13 +253,15 @@ func newEnv(c console.Console, a *shell.TaskRunner) *shell.Env {
 // updateIssues recomputes the issues for the status bar and the overview.
 func (v *mainWindow) updateIssues() {
 	health := overview.Health{Folders: v.env.Folders, Phones: v.phones, Linked: v.env.Link != nil, Offline: !v.env.Connected()}
+	if v.refusals != nil { // an administrator keeps the last list while the relay is out of reach
+		health.Refusals = v.refusals.All
+	}
 	switch {
 	case v.reachable:
 		health.Facts = v.facts
 		health.OnTrial = !v.trialEnd.IsZero()
 		health.UnseenRefusals = v.refusals.Unseen()
 		health.NewestRefusal = v.refusals.NewestUnseen()
-		health.Refusals = v.refusals.All
 		health.Inbox = v.inbox
 		health.Network = v.network.Status
 	case v.env.Link != nil:

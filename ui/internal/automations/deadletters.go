@@ -97,7 +97,7 @@ func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No dead letters",
 		widgets.NewParagraph("Actions that fail on every attempt appear here until you retry or skip them.", style.ColorMuted),
 	)))
-	v.slot = container.NewStack(container.NewVBox(widgets.NewLabel("Loading dead letters…", style.ColorMuted)))
+	v.slot = container.NewStack(widgets.Loading("dead letters"))
 	v.outcome = widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.SmallGap, 0, 0), v.message)
 	v.outcome.Hide()
 	v.body = container.NewBorder(v.outcome, nil, nil, nil, v.slot)

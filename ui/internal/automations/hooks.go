@@ -24,10 +24,10 @@ type hookList struct {
 	reloader   *shell.Reloader
 	limit      int // maximum number of cards
 
-	cards       []*hookCard
-	list, empty *fyne.Container
-	more        *widgets.Button
-	body        fyne.CanvasObject
+	cards         []*hookCard
+	list, empty   *fyne.Container
+	more          *widgets.Button
+	loading, body fyne.CanvasObject
 }
 
 // newHookList returns the tab. It calls onLoad with the outcome of each reload, and
@@ -45,7 +45,8 @@ func newHookList(env *shell.Env, onLoad func(error), createRule func(stream cons
 		widgets.HBoxLeft(widgets.PrimaryButton("Create a hook…", v.create)),
 	)))
 	v.empty.Hidden, v.more.Hidden = true, true
-	v.body = widgets.Scrolled(widgets.VBox(0, v.empty, widgets.VBox(style.SmallGap, v.list, v.more)))
+	v.loading = widgets.Loading("hooks")
+	v.body = widgets.Scrolled(widgets.VBox(0, v.loading, v.empty, widgets.VBox(style.SmallGap, v.list, v.more)))
 	return v
 }
 
@@ -87,6 +88,7 @@ func (v *hookList) summary(ctx context.Context, h console.Hook) string {
 }
 
 func (v *hookList) show(items []hookItem, more bool) {
+	v.loading.Hide()
 	n := len(items)
 	changed := n != len(v.cards) || v.empty.Hidden != (n > 0) || v.more.Hidden == more
 	for len(v.cards) < n {

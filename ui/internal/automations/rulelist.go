@@ -59,7 +59,7 @@ func newRuleList(env *shell.Env, newErrorSink func() func(error), edit func(cons
 		widgets.Card(v.list.WithHeader(widgets.NewHeader(&ruleColumns))),
 		widgets.Card(v.detail.content),
 	)
-	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading rules…", style.ColorMuted)))
+	v.body = container.NewStack(widgets.Loading("rules"))
 	return v
 }
 

@@ -61,7 +61,7 @@ func newRunList(env *shell.Env, c *widgets.Columns, cells func(console.Run) ([]s
 func (r *runList) setQuery(q console.RunQuery) {
 	r.query, r.all, r.next, r.wantOlder = q, nil, 0, false
 	r.generation++
-	r.emptyView.Set("")
+	r.emptyView.Set("Loading runs…")
 	r.list.ScrollToTop()
 	r.list.Refresh()
 	r.reloader.Reload()

@@ -88,7 +88,7 @@ func newScheduleList(env *shell.Env, onDone func(error), edit func(console.Sched
 		),
 		widgets.HBoxLeft(widgets.NewButton("New schedule…", create)),
 	)))
-	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading schedules…", style.ColorMuted)))
+	v.body = container.NewStack(widgets.Loading("schedules"))
 	return v
 }
 

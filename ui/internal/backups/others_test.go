@@ -22,6 +22,7 @@ func TestOtherBackups(t *testing.T) {
 		if err := s.Relay.PlanBackups(plan, true); err != nil {
 			t.Fatal(err)
 		}
+		s.Reload()
 		test.Tap(uitest.FindButton(t, s.View.MainAction(), "Back up now"))
 		s.Drain()
 		s.Reload()

@@ -45,7 +45,8 @@ type Screen struct {
 	setUp, cancelUpload                 *widgets.Button
 
 	tabs    [2]*widgets.Tab
-	pages   *fyne.Container
+	pages   *fyne.Container // hidden until loaded
+	loading fyne.CanvasObject
 	content fyne.CanvasObject
 }
 
@@ -88,8 +89,12 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	cards := widgets.VBox(style.Gap, v.form.plan, v.offsiteForm.offer, v.offsiteForm.plan, v.form.encryptionCard)
 	settings := widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), cards)))
 	v.pages = container.NewStack(saved, settings)
+	v.pages.Hide()
+	v.loading = widgets.Loading("backups")
+	v.task.Button.Disable() // the destinations are not known yet
 
-	v.content = widgets.HeaderBody(v.newTabBar(), widgets.NewContainer(widgets.TopMargin(style.SmallGap), v.pages))
+	body := container.NewStack(v.loading, v.pages)
+	v.content = widgets.HeaderBody(v.newTabBar(), widgets.NewContainer(widgets.TopMargin(style.SmallGap), body))
 	v.showTab(0)
 	return v
 }
@@ -239,6 +244,8 @@ func (v *Screen) show(s screenState) {
 	}
 	v.state = s
 	v.loaded = true
+	v.loading.Hide()
+	v.pages.Show()
 
 	foreignFolder := slices.Contains(s.offsite.Foreign, s.home.Folder)
 	foreignBucket := slices.Contains(s.offsite.Foreign, s.offsite.Bucket.URL)

@@ -85,6 +85,8 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	sharing := widgets.Card(widgets.Padded(v.share.Content, style.Gap, 10))
 	sharing.Hidden = env.Link != nil // turning it off would lock this computer out
 	v.relayCards = widgets.VBox(style.Gap, sharing, v.message, v.table, v.empty)
+	v.relayCards.Hide()
+	v.relayNote.SetOrHide("Loading devices…")
 	v.cards = widgets.VBox(style.Gap, v.relayCards, v.relayNote)
 	if dialog := newPhoneDialog(env, w); dialog != nil {
 		v.phones = newPhoneList(dialog, v.relayout)

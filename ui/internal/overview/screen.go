@@ -34,13 +34,14 @@ type Screen struct {
 	env     *shell.Env
 	streams *streams.Screen // supplies the stream list; nil without a console
 
-	health     Health
-	plan       console.Backups
-	offsite    *admin.Offsite // nil for an older relay
-	phones     []admin.Phone  // of this computer
-	listing    atomic.Pointer[listing]
-	loaded     bool
-	lastReload time.Time
+	health      Health
+	plan        console.Backups
+	offsite     *admin.Offsite // nil for an older relay
+	phones      []admin.Phone  // of this computer
+	listing     atomic.Pointer[listing]
+	loaded      bool
+	headsLoaded bool
+	lastReload  time.Time
 
 	issues                            *issueList
 	restored                          *backups.RestoreNote
@@ -105,7 +106,7 @@ func (v *Screen) NeedsPolling() bool {
 	return v.listing.Load().behind || slices.ContainsFunc(v.issues.last, func(m shell.Issue) bool { return m.Link.To == shell.DismissAlerts })
 }
 
-// Load implements shell.Screen. It also loads the Streams screen, whose list it uses.
+// Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
 	var phones []admin.Phone
 	if source, ok := v.env.Folders.(admin.Phones); ok {
@@ -115,7 +116,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		v.phones = phones
 		v.render()
 	}
-	if v.env.Console == nil || !v.env.Connected() {
+	if !v.canLoad() {
 		return show, nil
 	}
 
@@ -127,10 +128,6 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, err
 	}
-	showStreams, err := v.loadStreams(ctx)
-	if err != nil {
-		return nil, err
-	}
 	showRestored := func() {}
 	if v.env.Link == nil { // the note is about this computer's own relay
 		showRestored = v.restored.Load()
@@ -138,7 +135,6 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 
 	return func() {
 		showRestored()
-		showStreams()
 		v.plan = plan
 		v.offsite = offsite
 		v.loaded, v.lastReload = true, v.env.Now()
@@ -154,7 +150,6 @@ func (v *Screen) stale(report admin.DeviceStatus) bool {
 func (v *Screen) SetStatus(h Health, list []shell.Issue) {
 	if h.Device != nil { // an administrator keeps the last figures while the relay is out of reach
 		h.Overview = v.health.Overview
-		h.Refusals = v.health.Refusals
 	}
 	v.health = h
 	v.issues.show(list)
@@ -178,11 +173,14 @@ func (v *Screen) render() {
 	v.showBackup()
 	if v.loaded {
 		v.showStorage()
+	}
+	if v.headsLoaded {
 		v.showStreams()
 		v.showRefusals()
 	}
-	v.relayRow.Hidden = !v.loaded
-	current := v.loaded && v.env.Connected()
+	v.showLoading()
+	v.relayRow.Hidden = !v.headsLoaded && !v.canLoad()
+	current := v.loaded && v.headsLoaded && v.env.Connected()
 	v.nextSteps.show(current && v.listing.Load().count == 0, current && v.health.OnTrial)
 
 	for _, c := range []*card{v.heads, v.refusals, v.folders, v.devices, v.storage, v.backup} {
@@ -191,6 +189,23 @@ func (v *Screen) render() {
 	if size := v.cards.MinSize(); v.lastSize != size {
 		v.lastSize = size
 		v.body.Refresh()
+	}
+}
+
+// canLoad reports whether the screen can read the relay's figures.
+func (v *Screen) canLoad() bool { return v.env.Console != nil && v.env.Connected() }
+
+// showLoading marks the cards whose figures have yet to arrive.
+func (v *Screen) showLoading() {
+	var cards []*card
+	if v.canLoad() && !v.headsLoaded {
+		cards = append(cards, v.heads, v.refusals)
+	}
+	if v.canLoad() && !v.loaded {
+		cards = append(cards, v.devices, v.storage, v.backup)
+	}
+	for _, c := range cards {
+		c.collapse("Loading…")
 	}
 }
 

@@ -32,20 +32,18 @@ func openOverview(t *testing.T, h *screentest.Harness) *screentest.Fixture[*Scre
 	v := New(h.Env, st)
 	s := screentest.Open(h, v)
 	h.Show(h.Frame.Content(), func() {
-		show, err := v.Load(t.Context())
+		h.Load(v)
 		health := Health{Folders: h.Env.Folders}
 		if h.Env.Console != nil && v.env.Connected() {
 			var overviewErr, refusalsErr error
 			health.Overview, overviewErr = h.Env.Console.Overview(t.Context())
 			health.Refusals, refusalsErr = h.Env.Console.Refusals(t.Context())
-			err = errors.Join(err, overviewErr, refusalsErr)
+			if err := errors.Join(overviewErr, refusalsErr); err != nil {
+				t.Fatal(err)
+			}
 		} else {
-			health = Health{Folders: h.Env.Folders, Device: new(h.Env.Link.DeviceStatus())}
+			health = Health{Folders: h.Env.Folders, Refusals: v.health.Refusals, Device: new(h.Env.Link.DeviceStatus())}
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		show()
 		v.SetStatus(health, health.Issues())
 	})
 	s.Reload()

@@ -40,6 +40,15 @@ type listing struct {
 	behind bool             // only latest has been read again since
 }
 
+// LoadHeads implements shell.HeadLoader. It also loads the Streams screen, whose list it uses.
+func (v *Screen) LoadHeads(ctx context.Context) (func(), error) {
+	show, err := v.loadStreams(ctx)
+	return func() {
+		show()
+		v.headsLoaded = true
+	}, err
+}
+
 // loadStreams lists the streams, but less often the more there are. In between, it reads only
 // the displayed streams.
 func (v *Screen) loadStreams(ctx context.Context) (func(), error) {

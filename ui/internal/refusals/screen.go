@@ -68,7 +68,7 @@ func New(env *shell.Env, navigate func(shell.Link), onUnseenChange func(int)) *S
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No refused requests",
 		widgets.NewParagraph("Recently refused requests appear here, with the reason and what to do.", style.ColorMuted),
 	)))
-	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading refusals…", style.ColorMuted)))
+	v.body = container.NewStack(widgets.Loading("refusals"))
 	return v
 }
 
@@ -84,8 +84,12 @@ func (v *Screen) FilterField() fyne.Focusable { return v.filter.text }
 // NeedsPolling implements shell.Screen.
 func (v *Screen) NeedsPolling() bool { return false }
 
-// Load implements shell.Screen.
-func (v *Screen) Load(ctx context.Context) (func(), error) {
+// Load implements shell.Screen. The window calls LoadRefusals on every screen, so only the names of the
+// devices are left.
+func (v *Screen) Load(context.Context) (func(), error) { return v.RefreshTimes, nil }
+
+// LoadRefusals reads the refusals off the UI thread, and returns a function that displays them.
+func (v *Screen) LoadRefusals(ctx context.Context) (func(), error) {
 	all, err := v.env.Console.Refusals(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list refusals: %w", err)

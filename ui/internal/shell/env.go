@@ -31,6 +31,12 @@ type Screen interface {
 	NeedsPolling() bool
 }
 
+// HeadLoader is a [Screen] that shows the heads of streams. A linked window loads them more often
+// than the rest, so LoadHeads can run beside Load, and either can finish first.
+type HeadLoader interface {
+	LoadHeads(ctx context.Context) (show func(), err error)
+}
+
 // MainActioner is a [Screen] whose main button stands in the window's header, in place of "Add device…".
 type MainActioner interface {
 	MainAction() fyne.CanvasObject

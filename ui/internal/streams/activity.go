@@ -26,6 +26,7 @@ type activityPage struct {
 	verify           *shell.VerifyTask
 	clients          *clientList
 	totals, content  *fyne.Container
+	figures          fyne.CanvasObject // fills content once it has loaded
 }
 
 func newActivityPage(env *shell.Env) *activityPage {
@@ -44,11 +45,12 @@ func newActivityPage(env *shell.Env) *activityPage {
 	})
 	p.totals = widgets.VBox(5, widgets.HBoxGrow(style.Gap, 0, p.stored, p.verified, p.verify.Button), p.verify.ProgressRow, p.verify.Message)
 	clients := widgets.Padded(widgets.HBoxGrow(12, 1, widgets.Bold("Recent clients"), p.clients.summary), style.Gap, 10)
-	p.content = container.NewStack(widgets.Scrolled(widgets.VBox(style.Gap,
+	p.figures = widgets.Scrolled(widgets.VBox(style.Gap,
 		widgets.NewContainer(widgets.TwoColumns{}, widgets.Card(p.writes.content), widgets.Card(p.reads.content)),
 		widgets.Card(widgets.Padded(p.totals, style.Gap, 10)),
 		widgets.Card(widgets.VBox(0, clients, widget.NewSeparator(), p.clients.content)),
-	)))
+	))
+	p.content = container.NewStack(widgets.Loading("activity"))
 	return p
 }
 
@@ -73,6 +75,7 @@ func (p *activityPage) show(a console.Activity, o console.Overview) {
 	p.writes.show(starts, writes, p.env.ActivityPeriod())
 	p.reads.show(starts, reads, p.env.ActivityPeriod())
 	p.clients.show(a.Devices)
+	widgets.Swap(p.content, p.figures)
 
 	p.stored.Set(format.Plural(o.Entries, "entry", "entries") + " in " + format.Plural(o.Streams, "stream", "streams") + ", " + format.ByteSize(o.Bytes))
 	verified := "Not verified yet" // the relay verifies shortly after startup and then daily

@@ -116,9 +116,9 @@ func (d *detail) show(s console.Stream) {
 		d.log.Advance(s)
 	} else {
 		d.log.Open(s)
+		d.fetches.Reload()
 	}
 
-	d.fetches.Reload()
 	d.render()
 	widgets.Swap(d.content, d.view)
 }

@@ -31,7 +31,7 @@ func (v *Screen) keepShare(share float32) {
 // SetOffScreen says whether the window shows another screen. The log's scans wait meanwhile.
 func (v *Screen) SetOffScreen(off bool) { v.detail.log.SetOffScreen(off) }
 
-// Suspend ends all scans, and forgets the keys of all unlocked streams. The next Load opens the
+// Suspend ends all scans, and forgets the keys of all unlocked streams. The next LoadHeads opens the
 // selected stream again, at the head that it has then.
 func (v *Screen) Suspend() {
 	v.suspended = true

@@ -41,7 +41,7 @@ type Screen struct {
 	selected      console.StreamRef // zero for none
 	index         int               // of the selection in shown, or -1
 	scrollPending bool              // scroll to the selection once it is listed
-	suspended     bool              // the log stays closed until the next Load
+	suspended     bool              // the log stays closed until the next LoadHeads
 	position      uint64            // where the selection then opens; 0 for its head
 
 	lastTestEvent testEvent
@@ -228,21 +228,28 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		return v.activity.load(ctx)
 	}
 
-	show, err := v.LoadList(ctx)
-	if err != nil {
-		return nil, err
-	}
-
 	erased, _ := v.env.Console.ErasedStreams(ctx) // an older relay lacks the route
 	return func() {
-		show()
 		v.showErased(erased)
-		v.resume()
-		v.selectFirst()
+		v.detail.refreshTimes() // also names the writers, whose keys may have arrived after the log
 	}, nil
 }
 
-// LoadList is like Load, but reads the list whichever tab is selected, and selects no stream.
+// LoadHeads implements shell.HeadLoader.
+func (v *Screen) LoadHeads(ctx context.Context) (func(), error) {
+	if v.onActivity.Load() {
+		return func() {}, nil
+	}
+
+	show, err := v.LoadList(ctx)
+	return func() {
+		show()
+		v.resume()
+		v.selectFirst()
+	}, err
+}
+
+// LoadList is like LoadHeads, but reads the list whichever tab is selected, and selects no stream.
 func (v *Screen) LoadList(ctx context.Context) (func(), error) {
 	var all []console.Stream
 	for s, err := range admin.AllStreams(ctx, v.env.Console) {

@@ -255,3 +255,8 @@ func EmptyState(title string, rest ...fyne.CanvasObject) *fyne.Container {
 	lines := VBox(10, append([]fyne.CanvasObject{head}, rest...)...)
 	return container.NewVBox(Padded(lines, style.Gap+8, style.Gap+8))
 }
+
+// Loading returns the placeholder for something that has not loaded yet, such as "backups".
+func Loading(what string) *fyne.Container {
+	return VBox(0, NewLabel("Loading "+what+"…", style.ColorMuted))
+}

@@ -113,11 +113,7 @@ func Open[V shell.Screen](h *Harness, view V) *Fixture[V] {
 		frame.Add(container.NewVBox(widgets.ButtonRow(screen.MainAction())))
 	}
 	h.Show(frame, func() {
-		show, err := view.Load(h.T.Context())
-		if err != nil {
-			h.T.Fatal(err)
-		}
-		show()
+		h.Load(view)
 	})
 	return &Fixture[V]{Harness: h, View: view}
 }
@@ -152,6 +148,28 @@ func (h *Harness) Drain() {
 		work := h.Queue[0]
 		h.Queue = h.Queue[1:]
 		work()
+	}
+}
+
+// Load loads and displays all parts of a screen, in the order of the window.
+func (h *Harness) Load(view shell.Screen) {
+	h.T.Helper()
+	var loads []func(context.Context) (func(), error)
+	if v, ok := view.(interface {
+		LoadRefusals(context.Context) (func(), error)
+	}); ok {
+		loads = append(loads, v.LoadRefusals)
+	}
+	if v, ok := view.(shell.HeadLoader); ok && h.Env.Console != nil && h.Env.Connected() {
+		loads = append(loads, v.LoadHeads)
+	}
+
+	for _, load := range append(loads, view.Load) {
+		show, err := load(h.T.Context())
+		if err != nil {
+			h.T.Fatal(err)
+		}
+		show()
 	}
 }
 
