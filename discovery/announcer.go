@@ -244,12 +244,29 @@ func (r *responder) handlePacket(in packet, now time.Time) {
 	}
 	addresses := r.zone.addresses(in.conn.iface)
 	want := r.zone.wanted(in.msg, addresses)
-	if in.from.Port() == port {
-		reg.scheduleResponse(want, probed, now)
-	} else if want != noRecords && reg.announced() {
-		if err := in.conn.reply(legacy(r.zone.response(want, addresses), in.msg), in.from); err != nil {
-			r.monitor.log.Debug("sending reply failed", "to", in.from, "error", err)
-		}
+	if want == noRecords || !reg.announced() {
+		return
+	}
+	if in.from.Port() != port {
+		r.reply(in, legacy(r.zone.response(want, addresses), in.msg))
+		return
+	}
+
+	// A unicast question (RFC 6762, section 5.4) gets both answers. Multicast may not reach
+	// the sender, and unicast may reach another program that shares its port.
+	reg.scheduleResponse(want, probed, now)
+	if slices.ContainsFunc(in.msg.Question, wantsUnicast) && in.conn.iface.onLink(in.from.Addr()) {
+		r.reply(in, r.zone.response(want, addresses))
+	}
+}
+
+// wantsUnicast reports whether q has the unicast-response bit, which is the cache-flush bit of a record.
+func wantsUnicast(q dns.Question) bool { return q.Qclass&cacheFlush != 0 }
+
+// reply sends m to the sender of a query by unicast.
+func (r *responder) reply(query packet, m *dns.Msg) {
+	if err := query.conn.reply(m, query.from); err != nil {
+		r.monitor.log.Debug("sending reply failed", "to", query.from, "error", err)
 	}
 }
 
