@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/miekg/dns"
+
 	"hearth/internal/wake"
 )
 
@@ -28,6 +30,10 @@ const (
 	activeWindow = time.Minute
 	// maxJitter staggers the liveness checks of browsers on the same network.
 	maxJitter = 500 * time.Millisecond
+	// A short search has time for only two ordinary queries, so Find adds up to findRetries
+	// one-shot queries, which survive the loss of half of all multicast.
+	findRetries       = 5
+	findRetryInterval = 450 * time.Millisecond
 )
 
 // A Browser tracks the services of one type on the local networks. It is safe for
@@ -37,6 +43,7 @@ type Browser struct {
 	done      chan struct{}
 	changes   chan struct{}
 	activated chan struct{} // signals that an idle browser became active
+	retry     chan struct{} // requests an extra one-shot query
 
 	mu       sync.Mutex
 	found    []Found
@@ -53,10 +60,11 @@ func Browse(ctx context.Context, typ string, o Options) (*Browser, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	b := &Browser{
 		cancel: cancel, done: make(chan struct{}), changes: make(chan struct{}, 1), activated: make(chan struct{}, 1), lastRead: time.Now(),
+		retry: make(chan struct{}, 1),
 	}
 	loop := &browseLoop{
 		monitor: newInterfaceMonitor(o), typ: strings.ToLower(typ) + "." + domain, caches: make(map[string]*cache),
-		activated: b.activated, active: b.active, publish: b.publish,
+		activated: b.activated, retry: b.retry, active: b.active, publish: b.publish,
 	}
 	go func() {
 		defer close(b.done)
@@ -73,6 +81,11 @@ func Find(ctx context.Context, typ string, wait time.Duration, o Options) ([]Fou
 		return nil, err
 	}
 	defer b.Close()
+
+	for i := range findRetries {
+		time.AfterFunc(time.Duration(i+1)*findRetryInterval, func() { wake.Signal(b.retry) }) // harmless after Close
+	}
+
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()
@@ -134,11 +147,13 @@ type browseLoop struct {
 	typ       string            // fully qualified
 	caches    map[string]*cache // by interface name
 	activated <-chan struct{}
+	retry     <-chan struct{}
 	active    func(time.Time) bool
 	publish   func([]Found, error)
 	next      time.Time     // time of the next full query
 	backoff   time.Duration // delay between that query and the following one
 	last      time.Time     // time of the last query of any kind
+	live      int           // number of services that were not stale in the last result
 }
 
 func (loop *browseLoop) run(ctx context.Context) {
@@ -153,6 +168,8 @@ func (loop *browseLoop) run(ctx context.Context) {
 			loop.handlePacket(p, time.Now())
 		case <-loop.activated:
 			loop.resetBackoff(time.Now())
+		case <-loop.retry:
+			loop.sendRetry(time.Now())
 		case <-timer.C:
 		}
 		now := time.Now()
@@ -172,6 +189,7 @@ func (loop *browseLoop) run(ctx context.Context) {
 			c.expire(now)
 			found = append(found, c.found(now)...)
 		}
+		loop.searchAfterLoss(found, now, active)
 		loop.sendQueries(now, active)
 		loop.publish(merge(found), loop.problem())
 		timer.Reset(time.Until(loop.nextWakeup(now)))
@@ -189,11 +207,33 @@ func (loop *browseLoop) cache(ifaceName string) *cache {
 
 func (loop *browseLoop) handlePacket(p packet, now time.Time) {
 	c := loop.cache(p.conn.iface.name)
-	if !p.msg.Response {
+	needsQuery := false
+	switch {
+	case p.msg.Response && p.conn.legacy:
+		needsQuery = c.addLegacyResponse(p.msg, now)
+	case p.msg.Response:
+		needsQuery = c.addResponse(p.msg, now)
+	case p.from.Port() == port: // only the sender sees the answer to a one-shot query
 		c.observeQuery(p.msg, now)
-	} else if c.addResponse(p.msg, now) {
+	}
+	if needsQuery {
 		loop.resetBackoff(now)
 	}
+}
+
+// searchAfterLoss restarts the query schedule of an active browser when a service goes stale
+// or disappears. If packet loss was the cause, the service returns in seconds, not in a minute.
+func (loop *browseLoop) searchAfterLoss(found []Found, now time.Time, active bool) {
+	live := 0
+	for _, f := range found {
+		if !f.Stale {
+			live++
+		}
+	}
+	if active && live < loop.live {
+		loop.resetBackoff(now)
+	}
+	loop.live = live
 }
 
 // resetBackoff restarts the query schedule, at least one second after the last query.
@@ -216,6 +256,9 @@ func (loop *browseLoop) sendQueries(now time.Time, active bool) {
 		case c == nil && len(cache.services) == 0:
 			delete(loop.caches, name) // the interface is gone and its records have expired
 		case c != nil && m != nil:
+			if active {
+				loop.sendOneShot(c, m)
+			}
 			if err := c.send(m); err != nil {
 				loop.monitor.log.Debug("sending query failed", "error", err)
 			}
@@ -229,6 +272,21 @@ func (loop *browseLoop) sendQueries(now time.Time, active bool) {
 		}
 		loop.next = now.Add(loop.backoff)
 		loop.backoff = min(2*loop.backoff, limit)
+	}
+}
+
+// sendRetry browses with a one-shot query, outside the query schedule.
+func (loop *browseLoop) sendRetry(now time.Time) {
+	for _, c := range loop.monitor.conns {
+		m := &dns.Msg{Question: []dns.Question{{Name: loop.typ, Qtype: dns.TypePTR, Qclass: dns.ClassINET}}}
+		loop.cache(c.iface.name).addKnownAnswers(m, now)
+		loop.sendOneShot(c, m)
+	}
+}
+
+func (loop *browseLoop) sendOneShot(c *conn, m *dns.Msg) {
+	if err := c.sendOneShot(m); err != nil {
+		loop.monitor.log.Debug("sending one-shot query failed", "error", err)
 	}
 }
 

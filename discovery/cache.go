@@ -86,10 +86,25 @@ func newCache(typ, ifaceName string) *cache {
 // addResponse caches the records of m. It returns true when a service becomes incomplete,
 // once per transition.
 func (c *cache) addResponse(m *dns.Msg, now time.Time) (needsQuery bool) {
+	return c.add(m, (*recordTTL).renew, now)
+}
+
+// addLegacyResponse is like addResponse for the response to a one-shot query.
+func (c *cache) addLegacyResponse(m *dns.Msg, now time.Time) (needsQuery bool) {
+	for _, rr := range slices.Concat(m.Answer, m.Extra) {
+		rr.Header().Class &^= cacheFlush // a flush would shorten other records
+	}
+	return c.add(m, (*recordTTL).renewLegacy, now)
+}
+
+// A renewFunc applies a received TTL, in seconds, to a record.
+type renewFunc func(rec *recordTTL, ttl uint32, now time.Time)
+
+func (c *cache) add(m *dns.Msg, renew renewFunc, now time.Time) (needsQuery bool) {
 	rrs := slices.Concat(m.Answer, m.Extra)
 	for _, rr := range rrs {
 		if ptr, ok := rr.(*dns.PTR); ok && strings.EqualFold(ptr.Hdr.Name, c.typ) {
-			c.addPTR(ptr, now)
+			c.addPTR(ptr, renew, now)
 		}
 	}
 	for _, rr := range rrs {
@@ -100,7 +115,7 @@ func (c *cache) addResponse(m *dns.Msg, now time.Time) (needsQuery bool) {
 		switch rr := rr.(type) {
 		case *dns.SRV:
 			s.seen = now
-			s.srv.renew(rr.Hdr.Ttl, now)
+			renew(&s.srv, rr.Hdr.Ttl, now)
 			if rr.Hdr.Ttl > 0 {
 				key := dns.CanonicalName(rr.Target)
 				if s.hostKey != key {
@@ -110,7 +125,7 @@ func (c *cache) addResponse(m *dns.Msg, now time.Time) (needsQuery bool) {
 			}
 		case *dns.TXT:
 			s.seen = now
-			s.text.renew(rr.Hdr.Ttl, now)
+			renew(&s.text, rr.Hdr.Ttl, now)
 			if rr.Hdr.Ttl > 0 {
 				s.txt = parseTXT(rr.Txt)
 			}
@@ -124,7 +139,7 @@ func (c *cache) addResponse(m *dns.Msg, now time.Time) (needsQuery bool) {
 		}
 	}
 	for _, s := range c.services {
-		s.addAddresses(hosts[s.hostKey], now)
+		s.addAddresses(hosts[s.hostKey], renew, now)
 		incomplete := s.ptr.alive(now) && !s.fresh(now)
 		needsQuery = needsQuery || incomplete && !s.incomplete
 		s.incomplete = incomplete
@@ -133,7 +148,7 @@ func (c *cache) addResponse(m *dns.Msg, now time.Time) (needsQuery bool) {
 }
 
 // addPTR adds, renews or withdraws an instance.
-func (c *cache) addPTR(ptr *dns.PTR, now time.Time) {
+func (c *cache) addPTR(ptr *dns.PTR, renew renewFunc, now time.Time) {
 	key := dns.CanonicalName(ptr.Ptr)
 	s := c.services[key]
 	if s == nil {
@@ -145,11 +160,11 @@ func (c *cache) addPTR(ptr *dns.PTR, now time.Time) {
 		c.services[key] = s
 	}
 	s.seen = now
-	s.ptr.renew(ptr.Hdr.Ttl, now)
+	renew(&s.ptr, ptr.Hdr.Ttl, now)
 }
 
 // addAddresses caches the A and AAAA records of the service's host.
-func (s *service) addAddresses(rrs []dns.RR, now time.Time) {
+func (s *service) addAddresses(rrs []dns.RR, renew renewFunc, now time.Time) {
 	flushed4, flushed6 := false, false
 	for _, rr := range rrs {
 		var a netip.Addr
@@ -174,7 +189,7 @@ func (s *service) addAddresses(rrs []dns.RR, now time.Time) {
 			rec = new(recordTTL)
 			s.addresses[a] = rec
 		}
-		rec.renew(rr.Header().Ttl, now)
+		renew(rec, rr.Header().Ttl, now)
 		s.seen = now
 	}
 	for a, rec := range s.addresses {
@@ -186,11 +201,25 @@ func (s *service) addAddresses(rrs []dns.RR, now time.Time) {
 
 // expire removes expired addresses and services.
 func (c *cache) expire(now time.Time) {
+	if !c.active {
+		c.holdLegacy(now)
+	}
 	maps.DeleteFunc(c.services, func(_ string, s *service) bool {
 		fresh := s.anyAddress(recordTTL.alive, now)
 		maps.DeleteFunc(s.addresses, func(_ netip.Addr, rec *recordTTL) bool { return !rec.known(now) || fresh && !rec.alive(now) })
 		return !s.ptr.alive(now) || s.seen.Before(now.Add(-staleRetention)) && s.stale(now)
 	})
+}
+
+// holdLegacy postpones the expiry of legacy records, for up to staleRetention, until the browser
+// is active and can confirm them. Their loss would wake the reader, and with it the browser.
+func (c *cache) holdLegacy(now time.Time) {
+	for rec := range c.records() {
+		valid := rec.alive(now) && !rec.withdrawn
+		if rec.legacy && valid && now.Sub(rec.received) < staleRetention {
+			rec.expires = now.Add(legacyTTL * time.Second)
+		}
+	}
 }
 
 // recheckAll makes all records expire soon unless they are confirmed. It is called when

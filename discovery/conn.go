@@ -49,27 +49,41 @@ type conn struct {
 	closed chan struct{}
 	broken atomic.Bool // a read failed; the conn must be reopened
 	wg     sync.WaitGroup
+
+	legacy  bool  // the sockets have random ports, and receive only legacy unicast responses
+	oneShot *conn // the legacy conn of the interface; nil until sendOneShot
 }
 
 // open joins the mDNS groups on an interface and delivers packets to in until close.
 func open(ifc iface, in chan<- packet) (*conn, error) {
 	c := &conn{iface: ifc, in: in, closed: make(chan struct{})}
-	var errs []error
-	if ifc.hasAddr(netip.Addr.Is4) {
-		errs = append(errs, c.open4())
-	}
-	if ifc.hasAddr(netip.Addr.Is6) {
-		errs = append(errs, c.open6())
-	}
-	if c.v4 == nil && c.v6 == nil {
-		return nil, fmt.Errorf("multicast does not work on %s: %w", ifc.name, errors.Join(slices.Compact(errs)...))
+	if err := c.open(); err != nil {
+		return nil, err
 	}
 	return c, nil
 }
 
+// open opens the sockets. It fails only if all address families fail.
+func (c *conn) open() error {
+	var errs []error
+	if c.iface.hasAddr(netip.Addr.Is4) {
+		errs = append(errs, c.open4())
+	}
+	if c.iface.hasAddr(netip.Addr.Is6) {
+		errs = append(errs, c.open6())
+	}
+	if c.v4 == nil && c.v6 == nil {
+		return fmt.Errorf("multicast does not work on %s: %w", c.iface.name, errors.Join(slices.Compact(errs)...))
+	}
+	return nil
+}
+
 // listen binds to the wildcard address. Passing a multicast address makes package net
 // share the port with other programs.
-func listen(network string, group *net.UDPAddr) (*net.UDPConn, error) {
+func (c *conn) listen(network string, group *net.UDPAddr) (*net.UDPConn, error) {
+	if c.legacy {
+		return net.ListenUDP(network, nil)
+	}
 	udp, err := net.ListenUDP(network, group)
 	if errors.Is(err, addressInUse) {
 		return nil, ErrPortTaken // the system error adds no detail
@@ -78,7 +92,7 @@ func listen(network string, group *net.UDPAddr) (*net.UDPConn, error) {
 }
 
 func (c *conn) open4() error {
-	udp, err := listen("udp4", group4)
+	udp, err := c.listen("udp4", group4)
 	if err != nil {
 		return err
 	}
@@ -105,7 +119,7 @@ func (c *conn) open4() error {
 }
 
 func (c *conn) open6() error {
-	udp, err := listen("udp6", group6)
+	udp, err := c.listen("udp6", group6)
 	if err != nil {
 		return err
 	}
@@ -146,6 +160,9 @@ func (c *conn) read(receive func([]byte) (int, packetInfo, error)) {
 		if err != nil {
 			c.broken.Store(true)
 			return
+		}
+		if c.legacy {
+			m.index = 0 // unicast can arrive on another interface of the same network
 		}
 		udp, ok := m.from.(*net.UDPAddr)
 		if !ok || n > maxPacketSize || !c.iface.accepts(m, udp.AddrPort()) {
@@ -209,6 +226,7 @@ func (c *conn) send(m *dns.Msg) error {
 
 // reply sends m by unicast.
 func (c *conn) reply(m *dns.Msg, to netip.AddrPort) error {
+	m.Compress = true
 	b, err := m.Pack()
 	if err != nil {
 		return fmt.Errorf("encoding reply for %s: %w", c.iface.name, err)
@@ -225,6 +243,9 @@ func (c *conn) reply(m *dns.Msg, to netip.AddrPort) error {
 // close closes the sockets and waits for the read loops.
 func (c *conn) close() {
 	close(c.closed)
+	if c.oneShot != nil {
+		c.oneShot.close()
+	}
 	if c.v4 != nil {
 		c.v4.Close()
 	}

@@ -21,10 +21,19 @@ const (
 	mergeWindow = checkInterval / 2
 )
 
+// refreshAt returns when to refresh rec, if at all. An idle browser does not refresh a
+// legacy record, because that would take a query every few seconds.
+func (c *cache) refreshAt(rec *recordTTL) (at time.Time, ok bool) {
+	if rec.legacy && !c.active {
+		return time.Time{}, false
+	}
+	return rec.refreshAt()
+}
+
 // check returns when to query the SRV record of s next, if at all.
 func (c *cache) check(s *service) (at time.Time, ok bool) {
 	if !c.active {
-		return s.srv.refreshAt()
+		return c.refreshAt(&s.srv)
 	}
 	return s.srv.checkAt(c.jitter)
 }
@@ -53,7 +62,7 @@ func (c *cache) next(now time.Time) (next time.Time) {
 		if staleAt := rec.responseDeadline(); rec.queries >= maxUnanswered && staleAt.After(now) {
 			soonest(staleAt)
 		}
-		query(rec.refreshAt())
+		query(c.refreshAt(rec))
 	}
 	for _, s := range c.services {
 		if s.srv.alive(now) {
@@ -81,7 +90,7 @@ func (c *cache) query(full bool, now time.Time) *dns.Msg {
 		return true
 	}
 	needsRefresh := func(rec *recordTTL) bool {
-		at, ok := rec.refreshAt()
+		at, ok := c.refreshAt(rec)
 		return ok && rec.alive(now) && !now.Before(at)
 	}
 	horizon := now
@@ -89,6 +98,7 @@ func (c *cache) query(full bool, now time.Time) *dns.Msg {
 		full = full || needsRefresh(&s.ptr)
 		if at, ok := c.check(s); ok && s.srv.alive(now) && !now.Before(at) {
 			horizon = now.Add(mergeWindow)
+			full = full || s.ptr.legacy // one response then renews all short-lived records
 		}
 	}
 	if full {
@@ -131,6 +141,9 @@ func (c *cache) observeQuery(m *dns.Msg, now time.Time) {
 		s := c.services[dns.CanonicalName(q.Name)]
 		if s == nil || q.Qclass != dns.ClassINET || q.Qtype != dns.TypeSRV && q.Qtype != dns.TypeANY {
 			continue // includes unicast-response questions, whose answers we would not see
+		}
+		if s.srv.legacy {
+			continue // multicast answers do not arrive here
 		}
 		isKnownSRV := func(rr dns.RR) bool {
 			return rr.Header().Rrtype == dns.TypeSRV && strings.EqualFold(rr.Header().Name, q.Name)

@@ -32,6 +32,7 @@ type recordTTL struct {
 	queries   int // queries since the record was received
 	lastQuery time.Time
 	withdrawn bool // ended early by a goodbye, flush or network change
+	legacy    bool // expires comes from a legacy unicast response
 }
 
 func (r recordTTL) alive(now time.Time) bool { return now.Before(r.expires) }
@@ -56,6 +57,19 @@ func (r *recordTTL) renew(ttl uint32, now time.Time) {
 		return
 	}
 	*r = recordTTL{received: now, ttl: time.Duration(min(ttl, maxTTL)) * time.Second}
+	r.expires = now.Add(r.ttl)
+}
+
+// renewLegacy is like renew for a legacy unicast response. Its TTL is short because its
+// receiver may miss a goodbye, so it confirms a record but never shortens its life.
+func (r *recordTTL) renewLegacy(ttl uint32, now time.Time) {
+	if ttl == 0 {
+		return
+	}
+
+	short := time.Duration(min(ttl, legacyTTL)) * time.Second
+	left := r.expires.Sub(now)
+	*r = recordTTL{received: now, ttl: max(short, left), legacy: left <= short}
 	r.expires = now.Add(r.ttl)
 }
 

@@ -90,6 +90,7 @@ func queryHost(ctx context.Context, name string, o Options) ([]netip.Addr, error
 			return addrs, nil
 		case <-send:
 			for _, c := range monitor.conns {
+				_ = c.sendOneShot(query) // the ordinary query reports a broken interface
 				sendErr = cmp.Or(c.send(query), sendErr)
 			}
 			send, backoff = time.After(backoff), 2*backoff
