@@ -3,11 +3,13 @@ package devices
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/locate"
 	"hearth/internal/pairing"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -31,7 +33,7 @@ type ConnectDialog struct {
 	onSwitch func()
 	cancel   context.CancelFunc // nil unless connecting
 	confirm  bool               // the user has yet to agree to stop the local relay
-	chosen   string             // the address of an announced relay, or empty
+	chosen   AnnouncedRelay     // zero if the user has chosen none
 
 	dialog        *widgets.PagedDialog
 	relay         *widgets.DropDown
@@ -78,11 +80,11 @@ func (d *ConnectDialog) Open(relayInUse bool, announced []AnnouncedRelay, chosen
 
 // newRelayField returns the list of announced relays, which is hidden if it is empty.
 func (d *ConnectDialog) newRelayField(announced []AnnouncedRelay, chosen *AnnouncedRelay) fyne.CanvasObject {
-	var options []widgets.Option[string]
+	var options []widgets.Option[AnnouncedRelay]
 	for _, r := range announced[:min(len(announced), maxRelayOptions)] {
-		options = append(options, widgets.Option[string]{Value: r.address, Name: r.label()})
+		options = append(options, widgets.Option[AnnouncedRelay]{Value: r, Name: r.label()})
 	}
-	options = append(options, widgets.Option[string]{Name: otherRelayLabel})
+	options = append(options, widgets.Option[AnnouncedRelay]{Name: otherRelayLabel})
 
 	d.relay = widgets.NewDropDown(widgets.OptionNames(options), func(string) {
 		d.choose(widgets.SelectedValue(options, d.relay))
@@ -90,10 +92,10 @@ func (d *ConnectDialog) newRelayField(announced []AnnouncedRelay, chosen *Announ
 		d.window.Canvas().Focus(d.code)
 	})
 	d.relay.Selected = otherRelayLabel
-	d.choose("")
+	d.choose(AnnouncedRelay{})
 	if chosen != nil {
 		d.relay.Selected = chosen.label()
-		d.choose(chosen.address)
+		d.choose(*chosen)
 	}
 
 	field := widgets.Field("Relay", d.relay)
@@ -103,10 +105,10 @@ func (d *ConnectDialog) newRelayField(announced []AnnouncedRelay, chosen *Announ
 	return field
 }
 
-// choose sets the address of the chosen relay. Without one, the user can enter an address.
-func (d *ConnectDialog) choose(address string) {
-	d.chosen = address
-	if address == "" {
+// choose sets the chosen relay. Without one, the user can enter an address.
+func (d *ConnectDialog) choose(r AnnouncedRelay) {
+	d.chosen = r
+	if r.address == "" {
 		d.addressField.Show()
 	} else {
 		d.addressField.Hide()
@@ -155,9 +157,14 @@ func (d *ConnectDialog) connect() {
 		widgets.ButtonRow(widgets.NewButton("Cancel", d.Close)),
 	), nil)
 	code := d.code.Text
-	address := cmp.Or(d.chosen, strings.TrimSpace(d.address.Text))
+	address := cmp.Or(d.chosen.address, strings.TrimSpace(d.address.Text))
+	shown := d.chosen.LAN
 	d.cancel = d.env.RunCancellable(func(ctx context.Context) (func(), error) {
-		return func() { d.finish(nil) }, d.link.Connect(ctx, code, address)
+		err := d.link.Connect(ctx, code, address)
+		if errors.Is(err, locate.ErrNotFound) && shown != "" { // discovery has failed since the choice
+			err = d.link.Connect(ctx, code, shown)
+		}
+		return func() { d.finish(nil) }, err
 	}, d.finish)
 }
 

@@ -2,11 +2,13 @@ package devices
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 
 	"fyne.io/fyne/v2/test"
 
+	"hearth/internal/locate"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -78,6 +80,19 @@ func TestConnectToAnnouncedRelay(t *testing.T) {
 	uitest.WantNoText(t, h.Dialog(), "Wrong code")
 	h.Submit("1234 5678")
 	if want := []string{"connect 1234 5678 " + host + ":2460", "connect 1234 5678 "}; !slices.Equal(l.Calls, want) {
+		t.Errorf("calls %q, want %q", l.Calls, want)
+	}
+}
+
+// If discovery fails after the choice, the dialog tries the address that it shows.
+func TestConnectFallsBackToShownAddress(t *testing.T) {
+	chosen := AnnouncedRelay{Name: "Shelf", LAN: "192.0.2.20:2460", address: "hearth-0123abcd.local:2460"}
+	h := screentest.New(t)
+	l := &screentest.FakeLink{Err: fmt.Errorf("%w: it is not announced", locate.ErrNotFound)}
+	NewConnectDialog(h.Env, l, h.Frame, func() {}).Open(false, []AnnouncedRelay{chosen}, &chosen)
+
+	h.Submit("1234 5678")
+	if want := []string{"connect 1234 5678 " + chosen.address, "connect 1234 5678 " + chosen.LAN}; !slices.Equal(l.Calls, want) {
 		t.Errorf("calls %q, want %q", l.Calls, want)
 	}
 }
