@@ -82,7 +82,7 @@ func breakResponses(relay http.Handler, broken *atomic.Int64) http.Handler {
 		body, _ := io.ReadAll(r.Body)
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		_, repeated := seen.LoadOrStore(r.URL.String()+string(body), true)
-		if repeated || r.URL.Path == "/admin/overview" || r.URL.Path == "/admin/check" {
+		if repeated || r.URL.Path == "/admin/overview" {
 			relay.ServeHTTP(w, r)
 			return
 		}
@@ -130,6 +130,47 @@ func TestLastFetchesFewEntries(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestLargeEntryIsFetchedOnce(t *testing.T) {
+	folder := startReadRelay(t)
+	runInFolder(folder, "append album cover")
+	runInFolder(folder, "append album "+strings.Repeat("x", 300_000))
+	forBothSources(t, func(t *testing.T, source func(http.Handler) http.Handler) {
+		linked, received := behindProxy(t, folder, source)
+		got, code := runInFolder(linked, "read album")
+		if code != exitOK || len(got) != 300_007 || received.Load() > 450_000 {
+			t.Errorf("got exit code %d and %d bytes, after fetching %d", code, len(got), received.Load())
+		}
+	})
+}
+
+// The line drops before a page of large entries is complete, and the small entries gave no warning.
+func TestReadShortensFailedPage(t *testing.T) {
+	folder := startReadRelay(t)
+	for _, batch := range []struct{ size, count int }{{1, 200}, {largeEntry, 100}} {
+		event := `{"event":{"type":"a","text":"` + strings.Repeat("x", batch.size) + `"}}`
+		runInFolder(folder, `publish mixed {"events":[`+strings.Repeat(event+",", batch.count-1)+event+`]}`)
+	}
+
+	var dropouts atomic.Int64
+	linked, _ := behindProxy(t, folder, func(relay http.Handler) http.Handler {
+		return hideScan(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			response := httptest.NewRecorder()
+			relay.ServeHTTP(response, r)
+			if response.Body.Len() > 1<<20 && dropouts.Add(1) < 10 {
+				panic(http.ErrAbortHandler)
+			}
+			maps.Copy(w.Header(), response.Header())
+			w.Write(response.Body.Bytes())
+		}))
+	})
+
+	want, _ := runInFolder(folder, "read mixed")
+	got, code := runInFolder(linked, "read mixed")
+	if n := dropouts.Load(); code != exitOK || got != want || n == 0 || n > 4 {
+		t.Errorf("got exit code %d and %d of %d bytes, after %d dropouts", code, len(got), len(want), n)
+	}
 }
 
 // A dropout repeats a page, so large entries need short pages.

@@ -1,6 +1,7 @@
 package eventscmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,12 +16,9 @@ import (
 // ownerSource is a [browse.Source] that uses the relay's scan, and waits out an outage.
 type ownerSource struct {
 	admin.Owner
-	relay *remote.Client
-
+	relay  *remote.Client
 	stream console.Stream // as it was at the start; zero until open has returned
-
-	mu    sync.Mutex // lets one of the concurrent scans retry and report, while the others wait
-	token string     // of the run file, when the history was last checked
+	outage sync.Mutex     // lets one of the concurrent scans retry and report, while the others wait
 }
 
 // newOwnerSource returns a source that is not yet open. It keeps no connection between requests.
@@ -32,47 +30,32 @@ func newOwnerSource(relay *remote.Client) *ownerSource {
 
 // open fetches the stream. It fails if the relay has no scan.
 func (s *ownerSource) open(ctx context.Context, ref console.StreamRef) error {
-	s.token = s.currentToken()
 	stream, err := persist(ctx, s, func() (console.Stream, error) { return s.Stream(ctx, ref) })
 	if err != nil {
 		return err
 	}
 
-	s.stream = stream
 	_, err = s.Scan(ctx, admin.ScanQuery{Stream: admin.StreamName(ref), Before: 1})
+	s.stream = stream
 	return err
 }
 
-// currentToken returns the token of the relay or link that runs now, or "". A restart changes it.
-func (s *ownerSource) currentToken() string {
-	run, _ := remote.ReadRunFile(s.relay.Folder) // the next request reports the error
-	if run == nil {
-		return ""
+// persist calls read until it succeeds or fails for good. The relay may have been restored since the
+// last request, even without an error in between, so persist checks the history beside each read.
+func persist[T any](ctx context.Context, s *ownerSource, read func() (T, error)) (result T, err error) {
+	attempt := func() error {
+		checked := make(chan error, 1)
+		go func() { checked <- s.checkHistory(ctx) }()
+		result, err = read()
+		return cmp.Or(<-checked, err)
 	}
-	return run.Token
-}
-
-// persist calls read until it succeeds or fails for good. After an outage or a restart, which may
-// have been a restore, it also checks the stream's history.
-func persist[T any](ctx context.Context, s *ownerSource, read func() (T, error)) (T, error) {
-	result, err := read()
-
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !remote.IsRetryable(err) && s.currentToken() == s.token {
+	if err := attempt(); !remote.IsRetryable(err) {
 		return result, err
 	}
 
-	err = s.relay.Retry(ctx, func() (err error) {
-		token := s.currentToken()
-		if err := s.checkHistory(ctx); err != nil {
-			return err
-		}
-		s.token = token
-
-		result, err = read()
-		return err
-	})
+	s.outage.Lock()
+	defer s.outage.Unlock()
+	err = s.relay.Retry(ctx, attempt)
 	return result, err
 }
 

@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
+	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -21,11 +23,13 @@ import (
 	"hearth/relay/store"
 )
 
-// A page of the events API aims at pageBytes, because a dropout repeats it, and nothing is printed
-// until it is complete. The first page has firstPageSize entries, whose size is not known yet.
+// A page of the events API aims at pageBytes of content, because a dropout repeats it, and nothing is
+// printed until it is complete. The size of the next entries is a guess. So the first page and a
+// repeated page have firstPageSize entries, and later pages grow by at most pageGrowth times.
 const (
 	pageBytes     = 512 << 10
 	firstPageSize = 32
+	pageGrowth    = 4
 )
 
 // openReader returns a reader for a stream, and its head. It uses the relay's scan if the relay has
@@ -64,7 +68,7 @@ type eventSource struct {
 	// first caches position 1, which each search reads to learn whether the stream is encrypted.
 	first atomic.Pointer[store.Record]
 
-	// pageSize is the number of entries that fill pageBytes, judging by the last scan; 0 before it.
+	// pageSize is the number of entries in the next page; 0 before the first scan.
 	pageSize atomic.Int64
 }
 
@@ -138,6 +142,9 @@ func (s *eventSource) request(ctx context.Context, query string, known *protocol
 	var header http.Header
 	err = s.relay.Retry(ctx, func() (err error) {
 		data, header, err = s.relay.Do(ctx, http.MethodGet, remote.StreamPath(s.stream.Name, "events?"+query), nil)
+		if err != nil {
+			query = shortenPage(query)
+		}
 		return err
 	})
 	if err != nil {
@@ -156,6 +163,17 @@ func (s *eventSource) request(ctx context.Context, query string, known *protocol
 
 	err = remote.DecodeResponse(data, &page)
 	return page, end, err
+}
+
+// shortenPage limits the page of a query to firstPageSize entries.
+func shortenPage(query string) string {
+	values, _ := url.ParseQuery(query) // this file has built it
+	for _, side := range []string{"limit", "last"} {
+		if n, _ := strconv.Atoi(values.Get(side)); n > firstPageSize {
+			values.Set(side, strconv.Itoa(firstPageSize))
+		}
+	}
+	return values.Encode()
 }
 
 // notFound returns the error for a missing stream, with a hint that works on this computer.
@@ -263,8 +281,7 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 	}
 
 	if record := s.first.Load(); record != nil && last == 1 {
-		collector.Add(record)
-		return collector.Result(), nil
+		return collect(collector, []store.Record{*record}), nil
 	}
 
 	side := "limit"
@@ -283,11 +300,18 @@ func (s *eventSource) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanRe
 	if q.Backward {
 		slices.Reverse(page)
 	}
+	return collect(collector, page), nil
+}
 
+// collect returns the matches in page with their whole data, which need not be fetched again.
+func collect(collector *browse.Collector, page []store.Record) admin.ScanResult {
 	for _, record := range page {
-		collector.Add(&record)
+		if matched, _ := collector.Add(&record); matched {
+			matches := collector.Result().Matches
+			matches[len(matches)-1].Data = record.Data
+		}
 	}
-	return collector.Result(), nil
+	return collector.Result()
 }
 
 // limitFor returns the number of entries to fetch for q.
@@ -299,13 +323,15 @@ func (s *eventSource) limitFor(q admin.ScanQuery) int {
 	return limit
 }
 
-// entriesPerPage returns how many entries like those in sample fill a page.
+// entriesPerPage returns the size of the page after sample.
 func entriesPerPage(sample []store.Record) int64 {
 	size := 1
 	for _, record := range sample {
 		size += len(record.Data)
 	}
-	return int64(min(max(pageBytes*len(sample)/size, 1), reflex.DefaultLimit))
+	fitting := max(pageBytes*len(sample)/size, 1)
+	grown := max(pageGrowth*len(sample), firstPageSize)
+	return int64(min(fitting, grown, reflex.DefaultLimit))
 }
 
 // PositionAt implements [admin.Scanner].

@@ -27,8 +27,8 @@ import (
 )
 
 const (
-	// requestTimeout is how long the relay may be silent during a request. A 16 MiB body commits
-	// in about a second, but may wait for earlier writes.
+	// requestTimeout limits the time until a response starts, and each silence within it. A 16 MiB
+	// body commits in about a second, but may wait for earlier writes.
 	requestTimeout = time.Minute
 
 	// maxResponseBytes limits a response. A page holds up to 8 MiB, or a single event of
