@@ -95,6 +95,7 @@ func openLinked(t *testing.T) (*screentest.Harness, *mainWindow, *listingConsole
 	h.Post("diary", []byte("no CBOR"))
 	h.Env.Console = c
 	h.Env.Link = newFakeLink()
+	h.Env.Folders = &screentest.FakeHistory{FakeFolders: &screentest.FakeFolders{}, Unlisted: true}
 	return h, openWindow(t, h, Options{}).window, c
 }
 
@@ -144,10 +145,11 @@ func TestUnloadedScreensSaySo(t *testing.T) {
 	h, w, c := openLinked(t)
 	c.Owner = c.lists
 	for _, test := range []struct{ title, tab, want string }{
-		{overviewTitle, "", "Streams Loading… Latest refusals Loading… Devices Loading… Storage Loading… Last backup Loading…"},
+		{overviewTitle, "", "Streams Loading… Latest refusals Loading… Folders Loading… Devices Loading… Storage Loading… Last backup Loading…"},
 		{streamsTitle, "", "Loading streams…"},
 		{streamsTitle, "Activity", "Loading activity…"},
 		{refusalsTitle, "", "Loading refusals…"},
+		{foldersTitle, "", "Loading folders…"},
 		{devicesTitle, "", "Loading devices…"},
 		{automationsTitle, "", "Loading rules…"},
 		{automationsTitle, "Runs", "Loading runs…"},
@@ -163,9 +165,39 @@ func TestUnloadedScreensSaySo(t *testing.T) {
 		uitest.WantNoText(t, w.slot, " yet")
 	}
 
+	h.Env.Folders.(*screentest.FakeHistory).Unlisted = false
 	for _, screen := range w.screens {
 		w.showScreen(screen)
 		h.Reload()
 		uitest.WantNoText(t, w.slot, "Loading")
+	}
+}
+
+func TestStartSuspectsNothing(t *testing.T) {
+	h, w, _ := openLinked(t)
+	l := h.Env.Link.(*fakeLink)
+	l.report.Admin = true
+	l.report.Problems = []string{"The last backup failed."}
+	w.showTitle(overviewTitle)
+	uitest.WantText(t, w.slot, "The last backup failed. Loading the details…")
+
+	l.released.Current.Status = console.LinkConnecting
+	w.showTitle(refusalsTitle)
+	uitest.WantText(t, w.slot, "Loading this screen…")
+}
+
+// The link stays connected when it replaces dead connections, so no change of its state causes a reload.
+func TestFailedReloadIsRepeated(t *testing.T) {
+	_, w, c := openLinked(t)
+	for _, want := range []int{1, 0} {
+		w.loadRest(t.Context())() // fails without an Owner
+		<-w.reloadRequests
+		w.refreshTimes()
+		if len(w.reloadRequests) != want {
+			t.Errorf("got %d requests, want %d", len(w.reloadRequests), want)
+		}
+
+		c.Owner = c.lists
+		w.reload()
 	}
 }

@@ -36,7 +36,7 @@ type mainWindow struct {
 	runner         *shell.TaskRunner
 	window         fyne.Window
 	reloadRequests chan struct{}
-	liveRequests   chan struct{} // see runLiveLoop
+	liveRequests   chan struct{} // see startLiveLoop
 	current        atomic.Int32  // index into screens
 	version        string
 
@@ -74,6 +74,7 @@ type mainWindow struct {
 	staleThemes staleThemes
 	slot        *fyne.Container
 	offline     fyne.CanvasObject // see fillSlot
+	connecting  fyne.CanvasObject
 	errorText   *widgets.Paragraph
 	errorBanner *fyne.Container
 	loadErrors  struct{ live, rest error } // of the current screen
@@ -101,6 +102,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
 	v.offline = newOfflinePage(env)
+	v.connecting = widgets.Loading("this screen")
 	v.slot = container.NewStack(v.offline)
 	right := container.NewBorder(
 		v.statusBar.content, nil, nil, nil,
@@ -176,7 +178,11 @@ func (v *mainWindow) fillSlot() {
 	s := v.currentScreen()
 	usable := v.env.Connected() || v.env.Console == nil || v.worksOffline(s)
 	content := s.Content()
-	if !usable {
+	switch {
+	case usable:
+	case v.env.Link.State().Status == console.LinkConnecting:
+		content = v.connecting
+	default:
 		content = v.offline
 	}
 	widgets.Swap(v.slot, content)
@@ -236,7 +242,9 @@ func (v *mainWindow) refreshTimes() {
 	if err := widgets.RecoverPanic(screen.RefreshTimes); err != nil {
 		v.showError(escape.Sentence(err.Error()))
 	}
-	if screen.NeedsPolling() || v.addDialog != nil && v.addDialog.NeedsPolling() {
+	// A request can fail while the link stays connected, and then nothing signals its recovery.
+	failed := v.env.Link != nil && v.env.Console != nil && (!v.reachable || v.loadErrors.rest != nil)
+	if failed || screen.NeedsPolling() || v.addDialog != nil && v.addDialog.NeedsPolling() {
 		v.reload()
 	}
 }

@@ -56,6 +56,9 @@ type Folders interface {
 	// For a while after each call, Changed signals when the result or a [FolderSummary] changes.
 	Joinable() []RelayFolder
 
+	// JoinableKnown reports whether the relay has answered the last request for its folders.
+	JoinableKnown() bool
+
 	// CommandDirs returns the folders that only "hearth sync" syncs with the local relay, by stream.
 	// It reads files.
 	CommandDirs() map[string]string

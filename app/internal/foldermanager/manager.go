@@ -50,6 +50,7 @@ type Manager struct {
 	wanted      chan struct{} // Joinable was called
 	surveyor    sync.WaitGroup
 	listed      atomic.Pointer[[]client.BlobStream] // never nil
+	answered    atomic.Bool                         // see JoinableKnown
 	commandDirs atomic.Pointer[map[string]string]   // the folders of "hearth sync", by stream; never nil
 
 	editing sync.Mutex // serializes changes, which may be slow

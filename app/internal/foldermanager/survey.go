@@ -40,6 +40,9 @@ func (m *Manager) Joinable() []admin.RelayFolder {
 	return m.joinable(*m.listed.Load())
 }
 
+// JoinableKnown implements [admin.Folders].
+func (m *Manager) JoinableKnown() bool { return m.answered.Load() }
+
 // joinable leaves out the streams of this computer's folders, and those that a move has replaced.
 func (m *Manager) joinable(streams []client.BlobStream) (list []admin.RelayFolder) {
 	here := make(map[string]bool)
@@ -84,7 +87,7 @@ func (m *Manager) survey() {
 
 		if relay := m.relay(); relay != refused || time.Now().After(nextList) {
 			_, err := m.listStreams(m.ctx)
-			if errors.Is(err, client.ErrNoBlobs) || errors.Is(err, client.ErrRevoked) {
+			if isRefusal(err) {
 				refused = relay
 				nextList = time.Now().Add(refusalPause)
 			}
@@ -96,6 +99,11 @@ func (m *Manager) survey() {
 		case <-time.After(surveyInterval):
 		}
 	}
+}
+
+// isRefusal reports whether err means that the relay will not list its folders.
+func isRefusal(err error) bool {
+	return errors.Is(err, client.ErrNoBlobs) || errors.Is(err, client.ErrRevoked)
 }
 
 // relay returns the running relay or link, or the zero value.
@@ -119,7 +127,9 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 	dirs := m.CommandDirs()
 	oldDirs := m.commandDirs.Swap(&dirs)
 	old := m.listed.Swap(&streams)
-	if !slices.Equal(*old, streams) || !maps.Equal(*oldDirs, dirs) {
+	answered := err == nil || isRefusal(err)
+	wasAnswered := m.answered.Swap(answered)
+	if answered != wasAnswered || !slices.Equal(*old, streams) || !maps.Equal(*oldDirs, dirs) {
 		wake.Signal(m.changed)
 	}
 	return streams, err

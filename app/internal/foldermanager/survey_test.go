@@ -54,7 +54,10 @@ func TestJoinFromTheList(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	other := f.another()
-	other.waitUntil(func() bool { return len(other.Joinable()) == 1 })
+	if other.JoinableKnown() {
+		t.Error("the list is known before anyone has asked for it")
+	}
+	other.waitUntil(func() bool { return len(other.Joinable()) == 1 && other.JoinableKnown() })
 	listed := other.Joinable()[0]
 
 	twin := filepath.Join(t.TempDir(), "Notes")

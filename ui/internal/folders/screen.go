@@ -37,6 +37,7 @@ type Screen struct {
 	add                          *widgets.Button
 	traffic                      *widgets.Label
 	list, onRelay, empty, invite *fyne.Container
+	loading                      *fyne.Container
 	content                      fyne.CanvasObject // the cards
 	history                      *historyPage      // nil while the cards are shown
 	slot                         *fyne.Container
@@ -63,7 +64,9 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	if v.manager != nil {
 		links = slices.Insert(links, 0, fyne.CanvasObject(widgets.NewClickable(widgets.Padded(v.traffic, style.SmallGap, 4), v.openTrafficDialog)))
 	}
-	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(links...)))
+	v.loading = widgets.Loading("folders")
+	v.loading.Hide()
+	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.loading, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(links...)))
 	v.slot = container.NewStack(v.content)
 	return v
 }
@@ -85,6 +88,16 @@ func (v *Screen) Load(context.Context) (func(), error) { return v.Update, nil }
 
 // RefreshTimes implements shell.Screen.
 func (v *Screen) RefreshTimes() { v.Update() }
+
+// AwaitsList reports whether a linked relay's list of folders is on its way.
+func AwaitsList(env *shell.Env) bool {
+	manager, ok := env.Folders.(admin.Folders)
+	if env.Link == nil || !ok || manager.JoinableKnown() {
+		return false
+	}
+	status := env.Link.State().Status
+	return status == console.LinkConnected || status == console.LinkConnecting
+}
 
 // Update shows the current state of the folders.
 func (v *Screen) Update() {
@@ -112,7 +125,10 @@ func (v *Screen) Update() {
 		changed = changed || text != v.traffic.Text
 		v.traffic.Set(text)
 	}
-	v.empty.Hidden = n+len(v.joinable) > 0
+	none := n+len(v.joinable) == 0
+	loading := none && AwaitsList(v.env)
+	changed = setVisible(v.loading, loading) || changed
+	changed = setVisible(v.empty, none && !loading) || changed
 	changed = setVisible(v.invite, n > 0 && v.env.AddDevice != nil && v.env.Connected() && !v.hasOtherDevice()) || changed
 	if changed {
 		v.add.Importance = widget.HighImportance

@@ -57,6 +57,11 @@ func (h Health) Problems() problem.List {
 	if h.Device != nil {
 		list = problem.OfReport(h.Device.Problems, !h.Offline)
 	}
+	if h.Device != nil && h.Device.Admin && !h.Offline { // the report stands in until the facts arrive
+		for i := range list {
+			list[i].Advice = "Loading the details…"
+		}
+	}
 
 	own := slices.Concat(folders.Problems(h.Folders), h.Phones)
 	if h.Linked {

@@ -218,12 +218,16 @@ func (v *Screen) showFolders() {
 		}
 		lines = append(lines, statusLine(f.Name, size, f.Status, f.Color, shell.Link{To: shell.ToSyncedFolders}))
 	}
-	if len(lines) == 0 {
+
+	switch {
+	case len(lines) > 0:
+		v.folders.show(lines, "")
+		v.folders.note.Set(moreNote(len(lines)))
+	case folders.AwaitsList(v.env):
+		v.folders.collapse("Loading…")
+	default:
 		v.folders.collapse("No folders yet")
-		return
 	}
-	v.folders.show(lines, "")
-	v.folders.note.Set(moreNote(len(lines)))
 }
 
 func (v *Screen) showStorage() {

@@ -141,6 +141,15 @@ func TestChartOfStates(t *testing.T) {
 	uitest.WantText(t, s.chart.line, "closed open")
 }
 
+func TestEmptyChartSaysWhetherItIsLoading(t *testing.T) {
+	s, _, _ := openHouse(t)
+	s.search("no-such-device")
+	s.state.chooseChart("data.state")
+	uitest.WantText(t, s.chart.line, "Loading…")
+	s.Drain()
+	uitest.WantText(t, s.chart.line, "No values")
+}
+
 func TestCSVFollowsTheView(t *testing.T) {
 	s, _, _ := openHouse(t)
 	s.tick(allTypes, hideRelayEvents)

@@ -282,6 +282,7 @@ func (v *View) render() {
 
 	v.columns.fit(v.listing, v.Content.Size().Width)
 	v.chart.setSpan(v.state.bounds, v.stream.WrittenAt, v.env.Now())
+	v.chart.line.SetLoading(v.chart.scan != nil && !v.chart.scan.complete() && v.chart.scan.err == nil)
 	v.chart.mark(v.pane.entry.Record)
 	v.list.Refresh()
 	v.empty.render(v)

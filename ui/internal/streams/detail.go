@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -25,6 +26,7 @@ type detail struct {
 	env     *shell.Env
 	stream  console.Stream
 	shown   bool
+	started time.Time // of the relay, when the log was last refreshed
 	fetches shell.Reloader
 
 	name, facts, behind           *widgets.Label
@@ -222,8 +224,15 @@ func (d *detail) onFetchesDone(err error) {
 
 // refreshTimes also reloads the readers, because a fetch sends no change signal.
 func (d *detail) refreshTimes() {
-	if d.shown {
-		d.fetches.Reload()
-		d.log.RefreshTimes()
+	restarted := !d.started.IsZero() && !d.started.Equal(d.env.Started)
+	d.started = d.env.Started
+	if !d.shown {
+		return
 	}
+
+	if restarted { // a restore may have replaced entries, and new entries may have passed the old head
+		d.log.Open(d.stream)
+	}
+	d.fetches.Reload()
+	d.log.RefreshTimes()
 }

@@ -1,14 +1,18 @@
 package streams
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
@@ -122,6 +126,33 @@ func TestSelectionFollowsTheStream(t *testing.T) {
 }
 
 // Opening a stream clears the filter and scrolls to it, even before the first load.
+// restoredConsole has other content at the same positions.
+type restoredConsole struct{ admin.Owner }
+
+func (c restoredConsole) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
+	result, err := c.Owner.Scan(ctx, q)
+	for i, m := range result.Matches {
+		result.Matches[i].Data = bytes.ReplaceAll(m.Data, []byte("lost"), []byte("kept"))
+	}
+	return result, err
+}
+
+// After a restore, a busy stream can pass its old head before the window sees it again.
+func TestRestartReloadsTheLog(t *testing.T) {
+	s := newFixture(t)
+	s.Env.Started = s.Now
+	s.Write("notes", "lost note")
+	s.Reload()
+	uitest.WantText(t, s.View.content, "lost note")
+
+	s.Env.Console = restoredConsole{s.Env.Console}
+	s.Env.Started = s.Now.Add(time.Minute)
+	s.Write("notes", "new note")
+	s.Reload()
+	uitest.WantText(t, s.View.content, "kept note", "new note")
+	uitest.WantNoText(t, s.View.content, "lost note")
+}
+
 func TestOpenStream(t *testing.T) {
 	s := newFixture(t)
 	for i := range 60 {

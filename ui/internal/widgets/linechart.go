@@ -28,6 +28,7 @@ type LineChart struct {
 
 	Plot
 	start, end time.Time // see SetSpan
+	loading    bool
 
 	cursor  int        // index of the point under the pointer or the keyboard; -1 for none
 	marked  point      // has position 0 for none
@@ -63,6 +64,14 @@ func (c *LineChart) SetSpan(start, end time.Time) {
 	c.start, c.end = start, end
 
 	if first, last := c.axis(); first != oldFirst || last != oldLast {
+		c.Refresh()
+	}
+}
+
+// SetLoading says whether values may still arrive for an empty chart.
+func (c *LineChart) SetLoading(loading bool) {
+	if c.loading != loading {
+		c.loading = loading
 		c.Refresh()
 	}
 }

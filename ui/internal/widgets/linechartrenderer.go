@@ -123,6 +123,8 @@ func (r *lineChartRenderer) refreshOverlay() {
 // refreshCaption centers the caption below the plot, and hides the labels that would overlap.
 func (r *lineChartRenderer) refreshCaption() {
 	switch text := r.pointerLabel(); {
+	case len(r.chart.points) == 0 && r.chart.loading:
+		r.caption.SetColored("Loading…", style.ColorMuted)
 	case len(r.chart.points) == 0:
 		r.caption.SetColored("No values", style.ColorMuted)
 	case text == "" && r.chart.byPosition:

@@ -21,6 +21,7 @@ type FakeHistory struct {
 	Surveys  int // calls of Joinable
 	Settings admin.Traffic
 	Away     bool
+	Unlisted bool // the relay has not listed its folders yet
 }
 
 // unimplemented supplies the other methods, which panic. It is deep enough for FakeFolders to win.
@@ -39,6 +40,9 @@ func (f *FakeHistory) Joinable() []admin.RelayFolder {
 	f.Surveys++
 	return f.OnRelay
 }
+
+// JoinableKnown returns the opposite of Unlisted.
+func (f *FakeHistory) JoinableKnown() bool { return !f.Unlisted }
 
 // CommandDirs returns the directories in OnRelay.
 func (f *FakeHistory) CommandDirs() map[string]string {
