@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -23,11 +22,11 @@ import (
 // detail shows the selected stream: a line about it with its actions, its properties on request,
 // and its log.
 type detail struct {
-	env     *shell.Env
-	stream  console.Stream
-	shown   bool
-	started time.Time // of the relay, when the log was last refreshed
-	fetches shell.Reloader
+	env      *shell.Env
+	stream   console.Stream
+	shown    bool
+	restarts restartCheck
+	fetches  shell.Reloader
 
 	name, facts, behind           *widgets.Label
 	reset, lock, history, details *widgets.Button
@@ -119,8 +118,10 @@ func (d *detail) show(s console.Stream) {
 	} else {
 		d.log.Open(s)
 		d.fetches.Reload()
+		d.restarts.reset()
 	}
 
+	d.restarts.add(s)
 	d.render()
 	widgets.Swap(d.content, d.view)
 }
@@ -224,15 +225,13 @@ func (d *detail) onFetchesDone(err error) {
 
 // refreshTimes also reloads the readers, because a fetch sends no change signal.
 func (d *detail) refreshTimes() {
-	restarted := !d.started.IsZero() && !d.started.Equal(d.env.Started)
-	d.started = d.env.Started
-	if !d.shown {
-		return
+	d.restarts.run(d.env, func() {
+		if d.shown {
+			d.log.Open(d.stream)
+		}
+	})
+	if d.shown {
+		d.fetches.Reload()
+		d.log.RefreshTimes()
 	}
-
-	if restarted { // a restore may have replaced entries, and new entries may have passed the old head
-		d.log.Open(d.stream)
-	}
-	d.fetches.Reload()
-	d.log.RefreshTimes()
 }

@@ -126,8 +126,16 @@ func TestSelectionFollowsTheStream(t *testing.T) {
 }
 
 // Opening a stream clears the filter and scrolls to it, even before the first load.
-// restoredConsole has other content at the same positions.
+// restoredConsole has other content from position 2 on.
 type restoredConsole struct{ admin.Owner }
+
+func (c restoredConsole) Check(ctx context.Context, ref console.StreamRef, cursor string) (console.Verdict, error) {
+	verdict, err := c.Owner.Check(ctx, ref, cursor)
+	if verdict.Position == 2 { // the cursor of any other position fits one of the two histories
+		verdict.Answer = console.AnswerDiverged
+	}
+	return verdict, err
+}
 
 func (c restoredConsole) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
 	result, err := c.Owner.Scan(ctx, q)
@@ -138,19 +146,37 @@ func (c restoredConsole) Scan(ctx context.Context, q admin.ScanQuery) (admin.Sca
 }
 
 // After a restore, a busy stream can pass its old head before the window sees it again.
-func TestRestartReloadsTheLog(t *testing.T) {
+func TestRestoreReloadsTheLog(t *testing.T) {
 	s := newFixture(t)
 	s.Env.Started = s.Now
-	s.Write("notes", "lost note")
-	s.Reload()
+	for _, text := range []string{"first note", "lost note"} {
+		s.Write("notes", text)
+		s.Reload()
+	}
 	uitest.WantText(t, s.View.content, "lost note")
 
+	// The new head arrives before the news of the restart.
 	s.Env.Console = restoredConsole{s.Env.Console}
-	s.Env.Started = s.Now.Add(time.Minute)
+	restart := time.Now()
+	time.Sleep(2 * time.Millisecond) // the relay stores milliseconds
 	s.Write("notes", "new note")
+	s.Reload()
+	s.Env.Started = restart
 	s.Reload()
 	uitest.WantText(t, s.View.content, "kept note", "new note")
 	uitest.WantNoText(t, s.View.content, "lost note")
+}
+
+func TestRestartKeepsThePlace(t *testing.T) {
+	s := newFixture(t)
+	s.Env.Started = s.Now
+	s.Write("notes", "one", "two")
+	s.Reload()
+	uitest.TapText(t, s.View.content, "Pause")
+
+	s.Env.Started = time.Now().Add(time.Minute)
+	s.Reload()
+	uitest.WantText(t, s.View.content, "paused")
 }
 
 func TestOpenStream(t *testing.T) {

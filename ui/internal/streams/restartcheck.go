@@ -1,0 +1,56 @@
+package streams
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+)
+
+// keptHeads covers the reloads until a linked window learns that its relay has restarted.
+const keptHeads = 64
+
+// restartCheck tells a restore from a plain restart. The head alone does not, because a busy stream
+// can pass its old head before the window sees it again.
+type restartCheck struct {
+	started time.Time        // of the relay, at the last run
+	heads   []console.Stream // as the log has shown them, newest first
+}
+
+// reset forgets the heads of a log that starts again.
+func (c *restartCheck) reset() { c.heads = nil }
+
+func (c *restartCheck) add(s console.Stream) {
+	if len(c.heads) == 0 || c.heads[0].Head != s.Head {
+		c.heads = slices.Insert(c.heads[:min(len(c.heads), keptHeads-1)], 0, s)
+	}
+}
+
+// run calls reopen if the relay has restarted, unless it still has the last heads from before that.
+func (c *restartCheck) run(env *shell.Env, reopen func()) {
+	restarted := !c.started.IsZero() && !c.started.Equal(env.Started)
+	c.started = env.Started
+	if !restarted {
+		return
+	}
+
+	i := slices.IndexFunc(c.heads, func(s console.Stream) bool { return s.WrittenAt.Before(c.started) })
+	if i < 0 {
+		reopen()
+		return
+	}
+
+	// The newest of these heads may itself come from the backup.
+	old := slices.Clone(c.heads[i:min(i+2, len(c.heads))])
+	env.RunAsync(func(ctx context.Context) (func(), error) {
+		for _, s := range old {
+			verdict, err := env.Console.Check(ctx, s.StreamRef, cursor(s))
+			if verdict.Answer != console.AnswerEntries {
+				return reopen, err
+			}
+		}
+		return func() {}, nil
+	}, func(error) { reopen() })
+}
