@@ -78,6 +78,7 @@ type mainWindow struct {
 	errorText   *widgets.Paragraph
 	errorBanner *fyne.Container
 	loadErrors  struct{ live, rest error } // of the current screen
+	body        *fyne.Container            // holds errorBanner and slot
 	frame       fyne.CanvasObject          // sidebar, status bar and screen
 	content     *fyne.Container            // holds frame or the welcome page
 }
@@ -104,10 +105,8 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v.offline = newOfflinePage(env)
 	v.connecting = widgets.Loading("this screen")
 	v.slot = container.NewStack(v.offline)
-	right := container.NewBorder(
-		v.statusBar.content, nil, nil, nil,
-		widgets.Padded(container.NewBorder(v.errorBanner, nil, nil, nil, v.slot), style.Gap, style.Gap),
-	)
+	v.body = container.NewBorder(v.errorBanner, nil, nil, nil, v.slot)
+	right := container.NewBorder(v.statusBar.content, nil, nil, nil, widgets.Padded(v.body, style.Gap, style.Gap))
 	v.frame = widgets.NewContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
 	v.content = container.NewStack(v.frame)
 
@@ -227,6 +226,7 @@ func (v *mainWindow) showError(message string) {
 	}
 	v.errorBanner.Hidden = message == ""
 	v.errorBanner.Refresh()
+	widgets.Relayout(v.body)
 }
 
 // refreshTimes updates relative times and reloads a screen that needs polling.

@@ -131,3 +131,17 @@ func TestEventShowsDeviceName(t *testing.T) {
 	s.Submit("1")
 	uitest.WantText(t, s.window.content, "door.opened", "Phone")
 }
+
+func TestErrorBannerLeavesNoGap(t *testing.T) {
+	w := newFixture(t).window
+	w.showError("No response.")
+	w.content.Refresh()
+	if w.slot.Position().Y == 0 {
+		t.Fatal("the banner has no room")
+	}
+
+	w.showError("")
+	if gap := w.slot.Position().Y; gap != 0 {
+		t.Errorf("the banner leaves a gap of %v", gap)
+	}
+}
