@@ -184,11 +184,14 @@ func ipOn(t *testing.T, c apptest.Computer, args string) {
 	apptest.IP(t, slices.Concat([]string{"-n", c.Namespace}, strings.Fields(args))...)
 }
 
-// blockMDNS drops mDNS in the direction "in" or "out". It needs no nftables in the kernel.
+// blockMDNS drops mDNS in the direction "in" or "out", also the unicast answers to a random port.
+// It needs no nftables in the kernel.
 func blockMDNS(t *testing.T, c apptest.Computer, direction string) {
 	t.Helper()
 	for _, all := range []string{"0.0.0.0/0", "::/0"} {
-		ipOn(t, c, "xfrm policy add src "+all+" dst "+all+" proto udp dport 5353 dir "+direction+" action block")
+		for _, port := range []string{"dport", "sport"} {
+			ipOn(t, c, "xfrm policy add src "+all+" dst "+all+" proto udp "+port+" 5353 dir "+direction+" action block")
+		}
 	}
 }
 
