@@ -123,7 +123,7 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 	if !c.JSON {
 		return printStream(out, s, describeFetches(fetches, oldRelay), entries)
 	}
-	result := streamJSON{Stream: streamOf(s), Cursor: cursorOf(s), Latest: make([]consolehttp.Entry, 0, len(entries)), Fetches: fetches}
+	result := streamJSON{Stream: streamOf(s), Cursor: admin.HeadCursor(s), Latest: make([]consolehttp.Entry, 0, len(entries)), Fetches: fetches}
 	for _, e := range entries {
 		result.Latest = append(result.Latest, consolehttp.EntryOf(e))
 	}
@@ -147,11 +147,6 @@ func latestEntries(ctx context.Context, r admin.Reader, s console.Stream, limit 
 		before = page[len(page)-1].Position
 	}
 	return entries, nil
-}
-
-// cursorOf returns the text form of the cursor at a stream's head.
-func cursorOf(s console.Stream) string {
-	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)
 }
 
 // streamOf returns a stream's JSON form. It clears the last hour's activity, which only
@@ -216,7 +211,7 @@ func printStream(out io.Writer, s console.Stream, readers []string, entries []co
 	fmt.Fprintf(t, "head\t%d\n", s.Head)
 	fmt.Fprintf(t, "epoch\t%d\n", s.Epoch)
 	fmt.Fprintf(t, "link\t%s\n", s.Link)
-	fmt.Fprintf(t, "cursor\t%s\n", cursorOf(s))
+	fmt.Fprintf(t, "cursor\t%s\n", admin.HeadCursor(s))
 	fmt.Fprintf(t, "size\t%s\n", terminal.FormatSize(s.Bytes))
 	if s.Blobs > 0 {
 		fmt.Fprintf(t, "blobs\t%d, %s\n", s.Blobs, terminal.FormatSize(s.BlobBytes))

@@ -8,6 +8,7 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"iter"
 
@@ -148,4 +149,9 @@ func DiskFree(o console.Overview) uint64 {
 		return 0
 	}
 	return o.DiskFree
+}
+
+// HeadCursor returns the text form of the cursor at the head of s.
+func HeadCursor(s console.Stream) string {
+	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)
 }

@@ -12,7 +12,7 @@ import (
 	"hearth/relay/console"
 )
 
-// These timeouts limit the silence before and within a response, so that a slow line is no error.
+// These timeouts limit the silence before and within a response, so that a slow transfer can finish.
 const (
 	// getTimeout applies to a read. Reads are served from memory or an index, so a
 	// slower relay is hung.

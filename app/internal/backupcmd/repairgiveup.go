@@ -40,7 +40,7 @@ func (c Verify) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair
 	}
 	lost = slices.DeleteFunc(lost, func(id protocol.BlobID) bool { return !slices.Contains(shown, id) })
 
-	head := fmt.Sprintf("%d.%s.%s", stream.Head, stream.Identity, stream.Link)
+	head := admin.HeadCursor(stream)
 	for ids := range slices.Chunk(lost, admin.MaxDeletion) {
 		if _, err := o.DeleteBlobs(ctx, admin.BlobDeletion{Space: c.Space, Stream: c.Stream, Retirement: head, IDs: ids}); err != nil {
 			return err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 
 	"hearth/app/internal/remote"
@@ -65,8 +64,7 @@ func (s *ownerSource) checkHistory(ctx context.Context) error {
 		return nil
 	}
 
-	head := fmt.Sprintf("%d.%s.%s", s.stream.Head, s.stream.Identity, s.stream.Link)
-	verdict, err := s.Check(ctx, s.stream.StreamRef, head)
+	verdict, err := s.Check(ctx, s.stream.StreamRef, admin.HeadCursor(s.stream))
 	changed := &historyError{stream: s.stream.Name, reason: string(verdict.Answer), cursor: protocol.Cursor{Seq: s.stream.Head}}
 	switch {
 	case errors.Is(err, console.ErrNotFound):

@@ -59,7 +59,7 @@ func TestExportAndImport(t *testing.T) {
 		transfer(target, "Import…", short, "created with 2 entries")
 		transfer(target, "Import…", long, "extended by 2 entries")
 		transfer(target, "Import…", short, "already has every entry")
-		if got, want := cursor(target.View.All[0]), cursor(source.View.All[0]); got != want {
+		if got, want := admin.HeadCursor(target.View.All[0]), admin.HeadCursor(source.View.All[0]); got != want {
 			t.Errorf("imported head = %s, want %s", got, want)
 		}
 		other := open()

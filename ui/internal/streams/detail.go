@@ -3,7 +3,6 @@ package streams
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -82,7 +81,7 @@ func (d *detail) actions(v *Screen) []*fyne.MenuItem {
 	}
 
 	items := []*fyne.MenuItem{
-		widgets.NewMenuItem("Copy cursor", func() { fyne.CurrentApp().Clipboard().SetContent(cursor(s)) }),
+		widgets.NewMenuItem("Copy cursor", func() { fyne.CurrentApp().Clipboard().SetContent(admin.HeadCursor(s)) }),
 		widgets.NewMenuItem("Check a cursor…", func() { newCursorChecker(d.env, s, v.nameByIdentity).open(d.content) }),
 		widgets.NewMenuItem("Verify", d.verify.Button.OnTapped),
 	}
@@ -94,11 +93,6 @@ func (d *detail) actions(v *Screen) []*fyne.MenuItem {
 		items = append(items, widgets.NewMenuItem("Erase…", func() { d.env.Erase(d.env.Console, s.StreamRef) }))
 	}
 	return items
-}
-
-// cursor returns the text form of the cursor at the head of s.
-func cursor(s console.Stream) string {
-	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)
 }
 
 // show displays a stream. If it is the current stream, the log keeps its place.

@@ -177,11 +177,11 @@ func TestCheckCursor(t *testing.T) {
 		pasted string
 		want   []string
 	}{
-		{cursor(notes), []string{"Relay response: entries"}},
-		{"  " + cursor(older) + "\n", []string{"Relay response: entries"}},
-		{cursor(ahead), []string{"position 5", "cursor_ahead"}},
-		{cursor(diverged), []string{"cursor_diverged"}},
-		{cursor(calendar), []string{"“calendar”", "stream_replaced"}},
+		{admin.HeadCursor(notes), []string{"Relay response: entries"}},
+		{"  " + admin.HeadCursor(older) + "\n", []string{"Relay response: entries"}},
+		{admin.HeadCursor(ahead), []string{"position 5", "cursor_ahead"}},
+		{admin.HeadCursor(diverged), []string{"cursor_diverged"}},
+		{admin.HeadCursor(calendar), []string{"“calendar”", "stream_replaced"}},
 		{"5.nonsense", []string{"Cannot check", "cursor"}},
 	} {
 		m.cursor.SetText(test.pasted)

@@ -82,7 +82,7 @@ func (p *properties) show(s console.Stream) {
 	p.identity.Set(s.Identity)
 	p.head.Set(format.Number(s.Head))
 	p.link.Set("chain link " + format.Shorten(s.Link, 12))
-	p.cursor.Set(cursor(s))
+	p.cursor.Set(admin.HeadCursor(s))
 
 	p.epochs.content.Hidden = s.Kind == console.KindEvents
 	if s.Kind != console.KindEvents {

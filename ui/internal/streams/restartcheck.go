@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 )
@@ -12,8 +13,8 @@ import (
 // keptHeads covers the reloads until a linked window learns that its relay has restarted.
 const keptHeads = 64
 
-// restartCheck tells a restore from a plain restart. The head alone does not, because a busy stream
-// can pass its old head before the window sees it again.
+// restartCheck detects a restore after the relay has restarted. Comparing heads is not enough,
+// because a busy stream can pass its old head before the window reconnects.
 type restartCheck struct {
 	started time.Time        // of the relay, at the last run
 	heads   []console.Stream // as the log has shown them, newest first
@@ -46,7 +47,7 @@ func (c *restartCheck) run(env *shell.Env, reopen func()) {
 	old := slices.Clone(c.heads[i:min(i+2, len(c.heads))])
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		for _, s := range old {
-			verdict, err := env.Console.Check(ctx, s.StreamRef, cursor(s))
+			verdict, err := env.Console.Check(ctx, s.StreamRef, admin.HeadCursor(s))
 			if verdict.Answer != console.AnswerEntries {
 				return reopen, err
 			}

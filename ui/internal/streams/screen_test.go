@@ -46,8 +46,8 @@ func TestStreamInDetail(t *testing.T) {
 		t.Errorf("the newest entry is not first:\n%s", got)
 	}
 
-	if _, err := protocol.ParseCursor(cursor(stream)); err != nil {
-		t.Errorf("invalid cursor %q: %v", cursor(stream), err)
+	if _, err := protocol.ParseCursor(admin.HeadCursor(stream)); err != nil {
+		t.Errorf("invalid cursor %q: %v", admin.HeadCursor(stream), err)
 	}
 	logOf(v.detail).Select(2)
 	s.Drain()
@@ -90,7 +90,7 @@ func TestCopy(t *testing.T) {
 	s.Drain()
 	stream := s.View.detail.stream
 	choose(s, s.View.detail.content, "Copy cursor")
-	if got, want := fyne.CurrentApp().Clipboard().Content(), cursor(stream); got != want {
+	if got, want := fyne.CurrentApp().Clipboard().Content(), admin.HeadCursor(stream); got != want {
 		t.Errorf("the clipboard has %q, want %q", got, want)
 	}
 }
