@@ -66,10 +66,20 @@ type Field struct {
 	Events  int // events that have the field
 }
 
-// IsAmong reports whether paths has the field. The event's type stands for fields such as data.type,
+// isAmong reports whether paths has the field. The event's type stands for fields such as data.type,
 // from which a hook can take it.
-func (f Field) IsAmong(paths []string) bool {
+func (f Field) isAmong(paths []string) bool {
 	return slices.Contains(paths, f.Path) || strings.HasSuffix(f.Path, "type") && slices.Contains(paths, "type")
+}
+
+// causes matches the fields in which one device often says why or where it has changed, such as
+// the action_source_name of a lock and the zone of a phone.
+var causes = lazyregexp.New(`(?i)(^|[._])(source|zone)(_?name)?$`)
+
+// SplitsState reports whether a state rule should group by the field. tested has the fields that
+// the state reads. Grouping by a cause would separate the end of a state from its start.
+func (f Field) SplitsState(tested []string) bool {
+	return !f.isAmong(tested) && !causes().MatchString(f.Path)
 }
 
 type sampledField struct {

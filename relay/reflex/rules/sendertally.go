@@ -77,7 +77,7 @@ func (t *senderTally) warning(r *Rule) string {
 	for _, scope := range slices.Sorted(maps.Keys(t.scopes)) {
 		s := t.scopes[scope]
 		for _, f := range s.Fields() {
-			if f.Events == s.events && !f.IsAmong(tested) {
+			if f.Events == s.events && f.SplitsState(tested) {
 				return r.describeShared(fmt.Sprintf("any of %d senders", f.Senders), f.Path)
 			}
 		}

@@ -87,6 +87,7 @@ func TestTallyNamesTheSender(t *testing.T) {
 	}{
 		{hasC, frost, "", []string{`a "c":1`, `b "c":1`}, "add type to"},
 		{hasC, frost, "", []string{`a "c":1,"room":"x"`, `a "c":1,"room":"y"`}, "add room to"},
+		{hasC, frost, "", []string{`a "c":1,"source":"app","src":"x"`, `a "c":1,"source":"timer","src":"y"`}, "add src to"},
 		{hasC, frost, "", radio, "add data.id to"},
 		{where("data.model", "eq", "N"), frost, "", radio, "add data.id to"},
 		{hasC, frost, "data.model", radio, "add data.id to"},
@@ -98,6 +99,9 @@ func TestTallyNamesTheSender(t *testing.T) {
 		{hasC, frost, "", []string{`a "c":1,"window":"open"`, `a "c":1,"window":"closed"`}, ""},
 		{hasC, frost, "", []string{`a "c":1,"room":"x"`, `a "c":1,"room":"y"`, `a "c":1`}, ""},
 		{hasC, "is: " + where("zone", "ne", "home"), "", []string{`a "c":1,"zone":"work"`, `a "c":1,"zone":"shop"`}, ""},
+		{hasC, frost, "", []string{`a "c":1,"action_source_name":"keypad"`, `a "c":1,"action_source_name":"manual"`}, ""},
+		{hasC, frost, "", []string{`a "c":1,"data":{"source":"button"}`, `a "c":1,"data":{"source":"timer"}`}, ""},
+		{hasC, frost, "", []string{`a "c":1,"zone":"work","zoneName":"Work"`, `a "c":1,"zone":"shop","zoneName":"Shop"`}, ""},
 		{onAB, fromAToB, "", []string{`a "device":"bell"`, `b "device":"button"`}, ""},
 	} {
 		rule := lightRule(t, test.filter, test.pattern, "scope: {fields: ["+test.scope+"]}")

@@ -98,7 +98,7 @@ func (r *simpleRule) missingGroup(groups []string, recent *samples) (field strin
 
 	for _, f := range recent.senders.Fields() {
 		inEveryEvent := f.Events == recent.events
-		if f.Senders > count && inEveryEvent && !f.IsAmong(tested) {
+		if f.Senders > count && inEveryEvent && f.SplitsState(tested) {
 			return f.Path, f.Senders
 		}
 	}
