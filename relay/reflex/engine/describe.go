@@ -59,10 +59,10 @@ func (sim *simulation) describeState(d rules.Diagnostics) string {
 	switch {
 	case d.HasFields:
 		return text
-	case d.WrongType != "":
-		return fmt.Sprintf("the report was ignored, because %s; %s", d.WrongType, text)
 	case d.MissingField != "":
 		return fmt.Sprintf("the report was ignored, because field %q is missing; %s", d.MissingField, text)
+	case d.WrongType != "":
+		return fmt.Sprintf("the report was ignored, because %s; %s", d.WrongType, text)
 	}
 	return "the report was ignored, because it has no value that the rule can compare; " + text
 }

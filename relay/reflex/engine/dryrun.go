@@ -98,7 +98,7 @@ func (r *dryRun) summarize(head uint64, alertWarning string) {
 	for _, w := range r.sim.spec.Warnings {
 		r.Warnings = append(r.Warnings, w.String())
 	}
-	if w := r.log.latest(); w != "" {
+	if w, _ := r.log.latest(); w != "" {
 		r.Warnings = append(r.Warnings, w)
 	}
 

@@ -127,12 +127,12 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 	}
 
 	status := v.statusIn(ref.Name)
-	if v.isState() {
+	log := &status.warnings
+	if _, refutable := log.latest(); refutable || v.isState() {
 		status.recall.Do(func() { e.recallWarnings(ctx, ref, v) })
 	}
 
-	log := &status.warnings
-	if log.latest() != "" {
+	if _, refutable := log.latest(); refutable {
 		saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
 		if err != nil {
 			return "", err
@@ -141,7 +141,9 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 			log.confirmStart()
 		}
 	}
-	return cmp.Or(log.latest(), firstWarning(v.spec.Warnings)), nil
+
+	warning, _ := log.latest()
+	return cmp.Or(warning, firstWarning(v.spec.Warnings)), nil
 }
 
 // Limits of recallWarnings. They keep the first status quick, and let a rare fault be forgotten.
@@ -150,8 +152,9 @@ const (
 	maxRecalledAge    = 7 * 24 * time.Hour
 )
 
-// recallWarnings finds the warnings that a state rule has for recent events. Otherwise a restart or
-// an edit would hide them until the next report, which a sensor may send only at a change.
+// recallWarnings adds recent events to a rule's warnings. Otherwise a restart or an edit would hide
+// a state's warning until the next report, which a sensor may send only at a change. And the first
+// event of another device would make the fields of a right rule look wrong.
 func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) {
 	stream, err := e.store.Stream(ctx, ref)
 	if err != nil || stream.Kind != store.Events {

@@ -2,6 +2,8 @@ package engine
 
 import (
 	"fmt"
+	"math"
+	"strings"
 	"sync"
 
 	"hearth/relay/reflex/rules"
@@ -15,18 +17,25 @@ type warningLog struct {
 	tests      [rules.TestUntil + 1]fieldLog // by Diagnostics.Test
 }
 
-// fieldLog keeps the latest missing field of a rule's filter, or of one test of a state.
+// fieldLog keeps what a rule's filter, or one test of a state, has found in the fields of events.
 type fieldLog struct {
 	missing    string
 	missingSeq uint64
 	evaluated  bool // some event had all the fields that expressions read
 
 	missingField    string
-	wrongType       string // see rules.Diagnostics
 	missingFieldSeq uint64
 	fieldsFound     int  // in the event at missingFieldSeq
 	hadFields       bool // some event had all the fields that where filters need
+
+	wrongType    string // see rules.Diagnostics
+	wrongTypeSeq uint64
+	wrongTypeIn  uint64
+	compared     uint64 // the bits of the tests that have compared some event
 }
+
+// confirmed is the log of a test that an event has passed.
+var confirmed = fieldLog{evaluated: true, hadFields: true, compared: math.MaxUint64}
 
 // add records the diagnostics of the event at seq.
 func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
@@ -36,7 +45,7 @@ func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if d.Test != rules.TestFilter {
-		w.tests[rules.TestFilter] = fieldLog{evaluated: true, hadFields: true}
+		w.tests[rules.TestFilter] = confirmed
 	}
 
 	f := &w.tests[d.Test]
@@ -51,51 +60,64 @@ func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
 
 	switch {
 	case d.MissingField != "" && d.FieldsFound >= f.fieldsFound:
-		f.setMissingField(seq, d)
-	case d.HasFields:
+		f.missingField = d.MissingField
+		f.missingFieldSeq = seq
+		f.fieldsFound = d.FieldsFound
+	case d.HasFields, d.MissingField == "" && d.WrongType != "":
 		f.hadFields = true
+	}
+
+	f.compared |= d.Compared
+	if d.WrongType != "" && !f.neverCompared() {
+		f.wrongType = d.WrongType
+		f.wrongTypeSeq = seq
+		f.wrongTypeIn = d.WrongTypeIn
 	}
 }
 
-// setMissingField records a missing field. A value of the wrong type says more about the mistake,
-// so an event without the field does not replace it.
-func (f *fieldLog) setMissingField(seq uint64, d rules.Diagnostics) {
-	if f.wrongType != "" && d.WrongType == "" && d.FieldsFound == f.fieldsFound {
-		return
+// neverCompared reports whether the test that wrongType describes could compare no event.
+func (f *fieldLog) neverCompared() bool { return f.wrongTypeIn&^f.compared != 0 }
+
+// describe names a field that every event lacked, and a test that could compare no event.
+// It returns "" if there is neither.
+func (f *fieldLog) describe() string {
+	var faults []string
+	switch {
+	case f.missing != "" && !f.evaluated:
+		faults = append(faults, fmt.Sprintf("event %d: %s", f.missingSeq, f.missing))
+	case f.missingField != "" && !f.hadFields:
+		const format = "event %d: field %q is missing; check its name and its path, such as data.NAME for a hook"
+		faults = append(faults, fmt.Sprintf(format, f.missingFieldSeq, f.missingField))
 	}
-	f.missingField = d.MissingField
-	f.wrongType = d.WrongType
-	f.missingFieldSeq = seq
-	f.fieldsFound = d.FieldsFound
+
+	if f.neverCompared() {
+		faults = append(faults, fmt.Sprintf("event %d: %s", f.wrongTypeSeq, f.wrongType))
+	}
+	return strings.Join(faults, "; ")
 }
 
 // confirmStart records that an event has passed the filter and, in a state rule, the test is.
 func (w *warningLog) confirmStart() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.tests[rules.TestFilter] = fieldLog{evaluated: true, hadFields: true}
-	w.tests[rules.TestIs] = fieldLog{evaluated: true, hadFields: true}
+	w.tests[rules.TestFilter] = confirmed
+	w.tests[rules.TestIs] = confirmed
 }
 
-// latest returns the latest warning, or "". A missing field counts only if it was missing
-// from every event, which suggests a misspelled name.
-func (w *warningLog) latest() string {
+// latest returns the latest warning, or "". It also reports whether one suitable event would
+// refute that warning.
+func (w *warningLog) latest() (warning string, refutable bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.warning != "" {
-		return fmt.Sprintf("event %d: %s", w.warningSeq, w.warning)
+		return fmt.Sprintf("event %d: %s", w.warningSeq, w.warning), false
 	}
 	for _, f := range w.tests {
-		switch {
-		case f.missing != "" && !f.evaluated:
-			return fmt.Sprintf("event %d: %s", f.missingSeq, f.missing)
-		case f.wrongType != "" && !f.hadFields:
-			return fmt.Sprintf("event %d: %s", f.missingFieldSeq, f.wrongType)
-		case f.missingField != "" && !f.hadFields:
-			return fmt.Sprintf("event %d: field %q is missing; check its name and its path, such as data.NAME for a hook", f.missingFieldSeq, f.missingField)
+		if text := f.describe(); text != "" {
+			return text, true
 		}
 	}
-	return ""
+	return "", false
 }
 
 // firstWarning describes the first warning about a definition, or returns "".

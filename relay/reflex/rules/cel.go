@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -26,6 +27,7 @@ type CEL struct {
 
 	program cel.Program
 	inputs  *inputs // a pointer keeps CEL comparable
+	bit     uint64  // see testBit
 }
 
 // maxExpressionDepth limits expression nesting. Type-checking nested lists is worse than
@@ -50,13 +52,23 @@ func (p node) cel() Filter {
 	if runeCount(f.Expression) > MaxExpression || m.value == nil {
 		return f
 	}
-	if err := f.compile(); err != nil {
+	f.bit = p.v.testBit()
+	if err := f.compile(cel.CustomDecoratorV2(p.v.addTestBit)); err != nil {
 		m.fail("expression", "invalid CEL condition: %v", err)
 	}
 	return f
 }
 
-func (f *CEL) compile() error {
+// addTestBit is a CEL decorator that makes each comparison a test of its own. Otherwise the events
+// for which && stops early would hide a comparison that always fails.
+func (v *validator) addTestBit(node interpreter.InterpretableV2) (interpreter.InterpretableV2, error) {
+	if o, ok := node.(*operation); ok && !o.arithmetic {
+		o.bit = v.testBit()
+	}
+	return node, nil
+}
+
+func (f *CEL) compile(options ...cel.ProgramOption) error {
 	tree, err := filterLanguage.compile(f.Expression)
 	if err != nil {
 		return err
@@ -66,7 +78,7 @@ func (f *CEL) compile() error {
 	}
 
 	f.inputs = new(celInputs(tree.NativeRep().Expr()))
-	f.program, err = filterLanguage.program(tree)
+	f.program, err = filterLanguage.program(tree, options...)
 	return err
 }
 
@@ -85,6 +97,8 @@ func (f CEL) evaluate(e *Envelope, strict bool) (truth, error) {
 		return isUnknown, errCost
 	}
 	e.mixedKind = ""
+	e.faultyTest = 0
+	e.valueAsText = false
 	e.strict = strict
 	v, details, err := f.program.Eval(activation{e})
 	if cost := details.ActualCost(); cost != nil {
@@ -105,24 +119,48 @@ func (f CEL) evaluate(e *Envelope, strict bool) (truth, error) {
 
 // diagnose records the diagnostics for a result of the expression.
 func (f CEL) diagnose(e *Envelope, result ref.Val, err error) {
-	switch {
-	case e.mixedKind == kindBoolean:
-		e.warn("expression %s compares text with a boolean; write 'true' for text and true for a boolean", excerpt(f.Expression))
-	case e.mixedKind == kindNumber:
-		e.warn("expression %s compares text with a number; convert the text with double()", excerpt(f.Expression))
-	case err != nil:
+	if err != nil {
 		// CEL has no error type for a missing field.
-		if field, missing := strings.CutPrefix(err.Error(), "no such key: "); !missing {
-			reason := strings.Replace(err.Error(), "no such overload", "a value has the wrong type", 1)
-			e.warn("expression %s failed: %s", excerpt(f.Expression), excerpt(reason))
-		} else if !isAboutRule(e.Type) {
-			e.diagnostics.Missing = "expression " + excerpt(f.Expression) + ` failed: field "` + excerpt(field) + `" is missing`
+		if field, missing := strings.CutPrefix(err.Error(), "no such key: "); missing {
+			f.noteMissing(e, field)
+			err = nil
 		}
-	case result.Type() != types.BoolType:
-		e.warn("expression %s failed: its result is of type %s, not true or false", excerpt(f.Expression), celKind(result))
-	case !isAboutRule(e.Type):
-		e.diagnostics.Evaluated = true
 	}
+
+	fault, valueAsText := describeFault(e, result, err)
+	switch {
+	case valueAsText:
+		e.warn("expression %s %s", excerpt(f.Expression), fault)
+	case fault != "":
+		e.noteWrongType(cmp.Or(e.faultyTest, f.bit), "expression "+excerpt(f.Expression)+" "+fault)
+	case !types.IsError(result):
+		e.diagnostics.Evaluated = e.diagnostics.Evaluated || !isAboutRule(e.Type)
+		e.diagnostics.Compared |= f.bit
+	}
+}
+
+func (f CEL) noteMissing(e *Envelope, field string) {
+	if !isAboutRule(e.Type) {
+		e.diagnostics.Missing = "expression " + excerpt(f.Expression) + ` failed: field "` + excerpt(field) + `" is missing`
+	}
+}
+
+// describeFault says what an expression has done wrong, or returns "". It also reports whether the
+// cause is text that reads as a number or a state.
+func describeFault(e *Envelope, result ref.Val, err error) (fault string, valueAsText bool) {
+	_, valueAsText = errors.AsType[valueAsTextError](err)
+	switch {
+	case e.mixedKind == kindBoolean && !valueAsText:
+		return "compares text with a boolean; write 'true' for text and true for a boolean", e.valueAsText
+	case e.mixedKind == kindNumber && !valueAsText:
+		return "compares text with a number; convert the text with double()", e.valueAsText
+	case err != nil:
+		reason := strings.Replace(err.Error(), "no such overload", "a value has the wrong type", 1)
+		return "failed: " + excerpt(reason), valueAsText
+	case !types.IsError(result) && result.Type() != types.BoolType:
+		return "failed: its result is of type " + celKind(result) + ", not true or false", isValueAsText(result.Value())
+	}
+	return "", false
 }
 
 var errCost = errors.New("expression exceeds the cost limit for this event")

@@ -59,7 +59,11 @@ func hostFunctions() []cel.EnvOption {
 func trimmedConversion(function, overload string, to *cel.Type) cel.EnvOption {
 	convert := func(v ref.Val) ref.Val {
 		trimmed := strings.TrimSpace(string(v.(types.String)))
-		return types.String(trimmed).ConvertToType(to)
+		result := types.String(trimmed).ConvertToType(to)
+		if err, failed := result.(*types.Err); failed && isValueAsText(trimmed) {
+			return types.WrapErr(valueAsTextError{err})
+		}
+		return result
 	}
 	return cel.Function(function, cel.Overload(overload, []*cel.Type{cel.StringType}, to, cel.UnaryBinding(convert)))
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
@@ -103,6 +104,7 @@ type operation struct {
 	left, right interpreter.InterpretableV2
 	apply       binaryOp
 	arithmetic  bool
+	bit         uint64 // set for a comparison in a filter; see testBit
 }
 
 // ID implements [interpreter.InterpretableV2].
@@ -115,6 +117,15 @@ func (o *operation) Eval(vars interpreter.Activation) ref.Val {
 
 // Exec implements [interpreter.InterpretableV2].
 func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
+	result := o.calculate(frame)
+	if o.bit != 0 && types.IsError(result) {
+		e := envelopeOf(frame)
+		e.faultyTest = cmp.Or(e.faultyTest, o.bit)
+	}
+	return result
+}
+
+func (o *operation) calculate(frame *interpreter.ExecutionFrame) ref.Val {
 	a := o.left.Exec(frame)
 	if types.IsError(a) {
 		return a
@@ -134,9 +145,7 @@ func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 		result = o.compare(frame, a, b)
 	}
 	if err, failed := result.(*types.Err); result == nil || failed && err.Error() == "no such overload" {
-		// The values stay out of the message because they can be secrets.
-		symbol, _ := operators.FindReverse(o.call.Function())
-		result = types.NewErr("cannot apply %s to %s and %s", symbol, celKind(a), celKind(b))
+		result = o.refuse(a, b)
 	}
 	if costs := frame.CostTracker(); costs != nil {
 		costs.EvalBinary(frame, o.ID(), o.call, a, b, result)
@@ -144,25 +153,45 @@ func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 	return result
 }
 
+// refuse returns the error for operands of unsuitable types. It omits the values, which can be secrets.
+func (o *operation) refuse(a, b ref.Val) ref.Val {
+	symbol, _ := operators.FindReverse(o.call.Function())
+	err := fmt.Errorf("cannot apply %s to %s and %s", symbol, celKind(a), celKind(b))
+	if o.arithmetic && (isValueAsText(a.Value()) || isValueAsText(b.Value())) {
+		err = valueAsTextError{err}
+	}
+	return types.WrapErr(err)
+}
+
 // compare applies a comparison. In the test of a state, it returns nil for operands of different
 // types. CEL's && and || then treat the failure as SQL treats unknown.
 func (o *operation) compare(frame *interpreter.ExecutionFrame, a, b ref.Val) ref.Val {
+	e := envelopeOf(frame)
+	if e == nil {
+		return o.apply(a, b)
+	}
 	if o.sameKind(a, b) {
+		e.diagnostics.Compared |= o.bit
 		return o.apply(a, b)
 	}
 
-	value, _ := frame.ResolveName(envelopeVariable)
-	e, inFilter := value.(*Envelope)
-	if !inFilter {
-		return o.apply(a, b)
-	}
-	if kind := o.mixedKind(a, b); kind != "" {
+	asksIfOffline := !e.strict && isLiteralOperand(o.right) && isOffline(b.Value())
+	if kind := o.mixedKind(a, b); kind != "" && !e.valueAsText && !asksIfOffline {
+		e.faultyTest = o.bit
 		e.mixedKind = kind
+		e.valueAsText = isOperandAsText(o.left, a, kind) || isOperandAsText(o.right, b, kind)
 	}
 	if e.strict && !isNullLiteral(o.left) && !isNullLiteral(o.right) {
 		return nil
 	}
 	return o.apply(a, b)
+}
+
+// envelopeOf returns the envelope that an expression tests, or nil if the expression is no filter.
+func envelopeOf(frame *interpreter.ExecutionFrame) *Envelope {
+	value, _ := frame.ResolveName(envelopeVariable)
+	e, _ := value.(*Envelope)
+	return e
 }
 
 // sameKind reports whether the operands have the same type, other than null. For the operator in,
@@ -182,6 +211,23 @@ func (o *operation) sameKind(a, b ref.Val) bool {
 		}
 	}
 	return list.Size() == types.IntZero
+}
+
+// isOperandAsText is like isValueAsText for an operand with the value v. A literal counts only if
+// it reads as the kind with which it is compared.
+func isOperandAsText(operand interpreter.InterpretableV2, v ref.Val, kind string) bool {
+	if list, ok := v.(traits.Lister); ok {
+		v = list.Get(types.IntZero)
+	}
+	if isLiteralOperand(operand) {
+		return readsAs(v.Value(), kind)
+	}
+	return isValueAsText(v.Value())
+}
+
+func isLiteralOperand(node interpreter.InterpretableV2) bool {
+	_, ok := node.(interpreter.InterpretableConst)
+	return ok
 }
 
 func isNullLiteral(node interpreter.InterpretableV2) bool {

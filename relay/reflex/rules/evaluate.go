@@ -20,6 +20,8 @@ type Envelope struct {
 
 	diagnostics Diagnostics // of the current rule
 	mixedKind   string      // the kind of value that the current expression compared with text, if any
+	faultyTest  uint64      // the bit of its comparison that has failed or had such operands, if any
+	valueAsText bool        // that text reads as a number or a state
 	strict      bool        // the current expression is the test of a state
 }
 

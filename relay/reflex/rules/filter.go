@@ -19,6 +19,7 @@ type (
 		Value any
 
 		pattern *limitedRegexp // set if Op is "matches"
+		bit     uint64         // see testBit
 	}
 
 	// All matches if every filter matches.
@@ -84,9 +85,7 @@ func (f Where) matches(e *Envelope) (bool, error) {
 
 // matchesValue compares the value v of the envelope's field.
 func (f Where) matchesValue(e *Envelope, v any) (bool, error) {
-	if kind := f.mixedKind(v); kind != "" && e.diagnostics.Warning == "" && !isOffline(v) {
-		f.warnOfMixed(e, v, kind)
-	}
+	f.diagnose(e, v)
 	if f.Op == "matches" {
 		text, ok := v.(string)
 		if !ok {

@@ -35,7 +35,6 @@ func (p *Holds) test(e *Envelope, active bool) (result truth, err error) {
 	d.HasFields = result != isUnknown
 	if d.HasFields {
 		d.MissingField = ""
-		d.WrongType = ""
 	}
 	return result, err
 }

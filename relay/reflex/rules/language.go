@@ -89,7 +89,7 @@ func (l *Language) paths(expression string) []string {
 }
 
 // program builds a cost-limited program from a checked expression.
-func (l *Language) program(tree *cel.Ast) (cel.Program, error) {
+func (l *Language) program(tree *cel.Ast, more ...cel.ProgramOption) (cel.Program, error) {
 	if hasDynamicRegexp(tree) {
 		return nil, errDynamicRegexp
 	}
@@ -98,7 +98,8 @@ func (l *Language) program(tree *cel.Ast) (cel.Program, error) {
 		return nil, err
 	}
 	convertElementsDynamically(tree.NativeRep())
-	return env.Program(tree, append(make(costEstimator).options(), cel.CustomDecoratorV2(replaceOperator), cel.EvalOptions(cel.OptOptimize))...)
+	options := append(make(costEstimator).options(), cel.CustomDecoratorV2(replaceOperator), cel.EvalOptions(cel.OptOptimize))
+	return env.Program(tree, append(options, more...)...)
 }
 
 // convertElementsDynamically makes a call such as double(event.data['t']) select its overload when

@@ -45,6 +45,9 @@ func mismatch(f Filter, e *Envelope) string {
 	case Not:
 		return "the event is excluded by a not filter"
 	case CEL:
+		if e.diagnostics.WrongType != "" {
+			return e.diagnostics.WrongType
+		}
 		if d := e.diagnostics; d.Warning != "" || d.Missing != "" {
 			return fmt.Sprintf("expression %s failed", excerpt(f.Expression))
 		}

@@ -202,7 +202,9 @@ func (p node) filter() Filter {
 	case "all":
 		return All{Of: p.filters()}
 	case "any":
-		return Any{Of: p.filters()}
+		alternatives := p.filters()
+		shareBits(alternatives)
+		return Any{Of: alternatives}
 	case "not":
 		if get, ok := p.object("kind", "filter"); ok {
 			return Not{Filter: get("filter").filter()}
@@ -246,6 +248,7 @@ func (p node) where() Filter {
 	if text, ok := field.value.(string); ok && !fieldRegexp().MatchString(text) {
 		field.fail("field", "must be a field path, such as data.power or switch:0.output; for other names, use a cel filter with event['the name']")
 	}
+	w.bit = p.v.testBit()
 	w.Op = get("op").oneOf(ops...)
 	get("value").checkTypography()
 	get("value").checkTypes(w.types().sorted())

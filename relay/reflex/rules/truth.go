@@ -66,14 +66,12 @@ func (f Where) test(e *Envelope) (truth, error) {
 		return truthOf(found == (f.Value == true)), nil
 	case !found:
 		e.diagnostics.MissingField = f.Field
-		e.diagnostics.WrongType = ""
 		return isUnknown, nil
 	}
 
 	ok, err := f.matchesValue(e, v)
 	if !f.accepts(v) {
-		e.diagnostics.MissingField = f.Field
-		e.diagnostics.WrongType = f.describeWrongType(v)
+		e.noteWrongType(f.bit, f.describeWrongType(v))
 		return isUnknown, err
 	}
 	return truthOf(ok), err

@@ -14,8 +14,7 @@ import (
 // Diagnostics reports why a rule may have missed an envelope by mistake. Unlike a
 // [Failure], it has no effect on the evaluation.
 type Diagnostics struct {
-	// Warning describes the first failed expression or comparison of text with a number or
-	// a boolean.
+	// Warning describes the first probable mistake, such as a number that arrives as text.
 	Warning string
 
 	// Missing describes an expression that read a missing field. This is normal in a
@@ -29,9 +28,13 @@ type Diagnostics struct {
 	// This too is normal, unless no envelope ever HasFields.
 	MissingField string
 
-	// WrongType is set if the envelope has MissingField after all, but with a value that the filter
-	// cannot compare. It describes both values.
+	// WrongType describes a value that a test cannot compare, or for which an expression fails.
+	// This is normal if several devices send the field, unless no envelope is ever Compared.
 	WrongType string
+
+	// WrongTypeIn has a bit for the test that WrongType describes. Compared has the bits of the
+	// tests that could compare their value.
+	WrongTypeIn, Compared uint64
 
 	// FieldsFound counts the needed fields that precede MissingField. The envelope with the most
 	// names the mistaken field; the others may be unrelated events.
@@ -72,26 +75,15 @@ func (r *Rule) diagnoseFields(e *Envelope, matched bool) {
 	e.diagnostics.HasFields = e.diagnostics.MissingField == ""
 }
 
-// hasField reports whether the envelope has a value that f can match, and records the diagnostics.
-// Null counts as such a value, because devices send it for "nothing happened".
+// hasField reports whether the envelope has the field of f, and counts it in the diagnostics.
 func (e *Envelope) hasField(f Where) bool {
-	e.diagnostics.WrongType = ""
-	v, found, err := e.Event.field(f.Field)
+	_, found, err := e.Event.field(f.Field)
 	if !found && err == nil {
-		return false
-	}
-	if v != nil && f.Op != "ne" && !f.accepts(v) {
-		e.diagnostics.WrongType = f.describeWrongType(v)
 		return false
 	}
 
 	e.diagnostics.FieldsFound++
 	return true
-}
-
-// describeWrongType describes a value v that f does not accept.
-func (f Where) describeWrongType(v any) string {
-	return fmt.Sprintf("field %s is %s, which %s cannot compare with %s", formatValue(f.Field), formatValue(v), f.Op, formatValue(f.Value))
 }
 
 // missingField returns a field whose absence keeps f from matching, or "". A field under Not, or
@@ -118,80 +110,6 @@ func missingField(f Filter, has func(Where) bool) (field string) {
 		}
 	}
 	return field
-}
-
-// Names of the types that are commonly confused.
-const (
-	kindText    = "text"
-	kindNumber  = "number"
-	kindBoolean = "boolean"
-)
-
-// kindOf returns kindText, kindNumber, kindBoolean or "" for a JSON value.
-func kindOf(v any) string {
-	switch v.(type) {
-	case string:
-		return kindText
-	case Number:
-		return kindNumber
-	case bool:
-		return kindBoolean
-	}
-	return ""
-}
-
-// mixedWithText returns kindNumber or kindBoolean if one of a and b is that kind and the other
-// is text. Otherwise it returns "".
-func mixedWithText(a, b string) string {
-	if b == kindText {
-		a, b = b, a
-	}
-	if a == kindText && (b == kindNumber || b == kindBoolean) {
-		return b
-	}
-	return ""
-}
-
-// isOffline reports whether v is the text with which bridges replace the value of a sensor that they cannot reach.
-func isOffline(v any) bool { return v == "unavailable" || v == "unknown" }
-
-// mixedKind applies mixedWithText to the field value v and the filter's value. A list counts only
-// if each element is mixed.
-func (f Where) mixedKind(v any) (kind string) {
-	one, others := v, f.Value
-	if f.Op == "contains" {
-		one, others = others, one
-	}
-	list, ok := others.(List)
-	if !ok {
-		return mixedWithText(kindOf(one), kindOf(others))
-	}
-
-	for _, other := range list {
-		kind = mixedWithText(kindOf(one), kindOf(other))
-		if kind == "" {
-			break
-		}
-	}
-	return kind
-}
-
-// warnOfMixed warns that f compares text with a value of the given kind. The field's value is v.
-func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
-	var cure string
-	if _, isNumeric := numericValue(v); isNumeric && kindOf(v) == kindText {
-		cure = f.conversionCure()
-	} else if f.isQuotedLiteral() {
-		cure = "; remove the quotes"
-	}
-	e.warn("%s compares text with a %s: field %s is %s, the rule has %s%s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value), cure)
-}
-
-// isQuotedLiteral reports whether f checks for equality with the text of a number or a boolean.
-func (f Where) isQuotedLiteral() bool {
-	text, _ := f.Value.(string)
-	isLiteral := text == "true" || text == "false" || decimal().MatchString(text)
-	return isLiteral && (f.Op == "eq" || f.Op == "ne")
 }
 
 // warn records that a value is valid but probably a mistake.

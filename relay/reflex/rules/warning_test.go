@@ -17,7 +17,7 @@ func mentions(got, want string) bool {
 }
 
 func TestDiagnostics(t *testing.T) {
-	cel := func(x string) string { return fmt.Sprintf("{kind: cel, expression: %q}", x) }
+	cel := expression
 	where := func(op, value string) string { return "{kind: where, field: c, op: " + op + ", value: " + value + "}" }
 	const mixed = "compares text with a number"
 	for _, test := range []struct {
@@ -35,11 +35,13 @@ func TestDiagnostics(t *testing.T) {
 		{cel("event.c in [1, 'a']"), `"a"`, Fired, ""},
 		{cel("event.c.exists(x, x == 1)"), `["1"]`, Filtered, mixed},
 		{cel("double(event.c) > 30"), `"35"`, Fired, ""},
-		{cel("event.c * 2 > 1"), `null`, Filtered, "cannot apply * to null and number"},
-		{cel("event.c + 1 > 1"), `"a"`, Filtered, "cannot apply + to text and number"},
-		{cel("1 / event.c > 1"), `0`, Filtered, "division by zero"},
-		{cel("2.5 / event.c > 1"), `0`, Filtered, "division by zero"},
-		{cel("event.c"), `1`, Filtered, "not true or false"},
+		{cel("event.c + 1 > 1"), `"9"`, Filtered, "cannot apply + to text and number"},
+		{cel("event.c"), `"true"`, Filtered, "not true or false"},
+		{cel("double(event.c) > 30"), `"21,5"`, Filtered, "conversion error"},
+		{cel("double(event.c) > 30"), `"on"`, Filtered, "conversion error"},
+		{cel("event.c > 30"), `"21.5 °C"`, Filtered, mixed},
+		{cel("event.c == 'on'"), `true`, Filtered, "text with a boolean"},
+		{where("eq", "1"), `"ON"`, Filtered, mixed},
 		{cel("event.other > 1"), `1`, Filtered, ""},
 		{where("gt", "30°C"), `35`, Filtered, mixed},
 		{where("gt", "5"), `"9"`, Filtered, mixed},
@@ -47,7 +49,6 @@ func TestDiagnostics(t *testing.T) {
 		{where("in", "[9]"), `"9"`, Filtered, mixed},
 		{where("in", "[9, a]"), `"9"`, Filtered, ""},
 		{where("contains", "9"), `["9"]`, Filtered, mixed},
-		{where("matches", "'^5'"), `503`, Filtered, mixed},
 		{where("eq", "true"), `"true"`, Filtered, "text with a boolean"},
 		{where("in", "[on, yes]"), `true`, Filtered, "text with a boolean"},
 		{where("eq", "'181'"), `181`, Filtered, "remove the quotes"},
@@ -57,14 +58,45 @@ func TestDiagnostics(t *testing.T) {
 		{where("gt", "a"), `"b"`, Fired, ""},
 		{where("gt", "5"), `"unavailable"`, Filtered, ""},
 	} {
-		r := parseWithFilter(t, test.filter)
-		event, err := ReadEvent([]byte(`{"c":` + test.value + `}`))
-		if err != nil {
-			t.Fatal(err)
+		got := evaluateValue(t, test.filter, test.value)
+		if got.Stage != test.stage || !mentions(got.Diagnostics.Warning, test.warning) {
+			t.Errorf("%s on %s = %+v; want %s with warning %q", test.filter, test.value, got, test.stage, test.warning)
 		}
-		got, err := r.Evaluate(new(Progress), new(MapMemory), &Envelope{Seq: 1, Type: "t", Event: event}, NoDepth)
-		if err != nil || got.Stage != test.stage || !mentions(got.Diagnostics.Warning, test.warning) {
-			t.Errorf("%s on %s = %+v, %v; want %s with warning %q", test.filter, test.value, got, err, test.stage, test.warning)
+	}
+}
+
+// evaluateValue applies a filter to an event whose field c has a JSON value.
+func evaluateValue(t *testing.T, filter, value string) Outcome {
+	t.Helper()
+	r := parseWithFilter(t, filter)
+	got, err := r.Evaluate(new(Progress), new(MapMemory), envelopeAt(t, 1, Second, "t", `{"c":`+value+`}`), NoDepth)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return got
+}
+
+// These values can come from another device, so one event causes no warning.
+func TestDiagnosticsOfWrongTypes(t *testing.T) {
+	for _, test := range []struct{ filter, value, want string }{
+		{expression("event.c * 2 > 1"), `null`, "cannot apply * to null and number"},
+		{expression("event.c + 1 > 1"), `"a"`, "cannot apply + to text and number"},
+		{expression("1 / event.c > 1"), `0`, "division by zero"},
+		{expression("2.5 / event.c > 1"), `0`, "division by zero"},
+		{expression("event.c"), `1`, "not true or false"},
+		{expression("double(event.c) < 36"), `"unavailable"`, "conversion error"},
+		{expression("event.c == 2"), `"A"`, "compares text with a number"},
+		{expression("event.c == 'ON'"), `21.5`, "compares text with a number"},
+		{expression("event.c in ['ON', 'OFF']"), `21.5`, "compares text with a number"},
+		{where("c", "matches", "'^5'"), `503`, "503, which matches cannot compare"},
+		{where("c", "eq", "2"), `"A"`, `"A", which eq cannot compare with 2`},
+		{where("c", "eq", "'ON'"), `21.5`, "21.5, which eq cannot compare"},
+		{where("c", "gt", "5"), `"unavailable"`, "which gt cannot compare"},
+	} {
+		got := evaluateValue(t, test.filter, test.value)
+		d := got.Diagnostics
+		if got.Stage != Filtered || d.Warning != "" || !mentions(d.WrongType, test.want) || d.WrongTypeIn&^d.Compared == 0 {
+			t.Errorf("%s on %s = %+v; want only the wrong type %q", test.filter, test.value, got, test.want)
 		}
 	}
 }
