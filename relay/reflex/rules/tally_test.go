@@ -176,6 +176,42 @@ func TestTallyBoundsValues(t *testing.T) {
 	}
 }
 
+func TestTallyNamesWordsAmongReadings(t *testing.T) {
+	t.Parallel()
+	var events []string
+	for i := range 600 {
+		events = append(events, fmt.Sprintf(`a "n":"%d"`, i))
+	}
+	events = append(events, `a "n":"unavailable"`, `a "n":null`, `a "n":"unavailable"`, `a "other":1`)
+
+	tally, _ := dryRun(t, parseWithFilter(t, expression("double(event.n) > 5000")), events...)
+	const want = `n was text between 0 and 599 (600), "unavailable" (2), null (1) or missing (1).`
+	if got := tally.Summary()[1]; !strings.HasSuffix(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestTallyCountsEachPassedAlternative(t *testing.T) {
+	t.Parallel()
+	either := "{kind: any, of: [" + where("battery", "lt", "20") + ", " + where("battery_low", "eq", "true") + "]}"
+	const weak, full = `a "battery":9,"battery_low":true`, `a "battery":90,"battery_low":false`
+	for _, test := range []struct {
+		filter    string
+		events    []string
+		unmatched int
+	}{
+		{either, []string{weak, full}, 0},
+		{expression("event.battery < 20 || event.battery_low"), []string{weak, full}, 0},
+		{either, []string{`a "battery":9,"battery_low":false`, full}, 1},
+		{expression("!has(event.battery) || event.battery < 20"), []string{`a "mains":true`}, 0},
+	} {
+		tally, _ := dryRun(t, parseWithFilter(t, test.filter), test.events...)
+		if c := tally.Counts(); c.Passed != 1 || len(c.Unmatched) != test.unmatched {
+			t.Errorf("%v: %q", test, tally.Summary())
+		}
+	}
+}
+
 // The tally splits and reorders a filter, but passes the same events.
 func TestTallyAgreesWithFilter(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {

@@ -93,12 +93,12 @@ func (t *testTally) describeValues(counted bool) string {
 	areReadings := len(v.counts) > maxAlternatives && 2*v.numbers > t.reached-v.missing
 	if areReadings && len(t.unseen) == 0 {
 		add(v.describeRange(), v.numbers)
-	} else {
-		for _, c := range v.closest(t.unseen) {
-			add(c.Value, c.Events)
-		}
+		v = v.withoutNumbers()
 	}
-	add("missing", v.missing)
+	for _, c := range v.closest(t.unseen) {
+		add(c.Value, c.Events)
+	}
+	add("missing", t.values.missing)
 	add("something else", others)
 
 	events := "those " + formatCount(t.reached)

@@ -84,9 +84,10 @@ func (t *testTally) count(e *Envelope) (result truth) {
 		}
 	case Any:
 		result = isFalse
-		for _, child := range t.children {
+		for i, child := range t.children {
 			result = max(result, child.count(e))
 			if result == isTrue {
+				countAlsoPassed(t.children[i+1:], *e)
 				break
 			}
 		}
@@ -104,6 +105,16 @@ func (t *testTally) count(e *Envelope) (result truth) {
 		t.newest = e.Seq
 	}
 	return result
+}
+
+// countAlsoPassed counts an event for the alternatives that the rule does not need to try, but that
+// the event would pass too. e is a copy, so that they do not use up the rule's budget.
+func countAlsoPassed(alternatives []*testTally, e Envelope) {
+	for _, t := range alternatives {
+		if e.Event != nil && t.evaluate(&e) == isTrue {
+			t.count(&e)
+		}
+	}
 }
 
 func (t *testTally) evaluate(e *Envelope) truth {

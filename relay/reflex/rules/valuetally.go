@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -17,6 +18,7 @@ const maxTalliedValues = 500
 type valueTally struct {
 	counts  map[talliedValue]int
 	missing int // events without the field
+	words   int // distinct values that are not numeric; too high once counts is full
 
 	numbers   int // events with a number, or with its text
 	asText    int // events with the text of a number
@@ -25,8 +27,9 @@ type valueTally struct {
 
 // talliedValue is a shortened result of plainText.
 type talliedValue struct {
-	text   string
-	quoted bool
+	text    string
+	quoted  bool
+	numeric bool
 }
 
 func (t *valueTally) add(v any) {
@@ -35,12 +38,11 @@ func (t *valueTally) add(v any) {
 		t.low, t.high = math.Inf(1), math.Inf(-1)
 	}
 
-	key := talliedValue{text: excerpt(plainText(v)), quoted: kindOf(v) == kindText}
-	if len(t.counts) < maxTalliedValues || t.counts[key] > 0 {
-		t.counts[key]++
-	}
+	n, numeric := numericValue(v)
+	key := talliedValue{text: excerpt(plainText(v)), quoted: kindOf(v) == kindText, numeric: numeric}
+	t.count(key)
 
-	if n, ok := numericValue(v); ok {
+	if numeric {
 		t.numbers++
 		t.low = min(t.low, n)
 		t.high = max(t.high, n)
@@ -48,6 +50,26 @@ func (t *valueTally) add(v any) {
 			t.asText++
 		}
 	}
+}
+
+// count counts a value if there is room. Many readings leave room for a few words such as "unavailable".
+func (t *valueTally) count(key talliedValue) {
+	isNew := t.counts[key] == 0
+	if isNew && !key.numeric {
+		t.words++
+	}
+
+	isFirstWord := !key.numeric && t.words <= maxAlternatives
+	if !isNew || isFirstWord || len(t.counts) < maxTalliedValues {
+		t.counts[key]++
+	}
+}
+
+// withoutNumbers returns a tally of the values that are not numeric.
+func (t *valueTally) withoutNumbers() *valueTally {
+	counts := maps.Clone(t.counts)
+	maps.DeleteFunc(counts, func(key talliedValue, _ int) bool { return key.numeric })
+	return &valueTally{counts: counts}
 }
 
 // describeRange describes the numbers, of which there must be some.
