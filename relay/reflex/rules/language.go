@@ -74,9 +74,9 @@ func (l *Language) compile(expression string) (*cel.Ast, error) {
 	return nil, fmt.Errorf("line %d, column %d: %s", first.Location.Line(), first.Location.Column()+1, first.Message)
 }
 
-// paths returns the [celPaths] of an expression, which may use unknown variables. An expression
-// with a syntax error has none.
-func (l *Language) paths(expression string) []string {
+// parse returns the tree of an expression, which may use unknown variables. It returns nil for an
+// expression with a syntax error.
+func (l *Language) parse(expression string) ast.Expr {
 	env, err := l.environment()
 	if err != nil {
 		return nil
@@ -85,7 +85,7 @@ func (l *Language) paths(expression string) []string {
 	if issues.Err() != nil {
 		return nil
 	}
-	return celPaths(tree.NativeRep().Expr())
+	return tree.NativeRep().Expr()
 }
 
 // program builds a cost-limited program from a checked expression.

@@ -105,6 +105,7 @@ func (p node) rule() Rule {
 	if len(p.v.errors) == 0 {
 		p.warnOfReports(&rule)
 		member("then").warnOfActive(&rule)
+		member("then").warnOfUTCInAction(&rule)
 	}
 	rule.Warnings = p.v.warnings
 	return rule

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"cel.dev/cel-go/common/ast"
+
 	"hearth/internal/braces"
 	"hearth/internal/sender"
 )
@@ -126,19 +128,31 @@ func (p node) warnOfActive(r *Rule) {
 }
 
 // pathsWith returns the variables and dotted paths of the expressions in the string p that mention
-// a name. It skips invalid expressions, which the action refuses.
+// a name.
 func (p node) pathsWith(name string) (paths []string) {
+	for _, tree := range p.expressionsWith(name) {
+		paths = append(paths, celPaths(tree)...)
+	}
+	return paths
+}
+
+// expressionsWith parses the expressions in the string p that contain part. It skips invalid
+// expressions, which the action refuses.
+func (p node) expressionsWith(part string) (trees []ast.Expr) {
 	text, _ := p.value.(string)
 	for {
 		_, text, _ = strings.Cut(text, braces.Open)
 		expression, rest, found := braces.Cut(text)
 		if !found {
-			return paths
+			return trees
 		}
 		text = rest
 
-		if strings.Contains(expression, name) && runeCount(expression) <= MaxExpression {
-			paths = append(paths, filterLanguage.paths(expression)...)
+		if !strings.Contains(expression, part) || runeCount(expression) > MaxExpression {
+			continue
+		}
+		if tree := filterLanguage.parse(expression); tree != nil {
+			trees = append(trees, tree)
 		}
 	}
 }

@@ -57,9 +57,9 @@ func TestStateWarnsOfFilter(t *testing.T) {
 		{onBoth, "is: {kind: on, types: [opened]}", "", hides},
 
 		{onPIR + `, {kind: cel, expression: "ts.getHours('Europe/Berlin') >= 22"}`, isOccupied, "", time},
-		{onPIR + `, {kind: not, filter: {kind: cel, expression: "ts.getDayOfWeek() == 0"}}`, isOccupied, "", time},
+		{onPIR + `, {kind: not, filter: {kind: cel, expression: "ts.getDayOfWeek('UTC') == 0"}}`, isOccupied, "", time},
 		{onPIR + `, {kind: cel, expression: "event.ts != 'ts'"}`, isOccupied, "", ""},
-		{onPIR, `is: {kind: cel, expression: "event.on && ts.getHours() > 21"}, until: {kind: not, filter: ` + occupied + "}", "", ""},
+		{onPIR, `is: {kind: cel, expression: "event.on && ts.getHours('UTC') > 21"}, until: {kind: not, filter: ` + occupied + "}", "", ""},
 
 		{onBoth, isOccupied, "", shared},
 		{onBoth, `is: {kind: cel, expression: "event['on']"}`, "scope: {fields: [room]}", shared + " for each room, so"},
