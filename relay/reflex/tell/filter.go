@@ -25,7 +25,7 @@ func splitFilter(f rules.Filter) (e selection) {
 			e.types = types
 			continue
 		}
-		e.conditions = append(e.conditions, condition(part, len(parts) > 1))
+		e.conditions = append(e.conditions, twoValued.condition(part, len(parts) > 1))
 	}
 	return e
 }
@@ -66,20 +66,28 @@ func (e selection) with() string {
 	return " with " + render.Line(strings.Join(e.conditions, " and "), maxConditionLen)
 }
 
+// logic says how a test treats a missing field.
+type logic int
+
+const (
+	twoValued   logic = iota // in a filter, the test is false, so its negation is true
+	threeValued              // in a state, the test and its negation are unknown
+)
+
 // condition describes a filter as a property of an event. If nested is set, compound
 // conditions are parenthesized.
-func condition(f rules.Filter, nested bool) string {
+func (l logic) condition(f rules.Filter, nested bool) string {
 	switch f := f.(type) {
 	case rules.On:
 		return "type " + joinList(displayNames(f.Types), "or")
 	case rules.Where:
 		return where(f)
 	case rules.All:
-		return joinConditions(f.Of, " and ", nested)
+		return l.joinConditions(f.Of, " and ", nested)
 	case rules.Any:
-		return joinConditions(f.Of, " or ", nested)
+		return l.joinConditions(f.Of, " or ", nested)
 	case rules.Not:
-		return negation(f.Filter)
+		return l.negation(f.Filter, nested)
 	case rules.CEL:
 		return "“" + f.Expression + "”"
 	}
@@ -87,7 +95,7 @@ func condition(f rules.Filter, nested bool) string {
 }
 
 // negation describes the events that f rejects.
-func negation(f rules.Filter) string {
+func (l logic) negation(f rules.Filter, nested bool) string {
 	switch f := f.(type) {
 	case rules.On:
 		return "a type other than " + joinList(displayNames(f.Types), "or")
@@ -97,23 +105,36 @@ func negation(f rules.Filter) string {
 			f.Value = f.Value != true
 			return where(f)
 		case "eq":
-			f.Op = "ne"
-			return where(f)
+			return l.unlike(f, "not", nested)
 		case "in":
-			field := render.Line(f.Field, maxNameLen)
-			return field + " other than" + strings.TrimPrefix(where(f), field)
+			return l.unlike(f, "other than", nested)
 		}
 	}
-	return "not " + condition(f, true)
+	return "not " + l.condition(f, true)
 }
 
-func joinConditions(filters []rules.Filter, conjunction string, nested bool) string {
+// unlike describes the events without the values of w. word precedes those values.
+func (l logic) unlike(w rules.Where, word string, nested bool) string {
+	field := render.Line(w.Field, maxNameLen)
+	values := word + strings.TrimPrefix(where(w), field)
+	if l == threeValued || w.Field == "type" {
+		return field + " " + values
+	}
+
+	text := field + " missing or " + values
+	if nested {
+		return "(" + text + ")"
+	}
+	return text
+}
+
+func (l logic) joinConditions(filters []rules.Filter, conjunction string, nested bool) string {
 	if len(filters) == 1 {
-		return condition(filters[0], nested)
+		return l.condition(filters[0], nested)
 	}
 	var parts []string
 	for _, f := range filters {
-		parts = append(parts, condition(f, true))
+		parts = append(parts, l.condition(f, true))
 	}
 	text := strings.Join(parts, conjunction)
 	if nested {

@@ -31,7 +31,7 @@ func stateTest(f rules.Filter) string {
 	if types := typesOf(f); types != nil {
 		return joinList(displayNames(types), "or")
 	}
-	return render.Line(condition(f, false), maxConditionLen)
+	return render.Line(threeValued.condition(f, false), maxConditionLen)
 }
 
 func lasting(d rules.Duration) string {

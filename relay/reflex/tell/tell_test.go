@@ -63,6 +63,22 @@ func TestRule(t *testing.T) {
 			`{"filter":{"kind":"on","types":["plug"]},"pattern":{"kind":"state","is":{"kind":"where","field":"power","op":"gt","value":9},"until_for":"3m","fire":"end"}}`,
 			`[]`, `{"action":"notify"}`, "When plug has reported power above 9, and later that has ended for 3 minutes, then notify.",
 		},
+		{
+			`{"filter":{"kind":"where","field":"state","op":"ne","value":"ON"}}`,
+			`[]`, `{"action":"notify"}`, "When an event with state not “ON” arrives, then notify.",
+		},
+		{
+			`{"filter":{"kind":"not","filter":{"kind":"where","field":"state","op":"eq","value":"ON"}}}`,
+			`[]`, `{"action":"notify"}`, "When an event with state missing or not “ON” arrives, then notify.",
+		},
+		{
+			`{"filter":{"kind":"all","of":[{"kind":"on","types":["a"]},{"kind":"not","filter":{"kind":"where","field":"n","op":"in","value":[1,2]}}]}}`,
+			`[]`, `{"action":"notify"}`, "When a with (n missing or other than 1 or 2) arrives, then notify.",
+		},
+		{
+			`{"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"state","is":{"kind":"not","filter":{"kind":"where","field":"state","op":"eq","value":"ON"}}}}`,
+			`[]`, `{"action":"notify"}`, "When a first reports state not “ON” (once, until that has ended), then notify.",
+		},
 		{`{"filter":{"kind":"on","types":["button"]}}`, `[]`, `{"action":"notify"},"expires":"5m"`, "When button arrives, then notify; skip a run that is over 5 minutes late."},
 	} {
 		rule, err := rules.Parse([]byte(`{"name":"r","when":` + test.when + `,"scope":{"fields":` + test.scope + `},"then":` + test.then + `}`))
