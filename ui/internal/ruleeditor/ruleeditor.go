@@ -26,11 +26,18 @@ type Rule struct {
 // NewRule returns an editor. Call Create, CreateFor or Edit before showing it.
 func NewRule(env *shell.Env, list Callbacks) *Rule {
 	v := new(Rule)
+	onClose := list.OnClose
+	list.OnClose = func() {
+		v.ruleForm.close()
+		onClose()
+	}
+
 	v.editor = newEditor(env, list, editorKind[*simpleRule]{
 		noun:      "rule",
 		backLabel: "Rules",
 		parse:     parseRule,
 		newForm: func(r *simpleRule) *form {
+			v.ruleForm.close()
 			v.ruleForm = newRuleForm(env, r, v.onFormEdit, v.onSamples, v.sendTest)
 			return v.ruleForm.form
 		},

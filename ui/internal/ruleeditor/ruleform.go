@@ -3,12 +3,14 @@ package ruleeditor
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/sender"
+	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -36,6 +38,10 @@ type ruleForm struct {
 	sampled [2]string // the streams and types for which samples were last requested
 	sampler shell.Reloader
 
+	facets   *shell.Facets // of the sampled stream
+	lastSeen uint64        // the argument of the last loadSamples
+	closed   bool
+
 	streams, tickStreams, types, groupBy *widgets.SuggestEntry
 	conditions                           []conditionRow
 	onlyIf                               *row // the conditions follow it
@@ -46,7 +52,7 @@ type ruleForm struct {
 }
 
 func newRuleForm(env *shell.Env, r *simpleRule, onEdit, onSamples, sendTest func()) *ruleForm {
-	f := &ruleForm{env: env, rule: r, onSamples: onSamples}
+	f := &ruleForm{env: env, rule: r, onSamples: onSamples, facets: new(shell.Facets)}
 	f.sampler = shell.Reloader{RunAsync: env.RunAsync, Prepare: f.prepareSamples, OnDone: func(error) {}}
 	f.form = newForm(func() {
 		f.update()
@@ -196,24 +202,67 @@ func (f *ruleForm) reload() {
 
 func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
 	stream, types := f.rule.stream(), f.rule.eventTypes()
+	lastSeen := f.findTypes()
+	f.lastSeen = lastSeen
 	return func(ctx context.Context) (func(), error) {
 		var s samples
 		if stream.Name != "" {
-			s, _ = loadSamples(ctx, f.env.Console, stream, types) // the stream may not exist yet
+			s, _ = loadSamples(ctx, f.env.Console, stream, types, lastSeen) // the stream may not exist yet
 		}
 		return func() {
 			f.samples = s
 			f.onSamples()
+			f.scanTypes(s.stream)
 			f.suggest()
 			f.layOut()
 		}, nil
 	}
 }
 
+// scanTypes looks for the types of a whole stream, because a doorbell may be quiet for weeks.
+func (f *ruleForm) scanTypes(s console.Stream) {
+	if f.facets.Ref != s.StreamRef {
+		f.facets.Cancel()
+		f.facets = shell.NewFacets(f.env, s, f.onTypes)
+	}
+	if s.Head > 0 && !f.closed {
+		f.facets.Head = s.Head
+		f.facets.Update()
+	}
+}
+
+// onTypes offers the types so far, and samples a chosen type that has just been found.
+func (f *ruleForm) onTypes() {
+	f.suggest()
+	if f.samples.newest == nil && f.findTypes() > f.lastSeen {
+		f.sampler.Reload()
+	}
+}
+
+// findTypes returns a position that follows the newest events of the chosen types, or 0.
+func (f *ruleForm) findTypes() (before uint64) {
+	if f.facets.Ref != f.rule.stream() {
+		return 0
+	}
+	for _, name := range f.rule.eventTypes() {
+		before = max(before, f.facets.Types[name])
+	}
+	return before
+}
+
+// close ends the form's search for types. f may be nil.
+func (f *ruleForm) close() {
+	if f != nil {
+		f.closed = true
+		f.facets.Cancel()
+	}
+}
+
 // suggest updates the suggestions of all fields.
 func (f *ruleForm) suggest() {
 	var labels []string
-	types, paths, stream := slices.Clone(f.samples.types), f.samples.paths(), f.rule.stream()
+	paths, stream := f.samples.paths(), f.rule.stream()
+	types := slices.DeleteFunc(slices.Collect(maps.Keys(f.facets.Types)), automationEvent().MatchString)
 	for _, s := range f.sources {
 		labels = append(labels, s.label)
 		if s.eventType != "" && s.stream == stream {
@@ -225,6 +274,7 @@ func (f *ruleForm) suggest() {
 	offer(f.streams, labels)
 	offer(f.tickStreams, tickStreams(f.sources))
 	offer(f.types, types)
+	f.types.Note = f.facets.Note(len(f.facets.Types))
 	f.state.suggest(&f.samples, types, paths)
 	offer(f.groupBy, append([]string{"type"}, paths...))
 	f.groupOffer.update(f.rule, &f.samples, f.groupByRow.edited)

@@ -63,7 +63,7 @@ func tickStreams(all []source) (names []string) {
 
 // samples summarizes the recent events of a stream.
 type samples struct {
-	types  []string                    // of the whole stream
+	stream console.Stream              // zero unless it is an event stream
 	newest jsontext.Value              // nil if no event has a requested type
 	fields map[string][]jsontext.Value // values by path, newest first
 
@@ -73,18 +73,25 @@ type samples struct {
 	senders sender.Sample
 }
 
-// loadSamples reads recent events of the given types.
-func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef, types []string) (samples, error) {
+// loadSamples reads recent events of the given types. If there is none, it reads those that precede
+// the position lastSeen, unless that is 0.
+func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef, types []string, lastSeen uint64) (samples, error) {
 	s := samples{fields: make(map[string][]jsontext.Value)}
-	list, err := c.Events(ctx, stream, console.EventQuery{Scan: shell.FacetScanLimit})
-	if err != nil {
+	info, err := c.Stream(ctx, stream)
+	if err != nil || info.Kind != console.KindEvents {
 		return s, err
 	}
-	s.types = slices.DeleteFunc(list.Types, automationEvent().MatchString)
+	s.stream = info
 	if len(types) == 0 {
 		return s, nil
 	}
-	list, err = c.Events(ctx, stream, console.EventQuery{Types: types, Limit: maxSamples, Scan: shell.FacetScanLimit})
+
+	q := console.EventQuery{Types: types, Limit: maxSamples, Scan: shell.FacetScanLimit}
+	list, err := c.Events(ctx, stream, q)
+	if err == nil && len(list.Events) == 0 && lastSeen > 0 {
+		q.Before = lastSeen
+		list, err = c.Events(ctx, stream, q)
+	}
 	for _, e := range list.Events {
 		if e.Size > maxSampleSize {
 			continue

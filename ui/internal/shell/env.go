@@ -157,9 +157,6 @@ func (e *Env) ChangeSettings(change console.Change, onSaved func(values console.
 // StreamPageSize is the number of streams per request.
 const StreamPageSize = 1000
 
-// FacetScanLimit is the number of recent events scanned for type and actor suggestions.
-const FacetScanLimit = 20_000
-
 // RunCancellable is like RunAsync but returns a function that cancels the context of
 // work. The callbacks run even after cancellation.
 func (e *Env) RunCancellable(work func(context.Context) (func(), error), onError func(error)) context.CancelFunc {

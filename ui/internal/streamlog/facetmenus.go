@@ -33,12 +33,12 @@ func (f *filter) typeItems() ([]widgets.Choice, string) {
 			Choose:  func() { f.toggleType(name) },
 		})
 	}
-	return items, f.facets.note(len(f.facets.types))
+	return items, f.facets.Note(len(f.facets.Types))
 }
 
 // knownTypes returns the sorted types, and the set of their labels.
 func (f *filter) knownTypes() ([]string, *format.NameSet) {
-	types := slices.AppendSeq(slices.Clone(f.state.Types), maps.Keys(f.facets.types))
+	types := slices.AppendSeq(slices.Clone(f.state.Types), maps.Keys(f.facets.Types))
 	slices.Sort(types)
 
 	names := new(format.NameSet)
@@ -93,7 +93,7 @@ func (f *filter) writerLabels() map[string]string {
 		kind, id, _ := strings.Cut(f.state.Writer, ":")
 		labels[f.state.Writer] = actorLabel(f.env, console.Actor{Kind: kind, ID: id})
 	}
-	for actor := range f.facets.actors {
+	for actor := range f.facets.Actors {
 		labels[actor.Participant()] = actorLabel(f.env, actor)
 	}
 	return labels
@@ -107,7 +107,7 @@ func (f *filter) writerItems() ([]widgets.Choice, string) {
 	}
 
 	slices.SortStableFunc(items[1:], func(a, b widgets.Choice) int { return cmp.Compare(a.Label, b.Label) })
-	return items, f.facets.note(len(f.facets.actors))
+	return items, f.facets.Note(len(f.facets.Actors))
 }
 
 func (f *filter) chooseWriter(writer string) {

@@ -12,7 +12,7 @@ import (
 type filter struct {
 	env    *shell.Env
 	state  *state
-	facets *facets
+	facets *shell.Facets
 
 	text                 *widgets.Entry
 	typeMenu, writerMenu *pickerButton
@@ -20,7 +20,7 @@ type filter struct {
 }
 
 func newFilter(env *shell.Env, s *state) *filter {
-	f := &filter{env: env, state: s, facets: new(facets), text: widgets.NewEntry()}
+	f := &filter{env: env, state: s, facets: new(shell.Facets), text: widgets.NewEntry()}
 	f.text.OnChanged = widgets.GuardArg(func(text string) {
 		if text != s.Search {
 			s.Search = text
@@ -28,7 +28,7 @@ func newFilter(env *shell.Env, s *state) *filter {
 		}
 	})
 
-	onOpen := func() { f.facets.update() }
+	onOpen := func() { f.facets.Update() }
 	f.typeMenu = newPickerButton(widgets.Picker{Choices: f.typeItems, Multiple: true}, onOpen)
 	f.writerMenu = newPickerButton(widgets.Picker{Choices: f.writerItems}, onOpen)
 	f.period = newPeriodSelect(s)
@@ -47,8 +47,8 @@ func (f *filter) render() {
 
 // reset empties the menus for another stream.
 func (f *filter) reset(s console.Stream) {
-	f.facets.job.Cancel()
-	f.facets = newFacets(f.env, s, f.showFacets)
+	f.facets.Cancel()
+	f.facets = shell.NewFacets(f.env, s, f.showFacets)
 	f.closeMenus()
 	f.render()
 

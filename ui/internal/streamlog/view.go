@@ -166,7 +166,7 @@ func (v *View) Advance(s console.Stream) {
 	v.stream = s
 	v.readKind()
 
-	v.filter.facets.head = s.Head
+	v.filter.facets.Head = s.Head
 	v.listing.advance(s.Head)
 	v.chart.advance(s.Head)
 	if v.next != nil {

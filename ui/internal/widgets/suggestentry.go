@@ -18,6 +18,9 @@ type SuggestEntry struct {
 	// Split, if set, splits the text at its commas. The suggestions are then a tick list.
 	Split func(string) []string
 
+	// Note says why the tick list is incomplete. It may be empty.
+	Note string
+
 	suggestions []string
 }
 
@@ -72,13 +75,14 @@ func (e *SuggestEntry) showTicks() {
 		e.SetText(strings.Join(chosen, ", "))
 	}
 
+	note := e.Note
 	p := &Picker{Multiple: true}
-	p.Choices = func() (choices []Choice, note string) {
+	p.Choices = func() (choices []Choice, _ string) {
 		for _, name := range names {
 			label := format.ShortenMiddle(name, format.MaxLineLen)
 			choices = append(choices, Choice{Label: label, Name: name, Checked: slices.Contains(chosen, name), Choose: func() { toggle(name) }})
 		}
-		return choices, ""
+		return choices, note
 	}
 	p.Other = func(name string) (Choice, bool) {
 		return Choice{Label: "Add “" + format.ShortenMiddle(name, format.MaxLineLen) + "”", Name: name, Choose: func() {
