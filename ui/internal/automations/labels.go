@@ -84,7 +84,7 @@ func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
 	case !all.Due.IsZero():
 		return "due " + shortTime(all.Due, now), theme.ColorNameSuccess
 	default:
-		return "watching", theme.ColorNameSuccess
+		return "on", theme.ColorNameForeground // not green: a misspelled rule is on too
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 func TestRuleState(t *testing.T) {
 	now := time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local) // a Wednesday
 	for want, r := range map[string]console.Rule{
-		"watching":       {On: true, Streams: []console.RuleInStream{{}}},
+		"on":             {On: true, Streams: []console.RuleInStream{{}}},
 		"overdue":        {On: true, Streams: []console.RuleInStream{{Due: now}, {Overdue: true}}},
 		"warning":        {On: true, Streams: []console.RuleInStream{{Warning: "w"}, {Due: now}}},
 		"no event yet":   {On: true, Streams: []console.RuleInStream{{Unarmed: true}}},

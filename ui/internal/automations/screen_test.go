@@ -49,7 +49,7 @@ func TestRuleTemplates(t *testing.T) {
 		s.Reload()
 		uitest.WantText(t, v.rules.detail.content, name, "version 1", "This rule has no recent runs.")
 	}
-	uitest.WantText(t, v.rules.list, "no-backup-for-a-day", "this relay –", "watching")
+	uitest.WantText(t, v.rules.list, "no-backup-for-a-day", "this relay – on")
 	if got := len(v.rules.all); got != len(ruleeditor.Templates) {
 		t.Errorf("got %d rules, want one per template", got)
 	}
@@ -77,11 +77,11 @@ func TestDisableAndArchiveRule(t *testing.T) {
 	s, v := openAutomations(t)
 	s.SaveRule(failingRule)
 	d := v.rules.detail
-	for _, state := range []string{"off", "watching"} {
+	for _, state := range []string{"off", "on"} {
 		test.Tap(d.on)
 		s.Drain()
 		s.Reload()
-		uitest.WantText(t, v.rules.list, state)
+		uitest.WantText(t, v.rules.list, "– "+state)
 	}
 	test.Tap(uitest.FindButton(t, d.content, "Archive…"))
 	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Cancel"))
@@ -132,7 +132,7 @@ func TestStateRuleShowsItsStartAndPendingEnd(t *testing.T) {
 	s, v := openAutomations(t)
 	s.SaveRule(`{"name": "fan", "streams": ["house"], "then": {"action": "worker"}, "when": {"filter": {"kind": "on", "types": ["on", "off"]},
 		"pattern": {"kind": "state", "is": {"kind": "on", "types": ["on"]}, "until_for": "1d"}}}`)
-	uitest.WantText(t, v.rules.list, "watching")
+	uitest.WantText(t, v.rules.list, "house – on")
 
 	s.Publish(`{"type":"on"}`, `{"type":"off"}`)
 	d := v.rules.detail
