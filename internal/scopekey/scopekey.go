@@ -32,17 +32,21 @@ func Format(key string) string {
 // DescribeActive describes the active scopes of a state rule, as in `active for "front", "garage"`.
 // The keys are the first of count scopes.
 func DescribeActive(keys []string, count int) string {
-	const maxName = 80 // bytes
-
 	if len(keys) == 1 && keys[0] == Unscoped {
 		return "active"
 	}
+	return "active for " + List(keys, count)
+}
+
+// List names the first of count scopes, as in `"front", "garage" and 3 more`.
+func List(keys []string, count int) string {
+	const maxName = 80 // bytes
 
 	names := make([]string, len(keys))
 	for i, key := range keys {
 		names[i] = escape.Quote(escape.Abbreviate(Format(key), maxName))
 	}
-	text := "active for " + strings.Join(names, ", ")
+	text := strings.Join(names, ", ")
 	if more := count - len(keys); more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}

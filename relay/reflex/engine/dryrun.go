@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"hearth/relay/reflex"
@@ -51,7 +52,7 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 
 	alert, alertWarning := a.previewAlert(ctx, ref, run)
 	run.Alert = alert
-	run.summarize(info.Head, alertWarning)
+	run.summarize(info.Head, a.now(), alertWarning)
 	return run.DryRunResult, nil
 }
 
@@ -61,6 +62,7 @@ func (a *Analyst) simulate(ctx context.Context, ref store.Ref, rule *version, fr
 		DryRunResult: reflex.DryRunResult{FromSeq: from, UpToSeq: from, Firings: []reflex.Firing{}},
 		sim:          simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
 		tally:        rule.spec.NewTally(),
+		silent:       make(map[string]bool),
 	}
 
 	sc := scanner{store: a.store, ref: ref, extraTime: maxEvalTime} // the tally repeats each test
@@ -84,14 +86,19 @@ type dryRun struct {
 	sim   simulation
 	log   warningLog
 	tally *rules.Tally
+
+	silent map[string]bool // scopes of an absence whose deadline has passed since their last event
 }
 
 // summarize adds the counts and the warnings to the result. The stream ends at head.
-func (r *dryRun) summarize(head uint64, alertWarning string) {
+func (r *dryRun) summarize(head uint64, now time.Time, alertWarning string) {
 	r.Counts = new(r.tally.Counts())
 	r.Summary = r.tally.Summary()
 	if r.UpToSeq < head {
 		r.Summary = append(r.Summary, fmt.Sprintf("The dry run reached its limit at position %d of %d, so the counts lack the newest events.", r.UpToSeq, head))
+	} else {
+		r.Summary = slices.Insert(r.Summary, 1, describeLastPassed(r.Counts.LastPassed, now)...)
+		r.Summary = append(r.Summary, r.describeUnwatched()...)
 	}
 
 	r.Warnings = r.tally.Warnings()
@@ -128,7 +135,11 @@ func (r *dryRun) visit(e *envelope) error {
 	r.log.add(e.Seq, outcome.Diagnostics)
 	r.Events++
 	r.UpToSeq = e.Seq
-	return r.record(outcome, e.Time())
+	err = r.record(outcome, e.Time())
+	if outcome.Stage == rules.Held {
+		delete(r.silent, r.sim.memory.scope)
+	}
+	return err
 }
 
 // fireBefore fires the deadlines that precede e, unless e postpones them.
@@ -167,6 +178,7 @@ func (r *dryRun) fireDue(upTo int64) error {
 		if scope == "" {
 			return nil
 		}
+		r.noteSilent(scope) // also if the throttle drops the firing
 		s, _ := r.sim.memory.MapMemory.Load(scope)
 		e := &envelope{text: []byte("{}")}
 		e.Seq, e.TS, e.Type = r.UpToSeq, s.Deadline, ruleDue
@@ -190,6 +202,7 @@ func (r *dryRun) record(outcome rules.Outcome, at time.Time) error {
 		}
 	}
 	for _, f := range outcome.Firings {
+		r.noteSilent(f.ScopeKey)
 		firing, err := toFiring(f, at)
 		if err != nil {
 			return err

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"hearth/relay/reflex"
 )
@@ -22,7 +24,7 @@ func TestDryRunAtItsLimitKeepsTheNewestEvents(t *testing.T) {
 	rule := []byte(`{"name":"r","when":{"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"count","at_least":2,"within":"P1D"}},
 		"scope":{"fields":["key"]},"then":{"action":"note"}}`)
 	r, err := p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: rule})
-	if err != nil || r.UpToSeq != events || r.FromSeq == 0 || r.Counts.Scopes != int(r.Events) || len(r.Summary) != 1 {
+	if err != nil || r.UpToSeq != events || r.FromSeq == 0 || r.Counts.Scopes != int(r.Events) || len(r.Summary) != 2 {
 		t.Errorf("got %+v, %v; want the newest events", r, err)
 	}
 
@@ -30,4 +32,66 @@ func TestDryRunAtItsLimitKeepsTheNewestEvents(t *testing.T) {
 	if err != nil || r.FromSeq != 1 || !strings.Contains(fmt.Sprint(r.Summary), "the counts lack the newest events") {
 		t.Errorf("got %+v, %v; want the requested start, and a note about the rest", r, err)
 	}
+}
+
+func wantSummary(t *testing.T, r reflex.DryRunResult, want string) {
+	t.Helper()
+	equal(t, "summary after the counts", want, strings.Join(r.Summary[1:], " "))
+}
+
+func TestDryRunSaysWhenAnEventLastPassed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newTestEngine(t, 0)
+		rule := func(id string) string { return reportRule(","+whereJSON("id", "eq", id), "") }
+		wantSummary(t, p.dryRun(rule("7")), "The stream has no events from a device or an app.")
+
+		changed := time.Now()
+		p.publish(`{"type":"r","id":7}`)
+		time.Sleep(75 * time.Hour)
+		p.publish(`{"type":"r","id":8}`)
+
+		old := p.dryRun(rule("7"))
+		wantSummary(t, old, "An event last passed the filter 3 days ago.")
+		equal(t, "last passed", changed.UTC(), old.Counts.LastPassed)
+		wantSummary(t, p.dryRun(rule("8")), "An event last passed the filter less than a minute ago.")
+	})
+}
+
+// The dry run names exactly the sensors for which the saved rule does not fire.
+func TestDryRunNamesSilentScopes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newTestEngine(t, 0)
+		rule := strings.Replace(reportRule("", `,"pattern":{"kind":"absence","within":"2h"}`), `"then"`, `"scope":{"fields":["id"]},"then"`, 1)
+		p.publish(`{"type":"r","id":"dead"}`, `{"type":"r","id":"back"}`)
+		time.Sleep(72 * time.Hour)
+		p.publish(`{"type":"r","id":"back"}`)
+
+		const recent = "An event last passed the filter less than a minute ago."
+		wantSummary(t, p.dryRun(rule), recent+` Silent already: "dead". With a new rule, such a sensor is not watched until it reports again.`)
+		wantSummary(t, p.dryRun(strings.Replace(rule, `"then"`, `"start":"beginning","then"`, 1)), recent)
+
+		p.play(rule, "3h")
+		runs := p.runs()
+		if len(runs) != 1 || runs[0].ScopeKey != `["back"]` {
+			t.Errorf("runs = %+v, want one for the sensor that came back", runs)
+		}
+	})
+}
+
+func TestDryRunSaysThatANewRuleHasNoState(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newTestEngine(t, 0)
+		rule := reportRule("", `,"pattern":{"kind":"state","for":"10m","is":`+whereJSON("open", "eq", "true")+`}`)
+		perDoor := strings.Replace(rule, `"then"`, `"scope":{"fields":["id"]},"then"`, 1)
+		p.publish(`{"type":"r","id":"front","open":true}`, `{"type":"r","id":"back","open":true}`)
+		time.Sleep(time.Hour)
+		p.publish(`{"type":"r","id":"back","open":false}`, `{"type":"r","id":"garage","open":true}`)
+
+		const start, end = "An event last passed the filter less than a minute ago. The condition holds already", ", but a new rule waits for the next report."
+		wantSummary(t, p.dryRun(rule), start+end)
+		wantSummary(t, p.dryRun(perDoor), start+` for "front", "garage"`+end)
+
+		p.play(perDoor, "1h")
+		equal(t, "runs", 0, len(p.runs()))
+	})
 }

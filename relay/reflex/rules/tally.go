@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"hash/maphash"
 	"slices"
+	"time"
 )
 
 // Counts says how many events of a dry run reached each step of a rule.
 type Counts struct {
 	Passed int `json:"passed"` // the events that passed the filter
 	Scopes int `json:"scopes"` // the distinct scopes of those events
+
+	LastPassed time.Time `json:"last_passed,omitzero"` // the time of the newest such event
 
 	Starts *int `json:"starts,omitempty"` // how often a state started, with or without a firing; only for a state rule
 	Ends   *int `json:"ends,omitempty"`   // how often a state ended, with or without a firing; only for a state rule
@@ -45,11 +48,14 @@ type Tally struct {
 	fields  []*usedField
 	scopes  map[uint64]bool
 
-	events    int
-	relevant  int // events with one of the types
-	evaluated int // events that reached the pattern without a failure
-	failed    int
-	failure   string // the first reason
+	events     int
+	aboutRules int // events that the relay has written about rules and runs
+	relevant   int // events with one of the types
+	evaluated  int // events that reached the pattern without a failure
+	failed     int
+	failure    string // the first reason
+
+	lastPassed time.Time
 
 	starts, ends, fired int
 	earlyEnds           int // events that matched until before the first start
@@ -107,6 +113,9 @@ func (t *Tally) AddOutcome(o Outcome) {
 // and can fail like [ReadEvent].
 func (t *Tally) AddEvent(e Envelope, text []byte) (err error) {
 	t.events++
+	if e.Type == ruleDue || isAboutRule(e.Type) {
+		t.aboutRules++
+	}
 	if t.types != nil && !t.types[e.Type] {
 		e.Event = nil // the event reaches only the tests of its type
 		t.filter.add(&e)
@@ -136,6 +145,7 @@ var scopeSeed = maphash.MakeSeed()
 
 // addPassed counts an event that has passed the filter.
 func (t *Tally) addPassed(e *Envelope) {
+	t.lastPassed = e.Time()
 	key, err := t.rule.scopeKey(e)
 	if err != nil {
 		return // the outcome has the failure
@@ -211,7 +221,7 @@ func (t *Tally) unmatched() []*testTally {
 
 // Counts returns the counts so far.
 func (t *Tally) Counts() Counts {
-	c := Counts{Passed: t.filter.passed, Scopes: len(t.scopes)}
+	c := Counts{Passed: t.filter.passed, Scopes: len(t.scopes), LastPassed: t.lastPassed}
 	if _, isState := t.rule.When.Pattern.(Holds); isState {
 		c.Starts = new(t.starts)
 		c.Ends = new(t.ends)

@@ -14,6 +14,10 @@ import (
 // explains a zero. The lines can contain any text of the events.
 func (t *Tally) Summary() []string {
 	lines := []string{t.describeCounts()}
+	if t.events == t.aboutRules && t.relevant == 0 { // as after installing a rule in a misspelled stream
+		return append(lines, "The stream has no events from a device or an app.")
+	}
+
 	var previous *testTally
 	for _, test := range t.unmatched() {
 		line := t.describeUnmatched(test)
