@@ -34,6 +34,8 @@ type rulesApplyCommand struct{ applyFlags }
 func (rulesApplyCommand) Help() string {
 	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete".
 
+Each new or changed rule is then tried on past events, and the summary shows a misspelled stream, type or device.
+
 If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed.
 
 Input: a file is YAML or JSON, in UTF-8 or UTF-16, and all files together have at most 16 MiB. A file holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
@@ -101,7 +103,10 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 
-		relay.testRules(ctx, os.Stderr, plan) // last, so that it does not delay the change
+		if c.JSON {
+			out = io.Discard
+		}
+		relay.testRules(ctx, out, os.Stderr, plan) // last, so that it does not delay the change
 		return nil
 	})
 }

@@ -26,7 +26,7 @@ type rulesTestCommand struct {
 
 // Help returns the detailed help text.
 func (rulesTestCommand) Help() string {
-	return `Shows how often and on which existing events each rule would have fired, and how many events reached each of its steps. Nothing is installed, changed or run.
+	return `Shows how often and on which existing events each rule would have fired, how many events reached each of its steps, and its alert. Nothing is installed, changed or run.
 
 Examples:
 
@@ -64,7 +64,7 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 				if c.JSON {
 					err = terminal.PrintJSONLine(out, result)
 				} else {
-					err = printDryRun(out, def.rule.When.Pattern, result)
+					err = printDryRun(out, def.rule, result)
 				}
 				if err != nil {
 					return err
@@ -96,7 +96,7 @@ func (r *client) dryRun(ctx context.Context, stream string, def *definition, fro
 	return result, nil
 }
 
-func printDryRun(out io.Writer, pattern rules.Pattern, result dryRunResult) error {
+func printDryRun(out io.Writer, rule rules.Rule, result dryRunResult) error {
 	fmt.Fprintf(out, "%s would have fired %s on %s in %s%s\n", terminal.Printable(result.Rule), terminal.Plural(uint64(result.Fired), "time", "times"),
 		terminal.Plural(result.Events, "event", "events"), result.Stream, sinceSuffix(result.Since))
 	if result.Errors > 0 {
@@ -108,17 +108,25 @@ func printDryRun(out io.Writer, pattern rules.Pattern, result dryRunResult) erro
 	for _, line := range result.Summary {
 		fmt.Fprintln(out, terminal.Printable(line))
 	}
-	if result.Due != nil {
-		next := "firing"
-		if _, isState := pattern.(rules.Holds); isState {
-			next = "start or end"
-		}
-		fmt.Fprintf(out, "next %s at %s, unless new events change it\n", next, terminal.FormatTime(*result.Due))
+	if result.Due != nil && rule.Enabled && !isState(rule) { // a new state rule does not continue a wait
+		fmt.Fprintf(out, "next firing at %s, unless new events change it\n", terminal.FormatTime(*result.Due))
 	}
+	printAlert(out, result)
 	if more := result.Fired - len(result.Firings); more > 0 {
 		fmt.Fprintf(out, "latest %d:\n", len(result.Firings))
 	}
 	return printFirings(out, result.Firings)
+}
+
+// printAlert prints the alert of a dry run, if the rule has one.
+func printAlert(out io.Writer, result dryRunResult) {
+	label := "alert"
+	if result.Fired == 0 {
+		label += ", filled in from a recent event"
+	}
+	if result.Alert != "" {
+		fmt.Fprintf(out, "%s: %s\n", label, terminal.Printable(result.Alert))
+	}
 }
 
 func sinceSuffix(t time.Time) string {
