@@ -53,12 +53,21 @@ func Explain(r Refusal) Explanation {
 	case r.Hook != "":
 		e.Title = "The hook “" + r.Hook + "” refused a request."
 		e.Routine = false // a sender may not retry
-		if hint, ok := hookHints[r.Code]; ok {
+		if isDropout(r) {
+			e.Todo = "Check the sender's network. Unless the sender has tried again, its event is missing."
+		} else if hint, ok := hookHints[r.Code]; ok {
 			e.What = expand("Nothing was published.{reason}", r)
 			e.Todo = hint
 		}
 	}
 	return e
+}
+
+// isDropout reports whether a request's body was cut off or has stalled. Neither protocol has a code
+// for that, so each sends its code for an invalid request.
+func isDropout(r Refusal) bool {
+	invalid := r.Code == "bad_request" || r.Code == "validation_failed"
+	return invalid && strings.Contains(r.Message, cause.IncompleteBody)
 }
 
 func explainCode(r Refusal) Explanation {

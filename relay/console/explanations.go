@@ -48,11 +48,10 @@ func saying(text string) func(Refusal) bool {
 // requestTemplates explains the codes of both protocols.
 var requestTemplates = []template{
 	{
-		code:    "bad_request",
-		when:    func(r Refusal) bool { return r.Folder && strings.Contains(r.Message, cause.IncompleteBody) },
+		when:    isDropout,
 		title:   "An upload was interrupted.",
-		cause:   "The computer lost its connection, as when it leaves the network. It resumes the upload by itself.",
-		hint:    hintNone,
+		cause:   "The connection dropped during the request, as when a device leaves the network. Nothing of that request was stored.",
+		hint:    "No action needed if the client tries again, as folders and most apps do. If this happens often, check the device's network.",
 		routine: true,
 	},
 	{

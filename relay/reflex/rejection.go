@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/cause"
 	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/guard"
@@ -184,7 +185,7 @@ var errorMappings = []func(error) (Rejection, bool){
 	mapToBusy(guard.ErrBusy, ""),
 	mapError(func(e *guard.TooLargeError) Rejection { return Rejection{Type: TooLarge, Limit: e.Limit} }),
 	mapError(func(*guard.BodyError) Rejection {
-		return *invalid("", fieldError("the request body was incomplete or timed out", badValue))
+		return *invalid("", fieldError("the request "+cause.IncompleteBody+" or timed out", badValue))
 	}),
 	mapError(func(e *guard.EncodingError) Rejection { return *invalid("", fieldError(e.Error(), badValue)) }),
 	mapToType[*guard.RefusedError](Forbidden),

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"hearth/internal/cause"
 	"hearth/relay/guard"
 	"hearth/relay/reflex"
 )
@@ -55,8 +56,8 @@ func readGzip(w http.ResponseWriter, r *http.Request, budget guard.Room) (body *
 	plain.Header.Del("Content-Encoding")
 	if r.ContentLength != 0 {
 		plain.ContentLength = -1
-		if plain.Body, err = gzip.NewReader(http.MaxBytesReader(w, r.Body, maxCompressed)); err != nil {
-			return nil, invalid("cannot decompress the gzip body: %v", err)
+		if plain.Body, err = gzip.NewReader(http.MaxBytesReader(w, compressedBody{r.Body}, maxCompressed)); err != nil {
+			return nil, gzipError(err)
 		}
 	}
 	body, err = guard.ReadBody(w, plain, budget, maxBody)
@@ -64,9 +65,28 @@ func readGzip(w http.ResponseWriter, r *http.Request, budget guard.Room) (body *
 		return nil, errTooLarge
 	}
 	if e, ok := errors.AsType[*guard.BodyError](err); ok {
-		return nil, invalid("cannot decompress the gzip body: %v", e.Err)
+		return nil, gzipError(e.Err)
 	}
 	return body, err
+}
+
+// compressedBody marks the errors of the connection, because gzip reports truncated data with the same error.
+type compressedBody struct{ io.ReadCloser }
+
+func (b compressedBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = &guard.BodyError{Err: err}
+	}
+	return n, err
+}
+
+// gzipError blames the sender's data, unless the connection has failed.
+func gzipError(err error) error {
+	if cause.Has[*guard.BodyError](err) {
+		return err
+	}
+	return invalid("cannot decompress the gzip body: %v", err)
 }
 
 // isLongLog reports whether the body of a signal needs readLogEnd.
