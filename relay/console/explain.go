@@ -70,6 +70,13 @@ func isDropout(r Refusal) bool {
 	return invalid && strings.Contains(r.Message, cause.IncompleteBody)
 }
 
+// knowsStream reports whether the request for a missing stream has named its identity, as a cursor and a
+// blob's path do. A write without an identity would have created the stream.
+func knowsStream(r Refusal) bool {
+	hasCursor := r.HasCursor || r.Position > 0
+	return hasCursor || r.Action == ActionWrite || strings.HasPrefix(r.Path, "/blobs/")
+}
+
 func explainCode(r Refusal) Explanation {
 	for _, e := range templates {
 		codeMatches := e.code == "" || e.code == r.Code

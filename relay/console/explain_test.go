@@ -102,6 +102,8 @@ func TestRoutineRefusals(t *testing.T) {
 		{console.Refusal{Code: "bad_request", Stream: "notes", Folder: true}, "folder “notes”", false},
 		{console.Refusal{Code: "validation_failed", Message: "the request body is incomplete or timed out"}, "interrupted", true},
 		{console.Refusal{Code: "forbidden", Message: "the request body is incomplete or timed out"}, "denied", false},
+		{console.Refusal{Code: "stream_not_found", Action: console.ActionRead}, "does not exist", true},
+		{console.Refusal{Code: "stream_not_found", Action: console.ActionRead, Position: 4}, "does not have it", false},
 		{console.Refusal{Code: "busy"}, "busy", true},
 		{console.Refusal{Code: "busy", Hook: "nightly"}, "hook “nightly”", false},
 		{console.Refusal{Code: "not_found", Key: "a1b2c3d4", Message: "path not found"}, "unknown URL", false},

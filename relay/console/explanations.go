@@ -62,8 +62,8 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "stream_not_found",
-		when:  func(r Refusal) bool { return r.Action == ActionWrite },
-		title: "An app tried to append to {stream}, which does not exist.",
+		when:  knowsStream,
+		title: "An app knows {stream}, but the relay does not have it.",
 		cause: "The app has used this stream before, here or on another relay. Creating it again would hide that its data is missing.",
 		hint:  "If the data was moved or restored, bring back the correct copy. If you removed it on purpose, reset the app's sync.",
 	},

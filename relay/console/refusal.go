@@ -39,6 +39,8 @@ type Refusal struct {
 	Method string `json:",omitempty"`
 	Path   string `json:",omitempty"`
 
+	HasCursor bool `json:",omitempty"` // the client sent a cursor, possibly at position 0; older relays set only Position
+
 	Position uint64 // position of the client's cursor
 	Head     uint64 // the stream's head
 	Epoch    uint32 // the stream's epoch

@@ -135,26 +135,27 @@ func (e Entry) Console() console.Entry { return console.Entry(e) }
 
 // Refused is the JSON form of [console.Refusal].
 type Refused struct {
-	Code     string         `json:"code"`
-	Status   int            `json:"status"`
-	Message  string         `json:"message"`
-	Action   console.Action `json:"action"`
-	Space    string         `json:"space,omitempty"`
-	Stream   string         `json:"stream,omitempty"`
-	Client   string         `json:"client"`
-	Key      string         `json:"key,omitempty"`
-	Hook     string         `json:"hook,omitempty"`
-	Folder   bool           `json:"folder,omitempty"`
-	Method   string         `json:"method,omitempty"`
-	Path     string         `json:"path,omitempty"`
-	Position uint64         `json:"position,omitempty"`
-	Head     uint64         `json:"head,omitempty"`
-	Epoch    uint32         `json:"epoch,omitempty"`
-	Limit    uint64         `json:"limit,omitempty"`
-	Used     uint64         `json:"used,omitempty"`
-	First    time.Time      `json:"first,omitzero"`
-	Last     time.Time      `json:"last,omitzero"`
-	Times    int            `json:"times"`
+	Code      string         `json:"code"`
+	Status    int            `json:"status"`
+	Message   string         `json:"message"`
+	Action    console.Action `json:"action"`
+	Space     string         `json:"space,omitempty"`
+	Stream    string         `json:"stream,omitempty"`
+	Client    string         `json:"client"`
+	Key       string         `json:"key,omitempty"`
+	Hook      string         `json:"hook,omitempty"`
+	Folder    bool           `json:"folder,omitempty"`
+	Method    string         `json:"method,omitempty"`
+	Path      string         `json:"path,omitempty"`
+	HasCursor bool           `json:"has_cursor,omitempty"`
+	Position  uint64         `json:"position,omitempty"`
+	Head      uint64         `json:"head,omitempty"`
+	Epoch     uint32         `json:"epoch,omitempty"`
+	Limit     uint64         `json:"limit,omitempty"`
+	Used      uint64         `json:"used,omitempty"`
+	First     time.Time      `json:"first,omitzero"`
+	Last      time.Time      `json:"last,omitzero"`
+	Times     int            `json:"times"`
 }
 
 // RefusedOf converts r to its JSON form.

@@ -52,6 +52,8 @@ type Refusal struct {
 	Status   int   // the HTTP status
 	Err      error // the cause; hidden from the client for internal errors
 
+	HasCursor bool // the client sent a cursor, possibly at position 0
+
 	UserAgent string // not validated
 	Method    string // not validated
 	Path      string // percent-encoded; it may hold a token

@@ -23,7 +23,7 @@ func (x *request) read() error {
 	q.AllowPlus = true // as in other v1 relays
 	after := q.Cursor("after")
 	if after != nil {
-		x.position = after.Seq
+		x.after = *after
 	}
 	limit := q.Uint("limit", protocol.DefaultPageEntries, 1, protocol.MaxPageEntries)
 	if err := q.Err(); err != nil {

@@ -22,9 +22,9 @@ type request struct {
 	client  access.Client
 
 	endpoint
-	err      error // why the request cannot be served
-	params   httpkit.Params
-	position uint64 // of the cursor in the query
+	err    error // why the request cannot be served
+	params httpkit.Params
+	after  protocol.Cursor // from the query; zero if it has none
 
 	headerSent bool
 }
@@ -94,11 +94,12 @@ func (x *request) record(err error) protocol.Problem {
 		Visitor:  x.client,
 		Action:   x.action,
 		Stream:   x.params.Stream,
-		Position: x.position,
+		Position: x.after.Seq,
 		Problem:  p,
 		Status:   p.Code.Status(),
 		Err:      err,
 
+		HasCursor: x.after != protocol.Cursor{},
 		UserAgent: x.r.UserAgent(),
 		Method:    x.r.Method,
 		Path:      x.r.URL.EscapedPath(),

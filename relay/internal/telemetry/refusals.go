@@ -66,6 +66,7 @@ func newRow(r console.Refusal) *row {
 
 	// These numbers change while an app retries, and never decide whether a refusal is routine.
 	stable := r
+	stable.HasCursor = r.HasCursor || r.Position > 0 // an earlier release has saved only the position
 	stable.Position, stable.Head, stable.Used = 0, 0, 0
 	explanation := console.Explain(stable)
 	return &row{Refusal: r, sender: s, id: idOf(stable, explanation), routine: explanation.Routine}

@@ -79,7 +79,7 @@ func (o *Observer) Waited(ctx context.Context, v access.Client, watched, differ 
 func (o *Observer) Refused(ctx context.Context, r streamhttp.Refusal) {
 	out := console.Refusal{
 		Code: string(r.Problem.Code), Status: r.Status, Message: r.Problem.Message,
-		Action: console.Action(r.Action), Stream: r.Stream, Position: r.Position,
+		Action: console.Action(r.Action), Stream: r.Stream, Position: r.Position, HasCursor: r.HasCursor,
 		Method: r.Method, Path: r.Path,
 		Folder: r.UserAgent == console.SyncUserAgent && r.Stream != "",
 	}
