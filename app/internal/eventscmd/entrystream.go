@@ -25,6 +25,9 @@ const (
 	// entryTimeout limits a request. It lets the longest line pass at 15 kB/s.
 	entryTimeout = 5 * time.Minute
 
+	// showTimeout limits showCursor, which only delays an error.
+	showTimeout = 5 * time.Second
+
 	// maxEntryResponse fits a page that ends with an entry of the largest size, in bytes.
 	maxEntryResponse = 2 * protocol.MaxBody
 )
@@ -88,6 +91,14 @@ func (s entryStream) unlock(ctx context.Context, passphrase string) (*seal.Key, 
 		return nil, err
 	}
 	return reader.Key(), nil
+}
+
+// showCursor sends one read with a cursor that the stream's history lacks, so that the relay's owner
+// sees why the reader is stuck. The events API records no refusal, because it restarts such a read.
+func (s entryStream) showCursor(ctx context.Context, c protocol.Cursor) {
+	ctx, cancel := context.WithTimeout(ctx, showTimeout)
+	defer cancel()
+	_ = s.call(ctx, http.MethodGet, s.entriesPath()+"?limit=1&after="+c.String(), nil, new(streamStart)) // the caller knows the cause
 }
 
 // post sends a batch once.

@@ -53,7 +53,7 @@ func (t *tail) run(ctx context.Context) error {
 			return err
 		}
 		if err := t.source.refresh(ctx); err != nil {
-			return t.explain(err)
+			return t.explain(ctx, err)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func (t *tail) open(ctx context.Context, w *watcher) (err error) {
 		err = t.awaitStream(ctx, w)
 	}
 	if err != nil {
-		return t.explain(err)
+		return t.explain(ctx, err)
 	}
 
 	t.reader, err = t.command.unlock(ctx, browse.NewReader(t.source, t.source.stream))
@@ -187,13 +187,16 @@ func (t *tail) advance(cursor protocol.Cursor) error {
 	return saveCursor(*t.command.CursorFile, cursor)
 }
 
-// explain says what to do if err means that the relay has refused the cursor in the file.
-func (t *tail) explain(err error) error {
+// explain says what to do if err means that the relay has refused the cursor in the file. Every
+// later run fails too, so explain also lets the relay list a refusal.
+func (t *tail) explain(ctx context.Context, err error) error {
 	changed, ok := errors.AsType[*historyError](err)
 	inFile := ok && t.command.CursorFile != nil && t.cursor != nil && changed.cursor == *t.cursor
 	if !inFile {
 		return err
 	}
+
+	entryStream{relay: t.relay, name: protocol.Name(t.command.Stream)}.showCursor(ctx, changed.cursor)
 
 	hint := startOverHint + "; entries may then repeat"
 	if changed.found.Stream != changed.cursor.Stream {
