@@ -2,12 +2,25 @@ package client
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )
+
+// reportOutdated sends the queue if a pull has stopped at a newer epoch before Sync could do so. Only
+// a refused write shows the relay's owner that the app is out of date.
+//
+// The pull has not checked every receipt, so nothing may be appended. The stream's epoch is above
+// Options.Epoch, so the relay either refuses a batch up to that epoch, or confirms that it has the
+// batch already. But it could accept a batch that a newer version has queued before a downgrade.
+func (s *Stream) reportOutdated(ctx context.Context, pullErr error) {
+	if s.options.CheckFirst && errors.Is(pullErr, ErrNewerEpoch) {
+		_ = s.flush(ctx, s.options.Epoch) // pullErr is the result
+	}
+}
 
 // followEpoch adopts the stream's epoch if err refuses b for a lower one and the options
 // allow it. It reports whether it did.

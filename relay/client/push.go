@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math"
 	"net/http"
 	"slices"
 
@@ -90,7 +91,10 @@ func (s *Stream) AppendAfter(ctx context.Context, after Cursor, item []byte) err
 
 // Flush sends the queue. After an error or a crash, the unconfirmed items remain queued, and
 // the relay stores each exactly once. Do not push them again.
-func (s *Stream) Flush(ctx context.Context) error {
+func (s *Stream) Flush(ctx context.Context) error { return s.flush(ctx, math.MaxUint32) }
+
+// flush sends the queue, and stops before the first batch whose epoch is above maxEpoch.
+func (s *Stream) flush(ctx context.Context, maxEpoch uint32) error {
 	if err := s.writing.Acquire(ctx, 1); err != nil {
 		return err
 	}
@@ -98,7 +102,7 @@ func (s *Stream) Flush(ctx context.Context) error {
 
 	for {
 		b, found, err := s.state.Next(state.Batch{})
-		if err != nil || !found {
+		if err != nil || !found || b.Epoch > maxEpoch {
 			return err
 		}
 		if err := s.send(ctx, b); err != nil {

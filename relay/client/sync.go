@@ -22,6 +22,9 @@ const (
 // Sync retries [ErrUnavailable] with exponential backoff, and returns any other error,
 // including that of apply. Run at most one Sync per Stream. New apps should set
 // [Options.CheckFirst].
+//
+// Before Sync returns [ErrNewerEpoch], it tries once to send the queue. The relay refuses that and
+// shows its owner that the app is out of date. Items that the relay lacks stay queued.
 func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 	onRetry := s.options.OnRetry
 	if onRetry == nil {
@@ -104,6 +107,7 @@ func (s *Stream) catchUp(ctx context.Context, apply func([]Entry) error) error {
 	for e, err := range s.Pull(ctx) {
 		if err != nil {
 			commitErr := commit()
+			s.reportOutdated(ctx, err)
 			return cmp.Or(commitErr, err)
 		}
 		group = append(group, e)

@@ -107,8 +107,9 @@ func TestAppGuide(t *testing.T) {
 
 	commands := r.blocks("sh")
 	script := commands[0] + `printf %s "$1" >main.go` + "\n" + commands[1] +
-		strings.TrimSpace(commands[2]) + " && exit 1\n" + commands[3] // the old version must fail
-	shell := apptest.CommandIn(network, "sh", "-ec", script, "sh", r.blocks("go")[0])
+		strings.TrimSpace(commands[2]) + " && exit 1\n" + // the old version must fail
+		`"$2" refusals --data "$3" | grep epoch_behind` + "\n" + commands[3]
+	shell := apptest.CommandIn(network, "sh", "-ec", script, "sh", r.blocks("go")[0], guiBinary(t), r.Folder)
 	shell.Dir = clone
 	out, err := shell.CombinedOutput()
 	for _, want := range append(r.blocks("text"), "requires a newer version") {
