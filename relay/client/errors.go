@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/cause"
+	"hearth/internal/certs"
 	"hearth/internal/escape"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
@@ -43,6 +44,12 @@ var (
 
 	// ErrUnavailable means that the relay is unreachable or busy, or that a request has timed out. A retry may succeed.
 	ErrUnavailable = errors.New("the relay is unavailable")
+
+	// ErrWrongRelay means that a server without the identity in [Relay.ID] answers at [Relay.URL], and
+	// that no search has found the right relay. The relay was wiped, or another relay has taken its
+	// address while it is off. The error also matches [ErrUnavailable], so [Stream.Sync] retries, and
+	// passes it only to [Options.OnRetry]. After a wipe, the app must [Pair] again.
+	ErrWrongRelay = certs.ErrWrongRelay
 
 	// ErrForbidden means that the access key lacks the permission, or that the relay's owner
 	// has erased the stream.

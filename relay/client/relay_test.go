@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -42,6 +43,39 @@ func TestPairAndRevoke(t *testing.T) {
 	check(t, err)
 	check(t, server.Devices().RevokeKey(t.Context(), keys[0].ID))
 	wantError(t, s.Sync(t.Context(), nil), ErrRevoked)
+}
+
+func TestSyncRetriesWipedRelay(t *testing.T) {
+	f := newFixture(t)
+	pair := func() Relay {
+		server := f.relay.Load()
+		server.SetShared(true)
+		pairing, err := server.Sharing().StartPairing(t.Context(), console.PairingRequest{})
+		check(t, err)
+		relay, err := Pair(t.Context(), pairing.Code, server.URL)
+		check(t, err)
+		return relay
+	}
+	o := f.options("p")
+	o.Relay = pair()
+	check(t, tryOpen(t, o))
+
+	f.wipe()
+	wiped := pair()
+	o.Relay.URL = wiped.URL // as if it had the same address
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	o.OnRetry = func(err error) {
+		wantError(t, err, ErrWrongRelay)
+		wantError(t, err, ErrUnavailable)
+		cancel()
+	}
+	s := open(t, o)
+	wantError(t, s.Sync(ctx, nil), context.Canceled)
+	check(t, s.Close())
+
+	o.Relay = wiped
+	wantError(t, open(t, o).Sync(t.Context(), nil), ErrNotFound)
 }
 
 func TestPairWithDigits(t *testing.T) {

@@ -101,7 +101,7 @@ type Options struct {
 	UserAgent string
 
 	// OnRetry, if set, is called by [Stream.Sync] before each backoff, and with nil once it
-	// has caught up again.
+	// has caught up again. Test its error for [ErrWrongRelay], which may need the user.
 	OnRetry func(error)
 }
 
