@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
 
@@ -201,6 +202,11 @@ func TestIncompleteBodyIsTemporary(t *testing.T) {
 		if !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "incomplete") {
 			t.Errorf("got %v, want an incomplete body as ErrUnavailable", err)
 		}
+	}
+
+	rows, err := f.relay.Load().Console().Refusals(t.Context())
+	if err != nil || len(rows) < 2 || !console.Explain(rows[0]).Routine || !console.Explain(rows[1]).Routine {
+		t.Errorf("got %+v, %v; want two routine refusals", rows, err)
 	}
 
 	invalid := newRefusal(http.StatusBadRequest, protocol.Encode(protocol.Problem{Code: protocol.BadRequest, Message: "invalid batch"}))
