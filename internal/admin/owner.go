@@ -57,6 +57,10 @@ type Editor interface {
 	// syncing, or returns console.ErrNotFound. A change restarts the count of days.
 	SetSyncAlert(ctx context.Context, id string, on bool) error
 
+	// JobResults returns "ok" or "failed" by the name of a job's hook, for the job's newest success
+	// or failure. The value is empty or missing if no result is known.
+	JobResults(ctx context.Context) (map[string]string, error)
+
 	// ChannelRules lists the unarchived rules that send alerts to a channel.
 	ChannelRules(ctx context.Context, channel string) ([]console.RuleRef, error)
 

@@ -166,6 +166,13 @@ func (c Client) DeleteHook(ctx context.Context, name string) error {
 	return deleteHook.do(ctx, c, hookName{Name: name})
 }
 
+var jobResults = declareQuery(Route{Pattern: "GET /jobs/results"}, Owner.JobResults)
+
+// JobResults implements [Owner].
+func (c Client) JobResults(ctx context.Context) (map[string]string, error) {
+	return jobResults.call(ctx, c, none{})
+}
+
 // Events.
 
 type publishRequest struct {

@@ -57,6 +57,10 @@ var ruleTexts = []string{
 type Relay interface {
 	console.Hooks
 	console.Automations
+	console.EventLog
+
+	EntryData(ctx context.Context, ref console.StreamRef, position uint64) ([]byte, error)
+	JobResults(ctx context.Context) (map[string]string, error)
 }
 
 // Spec describes a new job.
@@ -219,16 +223,24 @@ func List(ctx context.Context, r Relay) ([]Job, error) {
 	}
 
 	hooks, err := r.ListHooks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	hooks = slices.DeleteFunc(hooks, func(hook console.Hook) bool { return !Is(hook) })
+
+	results, err := readResults(ctx, r, hooks)
+	if err != nil {
+		return nil, err
+	}
+
 	list := []Job{}
 	for _, hook := range hooks {
-		if Is(hook) {
-			list = append(list, describe(hook, rulesOf(hook, all)))
-		}
+		list = append(list, describe(hook, rulesOf(hook, all), results[hook.Name]))
 	}
-	return list, err
+	return list, nil
 }
 
-func describe(hook console.Hook, rules map[string]console.Rule) Job {
+func describe(hook console.Hook, rules map[string]console.Rule, result string) Job {
 	job := Job{Name: hook.Name, Status: "unwatched", LastReport: hook.LastEvent.At}
 	watch, ok := rules[silent]
 	if !ok {
@@ -239,27 +251,19 @@ func describe(hook console.Hook, rules map[string]console.Rule) Job {
 	}
 	job.Due = watch.Streams[0].Due
 
-	// A later /start or /log hides a failure from the hook, but not from the rules. They count only
-	// while one awaits a success: a rule that has started over would never end the failure.
-	var failedAt, recoveredAt time.Time
-	var awaitsSuccess bool
-	if rules[failed].On && rules[recovered].On {
-		failedAt = rules[failed].Streams[0].FiredAt
-		recoveredAt = rules[recovered].Streams[0].FiredAt
-		awaitsSuccess = rules[recovered].Streams[0].Scopes > 0
+	if result == "" && hook.LastEvent.Type == failureType(hook) { // beyond the limit of the search
+		result = resultFailed
 	}
 
 	switch {
-	case hook.LastEvent.Type == hook.Type+".fail", awaitsSuccess && failedAt.After(recoveredAt) && failedAt.After(hook.Created):
-		job.Status = "failed"
+	case result == resultFailed:
+		job.Status = resultFailed
 	case watch.Streams[0].Overdue:
 		job.Status = "late"
-	case awaitsSuccess && failedAt.IsZero() && watch.Streams[0].FiredAt.IsZero():
-		job.Status = "failed" // a restore keeps the states of rules, but not their firings
-	case job.LastReport.IsZero():
-		job.Status = "waiting"
+	case result == resultOK:
+		job.Status = resultOK
 	default:
-		job.Status = "ok"
+		job.Status = "waiting"
 	}
 	return job
 }

@@ -22,10 +22,16 @@ type hook struct {
 	unsaved atomic.Bool
 
 	mu    sync.Mutex
-	state console.Hook
+	state savedState
 }
 
-func newHook(digest access.Digest, state console.Hook) *hook {
+// savedState is the JSON of a stored hook. Older releases ignore Job, and drop it when they save.
+type savedState struct {
+	console.Hook
+	Job jobResult `json:"job,omitzero"`
+}
+
+func newHook(digest access.Digest, state savedState) *hook {
 	return &hook{digest: digest, spec: state.HookSpec, state: state, grant: access.NewGrant(access.Permissions{Rate: state.Rate})}
 }
 
@@ -41,7 +47,7 @@ func (h *hook) admit() error {
 	return err
 }
 
-func (h *hook) snapshot() console.Hook {
+func (h *hook) snapshot() savedState {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.state
@@ -58,6 +64,15 @@ func (h *hook) setLastEvent(eventType string, p store.Published) {
 	defer h.mu.Unlock()
 	h.state.LastEvent, h.state.LastRefusal = event, console.HookRefusal{}
 	h.unsaved.Store(true)
+}
+
+func (h *hook) setJobResult(job jobResult) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.state.Job != job {
+		h.state.Job = job
+		h.unsaved.Store(true)
+	}
 }
 
 func (h *hook) setLastRefusal(message string) {

@@ -41,6 +41,7 @@ type Store interface {
 	PutHooks(ctx context.Context, hooks ...store.Hook) error
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
+	Back(ctx context.Context, ref store.Ref, before uint64, limit int) ([]store.Record, error)
 }
 
 // Registry implements [console.Hooks]. It keeps the hooks in memory, so that a lookup never
@@ -60,14 +61,14 @@ func Open(ctx context.Context, s Store, changed func(change string, spec console
 	if err != nil {
 		return nil, err
 	}
-	stored = slices.DeleteFunc(stored, store.Hook.Deleted)
-	list, err := Describe(stored)
-	if err != nil {
-		return nil, err
-	}
+
 	r := &Registry{store: s, changed: changed}
-	for i, state := range list {
-		r.insert(newHook(access.Digest(stored[i].Digest), state))
+	for _, h := range slices.DeleteFunc(stored, store.Hook.Deleted) {
+		state, err := decode(h)
+		if err != nil {
+			return nil, err
+		}
+		r.insert(newHook(access.Digest(h.Digest), state))
 	}
 	return r, nil
 }
@@ -79,13 +80,20 @@ func Describe(stored []store.Hook) ([]console.Hook, error) {
 		if h.Deleted() {
 			continue
 		}
-		var state console.Hook
-		if err := json.Unmarshal(h.State, &state); err != nil {
-			return nil, fmt.Errorf("a stored hook is corrupt (%w): run hearth verify --repair", err)
+		state, err := decode(h)
+		if err != nil {
+			return nil, err
 		}
-		list = append(list, state)
+		list = append(list, state.Hook)
 	}
 	return list, nil
+}
+
+func decode(h store.Hook) (state savedState, err error) {
+	if err := json.Unmarshal(h.State, &state); err != nil {
+		return state, fmt.Errorf("a stored hook is corrupt (%w): run hearth verify --repair", err)
+	}
+	return state, nil
 }
 
 func (r *Registry) insert(h *hook) {
@@ -131,7 +139,7 @@ func (r *Registry) ListHooks(context.Context) ([]console.Hook, error) {
 	defer r.mu.Unlock()
 	list := make([]console.Hook, len(r.hooks))
 	for i, h := range r.hooks {
-		list[i] = h.snapshot()
+		list[i] = h.snapshot().Hook
 	}
 	return list, nil
 }
@@ -157,7 +165,7 @@ func (r *Registry) AddHook(ctx context.Context, spec console.HookSpec) (console.
 	rand.Read(secret[:])
 	token := tokenPrefix + hex.EncodeToString(secret[:])
 	state := console.Hook{HookSpec: spec, Created: time.Now().UTC()}
-	h := newHook(digestOf(token), state)
+	h := newHook(digestOf(token), savedState{Hook: state})
 	if err := r.store.PutHooks(context.WithoutCancel(ctx), h.record()); err != nil {
 		return console.NewHook{}, err
 	}
@@ -200,11 +208,12 @@ func (r *Registry) Records(ctx context.Context) ([]store.Hook, error) {
 	return records, err
 }
 
-// Run saves each hook's last request periodically, and when ctx ends.
+// Run saves each hook's last request and each job's result periodically, and when ctx ends.
 func (r *Registry) Run(ctx context.Context, logger *slog.Logger) {
 	for stopping := false; !stopping; {
 		select {
 		case <-time.After(saveInterval):
+			_, _ = r.JobResults(ctx) // keeps each search short; fails only if ctx ends
 		case <-ctx.Done():
 			stopping = true
 		}

@@ -1,0 +1,69 @@
+package hooks
+
+import (
+	"context"
+	"encoding/binary"
+	"strings"
+	"testing"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// busyStream repeats one event of another job. A real stream of its length would take too long to write.
+type busyStream struct {
+	Store
+	head  uint64
+	event []byte
+	read  int // events
+}
+
+func linkAt(seq uint64) (link protocol.Link) {
+	binary.BigEndian.PutUint64(link[:], seq)
+	return link
+}
+
+func (s *busyStream) Stream(context.Context, store.Ref) (store.Stream, error) {
+	return store.Stream{Head: s.head, Link: linkAt(s.head)}, nil
+}
+
+func (s *busyStream) Back(_ context.Context, _ store.Ref, before uint64, limit int) (list []store.Record, _ error) {
+	for seq := before - 1; seq > 0 && len(list) < limit; seq-- {
+		list = append(list, store.Record{Entry: protocol.Entry{Seq: seq, Link: linkAt(seq), Data: s.event}})
+	}
+	s.read += len(list)
+	return list, nil
+}
+
+func TestResultSearchIsLimited(t *testing.T) {
+	const year = 365 * 24 * 60 * 60 // events, at one per second
+	for _, c := range []struct {
+		name     string
+		size     int    // of an event's data
+		searched uint64 // the position of the known result
+		want     string
+		maxRead  int
+	}{
+		{name: "recent", searched: year - 250, want: "ok", maxRead: 250 + searchStep},
+		{name: "many events", searched: 1, maxRead: maxSearchEvents},
+		{name: "large events", size: 1 << 20, searched: 1, maxRead: maxSearchBytes>>20 + searchStep},
+	} {
+		event := `{"type":"ping","data":"` + strings.Repeat("x", c.size) + `"}`
+		origin := `"stream_id":"job-reports","actor":{},"causation":null`
+		id := []byte(`"1"`)
+		s := &busyStream{head: year, event: store.AppendEnvelope(nil, 1, id, store.AppendTime(nil, time.Now()), []byte(origin), id, []byte(event))}
+
+		r := &Registry{store: s}
+		hook := console.Hook{HookSpec: console.HookSpec{Name: "borg", Stream: "job-reports", Type: "borg"}}
+		r.insert(newHook(digestOf(""), savedState{Hook: hook, Job: jobResult{Result: "ok", Link: linkAt(c.searched).String()}}))
+
+		for range 2 { // the second call must read nothing
+			results, err := r.JobResults(t.Context())
+			if err != nil || results["borg"] != c.want || s.read > c.maxRead {
+				t.Errorf("%s: got %q and %v after %d events, want %q after at most %d", c.name, results, err, s.read, c.want, c.maxRead)
+			}
+		}
+	}
+}

@@ -1,0 +1,116 @@
+package relay
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/internal/jobs"
+	"hearth/relay/console"
+	"hearth/relay/store"
+)
+
+// olderRelay keeps no results of jobs.
+type olderRelay struct{ jobs.Relay }
+
+func (olderRelay) JobResults(context.Context) (map[string]string, error) {
+	return nil, admin.ErrUnsupported
+}
+
+func (c *clockTest) watchJob(limit time.Duration) console.NewHook {
+	c.t.Helper()
+	hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: limit})
+	c.must(err)
+	c.sleep(time.Second)
+	return hook
+}
+
+// wantJob checks the status of the only job, also without the relay's results.
+func (c *clockTest) wantJob(after, want string) {
+	c.t.Helper()
+	for _, r := range []jobs.Relay{c.console, olderRelay{c.console}} {
+		list, err := jobs.List(c.t.Context(), r)
+		c.must(err)
+		if len(list) != 1 || list[0].Status != want {
+			c.t.Errorf("after %s, %T has %+v, want the status %s", after, r, list, want)
+		}
+	}
+}
+
+func TestJobStatusIsNewestResult(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		hook := c.watchJob(day)
+		for _, report := range []struct{ path, body, want string }{
+			{"/start", "", "waiting"},
+			{"/log", "fail", "waiting"},
+			{"/fail", "", "failed"},
+			{"/1", "", "failed"},
+			{"/255", "no space", "failed"},
+			{"/start", "", "failed"},
+			{"?status=fail", "", "failed"},
+			{"/0?status=fail", "", "failed"},
+			{"/0", "", "ok"},
+			{"?status=fail", "", "failed"}, // the sixth failure raises no alert
+			{"/log", "", "failed"},
+			{"", "", "ok"},
+			{"/start?status=fail", "", "ok"},
+			{"?status=fail", "no space", "failed"},
+			{"?status=ok", `{"disk": {"status": "fail"}, "Status": "fail"}`, "ok"},
+			{"", `{"status": "fail"}`, "failed"},
+			{"", `{"status": 1e999}`, "ok"},
+		} {
+			c.request("", hook.URL+report.path, report.body)
+			c.sleep(time.Second)
+			c.wantJob(report.path+" "+report.body, report.want)
+		}
+
+		c.must(jobs.Delete(c.t.Context(), c.console, hook.Hook))
+		c.watchJob(day)
+		c.wantJob("adding the job again", "waiting")
+	})
+}
+
+func (c *clockTest) storedHook() store.Hook {
+	c.t.Helper()
+	list, err := c.store.Hooks(c.t.Context())
+	c.must(err)
+	return list[0]
+}
+
+// restartWithHook restarts the relay with another saved state of its hook.
+func (c *clockTest) restartWithHook(hook store.Hook) {
+	c.t.Helper()
+	c.sleep(time.Minute) // leaves the shutdown nothing to save
+	c.must(c.store.PutHooks(c.t.Context(), hook))
+	c.reopen()
+}
+
+func TestJobResultIsSearchedIfNotSaved(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		hook := c.watchJob(day)
+		c.request("", hook.URL, "")
+		c.sleep(time.Minute)
+		succeeded := c.storedHook()
+		if !strings.Contains(string(succeeded.State), `"result":"ok"`) {
+			c.t.Fatalf("the saved state is %s", succeeded.State)
+		}
+
+		c.request("", hook.URL+"?status=fail", "")
+		c.request("", hook.URL+"/start", "")
+		c.restartWithHook(succeeded)
+		c.wantJob("a crash", "failed")
+
+		otherHistory := succeeded
+		otherHistory.State = []byte(strings.Replace(string(succeeded.State), `"link":"`, `"link":"0`, 1))
+		c.restartWithHook(otherHistory)
+		c.wantJob("a restore", "failed")
+
+		released, err := json.Marshal(hook.Hook)
+		c.must(err)
+		c.restartWithHook(store.Hook{Digest: succeeded.Digest, State: released})
+		c.wantJob("an upgrade", "failed")
+	})
+}
