@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,6 +71,22 @@ func TestJobStatusIsNewestResult(t *testing.T) {
 		c.must(jobs.Delete(c.t.Context(), c.console, hook.Hook))
 		c.watchJob(day)
 		c.wantJob("adding the job again", "waiting")
+	})
+}
+
+func TestAllClearNamesTheThrottle(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		hook := c.watchJob(day)
+		c.request("", hook.URL+"?status=fail", "no space")
+		c.request("", hook.URL, "")
+		c.sleep(time.Second)
+
+		alerts, err := c.console.Alerts(c.t.Context())
+		c.must(err)
+		isAllClear := func(a console.Alert) bool { return strings.Contains(a.Text, "At most five failures a day") }
+		if len(alerts) != 2 || !slices.ContainsFunc(alerts, isAllClear) {
+			c.t.Errorf("got %+v, want a failure and its all-clear", alerts)
+		}
 	})
 }
 

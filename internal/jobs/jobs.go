@@ -27,12 +27,16 @@ const (
 	stillDown = " is still down"
 )
 
-// Filters for the reports of a job. The query ?status=fail counts as a failure.
+// Filters for the reports of a job. The query ?status=fail counts as a failure. It becomes the
+// event's data, unless the request has a body.
 const (
-	report     = `{"kind": "on", "types": ["$job"]}`
-	statusFail = `{"kind": "where", "field": "data.status", "op": "eq", "value": "fail"}`
-	failure    = `{"kind": "any", "of": [{"kind": "on", "types": ["$job.fail"]}, {"kind": "all", "of": [` + report + `, ` + statusFail + `]}]}`
-	success    = `{"kind": "all", "of": [` + report + `, {"kind": "not", "filter": ` + statusFail + `}]}`
+	report    = `{"kind": "on", "types": ["$job"]}`
+	dataFail  = `{"kind": "where", "field": "data.status", "op": "eq", "value": "fail"}`
+	queryFail = `{"kind": "where", "field": "query.status", "op": "eq", "value": "fail"}`
+
+	failure = `{"kind": "any", "of": [{"kind": "on", "types": ["$job.fail"]},
+		{"kind": "all", "of": [` + report + `, {"kind": "any", "of": [` + dataFail + `, ` + queryFail + `]}]}]}`
+	success = `{"kind": "all", "of": [` + report + `, {"kind": "not", "filter": ` + dataFail + `}, {"kind": "not", "filter": ` + queryFail + `}]}`
 )
 
 // ruleTexts holds a job's rules. They set no title, so a job's name is never read as an expression.
@@ -50,7 +54,7 @@ var ruleTexts = []string{
 	`{"name": "$job` + recovered + `",
 	"when": {"filter": {"kind": "on", "types": ["$job", "$job.fail", "rule_fired"]}, "pattern": {"kind": "sequence", "within": "3650d", "steps": [
 		{"kind": "any", "of": [` + failure + `, {"kind": "where", "field": "rule", "op": "eq", "value": "$job` + silent + `"}]}, ` + success + `]}},
-	"then": {"action": "notify", "params": {"text": "It succeeded at {{ localTime(ts) }}.", "channels": [$channel]}}}`,
+	"then": {"action": "notify", "params": {"text": "It succeeded at {{ localTime(ts) }}. At most five failures a day raise alerts.", "channels": [$channel]}}}`,
 }
 
 // Relay is the operations of a running relay that jobs need.
