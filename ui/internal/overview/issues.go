@@ -70,7 +70,8 @@ func (h Health) Problems() problem.List {
 	return list.WithDetails(own)
 }
 
-// Issues returns the problems, most severe first, and then the news that only a window has.
+// Issues returns the critical problems, the alerts of rules, the other problems, most severe first,
+// and then the news that only a window has.
 func (h Health) Issues() []shell.Issue {
 	var list issues
 	massChanges := folders.MassChanges(h.Folders, folders.List(h.Folders)...)
@@ -84,7 +85,12 @@ func (h Health) Issues() []shell.Issue {
 		massChanges = nil
 	}
 
-	list = append(list, h.Inbox.issues()...)
+	critical := 0
+	for critical < len(list) && list[critical].Severity == shell.Critical {
+		critical++
+	}
+	list = slices.Insert(list, critical, h.Inbox.issues()...)
+
 	if h.UnseenRefusals > 0 {
 		list.add(shell.Info, format.Plural(h.UnseenRefusals, "new refusal.", "new refusals."), console.Explain(h.NewestRefusal).Title,
 			"View refusals", shell.Link{To: shell.ToRefusals})
@@ -232,7 +238,7 @@ func (s Inbox) issues() (list issues) {
 		if more := len(groups) - maxAlertRows; more > 0 {
 			title = format.Plural(more, "more rule has alerts.", "more rules have alerts.")
 		}
-		list.add(shell.Warning, title, "Dismiss newer alerts to see older ones.", "Dismiss all", dismissLink(s.Alerts))
+		list.add(shell.Alert, title, "Dismiss newer alerts to see older ones.", "Dismiss all", dismissLink(s.Alerts))
 	}
 	if s.DesktopFailed && len(s.Alerts) > 0 {
 		list.add(shell.Warning, "The desktop notification was not shown.", "This desktop has no working notification service. Alerts stay here, and can go to your phone.",
@@ -262,7 +268,7 @@ func (s Inbox) ruleRow(alerts []console.Alert) shell.Issue {
 	}
 
 	return shell.Issue{
-		Severity: shell.Warning, Title: cmp.Or(newest.Title, newest.Rule), Advice: strings.TrimSpace(strings.Join(lines, "\n")),
+		Severity: shell.Alert, Title: cmp.Or(newest.Title, newest.Rule), Advice: strings.TrimSpace(strings.Join(lines, "\n")),
 		Button: "Dismiss", Link: dismissLink(slices.Concat(shown...)),
 		OtherButton: "View rule", OtherLink: shell.Link{To: shell.ToRule, Rule: rule},
 	}

@@ -68,6 +68,18 @@ func TestIssues(t *testing.T) {
 			},
 		},
 		{
+			"an alert stands between critical problems and advice",
+			Health{
+				Facts: problem.Facts{Overview: console.Overview{DiskFree: 1000, Entries: 1}, HasData: true},
+				Inbox: Inbox{Alerts: []console.Alert{{Title: "Water leak"}}},
+			},
+			[]summary{
+				{"Only 1.0 kB of disk space left.", shell.Critical, shell.ToFolder},
+				{"Water leak", shell.Alert, shell.DismissAlerts},
+				{"Your data has no backup.", shell.Warning, shell.ToBackups},
+			},
+		},
+		{
 			"warnings and reminders",
 			Health{
 				Facts: problem.Facts{Overview: console.Overview{Open: true}}, UnseenRefusals: 2, NewestRefusal: console.Refusal{Code: "busy"},

@@ -27,6 +27,8 @@ type Issue struct {
 func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
 	color, icon := theme.ColorNameError, fyne.Resource(theme.NewErrorThemedResource(theme.ErrorIcon()))
 	switch m.Severity {
+	case Alert:
+		color, icon = theme.ColorNamePrimary, theme.NewPrimaryThemedResource(style.BellIcon)
 	case Warning, Notice:
 		color, icon = theme.ColorNameForeground, theme.NewWarningThemedResource(theme.WarningIcon())
 	case Info, Expected:
@@ -60,6 +62,7 @@ type Severity int
 // Severities, highest first.
 const (
 	Critical Severity = iota // needs action now
+	Alert                    // raised by one of the user's rules
 	Warning                  // needs attention
 	Reminder                 // a risky setting that the user chose
 	Notice                   // a harmless limit that the user may have chosen
