@@ -74,6 +74,25 @@ func TestJobStatusIsNewestResult(t *testing.T) {
 	})
 }
 
+func TestFailuresDoNotPostponeSilence(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		hook := c.watchJob(10 * time.Minute)
+		c.sleep(8 * time.Minute)
+		c.request("", hook.URL+"/1", "")
+		c.request("", hook.URL+"?status=fail", "")
+		c.request("", hook.URL+"?status=fail", "no space")
+		c.request("", hook.URL, `{"status": "fail"}`)
+		c.sleep(3 * time.Minute)
+		c.wantJob("failures", "failed")
+
+		alerts, err := c.console.Alerts(c.t.Context())
+		c.must(err)
+		if len(alerts) != 5 || alerts[0].Rule != "borg did not report" {
+			c.t.Errorf("got %+v, want four failures and then the silence", alerts)
+		}
+	})
+}
+
 func TestAllClearNamesTheThrottle(t *testing.T) {
 	withClock(t, func(c *clockTest) {
 		hook := c.watchJob(day)

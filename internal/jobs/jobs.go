@@ -42,7 +42,7 @@ const (
 // ruleTexts holds a job's rules. They set no title, so a job's name is never read as an expression.
 var ruleTexts = []string{
 	`{"name": "$job` + silent + `",
-	"when": {"filter": ` + report + `, "pattern": {"kind": "absence", "within": "$limit", "from_save": true}},
+	"when": {"filter": ` + success + `, "pattern": {"kind": "absence", "within": "$limit", "from_save": true}},
 	"then": {"action": "notify", "params": {"priority": "high", "channels": [$channel]}}}`,
 
 	`{"name": "$job` + failed + `",

@@ -15,6 +15,7 @@ import (
 type condition struct {
 	field, op, value string
 	encoding         fieldEncoding
+	orMissing        bool // opNotEqual also matches a missing field; has no control
 }
 
 // fieldEncoding is how events carry a number or Boolean. Forms and query parameters deliver
@@ -94,6 +95,22 @@ type celJSON struct {
 	Expression string `json:"expression"`
 }
 
+// parseFilterCondition is like parseCondition, but also accepts a negated "is", which a job's rule has.
+func parseFilterCondition(filter jsontext.Value) (*condition, bool) {
+	var not notJSON
+	if !decode(filter, &not) || not.Kind != "not" {
+		return parseCondition(filter)
+	}
+
+	c, ok := parseCondition(encode(not.Filter))
+	if !ok || c.op != opEqual {
+		return nil, false
+	}
+	c.op = opNotEqual
+	c.orMissing = true
+	return c, true
+}
+
 // parseCondition reports whether filter is a comparison that the form can show.
 func parseCondition(filter jsontext.Value) (*condition, bool) {
 	var cel celJSON
@@ -152,6 +169,10 @@ func (c *condition) marshal() jsontext.Value {
 		w.Op, w.Value = opExists, encode(c.op == opExists)
 	case convert != "":
 		return encode(celJSON{"cel", celtext.Compare(convert, w.Field, c.op, string(value))})
+	case c.op == opNotEqual && c.orMissing:
+		w.Op = opEqual
+		w.Value = c.operand(c.value)
+		return encode(notJSON{"not", w})
 	case c.op != opIn:
 		w.Value = c.operand(c.value)
 	case w.Value.Kind() != '[':

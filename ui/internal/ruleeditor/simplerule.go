@@ -152,7 +152,7 @@ func (r *simpleRule) parseFilter(filter jsontext.Value) (ok bool) {
 	if decode(filter, &all) && all.Kind == "all" && len(all.Of) > 1 {
 		filter = all.Of[0]
 		for _, part := range all.Of[1:] {
-			c, ok := parseCondition(part)
+			c, ok := parseFilterCondition(part)
 			if !ok {
 				return false
 			}
