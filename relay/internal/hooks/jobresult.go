@@ -67,7 +67,7 @@ func (r *Registry) searchResult(ctx context.Context, hook console.Hook, known jo
 	size := 0
 	for last := stream.Head; last > 0 && stream.Head-last < maxSearchEvents && size < maxSearchBytes; {
 		records, err := r.store.Back(ctx, ref, last+1, searchStep)
-		if err != nil {
+		if err != nil || len(records) == 0 { // the stream was erased meanwhile
 			return jobResult{}, err
 		}
 
