@@ -95,7 +95,7 @@ func TestApplyNamesUntestedRules(t *testing.T) {
 		ctx, interrupt := context.WithCancel(t.Context())
 		plan, err := relay.plan(ctx, all)
 		interrupt()
-		relay.testRules(ctx, &out, plan)
+		relay.testRules(ctx, io.Discard, &out, plan)
 		return err
 	})
 	if err != nil || !strings.HasPrefix(out.String(), `could not try "r0", "r1" on past events`) {

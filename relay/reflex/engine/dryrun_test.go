@@ -43,7 +43,7 @@ func TestDryRunSaysWhenAnEventLastPassed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newTestEngine(t, 0)
 		rule := func(id string) string { return reportRule(","+whereJSON("id", "eq", id), "") }
-		wantSummary(t, p.dryRun(rule("7")), "The stream has no events from a device or an app.")
+		wantSummary(t, p.dryRun(rule("7")), "The dry run found no event from a device or an app in this stream.")
 
 		changed := time.Now()
 		p.publish(`{"type":"r","id":7}`)

@@ -118,8 +118,11 @@ func (o *operation) Eval(vars interpreter.Activation) ref.Val {
 // Exec implements [interpreter.InterpretableV2].
 func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 	result := o.calculate(frame)
-	if o.bit != 0 && types.IsError(result) {
-		e := envelopeOf(frame)
+	if !types.IsError(result) {
+		return result
+	}
+
+	if e := envelopeOf(frame); e != nil {
 		e.faultyTest = cmp.Or(e.faultyTest, o.bit)
 	}
 	return result
@@ -187,7 +190,7 @@ func (o *operation) compare(frame *interpreter.ExecutionFrame, a, b ref.Val) ref
 	return o.apply(a, b)
 }
 
-// envelopeOf returns the envelope that an expression tests, or nil if the expression is no filter.
+// envelopeOf returns the envelope that an expression tests, or nil for the expression of an action.
 func envelopeOf(frame *interpreter.ExecutionFrame) *Envelope {
 	value, _ := frame.ResolveName(envelopeVariable)
 	e, _ := value.(*Envelope)

@@ -15,7 +15,7 @@ import (
 func (t *Tally) Summary() []string {
 	lines := []string{t.describeCounts()}
 	if t.events == t.aboutRules && t.relevant == 0 { // as after installing a rule in a misspelled stream
-		return append(lines, "The stream has no events from a device or an app.")
+		return append(lines, "The dry run found no event from a device or an app in this stream.")
 	}
 
 	var previous *testTally

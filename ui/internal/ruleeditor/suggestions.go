@@ -73,8 +73,8 @@ type samples struct {
 	senders sender.Sample
 }
 
-// loadSamples reads recent events of the given types. If there is none, it reads those that precede
-// the position lastSeen, unless that is 0.
+// loadSamples reads recent events of the given types. If there is none, it reads the events before
+// the position lastSeen, unless lastSeen is 0.
 func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef, types []string, lastSeen uint64) (samples, error) {
 	s := samples{fields: make(map[string][]jsontext.Value)}
 	info, err := c.Stream(ctx, stream)
