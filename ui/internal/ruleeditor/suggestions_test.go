@@ -4,8 +4,12 @@ import (
 	"slices"
 	"testing"
 
+	"fyne.io/fyne/v2/test"
+
 	"hearth/internal/testutil/needtest"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
 )
 
 func TestFormOffersAQuietType(t *testing.T) {
@@ -28,4 +32,21 @@ func TestFormOffersAQuietType(t *testing.T) {
 	s.choose(v.ruleForm.streams, "house")
 	s.choose(v.ruleForm.types, "bell")
 	wantSample()
+}
+
+func TestOpenListGainsTypes(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.Create(nil)
+	s.Drain()
+
+	types := v.ruleForm.types
+	types.Note = "Looking for more…"
+	test.Tap(types.ActionItem.(*widgets.Button))
+	menu := s.Canvas.Overlays().Top()
+	uitest.WantText(t, menu, types.Note)
+
+	types.Note = ""
+	types.Suggest([]string{"doorbell"})
+	uitest.WantText(t, menu, "doorbell")
+	uitest.WantNoText(t, menu, "Looking")
 }

@@ -18,10 +18,11 @@ type SuggestEntry struct {
 	// Split, if set, splits the text at its commas. The suggestions are then a tick list.
 	Split func(string) []string
 
-	// Note says why the tick list is incomplete. It may be empty.
+	// Note says why the tick list is incomplete. It may be empty. Set it before calling Suggest.
 	Note string
 
 	suggestions []string
+	ticks       Picker
 }
 
 // maxSuggestions keeps a plain list quick to open. A tick list has no limit.
@@ -37,12 +38,15 @@ func NewSuggestEntry(hint string) *SuggestEntry {
 	return e
 }
 
-// Suggest replaces the suggestions.
-func (e *SuggestEntry) Suggest(list []string) { e.suggestions = list }
+// Suggest replaces the suggestions. An open tick list gains the new names at its end.
+func (e *SuggestEntry) Suggest(list []string) {
+	e.suggestions = list
+	e.ticks.Update()
+}
 
 func (e *SuggestEntry) showSuggestions() {
 	WindowOf(e).Canvas().Focus(e) // the keyboard returns here
-	if e.Split != nil && len(e.suggestions) > 0 {
+	if e.Split != nil && (len(e.suggestions) > 0 || e.Note != "") {
 		e.showTicks()
 		return
 	}
@@ -63,8 +67,7 @@ func (e *SuggestEntry) showTicks() {
 	if len(chosen) == 1 && e.isSearch(chosen[0]) {
 		chosen = nil
 	}
-	others := slices.DeleteFunc(slices.Clone(e.suggestions), func(name string) bool { return slices.Contains(chosen, name) })
-	names := slices.Concat(chosen, others)
+	names := slices.Clone(chosen)
 
 	toggle := func(name string) {
 		if slices.Contains(chosen, name) {
@@ -75,14 +78,16 @@ func (e *SuggestEntry) showTicks() {
 		e.SetText(strings.Join(chosen, ", "))
 	}
 
-	note := e.Note
-	p := &Picker{Multiple: true}
-	p.Choices = func() (choices []Choice, _ string) {
+	p := &e.ticks
+	p.Multiple = true
+	p.Choices = func() (choices []Choice, note string) {
+		others := slices.DeleteFunc(slices.Clone(e.suggestions), func(name string) bool { return slices.Contains(names, name) })
+		names = append(names, others...)
 		for _, name := range names {
 			label := format.ShortenMiddle(name, format.MaxLineLen)
 			choices = append(choices, Choice{Label: label, Name: name, Checked: slices.Contains(chosen, name), Choose: func() { toggle(name) }})
 		}
-		return choices, note
+		return choices, e.Note
 	}
 	p.Other = func(name string) (Choice, bool) {
 		return Choice{Label: "Add “" + format.ShortenMiddle(name, format.MaxLineLen) + "”", Name: name, Choose: func() {
