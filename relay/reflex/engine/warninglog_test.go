@@ -71,10 +71,16 @@ func TestWarningsOfIncomparableValues(t *testing.T) {
 	}
 }
 
-// A filter can skip offline sensors. In a state, the same test is unknown for each number.
+// A filter can skip or select offline sensors. In a state, the same test is unknown for each number.
 func TestWarningOfOfflineTest(t *testing.T) {
 	online := groupJSON("all", whereJSON("t", "ne", `"unavailable"`), whereJSON("t", "gt", "30"))
-	for _, filter := range []string{online, celJSON("event.t != 'unavailable' && event.t > 30")} {
+	for _, filter := range []string{
+		online,
+		whereJSON("t", "eq", `"unavailable"`),
+		whereJSON("t", "in", `["unavailable","unknown"]`),
+		celJSON("event.t != 'unavailable' && event.t > 30"),
+		celJSON("event.t in ['unavailable', 'unknown']"),
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := newTestEngine(t, 0)
 			p.publish(`{"type":"r","t":20}`, `{"type":"r","t":40}`)

@@ -178,8 +178,8 @@ func (o *operation) compare(frame *interpreter.ExecutionFrame, a, b ref.Val) ref
 		return o.apply(a, b)
 	}
 
-	asksIfOffline := !e.strict && isLiteralOperand(o.right) && isOffline(b.Value())
-	if kind := o.mixedKind(a, b); kind != "" && !e.valueAsText && !asksIfOffline {
+	intended := !e.strict && isLiteralOperand(o.right) && isOffline(sampleOf(b)) // as in [Where.diagnose]
+	if kind := o.mixedKind(a, b); kind != "" && !e.valueAsText && !intended {
 		e.faultyTest = o.bit
 		e.mixedKind = kind
 		e.valueAsText = isOperandAsText(o.left, a, kind) || isOperandAsText(o.right, b, kind)
@@ -219,13 +219,18 @@ func (o *operation) sameKind(a, b ref.Val) bool {
 // isOperandAsText is like isValueAsText for an operand with the value v. A literal counts only if
 // it reads as the kind with which it is compared.
 func isOperandAsText(operand interpreter.InterpretableV2, v ref.Val, kind string) bool {
+	if isLiteralOperand(operand) {
+		return readsAs(sampleOf(v), kind)
+	}
+	return isValueAsText(sampleOf(v))
+}
+
+// sampleOf returns the Go value of v or, for a list, of its first element.
+func sampleOf(v ref.Val) any {
 	if list, ok := v.(traits.Lister); ok {
 		v = list.Get(types.IntZero)
 	}
-	if isLiteralOperand(operand) {
-		return readsAs(v.Value(), kind)
-	}
-	return isValueAsText(v.Value())
+	return v.Value()
 }
 
 func isLiteralOperand(node interpreter.InterpretableV2) bool {

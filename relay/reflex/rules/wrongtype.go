@@ -46,6 +46,12 @@ func mixedWithText(a, b string) string {
 // isOffline reports whether v is the text with which bridges replace the value of a sensor that they cannot reach.
 func isOffline(v any) bool { return v == "unavailable" || v == "unknown" }
 
+// asksIfOffline reports whether a test's value, or an element of it, is such a text.
+func asksIfOffline(v any) bool {
+	list, _ := v.(List)
+	return isOffline(v) || slices.ContainsFunc(list, isOffline)
+}
+
 // mixedKind applies mixedWithText to the field value v and the filter's value. A list counts only
 // if each element is mixed.
 func (f Where) mixedKind(v any) (kind string) {
@@ -76,7 +82,8 @@ func (f Where) diagnose(e *Envelope, v any) {
 		f.warnOfMixed(e, v, kind)
 	case kind == "" && f.accepts(v):
 		e.diagnostics.Compared |= f.bit
-	case kind != "" && !isOffline(v) && !isOffline(f.Value), v != nil && f.Op != "ne":
+	case asksIfOffline(f.Value): // the sensor may never have failed
+	case kind != "" && !isOffline(v), v != nil && f.Op != "ne":
 		e.noteWrongType(f.bit, f.describeWrongType(v))
 	}
 }
