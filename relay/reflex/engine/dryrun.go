@@ -50,9 +50,14 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 		return reflex.DryRunResult{}, err
 	}
 
+	unwatched, err := a.describeUnwatched(ctx, ref, run)
+	if err != nil {
+		return reflex.DryRunResult{}, err
+	}
+
 	alert, alertWarning := a.previewAlert(ctx, ref, run)
 	run.Alert = alert
-	run.summarize(info.Head, a.now(), alertWarning)
+	run.summarize(info.Head, a.now(), unwatched, alertWarning)
 	return run.DryRunResult, nil
 }
 
@@ -91,14 +96,17 @@ type dryRun struct {
 }
 
 // summarize adds the counts and the warnings to the result. The stream ends at head.
-func (r *dryRun) summarize(head uint64, now time.Time, alertWarning string) {
+func (r *dryRun) summarize(head uint64, now time.Time, unwatched []string, alertWarning string) {
 	r.Counts = new(r.tally.Counts())
 	r.Summary = r.tally.Summary()
 	if r.UpToSeq < head {
 		r.Summary = append(r.Summary, fmt.Sprintf("The dry run reached its limit at position %d of %d, so the counts lack the newest events.", r.UpToSeq, head))
 	} else {
 		r.Summary = slices.Insert(r.Summary, 1, describeLastPassed(r.Counts.LastPassed, now)...)
-		r.Summary = append(r.Summary, r.describeUnwatched()...)
+		r.Summary = append(r.Summary, unwatched...)
+	}
+	if r.FromSeq > 0 && len(r.Counts.Unmatched) > 0 {
+		r.Summary = append(r.Summary, "The dry run has not tried the stream's older events.")
 	}
 
 	r.Warnings = r.tally.Warnings()

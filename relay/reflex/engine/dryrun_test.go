@@ -67,7 +67,7 @@ func TestDryRunNamesSilentScopes(t *testing.T) {
 		p.publish(`{"type":"r","id":"back"}`)
 
 		const recent = "An event last passed the filter less than a minute ago."
-		wantSummary(t, p.dryRun(rule), recent+` Silent already: "dead". With a new rule, such a sensor is not watched until it reports again.`)
+		wantSummary(t, p.dryRun(rule), recent+` Silent already: "dead". Such a sensor is not watched until it reports again.`)
 		wantSummary(t, p.dryRun(strings.Replace(rule, `"then"`, `"start":"beginning","then"`, 1)), recent)
 
 		p.play(rule, "3h")
@@ -87,11 +87,49 @@ func TestDryRunSaysThatANewRuleHasNoState(t *testing.T) {
 		time.Sleep(time.Hour)
 		p.publish(`{"type":"r","id":"back","open":false}`, `{"type":"r","id":"garage","open":true}`)
 
-		const start, end = "An event last passed the filter less than a minute ago. The condition holds already", ", but a new rule waits for the next report."
+		const start, end = "An event last passed the filter less than a minute ago. The condition holds already", ", but the saved rule waits for the next report."
 		wantSummary(t, p.dryRun(rule), start+end)
 		wantSummary(t, p.dryRun(perDoor), start+` for "front", "garage"`+end)
 
 		p.play(perDoor, "1h")
 		equal(t, "runs", 0, len(p.runs()))
+
+		// An edit keeps the garage's wait.
+		p.publish(`{"type":"r","id":"garage","open":true}`)
+		p.evaluate()
+		wantSummary(t, p.dryRun(strings.Replace(perDoor, "10m", "20m", 1)), start+` for "front"`+end)
 	})
+}
+
+// An edit keeps the deadlines, but does not start from the beginning.
+func TestDryRunOfAnEditedAbsence(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newTestEngine(t, 0)
+		rule := func(ids, within string) string {
+			text := reportRule(","+whereJSON("id", "in", ids), `,"pattern":{"kind":"absence","within":"`+within+`"}`)
+			return strings.Replace(text, `"then"`, `"start":"beginning","scope":{"fields":["id"]},"then"`, 1)
+		}
+		p.play(rule("[1]", "9h"), `{"type":"r","id":1}`, `{"type":"r","id":2}`, "3h", `{"type":"other"}`)
+
+		edited := rule("[1,2]", "2h")
+		wantSummary(t, p.dryRun(edited), `An event last passed the filter 3 hours ago. Silent already: "2". Such a sensor is not watched until it reports again.`)
+
+		p.put(edited)
+		stop := p.restart()
+		time.Sleep(time.Hour)
+		stop()
+		if runs := p.runs(); len(runs) != 1 || runs[0].ScopeKey != "[1]" {
+			t.Errorf("runs = %+v, want one for the sensor that had a deadline", runs)
+		}
+	})
+}
+
+func TestDryRunSaysThatItSkipsOlderEvents(t *testing.T) {
+	p := newTestEngine(t, 0)
+	p.publish(`{"type":"r"}`, `{"type":"other"}`)
+
+	r, err := p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(reportRule("", "")), FromSeq: 1})
+	if err != nil || !strings.HasSuffix(fmt.Sprint(r.Summary), "has not tried the stream's older events.]") {
+		t.Errorf("got %q, %v", r.Summary, err)
+	}
 }
