@@ -40,9 +40,12 @@ func TestOpenListGainsTypes(t *testing.T) {
 	s.Drain()
 
 	types := v.ruleForm.types
-	types.Note = "Looking for more…"
 	test.Tap(types.ActionItem.(*widgets.Button))
 	menu := s.Canvas.Overlays().Top()
+	uitest.WantText(t, menu, "No suggestions yet")
+
+	types.Note = "Looking for more…"
+	types.Suggest(nil)
 	uitest.WantText(t, menu, types.Note)
 
 	types.Note = ""

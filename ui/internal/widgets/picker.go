@@ -123,7 +123,7 @@ func (m *pickerPopUp) update() {
 		m.active = max(0, slices.IndexFunc(m.shown, isActive))
 	}
 
-	if len(m.shown) == 0 {
+	if len(m.shown) == 0 && (typed != "" || note == "") {
 		note = strings.TrimSpace("Nothing matches. " + note)
 	}
 	m.note.Set(note)

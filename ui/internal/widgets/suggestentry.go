@@ -1,6 +1,7 @@
 package widgets
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -28,6 +29,8 @@ type SuggestEntry struct {
 // maxSuggestions keeps a plain list quick to open. A tick list has no limit.
 const maxSuggestions = 300
 
+const noSuggestions = "No suggestions yet"
+
 // NewSuggestEntry returns an empty text field with a placeholder.
 func NewSuggestEntry(hint string) *SuggestEntry {
 	e := &SuggestEntry{}
@@ -46,7 +49,7 @@ func (e *SuggestEntry) Suggest(list []string) {
 
 func (e *SuggestEntry) showSuggestions() {
 	WindowOf(e).Canvas().Focus(e) // the keyboard returns here
-	if e.Split != nil && (len(e.suggestions) > 0 || e.Note != "") {
+	if e.Split != nil {
 		e.showTicks()
 		return
 	}
@@ -56,7 +59,7 @@ func (e *SuggestEntry) showSuggestions() {
 		items = append(items, NewMenuItem(format.ShortenMiddle(text, format.MaxLineLen), func() { e.SetText(text) }))
 	}
 	if len(items) == 0 {
-		items = append(items, NewMenuItem("No suggestions yet", func() {}))
+		items = append(items, NewMenuItem(noSuggestions, func() {}))
 	}
 	ShowMenu(e, items...)
 }
@@ -86,6 +89,9 @@ func (e *SuggestEntry) showTicks() {
 		for _, name := range names {
 			label := format.ShortenMiddle(name, format.MaxLineLen)
 			choices = append(choices, Choice{Label: label, Name: name, Checked: slices.Contains(chosen, name), Choose: func() { toggle(name) }})
+		}
+		if len(choices) == 0 {
+			return nil, cmp.Or(e.Note, noSuggestions)
 		}
 		return choices, e.Note
 	}
