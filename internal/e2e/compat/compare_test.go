@@ -21,6 +21,9 @@ var variable = regexp.MustCompile(`\.(told|message|error|quiet|trouble|backed_up
 // unordered matches the paths of lists that are sets.
 var unordered = regexp.MustCompile(`^/admin/events.*\]\.(types|actors)$`)
 
+// sentences matches the paths of lists of sentences for people, which may grow.
+var sentences = regexp.MustCompile(`^rules test.*\.summary$`)
+
 // compareJSON checks that a sequence of JSON values contains everything that the release
 // printed. Objects may have gained members. The members named in varying are compared by
 // type only.
@@ -58,6 +61,9 @@ func compareValue(t *testing.T, path string, want, got any, varying []string) {
 		}
 	case []any:
 		list := got.([]any)
+		if sentences.MatchString(path) {
+			list = list[:min(len(list), len(want))]
+		}
 		if len(list) != len(want) {
 			t.Errorf("%s = %v, want %v", path, list, want)
 			return

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"hearth/internal/cause"
 	"hearth/internal/rulestate"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
@@ -72,7 +73,7 @@ func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
 	if err != nil || stream.Kind != store.Events {
 		return err
 	}
-	from, err := b.start(ctx, stream)
+	from, err := b.analyst.predictStart(ctx, stream, b.rule)
 	if err != nil {
 		return err
 	}
@@ -91,37 +92,43 @@ func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
 	})
 }
 
-// start predicts the position after which [loader.activate] lets the rule fire.
-func (b *backlogCount) start(ctx context.Context, stream store.Stream) (uint64, error) {
-	status, err := b.analyst.store.Standing(ctx, stream.Ref)
+// predictStart predicts the position after which [loader.activate] lets the rule fire.
+func (a *Analyst) predictStart(ctx context.Context, stream store.Stream, rule *version) (uint64, error) {
+	status, err := a.store.Standing(ctx, stream.Ref)
 	if err != nil {
 		return 0, err
 	}
-	i := slices.IndexFunc(status.Rules, func(row store.RuleStanding) bool { return row.Rule == b.rule.Name })
+	i := slices.IndexFunc(status.Rules, func(row store.RuleStanding) bool { return row.Rule == rule.spec.Name })
 	if i < 0 {
-		return b.firstStart(ctx, stream)
+		return a.firstStart(ctx, stream, rule)
 	}
 
 	switch row := status.Rules[i]; row.Definition {
 	case rulestate.LostDefinition:
 		return row.SilentThrough, nil
-	case b.rule.spec.Definition():
+	case rule.spec.Definition():
 		return max(row.Cursor, row.SilentThrough), nil
 	}
 	return stream.Head, nil // a changed rule is reset
 }
 
-// firstStart is start for a rule that has never evaluated the stream.
-func (b *backlogCount) firstStart(ctx context.Context, stream store.Stream) (uint64, error) {
-	list, err := b.analyst.versions(ctx, stream.Ref, b.rule.Name)
-	if err != nil {
+// firstStart is predictStart for a rule that has never evaluated the stream.
+func (a *Analyst) firstStart(ctx context.Context, stream store.Stream, rule *version) (uint64, error) {
+	list, err := a.versions(ctx, stream.Ref, rule.spec.Name)
+	switch isNew := cause.Has[*store.UnknownRuleError](err); {
+	case isNew && rule.spec.Start == rules.StartBeginning:
+		return 0, nil
+	case isNew:
+		return stream.Head, nil
+	case err != nil:
 		return 0, err
 	}
+
 	list = append(sinceArchived(list), versionInfo{
-		rule: b.rule.Name, number: b.rule.Version + 1, at: b.analyst.now(), active: true,
-		fromBeginning: b.rule.spec.Start == rules.StartBeginning,
+		rule: rule.spec.Name, number: rule.Version + 1, at: a.now(), active: true,
+		fromBeginning: rule.spec.Start == rules.StartBeginning,
 	})
 
-	first, _, err := b.analyst.firstGeneration(ctx, stream, list)
+	first, _, err := a.firstGeneration(ctx, stream, list)
 	return max(first.Cursor, first.SilentThrough), err
 }

@@ -50,7 +50,7 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 		return reflex.DryRunResult{}, err
 	}
 
-	unwatched, err := a.describeUnwatched(ctx, ref, run)
+	unwatched, err := a.describeUnwatched(ctx, info, run)
 	if err != nil {
 		return reflex.DryRunResult{}, err
 	}
@@ -67,7 +67,7 @@ func (a *Analyst) simulate(ctx context.Context, ref store.Ref, rule *version, fr
 		DryRunResult: reflex.DryRunResult{FromSeq: from, UpToSeq: from, Firings: []reflex.Firing{}},
 		sim:          simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
 		tally:        rule.spec.NewTally(),
-		silent:       make(map[string]bool),
+		silent:       make(map[string]uint64),
 	}
 
 	sc := scanner{store: a.store, ref: ref, extraTime: maxEvalTime} // the tally repeats each test
@@ -92,7 +92,7 @@ type dryRun struct {
 	log   warningLog
 	tally *rules.Tally
 
-	silent map[string]bool // scopes of an absence whose deadline has passed since their last event
+	silent map[string]uint64 // positions of the last events, by the scopes of an absence that are silent
 }
 
 // summarize adds the counts and the warnings to the result. The stream ends at head.
@@ -102,7 +102,7 @@ func (r *dryRun) summarize(head uint64, now time.Time, unwatched []string, alert
 	if r.UpToSeq < head {
 		r.Summary = append(r.Summary, fmt.Sprintf("The dry run reached its limit at position %d of %d, so the counts lack the newest events.", r.UpToSeq, head))
 	} else {
-		r.Summary = slices.Insert(r.Summary, 1, describeLastPassed(r.Counts.LastPassed, now)...)
+		r.Summary = slices.Insert(r.Summary, 1, describeAges(r.Counts, now)...)
 		r.Summary = append(r.Summary, unwatched...)
 	}
 	if r.FromSeq > 0 && len(r.Counts.Unmatched) > 0 {
@@ -186,8 +186,8 @@ func (r *dryRun) fireDue(upTo int64) error {
 		if scope == "" {
 			return nil
 		}
-		r.noteSilent(scope) // also if the throttle drops the firing
 		s, _ := r.sim.memory.MapMemory.Load(scope)
+		r.noteSilent(scope, s.Members[0].Seq) // also if the throttle drops the firing
 		e := &envelope{text: []byte("{}")}
 		e.Seq, e.TS, e.Type = r.UpToSeq, s.Deadline, ruleDue
 		outcome, err := r.sim.evaluate(e)
@@ -210,7 +210,7 @@ func (r *dryRun) record(outcome rules.Outcome, at time.Time) error {
 		}
 	}
 	for _, f := range outcome.Firings {
-		r.noteSilent(f.ScopeKey)
+		r.noteSilent(f.ScopeKey, f.Matched[0])
 		firing, err := toFiring(f, at)
 		if err != nil {
 			return err

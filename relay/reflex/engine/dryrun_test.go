@@ -46,13 +46,16 @@ func TestDryRunSaysWhenAnEventLastPassed(t *testing.T) {
 		wantSummary(t, p.dryRun(rule("7")), "The dry run found no event from a device or an app in this stream.")
 
 		changed := time.Now()
-		p.publish(`{"type":"r","id":7}`)
+		p.publish(`{"type":"r","id":7,"c":-18}`)
 		time.Sleep(75 * time.Hour)
 		p.publish(`{"type":"r","id":8}`)
 
 		old := p.dryRun(rule("7"))
 		wantSummary(t, old, "An event last passed the filter 3 days ago.")
 		equal(t, "last passed", changed.UTC(), old.Counts.LastPassed)
+
+		warm := reportRule(","+whereJSON("id", "eq", "7")+","+whereJSON("c", "gt", "-12"), "")
+		equal(t, "age of a test", "The test that c is more than -12 last saw an event 3 days ago.", p.dryRun(warm).Summary[1])
 		wantSummary(t, p.dryRun(rule("8")), "An event last passed the filter less than a minute ago.")
 	})
 }
@@ -122,6 +125,37 @@ func TestDryRunOfAnEditedAbsence(t *testing.T) {
 			t.Errorf("runs = %+v, want one for the sensor that had a deadline", runs)
 		}
 	})
+}
+
+// The sentence follows what the engine does with the installed rule.
+func TestDryRunOfAnInstalledState(t *testing.T) {
+	const open = `{"type":"r","open":true}`
+	state := reportRule("", `,"pattern":{"kind":"state","for":"10m","is":`+whereJSON("open", "eq", "true")+`}`)
+	with := func(member string) string { return strings.Replace(state, `"then"`, member+`,"then"`, 1) }
+	for name, test := range map[string]struct {
+		before []string
+		rule   string
+		fires  bool
+	}{
+		"paused":         {[]string{with(`"enabled":false`), open}, state, true},
+		"was an absence": {[]string{reportRule("", `,"pattern":{"kind":"absence","within":"1d"}`), open}, state, false},
+		"changed start":  {[]string{open, state}, with(`"start":"beginning"`), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newTestEngine(t, 0)
+				p.play(test.before...)
+				summary := fmt.Sprint(p.dryRun(test.rule).Summary)
+				equal(t, summary, test.fires, !strings.Contains(summary, "waits for the next report"))
+
+				p.put(test.rule)
+				stop := p.restart()
+				time.Sleep(time.Hour)
+				stop()
+				equal(t, "fired", test.fires, len(p.runs()) > 0)
+			})
+		})
+	}
 }
 
 func TestDryRunSaysThatItSkipsOlderEvents(t *testing.T) {

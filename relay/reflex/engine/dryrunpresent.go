@@ -9,7 +9,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/internal/cause"
 	"hearth/internal/scopekey"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -25,49 +24,43 @@ const (
 	maxNamedScopes = 5
 )
 
-// describeLastPassed says when an event last passed the filter. A device that has a new ID has the
-// same counts as a device that works.
-func describeLastPassed(at, now time.Time) []string {
-	if at.IsZero() {
-		return nil
+// describeAges says when an event last passed the filter, and when one last reached a test that none
+// has passed. A device that has a new ID has the same counts as a device that works.
+func describeAges(c *rules.Counts, now time.Time) (lines []string) {
+	if !c.LastPassed.IsZero() {
+		lines = append(lines, "An event last passed the filter "+formatAge(c.LastPassed, now)+".")
 	}
 
-	when := "less than a minute ago"
-	if now.Sub(at) >= time.Minute {
-		when = humanize.RelTime(at, now, "ago", "")
+	for _, test := range c.Unmatched {
+		if test.Field != "type" && formatAge(test.LastReached, now) != formatAge(c.LastPassed, now) {
+			return append(lines, "The test that "+test.Test+" last saw an event "+formatAge(test.LastReached, now)+".")
+		}
 	}
-	return []string{"An event last passed the filter " + when + "."}
+	return lines
 }
 
-// noteSilent records that the deadline of a scope has passed.
-func (r *dryRun) noteSilent(scope string) {
+func formatAge(at, now time.Time) string {
+	if now.Sub(at) < time.Minute {
+		return "less than a minute ago"
+	}
+	return humanize.RelTime(at, now, "ago", "")
+}
+
+// noteSilent records that the deadline of a scope has passed. Its last event is at seq.
+func (r *dryRun) noteSilent(scope string, seq uint64) {
 	if r.sim.isAbsence() && scope != scopekey.Unscoped && len(r.silent) < maxSilentScopes {
-		r.silent[scope] = true
+		r.silent[scope] = seq
 	}
 }
 
 // describeUnwatched names the scopes that the dry run knows from past events, but that the saved
-// rule does not know. A new state rule has no states, and startAbsence skips the silent scopes. An
-// edit keeps the states and the deadlines that the installed rule has.
-func (h historyReader) describeUnwatched(ctx context.Context, ref store.Ref, run *dryRun) ([]string, error) {
+// rule does not know. A new state rule has no states, and startAbsence skips the silent scopes.
+func (a *Analyst) describeUnwatched(ctx context.Context, stream store.Stream, run *dryRun) ([]string, error) {
 	scopes := run.ongoingScopes()
 	if len(scopes) == 0 {
 		return nil, nil
 	}
-	replays, err := h.replaysAll(ctx, ref, run.sim.version)
-	if replays || err != nil {
-		return nil, err
-	}
-
-	if lister, ok := h.store.(stateLister); ok {
-		err = lister.EachState(ctx, ref, run.sim.spec.Name, func(stored store.ScopeState) bool {
-			var s rules.State
-			if json.Unmarshal(stored.State, &s) == nil && (s.Active || s.Deadline != 0) {
-				delete(scopes, stored.Scope)
-			}
-			return true
-		})
-	}
+	err := a.deleteKnown(ctx, stream, run.sim.version, scopes)
 	if len(scopes) == 0 || err != nil {
 		return nil, err
 	}
@@ -77,41 +70,51 @@ func (h historyReader) describeUnwatched(ctx context.Context, ref store.Ref, run
 	switch {
 	case run.sim.isAbsence():
 		return []string{"Silent already: " + names + ". Such a sensor is not watched until it reports again."}, nil
-	case scopes[scopekey.Unscoped]:
+	case keys[0] == scopekey.Unscoped:
 		return []string{"The condition holds already, but the saved rule waits for the next report."}, nil
 	}
 	return []string{"The condition holds already for " + names + ", but the saved rule waits for the next report."}, nil
 }
 
-// replaysAll reports whether the saved rule evaluates the past events too. An edit never does.
-func (h historyReader) replaysAll(ctx context.Context, ref store.Ref, v *version) (bool, error) {
-	if v.spec.Start != rules.StartBeginning {
-		return false, nil
+// deleteKnown deletes the scopes whose last event the saved rule has yet to evaluate, and the scopes
+// whose state or deadline it keeps from the installed rule.
+func (a *Analyst) deleteKnown(ctx context.Context, stream store.Stream, rule *version, scopes map[string]uint64) error {
+	start, err := a.predictStart(ctx, stream, rule)
+	if err != nil {
+		return err
 	}
-	latest, err := h.store.RuleHistory(ctx, ref.Space, v.spec.Name, 0, 1)
-	if cause.Has[*store.UnknownRuleError](err) {
-		return true, nil
-	}
-	if len(latest) == 0 {
-		return false, err
-	}
+	maps.DeleteFunc(scopes, func(_ string, seq uint64) bool { return seq > start })
 
-	saved := newVersion(latest[0])
-	return saved.Version == 1 && saved.spec.Definition() == v.spec.Definition(), nil
+	lister, ok := a.store.(stateLister)
+	if !ok {
+		return nil
+	}
+	return lister.EachState(ctx, stream.Ref, rule.spec.Name, func(stored store.ScopeState) bool {
+		var s rules.State
+		_ = json.Unmarshal(stored.State, &s) // the evaluator reports corrupt state
+
+		held := s.Active || s.Since != 0
+		armed := s.Deadline != 0 && !held
+		if rule.isState() && held || rule.isAbsence() && armed {
+			delete(scopes, stored.Scope)
+		}
+		return true
+	})
 }
 
 // ongoingScopes returns the scopes of an absence that are silent, or the scopes of a state whose
-// condition holds. Such a state waits for its start, or is active and does not wait for its end.
-func (r *dryRun) ongoingScopes() map[string]bool {
+// condition holds, with the positions of their last events. Such a state waits for its start, or is
+// active and does not wait for its end.
+func (r *dryRun) ongoingScopes() map[string]uint64 {
 	if !r.sim.isState() {
 		return r.silent
 	}
 
-	held := make(map[string]bool)
+	held := make(map[string]uint64)
 	for scope := range r.sim.memory.scopes {
 		s := r.sim.state(scope)
 		if waits := s.Since != 0; s.Active != waits {
-			held[scope] = true
+			held[scope] = s.Members[0].Seq
 		}
 	}
 	return held

@@ -28,6 +28,8 @@ type UnmatchedTest struct {
 	Field   string       `json:"field,omitempty"`   // the field that the test reads, unless it reads several
 	Missing int          `json:"missing,omitempty"` // the events without that field
 	Values  []ValueCount `json:"values,omitempty"`  // up to five of the field's values
+
+	LastReached time.Time `json:"last_reached,omitzero"` // the time of the newest event that reached the test
 }
 
 // ValueCount says how many events had a value.
@@ -229,7 +231,7 @@ func (t *Tally) Counts() Counts {
 
 	for _, test := range t.unmatched() {
 		c.Unmatched = append(c.Unmatched, UnmatchedTest{
-			Part: test.part, Test: test.describe(), Events: test.reached,
+			Part: test.part, Test: test.describe(), Events: test.reached, LastReached: test.lastReached,
 			Field: test.field, Missing: test.values.missing, Values: test.values.closest(test.unseen),
 		})
 	}

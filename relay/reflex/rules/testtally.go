@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Values of UnmatchedTest.Part, apart from the steps of a sequence.
@@ -22,6 +23,7 @@ type testTally struct {
 
 	reached, passed int
 	newest          uint64 // position of the last event that passed
+	lastReached     time.Time
 
 	field    string // empty unless a leaf reads exactly one field
 	values   valueTally
@@ -100,6 +102,7 @@ func (t *testTally) count(e *Envelope) (result truth) {
 	}
 
 	t.reached++
+	t.lastReached = e.Time()
 	if result == isTrue {
 		t.passed++
 		t.newest = e.Seq
