@@ -66,13 +66,15 @@ func (h *hook) setLastEvent(eventType string, p store.Published) {
 	h.unsaved.Store(true)
 }
 
+// setJobResult records a search. A job that has never had a result causes no write.
 func (h *hook) setJobResult(job jobResult) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.state.Job != job {
-		h.state.Job = job
+	hasResult := job.Result != "" || h.state.Job.Result != ""
+	if hasResult && h.state.Job != job {
 		h.unsaved.Store(true)
 	}
+	h.state.Job = job
 }
 
 func (h *hook) setLastRefusal(message string) {
