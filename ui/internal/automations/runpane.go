@@ -202,7 +202,7 @@ func (p *runPane) showAttempts(now time.Time) {
 		default:
 			color, text = theme.ColorNameSuccess, "Succeeded."
 		}
-		p.attempts.Add(widgets.VBox(2, widgets.Caption(attemptTitle(a, now)), widgets.NewParagraph(text, color)))
+		p.attempts.Add(widgets.VBox(2, widgets.SmallPrint(attemptTitle(a, now)), widgets.NewParagraph(text, color)))
 	}
 	if more := len(all) - maxAttemptLines; more > 0 {
 		p.attempts.Add(widgets.Caption("and " + format.Plural(more, "earlier attempt", "earlier attempts")))
