@@ -158,6 +158,37 @@ func TestDryRunOfAnInstalledState(t *testing.T) {
 	}
 }
 
+// In these cases, the saved rule fires for a sensor that is silent already.
+func TestDryRunDeniesNoFiring(t *testing.T) {
+	const open = `{"type":"r","id":1,"open":true}`
+	perID := func(pattern string) string {
+		return strings.Replace(reportRule("", `,"pattern":`+pattern), `"then"`, `"scope":{"fields":["id"]},"then"`, 1)
+	}
+	absence := perID(`{"kind":"absence","within":"2h"}`)
+	state := perID(`{"kind":"state","for":"1d","is":` + whereJSON("open", "eq", "true") + `}`)
+	for name, test := range map[string]struct {
+		before []string
+		rule   string
+	}{
+		"quiet second stream": {[]string{open, "3h"}, strings.Replace(absence, `"then"`, `"streams":["first","`+home.Name+`"],"then"`, 1)},
+		"was a pending state": {[]string{state, open, "3h", `{"type":"other"}`}, absence},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				p := newTestEngine(t, 0)
+				p.play(test.before...)
+				wantSummary(t, p.dryRun(test.rule), "An event last passed the filter 3 hours ago.")
+
+				p.put(test.rule)
+				stop := p.restart()
+				time.Sleep(time.Minute)
+				stop()
+				equal(t, "runs", 1, len(p.runs()))
+			})
+		})
+	}
+}
+
 func TestDryRunSaysThatItSkipsOlderEvents(t *testing.T) {
 	p := newTestEngine(t, 0)
 	p.publish(`{"type":"r"}`, `{"type":"other"}`)

@@ -83,6 +83,16 @@ func (a *Analyst) deleteKnown(ctx context.Context, stream store.Stream, rule *ve
 	if err != nil {
 		return err
 	}
+
+	// Saving writes an event only to the rule's first stream. In the others, an absence looks back
+	// from the newest event, however old that is.
+	if slices.Index(rule.spec.Streams, stream.Name) > 0 {
+		p := rules.Progress{Cursor: stream.Head}
+		if err := a.startAbsence(ctx, stream, rule, &p); err != nil {
+			return err
+		}
+		start = min(start, p.Cursor)
+	}
 	maps.DeleteFunc(scopes, func(_ string, seq uint64) bool { return seq > start })
 
 	lister, ok := a.store.(stateLister)
@@ -94,7 +104,7 @@ func (a *Analyst) deleteKnown(ctx context.Context, stream store.Stream, rule *ve
 		_ = json.Unmarshal(stored.State, &s) // the evaluator reports corrupt state
 
 		held := s.Active || s.Since != 0
-		armed := s.Deadline != 0 && !held
+		armed := s.Deadline != 0 // also the wait of a state; see absenceStates
 		if rule.isState() && held || rule.isAbsence() && armed {
 			delete(scopes, stored.Scope)
 		}
