@@ -1,8 +1,6 @@
 package main
 
 import (
-	"strings"
-
 	"hearth/app/internal/config"
 	"hearth/internal/lazyregexp"
 )
@@ -12,12 +10,10 @@ var relayAdvice = lazyregexp.New(`"hearth ((?:erase|export|backup --delete-other
 
 // withDataFlag adds the data folder to these commands, because the relay cannot know the caller's --data.
 func withDataFlag(text, folder string) string {
-	return relayAdvice().ReplaceAllStringFunc(text, func(command string) string {
-		if strings.Contains(command, " --data ") || !config.HasDatabase(folder) {
-			return command
-		}
-		return `"` + config.Command(folder, relayAdvice().FindStringSubmatch(command)[1]) + `"`
-	})
+	if !config.HasDatabase(folder) {
+		return text
+	}
+	return config.CompleteCommands(text, relayAdvice(), folder)
 }
 
 // dataFolderError applies [withDataFlag] to an error.

@@ -3,7 +3,9 @@ package config
 import (
 	"cmp"
 	"os"
+	"regexp"
 	"runtime"
+	"strings"
 
 	"hearth/internal/escape"
 )
@@ -17,6 +19,18 @@ func Command(folder, args string) string {
 		command += " --data " + Quote(folder)
 	}
 	return command
+}
+
+// CompleteCommands applies [Command] to the quoted commands in text that pattern matches, unless they
+// name a data folder. The pattern's group holds the arguments, in which the pairs of oldnew replace placeholders.
+func CompleteCommands(text string, pattern *regexp.Regexp, folder string, oldnew ...string) string {
+	return pattern.ReplaceAllStringFunc(text, func(command string) string {
+		if strings.Contains(command, " --data ") {
+			return command
+		}
+		args := pattern.FindStringSubmatch(command)[1]
+		return `"` + Command(folder, strings.NewReplacer(oldnew...).Replace(args)) + `"`
+	})
 }
 
 // Quote quotes an argument for this computer's shell.

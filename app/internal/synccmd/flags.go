@@ -146,8 +146,8 @@ func withHint(err error) error {
 	return err
 }
 
-// folderCommand matches a command in a hint, with the arguments before and after the synced folder.
-var folderCommand = lazyregexp.New(`"hearth ((?:sync|history)[^"]* )DIR([^"]*)"`)
+// folderCommand matches a command in a hint that names the synced folder.
+var folderCommand = lazyregexp.New(`"hearth ((?:sync|history)[^"]* DIR[^"]*)"`)
 
 // withFolderHint is like withHint, and fills the synced folder and the data folder into the hint's commands.
 func withFolderHint(err error, data, dir string) error {
@@ -156,9 +156,7 @@ func withFolderHint(err error, data, dir string) error {
 		return err
 	}
 
-	hint := folderCommand().ReplaceAllStringFunc(terminal.Hint(err), func(command string) string {
-		args := folderCommand().FindStringSubmatch(command)
-		return `"` + config.Command(data, args[1]+config.Quote(foldersync.Resolve(dir))+args[2]) + `"`
-	})
+	path := config.Quote(foldersync.Resolve(dir))
+	hint := config.CompleteCommands(terminal.Hint(err), folderCommand(), data, " DIR", " "+path)
 	return terminal.WithHint(err, hint)
 }
