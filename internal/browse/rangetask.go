@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"runtime/debug"
 
 	"hearth/internal/admin"
@@ -24,14 +25,14 @@ type rangeTask struct {
 	tally
 	found Found // in forward order
 	scans int
-
-	panicked string // a panic with its stack, for the goroutine of the caller, which may recover
 }
 
-func (t *rangeTask) run(ctx context.Context) error {
+// run returns a panic as an error, because the window cannot recover in the task's goroutine.
+func (t *rangeTask) run(ctx context.Context) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			t.panicked = fmt.Sprintf("%v\n%s", value, debug.Stack())
+			slog.Error("recovered from a panic in a scan", "panic", value, "stack", string(debug.Stack()))
+			err = fmt.Errorf("internal error: %v", value)
 		}
 	}()
 

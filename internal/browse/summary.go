@@ -239,14 +239,7 @@ func (s *Summary) reduce(ctx context.Context, q admin.ReduceQuery, ranges []posi
 		tasks = append(tasks, t)
 		group.Go(func() error { return t.run(ctx) })
 	}
-
-	err := group.Wait()
-	for _, t := range tasks {
-		if t.panicked != "" {
-			panic(t.panicked)
-		}
-	}
-	return tasks, err
+	return tasks, group.Wait()
 }
 
 // chooseLines gives the lines to the preferred groups, then to the groups that have a line, and then

@@ -335,14 +335,12 @@ func TestRoundsStayShort(t *testing.T) {
 	}
 }
 
-// The window recovers from a panic in its own goroutine.
+// The window cannot recover from a panic in another goroutine.
 func TestPanicOfAScanReachesTheCaller(t *testing.T) {
-	defer func() {
-		if value := fmt.Sprint(recover()); !strings.Contains(value, "nil pointer") {
-			t.Errorf("recovered %s", value)
-		}
-	}()
-	_, _ = browse.NewReader(nil, console.Stream{}).Summarize(browse.Query{}, 1).Older(t.Context(), browse.Round{})
+	_, err := browse.NewReader(nil, console.Stream{}).Summarize(browse.Query{}, 1).Older(t.Context(), browse.Round{})
+	if err == nil || !strings.Contains(err.Error(), "internal error: runtime error: invalid memory address or nil pointer") {
+		t.Errorf("got %v", err)
+	}
 }
 
 func TestReduceChecksRowsAndPoints(t *testing.T) {
