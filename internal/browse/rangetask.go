@@ -22,7 +22,7 @@ type rangeTask struct {
 	query  admin.ReduceQuery
 	newest *rowCache
 
-	tally
+	aggregate
 	found Found // in forward order
 	scans int
 }
@@ -37,7 +37,7 @@ func (t *rangeTask) run(ctx context.Context) (err error) {
 	}()
 
 	q := t.query
-	t.tally = newTally(q.Lines)
+	t.aggregate = newAggregate(q.Lines)
 	t.pager.last = q.Scan.Before - 1
 	t.pager.actors = make(actorCache)
 	t.pager.skipped = func(position uint64) { t.found.skipped = append(t.found.skipped, position) }

@@ -37,7 +37,7 @@ type Summary struct {
 	first, last    uint64 // the positions that the backward rounds must scan; set with pager
 	span           uint64 // positions in the next range
 
-	tally
+	aggregate
 	rows rowCache
 }
 
@@ -72,7 +72,7 @@ func (r *Reader) Summarize(q Query, head uint64) *Summary {
 	return &Summary{
 		reader: r, query: q, grouper: newGrouper(q.LatestBy),
 		oldest: head + 1, newest: head, span: min(firstRange, 1+maxResultBytes/max(r.entrySize, 1)),
-		tally: newTally(nil), rows: rowCache{rows: make(map[GroupKey]admin.ScanMatch)},
+		aggregate: newAggregate(nil), rows: rowCache{rows: make(map[GroupKey]admin.ScanMatch)},
 	}
 }
 

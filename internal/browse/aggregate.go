@@ -5,8 +5,8 @@ import (
 	"hearth/internal/series"
 )
 
-// tally holds the groups and lines of consecutive scans.
-type tally struct {
+// aggregate holds the groups and lines of consecutive scans.
+type aggregate struct {
 	groups map[GroupKey]*Group
 	lines  map[GroupKey]*chartLine
 }
@@ -16,8 +16,8 @@ type chartLine struct {
 	states series.StateSet
 }
 
-func newTally(widths map[GroupKey]series.Widths) tally {
-	return tally{groups: make(map[GroupKey]*Group), lines: newLines(widths)}
+func newAggregate(widths map[GroupKey]series.Widths) aggregate {
+	return aggregate{groups: make(map[GroupKey]*Group), lines: newLines(widths)}
 }
 
 func newLines(widths map[GroupKey]series.Widths) map[GroupKey]*chartLine {
@@ -39,19 +39,19 @@ func reduceLines(lines map[GroupKey]*chartLine) map[GroupKey]admin.ReducedLine {
 	return reduced
 }
 
-// addGroup adds the numbers of a group. After an error, the tally is useless.
-func (t *tally) addGroup(added Group) error {
-	g := t.groups[added.Key]
+// addGroup adds the numbers of a group. After an error, the aggregate is useless.
+func (a *aggregate) addGroup(added Group) error {
+	g := a.groups[added.Key]
 	if g == nil {
 		g = &Group{Key: added.Key}
-		t.groups[g.Key] = g
+		a.groups[g.Key] = g
 	}
 	g.Count += added.Count
 	g.Newest = max(g.Newest, added.Newest)
 	g.Charted = max(g.Charted, added.Charted)
 
-	values := len(t.groups)
-	if t.groups[NoValue] != nil {
+	values := len(a.groups)
+	if a.groups[NoValue] != nil {
 		values--
 	}
 	if values > maxGroups {
@@ -60,30 +60,30 @@ func (t *tally) addGroup(added Group) error {
 	return nil
 }
 
-// addLine adds the values of a range that adjoins the tally's range.
-func (t *tally) addLine(key GroupKey, added admin.ReducedLine) {
-	l := t.lines[key]
+// addLine adds the values of a range that adjoins the aggregate's range.
+func (a *aggregate) addLine(key GroupKey, added admin.ReducedLine) {
+	l := a.lines[key]
 	if l == nil {
 		l = &chartLine{series: new(series.Series)}
-		t.lines[key] = l
+		a.lines[key] = l
 	}
 	l.series.Merge(added.Part)
 	l.states |= series.StateSet(added.States)
 }
 
 // widths names the lines for the next scan.
-func (t *tally) widths() map[GroupKey]series.Widths {
+func (a *aggregate) widths() map[GroupKey]series.Widths {
 	widths := make(map[GroupKey]series.Widths)
-	for key, l := range t.lines {
+	for key, l := range a.lines {
 		widths[key] = l.series.Widths()
 	}
 	return widths
 }
 
-// hasLines reports whether the tally has drawn all its values of the named lines.
-func (t *tally) hasLines(lines map[GroupKey]series.Widths) bool {
+// hasLines reports whether the aggregate has drawn all its values of the named lines.
+func (a *aggregate) hasLines(lines map[GroupKey]series.Widths) bool {
 	for key := range lines {
-		if g := t.groups[key]; g != nil && g.Charted != 0 && t.lines[key] == nil {
+		if g := a.groups[key]; g != nil && g.Charted != 0 && a.lines[key] == nil {
 			return false
 		}
 	}
