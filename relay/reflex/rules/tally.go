@@ -44,9 +44,9 @@ type ValueCount struct {
 type Tally struct {
 	rule    *Rule
 	types   typeSet // that can pass the filter
-	filter  *testTally
-	steps   []*testTally // is and until, or the steps of a sequence
-	senders *senderTally // nil unless the pattern is a state
+	filter  *filterTally
+	steps   []*filterTally // is and until, or the steps of a sequence
+	senders *senderTally   // nil unless the pattern is a state
 	fields  []*usedField
 	scopes  map[uint64]bool
 
@@ -71,7 +71,7 @@ func (r *Rule) NewTally() *Tally {
 	t := &Tally{
 		rule:   r,
 		types:  r.When.Filter.types(),
-		filter: newTestTally(partFilter, outline(r.When.Filter)),
+		filter: newFilterTally(partFilter, outline(r.When.Filter)),
 		fields: r.usedFields(),
 		scopes: make(map[uint64]bool),
 	}
@@ -83,10 +83,10 @@ func (r *Rule) NewTally() *Tally {
 			until = outline(p.Until)
 		}
 		t.senders = newSenderTally(p)
-		t.steps = []*testTally{newTestTally(partIs, t.senders.is), newTestTally(partUntil, until)}
+		t.steps = []*filterTally{newFilterTally(partIs, t.senders.is), newFilterTally(partUntil, until)}
 	case Sequence:
 		for i, step := range p.Steps {
-			t.steps = append(t.steps, newTestTally(fmt.Sprint("step ", i+1), outline(step)))
+			t.steps = append(t.steps, newFilterTally(fmt.Sprint("step ", i+1), outline(step)))
 		}
 	}
 	return t
@@ -172,7 +172,7 @@ func (t *Tally) addPassed(e *Envelope) {
 }
 
 // firingStep returns the step whose event the action receives first.
-func (t *Tally) firingStep() *testTally {
+func (t *Tally) firingStep() *filterTally {
 	if p, ok := t.rule.When.Pattern.(Holds); ok && p.Fire != FireEnd {
 		return t.steps[0]
 	}
@@ -203,7 +203,7 @@ func (t *Tally) Example() (f Firing, ok bool) {
 const maxUnmatched = 5
 
 // leaves returns the single tests of the filter and the pattern.
-func (t *Tally) leaves() []*testTally {
+func (t *Tally) leaves() []*filterTally {
 	all := t.filter.leaves()
 	for _, step := range t.steps {
 		all = append(all, step.leaves()...)
@@ -212,9 +212,9 @@ func (t *Tally) leaves() []*testTally {
 }
 
 // unmatched returns the first tests that no event has passed.
-func (t *Tally) unmatched() []*testTally {
+func (t *Tally) unmatched() []*filterTally {
 	p, _ := t.rule.When.Pattern.(Holds)
-	tests := slices.DeleteFunc(t.leaves(), func(test *testTally) bool {
+	tests := slices.DeleteFunc(t.leaves(), func(test *filterTally) bool {
 		repeatsIs := test.part == partUntil && p.Until == nil && t.steps[0].passed == 0
 		return repeatsIs || !test.isUnmatched()
 	})

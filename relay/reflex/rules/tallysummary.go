@@ -18,7 +18,7 @@ func (t *Tally) Summary() []string {
 		return append(lines, "The dry run found no event from a device or an app in this stream.")
 	}
 
-	var previous *testTally
+	var previous *filterTally
 	for _, test := range t.unmatched() {
 		line := t.describeUnmatched(test)
 
@@ -59,7 +59,7 @@ func (t *Tally) describeCounts() string {
 }
 
 // describeUnmatched names a test that no event has passed.
-func (t *Tally) describeUnmatched(test *testTally) string {
+func (t *Tally) describeUnmatched(test *filterTally) string {
 	p, _ := t.rule.When.Pattern.(Holds)
 	_, byType := test.filter.(On)
 
@@ -78,7 +78,7 @@ func (t *Tally) describeUnmatched(test *testTally) string {
 
 // describeValues returns a space and a sentence about the events that have reached a test.
 // If counted is set, the first line of the summary has their number.
-func (t *testTally) describeValues(counted bool) string {
+func (t *filterTally) describeValues(counted bool) string {
 	if t.field == "" {
 		return " " + english.Plural(t.reached, "event", "") + " reached this test."
 	}

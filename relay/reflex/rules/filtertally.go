@@ -14,12 +14,12 @@ const (
 	partUntil  = "until"
 )
 
-// testTally counts the events that reach and pass a filter. For All and Any, it has a child for each
+// filterTally counts the events that reach and pass a filter. For All and Any, it has a child for each
 // of their filters. Any other filter is a leaf, which also collects the values of its field.
-type testTally struct {
+type filterTally struct {
 	part     string
 	filter   Filter
-	children []*testTally
+	children []*filterTally
 
 	reached, passed int
 	newest          uint64 // position of the last event that passed
@@ -31,12 +31,12 @@ type testTally struct {
 	variants map[string]string // for such a literal, an event's value that differs only in case
 }
 
-func newTestTally(part string, f Filter) *testTally {
+func newFilterTally(part string, f Filter) *filterTally {
 	if _, ok := f.(Where); ok && f.types() != nil {
 		f = On{Types: f.types().sorted()}
 	}
 
-	t := &testTally{part: part, filter: f}
+	t := &filterTally{part: part, filter: f}
 	var children []Filter
 	switch f := f.(type) {
 	case All:
@@ -50,7 +50,7 @@ func newTestTally(part string, f Filter) *testTally {
 	}
 
 	for _, child := range children {
-		t.children = append(t.children, newTestTally(part, child))
+		t.children = append(t.children, newFilterTally(part, child))
 	}
 	return t
 }
@@ -69,13 +69,13 @@ func typesFirst(filters []Filter) []Filter {
 }
 
 // add counts an event and returns its result. A failure counts as unknown.
-func (t *testTally) add(e *Envelope) truth {
+func (t *filterTally) add(e *Envelope) truth {
 	e.searched, e.cost = 0, 0
 	return t.count(e)
 }
 
 // count is like add for a part of a test, which shares the budget of the whole test.
-func (t *testTally) count(e *Envelope) (result truth) {
+func (t *filterTally) count(e *Envelope) (result truth) {
 	switch t.filter.(type) {
 	case All:
 		for _, child := range t.children {
@@ -112,7 +112,7 @@ func (t *testTally) count(e *Envelope) (result truth) {
 
 // countAlsoPassed counts an event for the alternatives that the rule does not need to try, but that
 // the event would pass too. e is a copy, so that they do not use up the rule's budget.
-func countAlsoPassed(alternatives []*testTally, e Envelope) {
+func countAlsoPassed(alternatives []*filterTally, e Envelope) {
 	for _, t := range alternatives {
 		if e.Event != nil && t.evaluate(&e) == isTrue {
 			t.count(&e)
@@ -120,7 +120,7 @@ func countAlsoPassed(alternatives []*testTally, e Envelope) {
 	}
 }
 
-func (t *testTally) evaluate(e *Envelope) truth {
+func (t *filterTally) evaluate(e *Envelope) truth {
 	if t.part == partIs || t.part == partUntil {
 		result, err := t.filter.test(e)
 		if err != nil {
@@ -133,7 +133,7 @@ func (t *testTally) evaluate(e *Envelope) truth {
 }
 
 // collect records the value of the field, for as long as the test may turn out unmatched.
-func (t *testTally) collect(e *Envelope) {
+func (t *filterTally) collect(e *Envelope) {
 	if t.field == "" || t.passed > 0 && len(t.unseen) == 0 {
 		return
 	}
@@ -155,7 +155,7 @@ func (t *testTally) collect(e *Envelope) {
 }
 
 // noteVariant records text if it differs from an unseen literal only in case.
-func (t *testTally) noteVariant(text string) {
+func (t *filterTally) noteVariant(text string) {
 	for _, literal := range t.unseen {
 		wanted, ok := literal.(string)
 		if ok && strings.EqualFold(wanted, text) {
@@ -166,10 +166,10 @@ func (t *testTally) noteVariant(text string) {
 
 // caseWarning describes a literal that events have only in another letter case, or returns "".
 // It skips a spelling that one of the leaves accepts in the same part of the rule.
-func (t *testTally) caseWarning(leaves []*testTally) string {
+func (t *filterTally) caseWarning(leaves []*filterTally) string {
 	for _, literal := range t.unseen {
 		variant := t.variants[plainText(literal)]
-		hasVariant := func(other *testTally) bool {
+		hasVariant := func(other *filterTally) bool {
 			return other.part == t.part && other.field == t.field && contains(literals(other.filter), variant)
 		}
 		if variant != "" && !slices.ContainsFunc(leaves, hasVariant) {
@@ -179,9 +179,9 @@ func (t *testTally) caseWarning(leaves []*testTally) string {
 	return ""
 }
 
-func (t *testTally) leaves() (all []*testTally) {
+func (t *filterTally) leaves() (all []*filterTally) {
 	if t.children == nil {
-		return []*testTally{t}
+		return []*filterTally{t}
 	}
 	for _, child := range t.children {
 		all = append(all, child.leaves()...)
@@ -191,18 +191,18 @@ func (t *testTally) leaves() (all []*testTally) {
 
 // isUnmatched reports whether events have reached a leaf, and none has passed it. Each value of a
 // list is a test of its own, because one misspelled door among three is a mistake too.
-func (t *testTally) isUnmatched() bool {
+func (t *filterTally) isUnmatched() bool {
 	return t.reached > 0 && (t.passed == 0 || t.isList() && len(t.unseen) > 0)
 }
 
-func (t *testTally) isList() bool {
+func (t *filterTally) isList() bool {
 	_, byType := t.filter.(On)
 	w, _ := t.filter.(Where)
 	return byType || w.Op == "in"
 }
 
 // describe says what no event has fulfilled, as in "data.id is 7".
-func (t *testTally) describe() string {
+func (t *filterTally) describe() string {
 	if t.isList() {
 		return t.field + " is " + formatAlternatives(t.unseen)
 	}
