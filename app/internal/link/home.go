@@ -3,9 +3,47 @@ package link
 import (
 	"net"
 	"slices"
+	"time"
 
 	"hearth/discovery"
 )
+
+// homeInterval and maxHomeInterval bound the delay between attempts to return to the home
+// network. Away from home, each costs a few packets.
+const (
+	homeInterval    = 10 * time.Second
+	maxHomeInterval = 5 * time.Minute
+)
+
+// homing schedules the attempts to return to the home network.
+type homing struct {
+	last     time.Time     // of the last attempt or lost connection
+	returned time.Time     // when an attempt succeeded; zero once that connection is lost
+	penalty  time.Duration // added to homeInterval
+}
+
+// due reports whether it is time for an attempt, and if so, starts the next interval.
+func (h *homing) due(now time.Time) bool {
+	if now.Sub(h.last) < homeInterval+h.penalty {
+		return false
+	}
+	h.last = now
+	return true
+}
+
+// lost records a lost connection. If it followed soon after a return, as at the edge of the Wi-Fi's
+// range, the interval doubles.
+func (h *homing) lost(now time.Time) {
+	switch {
+	case h.returned.IsZero():
+	case now.Sub(h.returned) < maxHomeInterval:
+		h.penalty = min(2*h.penalty+homeInterval, maxHomeInterval-homeInterval)
+	default:
+		h.penalty = 0
+	}
+	h.last = now
+	h.returned = time.Time{}
+}
 
 // staysHome reports whether a connection to the relay leaves this computer by a LAN interface, for
 // a private or neighboring address. A VPN uses another interface, a tunnel uses loopback, and a

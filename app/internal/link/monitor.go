@@ -22,11 +22,6 @@ const (
 	// request shortens any delay to minDelay.
 	minDelay = 200 * time.Millisecond
 	maxDelay = 5 * time.Second
-
-	// homeInterval and maxHomeInterval bound the delay between attempts to return to the home
-	// network. Away from home, each costs a few packets.
-	homeInterval    = 10 * time.Second
-	maxHomeInterval = 5 * time.Minute
 )
 
 // status is an immutable snapshot of the link's state.
@@ -155,36 +150,6 @@ func (u *upstream) retire(ctx context.Context, key string) {
 			return
 		}
 	}
-}
-
-// homing schedules the attempts to return to the home network.
-type homing struct {
-	last     time.Time     // of the last attempt or lost connection
-	returned time.Time     // when an attempt succeeded; zero once that connection is lost
-	penalty  time.Duration // added to homeInterval
-}
-
-// due reports whether it is time for an attempt, and if so, starts the next interval.
-func (h *homing) due(now time.Time) bool {
-	if now.Sub(h.last) < homeInterval+h.penalty {
-		return false
-	}
-	h.last = now
-	return true
-}
-
-// lost records a lost connection. If it followed soon after a return, as at the edge of the Wi-Fi's
-// range, the interval doubles.
-func (h *homing) lost(now time.Time) {
-	switch {
-	case h.returned.IsZero():
-	case now.Sub(h.returned) < maxHomeInterval:
-		h.penalty = min(2*h.penalty+homeInterval, maxHomeInterval-homeInterval)
-	default:
-		h.penalty = 0
-	}
-	h.last = now
-	h.returned = time.Time{}
 }
 
 // remember saves the report of a connected relay, and the address and route of a new connection.
