@@ -39,7 +39,7 @@ type Endpoint struct {
 // endpoints is filled by declare during package initialization.
 var endpoints []Endpoint
 
-// Endpoints returns the operations that routes.go declares.
+// Endpoints returns the declared operations. The file of each topic declares its own.
 func Endpoints() []Endpoint { return slices.Clone(endpoints) }
 
 // A Caller sends operations to a relay.
@@ -49,7 +49,7 @@ type Caller interface {
 	Call(ctx context.Context, pattern string, request, response any) error
 }
 
-// Client implements the operations that routes.go declares by sending them to a Caller.
+// Client implements the declared operations by sending them to a Caller.
 type Client struct{ caller Caller }
 
 // NewClient returns a client that sends its operations to c.

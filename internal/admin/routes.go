@@ -6,9 +6,10 @@ import (
 	"hearth/relay/console"
 )
 
-// This file declares each operation's route, request and response once. Package consolehttp
-// derives the handler from the declaration, and the method below it is the client call.
-// Released operations with mirror types or streamed responses have their routes there.
+// This file declares the operations of the topics that have no file of their own. A declaration
+// has the route, the request and the response. Package consolehttp derives the handler from it, and
+// the method below it is the client call.
+// Released operations with mirror types or streamed responses have their routes in consolehttp.
 
 // Limits of request bodies, in bytes.
 const (

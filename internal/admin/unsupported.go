@@ -12,7 +12,7 @@ import (
 // ErrUnsupported is returned for an operation that the console given to [Adapt] lacks.
 var ErrUnsupported = errors.New("this relay does not support the operation")
 
-// unsupported fails every operation. Call covers those of routes.go, so the list below
+// unsupported fails every operation. Call covers the declared operations, so the list below
 // never grows.
 type unsupported struct{}
 
