@@ -57,9 +57,12 @@ func readContainerFiles(t *testing.T) containerFiles {
 func TestContainerFiles(t *testing.T) {
 	t.Parallel()
 	c := readContainerFiles(t)
-	goVersion := regexp.MustCompile(`(?m)^go (\S+)`).FindStringSubmatch(readText(t, "../go.mod"))[1]
+	goVersion := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(readText(t, "../go.mod"))[1]
+	if got, want := c.instructions["ARG"], "GO_IMAGE=golang:"+goVersion; got != want {
+		t.Errorf("ARG %s, want %s, which gets the patch releases", got, want)
+	}
+
 	for name, want := range map[string]string{
-		"ARG":        "GO_IMAGE=golang:" + goVersion,
 		"RUN":        "packaging/container-root.sh bin/hearth",
 		"COPY":       "--chown=" + c.User,
 		"USER":       c.User,
