@@ -6,7 +6,7 @@ import (
 	"hearth/internal/browse"
 )
 
-// parkedGroups spares the way back from a group a second scan of the whole stream.
+// parkedGroups spares the way back from a group a second pass over the whole stream.
 type parkedGroups struct {
 	summary *browse.Summary
 	last    lastValues
@@ -14,21 +14,21 @@ type parkedGroups struct {
 	chart   string
 }
 
-// park keeps the summary of a scan of groups, unless a step uses it.
-func park(s *scan) parkedGroups {
-	if s.job.Running() || s.err != nil || s.listing.groups.latest.values > manyGroups {
+// park keeps the summary of a pass that groups, unless a step uses it.
+func park(p *pass) parkedGroups {
+	if p.job.Running() || p.err != nil || p.listing.groups.latest.values > manyGroups {
 		return parkedGroups{}
 	}
-	return parkedGroups{summary: s.summary, last: s.listing.groups.last, query: s.query, chart: s.chartField()}
+	return parkedGroups{summary: p.summary, last: p.listing.groups.last, query: p.query, chart: p.chartField()}
 }
 
-// resume gives the summary to a new scan of the same groups and chart, and otherwise drops it.
-func (p *parkedGroups) resume(s *scan) {
-	if p.chart == s.chartField() && reflect.DeepEqual(p.query, s.query) {
-		s.summary = p.summary
-		s.listing.groups.last = p.last
+// resume gives the summary to a new pass with the same groups and chart, and otherwise drops it.
+func (g *parkedGroups) resume(p *pass) {
+	if g.chart == p.chartField() && reflect.DeepEqual(g.query, p.query) {
+		p.summary = g.summary
+		p.listing.groups.last = g.last
 	}
-	*p = parkedGroups{}
+	*g = parkedGroups{}
 }
 
 // openGroup lists the matches of the group in row i. A group without a term stays selected, so the

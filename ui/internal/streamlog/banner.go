@@ -42,8 +42,8 @@ func (b *banner) hide() { b.content.Hidden = true }
 // render shows the most important error or note.
 func (b *banner) render(v *View) {
 	busy, err := v.listing.status()
-	if err == nil && v.chart.scan != nil {
-		err = v.chart.scan.err
+	if err == nil && v.chart.pass != nil {
+		err = v.chart.pass.err
 	}
 	if err == nil && v.next != nil {
 		busy, err = v.next.status()
@@ -75,7 +75,7 @@ func (b *banner) render(v *View) {
 		b.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
 	case v.columns.crowdedOut > 0:
 		b.message.SetColored("Widen the window to see "+format.Plural(v.columns.crowdedOut, "more column.", "more columns."), style.ColorMuted)
-	case v.reader.OldRelay() && (search != nil || v.chart.scan != nil):
+	case v.reader.OldRelay() && (search != nil || v.chart.pass != nil):
 		b.message.SetColored(oldRelayNote, style.ColorMuted)
 	case v.fetchesAllMatches():
 		b.message.SetColored("Groups and charts download every match until the relay is updated to Hearth 0.9.", style.ColorMuted)
@@ -86,11 +86,11 @@ func (b *banner) render(v *View) {
 	b.content.Hidden = false
 }
 
-// fetchesAllMatches reports whether a scan is slow because of the relay's version.
+// fetchesAllMatches reports whether a pass is slow because of the relay's version.
 func (v *View) fetchesAllMatches() bool {
-	s := v.chart.scan
+	p := v.chart.pass
 	if v.listing.groups != nil {
-		s = v.listing.search
+		p = v.listing.search
 	}
-	return s != nil && !s.complete() && v.reader.RelayCannotReduce()
+	return p != nil && !p.complete() && v.reader.RelayCannotReduce()
 }

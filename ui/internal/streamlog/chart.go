@@ -18,7 +18,7 @@ const spanStep = 10 * time.Second
 
 // chart draws one numeric or boolean field of the matches, with one line for each group.
 type chart struct {
-	scan   *scan // nil while the chart is off
+	pass   *pass // nil while the chart is off
 	lines  []widgets.Line
 	marked uint64
 	keep   func([]browse.GroupKey)
@@ -60,21 +60,21 @@ func (c *chart) reset() {
 }
 
 // field returns the drawn field, or "".
-func (c *chart) field() string { return c.scan.chartField() }
+func (c *chart) field() string { return c.pass.chartField() }
 
 // attach makes the chart draw the lines of s, or turns it off for nil.
-func (c *chart) attach(s *scan) {
-	if c.scan != nil {
-		c.scan.dropChart()
+func (c *chart) attach(p *pass) {
+	if c.pass != nil {
+		c.pass.dropChart()
 	}
 
-	c.scan = s
-	if s == nil {
+	c.pass = p
+	if p == nil {
 		c.show(chartSnapshot{})
 		return
 	}
-	s.chart.show = c.show
-	c.show(s.chart.latest)
+	p.chart.show = c.show
+	c.show(p.chart.latest)
 }
 
 // setSpan makes the time axis span a period, but not beyond now. All time ends at the last write.
@@ -109,7 +109,7 @@ func (c *chart) show(s chartSnapshot) {
 }
 
 func (c *chart) advance(head uint64) {
-	if c.scan != nil {
-		c.scan.advance(head)
+	if c.pass != nil {
+		c.pass.advance(head)
 	}
 }

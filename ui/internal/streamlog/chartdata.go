@@ -95,7 +95,7 @@ func (d *chartData) snapshot(summary *browse.Summary, kept []browse.GroupKey) ch
 		s.lines[i].Color = slices.Index(order, key)
 	}
 
-	// Only a complete scan shows that a group has no values.
+	// Only a complete pass shows that a group has no values.
 	oldest, _ := summary.Covered()
 	final := oldest <= 1 || slices.Equal(order[:len(kept)], kept)
 	if final && d.groupField != "" {

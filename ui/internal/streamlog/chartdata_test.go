@@ -74,7 +74,7 @@ func TestChartKeepsItsLinesAndColors(t *testing.T) {
 
 func TestKeptLineOfASilentSensor(t *testing.T) {
 	s, dir := chartLetters(t, "aabcdefgh")
-	for range 15 { // more than the first step of a scan
+	for range 15 { // more than the first step of a pass
 		s.Publish(letterEvents(strings.Repeat("bcdefghij", 10))...)
 	}
 

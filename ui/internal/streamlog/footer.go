@@ -66,14 +66,14 @@ func (f *footer) render(v *View) {
 
 // chartStatus returns the progress of an incomplete chart, unless the footer already shows it for the search.
 func (v *View) chartStatus() string {
-	s := v.chart.scan
+	p := v.chart.pass
 	switch {
-	case s == nil || s.complete() || s == v.listing.search && !v.listing.truncated():
+	case p == nil || p.complete() || p == v.listing.search && !v.listing.truncated():
 		return ""
-	case s.err != nil || v.stream.Damage != "":
+	case p.err != nil || v.stream.Damage != "":
 		return " · the chart is incomplete"
 	default:
-		return " · chart at " + s.progress
+		return " · chart at " + p.progress
 	}
 }
 
@@ -111,7 +111,7 @@ func (v *View) summary() string {
 	case search.complete() && groups != nil:
 		return matches
 	case search.complete():
-		return matches + " in " + v.kind.count(search.scanned())
+		return matches + " in " + v.kind.count(search.covered())
 	default:
 		return matches + ", searching… " + search.progress
 	}

@@ -11,7 +11,7 @@ import (
 
 const noGroups = "No groups"
 
-// groupTable holds one row for each value of a field among the matches of a scan.
+// groupTable holds one row for each value of a field among the matches of a pass.
 type groupTable struct {
 	field   string
 	columns []string // the fields that have a cell in each row
@@ -68,7 +68,7 @@ func groupNames(groups []browse.Group) *format.NameSet {
 }
 
 // newConsumer returns the table's part of a step of s.
-func (t *groupTable) newConsumer(s *scan, backward bool) consumer {
+func (t *groupTable) newConsumer(s *pass, backward bool) consumer {
 	columns := t.columns
 	charted := slices.Index(columns, s.chartField())
 	reader := s.listing.reader

@@ -281,7 +281,7 @@ func TestTooManyValues(t *testing.T) {
 	spy.queries = nil
 	h.Reload()
 	if len(spy.queries) > 0 {
-		t.Error("the scan was repeated")
+		t.Error("the pass was repeated")
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // lastValues holds the last value that each group has reported in the charted field. A device that
-// sends only what has changed would otherwise blank its cell. Only the steps of a scan use it.
+// sends only what has changed would otherwise blank its cell. Only the steps of a pass use it.
 type lastValues map[browse.GroupKey]lastValue
 
 type lastValue struct {

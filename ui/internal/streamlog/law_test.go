@@ -109,7 +109,7 @@ func actionsOn(s fixture, spy *scanSpy, r *rand.Rand) map[string]action {
 	}
 }
 
-// Once its scans have ended, a visible view has the rows, counts and cells of a fresh view with the
+// Once its passes have ended, a visible view has the rows, counts and cells of a fresh view with the
 // same choices, or it says "paused". It pauses only when the user asks for it.
 func TestViewIsCurrentOrPaused(t *testing.T) {
 	for seed := range *lawSeeds {
@@ -126,7 +126,7 @@ func testLaw(t *testing.T, r *rand.Rand) {
 	fresh := newTwin(s)
 	actions := actionsOn(s, spy, r)
 
-	// In two rounds of three, the user only watches. A choice would hide a stale view behind a new scan.
+	// In two rounds of three, the user only watches. A choice would hide a stale view behind a new pass.
 	all := append(slices.Sorted(maps.Keys(actions)), "group", "group", "period", "chart")
 	passive := []string{"reports", "reports", "reports", "reports", "minutes", "sleep", "scroll", "other window", "dropout"}
 	s.groupBy.choose(pick(r, "room", "type"))

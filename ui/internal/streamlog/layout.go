@@ -53,8 +53,8 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	headingHeight := v.heading.MinSize().Height
 	minPane := widgets.WrappedHeight(v.pane.top, width) + minPaneBody
 	crowded := paneOpen && bottom-y < chartHeight+headingHeight+minRowsHeight+minPane
-	v.chart.content.Hidden = v.chart.scan == nil || crowded
-	if v.chart.scan != nil && v.state.Group != "" && !paneOpen {
+	v.chart.content.Hidden = v.chart.pass == nil || crowded
+	if v.chart.pass != nil && v.state.Group != "" && !paneOpen {
 		spare := bottom - y - chartHeight - headingHeight - roomyRowsHeight
 		chartHeight += min(max(spare, 0), maxChartGrowth)
 	}

@@ -41,7 +41,7 @@ type listing struct {
 	head uint64
 	top  uint64 // later entries are counted, but not listed
 
-	search *scan    // nil if all entries match
+	search *pass    // nil if all entries match
 	older  []uint64 // matches up to the head at the start, descending
 	newer  []uint64 // later matches, ascending
 	cutoff uint64   // the oldest searched position once there are maxMatches; otherwise 0
@@ -56,7 +56,7 @@ type listing struct {
 	err            error // pauses loading until the next advance
 }
 
-// needsSearch reports whether the rows of a selection depend on a scan.
+// needsSearch reports whether the rows of a selection depend on a pass.
 func needsSearch(q browse.Query) bool { return q.LatestBy != "" || isFiltered(q) || q.UserData }
 
 func (l *listing) selects(q browse.Query) bool { return reflect.DeepEqual(l.selection, q) }

@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// restTime is how long the rows must rest before scans continue.
+// restTime is how long the rows must rest before passes continue.
 const restTime = 250 * time.Millisecond
 
-// motion holds back scans while the user moves the rows. Without a graphics card, drawing needs
-// every core, and a scan would double the time of a frame.
+// motion holds back passes while the user moves the rows. Without a graphics card, drawing needs
+// every core, and a pass would double the time of a frame.
 type motion struct {
 	offset float32                   // of the list; UI thread only
 	last   atomic.Pointer[time.Time] // nil until the rows move

@@ -11,7 +11,7 @@ import (
 	"hearth/ui/internal/uitest/screentest"
 )
 
-func TestScansWaitUntilTheRowsRest(t *testing.T) {
+func TestPassesWaitUntilTheRowsRest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var m motion
 		start := time.Now()
@@ -25,7 +25,7 @@ func TestScansWaitUntilTheRowsRest(t *testing.T) {
 	})
 }
 
-func TestOnlyTheUserHoldsBackScans(t *testing.T) {
+func TestOnlyTheUserHoldsBackPasses(t *testing.T) {
 	h := screentest.New(t)
 	h.Write("notes", numbered(300)...)
 	s := openLog(h)
@@ -35,12 +35,12 @@ func TestOnlyTheUserHoldsBackScans(t *testing.T) {
 		h.Write("notes", "another note")
 		h.Reload()
 		if s.motion.last.Load() != nil {
-			t.Error("a new row holds back scans")
+			t.Error("a new row holds back passes")
 		}
 
 		uitest.FindAll[fyne.Scrollable](s.list)[0].Scrolled(&fyne.ScrollEvent{Scrolled: fyne.NewDelta(0, -50)})
 		if s.motion.last.Load() == nil {
-			t.Error("scrolling does not hold back scans")
+			t.Error("scrolling does not hold back passes")
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (n *nextListing) ready() bool {
 }
 
 // movePeriod keeps a named period current, unless the view is paused. When a bound changes, a second
-// listing scans the new period, and replaces the first once it is complete. The rows and the chart
+// listing reads the new period, and replaces the first once it is complete. The rows and the chart
 // thus never flash empty, and the groups keep their scroll position.
 func (v *View) movePeriod() {
 	name := v.state.Period.Name
@@ -70,7 +70,7 @@ func (v *View) showNext() {
 	v.state.bounds = v.next.bounds
 	v.next.goalJob.Cancel()
 	v.next = nil
-	v.chart.attach(v.chartScan())
+	v.chart.attach(v.chartPass())
 	v.applyOrder()
 }
 

@@ -57,7 +57,7 @@ func (s *periodSelect) onOption(option string) {
 }
 
 // presetPeriod returns the period that an option of the menu means now. Its bounds move in steps,
-// because each move costs a scan.
+// because each move costs a pass.
 func presetPeriod(option string, now time.Time) period {
 	switch option {
 	case lastHour:

@@ -109,7 +109,7 @@ func TestSearchModel(t *testing.T) {
 		word := rapid.SampledFrom([]string{"", "note", "odd", "77", "nothing"}).Draw(t, "word")
 		s.state.Search = word
 		s.stream.Head = rapid.Uint64Range(1, 2000).Draw(t, "head")
-		s.rescan()
+		s.replaceListing()
 		l := s.listing
 		l.onRows = func([]row) {}
 		l.onChange = func() {}
@@ -270,7 +270,7 @@ func TestUnlock(t *testing.T) {
 
 	s.search("milk")
 	s.click(0)
-	s.chart.menu.choose("litres") // its scan ends after the lock
+	s.chart.menu.choose("litres") // its pass ends after the lock
 	s.pane.save.Tapped(nil)
 	s.LockAll()
 	h.Submit(filepath.Join(t.TempDir(), "late.json"))

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// Each range of a scan supplies denseSamples records until the sample has that many, and then sparseSamples.
+	// Each range of a pass supplies denseSamples records until the sample has that many, and then sparseSamples.
 	denseSamples  = 128
 	sparseSamples = 4
 

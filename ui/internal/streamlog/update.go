@@ -4,11 +4,11 @@ import (
 	"slices"
 )
 
-// manyGroups is the number of groups above which a summary may lack their entries. A new scan is then
+// manyGroups is the number of groups above which a summary may lack their entries. A new pass is then
 // faster than a request for each entry.
 const manyGroups = 1000
 
-// update applies the state. It alone decides what a choice scans, saves and draws.
+// update applies the state. It alone decides what a choice reads, saves and draws.
 func (v *View) update() {
 	s := v.state
 	s.normalize()
@@ -18,14 +18,14 @@ func (v *View) update() {
 		v.pane.close()
 	}
 
-	rescan := v.needsRescan()
-	if rescan {
-		v.rescan()
+	replaced := v.needsNewListing()
+	if replaced {
+		v.replaceListing()
 	} else {
 		v.listing.setFields(s.fields())
 	}
-	if s.Chart != v.chart.field() || rescan {
-		v.chart.attach(v.chartScan())
+	if s.Chart != v.chart.field() || replaced {
+		v.chart.attach(v.chartPass())
 	}
 	v.listing.advance(v.stream.Head)
 	v.chart.advance(v.stream.Head)
@@ -34,7 +34,7 @@ func (v *View) update() {
 	v.keepView()
 	v.renderControls()
 	v.render()
-	if i := v.listing.index(v.pane.position); rescan && i >= 0 {
+	if i := v.listing.index(v.pane.position); replaced && i >= 0 {
 		v.list.Center(i)
 	}
 }
@@ -49,9 +49,9 @@ func (v *View) endsEntry() bool {
 	return isFiltered(q) || q.LatestBy != "" || q.UserData && q.SkipsEvent(v.pane.entry.Record)
 }
 
-// needsRescan reports whether the listing cannot serve the state. Groups share the chart's scan,
+// needsNewListing reports whether the listing cannot serve the state. Groups share the chart's pass,
 // and start again with a new chart. A log keeps its rows.
-func (v *View) needsRescan() bool {
+func (v *View) needsNewListing() bool {
 	s := v.state
 	l := v.listing
 	switch {
@@ -66,8 +66,8 @@ func (v *View) needsRescan() bool {
 	}
 }
 
-// rescan replaces the listing.
-func (v *View) rescan() {
+// replaceListing creates a listing for the state.
+func (v *View) replaceListing() {
 	if old := v.listing; old != nil {
 		if old.groups != nil && v.state.backLabel() != "" {
 			v.parked = park(old.search)
@@ -102,20 +102,20 @@ func (v *View) newListing(p period) *listing {
 		l.groups = newGroupTable(v.state.Group, l.fields, query, v.onRows)
 	}
 	if needsSearch(selection) {
-		l.search = v.newScan(selection)
+		l.search = v.newPass(selection)
 		l.search.listing = l
 	}
 	return l
 }
 
-// chartScan returns a scan that draws the charted field, or nil if the chart is off.
-func (v *View) chartScan() *scan {
+// chartPass returns a pass that draws the charted field, or nil if the chart is off.
+func (v *View) chartPass() *pass {
 	switch {
 	case v.state.Chart == "":
 		return nil
 	case v.state.Chart == v.listing.search.chartField():
 		return v.listing.search
 	default:
-		return v.newScan(v.listing.selection)
+		return v.newPass(v.listing.selection)
 	}
 }

@@ -2,7 +2,7 @@
 // groups, chart and the pane for one entry.
 //
 // The state holds the user's choices. A listing holds the entries or groups that they select, and a
-// scan fills a listing and the chart in the background. Once its scans have ended, a visible view
+// pass fills a listing and the chart in the background. Once its passes have ended, a visible view
 // equals a fresh view with the same choices, or it says "paused".
 package streamlog
 
@@ -181,7 +181,7 @@ func (v *View) RefreshTimes() {
 	v.pane.chain.refreshTimes()
 }
 
-// SetOffScreen says whether the user cannot see the view. Its scans then start no further step.
+// SetOffScreen says whether the user cannot see the view. Its passes then start no further step.
 // They continue with the first Advance or RefreshTimes on the screen.
 func (v *View) SetOffScreen(off bool) { v.offScreen = off }
 
@@ -282,7 +282,7 @@ func (v *View) render() {
 
 	v.columns.fit(v.listing, v.Content.Size().Width)
 	v.chart.setSpan(v.state.bounds, v.stream.WrittenAt, v.env.Now())
-	v.chart.line.SetLoading(v.chart.scan != nil && !v.chart.scan.complete() && v.chart.scan.err == nil)
+	v.chart.line.SetLoading(v.chart.pass != nil && !v.chart.pass.complete() && v.chart.pass.err == nil)
 	v.chart.mark(v.pane.entry.Record)
 	v.list.Refresh()
 	v.empty.render(v)

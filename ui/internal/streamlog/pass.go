@@ -9,17 +9,17 @@ import (
 	"hearth/ui/internal/shell"
 )
 
-// A scan runs for stepTime between two updates of the window. A chart gets fewer updates, because
+// A pass runs for stepTime between two updates of the window. A chart gets fewer updates, because
 // drawing it would take a third of the time.
 const (
 	stepTime      = 200 * time.Millisecond
 	chartStepTime = time.Second
 )
 
-// scan extends a summary in background steps: from the head back to the start of the stream, and
-// over the new entries as they arrive. One scan can feed both the rows and the chart. Use it on
+// pass extends a summary in background steps: from the head back to the start of the stream, and
+// over the new entries as they arrive. One pass can feed both the rows and the chart. Use it on
 // the UI thread.
-type scan struct {
+type pass struct {
 	env       *shell.Env
 	summary   *browse.Summary // only the steps use it, which never overlap
 	query     browse.Query    // of the summary
@@ -28,17 +28,17 @@ type scan struct {
 	paused    func() bool
 	onChange  func()
 
-	listing *listing   // nil if the scan feeds only a chart
+	listing *listing   // nil if the pass feeds only a chart
 	chart   *chartData // may be nil
 
 	head           uint64
-	oldest, newest uint64 // the scanned positions
+	oldest, newest uint64 // the covered positions
 	progress       string // as in "40 %"
 	job            *shell.Job
 	stopped        bool
 	wentBack       bool  // the last step was backward
 	stale          bool  // a step must run even without new entries
-	err            error // pauses the scan until the next advance
+	err            error // pauses the pass until the next advance
 }
 
 // A consumer takes its part of a step. Both functions run in the background.
@@ -50,7 +50,7 @@ type consumer struct {
 	finish func(context.Context, *browse.Summary) (apply func(), err error)
 }
 
-// step is the rounds of a scan between two updates of the window.
+// step is the rounds of a pass between two updates of the window.
 type step struct {
 	summary   *browse.Summary
 	round     browse.Round
@@ -60,35 +60,35 @@ type step struct {
 	consumers []consumer
 }
 
-// newScan returns a scan of the matches and the charted field, which starts with its first advance.
-func (v *View) newScan(q browse.Query) *scan {
+// newPass returns a pass over the matches and the charted field, which starts with its first advance.
+func (v *View) newPass(q browse.Query) *pass {
 	head := v.stream.Head
-	s := &scan{
+	p := &pass{
 		env: v.env, summary: v.reader.Summarize(q, head), query: q,
 		motion: &v.motion, offScreen: &v.offScreen, paused: v.paused, onChange: v.onStep,
 		head: head, oldest: head + 1, newest: head, progress: percent(0, head),
 	}
 	if v.state.Chart != "" {
-		s.chart = &chartData{state: v.state, field: v.state.Chart, groupField: q.LatestBy}
+		p.chart = &chartData{state: v.state, field: v.state.Chart, groupField: q.LatestBy}
 	}
-	return s
+	return p
 }
 
-// chartField returns the field that the scan draws, or "". The scan may be nil.
-func (s *scan) chartField() string {
-	if s == nil || s.chart == nil {
+// chartField returns the field that the pass draws, or "". The pass may be nil.
+func (p *pass) chartField() string {
+	if p == nil || p.chart == nil {
 		return ""
 	}
-	return s.chart.field
+	return p.chart.field
 }
 
-// dropChart ends the chart, also for a running step. A scan that feeds a listing continues.
-func (s *scan) dropChart() {
-	s.chart.show = nil
-	s.chart = nil
-	s.stale = true // the groups drop their last values
-	if s.listing == nil {
-		s.stop()
+// dropChart ends the chart, also for a running step. A pass that feeds a listing continues.
+func (p *pass) dropChart() {
+	p.chart.show = nil
+	p.chart = nil
+	p.stale = true // the groups drop their last values
+	if p.listing == nil {
+		p.stop()
 	}
 }
 
@@ -105,103 +105,103 @@ func (v *View) onStep() {
 	v.render()
 }
 
-// advance extends the scan to head, and retries a failed step.
-func (s *scan) advance(head uint64) {
-	s.head = head
-	if s.failedForGood() {
+// advance extends the pass to head, and retries a failed step.
+func (p *pass) advance(head uint64) {
+	p.head = head
+	if p.failedForGood() {
 		return
 	}
 
-	s.err = nil
-	s.step()
+	p.err = nil
+	p.step()
 }
 
 // refresh lets the consumers finish again.
-func (s *scan) refresh() {
-	s.stale = true
-	s.advance(s.head)
+func (p *pass) refresh() {
+	p.stale = true
+	p.advance(p.head)
 }
 
-func (s *scan) hasTooManyValues() bool { return errors.Is(s.err, browse.ErrTooManyValues) }
+func (p *pass) hasTooManyValues() bool { return errors.Is(p.err, browse.ErrTooManyValues) }
 
-// failedForGood reports whether only another reader or query can mend the scan's error.
-func (s *scan) failedForGood() bool {
-	return errors.Is(s.err, browse.ErrLocked) || s.hasTooManyValues()
+// failedForGood reports whether only another reader or query can mend the pass's error.
+func (p *pass) failedForGood() bool {
+	return errors.Is(p.err, browse.ErrLocked) || p.hasTooManyValues()
 }
 
-// stop ends the scan for good.
-func (s *scan) stop() {
-	s.stopped = true
-	s.job.Cancel()
+// stop ends the pass for good.
+func (p *pass) stop() {
+	p.stopped = true
+	p.job.Cancel()
 }
 
-// complete reports whether the scan has reached the start of the stream.
-func (s *scan) complete() bool { return s.oldest <= 1 }
+// complete reports whether the pass has reached the start of the stream.
+func (p *pass) complete() bool { return p.oldest <= 1 }
 
-// scanned returns the number of scanned positions.
-func (s *scan) scanned() uint64 { return s.newest + 1 - s.oldest }
+// covered returns the number of covered positions.
+func (p *pass) covered() uint64 { return p.newest + 1 - p.oldest }
 
-func (s *scan) needsOlder() bool { return !s.complete() && (s.chart != nil || !s.listing.truncated()) }
+func (p *pass) needsOlder() bool { return !p.complete() && (p.chart != nil || !p.listing.truncated()) }
 
-// prefersNewer gives every other step to new entries, so that they appear during a long scan.
+// prefersNewer gives every other step to new entries, so that they appear during a long pass.
 // Paused groups must wait, because the next backward step would show the new entries too.
-func (s *scan) prefersNewer() bool {
-	pausedGroups := s.query.LatestBy != "" && s.paused()
-	return s.wentBack && s.newest < s.head && !pausedGroups
+func (p *pass) prefersNewer() bool {
+	pausedGroups := p.query.LatestBy != "" && p.paused()
+	return p.wentBack && p.newest < p.head && !pausedGroups
 }
 
 // step starts the next step, unless a step is running or nothing is left to do.
-func (s *scan) step() {
-	if s.stopped || *s.offScreen || s.job.Running() {
+func (p *pass) step() {
+	if p.stopped || *p.offScreen || p.job.Running() {
 		return
 	}
-	backward := s.needsOlder() && !s.prefersNewer()
-	if !backward && !s.stale && s.newest >= s.head {
+	backward := p.needsOlder() && !p.prefersNewer()
+	if !backward && !p.stale && p.newest >= p.head {
 		return
 	}
 
-	st := &step{summary: s.summary, backward: backward, head: s.head, duration: stepTime}
-	if s.listing != nil {
-		st.consumers = append(st.consumers, s.listing.newConsumer(&st.round, backward))
+	st := &step{summary: p.summary, backward: backward, head: p.head, duration: stepTime}
+	if p.listing != nil {
+		st.consumers = append(st.consumers, p.listing.newConsumer(&st.round, backward))
 	}
-	if s.chart != nil { // follows the groups, which name its lines
-		st.consumers = append(st.consumers, s.chart.newConsumer(&st.round))
+	if p.chart != nil { // follows the groups, which name its lines
+		st.consumers = append(st.consumers, p.chart.newConsumer(&st.round))
 		st.duration = chartStepTime
 	}
-	if s.stale || s.scanned() == 0 { // the user waits for this step
+	if p.stale || p.covered() == 0 { // the user waits for this step
 		st.duration = 0
 	}
 
-	s.stale = false
-	s.wentBack = backward
-	s.job = s.env.StartJob(func(ctx context.Context) (func(), error) {
-		rounds, readErr := st.read(ctx, s.motion)
+	p.stale = false
+	p.wentBack = backward
+	p.job = p.env.StartJob(func(ctx context.Context) (func(), error) {
+		rounds, readErr := st.read(ctx, p.motion)
 		if rounds == 0 || errors.Is(readErr, browse.ErrTooManyValues) {
 			return nil, readErr
 		}
 
 		updates, err := st.finish(ctx) // the summary keeps the rounds before an error
-		return func() { s.apply(updates, readErr) }, err
+		return func() { p.apply(updates, readErr) }, err
 	}, func(err error) {
-		s.err = err
-		s.stale = true
-		s.onChange()
+		p.err = err
+		p.stale = true
+		p.onChange()
 	})
 }
 
 // apply shows the result of a step, and continues unless err has ended that step.
-func (s *scan) apply(updates []func(), err error) {
-	s.oldest, s.newest = s.summary.Covered()
-	s.progress = percent(s.summary.Progress())
-	s.err = err
+func (p *pass) apply(updates []func(), err error) {
+	p.oldest, p.newest = p.summary.Covered()
+	p.progress = percent(p.summary.Progress())
+	p.err = err
 	for _, update := range updates {
 		update()
 	}
 
 	if err == nil {
-		s.step()
+		p.step()
 	}
-	s.onChange()
+	p.onChange()
 }
 
 // read runs rounds for the step's duration, and returns how many have succeeded.

@@ -15,7 +15,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// readings is enough for three rounds of a scan.
+// readings is enough for three rounds of a pass.
 const readings = 4000
 
 func writeReadings(t *testing.T) *screentest.Harness {
@@ -91,7 +91,7 @@ func TestNewestPartAppearsFirst(t *testing.T) {
 	})
 }
 
-func TestColumnsChangeDuringAScan(t *testing.T) {
+func TestColumnsChangeDuringAPass(t *testing.T) {
 	s := openLog(writeReadings(t))
 	s.choose("Chart", "c")
 	s.groupBy.choose("room")
@@ -208,7 +208,7 @@ func TestWayBackScansOnlyNewEntries(t *testing.T) {
 	s.wantLines(map[string]int{"attic": 2000, "hall": 2000})
 }
 
-func TestNewEntriesAppearDuringALongScan(t *testing.T) {
+func TestNewEntriesAppearDuringALongPass(t *testing.T) {
 	for _, group := range []string{noGroups, "By room"} {
 		for _, paused := range []bool{false, true} {
 			h := writeReadings(t)
@@ -219,7 +219,7 @@ func TestNewEntriesAppearDuringALongScan(t *testing.T) {
 			s.choose("Chart", "c")
 			s.held = paused
 
-			gate.upTo = 1000 // the scan cannot end
+			gate.upTo = 1000 // the pass cannot end
 			s.filter.text.SetText("room")
 			h.Write("house", `{"room":"cellar","c":-7}`)
 			h.Reload()
