@@ -77,7 +77,7 @@ func testEmulated(t *testing.T, emulated, native string) {
 		spare.Run(0, "", "verify")
 
 		relay, _ = startShared(spare)
-		spare.Run(0, "buy milk", "read", "demo")
+		spare.Run(0, "buy milk", "read", "shopping")
 		restored := t.TempDir()
 		sync(spare, restored)
 		wantTree(t, restored, files)

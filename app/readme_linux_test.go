@@ -34,7 +34,7 @@ func TestReadmeWithoutDisplay(t *testing.T) {
 	readme := newReplay(t, "ip netns exec "+homeNet+" "+headlessBinary(t))
 	readme.data = home.Folder
 	readme.follow("../README.md")
-	guest.Run(0, "buy milk", "read", "demo")
-	home.Run(0, "demo", "streams")
+	guest.Run(0, "buy milk", "read", "shopping")
+	home.Run(0, "shopping", "streams")
 	home.Run(0, "epoch_behind", "refusals")
 }

@@ -32,10 +32,10 @@ func TestReadme(t *testing.T) {
 	home.clickLast("Close")
 
 	home.typeCommands(homeNet, home.page)
-	guest.Run(0, "buy milk", "read", "demo")
+	guest.Run(0, "buy milk", "read", "shopping")
 	home.waitForText("Ding dong")
 	home.choose("Streams")
-	home.click("demo")
+	home.click("shopping")
 	home.waitForText("buy milk")
 	home.choose("Refusals")
 	home.waitForText("epoch_behind")
