@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: buckets.sh [-mb N] [-rounds N] [-only files|events] HEARTH WEED SCRATCH_DIR
 # Benchmarks off-site backups beside restic, and content in a bucket beside the
-# local store. docs/reference/performance.md describes the method. Run it under confine.sh.
+# local store. bench/README.md describes the method. Run it under confine.sh.
 set -euo pipefail
 export LC_ALL=C
 
@@ -143,18 +143,18 @@ batches() { awk '{ printf "%s{\"event\": %s}%s", NR % 100 == 1 ? "{\"events\": [
 # median STEP-SIDE prints the median of the seconds.
 median() { sort --general-numeric-sort "times/$1" | awk -v n="$rounds" 'NR == int(n / 2) + 1 { print $1 }'; }
 
-# row LABEL STEP BASELINE SIDE GOAL
+# row LABEL STEP BASELINE SIDE
 row() {
-	awk -v label="$1" -v a="$(median "$2-$3")" -v b="$(median "$2-$4")" -v goal="$5" '
+	awk -v label="$1" -v a="$(median "$2-$3")" -v b="$(median "$2-$4")" '
 		FNR == 1 { side++ }
 		{ all[side] = all[side] sprintf(" %.2f", $1); if ($2 > peak[side]) peak[side] = $2 }
 		END {
-			printf "| %s | %.2f s | %.2f s | %.2f × | %s | %d; %d MiB |%s;%s |\n",
-				label, a, b, a / b, goal, peak[1] / 1024, peak[2] / 1024, all[1], all[2]
+			printf "| %s | %.2f s | %.2f s | %.2f × | %d; %d MiB |%s;%s |\n",
+				label, a, b, a / b, peak[1] / 1024, peak[2] / 1024, all[1], all[2]
 		}' "times/$2-$3" "times/$2-$4"
 }
 
-heading() { printf '\n| Work | %s | %s | Speed | Goal | Peak memory | Rounds |\n|---|---:|---:|---:|---:|---:|---|\n' "$@"; }
+heading() { printf '\n| Work | %s | %s | Speed | Peak memory | Rounds |\n|---|---:|---:|---:|---:|---|\n' "$@"; }
 
 trap 'stop_servers; rm -rf "$scratch"' EXIT
 mkdir library times
@@ -199,18 +199,18 @@ done
 if [[ $only != files ]]; then
 	heading restic Hearth
 	for kind in readings noise; do
-		row "second backup, $((mb / 5)) MB of $kind: $(numfmt --to=si --format='%.1f' --suffix=B <times/$kind-bytes) uploaded" $kind restic hearth –
+		row "second backup, $((mb / 5)) MB of $kind: $(numfmt --to=si --format='%.1f' --suffix=B <times/$kind-bytes) uploaded" $kind restic hearth
 	done
 fi
 [[ $only != events ]] || exit 0
 
 heading restic Hearth
-row "first backup of $mb MB" first restic hearth "1.0 ×"
-row "second backup, unchanged" unchanged restic hearth "1.0 ×"
-row "second backup, 1 % new" changed restic hearth "1.0 ×"
-row "restore" restore restic hearth –
+row "first backup of $mb MB" first restic hearth
+row "second backup, unchanged" unchanged restic hearth
+row "second backup, 1 % new" changed restic hearth
+row "restore" restore restic hearth
 printf "\nEach of restic's times includes %.2f s to open its repository.\n" "$(median open-restic)"
 
 heading "Local store" Bucket
-row "first sync of $mb MB" sync local bucket "0.5 ×"
-row "join" join local bucket –
+row "first sync of $mb MB" sync local bucket
+row "join" join local bucket

@@ -3,7 +3,6 @@
 // with full durability on the same disk. They alternate in every round so that background
 // load affects them equally. HTTP requests to both relays carry an access key.
 //
-// Bench prints Markdown tables of the results and of Hearth's performance goals. Progress
-// goes to standard error. Memory and CPU figures come from /proc and are available only
-// on Linux.
+// Bench prints Markdown tables of the results. Progress goes to standard error. Memory and
+// CPU figures come from /proc and are available only on Linux.
 package main

@@ -26,11 +26,9 @@ func (r report) print(out io.Writer) error {
 	fmt.Fprintf(&text, "%s. Medians of %s of %s, alternating between %s.\n\n",
 		r.machine, plural(r.cfg.rounds, "round"), r.cfg.duration, strings.Join(names, ", "))
 	r.writeResults(&text)
-	fmt.Fprintf(&text, "\nThe ratio divides Hearth's figure by that of %s, or the reverse for times and sizes: above 1, Hearth is ahead.\n", reference)
+	text.WriteString("\nA ratio divides Hearth's figure by the other server's, or the reverse for times and sizes: above 1, Hearth is ahead.\n")
 	text.WriteString("\nLatency and resource usage: p99, final memory, and cores used by the server and the load generator.\n\n")
 	r.writeUsage(&text)
-	text.WriteString("\nTargets:\n\n")
-	r.writeGoals(&text)
 	_, err := io.WriteString(out, text.String())
 	return err
 }
@@ -53,7 +51,7 @@ func (r report) writeResults(out *strings.Builder) {
 	for _, t := range r.targets {
 		cells = append(cells, t.kind.String())
 	}
-	cells = append(cells, "vs. "+reference.String())
+	cells = append(cells, "vs. "+reference.String(), "vs. "+ceiling.String())
 	writeRow(out, cells...)
 	writeSeparator(out, len(cells))
 
@@ -67,11 +65,14 @@ func (r report) writeResults(out *strings.Builder) {
 			cells = append(cells, value)
 		}
 
-		versus := none
-		if times := r.ratio(s.name, reference); times > 0 {
-			versus = formatFloat(times, 2) + " ×"
+		for _, other := range []kind{reference, ceiling} {
+			versus := none
+			if times := r.ratio(s.name, other); times > 0 {
+				versus = formatFloat(times, 2) + " ×"
+			}
+			cells = append(cells, versus)
 		}
-		writeRow(out, append(cells, versus)...)
+		writeRow(out, cells...)
 	}
 }
 

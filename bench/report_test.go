@@ -68,13 +68,6 @@ func TestRatio(t *testing.T) {
 			t.Errorf("ratio(%s, %s) = %v, want %v", test.scenario, test.other, got, test.want)
 		}
 	}
-	var text strings.Builder
-	r.writeGoals(&text)
-	for _, line := range []string{"≥ 2.0 × efema-server | 3.00 × | met", "≤ 20 KiB | 10.0 KiB | met"} {
-		if !strings.Contains(text.String(), line) {
-			t.Errorf("goals table lacks %q:\n%s", line, text.String())
-		}
-	}
 }
 
 // A ratio follows from the figures in its row, after rounding.
@@ -82,19 +75,21 @@ func TestResultRow(t *testing.T) {
 	s := scenario{name: "large", title: "append", unit: requestRate}
 	ours := &target{kind: hearth}
 	theirs := &target{kind: reference}
-	r := report{targets: []*target{ours, theirs}, results: []*result{
+	noOp := &target{kind: ceiling}
+	r := report{targets: []*target{ours, theirs, noOp}, results: []*result{
 		{scenario: s, target: ours, samples: samples(10.4)},
 		{scenario: s, target: theirs, samples: samples(19.6)},
+		{scenario: s, target: noOp, samples: samples(40)},
 	}}
 
 	var text strings.Builder
 	r.writeResults(&text)
-	if want := "| append | requests/s | 10 | 20 | 0.50 × |\n"; !strings.HasSuffix(text.String(), want) {
+	if want := "| append | requests/s | 10 | 20 | 40 | 0.50 × | 0.25 × |\n"; !strings.HasSuffix(text.String(), want) {
 		t.Errorf("got\n%swant the row %q", text.String(), want)
 	}
 }
 
-// If memory did not grow, the report shows no figure or ratio, and the goal counts as not measured.
+// If memory did not grow, the report shows no figure or ratio.
 func TestReportOfMemoryThatDidNotGrow(t *testing.T) {
 	s := scenario{name: "idle", title: "memory", unit: kibibytes}
 	ours := &target{kind: hearth}
@@ -107,27 +102,19 @@ func TestReportOfMemoryThatDidNotGrow(t *testing.T) {
 
 		var text strings.Builder
 		r.writeResults(&text)
-		r.writeGoals(&text)
-		for _, row := range []string{"| memory | KiB | – | – | – |\n", "| memory | ≤ 20 KiB | – | not measured |\n"} {
-			if !strings.Contains(text.String(), row) {
-				t.Errorf("%v KiB: got\n%swant the row %q", value, text.String(), row)
-			}
+		if want := "| memory | KiB | – | – | – | – |\n"; !strings.HasSuffix(text.String(), want) {
+			t.Errorf("%v KiB: got\n%swant the row %q", value, text.String(), want)
 		}
 	}
 }
 
-// Scenario names are unique, and every goal refers to one.
-func TestGoals(t *testing.T) {
+// Scenario names are unique.
+func TestScenarioNames(t *testing.T) {
 	names := make(map[string]bool)
 	for _, s := range scenarios(short) {
 		if names[s.name] {
 			t.Errorf("duplicate scenario %s", s.name)
 		}
 		names[s.name] = true
-	}
-	for _, p := range goals {
-		if !names[p.scenario] {
-			t.Errorf("goal refers to unknown scenario %s", p.scenario)
-		}
 	}
 }

@@ -38,7 +38,7 @@ var (
 
 // scenario is a workload that runs against each target.
 type scenario struct {
-	name  string // ID for -scenario and goals
+	name  string // ID for -scenario
 	title string // for the table
 	unit  unit
 

@@ -41,29 +41,29 @@ func (b *bench) countBytes(ctx context.Context, w workload) error {
 	return b.count(ctx, w, func(ctx context.Context, m *meter) {
 		t := m.t
 		live := w.files * w.size
-		m.report("downloaded by the uploader of "+w.String(), m.syncOnce(ctx, "a"), live, "≤ 1 %")
-		m.report("downloaded to join", m.receive(ctx, "b"), live, "≤ 105 %")
+		m.report("downloaded by the uploader of "+w.String(), m.syncOnce(ctx, "a"), live)
+		m.report("downloaded to join", m.receive(ctx, "b"), live)
 
 		m.do(exec.CommandContext(ctx, "mv", t.path("a/tree"), t.path("a/renamed")))
 		m.syncOnce(ctx, "a")
-		m.report("downloaded by the receiver of a rename", m.receive(ctx, "b"), live, "≤ 1 %")
+		m.report("downloaded by the receiver of a rename", m.receive(ctx, "b"), live)
 
 		m.do(exec.CommandContext(ctx, "mkdir", t.path("c"), t.path("backups")))
 		m.do(exec.CommandContext(ctx, "cp", "-r", t.path("a/renamed"), t.path("c")))
-		m.report("downloaded to join with a copy in place", m.receive(ctx, "c"), live, "≤ 1 %")
+		m.report("downloaded to join with a copy in place", m.receive(ctx, "c"), live)
 
 		m.do(m.command(ctx, t, "a", "backup", t.path("backups"), "--incremental"))
 		first := m.diskUsage(ctx, "backups")
 		m.write("a/renamed/new", live/100)
 		m.syncOnce(ctx, "a")
 		m.do(m.command(ctx, t, "a", "backup", t.path("backups"), "--incremental"))
-		m.report("written by a second backup after a 1 % change", m.diskUsage(ctx, "backups")-first, first, "≤ 3 %")
+		m.report("written by a second backup after a 1 % change", m.diskUsage(ctx, "backups")-first, first)
 
 		full := m.diskUsage(ctx, "a-data")
 		m.do(exec.CommandContext(ctx, "rm", "-r", t.path("a/renamed")))
 		m.syncOnce(ctx, "a")
 		m.do(m.command(ctx, t, "a", "cleanup", t.path("a"), "--keep", "0", "--yes"))
-		m.report("space returned after deleting the files", full-m.diskUsage(ctx, "a-data"), live+live/100, "≥ 95 %")
+		m.report("space returned after deleting the files", full-m.diskUsage(ctx, "a-data"), live+live/100)
 	})
 }
 
@@ -73,13 +73,13 @@ func (b *bench) countSaves(ctx context.Context, w workload) error {
 			m.write("a/"+fileName(0), w.size-i)
 			m.syncOnce(ctx, "a")
 		}
-		m.report("downloaded to join "+w.String()+", rewritten 50 times", m.receive(ctx, "b"), w.size, "≤ 105 %")
+		m.report("downloaded to join "+w.String()+", rewritten 50 times", m.receive(ctx, "b"), w.size)
 	})
 }
 
-func (m *meter) report(measure string, part, whole int, goal string) {
+func (m *meter) report(measure string, part, whole int) {
 	if m.err == nil {
-		fmt.Printf("| %s | %.2f %% | %s | %d of %d bytes |\n", measure, 100*float64(part)/float64(whole), goal, part, whole)
+		fmt.Printf("| %s | %.2f %% | %d of %d bytes |\n", measure, 100*float64(part)/float64(whole), part, whole)
 	}
 }
 

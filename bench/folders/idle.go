@@ -101,9 +101,9 @@ func (b *bench) reportIdleRelay(ctx context.Context, ours, theirs *trial) error 
 		cpu[i] /= b.idle.Hours()
 		wakeups[i] = (wakeups[i] - before[i]) / b.idle.Seconds()
 	}
-	fmt.Printf("| idle CPU time, relative to Syncthing | %.1f × | ≤ 1.0 × | relay, sync and Syncthing: %.2f s an hour, %.1f wake-ups a second |\n",
+	fmt.Printf("| idle CPU time, relative to Syncthing | %.1f × | relay, sync and Syncthing: %.2f s an hour, %.1f wake-ups a second |\n",
 		(cpu[0]+cpu[1])/cpu[2], cpu, wakeups)
-	fmt.Printf("| longest time without a write, of %s | %s | ≥ 6 h | writes: %q |\n", b.idle, quiet.Round(time.Second), writes)
+	fmt.Printf("| longest time without a write, of %s | %s | writes: %q |\n", b.idle, quiet.Round(time.Second), writes)
 	return nil
 }
 
@@ -184,7 +184,7 @@ func (b *bench) sensor(ctx context.Context, w workload) error {
 			}
 		}
 
-		fmt.Printf("| written per event with a rule that does not match, relative to no rule | %.2f × | ≤ 1.1 × | %.1f kB and %.1f kB |\n",
+		fmt.Printf("| written per event with a rule that does not match, relative to no rule | %.2f × | %.1f kB and %.1f kB |\n",
 			median(sizes["apply"])/median(sizes["archive"]), sizes["apply"], sizes["archive"])
 		return nil
 	})

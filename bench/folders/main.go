@@ -78,7 +78,7 @@ func (b *bench) run(ctx context.Context, parent string, selected []string) (err 
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(b.scratch)) }()
 
-	fmt.Println("| Measure | Result | Goal | Details |\n|---|---:|---:|---|")
+	fmt.Println("| Measure | Result | Details |\n|---|---:|---|")
 	for _, s := range scenarios {
 		if !slices.Contains(selected, s.name) {
 			continue

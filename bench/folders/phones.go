@@ -187,7 +187,7 @@ func compareDAV(name, dir string, task func(*phone, context.Context) error) func
 			}
 		}
 
-		fmt.Printf("| %s of %s | %.2f × rclone | ≥ 1.0 × | Hearth: %s; rclone: %s |\n", name, w, times[1].ratio(times[0]), times[0], times[1])
+		fmt.Printf("| %s of %s | %.2f × rclone | Hearth: %s; rclone: %s |\n", name, w, times[1].ratio(times[0]), times[0], times[1])
 		return nil
 	}
 }
@@ -211,7 +211,7 @@ func (b *bench) uploadMemory(ctx context.Context, w workload) error {
 
 		after, err := p.peakMiB()
 		if err == nil {
-			fmt.Printf("| memory added by an upload of %s | %d MiB | ≤ 30 MiB | from %d to %d MiB |\n", w, after[1]-before[1], before[1], after[1])
+			fmt.Printf("| memory added by an upload of %s | %d MiB | from %d to %d MiB |\n", w, after[1]-before[1], before[1], after[1])
 		}
 		return err
 	})

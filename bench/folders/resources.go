@@ -55,7 +55,7 @@ func (b *bench) reportIdle(ctx context.Context, t *trial) error {
 		}
 		hour = max(hour, seconds)
 	}
-	fmt.Printf("| CPU time of an idle hour with %s, %s | %.1f s | ≤ 3 s | %s: %.3f s in %s, %.2f s for a full scan |\n",
+	fmt.Printf("| CPU time of an idle hour with %s, %s | %.1f s | %s: %.3f s in %s, %.2f s for a full scan |\n",
 		t.workload, method, hour, processNames, idle, b.idle, scan)
 	return nil
 }
@@ -70,7 +70,7 @@ func (b *bench) reportHistory(ctx context.Context, t *trial) error {
 		seconds = append(seconds, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds())
 	}
 
-	fmt.Printf("| CPU time of one file's history among %s | %.2f s | ≤ 0.15 s | %.2f s |\n", t.workload, median(seconds), seconds)
+	fmt.Printf("| CPU time of one file's history among %s | %.2f s | %.2f s |\n", t.workload, median(seconds), seconds)
 	return nil
 }
 
@@ -99,7 +99,7 @@ func (b *bench) folders(ctx context.Context, w workload) error {
 
 		peaks, err := t.peakMiB()
 		if err == nil {
-			fmt.Printf("| peak memory with %s, in %d folders and both directions | %d MiB | ≤ 200 MiB | relay, link and both syncs: %d MiB; %.1f s |\n",
+			fmt.Printf("| peak memory with %s, in %d folders and both directions | %d MiB | relay, link and both syncs: %d MiB; %.1f s |\n",
 				w, folders, slices.Max(peaks), peaks, time.Since(start).Seconds())
 		}
 		return err
@@ -109,7 +109,7 @@ func (b *bench) folders(ctx context.Context, w workload) error {
 func (t *trial) reportMemory(context.Context) error {
 	peaks, err := t.peakMiB()
 	if err == nil {
-		fmt.Printf("| peak memory with %s | %d MiB | ≤ 200 MiB | %s: %d MiB; first sync: %.1f s |\n",
+		fmt.Printf("| peak memory with %s | %d MiB | %s: %d MiB; first sync: %.1f s |\n",
 			t.workload, slices.Max(peaks), processNames, peaks, t.firstSync.Seconds())
 	}
 	return err

@@ -21,16 +21,16 @@ var scenarios = []struct {
 	workload workload
 	run      func(*bench, context.Context, workload) error
 }{
-	{"photos", photos, compare("≥ 1.0 ×")},
-	{"video", video, compare("≥ 1.0 ×")},
-	{"notes", notes, compare("–")},
-	{"photos-300", photos, compareOnLine(300, "≥ 1.0 ×")},
-	{"photos-1000", photos, compareOnLine(1000, "≥ 0.9 ×")},
+	{"photos", photos, (*bench).compareOnLoopback},
+	{"video", video, (*bench).compareOnLoopback},
+	{"notes", notes, (*bench).compareOnLoopback},
+	{"photos-300", photos, compareOnLine(300)},
+	{"photos-1000", photos, compareOnLine(1000)},
 	{"tree-300", workload{}, compareTree(300)},
 	{"tree-1000", workload{}, compareTree(1000)},
 	{"edit", notes, (*bench).edit},
-	{"edit-fast", movie, editDuring(0, "≤ 1 s")},
-	{"edit-slow", movie, editDuring(8, "≤ 5 s")},
+	{"edit-fast", movie, editDuring(0)},
+	{"edit-slow", movie, editDuring(8)},
 	{"drops-up", clip, countWithDrops(upload)},
 	{"drops-down", clip, countWithDrops(download)},
 	{"bytes", photos, (*bench).countBytes},
@@ -48,18 +48,16 @@ var scenarios = []struct {
 	{"phone-thumbnails", workload{}, (*bench).thumbnailMemory},
 }
 
-// compare times the first sync on loopback.
-func compare(goal string) func(*bench, context.Context, workload) error {
-	return func(b *bench, ctx context.Context, w workload) error {
-		return b.compare(ctx, trial{workload: w}, w.String(), goal)
-	}
+// compareOnLoopback times the first sync without a line.
+func (b *bench) compareOnLoopback(ctx context.Context, w workload) error {
+	return b.compare(ctx, trial{workload: w}, w.String())
 }
 
 // compareOnLine times the first sync to a computer behind a line.
-func compareOnLine(mbits int, goal string) func(*bench, context.Context, workload) error {
+func compareOnLine(mbits int) func(*bench, context.Context, workload) error {
 	return func(b *bench, ctx context.Context, w workload) error {
 		label := fmt.Sprintf("%s at %d Mbit/s", w, mbits)
-		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{workload: w, mbits: mbits}, label, goal) })
+		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{workload: w, mbits: mbits}, label) })
 	}
 }
 
@@ -72,12 +70,12 @@ func compareTree(mbits int) func(*bench, context.Context, workload) error {
 		}
 
 		label := fmt.Sprintf("%s at %d Mbit/s", files, mbits)
-		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{tree: files, mbits: mbits}, label, "–") })
+		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{tree: files, mbits: mbits}, label) })
 	}
 }
 
 // compare runs a trial with Hearth, Syncthing and the earlier Hearth, if there is one.
-func (b *bench) compare(ctx context.Context, t trial, label, goal string) error {
+func (b *bench) compare(ctx context.Context, t trial, label string) error {
 	far := t.mbits > 0
 	systems := []system{hearth{program: b.hearth.program, far: far}, syncthing{far: far}}
 	if b.earlier.program != "" {
@@ -94,10 +92,10 @@ func (b *bench) compare(ctx context.Context, t trial, label, goal string) error 
 		return err
 	}
 
-	const row = "| first sync of %s | %.2f × %s | %s | Hearth: %s; %[3]s: %[6]s |\n"
-	fmt.Printf(row, label, times[1].ratio(times[0]), "Syncthing", goal, times[0], times[1])
+	const row = "| first sync of %s | %.2f × %s | Hearth: %s; %[3]s: %[5]s |\n"
+	fmt.Printf(row, label, times[1].ratio(times[0]), "Syncthing", times[0], times[1])
 	if b.earlier.program != "" {
-		fmt.Printf(row, label, times[2].ratio(times[0]), "the earlier Hearth", "≥ 1.0 ×", times[0], times[2])
+		fmt.Printf(row, label, times[2].ratio(times[0]), "the earlier Hearth", times[0], times[2])
 	}
 	return nil
 }
@@ -106,7 +104,7 @@ func (b *bench) scaling(ctx context.Context, w workload) error {
 	tenfold := workload{w.files, 10 * w.size}
 	times, err := b.alternate(ctx, trial{system: b.hearth, workload: tenfold}, trial{system: b.hearth, workload: w})
 	if err == nil {
-		fmt.Printf("| time for ten times the bytes of %s | %.1f × | ≤ 12 × | %s; %s |\n", w, times[0].ratio(times[1]), times[0], times[1])
+		fmt.Printf("| time for ten times the bytes of %s | %.1f × | %s; %s |\n", w, times[0].ratio(times[1]), times[0], times[1])
 	}
 	return err
 }
@@ -163,7 +161,7 @@ func (b *bench) edit(ctx context.Context, w workload) error {
 	t := trial{system: b.hearth, workload: w}
 	err := t.run(ctx, b.scratch, t.measureFirstSync, t.measureEdits)
 	if err == nil {
-		fmt.Printf("| median edit among %s | %.2f s | ≤ 0.3 s | %.2f s |\n", w, median(t.edits), t.edits)
+		fmt.Printf("| median edit among %s | %.2f s | %.2f s |\n", w, median(t.edits), t.edits)
 	}
 	return err
 }

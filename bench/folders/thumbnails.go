@@ -50,7 +50,7 @@ func (b *bench) thumbnailMemory(ctx context.Context, _ workload) error {
 
 		peak, err := p.peakMiB()
 		if err == nil {
-			fmt.Printf("| peak memory with thumbnails | %d MiB | < 300 MiB | %d photos of 12 to 108 megapixels |\n", peak[1], copies*len(photos))
+			fmt.Printf("| peak memory with thumbnails | %d MiB | %d photos of 12 to 108 megapixels |\n", peak[1], copies*len(photos))
 		}
 		return err
 	})

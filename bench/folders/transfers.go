@@ -22,7 +22,7 @@ const (
 )
 
 // editDuring times edits on both computers during an upload, and then during a download.
-func editDuring(mbits int, goal string) func(*bench, context.Context, workload) error {
+func editDuring(mbits int) func(*bench, context.Context, workload) error {
 	speed := fmt.Sprintf("at %d Mbit/s", mbits)
 	if mbits == 0 {
 		speed = "at full speed"
@@ -44,8 +44,8 @@ func editDuring(mbits int, goal string) func(*bench, context.Context, workload) 
 			if slowest >= editTimeout.Seconds() {
 				result = fmt.Sprintf("> %.0f s", editTimeout.Seconds())
 			}
-			fmt.Printf("| slowest edit during the %s of %s %s | %s | %s | to the linked computer: %.2f s; from it: %.2f s |\n",
-				d.name, w, speed, result, goal, edits[0], edits[1])
+			fmt.Printf("| slowest edit during the %s of %s %s | %s | to the linked computer: %.2f s; from it: %.2f s |\n",
+				d.name, w, speed, result, edits[0], edits[1])
 		}
 		return nil
 	}
@@ -126,7 +126,7 @@ func countWithDrops(d direction) func(*bench, context.Context, workload) error {
 			if !arrived {
 				result = "unfinished after " + result
 			}
-			fmt.Printf("| moved for the %s of %s at %d Mbit/s, with drops | %s | ≤ 40 MB | %d drops in %.0f s |\n",
+			fmt.Printf("| moved for the %s of %s at %d Mbit/s, with drops | %s | %d drops in %.0f s |\n",
 				d.name, w, weakMbits, result, drops, time.Since(start).Seconds())
 			return nil
 		})

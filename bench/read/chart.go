@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -26,8 +25,7 @@ const hourlyQuery = `SELECT json_extract(line, '$.event.type') AS type, substr(j
 
 // chart times the scans of a grouped chart as a window on another computer makes them, without drawing.
 func chart(ctx context.Context, r *relay) error {
-	goals := map[string]int{"data.temperature": 1, "data.ENERGY.Power": 2}
-	for _, field := range slices.Sorted(maps.Keys(goals)) {
+	for _, field := range []string{"data.ENERGY.Power", "data.temperature"} {
 		hourly := fmt.Sprintf(hourlyQuery, field)
 		totals := "SELECT printf('%s %d %g %g', type, sum(n), min(low), max(high)) AS total FROM (" + hourly + ") GROUP BY type ORDER BY total"
 		want, err := r.command(ctx, "sqlite3", "lines.db", totals).Output()
@@ -46,8 +44,8 @@ func chart(ctx context.Context, r *relay) error {
 		if err != nil {
 			return err
 		}
-		fmt.Printf("chart of %s by type: %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: %d); receives %.2f %% of the stream (goal: 2)\n",
-			field, s[1], s[2], s[2]/s[1], goals[field], 100*share)
+		fmt.Printf("chart of %s by type: %.3f s, sqlite3 %.3f s: %.2f × its speed; receives %.2f %% of the stream\n",
+			field, s[1], s[2], s[2]/s[1], 100*share)
 
 		if err := chartMemory(ctx, r, draw); err != nil {
 			return err
@@ -79,7 +77,7 @@ func chartMemory(ctx context.Context, r *relay, draw func() error) error {
 		relayPeaks = append(relayPeaks, relayPeak)
 	}
 
-	fmt.Printf("  adds %.0f MiB to the reader and %.0f MiB to the relay (goal: 50)\n", readerPeaks[1]-readerPeaks[0], relayPeaks[1]-relayPeaks[0])
+	fmt.Printf("  adds %.0f MiB to the reader and %.0f MiB to the relay\n", readerPeaks[1]-readerPeaks[0], relayPeaks[1]-relayPeaks[0])
 	return nil
 }
 

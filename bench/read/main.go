@@ -143,7 +143,7 @@ func goToTime(ctx context.Context, r *relay) error {
 	if err != nil {
 		return err
 	}
-	fmt.Printf("going to a time: %.2f ms, and %.2f ms in %d events: %.2f × the time (goal: 2)\n", 1000*s[0], 1000*s[1], smallEvents, s[0]/s[1])
+	fmt.Printf("going to a time: %.2f ms, and %.2f ms in %d events: %.2f × the time\n", 1000*s[0], 1000*s[1], smallEvents, s[0]/s[1])
 	return nil
 }
 
@@ -168,7 +168,7 @@ func memory(ctx context.Context, r *relay) error {
 		if err != nil {
 			return err
 		}
-		fmt.Printf("everything matches, %s: %.1f s, adds %.0f MiB to the command and %.0f MiB to the relay (goal: 50)\n",
+		fmt.Printf("everything matches, %s: %.1f s, adds %.0f MiB to the command and %.0f MiB to the relay\n",
 			flag, time.Since(start).Seconds(), commandPeak-commandBase, relayPeak-relayBase)
 	}
 	return nil

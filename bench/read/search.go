@@ -41,13 +41,12 @@ func search(ctx context.Context, r *relay) error {
 		for _, work := range []struct {
 			flag   string
 			rounds int
-			goal   float64
 			sqlite []string
 		}{
-			{"--search=" + rareWord, rounds, 1, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%" + rareWord + "%'"}},
-			{"--search=data.temperature>24.7", rounds, 1, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.data.temperature') > 24.7"}},
-			{"--csv", 3, 1, []string{"-csv", "SELECT 'header'", "SELECT " + columns + " FROM " + stream}},
-			{"--latest-by=type", rounds, 1.5, []string{fmt.Sprintf(latestQuery, stream)}},
+			{"--search=" + rareWord, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%" + rareWord + "%'"}},
+			{"--search=data.temperature>24.7", rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.data.temperature') > 24.7"}},
+			{"--csv", 3, []string{"-csv", "SELECT 'header'", "SELECT " + columns + " FROM " + stream}},
+			{"--latest-by=type", rounds, []string{fmt.Sprintf(latestQuery, stream)}},
 		} {
 			query := append([]string{"lines.db"}, work.sqlite...)
 			lines, err := countLines(ctx, r, "sqlite3", query...)
@@ -63,7 +62,7 @@ func search(ctx context.Context, r *relay) error {
 			if err != nil {
 				return err
 			}
-			fmt.Printf("%s, %s, %d lines: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed (goal: %.1f)\n", stream, work.flag, lines, s[1], s[2], s[2]/s[1], work.goal)
+			fmt.Printf("%s, %s, %d lines: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed\n", stream, work.flag, lines, s[1], s[2], s[2]/s[1])
 		}
 	}
 	return nil

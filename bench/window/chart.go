@@ -37,8 +37,8 @@ func (b *bench) measureChart(ctx context.Context, _ string) (rows []row, err err
 		}
 
 		rows = append(rows,
-			row{"chart of " + field + " by type", formatMillis(median(times)), "see make bench-read"},
-			row{"its added memory", fmt.Sprintf("%.0f MiB", added), "≤ 100 MiB"},
+			row{"chart of " + field + " by type", formatMillis(median(times))},
+			row{"its added memory", fmt.Sprintf("%.0f MiB", added)},
 		)
 	}
 	return rows, nil

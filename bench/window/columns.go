@@ -29,5 +29,5 @@ func (b *bench) measureColumns(ctx context.Context, _ string) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []row{{"longest frame while scrolling events with four columns", formatFrames(all), "≤ 50 ms"}}, nil
+	return []row{{"longest frame while scrolling events with four columns", formatFrames(all)}}, nil
 }

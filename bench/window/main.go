@@ -54,7 +54,7 @@ func run(ctx context.Context, program string, rounds int, only string) (err erro
 	}
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	for _, r := range rows {
-		fmt.Fprintf(table, "%s\t%s\t%s\n", r.label, r.value, r.target)
+		fmt.Fprintf(table, "%s\t%s\n", r.label, r.value)
 	}
 	return table.Flush()
 }

@@ -35,7 +35,7 @@ type bench struct {
 }
 
 // row is a line of the table.
-type row struct{ label, value, target string }
+type row struct{ label, value string }
 
 // measure runs the measurement with the name only, or all measurements if only is empty.
 func (b *bench) measure(ctx context.Context, only string) (rows []row, err error) {
@@ -131,7 +131,7 @@ func (b *bench) measureStartup(ctx context.Context, fixture string) ([]row, erro
 			}
 			times = append(times, d)
 		}
-		rows = append(rows, row{"first frame, with " + c.label, formatMillis(median(times)), "≤ 1,000 ms"})
+		rows = append(rows, row{"first frame, with " + c.label, formatMillis(median(times))})
 	}
 	return rows, nil
 }
@@ -202,7 +202,7 @@ func (b *bench) measureIdle(ctx context.Context, fixture string) ([]row, error) 
 			if err != nil {
 				return err
 			}
-			rows = append(rows, row{"idle, window " + c.label, formatCPU(share), "≤ 1 % of a core"})
+			rows = append(rows, row{"idle, window " + c.label, formatCPU(share)})
 		}
 		return nil
 	})

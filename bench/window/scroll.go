@@ -47,7 +47,7 @@ func (b *bench) measureScrolling(ctx context.Context, fixture string) ([]row, er
 					return err
 				}
 			}
-			rows = append(rows, row{"longest frame while scrolling by " + c.label, formatFrames(frames), "≤ 50 ms"})
+			rows = append(rows, row{"longest frame while scrolling by " + c.label, formatFrames(frames)})
 		}
 		return nil
 	})

@@ -49,8 +49,8 @@ func (b *bench) measureSearch(ctx context.Context, _ string) ([]row, error) {
 	}
 
 	return []row{
-		{"longest frame while scrolling events", formatFrames(plain), "≤ 50 ms"},
-		{"the same during a search", formatFrames(searching), "level"},
+		{"longest frame while scrolling events", formatFrames(plain)},
+		{"the same during a search", formatFrames(searching)},
 	}, nil
 }
 

@@ -103,8 +103,8 @@ func TestApplyNamesUntestedRules(t *testing.T) {
 	}
 }
 
-// BenchmarkApply applies 100 and 1,000 definitions to empty relays. The goal is a ratio of
-// at most 12.
+// BenchmarkApply applies 100 and 1,000 definitions to empty relays. Their ratio shows
+// whether the time grows linearly.
 func BenchmarkApply(b *testing.B) {
 	for name, item := range map[string]string{"rules": ruleItem, "schedules": scheduleItem} {
 		b.Run(name, func(b *testing.B) {

@@ -24,8 +24,8 @@ function median(values: number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN
 }
 
-function row(work: string, theirs: string, ours: string, goal: string, met: boolean): void {
-  console.log(`| ${work} | ${theirs} | ${ours} | ${goal}${met ? '' : ', missed'} |`)
+function row(work: string, theirs: string, ours: string): void {
+  console.log(`| ${work} | ${theirs} | ${ours} |`)
 }
 
 /** Returns the median time from an edit in one browser to its arrival in the other. */
@@ -57,8 +57,8 @@ async function openInChromium(target: Target): ReturnType<typeof device.connect>
   return await page.evaluate((target) => client.connect(target), target)
 }
 
-/** Returns the median time that a new device takes to open a document, and that time with the download as text. */
-async function timeOpen(open: typeof openInNode, target: Target): Promise<{ time: number; text: string }> {
+/** Returns the median time that a new device takes to open a document, and its download, as text. */
+async function timeOpen(open: typeof openInNode, target: Target): Promise<string> {
   const line = await startLine(target.url, 0)
   const times = []
   for (let i = 0; i < ROUNDS; i++) {
@@ -67,20 +67,18 @@ async function timeOpen(open: typeof openInNode, target: Target): Promise<{ time
     times.push(result.time)
   }
 
-  const time = median(times)
-  return { time, text: `${(time / 1000).toFixed(2)} s, ${Math.round(line.bytes / ROUNDS / 1000)} kB` }
+  return `${(median(times) / 1000).toFixed(2)} s, ${Math.round(line.bytes / ROUNDS / 1000)} kB`
 }
 
-console.log('| Work | y-websocket | Hearth | Goal |\n|---|---:|---:|---|')
+console.log('| Work | y-websocket | Hearth |\n|---|---:|---:|')
 
 for (const roundTrip of [0, 40]) {
   const stream = `edit-${roundTrip}`
   const theirs = await editToPeer({ ...websocket, stream }, roundTrip)
   const ours = await editToPeer(await createStream({ ...hearth, stream }), roundTrip)
 
-  const limit = roundTrip ? 1.3 * theirs : 10
   const work = `edit to peer, Chromium, ${roundTrip ? `${roundTrip} ms round trip` : 'loopback'}`
-  row(work, `${theirs.toFixed(1)} ms`, `${ours.toFixed(1)} ms`, roundTrip ? '1.3 × the time' : `${limit} ms`, ours <= limit)
+  row(work, `${theirs.toFixed(1)} ms`, `${ours.toFixed(1)} ms`)
 }
 
 const onHearth = await createStream({ ...hearth, stream: 'long' }, typeText(device.doc, 100_000))
@@ -90,10 +88,10 @@ await device.connect(onWebsocket)
 for (const [platform, open] of Object.entries({ Node: openInNode, Chromium: openInChromium })) {
   const theirs = await timeOpen(open, onWebsocket)
   const ours = await timeOpen(open, onHearth)
-  row(`open 100,000 edits, ${platform}`, theirs.text, ours.text, 'level', ours.time <= theirs.time)
+  row(`open 100,000 edits, ${platform}`, theirs, ours)
 }
 
 const size = gzipSync(await bundle("export * from '../src/index.js'; export * from '../src/yjs.js'", ['yjs'])).length / 1000
-row('bundle without Yjs, gzipped', '', `${size.toFixed(1)} kB`, '42 kB', size <= 42)
+row('bundle without Yjs, gzipped', '', `${size.toFixed(1)} kB`)
 
 process.exit() // stops the programs
