@@ -276,7 +276,7 @@ linters:
         bench:
           list-mode: lax
           files: ["${config-path}/bench/**", "!$test"]
-          allow: [hearth/internal/testutil/housetest$, hearth/relay/protocol$]
+          allow: [hearth/bench/internal/measure$, hearth/internal/testutil/housetest$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
 
   exclusions:

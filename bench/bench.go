@@ -113,18 +113,21 @@ func (tr *trial) serve(ctx context.Context, use func(*server) (outcome, error)) 
 	if err != nil {
 		return outcome{}, err
 	}
-	pid, self := s.cmd.Process.Pid, os.Getpid()
-	startedAt, server, generator := time.Now(), cpuTime(pid), cpuTime(self)
+
+	startedAt := time.Now()
+	serverBefore, generatorBefore := s.cpuTimes()
 	o, err := use(s)
 	if err != nil {
-		s.kill()
+		s.process.Kill()
 		return outcome{}, fmt.Errorf("%w %s", err, s.stderr.String())
 	}
+
 	tr.sample.elapsed = time.Since(startedAt)
-	tr.sample.server = cpuTime(pid) - server
-	tr.sample.generator = cpuTime(self) - generator
+	serverAfter, generatorAfter := s.cpuTimes()
+	tr.sample.server = serverAfter - serverBefore
+	tr.sample.generator = generatorAfter - generatorBefore
 	tr.sample.memory = s.memory()
-	return o, s.stop()
+	return o, s.process.Stop()
 }
 
 // withServer adapts a function that needs only a running server to scenario.run.

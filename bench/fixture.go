@@ -57,10 +57,10 @@ func (b *bench) fixture(ctx context.Context, f *fixture, t *target) (*folder, er
 			return nil, err
 		}
 		if err := f.fill(ctx, s); err != nil {
-			s.kill()
+			s.process.Kill()
 			return nil, err
 		}
-		if err := s.stop(); err != nil {
+		if err := s.process.Stop(); err != nil {
 			return nil, err
 		}
 	}

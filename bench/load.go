@@ -90,12 +90,3 @@ func p99(elapsed []time.Duration) time.Duration {
 	slices.Sort(elapsed)
 	return elapsed[(len(elapsed)-1)*99/100]
 }
-
-// median sorts values and returns the upper median, or 0 if values is empty.
-func median(values []float64) float64 {
-	if len(values) == 0 {
-		return 0
-	}
-	slices.Sort(values)
-	return values[len(values)/2]
-}

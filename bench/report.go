@@ -6,6 +6,8 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 // report holds the results of a benchmark run.
@@ -169,5 +171,5 @@ func (res *result) medianOf(metric func(sample) float64) float64 {
 	for i, s := range res.samples {
 		values[i] = metric(s)
 	}
-	return median(values)
+	return measure.Median(values)
 }

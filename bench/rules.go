@@ -2,12 +2,8 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"sync/atomic"
 	"time"
 
@@ -60,27 +56,9 @@ func (w ruleLoad) run(ctx context.Context, tr *trial) (outcome, error) {
 	})
 }
 
-// ownerToken reads the owner token from run.json, which appears shortly after the relay
-// starts serving.
-func ownerToken(dir *folder) (string, error) {
-	var run struct {
-		Token string `json:"token"`
-	}
-	for startedAt := time.Now(); ; time.Sleep(startPoll) {
-		text, err := os.ReadFile(filepath.Join(dir.path, "run.json"))
-		switch {
-		case err == nil:
-			err := json.Unmarshal(text, &run)
-			return run.Token, err
-		case !errors.Is(err, fs.ErrNotExist) || time.Since(startedAt) > startTimeout:
-			return "", err
-		}
-	}
-}
-
 // install installs rules on the stream, as the relay's owner.
 func install(s *server, dir *folder, rules []string) error {
-	token, err := ownerToken(dir)
+	run, err := s.process.WaitRunFile(startPoll, dir.path) // appears shortly after the relay serves
 	if err != nil {
 		return err
 	}
@@ -91,7 +69,7 @@ func install(s *server, dir *folder, rules []string) error {
 	defer c.close()
 	for i, rule := range rules {
 		body := fmt.Sprintf(`{"command_id":"install-%d","command":{"type":"install_rule","rule":%s}}`, i, rule)
-		head := s.withKey(token).request("POST", "/reflex/v1/streams/"+stream+"/commands",
+		head := s.withKey(run.Token).request("POST", "/reflex/v1/streams/"+stream+"/commands",
 			fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
 		if _, err := c.do(append(head, body...)); err != nil {
 			return err

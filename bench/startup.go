@@ -1,6 +1,10 @@
 package main
 
-import "context"
+import (
+	"context"
+
+	"hearth/bench/internal/measure"
+)
 
 // starts is the number of starts per trial.
 const starts = 3
@@ -18,7 +22,7 @@ func startScenario(cfg config, history *fixture) scenario {
 				return outcome{}, err
 			}
 		}
-		return outcome{value: median(elapsed)}, nil
+		return outcome{value: measure.Median(elapsed)}, nil
 	}
 	return scenario{
 		name: "start-entries", title: "start with " + formatInt(cfg.entries) + " entries", unit: milliseconds,

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"hearth/bench/internal/measure"
 	"hearth/relay/protocol"
 )
 
@@ -56,7 +57,7 @@ func (wl wakeLoad) run(ctx context.Context, s *server, _ config) (outcome, error
 		elapsed = append(elapsed, d)
 		values = append(values, d.Seconds()*1e3)
 	}
-	return outcome{value: median(values), p99: p99(elapsed)}, nil
+	return outcome{value: measure.Median(values), p99: p99(elapsed)}, nil
 }
 
 // pollGroup is one writer and a set of long-polling clients on the same stream.

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 const (
@@ -185,7 +187,7 @@ func (b *bench) sensor(ctx context.Context, w workload) error {
 		}
 
 		fmt.Printf("| written per event with a rule that does not match, relative to no rule | %.2f × | %.1f kB and %.1f kB |\n",
-			median(sizes["apply"])/median(sizes["archive"]), sizes["apply"], sizes["archive"])
+			measure.Median(sizes["apply"])/measure.Median(sizes["archive"]), sizes["apply"], sizes["archive"])
 		return nil
 	})
 }

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 // settle is the time in which a sync finishes its work after the last file, or scans 100,000 files.
@@ -70,7 +72,7 @@ func (b *bench) reportHistory(ctx context.Context, t *trial) error {
 		seconds = append(seconds, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds())
 	}
 
-	fmt.Printf("| CPU time of one file's history among %s | %.2f s | %.2f s |\n", t.workload, median(seconds), seconds)
+	fmt.Printf("| CPU time of one file's history among %s | %.2f s | %.2f s |\n", t.workload, measure.Median(seconds), seconds)
 	return nil
 }
 
@@ -118,11 +120,11 @@ func (t *trial) reportMemory(context.Context) error {
 // peakMiB returns the largest resident size of each process.
 func (t *trial) peakMiB() (peaks []int, err error) {
 	for _, pid := range t.pids {
-		kib, err := procField(fmt.Sprintf("/proc/%d/status", pid), "VmHWM")
+		peak, err := measure.Memory(pid, "VmHWM")
 		if err != nil {
 			return nil, err
 		}
-		peaks = append(peaks, kib>>10)
+		peaks = append(peaks, int(peak))
 	}
 	return peaks, nil
 }

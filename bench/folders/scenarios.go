@@ -3,8 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 var (
@@ -127,12 +128,14 @@ func (t *timing) add(elapsed time.Duration, cpu []float64) {
 	}
 }
 
-func (t timing) ratio(to timing) float64 { return median(t.elapsed) / median(to.elapsed) }
+func (t timing) ratio(to timing) float64 {
+	return measure.Median(t.elapsed) / measure.Median(to.elapsed)
+}
 
 func (t timing) String() string {
 	var cpu []float64
 	for _, rounds := range t.cpu {
-		cpu = append(cpu, median(rounds))
+		cpu = append(cpu, measure.Median(rounds))
 	}
 
 	text := fmt.Sprintf("%.2f s, CPU by process %.2f s", t.elapsed, cpu)
@@ -161,7 +164,7 @@ func (b *bench) edit(ctx context.Context, w workload) error {
 	t := trial{system: b.hearth, workload: w}
 	err := t.run(ctx, b.scratch, t.measureFirstSync, t.measureEdits)
 	if err == nil {
-		fmt.Printf("| median edit among %s | %.2f s | %.2f s |\n", w, median(t.edits), t.edits)
+		fmt.Printf("| median edit among %s | %.2f s | %.2f s |\n", w, measure.Median(t.edits), t.edits)
 	}
 	return err
 }
@@ -170,5 +173,3 @@ func (b *bench) memory(ctx context.Context, w workload) error {
 	t := trial{system: b.hearth, workload: w}
 	return t.run(ctx, b.scratch, t.measureFirstSync, t.reportMemory)
 }
-
-func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+
+	"hearth/bench/internal/measure"
 )
 
 const (
@@ -190,21 +192,17 @@ func (t *trial) measureEdits(ctx context.Context) error {
 func (t *trial) spawn(ctx context.Context, cmd *exec.Cmd, ready string) error {
 	var output bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &output, &output
-	if err := cmd.Start(); err != nil {
+	process, err := measure.Start(cmd)
+	if err != nil {
 		return err
 	}
+	t.pids = append(t.pids, process.PID())
+	t.stop = append(t.stop, process.Kill)
 
-	done := make(chan struct{})
 	go func() {
-		defer close(done)
-		_ = cmd.Wait() // any exit is a failure
+		_ = process.Wait() // any exit is a failure
 		t.fail(fmt.Errorf("%s: %s\n%s", cmd, cmd.ProcessState, &output))
 	}()
-	t.pids = append(t.pids, cmd.Process.Pid)
-	t.stop = append(t.stop, func() {
-		_ = cmd.Process.Kill() // it may have exited
-		<-done
-	})
 	return t.waitForFile(ctx, ready, 0)
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/bench/internal/measure"
 	"hearth/internal/admin"  //nolint:depguard // no command draws a chart
 	"hearth/internal/browse" //nolint:depguard // no command draws a chart
 	"hearth/internal/series" //nolint:depguard // no command draws a chart
@@ -68,8 +69,8 @@ func chartMemory(ctx context.Context, r *relay, draw func() error) error {
 	var readerPeaks, relayPeaks []float64
 	for _, task := range []func() error{resetPeak, draw} {
 		err := task()
-		readerPeak, readerErr := peak(os.Getpid())
-		relayPeak, relayErr := peak(r.process.Process.Pid)
+		readerPeak, readerErr := measure.Memory(os.Getpid(), "VmHWM")
+		relayPeak, relayErr := measure.Memory(r.process.PID(), "VmHWM")
 		if err := errors.Join(err, readerErr, relayErr); err != nil {
 			return err
 		}

@@ -11,13 +11,15 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log"
 	"os"
 	"os/signal"
 	"path/filepath"
-	"slices"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 const (
@@ -58,9 +60,10 @@ func run(program string) error {
 		if err := r.start(ctx); err != nil {
 			return err
 		}
-		err := step(ctx, r)
-		r.stop()
-		if err != nil {
+
+		stepErr := step(ctx, r)
+		stopErr := r.process.Stop()
+		if err := errors.Join(stepErr, stopErr); err != nil {
 			return err
 		}
 	}
@@ -82,8 +85,7 @@ func medians(rounds int, tasks ...func() error) ([]float64, error) {
 
 	var result []float64
 	for _, s := range samples {
-		slices.Sort(s)
-		result = append(result, s[len(s)/2])
+		result = append(result, measure.Median(s))
 	}
 	return result, nil
 }

@@ -14,14 +14,16 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 // relay is a relay process with its data in a temporary folder.
 type relay struct {
 	program, dir string
 	events       int // in mqtt, and in batches; set by fill
-	process      *exec.Cmd
-	run          struct{ URL, Token string }
+	process      *measure.Process
+	run          measure.RunFile
 }
 
 // command returns a command that runs in the temporary folder and finds the relay.
@@ -33,35 +35,32 @@ func (r *relay) command(ctx context.Context, program string, args ...string) *ex
 	return cmd
 }
 
+// start starts the relay, and waits until it serves.
 func (r *relay) start(ctx context.Context) error {
-	r.process = r.command(ctx, r.program, "serve", "--listen", "127.0.0.1:0")
 	var log strings.Builder
-	r.process.Stderr = &log
-	if err := r.process.Start(); err != nil {
+	cmd := r.command(ctx, r.program, "serve", "--listen", "127.0.0.1:0")
+	cmd.Stderr = &log
+
+	process, err := measure.Start(cmd)
+	if err != nil {
 		return err
 	}
+	r.process = process
 
-	for range 300 {
-		time.Sleep(100 * time.Millisecond)
-		data, err := os.ReadFile(filepath.Join(r.dir, "data", "run.json"))
-		if err == nil && json.Unmarshal(data, &r.run) == nil {
-			return nil
-		}
+	r.run, err = process.WaitRunFile(100*time.Millisecond, filepath.Join(r.dir, "data"))
+	if err != nil {
+		return fmt.Errorf("%w: %s", err, &log)
 	}
-	r.stop()
-	return fmt.Errorf("the relay did not start: %s", &log)
-}
-
-func (r *relay) stop() {
-	_ = r.process.Process.Signal(os.Interrupt)
-	_ = r.process.Wait()
+	return nil
 }
 
 // restarter returns a task that restarts the relay. A relay verifies all streams from ten seconds
 // after its start, which would slow the later rounds of a measurement.
 func (r *relay) restarter(ctx context.Context) func() error {
 	return func() error {
-		r.stop()
+		if err := r.process.Stop(); err != nil {
+			return err
+		}
 		return r.start(ctx)
 	}
 }
@@ -98,21 +97,8 @@ func (r *relay) peaks(ctx context.Context, args ...string) (command, relay float
 	}
 	command = float64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)
 
-	relay, err = peak(r.process.Process.Pid)
+	relay, err = measure.Memory(r.process.PID(), "VmHWM")
 	return command / 1024, relay, err
-}
-
-// peak returns the peak resident memory of a process in MiB.
-func peak(pid int) (float64, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return 0, err
-	}
-
-	var kibibytes float64
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	_, err = fmt.Sscan(rest, &kibibytes)
-	return kibibytes / 1024, err
 }
 
 // resetPeak lowers the peak of this process to the memory that it uses now.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 // quietTime is how long a process must be idle before its work counts as done.
@@ -37,7 +39,7 @@ func (b *bench) measureChart(ctx context.Context, _ string) (rows []row, err err
 		}
 
 		rows = append(rows,
-			row{"chart of " + field + " by type", formatMillis(median(times))},
+			row{"chart of " + field + " by type", formatMillis(measure.Median(times))},
 			row{"its added memory", fmt.Sprintf("%.0f MiB", added)},
 		)
 	}
@@ -53,7 +55,7 @@ func (b *bench) openStreams(ctx context.Context, p *program) (took time.Duration
 	if _, err := p.waitIdle(ctx); err != nil {
 		return 0, 0, err
 	}
-	before, err := p.memory("VmRSS")
+	before, err := measure.Memory(p.process.PID(), "VmRSS")
 	if err != nil {
 		return 0, 0, err
 	}
@@ -67,6 +69,6 @@ func (b *bench) openStreams(ctx context.Context, p *program) (took time.Duration
 		return 0, 0, err
 	}
 
-	peak, err := p.memory("VmHWM")
+	peak, err := measure.Memory(p.process.PID(), "VmHWM")
 	return end.Sub(start), peak - before, err
 }

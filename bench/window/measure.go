@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
+
+	"hearth/bench/internal/measure"
 )
 
 const (
@@ -82,13 +85,11 @@ func (b *bench) newFolder() string {
 // newFixture creates a data folder with one long stream.
 func (b *bench) newFixture(ctx context.Context) (folder string, err error) {
 	folder = b.newFolder()
-	err = b.runHeadless(ctx, folder, func(p *program) error { return fill(ctx, p.address, appendRequest("long"), million) })
+	write := func(p *program) error {
+		return fill(ctx, strings.TrimPrefix(p.url, "http://"), appendRequest("long"), million)
+	}
+	err = b.run(ctx, folder, write, "serve")
 	return folder, err
-}
-
-// runHeadless runs Hearth without a window for the duration of use.
-func (b *bench) runHeadless(ctx context.Context, folder string, use func(*program) error) error {
-	return b.run(ctx, folder, use, "serve")
 }
 
 func (b *bench) runWindowed(ctx context.Context, folder string, use func(*program) error) error {
@@ -106,8 +107,10 @@ func (b *bench) run(ctx context.Context, folder string, use func(*program) error
 	if err != nil {
 		return err
 	}
-	err = p.waitReady(ctx, folder)
+
+	run, err := p.process.WaitRunFile(10*time.Millisecond, folder)
 	if err == nil {
+		p.url = run.URL
 		err = use(p)
 	}
 	return errors.Join(err, p.stop())
@@ -131,7 +134,7 @@ func (b *bench) measureStartup(ctx context.Context, fixture string) ([]row, erro
 			}
 			times = append(times, d)
 		}
-		rows = append(rows, row{"first frame, with " + c.label, formatMillis(median(times))})
+		rows = append(rows, row{"first frame, with " + c.label, formatMillis(measure.Median(times))})
 	}
 	return rows, nil
 }
@@ -212,9 +215,3 @@ func (b *bench) measureIdle(ctx context.Context, fixture string) ([]row, error) 
 func formatMillis(d time.Duration) string { return fmt.Sprintf("%.0f ms", d.Seconds()*1e3) }
 
 func formatCPU(share float64) string { return fmt.Sprintf("%.2f %% of a core", 100*share) }
-
-// median returns the upper median.
-func median[T float64 | time.Duration](values []T) T {
-	sorted := slices.Sorted(slices.Values(values))
-	return sorted[len(sorted)/2]
-}

@@ -1,26 +1,19 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
-	"syscall"
 	"time"
-)
 
-// startTimeout limits the wait for Hearth to start serving.
-const startTimeout = time.Minute
+	"hearth/bench/internal/measure"
+)
 
 // program is a running Hearth process.
 type program struct {
-	cmd     *exec.Cmd
-	address string
+	process *measure.Process
+	url     string // of its relay; set by [bench.run]
 }
 
 // launch starts the program without waiting for it.
@@ -29,55 +22,16 @@ func launch(ctx context.Context, path, folder string, environment []string, argu
 	if err := os.RemoveAll(filepath.Join(folder, "run.json")); err != nil {
 		return nil, err
 	}
-	p := &program{cmd: exec.CommandContext(ctx, path, append(arguments, "--data", folder, "--listen", "127.0.0.1:0")...)}
-	p.cmd.Env = environment
-	return p, p.cmd.Start()
-}
 
-// waitReady waits for run.json and reads the address from it.
-func (p *program) waitReady(ctx context.Context, folder string) error {
-	for start := time.Now(); time.Since(start) < startTimeout; time.Sleep(10 * time.Millisecond) {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		var info struct{ URL string }
-		data, err := os.ReadFile(filepath.Join(folder, "run.json"))
-		if err != nil || json.Unmarshal(data, &info) != nil || info.URL == "" {
-			continue
-		}
-		u, err := url.Parse(info.URL)
-		if err != nil {
-			return err
-		}
-		p.address = u.Host
-		return nil
-	}
-	return fmt.Errorf("%s did not start serving", p.cmd.Path)
-}
-
-// cpuTime returns the CPU time used so far, with a resolution of 10 ms.
-func (p *program) cpuTime() (time.Duration, error) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
-	if err != nil {
-		return 0, err
-	}
-	// The name in parentheses may hold anything; user and system time are the
-	// 12th and 13th fields after it.
-	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
-	var ticks int
-	for _, f := range fields[11:13] {
-		n, err := strconv.Atoi(string(f))
-		if err != nil {
-			return 0, err
-		}
-		ticks += n
-	}
-	return time.Duration(ticks) * 10 * time.Millisecond, nil
+	cmd := exec.CommandContext(ctx, path, append(arguments, "--data", folder, "--listen", "127.0.0.1:0")...)
+	cmd.Env = environment
+	process, err := measure.Start(cmd)
+	return &program{process: process}, err
 }
 
 // cpuShare measures the fraction of a core used over the given duration.
 func (p *program) cpuShare(ctx context.Context, duration time.Duration) (float64, error) {
-	before, err := p.cpuTime()
+	before, err := measure.CPUTime(p.process.PID())
 	if err != nil {
 		return 0, err
 	}
@@ -87,7 +41,7 @@ func (p *program) cpuShare(ctx context.Context, duration time.Duration) (float64
 		return 0, ctx.Err()
 	case <-time.After(duration):
 	}
-	after, err := p.cpuTime()
+	after, err := measure.CPUTime(p.process.PID())
 	return (after - before).Seconds() / time.Since(start).Seconds(), err
 }
 
@@ -106,23 +60,10 @@ func (p *program) waitIdle(ctx context.Context) (time.Time, error) {
 	return worked, nil
 }
 
-// memory returns a field of the process's status, such as VmRSS, in MiB.
-func (p *program) memory(field string) (float64, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
-	if err != nil {
-		return 0, err
-	}
-
-	var kibibytes float64
-	_, rest, _ := bytes.Cut(status, []byte(field+":"))
-	_, err = fmt.Sscan(string(rest), &kibibytes)
-	return kibibytes / 1024, err
-}
-
-// stop sends SIGTERM and waits for the process to exit.
+// stop ends the process, and fails unless its exit status is 0.
 func (p *program) stop() error {
-	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
+	if err := p.process.Stop(); err != nil {
 		return err
 	}
-	return p.cmd.Wait()
+	return p.process.Wait()
 }
