@@ -1,4 +1,4 @@
-// Demo opens Hearth's window on a week of a generated house.
+// Demo opens Hearth's window on a week of a generated house, and causes two refusals.
 //
 // Usage:
 //
@@ -29,9 +29,11 @@ const instructions = `
 Data folder: %[2]s
 Passphrase of the stream %[3]s: %[4]s
 
+An outdated app and a script with a mistyped URL each cause a refusal.
 To read the house in another terminal:
 
   %[1]s read mqtt --latest-by type --data "%[2]s"
+  %[1]s refusals --data "%[2]s"
 
 After Quit, you can open the window again. Ctrl+C ends the demo and removes its data.
 `
@@ -78,6 +80,16 @@ func showHouse(ctx context.Context, w window) error {
 		return err
 	}
 	fmt.Printf(instructions, w.program, w.data, housetest.Notes, housetest.Passphrase)
+
+	// The refusals need the window's relay. It keeps them for the later windows.
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		err := w.causeRefusals(ctx)
+		if err != nil && ctx.Err() == nil {
+			fmt.Fprintln(os.Stderr, "demo: cause the refusals:", err)
+		}
+	}()
 
 	for again := true; again; {
 		if err := w.run(ctx); err != nil {
