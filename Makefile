@@ -100,11 +100,16 @@ help: ## List the targets
 ##@ Checking a change
 
 # The timeout is per package, and generous because packages compete for the CPUs. make lint runs vet.
-GO_TEST := go test -vet=off -timeout 30m -tags $(TEST_TAGS)
+# The tag ci compiles the window's packages again, which takes a quarter less time without inlining.
+GO_TEST := go test -vet=off -timeout 30m -tags $(TEST_TAGS) '-gcflags=hearth/ui/...=-l -dwarf=false'
 
 # Two more packages than CPUs run at a time, because tests wait for the disk and for timers.
 # Further threads in each compiler and linker would then only cost CPU time.
-PARALLEL = -p $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2))) -toolexec 'env GOMAXPROCS=1'
+CPUS = $(shell getconf _NPROCESSORS_ONLN)
+PARALLEL = -p $(shell echo $$(($(CPUS) + 2))) -toolexec 'env GOMAXPROCS=1'
+
+# For the same reason, each package's quick tests get half of the CPUs. test-long and test-race use all.
+HALF_CPUS = -cpu $(shell echo $$((($(CPUS) + 1) / 2)))
 
 # Gives root's tests their own namespaces; the script says which.
 ISOLATE := -exec "'$(CURDIR)/scripts/isolate.sh'"
@@ -122,7 +127,8 @@ WINDOW := ./app/internal/windowtest
 MISHAPS := ./internal/e2e/mishaptest
 INTEROP_PACKAGE := ./relay/client/internal/interop
 PKG = $(call packages-except,$(WINDOW) $(MISHAPS) $(INTEROP_PACKAGE) ./internal/e2e/compat)
-packages-except = $(filter-out $1,$(patsubst hearth/%,./%,$(shell go list -e -buildvcs=false -tags $(TEST_TAGS) ./...)))
+packages-except = $(filter-out $1,$(patsubst hearth/%,./%,$(TESTED_PACKAGES)))
+TESTED_PACKAGES = $(shell go list -e -buildvcs=false -tags $(TEST_TAGS) -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)
 unexport PKG # or a make that a test starts would list the packages for each command
 
 # A file system in memory, if it has 4 GB free and may run programs. The quick tests create
@@ -153,7 +159,7 @@ test-deps:
 	@scripts/test-deps.sh .cache/servers .cache/python
 
 test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
-	@$(GO_TEST) -short $(PARALLEL) $(PKG)
+	@$(GO_TEST) -short $(PARALLEL) $(HALF_CPUS) $(PKG)
 	@echo
 	@echo "The quick tests passed. make test-all adds the long tests, the race detector, JavaScript,"
 	@echo "browsers, real windows, mDNS between namespaces and failing disks. It needs root and Debian packages."
