@@ -47,16 +47,25 @@ batch() {
 	done
 }
 
+# request CURL-ARGUMENT... sends a request, with the access key in $key if that is set.
+request() {
+	curl --silent --output /dev/null ${key:+--header "Authorization: Bearer $key"} "$@"
+}
+
+# add_device NAME prints the access key of a new device.
+add_device() {
+	"$hearth" keys add "$1" --data "$data" 2>/dev/null | grep -o 'efema_[0-9a-f]*'
+}
+
 # write STREAM EPOCH SIZE... appends such a batch.
 write() {
 	batch "${@:2}" >"$scratch/batch"
-	curl --silent --output /dev/null --data-binary @"$scratch/batch" \
-		--header 'Content-Type: application/cbor' "$url/v1/streams/$1/entries"
+	request --data-binary @"$scratch/batch" --header 'Content-Type: application/cbor' "$url/v1/streams/$1/entries"
 }
 
 # publish JSON [STREAM] appends events to a stream, by default "sensors".
 publish() {
-	curl --silent --output /dev/null --data "$1" --header 'Content-Type: application/json' "$url/reflex/v1/streams/${2-sensors}/events"
+	request --data "$1" --header 'Content-Type: application/json' "$url/reflex/v1/streams/${2-sensors}/events"
 }
 
 # install_rules creates sample rules and publishes events that trigger them.
@@ -64,7 +73,7 @@ install_rules() {
 	local rule number=0 token
 	token=$(grep -o '"token": *"[^"]*' "$data/run.json" | cut -d'"' -f4)
 	while read -r rule; do
-		curl --silent --output /dev/null --header "Authorization: Bearer $token" --header 'Content-Type: application/json' \
+		key=$token request --header 'Content-Type: application/json' \
 			--data '{"command_id":"rule-'"$((number += 1))"'","command":{"type":"install_rule","rule":'"$rule"'}}' \
 			"$url/reflex/v1/streams/workshop/commands"
 	done <<-'RULES'
@@ -148,7 +157,8 @@ for theme in light dark; do
 		((i % 9)) || write shopping 1 $((200 + RANDOM % 300))
 	done
 	publish_samples
-	"$hearth" backup --data "$data" >/dev/null
+	mkdir "/srv/app-backups$suffix"
+	"$hearth" backup --data "$data" --every 1d "/srv/app-backups$suffix" >/dev/null
 
 	xdotool key ctrl+2
 	sleep 1
@@ -164,18 +174,22 @@ for theme in light dark; do
 	xdotool mousemove --window "$window" 1025 497 click 1 mousemove --window "$window" 400 700
 	shot "events$suffix"
 
+	# The README's first picture has two refusals: of a mistyped URL, and of an outdated app.
+	key=$(add_device "Kitchen display") request --data '{}' "$url/reflex/v1/streams/sensors/event"
+	key=$(add_device Laptop) write notes 1 400
+	xdotool key ctrl+1 windowsize "$window" 1180 480
+	sleep 4 # the list of active streams lags
+	shot "overview$suffix"
+	xdotool windowsize "$window" 1180 760
+
 	install_rules
-	# Cause refusals: an old epoch, a missing stream and a cursor beyond the head.
-	write notes 1 400
-	write notes 1 400
-	curl --silent --output /dev/null "$url/v1/streams/tasks/entries"
+	# Cause further refusals: a missing stream and a cursor beyond the head.
+	request "$url/v1/streams/tasks/entries"
 	page=$(curl --silent "$url/v1/streams/notes/entries?limit=1" | od -An -v -tx1 | tr -d ' \n')
-	curl --silent --output /dev/null "$url/v1/streams/notes/entries?after=118.${page:6:32}.$(printf '0%.0s' {1..64})"
+	request "$url/v1/streams/notes/entries?after=118.${page:6:32}.$(printf '0%.0s' {1..64})"
 
 	xdotool key ctrl+3
 	shot "refusals$suffix"
-	"$hearth" keys add Laptop --data "$data" &>/dev/null
-	"$hearth" keys add "Kitchen display" --access read --data "$data" &>/dev/null
 	xdotool key ctrl+5
 	shot "devices$suffix"
 	xdotool key ctrl+6
@@ -201,12 +215,11 @@ for theme in light dark; do
 	close_window
 	open_window
 	for name in Laptop "Kitchen display"; do
-		key=$("$hearth" keys add "$name" --data "$data" 2>/dev/null | grep -o 'efema_[0-9a-f]*')
-		curl --silent --output /dev/null --header "Authorization: Bearer $key" "$url/v1/limits"
+		key=$(add_device "$name") request "$url/v1/limits"
 	done
 	publish_samples
 	sleep 4 # the list of active streams lags
-	shot "overview$suffix"
+	shot "overview-folders$suffix"
 	xdotool key ctrl+7
 	shot "backups$suffix"
 	xdotool key ctrl+4
