@@ -38,7 +38,7 @@ Examples:
 
   hearth append notes "buy milk"
   hearth append diary "dear diary" --passphrase-file ~/diary.pass
-  tail -f app.log | hearth append log - --wait
+  tail -n 0 -F app.log | hearth append log - --wait
   hearth append snapshots --whole < door.jpg
   hearth append outside -- -3.5`
 }
