@@ -70,6 +70,11 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 // and the receipts. It does so every time, because a device that slept through an outage has
 // seen no error.
 func (s *Stream) checkAndFlush(ctx context.Context, apply func([]Entry) error) error {
+	select {
+	case <-s.pushed: // this flush sends those items, so idle need not
+	default:
+	}
+
 	if s.options.CheckFirst {
 		if err := s.catchUp(ctx, apply); err != nil {
 			return err

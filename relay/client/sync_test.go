@@ -56,6 +56,16 @@ func TestSyncAcknowledgesOnlyAppliedGroups(t *testing.T) {
 	receive(t, s, "last")
 }
 
+// A signal that is left over makes Sync check and flush again beside its long poll.
+func TestSyncSpendsSignalOfEarlierPush(t *testing.T) {
+	s := open(t, newFixture(t).options("p"))
+	check(t, s.Push([]byte("queued")))
+	wantError(t, s.Sync(t.Context(), func([]Entry) error { return errDone }), errDone)
+	if len(s.pushed) > 0 {
+		t.Error("the signal is pending, although its item was sent")
+	}
+}
+
 func TestSyncStopsAtNewerEpoch(t *testing.T) {
 	f := newFixture(t)
 	old := open(t, f.options("p"))
