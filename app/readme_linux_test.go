@@ -37,4 +37,5 @@ func TestReadmeWithoutDisplay(t *testing.T) {
 	guest.Run(0, "buy milk", "read", "shopping")
 	home.Run(0, "shopping", "streams")
 	home.Run(0, "epoch_behind", "refusals")
+	home.Run(0, "Nothing was stored.", "refusals")
 }

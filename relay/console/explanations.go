@@ -98,7 +98,7 @@ var requestTemplates = []template{
 		code:  "not_found",
 		when:  func(r Refusal) bool { return isUnknownPath(r) && strings.HasPrefix(r.Path, "/v1/") },
 		title: "A client requested an unknown URL.",
-		cause: "Hearth does not serve that path, because /v1 has only the routes for entries. Nothing was stored.",
+		cause: "Hearth does not serve that path, because /v1 has only the routes for entries, such as /v1/streams/NAME/entries. Nothing was stored.",
 		hint:  "Correct the URL in the app or script. For events, rules and schedules, replace /v1 with /reflex/v1.",
 	},
 	{
@@ -181,8 +181,8 @@ var requestTemplates = []template{
 	{
 		code:  "epoch_behind",
 		title: "An app is out of date.",
-		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. This app writes an older version, which they could misread.",
-		hint:  "Update the app on that device. Its unsent changes stay on the device until then.",
+		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. This app writes an older version, which they could misread. Nothing was stored.",
+		hint:  "Update the app on that device.",
 	},
 	{
 		code:  "too_large",

@@ -81,6 +81,12 @@ func TestEventRoutesUnderV1NameTheirPrefix(t *testing.T) {
 	}
 }
 
+func TestMistypedRouteUnderV1ShowsRightOne(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	f.do("", "GET /v1/stream/shopping", "")
+	f.wantRow(404, "/v1/streams/NAME/entries")
+}
+
 func TestMisplacedKeyNamesBearer(t *testing.T) {
 	f, log := startWithLog(t, t.TempDir(), slog.LevelDebug)
 	f.SetRequireKeys(true)
