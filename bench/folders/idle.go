@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"hearth/bench/internal/measure"
@@ -115,7 +114,7 @@ func (t *trial) wakeups() ([]float64, error) {
 	for i, pid := range t.pids {
 		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid)) // the pattern is valid
 		for _, thread := range threads {
-			n, err := procField(thread, "voluntary_ctxt_switches")
+			n, err := measure.ProcField(thread, "voluntary_ctxt_switches")
 			if err != nil {
 				return nil, err
 			}
@@ -194,7 +193,7 @@ func (b *bench) sensor(ctx context.Context, w workload) error {
 
 func (b *bench) bytesPerEvent(ctx context.Context, t *trial) (float64, error) {
 	counters := fmt.Sprintf("/proc/%d/io", t.pids[0])
-	before, err := procField(counters, "write_bytes")
+	before, err := measure.ProcField(counters, "write_bytes")
 	if err != nil {
 		return 0, err
 	}
@@ -204,7 +203,7 @@ func (b *bench) bytesPerEvent(ctx context.Context, t *trial) (float64, error) {
 		return 0, err
 	}
 
-	after, err := procField(counters, "write_bytes")
+	after, err := measure.ProcField(counters, "write_bytes")
 	return float64(after-before) / float64(events), err
 }
 
@@ -234,16 +233,4 @@ func (h hearth) publishSingly(ctx context.Context, t *trial, n int) error {
 	}
 	stdin.Close()
 	return cmd.Wait()
-}
-
-// procField returns the number in the line "name: number" of a file in /proc.
-func procField(path, name string) (n int, err error) {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return 0, err
-	}
-
-	_, value, _ := strings.Cut(string(text), "\n"+name+":")
-	_, err = fmt.Sscan(value, &n)
-	return n, err
 }

@@ -132,15 +132,20 @@ func CPUTime(pid int) (time.Duration, error) {
 // Memory returns a size from the status of a process, in MiB. The field VmRSS is the
 // resident size, and VmHWM is its peak.
 func Memory(pid int, field string) (float64, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	kibibytes, err := ProcField(fmt.Sprintf("/proc/%d/status", pid), field)
+	return float64(kibibytes) / 1024, err
+}
+
+// ProcField returns the number in the line "name: number" of a file in /proc.
+func ProcField(path, name string) (n int, err error) {
+	text, err := os.ReadFile(path)
 	if err != nil {
 		return 0, err
 	}
 
-	var kibibytes float64
-	_, rest, _ := bytes.Cut(status, []byte(field+":"))
-	_, err = fmt.Sscan(string(rest), &kibibytes)
-	return kibibytes / 1024, err
+	_, value, _ := bytes.Cut(text, []byte("\n"+name+":"))
+	_, err = fmt.Sscan(string(value), &n)
+	return n, err
 }
 
 // Median returns the upper median of values, which must not be empty.
