@@ -62,7 +62,7 @@ func (c *chart) reset() {
 // field returns the drawn field, or "".
 func (c *chart) field() string { return c.pass.chartField() }
 
-// attach makes the chart draw the lines of s, or turns it off for nil.
+// attach makes the chart draw the lines of p, or turns it off for nil.
 func (c *chart) attach(p *pass) {
 	if c.pass != nil {
 		c.pass.dropChart()

@@ -67,11 +67,11 @@ func groupNames(groups []browse.Group) *format.NameSet {
 	return names
 }
 
-// newConsumer returns the table's part of a step of s.
-func (t *groupTable) newConsumer(s *pass, backward bool) consumer {
+// newConsumer returns the table's part of a step of p.
+func (t *groupTable) newConsumer(p *pass, backward bool) consumer {
 	columns := t.columns
-	charted := slices.Index(columns, s.chartField())
-	reader := s.listing.reader
+	charted := slices.Index(columns, p.chartField())
+	reader := p.listing.reader
 	return consumer{finish: func(ctx context.Context, summary *browse.Summary) (_ func(), err error) {
 		done := true
 		if charted >= 0 {
@@ -91,7 +91,7 @@ func (t *groupTable) newConsumer(s *pass, backward bool) consumer {
 		}
 		return func() {
 			t.apply(snapshot, added, backward)
-			s.stale = s.stale || !done
+			p.stale = p.stale || !done
 		}, nil
 	}}
 }
