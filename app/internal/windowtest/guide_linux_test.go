@@ -71,13 +71,15 @@ func (r reader) choose(labels ...string) {
 // picture waits for text, and saves the window if the -pictures flag is set.
 func (r reader) picture(name, text string) {
 	r.t.Helper()
-	r.screen.run(r.t, "xdotool", "mousemove", "0", "0")
+	id, _, _ := strings.Cut(r.screen.run(r.t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$"), "\n")
+
+	// Fyne does not notice a pointer that jumps out of the window, so a chart would keep its readout.
+	r.screen.run(r.t, "xdotool", "mousemove", "--window", id, "2", "2")
 	r.waitForText(text)
 	if *pictures == "" {
 		return
 	}
 
-	id, _, _ := strings.Cut(r.screen.run(r.t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$"), "\n")
 	r.screen.run(r.t, "import", "-window", id, "+dither", "-colors", "255", "-strip", "png8:"+filepath.Join(*pictures, name))
 }
 
