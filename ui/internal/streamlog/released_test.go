@@ -10,16 +10,23 @@ import (
 
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
 )
 
-// releasedFolder holds a views.json that release 0.9 wrote. The file has every member, period name
-// and column key of that release. Each of its streams had the events of openClimate.
-const releasedFolder = "testdata/0.9"
+// Each folder holds a views.json that a release wrote.
+const (
+	// released09 has every member, period name and column key of 0.9. Each of its streams had the
+	// events of openClimate.
+	released09 = "testdata/0.9"
 
-// openReleased shows the events of openClimate with the view that the release saved for a stream.
+	// released010 has the members that are new in 0.10: a chart's lines and the folded list.
+	released010 = "testdata/0.10"
+)
+
+// openReleased shows the events of openClimate with the view that release 0.9 saved for a stream.
 func openReleased(t *testing.T, stream string) fixture {
 	t.Helper()
-	views := shell.LoadState(releasedFolder).Views.Streams
+	views := shell.LoadState(released09).Views.Streams
 	i := slices.IndexFunc(views, func(v shell.StreamView) bool { return v.Name == stream })
 	if i < 0 {
 		t.Fatalf("got %+v, want a view of %s", views, stream)
@@ -42,23 +49,25 @@ func openReleased(t *testing.T, stream string) fixture {
 }
 
 func TestReleasedViewsLoseNoMember(t *testing.T) {
-	released, err := os.ReadFile(releasedFolder + "/views.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	s, dir := openClimate(t)
-	s.Env.State.Views = shell.LoadState(releasedFolder).Views
-	s.Env.SaveViews()
-
 	decode := func(text string) (value any) {
 		if err := json.Unmarshal([]byte(text), &value); err != nil {
 			t.Fatal(err)
 		}
 		return value
 	}
-	if diff := cmp.Diff(decode(string(released)), decode(s.savedViews(dir))); diff != "" {
-		t.Errorf("views.json (-released +saved):\n%s", diff)
+
+	s, dir := openClimate(t)
+	for _, folder := range []string{released09, released010} {
+		released, err := os.ReadFile(folder + "/views.json")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		s.Env.State.Views = shell.LoadState(folder).Views
+		s.Env.SaveViews()
+		if diff := cmp.Diff(decode(string(released)), decode(s.savedViews(dir))); diff != "" {
+			t.Errorf("%s/views.json (-released +saved):\n%s", folder, diff)
+		}
 	}
 }
 
@@ -86,5 +95,33 @@ func TestReleasedViewOfOneGroup(t *testing.T) {
 func TestReleasedPeriodsAndOrders(t *testing.T) {
 	for _, stream := range []string{"positions", "times", "value", "matches", "time", "content"} {
 		t.Run(stream, func(t *testing.T) { openReleased(t, stream) })
+	}
+}
+
+// The file names each line by a hash of its group's value, so the hash must not change.
+func TestReleasedLinesKeepTheirColors(t *testing.T) {
+	dir := t.TempDir()
+	h := screentest.NewIn(t, dir)
+	h.Publish(
+		`{"type":"climate","room":"Hall","c":20}`,
+		`{"type":"climate","c":5}`,
+		`{"type":"climate","room":21.0,"c":18}`,
+		`{"type":"climate","room":"attic","c":12}`,
+	)
+	s := openLog(h)
+
+	views := shell.LoadState(released010).Views
+	views.Streams[0].StreamID = shell.IDOf(s.stream)
+	s.Env.State.Views = views
+	s.Env.SaveViews()
+	s = s.restarted(dir)
+
+	got := map[string]int{}
+	for _, line := range s.chart.legend.lines {
+		got[line.Name] = line.Color
+	}
+	want := map[string]int{"Hall": 0, "no room": 1, "21.0": 2, "attic": 3}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the colors (-released +shown):\n%s", diff)
 	}
 }
