@@ -5,7 +5,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -214,6 +216,59 @@ func TestReleasedAddressesAndRefusals(t *testing.T) {
 	compare()
 	current.serve(t)
 	compare()
+}
+
+// A refusal keeps its mark for a cursor at position 0, which the position alone does not show.
+func TestReleasedRefusalWithCursor(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterNinthRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	cursor := "0." + strings.Repeat("a", 32) + "." + strings.Repeat("b", 64)
+	released.send(t, "", http.MethodGet, "/v1/streams/lost/entries?after="+cursor, "")
+	released.await(t, `"stream": "lost"`, 1, "refusals", "--json")
+	want := released.get(t, "/admin/refusals")
+	if !strings.Contains(want, `"has_cursor":true`) {
+		t.Fatalf("got %s, want a refusal with a cursor", want)
+	}
+	stop()
+
+	current.serve(t)
+	compareJSON(t, "/admin/refusals", want, current.get(t, "/admin/refusals"))
+}
+
+// Each job keeps the result that the release has stored, although its last report is a start.
+func TestReleasedJobResults(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterNinthRelease(t)
+	current.data = released.data
+	list := []string{"jobs", "list", "--json"}
+
+	stop := released.serve(t)
+	for name, reports := range map[string][]string{
+		"recovered": {"/1", "/0", "/start"},
+		"broken":    {"/0", "?status=fail", "/start"},
+		"new":       {"/start"},
+	} {
+		cronLine := released.run(t, "jobs", "add", name, "--every", "1d")
+		hook := regexp.MustCompile(`/hooks/hook_\w+`).FindString(cronLine)
+		for _, report := range reports {
+			released.request(t, http.MethodPost, hook+report, "")
+		}
+	}
+
+	// The relay finds the results for this request, and stores them when it stops.
+	results := released.get(t, "/admin/jobs/results")
+	compareJSON(t, "/admin/jobs/results", `{"recovered": "ok", "broken": "failed", "new": ""}`, results)
+	released.await(t, `"lag": 0`, 9, "rules", "list", "--json")
+	want := released.run(t, list...)
+	stop()
+
+	current.serve(t)
+	compareJSON(t, "/admin/jobs/results", results, current.get(t, "/admin/jobs/results"))
+	compareJSON(t, "jobs list", want, current.run(t, list...))
+	compareJSON(t, "the release's jobs list", want, released.run(t, list...))
 }
 
 // The current relay holds the runs for the ticks between a backup and the release's restore.

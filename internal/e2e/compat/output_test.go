@@ -2,6 +2,8 @@ package compat
 
 import (
 	"bufio"
+	"crypto/sha256"
+	"encoding/base64"
 	"encoding/json"
 	"net/http"
 	"os"
@@ -331,6 +333,39 @@ func TestProcessOutput(t *testing.T) {
 
 	for _, route := range []string{"/admin/activity", "/admin/log", "/admin/refusals", "/admin/notices"} {
 		wantMembers(t, route, released.get(t, route), current.get(t, route))
+	}
+}
+
+// Both versions replace a list's element with its index in the header Hearth-Known.
+func TestKnownElements(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterNinthRelease(t)
+	for _, p := range []*program{released, current} {
+		p.serve(t)
+		p.run(t, "append", "list", "buy milk")
+		p.send(t, "", http.MethodGet, "/v1/streams/missing/entries", "")
+		p.await(t, `"stream": "missing"`, 1, "refusals", "--json")
+
+		// The relay's own stream can change between two requests.
+		for _, route := range []string{"/admin/streams?after_space=default&after_name=_relay&limit=1", "/admin/refusals"} {
+			var list []json.RawMessage
+			check(t, json.Unmarshal([]byte(p.get(t, route)), &list))
+			sum := sha256.Sum256(list[0])
+
+			req, err := http.NewRequest(http.MethodGet, p.url+route, http.NoBody)
+			check(t, err)
+			req.Header.Set("Authorization", "Bearer "+p.token)
+			req.Header.Set("Hearth-Known", "AAAAAAAA"+base64.RawURLEncoding.EncodeToString(sum[:6]))
+
+			resp, err := http.DefaultClient.Do(req)
+			check(t, err)
+			err = json.NewDecoder(resp.Body).Decode(&list)
+			resp.Body.Close()
+			check(t, err)
+			if string(list[0]) != "1" {
+				t.Errorf("%s of %s: got %s, want the index 1", route, filepath.Base(p.build), list[0])
+			}
+		}
 	}
 }
 

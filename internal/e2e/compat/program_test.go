@@ -48,6 +48,9 @@ const (
 	// eighthRelease has no directory fingerprints, compressed full backups, reductions, chosen CSV
 	// columns, counts in dry runs or unproven repairs.
 	eighthRelease = "9a15ed14"
+
+	// ninthRelease has no results of jobs, cursor marks in refusals or lists without known elements.
+	ninthRelease = "a218ad97"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -163,6 +166,16 @@ func programsAfterEighthRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterNinthRelease is like programs, but skips the test for the first nine releases.
+func programsAfterNinthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterNinthRelease() {
+		t.Skip("the first nine releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -192,6 +205,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterNinthRelease() bool {
+	return p.isAfterEighthRelease() && filepath.Base(p.build) != ninthRelease
+}
 
 func (p *program) isAfterEighthRelease() bool {
 	return p.isAfterSeventhRelease() && filepath.Base(p.build) != eighthRelease
