@@ -56,8 +56,9 @@ var (
 	errLastCopy  = errors.New("it stays as it is, because the relay lacks this content and does not take it")
 	errPurged    = errors.New("its content was removed from the relay for good, so it stays on this computer only")
 	errDeleted   = errors.New("it was deleted from the folder before this computer joined or was restored, so it stays on this computer only")
-	errRenaming  = errors.New("the deletion waits until the new name") // the name follows
-	errOccupied  = errors.New("the deletion waits for a file within")  // which is reported instead
+	errInTheWay  = errors.New("it must make way for the folder's current version, but cannot become a conflict copy") // the cause follows
+	errRenaming  = errors.New("the deletion waits until the new name")                                                // the name follows
+	errOccupied  = errors.New("the deletion waits for a file within")                                                 // which is reported instead
 
 	errInvalidVersion = errors.New("the relay holds an invalid version")
 	errSplitWriter    = errors.New("a computer with an emptied index has sent an invalid version; update Hearth there, and follow the advice that it shows")

@@ -34,6 +34,7 @@ type Folder struct {
 
 	joining      bool       // see joiningFile
 	indexChecked bool       // see checkIndex
+	lastReset    uint64     // see resetFile
 	keysSaved    bool       // see saveEarlierKeys
 	startKeys    streamKeys // for the start entry, if a reset recreates the stream
 
@@ -51,6 +52,7 @@ type Folder struct {
 	progress   progress
 	windows    windowsNames
 	dropped    unrecovered
+	deletions  ownDeletions
 	replayed   replaySchedule
 	movedAgain bool   // see [Options.OnMoveRepeated]
 	runID      uint16 // see record.Run
@@ -177,6 +179,7 @@ func (f *Folder) resume(ctx context.Context) (err error) {
 		return err
 	}
 	f.joining = appstate.ReadOptional[bool](f.state, joiningFile, nil)
+	f.lastReset = appstate.ReadOptional[uint64](f.state, resetFile, nil)
 	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
 		return err
 	}

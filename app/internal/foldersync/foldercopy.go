@@ -14,6 +14,8 @@ const longComparison = 1 << 30
 const comparisonNotice = "the folder was moved, or replaced by a copy. Hearth reads all its files before it syncs again, " +
 	"and an edit during that time can become a conflict copy"
 
+const restoreWarning = "Do not repeat or continue a restore now: its files would replace the current versions on all computers"
+
 // adoptCopy makes a copy of the folder join again.
 //
 // No date or size tells an edit from an outdated or half-restored file, so a path keeps its base only
@@ -24,6 +26,7 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 	f.forgetWork()
 	f.queue.clearPostponed()
 	f.disk = disk{}
+	f.replayed = replaySchedule{} // for the former heads of compareBases
 
 	if err := f.beginJoin(); err != nil {
 		return err
@@ -45,7 +48,7 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 
 	differing := 0
 	for part := range slices.Chunk(names, roundFiles) {
-		files, err := compareBases(ctx, f.db, t, part)
+		files, err := compareBases(ctx, f.db, t, part, f.marker.Device)
 		if err != nil {
 			return err
 		}
@@ -59,29 +62,50 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 }
 
 // compareBases drops the bases whose content the paths do not have, and counts the files among them.
-func compareBases(ctx context.Context, x *index, t *tree, names []string) (files int, err error) {
+// A base that the log lacks becomes a former head, because another computer or the queue may have it.
+func compareBases(ctx context.Context, x *index, t *tree, names []string, device uint64) (files int, err error) {
 	var kept []fileState
 	var dropped []string
+	var unsent []formerHead
 	for _, name := range names {
 		f, err := x.file(name)
 		if err != nil {
 			return 0, err
 		}
 
-		l, unreadable := t.readContext(ctx, name)
+		l, unreadable := t.stat(name)
+		if unreadable == nil && f.base.Kind == kindFile {
+			l, unreadable = t.readContext(ctx, name)
+		}
+
 		switch {
 		case ctx.Err() != nil:
 			return 0, ctx.Err()
 		case unreadable != nil || !l.sameContent(f.base):
 			dropped = append(dropped, name)
-			if f.stamp != stampHidden && (f.base.Kind == kindFile || l.isFile()) {
+			if f.isUnsent() {
+				unsent = append(unsent, formerHead{Versions: []record{f.base}})
+			}
+			if isDifferentFile(l, f, device) {
 				files++
 			}
 		case f.base.Kind != kindNone:
 			kept = append(kept, keepBase(t, l, f))
 		}
 	}
+
+	if err := x.addFormerHeads(unsent); err != nil {
+		return 0, err
+	}
 	return files, errors.Join(x.saveBases(kept), x.dropBases(dropped))
+}
+
+// isDifferentFile reports whether [copyNotice] counts a path that differs from its base. A file
+// that this device has deleted is reported after the sync, as returned or as skipped.
+func isDifferentFile(l local, f fileState, device uint64) bool {
+	base := step{record: f.base, previous: noStep}
+	deletedHere := base.Kind == kindNone && base.device() == device
+	return f.stamp != stampHidden && !deletedHere && (base.Kind == kindFile || l.isFile())
 }
 
 // keepBase returns the row of a path with the content of its base. The copy's date and permissions
@@ -102,6 +126,23 @@ func copyNotice(files int) string {
 		return "the folder was moved, or replaced by a copy. Hearth has read it, and no synced file differs"
 	}
 	return "the folder was replaced by a copy with " + english.Plural(files, "missing or different file", "") +
-		". Hearth downloads the current versions, and keeps the different files as conflict copies. " +
-		"Do not repeat or continue a restore now: its files would replace the current versions on all computers"
+		". Hearth downloads the current versions, and keeps the different files as conflict copies. " + restoreWarning
+}
+
+// reportReturned tells the user of the files that a copy has brought back, once all are sent.
+func (f *Folder) reportReturned() error {
+	if f.isBusy() {
+		return nil
+	}
+
+	files, err := f.deletions.takeReturned(f.db)
+	if files > 0 {
+		f.options.OnCopy(returnNotice(files))
+	}
+	return err
+}
+
+func returnNotice(files int) string {
+	return "the folder was moved, or replaced by a copy. Hearth has brought back " + english.Plural(files, "file", "") +
+		" that this computer had recently deleted, for example during the move. " + restoreWarning
 }

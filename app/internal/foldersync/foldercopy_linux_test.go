@@ -61,11 +61,11 @@ func TestCopySendsNoMetadata(t *testing.T) {
 	}
 }
 
-func TestCopyRevivesNothing(t *testing.T) {
+func TestCopyUndoesNothingOfOthers(t *testing.T) {
 	t.Parallel()
 	_, a, b := copiedPair(t, files{"letter": "0", "old/1": "1", "old/2": "2"})
-	b.shell(`cd "$1"; rm letter; mv old new`)
-	syncAll(b, a)
+	a.shell(`cd "$1"; rm letter; mv old new`)
+	syncAll(a, b)
 
 	var notice string
 	b.options.OnCopy = func(text string) { notice = text }
@@ -233,5 +233,121 @@ func TestLongComparisonIsAnnounced(t *testing.T) {
 	b.reopen()
 	if !slices.Equal(notices, []string{comparisonNotice, copyNotice(1)}) {
 		t.Errorf("notices: %q", notices)
+	}
+}
+
+// inRestoredAndWiped runs a test with a function that takes the relay back to the initial files, and
+// with one that wipes it.
+func inRestoredAndWiped(t *testing.T, initial files, test func(t *testing.T, a, b *computer, loseRelay func())) {
+	t.Parallel()
+	for _, wiped := range []bool{false, true} {
+		t.Run(fmt.Sprint("wiped=", wiped), func(t *testing.T) {
+			t.Parallel()
+			w, a, b := pair(t, initial)
+			needBirthTime(b)
+			backup := w.backUp()
+			if wiped {
+				backup = t.TempDir()
+			}
+			test(t, a, b, func() { w.restore(backup) })
+		})
+	}
+}
+
+func TestCopyBesideRestoredRelayDoesNotWin(t *testing.T) {
+	inRestoredAndWiped(t, files{"note": "first", "same": "0"}, func(_ *testing.T, a, b *computer, loseRelay func()) {
+		b.apply(files{"note": "old"})
+		syncAll(b)
+		b.apply(files{"thesis": "one chapter", "report/index": "1", "album": "a file", "draft": emptyDir})
+		b.shell(takeCopy)
+		b.apply(files{"thesis": "two chapters", "note": "new", "report": "a file", "album": gone, "album/photo": "2", "draft": "3"})
+		syncAll(b, a)
+
+		loseRelay()
+		b.shell(putBack)
+		syncAll(b, a, b, a)
+		wantFiles(files{
+			"thesis": "two chapters", "thesis(b)": "one chapter", "note": "new", "note(b)": "old", "same": "0",
+			"report": "a file", "report(b)/index": "1", "album/photo": "2", "album(b)": "a file", "draft": "3", "draft(b)": emptyDir,
+		}, a, b)
+	})
+}
+
+func TestCopyDuringRecoveryDoesNotWin(t *testing.T) {
+	inRestoredAndWiped(t, nil, func(t *testing.T, a, b *computer, loseRelay func()) {
+		b.apply(files{"thesis": "one chapter"})
+		b.shell(takeCopy)
+		b.apply(files{"thesis": "two chapters"})
+		syncAll(b, a)
+
+		loseRelay()
+		check(t, newPass(b.Folder, nil).resetStream(t.Context()))
+		b.shell(putBack)
+		syncAll(b, a, b)
+		wantFiles(files{"thesis": "two chapters", "thesis(b)": "one chapter"}, a, b)
+	})
+}
+
+func TestEditOfCopyBesideRestoredRelayIsConflict(t *testing.T) {
+	inRestoredAndWiped(t, files{"thesis": "one chapter"}, func(_ *testing.T, a, b *computer, loseRelay func()) {
+		b.shell(takeCopy)
+		b.apply(files{"thesis": "two chapters"})
+		syncAll(b, a)
+
+		loseRelay()
+		b.shell(putBack)
+		syncAll(b, b)
+		for _, name := range b.status.Conflicts {
+			b.apply(files{name: gone})
+		}
+		b.apply(files{"thesis": "another chapter"})
+		syncAll(b, a, b)
+		wantFiles(files{"thesis": "another chapter", "thesis(b)": "two chapters"}, a, b)
+	})
+}
+
+func TestCopyBesideRestoredRelayUndoesNothingOfOthers(t *testing.T) {
+	t.Parallel()
+	w, a, b := copiedPair(t, files{"letter": "0", "old": "1"})
+	backup := w.backUp()
+	a.shell(`cd "$1"; rm letter; mv old new`)
+	syncAll(a, b)
+
+	w.restore(backup)
+	b.shell(putBack)
+	b.wantProblems(map[string]string{"letter": "was deleted"})
+	syncAll(a)
+	wantFiles(files{"new": "1"}, a)
+	wantFiles(files{"new": "1", "letter": "0"}, b)
+}
+
+func TestDirectoryInTheWayWaits(t *testing.T) {
+	_, a, b := copiedPair(t, files{"report/closed/f": "1", "report/index": "2"})
+	a.apply(files{"report": "file"})
+	syncAll(a, b)
+
+	b.shell(`printf new >"$1-old/report/new";` + putBack + `; chmod 0 "$1/report/closed"`)
+	dropCapabilities(t)
+	for i := range 3 {
+		name := fmt.Sprint("other", i)
+		b.apply(files{name: name})
+		b.wantProblems(map[string]string{"report": "report/closed: permission denied", "report/closed": "denied"})
+		syncAll(a)
+		if got := a.files(); got["report"] != "file" || got[name] != name || len(got) != i+2 {
+			t.Fatalf("a has %q", got)
+		}
+		if i == 1 {
+			b.reopen()
+		}
+	}
+
+	check(t, os.Chmod(b.path("report/closed"), 0o755))
+	syncAll(b, a)
+	wantFiles(files{
+		"report": "file", "report(b)/closed/f": "1", "report(b)/index": "2", "report(b)/new": "new",
+		"other0": "other0", "other1": "other1", "other2": "other2",
+	}, a, b)
+	if b.joining {
+		t.Error("the join has not ended")
 	}
 }

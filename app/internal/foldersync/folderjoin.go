@@ -10,12 +10,13 @@ import (
 	"hearth/internal/appstate"
 )
 
-// joiningFile is in the state directory from the start of a join until its first complete pull.
+// joiningFile is in the state directory from the start of a join until [Folder.endJoin].
 // A copy of the folder joins with its index, which can be as old as the copy.
 const joiningFile = "joining.json"
 
 func (f *Folder) beginJoin() error {
 	f.joining = true
+	f.deletions.forget()
 	return appstate.WriteJSON(f.state, joiningFile, true)
 }
 
@@ -28,12 +29,16 @@ func (f *Folder) joinPosition() uint64 {
 }
 
 // endJoin ends a join at the current position. It must follow loadRules, which needs the earlier position.
-func (f *Folder) endJoin(m *merger) error {
+// The join goes on while a path cannot make way, because that path would win afterwards.
+func (f *Folder) endJoin(ctx context.Context, m *merger) error {
 	if !f.joining {
 		return nil
 	}
 
-	if err := m.moveDirectoriesAside(); err != nil {
+	if err := m.yieldToFormerHeads(ctx); err != nil {
+		return err
+	}
+	if err := m.moveDirectoriesAside(); err != nil || len(m.inTheWay) > 0 {
 		return err
 	}
 	if err := f.db.rejoin(); err != nil {

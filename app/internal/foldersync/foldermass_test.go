@@ -65,6 +65,39 @@ func TestUndoMassChange(t *testing.T) {
 	})
 }
 
+func TestRenumberingIsNoMassChange(t *testing.T) {
+	t.Parallel()
+	photos := func(first int) files {
+		all := make(files)
+		for i := range 60 {
+			all[fmt.Sprint(first+i, ".jpg")] = fmt.Sprint("photo ", i)
+		}
+		return all
+	}
+	_, a, b := pair(t, photos(1))
+
+	a.apply(files{"1.jpg": gone})
+	a.apply(photos(2))
+	syncAll(a, b)
+	wantFiles(photos(2), a, b)
+	if got := append(a.status.MassChanges, b.status.MassChanges...); len(got) > 0 {
+		t.Errorf("mass changes: %+v", got)
+	}
+	if versions, err := History(b.o.Data, b.o.Dir, "30.jpg"); len(versions) != 2 {
+		t.Errorf("got %+v, %v; want two versions", versions, err)
+	}
+
+	// Only one of these files has moved.
+	for name := range photos(2) {
+		a.apply(files{name: "photo 0"})
+	}
+	a.apply(files{"2.jpg": "garbage"})
+	syncAll(a, b)
+	if got := b.status.MassChanges; len(got) != 1 || got[0].Changed != 59 {
+		t.Errorf("mass changes: %+v", got)
+	}
+}
+
 func TestWhatIsAnnounced(t *testing.T) {
 	needtest.Long(t, "is slow")
 	t.Parallel()

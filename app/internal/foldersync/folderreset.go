@@ -1,6 +1,20 @@
 package foldersync
 
-import "context"
+import (
+	"context"
+	"time"
+
+	"hearth/internal/appstate"
+)
+
+// resetFile, in the state directory, holds the time at which this computer last found the relay restored
+// or wiped. Like a counter, it is in Unix milliseconds. Later versions have never been missing from the log.
+const resetFile = "reset.json"
+
+func (f *Folder) noteReset() error {
+	f.lastReset = uint64(time.Now().UnixMilli())
+	return appstate.WriteJSON(f.state, resetFile, f.lastReset)
+}
 
 // forgetStream empties the index after a restore or a move. The bases stay, and so do the heads that
 // no base can bring back.
@@ -21,6 +35,7 @@ func (f *Folder) forgetStream() error {
 
 	f.dropped.add(f.state, absent)
 	f.replayed = replaySchedule{}
+	f.deletions.forget()
 	return f.db.forgetStream()
 }
 

@@ -17,12 +17,12 @@ import (
 // those of the history, belong to none.
 var layers = [][]string{
 	{ // log and disk
-		"entry", "record", "vector", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "line",
+		"entry", "record", "vector", "descent", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "line",
 		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "backupfolder", "scratch", "privacy", "space", "temps", "disk",
 	},
 	{"queue", "task", "progress"},
 	{"transfer", "job", "uploader", "downloader"},
-	{"round", "scanner", "scheduler", "merger", "batch", "renames", "lineage", "dirdates", "formerrules", "unsent"},
+	{"round", "scanner", "scheduler", "merger", "batch", "renames", "lineage", "owndeletions", "dirdates", "formerrules", "unsent"},
 	{"pass", "folder"},
 }
 

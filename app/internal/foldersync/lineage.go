@@ -1,9 +1,6 @@
 package foldersync
 
-import (
-	"maps"
-	"math"
-)
+import "maps"
 
 // lineage is what the history says about a local file that differs from a new head.
 type lineage struct {
@@ -17,13 +14,9 @@ type lineage struct {
 
 // readLineage compares l with the history of its path. pulledBefore is the last position that an
 // earlier round can have applied, and joined is the position at which the last join ends.
-func readLineage(x *index, l local, f fileState, device, pulledBefore, joined uint64) (n lineage, err error) {
+func readLineage(x *index, l local, f fileState, d *descent, pulledBefore, joined uint64) (n lineage, err error) {
 	head, base := f.head.Vector, f.base.Vector
 	n.descends = head.after(base)
-
-	// A cloned computer shares the device, so a higher counter alone proves no descent.
-	cloned := n.descends && base[device] > 0 && head[device] > base[device]
-	next := uint64(math.MaxUint64)
 
 	var common record // the last version that both include
 	if n.descends {
@@ -37,10 +30,7 @@ func readLineage(x *index, l local, f fileState, device, pulledBefore, joined ui
 			return nil
 		}
 
-		if counter := v.Vector[device]; cloned && counter > base[device] && counter < next {
-			next = counter
-			n.descends = v.Previous == base[device]
-		}
+		d.add(v)
 
 		if base.includes(v.Vector) && v.Vector.after(common.Vector) {
 			common = v
@@ -66,6 +56,7 @@ func readLineage(x *index, l local, f fileState, device, pulledBefore, joined ui
 		return nil
 	})
 
+	n.descends = n.descends && !d.isDisproved()
 	n.unseen = replacement != nil
 	n.nothingNew = common.Kind != kindNone && f.head.sameContent(common) && !f.head.Restored
 	return n, err

@@ -135,3 +135,85 @@ func TestForgottenDirectoryRevertsNothing(t *testing.T) {
 	syncAll(a, b)
 	wantFiles(files{"thesis": "two chapters", "thesis(a)": "one chapter"}, a, b)
 }
+
+// image is the data of a relay's computer at one time: the relay, and the folder with its sync state.
+type image struct{ relay, dir, state string }
+
+func (w *world) takeImage(c *computer) image {
+	state := c.state
+	c.close()
+	i := image{relay: w.backUp(), dir: c.copyFolder(), state: w.t.TempDir()}
+	check(w.t, os.CopyFS(i.state, os.DirFS(state)))
+	check(w.t, os.Remove(filepath.Join(i.state, pathsFile))) // a real image has the same fingerprint
+	c.reopen()
+	return i
+}
+
+func (w *world) restoreImage(c *computer, i image) {
+	state := c.state
+	c.close()
+	for from, to := range map[string]string{i.dir: c.o.Dir, i.state: state} {
+		check(w.t, os.RemoveAll(to))
+		check(w.t, os.CopyFS(to, os.DirFS(from)))
+	}
+	w.restore(i.relay)
+	c.reopen()
+}
+
+func TestImageMakesNoConflictWithoutEdit(t *testing.T) {
+	inBothFormats(t, func(_ *testing.T, w *world) {
+		a, b := w.pair(files{"twice": "0", "in turn": "0", "deleted": "0", "edited": "0"})
+		i := w.takeImage(a)
+		a.apply(files{"twice": "1", "in turn": "1", "deleted": "1", "edited": "1"})
+		syncAll(a, b)
+		a.apply(files{"twice": "2", "deleted": gone, "edited": "2"})
+		b.apply(files{"in turn": "2"})
+		syncAll(a, b, a)
+
+		w.restoreImage(a, i)
+		syncAll(b)
+		a.apply(files{"edited": "3"})
+		syncAll(a, b)
+		wantFiles(files{"twice": "2", "in turn": "2", "edited": "2", "edited(a)": "3"}, a, b)
+	})
+}
+
+func TestEditOfImageReplacesNoLaterVersion(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"f": "0"})
+	i := w.takeImage(a)
+	a.apply(files{"f": "later"})
+	syncAll(a, b)
+
+	w.restoreImage(a, i)
+	a.apply(files{"f": "edited"})
+	syncAll(a, b, a)
+	wantFiles(files{"f": "edited", "f(a)": "later"}, a, b)
+}
+
+// The log looks as after an image, but the clone's missing version did not derive from a's edit.
+func TestCloneBesideRestoredRelay(t *testing.T) {
+	t.Parallel()
+	for _, cloneFirst := range []bool{false, true} {
+		w, a, _ := pair(t, files{"f": "0"})
+		b := w.clone(a, "b")
+		backup := w.backUp()
+
+		a.apply(files{"f": "1"})
+		b.apply(files{"f": "2"})
+		b.syncWith(1, func() { // after b has pulled
+			syncAll(a)
+			time.Sleep(2 * time.Millisecond) // so that b has the higher counter
+		})
+		b.apply(files{"f": "3"})
+		syncAll(b)
+
+		w.restore(backup)
+		if !cloneFirst {
+			syncAll(a)
+			a.reopen()
+		}
+		syncAll(b, a, b)
+		wantFiles(files{"f": "3", "f(a)": "1"}, a, b)
+	}
+}

@@ -20,17 +20,20 @@ type merger struct {
 	downloads *downloader
 	transfers *transferPool
 	batch     *batch
+	deletions *ownDeletions
 
 	device       uint64
 	author       author
 	found        int64          // see [task.found]; of the current path
 	pulledBefore uint64         // the position that the index had reached before the round
 	joined       uint64         // see [Folder.joinPosition]
+	lastReset    uint64         // see resetFile
 	metered      bool           // see [Options.Metered]
 	attempts     map[string]int // jobs of the pass, by path
 	uploadPurged []string       // see [Options.UploadPurged]
 
 	current  map[hash]bool // see isCurrent
+	inTheWay []*fileError  // see noteInTheWay
 	upcoming []string      // paths that are being merged, until examineUpcoming has seen them
 	pulled   bool          // during the round, so another one must follow
 }
@@ -47,6 +50,10 @@ type merger struct {
 // interrupted or that the relay was restored, so this computer may have the only copy. The same
 // cases therefore repair a crash and a restore, and the sync needs no journal.
 func (m *merger) merge(ctx context.Context, name string) error {
+	if err := m.checkInTheWay(name); err != nil {
+		return err
+	}
+
 	f, err := m.log.index.file(name)
 	if err != nil {
 		return err
@@ -117,7 +124,8 @@ func (m *merger) merge(ctx context.Context, name string) error {
 // mergeExisting handles a new head for a path whose local state differs from it.
 func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error {
 	head, base := f.head, f.base
-	n, err := readLineage(m.log.index, l, f, m.device, m.pulledBefore, m.joined)
+	d := newDescent(base.Vector, m.device, m.lastReset)
+	n, err := readLineage(m.log.index, l, f, d, m.pulledBefore, m.joined)
 	if err != nil {
 		return err
 	}
@@ -141,7 +149,7 @@ func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error 
 	case unchanged, n.applied: // after a crash, the base lags behind the file
 		return m.download(ctx, l, f)
 	case deletedBeforeJoin && !m.uploadsAgain(l.Path):
-		return m.keepDeleted(ctx, l, f)
+		return m.mergeDeleted(ctx, l, f)
 	case head.Kind == kindNone: // an edit wins over a deletion
 		return m.uploadChange(ctx, l, f)
 	case l.sameContent(head):
@@ -189,32 +197,6 @@ func (m *merger) mergeConcurrent(ctx context.Context, l local, f fileState) erro
 	version.Lost = new(f.head.contentID())
 	m.batch.dates.changed[path.Dir(l.Path)] = true
 	return m.upload(ctx, l, version)
-}
-
-// keepDeleted handles a joining computer's copy of a deleted path. It must not return to the
-// others, but it may be a backup, so it stays unless its content is elsewhere in the folder.
-func (m *merger) keepDeleted(ctx context.Context, l local, f fileState) error {
-	if len(l.Chunks) > 0 {
-		current, err := m.isCurrent(l.record)
-		if err != nil {
-			return err
-		}
-		if !current {
-			return m.queue.postpone(m.log.index, l, errDeleted)
-		}
-	}
-	return m.download(ctx, l, f)
-}
-
-// isCurrent caches [index.isCurrent], which is slow for content that many files share.
-func (m *merger) isCurrent(v record) (current bool, err error) {
-	content := v.contentID()
-	current, ok := m.current[content]
-	if !ok {
-		current, err = m.log.index.isCurrent(v)
-		m.current[content] = current
-	}
-	return current, err
 }
 
 // resolveConflict keeps l as a conflict copy and applies the head.

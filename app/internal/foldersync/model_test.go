@@ -20,14 +20,18 @@ import (
 	"hearth/relay/client"
 )
 
-var seeds = flag.Uint64("seeds", 1, "number of seeds for TestModel")
+var (
+	seeds         = flag.Uint64("seeds", 1, "number of seeds for TestModel")
+	firstSeed     = flag.Uint64("first-seed", 0, "the first of these seeds")
+	runOperations = flag.Int("operations", 1000, "operations in each run of TestModel, unless the tests are short")
+)
 
 // faults selects what a model does besides edits, kills, races and lost responses.
 type faults struct {
 	format                        int
 	restores, cleanups, lostBlobs bool
 	transfers                     bool // they move all content, and last across other operations
-	copies                        bool // a folder is replaced by an older, damaged copy
+	copies                        bool // a folder is replaced by an older, damaged copy, or is moved slowly
 }
 
 // TestModel applies random operations to three folders. In the end they must be equal, hold
@@ -35,11 +39,11 @@ type faults struct {
 // Purged content must not return to the relay.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	operations := 1000
+	operations := *runOperations
 	if testing.Short() {
 		operations = 200
 	}
-	for seed := range *seeds {
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		for _, f := range []faults{
 			{format: 1},
 			{format: 1, restores: true},
@@ -117,6 +121,8 @@ func (m *model) fault() {
 		m.rewind()
 	case n == 9 && m.faults.lostBlobs:
 		m.loseBlob()
+	case n == 112 && m.faults.copies:
+		m.moveSlowly()
 	case n > 112 && m.faults.copies:
 		m.copyOrReplace()
 	}

@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -13,7 +14,8 @@ import (
 )
 
 // copyOrReplace makes a damaged copy of a synced folder, or later puts that copy in the folder's
-// place. Each current version whose content the relay has must keep its name on all computers.
+// place. Each current version whose content the relay has must keep its name on all computers, even if
+// the relay is restored at the same time.
 func (m *model) copyOrReplace() {
 	if m.copied == nil {
 		m.copy(m.computers[m.random.IntN(3)])
@@ -22,9 +24,7 @@ func (m *model) copyOrReplace() {
 
 	c := m.copied
 	m.copied = nil
-	if c.fingerprint.inode == 0 && c.fingerprint.born == 0 {
-		needtest.Missing(m.t, "needs a file system that tells a copy")
-	}
+	m.needFingerprint(c)
 
 	// No other change may be under way, but c can be behind.
 	m.converge()
@@ -36,9 +36,21 @@ func (m *model) copyOrReplace() {
 	m.sync(other)
 	current := m.currentFiles(other)
 
-	m.putBack(c)
+	// On the third computer, a directory with a skipped file does not make way for a new file.
+	third := m.computers[(slices.Index(m.computers, c)+2)%3]
+	for skipped := range third.queue.problems {
+		maps.DeleteFunc(current, func(name, _ string) bool { return name != skipped && within(skipped, name) })
+	}
+
+	recognized := m.putBack(c)
+	restored := recognized && m.mayRestore()
 	c.killAt(1 + m.random.IntN(10))
 	m.sync(c)
+	if restored {
+		m.converge()
+
+		maps.DeleteFunc(current, func(name, _ string) bool { return mayLoseName(other, name) })
+	}
 
 	for _, c := range m.computers {
 		m.sync(c)
@@ -49,6 +61,127 @@ func (m *model) copyOrReplace() {
 			}
 		}
 	}
+}
+
+// mayLoseName reports whether a file can become a conflict copy after a restore of the relay, because the
+// model has few dates and names. A new conflict copy can take the name of one that the relay has lost,
+// and a namesake can bring back the directory that the file has replaced.
+func mayLoseName(c *computer, name string) (mayLose bool) {
+	check(c.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
+		mayLose = mayLose || v.Restored && within(v.Path, name)
+		return nil
+	}))
+	return mayLose || strings.Contains(name, conflictTag)
+}
+
+func (m *model) needFingerprint(c *computer) {
+	if c.fingerprint.inode == 0 && c.fingerprint.born == 0 {
+		needtest.Missing(m.t, "needs a file system that tells a copy")
+	}
+}
+
+// mayRestore restores or wipes the relay at random, and reports whether it did.
+func (m *model) mayRestore() bool {
+	if m.backup == "" || m.random.IntN(3) == 0 {
+		return false
+	}
+	m.backUpOrRestore()
+	return true
+}
+
+// moveSlowly moves a folder path by path while it syncs, to a new directory that may get the old
+// name. Afterwards, every computer must have every file.
+func (m *model) moveSlowly() {
+	i := m.random.IntN(3)
+	c, other := m.computers[i], m.computers[(i+1)%3]
+	if c == m.copied {
+		return
+	}
+	m.needFingerprint(c)
+
+	twin := fmt.Sprint("twin ", len(m.contents))
+	m.contents = append(m.contents, twin)
+	extras := make(files)
+	for name, content := range (files{"/1": twin, "/2": twin, ".txt": twin, "/empty": "", "/d/empty": "", "/dir": emptyDir}) {
+		extras[twin+name] = content
+	}
+	c.apply(extras)
+	m.converge()
+
+	want := userFiles(c)
+	maps.DeleteFunc(want, func(name, _ string) bool { return c.queue.problems[name] != nil })
+	c.reopen() // so that the move begins a new change
+
+	target := m.t.TempDir()
+	names := moveOrder(c)
+	names = slices.Insert(names, m.random.IntN(len(names)+1), markerName)
+	syncs := true
+	for _, name := range names {
+		c.movePath(name, target)
+		syncs = syncs && name != markerName
+		switch n := m.random.IntN(len(names)); {
+		case n < 4 && syncs:
+			m.sync(c)
+		case n == 4 && syncs:
+			c.killAt(1 + m.random.IntN(5))
+		case n < 7:
+			m.sync(other)
+		}
+	}
+
+	c.close()
+	if m.random.IntN(2) == 0 {
+		check(m.t, os.RemoveAll(c.o.Dir))
+		check(m.t, os.Rename(target, c.o.Dir))
+		target = c.o.Dir
+	}
+	c.openAt(target)
+
+	restored := m.mayRestore()
+	c.killAt(1 + m.random.IntN(10))
+	m.sync(c)
+	if restored {
+		m.converge()
+	}
+
+	for _, c := range m.computers {
+		m.sync(c)
+		found := m.shared(c)
+		for name, content := range want {
+			if got, ok := found[name]; !ok || got != content {
+				m.t.Fatalf("after a move, %s on %s is %q (%t), want %q", name, c.o.Computer(), got, ok, content)
+			}
+		}
+	}
+	c.apply(files{twin: gone, twin + ".txt": gone})
+}
+
+// moveOrder returns the paths of a folder without its marker, each directory after its contents.
+func moveOrder(c *computer) (names []string) {
+	check(c.t, fs.WalkDir(os.DirFS(c.o.Dir), ".", func(name string, _ fs.DirEntry, err error) error {
+		if name != "." && name != markerName {
+			names = append(names, name)
+		}
+		return err
+	}))
+	slices.Reverse(names)
+	return names
+}
+
+// movePath moves a file or an emptied directory of c's folder to the same path in target.
+func (c *computer) movePath(name, target string) {
+	c.t.Helper()
+	to := filepath.Join(target, name)
+	info, err := os.Stat(c.path(name))
+	check(c.t, err)
+
+	if info.IsDir() {
+		check(c.t, os.MkdirAll(to, 0o755))
+		check(c.t, os.Remove(c.path(name)))
+		return
+	}
+	check(c.t, os.MkdirAll(filepath.Dir(to), 0o755))
+	check(c.t, os.Rename(c.path(name), to))
 }
 
 // copy copies a folder, in which some files are then missing, edited, cut short or filled with zeros.
@@ -94,7 +227,7 @@ func (m *model) copy(c *computer) {
 
 // putBack replaces a folder by its copy. Either the sync recognizes the copy, or the user forgets
 // the folder and joins again.
-func (m *model) putBack(c *computer) {
+func (m *model) putBack(c *computer) (recognized bool) {
 	for name, content := range userFiles(c) {
 		if c.queue.problems[name] != nil { // it is on this computer only
 			delete(m.live, content)
@@ -110,7 +243,9 @@ func (m *model) putBack(c *computer) {
 		c.close()
 		check(m.t, Forget(c.o.Data, c.o.Dir))
 		c.reopen()
+		return false
 	}
+	return true
 }
 
 // currentFiles returns the files of c that equal their heads, and whose content the relay has.

@@ -64,7 +64,7 @@ type Options struct {
 	OnMoveRepeated func(context.Context, *Folder)
 
 	// OnCopy receives a notice for the user if the folder turns out to be a copy that differs, or
-	// that takes long to read. [Open] can call it too.
+	// that takes long to read. [Open] can call it too. Another notice follows if deleted files have returned.
 	OnCopy func(notice string)
 
 	Space string // on the relay, if the access key is the owner's token

@@ -202,15 +202,17 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	}
 	m := &merger{
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, renames: renames,
-		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, metered: order.metered, attempts: p.attempts,
+		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, deletions: &f.deletions,
+		metered: order.metered, attempts: p.attempts,
 		device: f.marker.Device, author: author{computer: p.computer, run: f.runID}, found: time.Now().Unix(),
-		pulledBefore: pulledBefore, joined: f.joinPosition(), uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
+		pulledBefore: pulledBefore, joined: f.joinPosition(), lastReset: f.lastReset,
+		uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
 	}
 	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q}
 	return &round{
 		queue: q, scanner: s, scheduler: order, merger: m, renames: renames, batch: b, former: former, progress: &f.progress,
 		loadRules: func() (bool, error) { return f.loadRules(&f.ignore, t) },
-		endJoin:   func() error { return f.endJoin(m) },
+		endJoin:   func(ctx context.Context) error { return f.endJoin(ctx, m) },
 	}
 }
 
@@ -292,6 +294,9 @@ func (p *pass) resetStream(ctx context.Context) error {
 	if err := f.db.setRestored(true); err != nil {
 		return err
 	}
+	if err := f.noteReset(); err != nil {
+		return err
+	}
 
 	// The new connection recreates a missing stream in its current format.
 	f.startKeys, _ = savedKeys(f.state, f.options.Stream, f.client) // repeatMoves reports a failure
@@ -346,6 +351,9 @@ func (p *pass) finish() error {
 
 	for name, err := range p.log.invalid {
 		f.queue.report(name, err)
+	}
+	if err := f.reportReturned(); err != nil {
+		return err
 	}
 	return f.reportResult()
 }

@@ -367,6 +367,10 @@ func (q *queue) retryProblems() {
 			delete(q.problems, name)
 			q.addWork(name, task{deletion: true, late: true})
 		}
+		if errors.Is(err, errInTheWay) { // each round of the join tries again
+			delete(q.problems, name)
+			q.addWork(name, task{})
+		}
 		if isAny(err, errJournal, errRemoteLibrary) { // they last only while their heads do
 			delete(q.problems, name)
 		}

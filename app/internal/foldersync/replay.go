@@ -33,17 +33,17 @@ func unsyncedHeads(x *index, t *tree) (heads []formerHead, absent []record, err 
 
 	var unsynced []record
 	err = x.heads(func(head record) error {
-		if head.Kind == kindNone {
-			// A file that was given up as lost is welcome back.
-			if head.Lost == nil && rules.match(head.Path, false) {
-				unsynced = append(unsynced, head)
-			}
-			return nil
-		}
-
 		f, err := x.file(head.Path)
 		if err != nil {
 			return err
+		}
+
+		if head.Kind == kindNone {
+			// A file that was given up as lost is welcome back. A copy of the folder has no base for a deleted file.
+			if head.Lost == nil && (rules.match(head.Path, false) || f.base.Vector == nil) {
+				unsynced = append(unsynced, head)
+			}
+			return nil
 		}
 
 		l, unreadable := t.stat(head.Path)

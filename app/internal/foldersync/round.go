@@ -22,7 +22,7 @@ type round struct {
 	progress  *progress
 
 	loadRules func() (changed bool, err error)
-	endJoin   func() error
+	endJoin   func(context.Context) error
 
 	committing []string // the merged files, which are done after the commit
 }
@@ -32,7 +32,7 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 
-	if err := r.endJoin(); err != nil {
+	if err := r.endJoin(ctx); err != nil {
 		return err
 	}
 

@@ -12,6 +12,7 @@ func (t *timeline) bursts(after uint64) (bursts []*burst) {
 	open := make(map[uint64]*burst)     // by device, because computers can share a name
 	begun := make(map[*change]*burst)   // on a slow line, a change goes on after later ones
 	losers := make(map[string][]*burst) // by path
+	moved := make(map[*change]map[*step]bool)
 	for _, s := range t.steps {
 		returns := false
 		for _, b := range losers[s.Path] {
@@ -34,11 +35,15 @@ func (t *timeline) bursts(after uint64) (bursts []*burst) {
 			bursts = append(bursts, b)
 		}
 
+		if begun[s.change] == nil {
+			moved[s.change] = movedContent(s.change)
+		}
+
 		begun[s.change] = b
 		b.last = s
 		b.oldest = min(b.oldest, s.Synced)
 		b.newest = max(b.newest, s.Synced)
-		if b.lost[s.Path] == nil && !s.renamed {
+		if b.lost[s.Path] == nil && !s.renamed && !moved[s.change][s] {
 			b.lost[s.Path] = &loss{content: s.previous.record}
 			losers[s.Path] = append(losers[s.Path], b)
 		}
@@ -47,6 +52,29 @@ func (t *timeline) bursts(after uint64) (bursts []*burst) {
 		}
 	}
 	return bursts
+}
+
+// movedContent returns the steps whose former content c puts at another path, although they are no
+// renames. That happens if files take each other's names. Each new file accounts for one step.
+func movedContent(c *change) map[*step]bool {
+	arrivals := make(map[hash]int)
+	for _, s := range c.steps {
+		if len(s.Chunks) > 0 && s.from == nil && !s.sameContent(s.previous.record) {
+			arrivals[s.contentID()]++
+		}
+	}
+
+	moved := make(map[*step]bool)
+	for _, s := range c.steps {
+		if s.renamed || len(s.previous.Chunks) == 0 || s.sameContent(s.previous.record) {
+			continue
+		}
+		if content := s.previous.contentID(); arrivals[content] > 0 {
+			arrivals[content]--
+			moved[s] = true
+		}
+	}
+	return moved
 }
 
 // series returns the changes that an undo of first covers: all of the mass change that it starts,

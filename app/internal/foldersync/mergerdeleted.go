@@ -1,0 +1,52 @@
+package foldersync
+
+import "context"
+
+// mergeDeleted handles a joining computer's copy of a deleted path. It returns to the other computers
+// only as [ownDeletions] says. But it may be a backup, so it stays unless its content is elsewhere in the folder.
+func (m *merger) mergeDeleted(ctx context.Context, l local, f fileState) error {
+	last, returns, err := m.deletions.find(m.log.index, f.head, m.device, m.joined)
+	if err != nil {
+		return err
+	}
+	if returns {
+		return m.bringBack(ctx, l, f, last)
+	}
+
+	if len(l.Chunks) > 0 {
+		current, err := m.isCurrent(l.record)
+		if err != nil {
+			return err
+		}
+		if !current {
+			return m.queue.postpone(m.log.index, l, errDeleted)
+		}
+	}
+	return m.download(ctx, l, f)
+}
+
+// bringBack uploads a deleted path. With the content of its last version, it also gets that
+// version's date and permissions, because a copy need not keep them.
+func (m *merger) bringBack(ctx context.Context, l local, f fileState, last record) error {
+	version := m.newVersion(l.record, f)
+	if l.sameContent(last) {
+		version.Modified = last.Modified
+		version.Executable = last.Executable
+		version.Privacy = last.Privacy
+		l.Privacy = last.Privacy
+	}
+
+	m.deletions.returned[l.Path] = true
+	return m.upload(ctx, l, version)
+}
+
+// isCurrent caches [index.isCurrent], which is slow for content that many files share.
+func (m *merger) isCurrent(v record) (current bool, err error) {
+	content := v.contentID()
+	current, ok := m.current[content]
+	if !ok {
+		current, err = m.log.index.isCurrent(v)
+		m.current[content] = current
+	}
+	return current, err
+}
