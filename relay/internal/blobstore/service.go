@@ -46,7 +46,7 @@ func Check(ctx context.Context, s Store, inventory Inventory) error {
 
 	streams, err := inventory.BlobStreams(ctx)
 	if slices.ContainsFunc(streams, func(u Usage) bool { return u.Count > 0 }) {
-		return offline
+		return s.Check(ctx) // the first blob may have arrived since the first check
 	}
 	return err
 }

@@ -262,3 +262,20 @@ func TestDailyShare(t *testing.T) {
 		}
 	})
 }
+
+// firstBlob is an inventory that gets its first blob just when it is read.
+type firstBlob struct {
+	blobstore.Inventory
+	store blobstore.Store
+}
+
+func (f firstBlob) BlobStreams(ctx context.Context) ([]blobstore.Usage, error) {
+	return []blobstore.Usage{{Count: 1}}, f.store.Create(ctx)
+}
+
+func TestFirstBlobIsNoOutage(t *testing.T) {
+	dir := blobstore.NewDirectory(filepath.Join(t.TempDir(), "blobs"))
+	if err := blobstore.Check(t.Context(), dir, firstBlob{store: dir}); err != nil {
+		t.Error(err)
+	}
+}
