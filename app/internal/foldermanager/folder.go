@@ -330,7 +330,7 @@ func (f *folder) fail(err error) {
 		state = console.FolderOtherRelay
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
-			"Files that left the folder while it was syncing count as deleted, and History restores them"
+			"The other computers then get back the files that they lost during the move"
 	case errors.Is(err, foldersync.ErrCopy):
 		message += ". To sync from this copy instead, quit Hearth on the other copy, and rename that copy"
 	case needsSpace(err), errors.Is(err, cause.ErrNoMmap):

@@ -107,8 +107,7 @@ var hints = []struct {
 	err  error
 	hint string
 }{
-	{foldersync.ErrMissing, `mount the folder, or sync it at its new path. Files that were removed before it went missing count as deleted: ` +
-		`see "hearth history DIR --changes".` +
+	{foldersync.ErrMissing, `mount the folder, or sync it at its new path. The other computers then get back the files that they lost during the move.` +
 		"\n        If the folder is lost, and you have neither its passphrase nor a recovery file, " +
 		`first rescue the files with "hearth history DIR --as-of now --to NEW_DIR".` +
 		"\n        To start over, " + startOver},

@@ -179,7 +179,12 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 	warnings := widgets.NewMessage(theme.ColorNameWarning)
 	warnings.SetOrHide(describeWarnings(p.Warnings))
 	place := widgets.HBoxGrow(style.SmallGap, 0, pathLabel(shortPath(d.request.Dir), theme.ColorNameForeground), widgets.NewButton("Change…", d.choose))
-	d.form = widgets.Page(widgets.Field("Folder", place), widgets.NewParagraph(describeUpload(p, join), color), warnings)
+	text := describeUpload(p, join)
+	moved := !join && slices.ContainsFunc(List(d.screen.env.Folders), func(f console.Folder) bool { return f.Stream == p.Stream })
+	if moved {
+		text = "This computer already syncs this folder. Leave the passphrase empty to continue at this place."
+	}
+	d.form = widgets.Page(widgets.Field("Folder", place), widgets.NewParagraph(text, color), warnings)
 
 	if d.request.Dir == d.renamed {
 		reason := widgets.NewParagraph(printable(shortPath(d.taken))+" is not empty, so this name has a number.", style.ColorMuted)
@@ -202,7 +207,9 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 		d.offerJoin(p.Existing)
 		fields.Add(widgets.Field("Repeat", d.repeated))
 		d.form.Add(fields)
-		d.form.Add(passphraseNote(d.passphrase, newPassphraseNote, func() { d.showError(nil) }))
+		if !moved {
+			d.form.Add(passphraseNote(d.passphrase, newPassphraseNote, func() { d.showError(nil) }))
+		}
 	}
 
 	useFile := widgets.NewButton("Use the recovery file…", d.chooseRecoveryFile)

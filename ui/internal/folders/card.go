@@ -184,7 +184,7 @@ func (c *card) copyRow() fyne.CanvasObject {
 		c.screen.Update()
 	})
 	text := escape.Sentence(c.details.Copy) + " History lists the changes."
-	return widgets.Notice("This folder was restored or copied.", theme.ColorNameWarning, text, dismiss)
+	return widgets.Notice("This folder was moved, restored or copied.", theme.ColorNameWarning, text, dismiss)
 }
 
 // listFiles rebuilds the rows of mass changes, missing directories, conflicts and problems.

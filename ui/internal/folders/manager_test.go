@@ -126,6 +126,17 @@ func TestAddPointsToJoin(t *testing.T) {
 	s.wantCalls(console.FolderRequest{Dir: dir, Stream: "notes", Passphrase: "secret", Join: true})
 }
 
+func TestAddRecognizesMovedFolder(t *testing.T) {
+	s, _ := openManaged(t, console.Folder{Dir: "/notes", Stream: "notes-2"})
+	uitest.TapText(t, s.View.MainAction(), "Add folder…")
+	s.TapDialog("Another folder…")
+	s.Submit(t.TempDir())
+	uitest.WantText(t, s.Dialog(), "Leave the passphrase empty")
+	for _, text := range []string{"first sync", "Write the passphrase down"} {
+		uitest.WantNoText(t, s.Dialog(), text)
+	}
+}
+
 func TestCleanupNeedsAdministrator(t *testing.T) {
 	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
 	s.Env.Console = nil
