@@ -321,6 +321,28 @@ func TestCopyBesideRestoredRelayUndoesNothingOfOthers(t *testing.T) {
 	wantFiles(files{"new": "1", "letter": "0"}, b)
 }
 
+func TestSecondRestoreRevivesNoConflict(t *testing.T) {
+	t.Parallel()
+	w, a, b := copiedPair(t, nil)
+	a.apply(files{"note": "lost the race"})
+	syncAll(a, b)
+
+	w.restore(t.TempDir())
+	b.shell(putBack)
+	syncAll(b)
+	b.apply(files{"note": "current"})
+	syncAll(b, a, b)
+	want := files{"note": "current", "note(a)": "lost the race"}
+	wantFiles(want, a, b)
+
+	w.restore(t.TempDir())
+	syncAll(a, b, a)
+	if heads, err := b.db.missingHeads(); len(heads) > 0 || err != nil {
+		t.Errorf("former heads: %v, %v", heads, err)
+	}
+	wantFiles(want, a, b)
+}
+
 func TestDirectoryInTheWayWaits(t *testing.T) {
 	_, a, b := copiedPair(t, files{"report/closed/f": "1", "report/index": "2"})
 	a.apply(files{"report": "file"})

@@ -25,6 +25,10 @@ func (f *Folder) forgetStream() error {
 	}
 	defer t.root.Close()
 
+	if err := f.db.dropSettledHeads(); err != nil {
+		return err
+	}
+
 	heads, absent, err := unsyncedHeads(f.db, t)
 	if err != nil {
 		return err

@@ -58,6 +58,28 @@ func (x *index) missingHeads() (missing []formerHead, err error) {
 	})
 }
 
+// dropSettledHeads forgets the former heads that have lost against another version, and need no conflict
+// copy any more. In an emptied log, they would win.
+func (x *index) dropSettledHeads() error {
+	heads, err := x.missingHeads()
+	if err != nil {
+		return err
+	}
+
+	return x.transaction(func() error {
+		for _, h := range heads {
+			versions, err := h.candidates(x)
+			if id := h.head().id(); err == nil && len(versions) == 0 {
+				err = x.exec("DELETE FROM former_heads WHERE path = ? AND id = ?", h.head().Path, id[:])
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
 // keptNamesakes returns the kept namesakes by path.
 func (x *index) keptNamesakes() (map[string]*keptNamesake, error) {
 	kept := make(map[string]*keptNamesake)

@@ -5,12 +5,16 @@ import "context"
 // mergeDeleted handles a joining computer's copy of a deleted path. It returns to the other computers
 // only as [ownDeletions] says. But it may be a backup, so it stays unless its content is elsewhere in the folder.
 func (m *merger) mergeDeleted(ctx context.Context, l local, f fileState) error {
-	last, returns, err := m.deletions.find(m.log.index, f.head, m.device, m.joined)
+	d, returns, err := m.deletions.find(m.log.index, f.head, m.device, m.joined)
 	if err != nil {
 		return err
 	}
+	if returns && d.twin != "" {
+		twin, _ := m.tree.readContext(ctx, d.twin) // its merge reports a failure
+		returns = twin.sameContent(l.record)
+	}
 	if returns {
-		return m.bringBack(ctx, l, f, last)
+		return m.bringBack(ctx, l, f, d.last)
 	}
 
 	if len(l.Chunks) > 0 {

@@ -419,6 +419,14 @@ func (m *model) backUpOrRestore() {
 	m.restore(m.backup)
 	m.backup = ""
 	clear(m.synced) // the relay has lost history
+
+	// A transfer may have stored a blob that the relay has now lost, although the log is unchanged.
+	// Only the daily comparison finds that.
+	for _, c := range m.computers {
+		if c.isBusy() {
+			c.repaired = time.Time{}
+		}
+	}
 }
 
 // converge syncs until nothing is sent, and checks the folders.

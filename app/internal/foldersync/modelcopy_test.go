@@ -49,7 +49,7 @@ func (m *model) copyOrReplace() {
 	if restored {
 		m.converge()
 
-		maps.DeleteFunc(current, func(name, _ string) bool { return mayLoseName(other, name) })
+		maps.DeleteFunc(current, func(name, content string) bool { return mayLoseName(other, name, content) })
 	}
 
 	for _, c := range m.computers {
@@ -65,10 +65,11 @@ func (m *model) copyOrReplace() {
 
 // mayLoseName reports whether a file can become a conflict copy after a restore of the relay, because the
 // model has few dates and names. A new conflict copy can take the name of one that the relay has lost,
-// and a namesake can bring back the directory that the file has replaced.
-func mayLoseName(c *computer, name string) (mayLose bool) {
+// and a namesake can bring back the directory that the file has replaced. So can a copy that has never seen the file.
+func mayLoseName(c *computer, name, content string) (mayLose bool) {
+	unseen := strings.HasPrefix(content, "meanwhile")
 	check(c.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
-		mayLose = mayLose || v.Restored && within(v.Path, name)
+		mayLose = mayLose || within(v.Path, name) && (v.Restored || unseen && v.Path != name)
 		return nil
 	}))
 	return mayLose || strings.Contains(name, conflictTag)

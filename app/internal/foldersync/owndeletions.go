@@ -26,26 +26,26 @@ type ownDeletions struct {
 type deletion struct {
 	vector vector
 	last   record // the version that it has replaced
+	twin   string // if set, the deletion was a rename, unless the folder also has the file at this path
 }
 
-// find reports whether the path that head deletes may return, and returns its last version.
-// joined is the join's position.
-func (o *ownDeletions) find(x *index, head record, device, joined uint64) (last record, found bool, err error) {
+// find reports whether head is a deletion that may be undone. joined is the join's position.
+func (o *ownDeletions) find(x *index, head record, device, joined uint64) (d deletion, found bool, err error) {
 	if head.Vector[device] == 0 {
-		return record{}, false, nil
+		return deletion{}, false, nil
 	}
 
 	if o.recent == nil {
 		t, err := x.readTimeline("seq <= ?", min(joined, math.MaxInt64))
 		if err != nil {
-			return record{}, false, err
+			return deletion{}, false, err
 		}
 		o.recent = recentDeletions(t, device)
 		o.returned = make(map[string]bool)
 	}
 
-	d := o.recent[head.Path]
-	return d.last, maps.Equal(d.vector, head.Vector), nil
+	d = o.recent[head.Path]
+	return d, maps.Equal(d.vector, head.Vector), nil
 }
 
 // forget makes find read the log again, for a new join's position.
@@ -69,7 +69,11 @@ func (o *ownDeletions) takeReturned(x *index) (files int, err error) {
 // recentDeletions returns the heads with which device has lately deleted a path, other than by a rename.
 func recentDeletions(t *timeline, device uint64) map[string]deletion {
 	var newest int64
+	newNames := make(map[*step]*step) // by the versions that they continue
 	for _, s := range t.steps {
+		if s.from != nil {
+			newNames[s.from] = s
+		}
 		if s.device() == device {
 			newest = max(newest, s.Synced)
 		}
@@ -81,15 +85,24 @@ func recentDeletions(t *timeline, device uint64) map[string]deletion {
 	recent := make(map[string]deletion)
 	for name, s := range t.heads {
 		isRecent := s.Kind == kindNone && s.Synced >= since && s.device() == device
-		if !isRecent || s.renamed {
+		if !isRecent {
 			continue
+		}
+
+		// A duplicate that was made shortly before a move belongs to the same change, and looks like a new name.
+		d := deletion{vector: s.Vector, last: s.previous.record}
+		if s.renamed {
+			if newNames[s.previous].Synced == s.Synced {
+				continue
+			}
+			d.twin = newNames[s.previous].Path
 		}
 
 		if renamed[s.change] == nil {
 			renamed[s.change] = renamedDirs(s.change)
 		}
 		if len(s.previous.Chunks) > 0 || !covers(renamed[s.change], name) {
-			recent[name] = deletion{vector: s.Vector, last: s.previous.record}
+			recent[name] = d
 		}
 	}
 	return recent

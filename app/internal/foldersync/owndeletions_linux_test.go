@@ -66,6 +66,24 @@ func TestSlowMoveLosesNothing(t *testing.T) {
 	}
 }
 
+func TestDuplicateBeforeSlowMoveIsNoRename(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"video": "1"})
+	needBirthTime(b)
+	b.apply(files{"best": "1"})
+	syncAll(b, a)
+	time.Sleep(time.Second) // the unit of a sync time
+
+	target := t.TempDir()
+	b.movePath("video", target)
+	syncAll(b, a)
+	b.movePath("best", target)
+	b.movePath(markerName, target)
+	b.openAt(target)
+	syncAll(b, a)
+	wantFiles(files{"video": "1", "best": "1"}, a, b)
+}
+
 func TestReturnedFilesAreCounted(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"a": "stays", "d/1": "1", "d/empty": ""})
