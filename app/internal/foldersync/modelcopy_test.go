@@ -174,6 +174,9 @@ func (c *computer) movePath(name, target string) {
 	c.t.Helper()
 	to := filepath.Join(target, name)
 	info, err := os.Stat(c.path(name))
+	if os.IsNotExist(err) { // a deleted directory that has waited for a skipped file
+		return
+	}
 	check(c.t, err)
 
 	if info.IsDir() {
