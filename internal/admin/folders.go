@@ -106,6 +106,14 @@ type Folders interface {
 
 	// SetTraffic checks, saves and applies the settings.
 	SetTraffic(settings Traffic) error
+
+	// PauseAll pauses the folders that are not paused. It changes nothing if it fails. A folder
+	// that is added later syncs.
+	PauseAll() error
+
+	// ResumeAll resumes the folders that PauseAll has paused, also before a restart. It omits those
+	// that were paused or resumed singly since. It changes nothing if it fails.
+	ResumeAll() error
 }
 
 // Traffic restricts the transfers of this computer's folders.
@@ -124,6 +132,7 @@ type FolderDetails struct {
 	Warning     string   // about a name that Windows forbids, or ""; untrusted text
 	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
 	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
+	PausedByAll bool         // ResumeAll would resume the folder
 
 	// If the directory was replaced by an incomplete or outdated copy.
 	Copy      string // the notice

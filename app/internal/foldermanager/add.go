@@ -78,7 +78,7 @@ func (m *Manager) add(ctx context.Context, r console.FolderRequest, sealed *fold
 				m.restart(old, request{})
 			}
 		}()
-		f.paused = old.paused
+		f.pause = old.pause
 		folders = slices.Replace(slices.Clone(m.folders), i, i+1, f)
 	}
 

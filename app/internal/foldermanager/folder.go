@@ -35,8 +35,8 @@ type folder struct {
 	changed chan struct{}
 
 	// Guarded by Manager.editing.
-	paused bool
-	stop   func() // ends the worker and waits for it
+	pause pauseState
+	stop  func() // ends the worker and waits for it
 
 	key    atomic.Pointer[[]byte]         // nil until loaded
 	status atomic.Pointer[console.Folder] // written only by the worker while there is one
@@ -62,7 +62,7 @@ type request struct {
 }
 
 func (m *Manager) newFolder(s savedFolder) *folder {
-	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, paused: s.Paused, stop: func() {}}
+	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, pause: s.pauseState(), stop: func() {}}
 	f.options = foldersync.Options{
 		Dir: s.Dir, Data: m.data, KDF: m.kdf, Metered: m.metered,
 		Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
@@ -86,7 +86,8 @@ func (m *Manager) restart(f *folder, r request) {
 	f.leftOffLoaded.Store(false)
 	f.endTransfer()
 	m.adoptStream(f)
-	if f.paused {
+	f.update(func(d *admin.FolderDetails) { d.PausedByAll = f.pause == pausedByAll })
+	if f.pause != notPaused {
 		recordPause(f.state)
 		f.publish(*f.status.Load(), console.FolderPaused, "")
 		return

@@ -30,6 +30,9 @@ type savedFolder struct {
 	Dir    string `json:"dir"`
 	Stream string `json:"stream"`
 	Paused bool   `json:"paused,omitempty"`
+
+	// PausedByAll marks a pause by PauseAll. Release 0.10 ignores it, and sees an ordinary pause.
+	PausedByAll bool `json:"paused_by_all,omitempty"`
 }
 
 var _ admin.Folders = (*Manager)(nil)
@@ -151,7 +154,7 @@ func (m *Manager) Changed() <-chan struct{} { return m.changed }
 
 // Pause implements [console.Folders].
 func (m *Manager) Pause(dir string) error {
-	return m.edit(dir, func(f *folder) error { return m.setPaused(f, true, request{}) })
+	return m.edit(dir, func(f *folder) error { return m.setPause(pausedSingly, request{}, f) })
 }
 
 // Resume implements [console.Folders].
@@ -165,24 +168,13 @@ func (m *Manager) Resume(dir string, o console.FolderResume) error {
 				return err
 			}
 		}
-		return m.setPaused(f, false, request{passphrase: o.Passphrase})
+		return m.setPause(notPaused, request{passphrase: o.Passphrase}, f)
 	})
 }
 
 // UploadPurged implements [admin.Folders].
 func (m *Manager) UploadPurged(dir string, paths []string) error {
-	return m.edit(dir, func(f *folder) error { return m.setPaused(f, false, request{uploadPurged: paths}) })
-}
-
-func (m *Manager) setPaused(f *folder, paused bool, r request) error {
-	before := f.paused
-	f.paused = paused
-	if err := m.save(m.folders); err != nil {
-		f.paused = before
-		return err
-	}
-	m.restart(f, r)
-	return nil
+	return m.edit(dir, func(f *folder) error { return m.setPause(notPaused, request{uploadPurged: paths}, f) })
 }
 
 // Remove implements [console.Folders].
@@ -231,7 +223,7 @@ func (m *Manager) find(dir string) (*folder, error) {
 func (m *Manager) save(folders []*folder) error {
 	saved := make([]savedFolder, len(folders))
 	for i, f := range folders {
-		saved[i] = savedFolder{f.options.Dir, f.stream(), f.paused}
+		saved[i] = savedFolder{Dir: f.options.Dir, Stream: f.stream(), Paused: f.pause != notPaused, PausedByAll: f.pause == pausedByAll}
 	}
 	if err := appstate.WriteJSON(m.data, listFile, saved); err != nil {
 		return fmt.Errorf("cannot save the list of folders: %w", err)
