@@ -69,8 +69,11 @@ func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values con
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
 		di.tray = platform.NewTray(desk, platform.TrayActions{
 			Show: di.show, ShowIssue: di.showIssue, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
+			PauseFolders: di.pauseFolders,
 		}, isService)
-		platform.OnTrayClick(widgets.Guard(di.show))
+		if platform.TrayClickShowsWindow {
+			platform.OnTrayClick(widgets.Guard(di.show))
+		}
 	}
 	di.sendNotification = platform.Notify
 	w.SetCloseIntercept(widgets.Guard(di.onCloseRequest))

@@ -10,7 +10,9 @@ import (
 	"hearth/internal/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/folders"
+	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
 )
 
 // watchFolders keeps the tray and the current mode up to date until ctx is done. Folders
@@ -53,7 +55,7 @@ func phoneProblems(source console.Folders) problem.List {
 // onFolders updates the tray, and sends one notification for each mass change.
 func (di *desktopIntegration) onFolders(source console.Folders) {
 	if di.tray != nil {
-		di.tray.UpdateFolders(folders.Summary(source))
+		di.tray.UpdateFolders(trayFolders(source))
 	}
 
 	state := di.env.State
@@ -65,6 +67,36 @@ func (di *desktopIntegration) onFolders(source console.Folders) {
 			di.notify("Many files were deleted or overwritten", issue.Title+" Open Hearth to undo it.")
 		}
 	}
+}
+
+// trayFolders describes the folders for the tray. It does not block.
+func trayFolders(source console.Folders) platform.TrayFolders {
+	state := platform.TrayFolders{Summary: folders.Summary(source)}
+	if manager, ok := source.(admin.Folders); ok {
+		list := manager.List()
+		state.CanPause = folders.Active(list)
+		state.CanResume = slices.ContainsFunc(list, func(f console.Folder) bool { return manager.Details(f.Dir).PausedByAll })
+	}
+	return state
+}
+
+// pauseFolders pauses all folders in the background, or resumes the folders that it has paused.
+func (di *desktopIntegration) pauseFolders(pause bool) {
+	manager, ok := di.env.Folders.(admin.Folders)
+	if !ok {
+		return
+	}
+
+	change := manager.ResumeAll
+	title := "Cannot resume the folders"
+	if pause {
+		change = manager.PauseAll
+		title = "Cannot pause the folders"
+	}
+	di.env.RunAsync(func(context.Context) (func(), error) { return func() {}, change() }, func(err error) {
+		di.show()
+		widgets.ShowError(di.window, title, err)
+	})
 }
 
 // updateFolders updates the Folders screen, its badge and the issues.

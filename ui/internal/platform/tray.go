@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"runtime"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -13,6 +14,10 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// TrayClickShowsWindow reports whether a left click on the icon shows the window. On macOS it opens
+// the menu, as for other icons in the menu bar.
+const TrayClickShowsWindow = runtime.GOOS != "darwin"
+
 // Tray is the system tray icon and its menu.
 type Tray struct {
 	desk      desktop.App
@@ -20,6 +25,8 @@ type Tray struct {
 	isService bool // the relay outlives this process
 	state     trayState
 	menu      *fyne.Menu
+
+	setTooltip func(text string)
 }
 
 // TrayActions holds the callbacks of the tray menu.
@@ -29,6 +36,15 @@ type TrayActions struct {
 	Share      func(on bool)      // turns sharing on, or all network access off
 	Disconnect func()             // ends the link
 	Quit       func()
+
+	PauseFolders func(pause bool) // pauses all folders, or resumes the folders that it has paused
+}
+
+// TrayFolders is the state of the synced folders. It is zero without folders.
+type TrayFolders struct {
+	Summary   string
+	CanPause  bool // a folder is not paused
+	CanResume bool // the tray has paused a folder
 }
 
 // trayState is the data that the tray displays.
@@ -45,7 +61,7 @@ type trayState struct {
 
 // trayNotes is the part of the state that does not depend on the mode.
 type trayNotes struct {
-	folders string    // a summary; empty without folders
+	folders TrayFolders
 	issues  [4]string // the first lines; more would crowd the menu
 }
 
@@ -65,16 +81,20 @@ func ReserveTray(a fyne.App, w fyne.Window, quit func()) {
 		item.IsQuit = true
 		desk.SetSystemTrayIcon(statusError.icon())
 		desk.SetSystemTrayMenu(fyne.NewMenu("Hearth", item))
-		desk.SetSystemTrayWindow(w)
+		setTrayTooltip(trayState{status: statusError}.tooltip())
+		if TrayClickShowsWindow {
+			desk.SetSystemTrayWindow(w)
+		}
 	}
 }
 
 // NewTray creates the icon and menu. Call it, or [ReserveTray], before the Fyne app runs.
 func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
-	t := &Tray{desk: desk, actions: actions, isService: isService, state: trayState{name: "Hearth"}}
+	t := &Tray{desk: desk, actions: actions, isService: isService, state: trayState{name: "Hearth"}, setTooltip: setTrayTooltip}
 	desk.SetSystemTrayIcon(t.state.iconStatus().icon())
 	t.menu = fyne.NewMenu("Hearth", t.items()...)
 	desk.SetSystemTrayMenu(t.menu)
+	t.setTooltip(t.state.tooltip())
 	return t
 }
 
@@ -92,10 +112,10 @@ func (t *Tray) UpdateLink(s console.LinkState) {
 	t.set(trayState{status: linkStatusOf(s), name: s.Relay, url: s.URL, linked: true, trayNotes: t.state.trayNotes})
 }
 
-// UpdateFolders shows a summary of the synced folders.
-func (t *Tray) UpdateFolders(summary string) {
+// UpdateFolders shows the state of the synced folders.
+func (t *Tray) UpdateFolders(folders TrayFolders) {
 	s := t.state
-	s.folders = summary
+	s.folders = folders
 	t.set(s)
 }
 
@@ -129,13 +149,15 @@ func (t *Tray) set(s trayState) {
 	}
 	t.menu.Items = t.items()
 	t.desk.SetSystemTrayMenu(t.menu)
+	t.setTooltip(s.tooltip())
 }
 
-// Reapply sets the title and icon again. Fyne can lose updates that race with the icon's
-// registration.
+// Reapply sets the title, icon and tooltip again. Fyne can lose updates that race with the
+// icon's registration.
 func (t *Tray) Reapply() {
 	setTrayTitle("Hearth")
 	t.desk.SetSystemTrayIcon(t.state.iconStatus().icon())
+	t.setTooltip(t.state.tooltip())
 }
 
 func (t *Tray) items() []*fyne.MenuItem {
@@ -157,8 +179,8 @@ func (t *Tray) items() []*fyne.MenuItem {
 	}
 	quit.IsQuit = true
 	items := []*fyne.MenuItem{state}
-	if s.folders != "" {
-		folders := widgets.NewMenuItem(s.folders, func() {})
+	if s.folders.Summary != "" {
+		folders := widgets.NewMenuItem(s.folders.Summary, func() {})
 		folders.Disabled = true
 		items = append(items, folders)
 	}
@@ -168,8 +190,29 @@ func (t *Tray) items() []*fyne.MenuItem {
 		}
 	}
 	items = append(items, fyne.NewMenuItemSeparator(), window)
+	items = append(items, t.pauseItems()...)
 	items = append(items, s.copyItems()...)
 	return append(items, network, fyne.NewMenuItemSeparator(), quit)
+}
+
+// pauseItems returns the menu items that pause and resume the folders. Both appear if the user
+// has resumed or added a folder during the pause.
+func (t *Tray) pauseItems() []*fyne.MenuItem {
+	folders := t.state.folders
+	pause := widgets.NewMenuItem("Pause all folders", func() { t.actions.PauseFolders(true) })
+	pause.Disabled = !folders.CanPause
+	resume := widgets.NewMenuItem("Resume folders", func() { t.actions.PauseFolders(false) })
+
+	switch {
+	case folders.Summary == "":
+		return nil
+	case !folders.CanResume:
+		return []*fyne.MenuItem{pause}
+	case !folders.CanPause:
+		return []*fyne.MenuItem{resume}
+	default:
+		return []*fyne.MenuItem{pause, resume}
+	}
 }
 
 // copyItems returns the menu items that copy the relay's addresses.

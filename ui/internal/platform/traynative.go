@@ -1,0 +1,8 @@
+//go:build !ci
+
+package platform
+
+import "fyne.io/systray"
+
+// setTrayTooltip sets the icon's tooltip. Call it after the first menu, which creates the icon on Windows.
+func setTrayTooltip(text string) { systray.SetTooltip(text) }

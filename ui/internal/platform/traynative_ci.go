@@ -1,0 +1,6 @@
+//go:build ci
+
+package platform
+
+// setTrayTooltip does nothing, because Fyne's test driver has no tray.
+func setTrayTooltip(string) {}
