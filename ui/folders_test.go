@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -142,5 +143,27 @@ func TestOnlyVisibleFoldersAreSurveyed(t *testing.T) {
 				t.Errorf("%s, hidden %t: %d surveys", title, hidden, fake.Surveys)
 			}
 		}
+	}
+}
+
+// unsavableFolders cannot pause its folders.
+type unsavableFolders struct{ *screentest.FakeHistory }
+
+func (unsavableFolders) PauseAll() error { return errors.New("the disk is full") }
+
+func TestFailedPauseShowsWindow(t *testing.T) {
+	s, di := newDesktopFixture(t, screentest.DefaultSettings)
+	di.env.Folders = unsavableFolders{screentest.NewFakeHistory(console.Folder{Dir: "/notes"})}
+	di.hide()
+
+	di.pauseFolders(true)
+	if !di.hidden.Load() {
+		t.Error("the pause has run on the UI thread")
+	}
+
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "Cannot pause the folders", "disk is full")
+	if di.hidden.Load() {
+		t.Error("the error is in a hidden window")
 	}
 }

@@ -132,7 +132,7 @@ type FolderDetails struct {
 	Warning     string   // about a name that Windows forbids, or ""; untrusted text
 	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
 	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
-	PausedByAll bool         // ResumeAll would resume the folder
+	PausedByAll bool     // ResumeAll would resume the folder
 
 	// If the directory was replaced by an incomplete or outdated copy.
 	Copy      string // the notice

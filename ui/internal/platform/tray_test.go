@@ -2,6 +2,7 @@ package platform
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -96,5 +97,30 @@ func TestTrayQuitInServiceMode(t *testing.T) {
 	tr := NewTray(new(fakeTray), TrayActions{}, true)
 	if quit := tr.menu.Items[len(tr.menu.Items)-1]; quit.Label != "Quit (relay keeps running)" || !quit.IsQuit {
 		t.Errorf("last item = %+v, want a quit item that mentions the relay", quit)
+	}
+}
+
+func TestTrayPauseItems(t *testing.T) {
+	test.NewTempApp(t)
+	var got []string
+	tr := NewTray(new(fakeTray), TrayActions{PauseFolders: func(pause bool) { got = append(got, strconv.FormatBool(pause)) }}, false)
+	for folders, want := range map[TrayFolders][]string{
+		{}:                              nil,
+		{Summary: "a"}:                  {"Pause all folders"}, // disabled
+		{Summary: "a", CanPause: true}:  {"Pause all folders", "true"},
+		{Summary: "a", CanResume: true}: {"Resume folders", "false"},
+		{Summary: "a", CanPause: true, CanResume: true}: {"Pause all folders", "true", "Resume folders", "false"},
+	} {
+		got = nil
+		tr.UpdateFolders(folders)
+		for _, item := range tr.pauseItems() {
+			got = append(got, item.Label)
+			if !item.Disabled {
+				item.Action()
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%+v: got %q, want %q", folders, got, want)
+		}
 	}
 }
