@@ -30,7 +30,8 @@ override GOFLAGS := $(call add-flags,GOFLAGS,-gcflags=all=-dwarf=false)
 export CGO_CFLAGS := $(filter-out -g,$(call go-env,CGO_CFLAGS))
 endif
 
-# x11: without it, Fyne also needs the Wayland headers. migrated_fynedo: other goroutines call
+# x11: without it, Fyne also needs the Wayland headers, and KDE gets a native Wayland window, which
+# RequestFocus cannot raise for the tray or a second start. migrated_fynedo: other goroutines call
 # Fyne only through fyne.Do. ci: tests use Fyne's test driver, which needs no C compiler.
 MAC := $(filter Darwin,$(shell uname))
 WINDOW_TAGS := $(if $(MAC),migrated_fynedo,x11,migrated_fynedo)
@@ -176,9 +177,10 @@ typecheck-windows: ## Check the types of the program and its tests for Windows
 	go run ./scripts/internal/typecheck windows -test -tags $(TEST_TAGS) ./{app,assets,discovery,internal,relay,ui}/...
 	go run ./scripts/internal/typecheck windows -tags headless ./app ./scripts/internal/demo
 
-typecheck-macos: ## The same for macOS, with all packages of make test
+typecheck-macos: ## The same for macOS, with its window and all packages of make test
 	go run ./scripts/internal/typecheck darwin -test -tags $(TEST_TAGS) ./...
 	go run ./scripts/internal/typecheck darwin -tags headless ./app
+	go run ./scripts/internal/typecheck -cgo darwin -tags migrated_fynedo ./app
 
 # The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
 # made exact. So they run while no other package does, and a failed test runs once more.

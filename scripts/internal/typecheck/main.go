@@ -2,10 +2,11 @@
 //
 // Usage:
 //
-//	typecheck GOOS [build flags] packages
+//	typecheck [-cgo] GOOS [build flags] packages
 //
 // A cross-build or "go vet" compiles every dependency for the other system, which takes minutes.
-// Typecheck reads only their declarations. It checks the build without cgo.
+// Typecheck reads only their declarations. It checks the build without cgo, or with -cgo the
+// build with cgo. It never reads C code, so it accepts every use of a name in package C.
 package main
 
 import (
@@ -13,6 +14,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -22,15 +24,18 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 )
 
 func main() {
-	if len(os.Args) < 3 {
-		fmt.Fprintln(os.Stderr, "usage: typecheck GOOS [build flags] packages")
+	cgo := flag.Bool("cgo", false, "check the build with cgo")
+	flag.Parse()
+	if flag.NArg() < 2 {
+		fmt.Fprintln(os.Stderr, "usage: typecheck [-cgo] GOOS [build flags] packages")
 		os.Exit(2)
 	}
-	if err := run(os.Args[1], os.Args[2:]); err != nil {
+	if err := run(flag.Arg(0), *cgo, flag.Args()[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -38,17 +43,20 @@ func main() {
 
 // listedPackage is a package as "go list" prints it.
 type listedPackage struct {
-	ImportPath, Dir string
-	GoFiles         []string
-	ImportMap       map[string]string
-	Module          struct{ Main bool }
+	ImportPath, Dir   string
+	GoFiles, CgoFiles []string
+	ImportMap         map[string]string
+	Module            struct{ Main bool }
 }
 
 // run checks the packages that args select. It returns all their errors.
-func run(goos string, args []string) error {
-	const fields = "-json=ImportPath,Dir,GoFiles,ImportMap,Module"
+func run(goos string, cgo bool, args []string) error {
+	const fields = "-json=ImportPath,Dir,GoFiles,CgoFiles,ImportMap,Module"
 	list := exec.CommandContext(context.Background(), "go", slices.Concat([]string{"list", "-deps", fields}, args)...) //nolint:gosec // the user's own arguments
 	list.Env = append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "CGO_ENABLED=0")
+	if cgo {
+		list.Env = append(list.Env, "CGO_ENABLED=1") // the last value counts
+	}
 	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
@@ -73,6 +81,8 @@ type checker struct {
 	files   *token.FileSet
 	checked map[string]*types.Package // by the import path that "go list" prints
 	found   []error
+
+	constants int // how many constants from C have a number
 }
 
 // check adds the type errors of p to c.found. It returns syntax errors.
@@ -82,17 +92,19 @@ func (c *checker) check(p listedPackage) error {
 	}
 
 	var files []*ast.File
-	for _, name := range p.GoFiles {
+	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
 		file, err := parser.ParseFile(c.files, filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution)
 		if err != nil {
 			return err
 		}
+		c.numberConstants(file)
 		files = append(files, file)
 	}
 
 	config := types.Config{
 		Importer:         importer{checked: c.checked, renamed: p.ImportMap},
 		Sizes:            types.SizesFor("gc", "amd64"),
+		FakeImportC:      true,
 		IgnoreFuncBodies: !p.Module.Main,
 		Error:            func(err error) { c.found = append(c.found, err) },
 	}
@@ -100,6 +112,29 @@ func (c *checker) check(p listedPackage) error {
 
 	c.checked[p.ImportPath], _ = config.Check(path, c.files, files, nil) // config.Error has seen the error
 	return nil
+}
+
+// numberConstants gives each constant of the form "Name Type = C.NAME" a value of its own. Package
+// types takes all unknown values as equal: it would report duplicate map keys, and skip their elements.
+func (c *checker) numberConstants(file *ast.File) {
+	const first = 1000 // above the small numbers that Go code mixes with such constants
+
+	for _, decl := range file.Decls {
+		group, ok := decl.(*ast.GenDecl)
+		if !ok || group.Tok != token.CONST {
+			continue
+		}
+		for _, spec := range group.Specs {
+			spec := spec.(*ast.ValueSpec)
+			for i, value := range spec.Values {
+				name, ok := value.(*ast.SelectorExpr)
+				if ok && spec.Type != nil && types.ExprString(name.X) == "C" {
+					spec.Values[i] = &ast.BasicLit{ValuePos: value.Pos(), Kind: token.INT, Value: strconv.Itoa(first + c.constants)}
+					c.constants++
+				}
+			}
+		}
+	}
 }
 
 // importer resolves the imports of one package.
