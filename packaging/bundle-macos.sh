@@ -27,6 +27,11 @@ size=$(wc -c <"$icon")
 } >"$contents/Resources/hearth.icns"
 
 if [[ $OSTYPE == darwin* ]]; then
-	codesign --force --sign - "$3"
-	codesign --verify --strict "$3"
+	# codesign refuses the Finder's extended attributes. iCloud Drive can add them again at any time.
+	xattr -cr "$3"
+	if ! codesign --force --sign - "$3" || ! codesign --verify --strict "$3"; then
+		echo "Cannot sign $3. If iCloud syncs this folder, as it may Desktop and Documents," >&2
+		echo "move the clone to another place, such as ~/hearth, and try again." >&2
+		exit 1
+	fi
 fi
