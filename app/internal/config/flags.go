@@ -40,6 +40,15 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 			"use either --port (HEARTH_PORT) or --listen (HEARTH_LISTEN)",
 		)
 	}
+	cert, err := anchorPath(f.TLSCert)
+	if err != nil {
+		return Settings{}, err
+	}
+	key, err := anchorPath(f.TLSKey)
+	if err != nil {
+		return Settings{}, err
+	}
+
 	data := console.Value[string]{Value: folder, Origin: console.OriginDefault}
 	if f.Data != "" {
 		data.Origin = originOf(command, "data")
@@ -56,8 +65,8 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 		port:       Override[int]{asInt(f.Port), originOf(command, "port")},
 		open:       Override[bool]{f.Open, originOf(command, "open")},
 		share:      Override[bool]{f.Share, originOf(command, "share")},
-		tlsCert:    f.TLSCert,
-		tlsKey:     f.TLSKey,
+		tlsCert:    cert,
+		tlsKey:     key,
 		interfaces: listOverride(f.Interface, originOf(command, "interface")),
 		advertise:  listOverride(f.AdvertiseAddress, originOf(command, "advertise-address")),
 		extra:      Override[string]{f.ExtraAddresses, originOf(command, "extra-addresses")},

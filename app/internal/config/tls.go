@@ -3,7 +3,11 @@ package config
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"net"
+	"os"
+	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -14,6 +18,24 @@ import (
 func (s Settings) TLSFiles() (cert, key string) {
 	saved := func(path *string) string { return resolve(Override[string]{}, path, "").Value }
 	return cmp.Or(s.tlsCert, saved(s.Saved.TLSCert)), cmp.Or(s.tlsKey, saved(s.Saved.TLSKey))
+}
+
+// anchorPath makes a path absolute, so that a reload does not depend on the working directory.
+// An empty path stays empty.
+func anchorPath(path string) (string, error) {
+	if path == "" || filepath.IsAbs(path) {
+		return path, nil
+	}
+	if runtime.GOOS == "windows" {
+		return filepath.Abs(path)
+	}
+
+	// Abs would remove "..", which names another directory after a symbolic link.
+	dir, err := os.Getwd()
+	if err != nil {
+		return "", fmt.Errorf("resolve %s: %w", path, err)
+	}
+	return strings.TrimSuffix(dir, "/") + "/" + path, nil
 }
 
 func checkTLSFiles(cert, key string) error {
