@@ -37,14 +37,16 @@ const (
 // desktopIntegration handles the tray, closing and notifications. All methods except
 // watchTray run on the UI thread.
 type desktopIntegration struct {
-	app    fyne.App
-	window fyne.Window
-	env    *shell.Env     // of the current mode
-	tray   *platform.Tray // nil if no tray is possible
-	alerts alertFilter
+	app      fyne.App
+	window   fyne.Window
+	viewport *viewport
+	env      *shell.Env     // of the current mode
+	tray     *platform.Tray // nil if no tray is possible
+	alerts   alertFilter
 
 	sendNotification func(a fyne.App, title, text string, onClick func()) error
-	notifyFailed     bool // the last notification was not shown
+	notifyFailed     bool        // the last notification was not shown
+	alerting         atomic.Bool // see explainNoWindow
 
 	isService bool  // the relay outlives the window
 	failure   error // why the relay has stopped, or nil
@@ -64,10 +66,10 @@ type desktopIntegration struct {
 }
 
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
-	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onThemeChange: func() {}, onHide: func() {}}
+	di := &desktopIntegration{app: a, window: w, viewport: newViewport(w), env: env, isService: isService, values: values, onThemeChange: func() {}, onHide: func() {}}
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
-		di.tray = platform.NewTray(desk, platform.TrayActions{
+		di.tray = platform.NewTray(platform.SurviveBusLoss(desk), platform.TrayActions{
 			Show: di.show, ShowIssue: di.showIssue, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
 			PauseFolders: di.pauseFolders,
 		}, isService)
@@ -127,17 +129,40 @@ func (di *desktopIntegration) showIfStranded() {
 	}
 }
 
-// show brings the window to the front.
+// show brings the window to the front, or says why it cannot open.
 func (di *desktopIntegration) show() {
-	di.hidden.Store(false)
 	platform.Unminimize(di.window)
-	di.window.Show()
+	if err := di.viewport.show(); err != nil {
+		di.explainNoWindow(err)
+		return
+	}
+
+	di.hidden.Store(false)
 	if di.maximized { // a window manager forgets the state of a hidden window
 		di.maximized = false
 		platform.Maximize(di.window)
 	}
 	di.window.RequestFocus()
 	di.env.Reload()
+}
+
+// explainNoWindow shows one alert at a time. Quitting does not wait for it.
+func (di *desktopIntegration) explainNoWindow(cause error) {
+	slog.Error("the window cannot open", "error", cause)
+	if di.alerting.Swap(true) {
+		return
+	}
+
+	go func() {
+		defer di.alerting.Store(false)
+		alertNoWindow(di.app, "Hearth keeps running in the background. "+escape.Sentence(cause.Error()))
+	}()
+}
+
+func alertNoWindow(a fyne.App, text string) {
+	if err := platform.Alert(a, "Hearth cannot open its window", text); err != nil {
+		slog.Warn("cannot show a notification", "error", err)
+	}
 }
 
 // showIssue shows the screen of the issue with a title, or Overview if there is no such issue.
@@ -199,7 +224,7 @@ func (di *desktopIntegration) applySettings(values console.Values) {
 		}
 		values.Desktop = own
 	}
-	if choice := values.Theme.Value; choice != di.values.Theme.Value {
+	if choice := values.Theme.Value; choice != di.values.Theme.Value && di.viewport.failure == nil {
 		defer di.app.Settings().SetTheme(style.Theme{Variant: choice})
 	}
 	di.values = values
@@ -309,6 +334,9 @@ func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	v.env.OnSettingsChanged = l.applySettings
 	v.settings.ReopenHint = l.reopenHint
 	v.settings.HidesByDefault = l.hidesByDefault
+	v.settings.OnTextSize = l.setTextSize
+	l.viewport.onFit = v.showTextSize
+	v.showTextSize()
 	l.onThemeChange = func() { v.staleThemes.mark(v.screens, int(v.current.Load())) }
 	l.onShowIssue = func(link shell.Link) {
 		// A dialog belongs to its screen, and the welcome would never return.

@@ -28,7 +28,7 @@ const (
 )
 
 // smallWindow is the size that every screen must fit.
-var smallWindow = fyne.NewSize(680, 600)
+var smallWindow = fyne.NewSize(680, minWindowHeight)
 
 // sharedRelay is a relay that has an address on the home network.
 type sharedRelay struct{ admin.Owner }

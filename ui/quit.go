@@ -61,9 +61,9 @@ func (v *mainWindow) requestQuit() {
 	v.desktop.requestQuit()
 }
 
-// requestQuit quits, after a confirmation if that stops syncing.
+// requestQuit quits, after a confirmation if that stops syncing and the window can ask.
 func (di *desktopIntegration) requestQuit() {
-	if di.isViewer() || di.failure != nil {
+	if di.isViewer() || di.failure != nil || di.viewport.probe() != nil {
 		di.quit()
 		return
 	}

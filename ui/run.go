@@ -12,6 +12,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/app"
 
+	"hearth/internal/admin"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -59,63 +61,103 @@ type Options struct {
 // the main goroutine, after [HasDisplay] succeeds. It does not stop the relay. An error
 // received from o.Failed is shown to the user and returned. If c is nil, the window
 // shows the linked relay, which requires o.Link.
+//
+// Run also returns an error if the window cannot open for lack of OpenGL, unless it starts hidden,
+// and after a panic in the toolkit. The process cannot open another window then.
 func Run(ctx context.Context, c console.Console, o Options) error {
 	values, err := loadSettings(ctx, c, o.Link)
 	if err != nil {
 		return err
 	}
-	return runWindow(ctx, o.Version, values.Theme.Value, func(p *program) { p.attach(c, values, o) })
+	return runWindow(ctx, o.Version, values.Theme.Value, o.Hidden, func(p *program) { p.attach(c, values, o) })
 }
 
 // program is the Fyne app and its only window.
 type program struct {
-	app     fyne.App
-	window  fyne.Window
-	runner  *shell.TaskRunner
-	state   *shell.State
-	hidden  bool  // start without showing the window
-	failure error // the relay's fatal error
+	app      fyne.App
+	window   fyne.Window
+	viewport *viewport
+	runner   *shell.TaskRunner
+	state    *shell.State
+	hidden   bool  // start without showing the window
+	quitting bool  // the user has asked for it
+	failure  error // the relay's fatal error
 }
 
-// runWindow creates the window, calls fill to set its content, and runs the app.
-func runWindow(ctx context.Context, version string, theme console.Theme, fill func(*program)) error {
+// runWindow creates the window, calls fill to set its content, and runs the app. Unless mayHide
+// is set, the app does not start without OpenGL.
+func runWindow(ctx context.Context, version string, theme console.Theme, mayHide bool, fill func(*program)) error {
 	windowCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	a := newApp(version, style.Theme{Variant: theme})
-	w := a.NewWindow("Hearth")
+	p := &program{runner: shell.NewTaskRunner(windowCtx), state: new(shell.State)}
+	var err error
+	panicked := widgets.RecoverPanic(func() {
+		p.app = newApp(version, style.Theme{Variant: theme})
+		err = p.run(ctx, cancel, mayHide, fill)
+	})
+
+	switch {
+	case panicked == nil:
+		return err
+	case p.quitting || windowCtx.Err() != nil || p.app == nil:
+		return panicked
+	}
+
+	notify := func(title, text string) error { return platform.Notify(p.app, title, text, nil) }
+	return &admin.WindowPanic{Err: panicked, Notify: notify}
+}
+
+// run runs the app until the user quits or ctx is done. cancel ends the work of p.runner.
+func (p *program) run(ctx context.Context, cancel func(), mayHide bool, fill func(*program)) error {
+	w := p.app.NewWindow("Hearth")
 	w.SetPadded(false)
 	w.SetMaster()
 	w.SetOnClosed(widgets.Guard(cancel))
+	p.window = w
+	p.viewport = newViewport(w)
 
-	runner := shell.NewTaskRunner(windowCtx)
-	defer runner.Throttle.Start()()
+	defer p.runner.Throttle.Start()()
 	widgets.SetErrorWindow(w)
 	platform.HandleDialogKeys(w)
-	p := &program{app: a, window: w, runner: runner, state: new(shell.State)}
-	fill(p)
+	if mayHide || p.viewport.probe() == nil { // fill adds the tray's icon
+		fill(p)
+	}
 	saveSize := restoreSize(w, p.state)
-	w.CenterOnScreen()
+
+	if p.hidden {
+		p.viewport.startHidden()
+	} else if err := p.viewport.show(); err != nil {
+		cancel()
+		alertNoWindow(p.app, escape.Sentence(err.Error()))
+		return err
+	}
 
 	// Unlike App.Quit, Driver.Quit is safe after Fyne has stopped, which happens when one
 	// signal stops Fyne and cancels ctx.
-	stop := context.AfterFunc(ctx, func() { fyne.Do(a.Driver().Quit) })
+	stop := context.AfterFunc(ctx, func() { fyne.Do(p.app.Driver().Quit) })
 	defer stop()
 
-	if !p.hidden {
-		w.Show()
-	}
-	a.Run()
+	p.app.Run()
 	cancel()
-	runner.Group.Wait()
+	p.runner.Group.Wait()
 	saveSize(p.state)
 	return p.failure
+}
+
+// quit ends the app.
+func (p *program) quit() {
+	p.quitting = true
+	p.app.Driver().Quit()
 }
 
 // attach shows the relay c, or the linked one if c is nil.
 func (p *program) attach(c console.Console, values console.Values, o Options) *modeSwitcher {
 	modes := newModeSwitcher(p.app, p.window, p.runner, values, o)
 	p.state = modes.state
+	modes.desktop.viewport = p.viewport
+	modes.desktop.quit = p.quit
+	modes.desktop.loadTextSize(p.state)
 	modes.enter(c)
 	modes.desktop.canRaise = o.Raise != nil
 	p.hidden = o.Hidden && (modes.desktop.canRaise || platform.MayHaveTray())
@@ -125,6 +167,7 @@ func (p *program) attach(c console.Console, values console.Values, o Options) *m
 		p.runner.Go(modes.watchFolders)
 	}
 	p.runner.Go(func(ctx context.Context) { modes.desktop.watchTray(ctx, p.runner.Do) })
+	p.runner.Go(func(ctx context.Context) { modes.desktop.watchMonitors(ctx, p.runner.Do) })
 	p.runner.Go(func(ctx context.Context) { p.failure = handleEvents(ctx, o, modes.desktop, p.runner.Do) })
 	return modes
 }

@@ -47,6 +47,7 @@ func (v *mainWindow) shortcuts() []shortcut {
 		list = append(list, shortcut{withModifier("Q"), "Quit Hearth", fyne.KeyQ, v.requestQuit})
 	}
 	return append(list,
+		shortcut{withModifier("plus, minus, 0"), "Enlarge, reduce or reset the text size", "", nil},
 		shortcut{"Tab, Shift+Tab", "Go to the next or previous control", "", nil},
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
@@ -121,7 +122,7 @@ func (v *mainWindow) showHelp() {
 		return
 	}
 	c.Unfocus() // so that Esc and F1 reach the window
-	lines := widgets.VBox(6)
+	lines := widgets.VBox(5)
 	for _, s := range v.shortcuts() {
 		lines.Add(widgets.HBox(style.Gap,
 			widgets.FixedWidth(170, widgets.Mono(s.keys)),

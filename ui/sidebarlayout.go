@@ -12,6 +12,9 @@ const (
 	// window does not grow when the user opens another screen.
 	minWindowWidth = 680
 
+	// minWindowHeight is enough for every screen. A monitor must have room for it at the window's scale.
+	minWindowHeight = 600
+
 	sidebarWidth = 176
 	railWidth    = 80 // of the sidebar in a narrow window; fits the longest title as a caption
 )

@@ -5,6 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/platform"
@@ -15,8 +16,8 @@ import (
 // RunAfterError is like [Run] after a failed start. The window explains the problem and
 // offers remedies. Once s has started, it continues with the results of started.
 func RunAfterError(ctx context.Context, s console.Startup, version string, started func() (console.Console, Options)) error {
-	return runWindow(ctx, version, s.Problem().Theme, func(p *program) {
-		quit := p.app.Driver().Quit
+	return runWindow(ctx, version, s.Problem().Theme, false, func(p *program) {
+		quit := p.quit
 		platform.ReserveTray(p.app, p.window, quit)
 		p.window.SetCloseIntercept(widgets.Guard(quit))
 		backups.ShowStartupProblem(newEnv(nil, p.runner), p.window, s, func(restored *backups.Restored) {
@@ -42,10 +43,14 @@ func ShowStartupError(ctx context.Context, message, hint, version string) {
 	w.SetMaster()
 	w.SetFixedSize(true)
 	w.Resize(fyne.NewSize(480, 0))
-	w.CenterOnScreen()
+	if err := newViewport(w).show(); err != nil {
+		alertNoWindow(a, escape.Sentence(message))
+		return
+	}
+
 	stop := context.AfterFunc(ctx, func() { fyne.Do(a.Driver().Quit) })
 	defer stop()
-	w.ShowAndRun()
+	a.Run()
 }
 
 func newStartupError(message, hint string, quit func()) fyne.CanvasObject {

@@ -12,7 +12,7 @@ import (
 )
 
 // Notify shows a desktop notification with untrusted text. It can block. On Linux, a click on the
-// notification calls onClick on the UI thread.
+// notification calls onClick on the UI thread, unless onClick is nil.
 func Notify(a fyne.App, title, body string, onClick func()) error {
 	n := fyne.NewNotification(escape.Notification(runtime.GOOS, title, body))
 	if _, onDesktop := a.(desktop.App); !onDesktop {
@@ -21,3 +21,6 @@ func Notify(a fyne.App, title, body string, onClick func()) error {
 	}
 	return notifyDesktop(a, n, onClick)
 }
+
+// Alert shows a message that needs no OpenGL. It can block.
+func Alert(a fyne.App, title, text string) error { return Notify(a, title, text, nil) }

@@ -61,7 +61,7 @@ func (n *notifier) send(ctx context.Context, app string, message *fyne.Notificat
 	service := n.conn.Object(notifyName, notifyPath)
 	var capabilities, actions []string
 	err := service.CallWithContext(ctx, notifyName+".GetCapabilities", 0).Store(&capabilities)
-	if err == nil && slices.Contains(capabilities, "actions") {
+	if err == nil && onClick != nil && slices.Contains(capabilities, "actions") {
 		actions = []string{"default", "Open"}
 	}
 
@@ -121,7 +121,7 @@ func (n *notifier) handle(s *dbus.Signal) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, shown := range n.shown {
-		if s.Sender == shown.service && s.Body[0] == shown.id {
+		if s.Sender == shown.service && s.Body[0] == shown.id && shown.onClick != nil {
 			fyne.Do(shown.onClick)
 		}
 	}

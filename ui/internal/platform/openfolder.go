@@ -35,7 +35,7 @@ func open(path, kind string) error {
 		if path = filepath.ToSlash(path); !strings.HasPrefix(path, "/") {
 			path = "/" + path // a drive letter is part of the path (RFC 8089, E.2)
 		}
-		err = fyne.CurrentApp().OpenURL(&url.URL{Scheme: "file", Path: path})
+		err = withUserVariables(func() error { return fyne.CurrentApp().OpenURL(&url.URL{Scheme: "file", Path: path}) })
 	}
 	if err != nil {
 		return fmt.Errorf("cannot open the %s: %w", kind, err)

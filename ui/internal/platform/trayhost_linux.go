@@ -2,12 +2,18 @@ package platform
 
 import (
 	"context"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/systray"
 	"github.com/godbus/dbus/v5"
+
+	"hearth/internal/wake"
 )
 
 // watcherName is the bus name that all desktops use for the StatusNotifierItem watcher.
@@ -19,6 +25,9 @@ const (
 
 	// busDisabled is the address that means no bus.
 	busDisabled = "disabled:"
+
+	// busRetry is the time between two attempts to reach a bus that has ended.
+	busRetry = 3 * time.Second
 )
 
 // MayHaveTray reports whether a tray is possible, which requires a session bus.
@@ -42,17 +51,33 @@ func DisableBusAutostart() {
 }
 
 // WatchTrayHost reports whether the desktop has a tray, immediately and on every change,
-// until ctx is done.
+// until ctx is done. If the session bus restarts, it brings the icon back.
 func WatchTrayHost(ctx context.Context, report func(hasTray bool)) {
+	report(false)
 	if !MayHaveTray() {
-		report(false)
 		return
 	}
-	conn, err := dbus.ConnectSessionBus(dbus.WithContext(ctx))
-	if err != nil {
-		report(false)
-		return
+
+	for lost := false; ; lost = true {
+		if conn, err := dbus.ConnectSessionBus(dbus.WithContext(ctx)); err == nil {
+			if lost {
+				exportIcon, _ := systray.RunWithExternalLoop(nil, nil) // it keeps the icon and the menu
+				exportIcon()
+			}
+			watchBus(ctx, conn, report)
+			report(false)
+		}
+
+		select {
+		case <-ctx.Done():
+			return
+		case <-wake.Aligned(busRetry):
+		}
 	}
+}
+
+// watchBus reports whether a bus has a tray, until ctx is done or the bus has ended. It closes conn.
+func watchBus(ctx context.Context, conn *dbus.Conn, report func(hasTray bool)) {
 	defer conn.Close()
 	signals := make(chan *dbus.Signal, 16)
 	conn.Signal(signals)
@@ -61,7 +86,6 @@ func WatchTrayHost(ctx context.Context, report func(hasTray bool)) {
 		{dbus.WithMatchInterface(watcherName)},
 	} {
 		if err := conn.AddMatchSignalContext(ctx, match...); err != nil {
-			report(false)
 			return
 		}
 	}
@@ -72,8 +96,7 @@ func WatchTrayHost(ctx context.Context, report func(hasTray bool)) {
 		case <-ctx.Done():
 			return
 		case s, ok := <-signals:
-			if !ok { // the session has ended
-				report(false)
+			if !ok {
 				return
 			}
 			if !strings.HasPrefix(s.Name, "org.freedesktop.DBus.") && !strings.Contains(s.Name, "Host") {
@@ -97,4 +120,19 @@ func trayHosted(ctx context.Context, conn *dbus.Conn) bool {
 	err := conn.Object(watcherName, "/StatusNotifierWatcher").CallWithContext(ctx, "org.freedesktop.DBus.Properties.Get", dbus.FlagNoAutoStart,
 		watcherName, "IsStatusNotifierHostRegistered").Store(&hasTray)
 	return err == nil && hasTray
+}
+
+// SurviveBusLoss returns a desk whose icon can be set while the session bus is down.
+func SurviveBusLoss(desk desktop.App) desktop.App { return busTray{desk} }
+
+type busTray struct{ desktop.App }
+
+// SetSystemTrayIcon recovers from the panic of package systray, which has stored the icon by then.
+func (t busTray) SetSystemTrayIcon(icon fyne.Resource) {
+	defer func() {
+		if p := recover(); p != nil {
+			slog.Warn("cannot show the tray's icon", "error", p)
+		}
+	}()
+	t.App.SetSystemTrayIcon(icon)
 }

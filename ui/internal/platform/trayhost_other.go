@@ -2,7 +2,11 @@
 
 package platform
 
-import "context"
+import (
+	"context"
+
+	"fyne.io/fyne/v2/driver/desktop"
+)
 
 // MayHaveTray reports whether a tray is possible.
 func MayHaveTray() bool { return true }
@@ -15,3 +19,6 @@ func DisableBusAutostart() {}
 
 // WatchTrayHost reports that the desktop has a tray, as these systems always do.
 func WatchTrayHost(_ context.Context, report func(hasTray bool)) { report(true) }
+
+// SurviveBusLoss returns desk: these systems have no session bus.
+func SurviveBusLoss(desk desktop.App) desktop.App { return desk }

@@ -15,6 +15,9 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// listWidth fits the longest choice of a list.
+const listWidth = 204
+
 // desktopSettings edits autostart, the tray, the theme and the log level.
 type desktopSettings struct {
 	login, tray  *widget.Check
@@ -66,7 +69,6 @@ func newDesktopSettings(isService bool, onChange func(console.DesktopChange)) *d
 			v.change(console.DesktopChange{LogLevel: &levelOptions[i].Value})
 		}
 	})
-	const listWidth = 204
 	v.loginRow = shell.FormRow("Startup", "Starts in the background", widgets.HBoxLeft(v.login))
 	v.trayRow = shell.FormRow("When the window closes", trayNote, widgets.HBoxLeft(v.tray), v.trayHint)
 	v.themeRow = shell.FormRow("Theme", "Light or dark colors", widgets.HBoxLeft(widgets.FixedWidth(listWidth, v.theme)))

@@ -39,6 +39,7 @@ type Screen struct {
 	folder       *widget.Label
 	systemEvents *systemEventSettings
 	desktop      *desktopSettings
+	textSize     *textSizeRow
 	log          *logPane
 	alerts       *alertsPage     // nil if the relay has no such settings
 	network      *network.Screen // nil without a console
@@ -55,6 +56,7 @@ type Screen struct {
 
 	ReopenHint     func() string // says how to show a hidden window again; empty if there is no way
 	HidesByDefault func() bool   // reports whether closing keeps Hearth running while the user has not chosen
+	OnTextSize     func(percent int)
 }
 
 const addressesPlaceholder = "Such as a VPN address or a public name"
@@ -74,6 +76,8 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *n
 	v.folder.Wrapping = fyne.TextWrapBreak
 	v.systemEvents = newSystemEventSettings(func(muted []console.SystemEventKind) { v.save(console.Change{Untold: &muted}, func(error) {}) })
 	v.desktop = newDesktopSettings(isService, v.saveDesktop)
+	v.OnTextSize = func(int) {}
+	v.textSize = newTextSizeRow(func(percent int) { v.OnTextSize(percent) })
 	if env.Console != nil && !env.Missing.ActionSettings && !env.Missing.ActionTester {
 		v.alerts = newAlertsPage(env, window)
 	}
@@ -94,7 +98,7 @@ func (v *Screen) addOwnPages() {
 	openFolder := widgets.NewIconButton("Open folder", theme.FolderOpenIcon(), v.OpenFolder)
 	general := []fyne.CanvasObject{
 		v.name.row("Name", "Shown to other devices"),
-		v.desktop.loginRow, v.desktop.trayRow, v.desktop.themeRow,
+		v.desktop.loginRow, v.desktop.trayRow, v.desktop.themeRow, v.textSize.content,
 		shell.FormRow("Data folder", "Set when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(openFolder), widgets.Unindented(v.folder))),
 	}
 	if v.env.ConnectToRelay != nil {
@@ -114,7 +118,7 @@ func (v *Screen) addOwnPages() {
 func (v *Screen) addLinkedPages() {
 	v.connection = v.newConnectionPage()
 	v.addPage(ConnectionTab, v.connection.content)
-	v.addPage(GeneralTab, formPage(v.desktop.loginRow, v.desktop.trayRow, v.desktop.themeRow, v.desktop.levelRow))
+	v.addPage(GeneralTab, formPage(v.desktop.loginRow, v.desktop.trayRow, v.desktop.themeRow, v.textSize.content, v.desktop.levelRow))
 
 	heading := widgets.NewLabel("The relay's settings need an administrator.", style.ColorMuted)
 	v.tabBar.Add(widgets.NewContainer(widgets.LeftMargin(2*style.Gap), heading))

@@ -15,6 +15,7 @@ import (
 type State struct {
 	Width         float32         `json:"width,omitzero"`
 	Height        float32         `json:"height,omitzero"`
+	TextSize      int             `json:"text_size,omitzero"`       // in percent
 	HiddenStreams map[string]bool `json:"hidden_streams,omitempty"` // by identity
 	RefusalsSeen  time.Time       `json:"refusals_seen,omitzero"`   // time of the newest seen refusal
 	Announced     []string        `json:"announced,omitempty"`      // mass changes that had a notification
