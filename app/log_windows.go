@@ -14,10 +14,14 @@ import (
 // A window program that Explorer starts has no standard error. Its log is in the default
 // data folder, so that it also records invalid arguments and unusable folders.
 func init() {
-	if _, err := os.Stderr.Stat(); err == nil {
-		return
+	path := filepath.Join(config.DefaultFolder(), "hearth.log")
+	if stderr, err := os.Stderr.Stat(); err == nil {
+		log, _ := os.Stat(path)
+		if !os.SameFile(stderr, log) { // a restart after a crash inherits the log
+			return
+		}
 	}
-	if path := filepath.Join(config.DefaultFolder(), "hearth.log"); logfile.Redirect(path) == nil {
+	if logfile.Redirect(path) == nil {
 		go logfile.Limit(context.Background(), path)
 	}
 }

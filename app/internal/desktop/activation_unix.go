@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	activateRequest = "show\n"
-	activateReply   = "shown\n"
+	// activateReply confirms any request.
+	activateReply = "shown\n"
 
 	// activateTimeout limits the exchange between the two local processes.
 	activateTimeout = 2 * time.Second
@@ -26,12 +26,13 @@ const (
 type activationListener struct {
 	socket    *instanceSocket
 	listener  net.Listener
+	request   request
 	activated chan struct{}
 	done      chan struct{}
 }
 
-// listenForActivation signals activated after each request.
-func listenForActivation(folder string, activated chan struct{}) (*activationListener, error) {
+// listenForActivation signals activated after each request r, and refuses any other.
+func listenForActivation(folder string, r request, activated chan struct{}) (*activationListener, error) {
 	socket, err := newInstanceSocket(folder)
 	if err != nil {
 		return nil, err
@@ -40,7 +41,7 @@ func listenForActivation(folder string, activated chan struct{}) (*activationLis
 	if err != nil {
 		return nil, errors.Join(err, socket.remove())
 	}
-	l := &activationListener{socket, listener, activated, make(chan struct{})}
+	l := &activationListener{socket: socket, listener: listener, request: r, activated: activated, done: make(chan struct{})}
 	go l.run()
 	return l, nil
 }
@@ -74,8 +75,8 @@ func (l *activationListener) handle(conn net.Conn) {
 	if conn.SetDeadline(time.Now().Add(activateTimeout)) != nil {
 		return
 	}
-	request := make([]byte, len(activateRequest))
-	if _, err := io.ReadFull(conn, request); err != nil || string(request) != activateRequest {
+	got := make([]byte, len(l.request.line()))
+	if _, err := io.ReadFull(conn, got); err != nil || string(got) != l.request.line() {
 		return
 	}
 	wake.Signal(l.activated)
@@ -83,8 +84,11 @@ func (l *activationListener) handle(conn net.Conn) {
 	_, _ = io.WriteString(conn, activateReply)
 }
 
-// activate asks the window of a data folder to show itself.
-func activate(folder string) error {
+// line returns r as it is sent.
+func (r request) line() string { return string(r) + "\n" }
+
+// activate sends a request to the process that has the window lock of a data folder.
+func activate(folder string, r request) error {
 	path, err := socketPath(folder)
 	if err != nil {
 		return err
@@ -97,7 +101,7 @@ func activate(folder string) error {
 	if err := conn.SetDeadline(time.Now().Add(activateTimeout)); err != nil {
 		return err
 	}
-	if _, err := io.WriteString(conn, activateRequest); err != nil {
+	if _, err := io.WriteString(conn, r.line()); err != nil {
 		return err
 	}
 	reply, err := bufio.NewReader(io.LimitReader(conn, int64(len(activateReply)))).ReadString('\n')

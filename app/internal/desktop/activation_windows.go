@@ -22,9 +22,9 @@ type activationListener struct {
 	waiting sync.WaitGroup
 }
 
-// listenForActivation signals activated after each request.
-func listenForActivation(folder string, activated chan struct{}) (*activationListener, error) {
-	name, err := eventName(folder)
+// listenForActivation signals activated after each request r.
+func listenForActivation(folder string, r request, activated chan struct{}) (*activationListener, error) {
+	name, err := eventName(folder, r)
 	if err != nil {
 		return nil, err
 	}
@@ -54,9 +54,9 @@ func (l *activationListener) Close() error {
 	return errors.Join(err, windows.CloseHandle(l.event))
 }
 
-// activate asks the window of a data folder to show itself.
-func activate(folder string) error {
-	name, err := eventName(folder)
+// activate sends a request to the process that has the window lock of a data folder.
+func activate(folder string, r request) error {
+	name, err := eventName(folder, r)
 	if err != nil {
 		return err
 	}
@@ -71,11 +71,16 @@ func activate(folder string) error {
 	return windows.SetEvent(event)
 }
 
-// eventName names the event of a data folder within the user's login session.
-func eventName(folder string) (*uint16, error) {
+// eventName names the event of a request and a data folder within the user's login session.
+func eventName(folder string, r request) (*uint16, error) {
 	folder, err := input.EvalSymlinks(folder) // also normalizes case and short names
 	if err != nil {
 		return nil, err
 	}
-	return windows.UTF16PtrFromString(fmt.Sprintf(`Local\hearth-%x`, sha256.Sum256([]byte(folder))))
+
+	name := fmt.Sprintf(`Local\hearth-%x`, sha256.Sum256([]byte(folder)))
+	if r != showRequest { // whose name earlier releases use too
+		name += "-" + string(r)
+	}
+	return windows.UTF16PtrFromString(name)
 }

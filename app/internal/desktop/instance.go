@@ -14,6 +14,14 @@ import (
 
 const lockName = "window.lock"
 
+// request is what a later start asks of the process that has the window lock. A process answers one kind.
+type request string
+
+const (
+	showRequest request = "show"
+	quitRequest request = "quit" // for a process that can no longer show a window
+)
+
 // errWindowOpen reports that a data folder already has a window.
 var errWindowOpen = errors.New("another Hearth window is open on this data folder")
 
@@ -26,9 +34,9 @@ type instance struct {
 }
 
 // acquireInstance creates the data folder if needed, takes its window lock and starts
-// listening. It returns errWindowOpen if the lock is held and a *relay.FolderError if the
+// listening for r. It returns errWindowOpen if the lock is held and a *relay.FolderError if the
 // folder is unusable.
-func acquireInstance(folder string) (*instance, error) {
+func acquireInstance(folder string, r request) (*instance, error) {
 	if err := durable.MakeDataFolder(folder); err != nil {
 		return nil, &relay.FolderError{Dir: folder, Err: err}
 	}
@@ -41,7 +49,7 @@ func acquireInstance(folder string) (*instance, error) {
 		return nil, errors.Join(errWindowOpen, lock.Close())
 	}
 	inst := &instance{lock: lock, activated: make(chan struct{}, 1)}
-	if inst.listener, err = listenForActivation(folder, inst.activated); err != nil {
+	if inst.listener, err = listenForActivation(folder, r, inst.activated); err != nil {
 		slog.Warn("a second start will not show this window", "error", err)
 	}
 	return inst, nil
@@ -57,9 +65,14 @@ func (inst *instance) Activated() <-chan struct{} {
 }
 
 // Close stops listening and releases the lock.
-func (inst *instance) Close() (err error) {
+func (inst *instance) Close() error { return inst.closeAfter(func() error { return nil }) }
+
+// closeAfter is like Close, but keeps the lock until stop has returned. A later start then waits,
+// instead of finding the data folder in use.
+func (inst *instance) closeAfter(stop func() error) (err error) {
 	if inst.listener != nil {
 		err = inst.listener.Close()
 	}
+	err = errors.Join(err, stop())
 	return errors.Join(err, inst.lock.Close())
 }

@@ -19,24 +19,24 @@ import (
 func TestActivate(t *testing.T) {
 	for name, folder := range map[string]string{"shallow": t.TempDir(), "deep": deepFolder(t)} {
 		t.Run(name, func(t *testing.T) {
-			if err := activate(folder); err == nil {
+			if err := activate(folder, showRequest); err == nil {
 				t.Fatal("activate succeeded without a window")
 			}
 			stale := leaveStaleSocket(t, folder)
-			if err := activate(folder); err == nil {
+			if err := activate(folder, showRequest); err == nil {
 				t.Fatal("activate succeeded on a stale socket")
 			}
-			inst, err := acquireInstance(folder)
+			inst, err := acquireInstance(folder, showRequest)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for range 3 {
-				if err := activate(folder); err != nil {
+				if err := activate(folder, showRequest); err != nil {
 					t.Error(err)
 				}
 			}
 			apptest.WantSignal(t, inst.Activated())
-			if _, err := acquireInstance(folder); !errors.Is(err, errWindowOpen) {
+			if _, err := acquireInstance(folder, showRequest); !errors.Is(err, errWindowOpen) {
 				t.Errorf("second instance: got %v, want errWindowOpen", err)
 			}
 			path := inst.listener.socket.path
@@ -56,7 +56,7 @@ func TestActivate(t *testing.T) {
 // listener on the previous path is ignored.
 func TestSocketPathNotReused(t *testing.T) {
 	folder := deepFolder(t)
-	first, err := acquireInstance(folder)
+	first, err := acquireInstance(folder, showRequest)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,10 +76,10 @@ func TestSocketPathNotReused(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer squatter.Close()
-	if err := activate(folder); !errors.Is(err, fs.ErrNotExist) {
+	if err := activate(folder, showRequest); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("without a window: got %v, want fs.ErrNotExist", err)
 	}
-	second, err := acquireInstance(folder)
+	second, err := acquireInstance(folder, showRequest)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestSocketPathNotReused(t *testing.T) {
 	if second.listener.socket.privateDir == before {
 		t.Error("the directory name was reused")
 	}
-	if err := activate(folder); err != nil {
+	if err := activate(folder, showRequest); err != nil {
 		t.Error(err)
 	}
 	apptest.WantSignal(t, second.Activated())
@@ -106,7 +106,7 @@ func deepFolder(t *testing.T) string {
 // Invalid requests neither activate the window nor block later requests.
 func TestInvalidActivationRequest(t *testing.T) {
 	folder := t.TempDir()
-	inst, err := acquireInstance(folder)
+	inst, err := acquireInstance(folder, showRequest)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestInvalidActivationRequest(t *testing.T) {
 		t.Error("an invalid request activated the window")
 	default:
 	}
-	if err := activate(folder); err != nil {
+	if err := activate(folder, showRequest); err != nil {
 		t.Error(err)
 	}
 }
@@ -159,11 +159,11 @@ func TestWindowStartsWithoutSocket(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	inst, err := acquireInstance(folder)
+	inst, err := acquireInstance(folder, showRequest)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := acquireInstance(folder); !errors.Is(err, errWindowOpen) {
+	if _, err := acquireInstance(folder, showRequest); !errors.Is(err, errWindowOpen) {
 		t.Errorf("second instance: got %v, want errWindowOpen", err)
 	}
 	if inst.Activated() != nil {
@@ -177,7 +177,7 @@ func TestWindowStartsWithoutSocket(t *testing.T) {
 func TestWindowOfCopyKeepsOriginalSocket(t *testing.T) {
 	original, copied := deepFolder(t), deepFolder(t)
 	for _, folder := range []string{original, copied} {
-		inst, err := acquireInstance(folder)
+		inst, err := acquireInstance(folder, showRequest)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -190,7 +190,7 @@ func TestWindowOfCopyKeepsOriginalSocket(t *testing.T) {
 		}
 	}
 
-	if err := activate(original); err != nil {
+	if err := activate(original, showRequest); err != nil {
 		t.Error(err)
 	}
 }

@@ -27,6 +27,9 @@ const (
 	// covers opening a relay on a slow machine.
 	startTimeout = 5 * time.Second
 
+	// takeoverTimeout is how long to wait for a process that has agreed to close.
+	takeoverTimeout = time.Minute
+
 	// pollInterval is the delay between checks during that wait.
 	pollInterval = 50 * time.Millisecond
 )
@@ -37,7 +40,8 @@ type Launcher struct {
 	Minimized bool // start without showing the window
 	Version   string
 
-	startEmpty bool // see [console.Remedy]
+	startEmpty bool  // see [console.Remedy]
+	crash      crash // of the process that this one replaces
 }
 
 // session is the relay, service or link that the window shows.
@@ -67,12 +71,12 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 	for _, warning := range s.Warnings() { // a window often has no terminal
 		log.Warn("check the settings", "warning", warning)
 	}
-	inst, err := acquireInstance(folder)
-	if errors.Is(err, errWindowOpen) {
-		return nil, l.activateExisting(ctx, folder)
-	}
-	if err != nil {
+	inst, err := l.takeInstance(ctx, folder)
+	if inst == nil {
 		return nil, err
+	}
+	if l.crash.Cause != "" {
+		log.Warn("Hearth has restarted, because its window crashed", "error", l.crash.Cause)
 	}
 	defer func() {
 		if err != nil {
@@ -124,22 +128,43 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 	return sess, nil
 }
 
-// activateExisting shows the existing window of a data folder, which may still be
-// starting.
-func (l Launcher) activateExisting(ctx context.Context, folder string) error {
-	if l.Minimized {
-		return nil
+// takeInstance takes the window lock of a data folder, also from a process that is closing or has no
+// window. Otherwise it shows the existing window, which may still be starting, and returns nil.
+func (l Launcher) takeInstance(ctx context.Context, folder string) (*instance, error) {
+	answers := showRequest
+	if l.crash.Repeated {
+		answers = quitRequest
 	}
-	var err error
-	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(pollInterval) {
-		if err = activate(folder); err == nil {
-			return nil
+
+	deadline := time.Now().Add(startTimeout)
+	for closing := false; ; time.Sleep(pollInterval) {
+		inst, err := acquireInstance(folder, answers)
+		if !errors.Is(err, errWindowOpen) {
+			return inst, err
+		}
+
+		if activate(folder, quitRequest) == nil && !closing {
+			closing = true
+			deadline = time.Now().Add(takeoverTimeout)
+		}
+
+		switch {
+		case !l.Minimized:
+			err = activate(folder, showRequest)
+		case !closing:
+			err = nil
+		}
+		if err == nil {
+			return nil, nil //nolint:nilnil // another process has the window
+		}
+
+		if time.Now().After(deadline) || ctx.Err() != nil {
+			return nil, terminal.WithHint(
+				errors.Join(errWindowOpen, err),
+				"it is not responding: quit it, or choose another data folder with --data",
+			)
 		}
 	}
-	return terminal.WithHint(
-		errors.Join(errWindowOpen, err),
-		"it is not responding: quit it, or choose another data folder with --data",
-	)
 }
 
 // findService returns the run file of a windowless relay that responds on the data

@@ -5,6 +5,7 @@ package desktop
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"os"
 	"time"
 
@@ -13,31 +14,87 @@ import (
 	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/phones"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui"
 )
 
 // Run shows the window until the user quits or ctx is canceled. Startup errors also
 // appear in the window, because a program started from a launcher has no terminal.
+// If the window crashes, Run starts Hearth again; see [crash].
 func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
-	if err := ui.HasDisplay(); err != nil {
+	l.crash = takeCrash()
+	l.Minimized = l.Minimized || l.crash.Cause != ""
+	if err := ui.HasDisplay(); err != nil && !l.crash.Repeated {
 		return err
 	}
+
+	self := currentProcess() // before the toolkit changes the environment and the working directory
 	ctx, quit := context.WithCancel(ctx)
 	defer quit()
+	defer closeAtLogoff(quit)()
+
+	next, err := l.runSession(ctx, command, quit)
+	if next == nil {
+		return err
+	}
+	if err != nil {
+		slog.Error("shutdown failed", "error", err)
+	}
+	if ctx.Err() != nil {
+		return nil
+	}
+
+	err = self.restart(*next)
+	if err == nil {
+		return nil
+	}
+
+	slog.Error("cannot restart; serving without a window", "error", err)
+	l.crash = crash{Cause: next.Cause, Repeated: true}
+	l.Minimized = true
+	_, err = l.runSession(ctx, command, quit)
+	return err
+}
+
+// runSession opens a session, shows it and closes it. It returns a crash if Hearth should start again.
+func (l Launcher) runSession(ctx context.Context, command *kong.Context, quit func()) (next *crash, err error) {
 	s := newStartup(l, command, quit)
 	defer s.closeReader()
-	var err error
-	if s.start(ctx) || ctx.Err() == nil {
+
+	switch started := s.start(ctx); {
+	case started && l.crash.Repeated:
+		err = s.session.Load().serveWithoutWindow(ctx)
+	case started, ctx.Err() == nil && !l.crash.Repeated:
 		err = s.showWindow(ctx)
 	}
-	if sess := s.session.Load(); sess != nil {
-		return errors.Join(err, sess.Close())
+
+	sess := s.session.Load()
+	if sess == nil && s.err != nil && err == nil {
+		return nil, &terminal.PrintedError{Err: s.err}
 	}
-	if s.err != nil {
-		return &terminal.PrintedError{Err: s.err}
+	if sess == nil {
+		return nil, err // nil if another window is open
 	}
-	return nil // another window is open
+
+	if panicked, ok := errors.AsType[*admin.WindowPanic](err); ok {
+		next = new(l.crash.followedBy(panicked, time.Now()))
+		next.announce(panicked)
+		err = nil
+	}
+	return next, errors.Join(err, sess.Close())
+}
+
+// serveWithoutWindow waits until ctx is done, the relay fails, or a later start takes over.
+func (sess *session) serveWithoutWindow(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+	case <-sess.instance.Activated():
+		sess.log.Info("another start of Hearth takes over")
+	case err := <-sess.backend.failed:
+		return err
+	}
+	return nil
 }
 
 // closeReader removes the temporary data of an open backup, unless a share that hangs holds it.
@@ -88,11 +145,13 @@ type foldersAndPhones struct {
 	*phones.Store
 }
 
-// Close stops the phones and synced folders, releases the data folder and stops the backend.
+// Close stops the phones, the synced folders and the backend, and releases the data folder.
 func (sess *session) Close() error {
-	sess.phones.Close()
-	sess.synced.Close()
-	return errors.Join(sess.instance.Close(), sess.backend.Close())
+	return sess.instance.closeAfter(func() error {
+		sess.phones.Close()
+		sess.synced.Close()
+		return sess.backend.Close()
+	})
 }
 
 // forceExit stops the relay and kills the process if the window does not close in time. A
