@@ -60,6 +60,13 @@ test-windows: package-windows smoke-windows ## Install, use and uninstall the Wi
 	$(CHECK_PACKAGES) dist/hearth-$(VERSION)-windows-amd64.zip
 	@mkdir -p .cache/$@
 	$(WINE_TEST) packaging/wine/desktop.sh dist/hearth-*-setup.exe bin/hearth-linux-amd64 .cache/$@
+	$(MAKE) --no-print-directory windows-mishaps
+
+windows-mishaps: headless/linux/amd64 # the part of test-windows that needs no package
+	@scripts/apt-install.sh $(WINE_PACKAGES) xvfb xdotool imagemagick tesseract-ocr libgl1 libgl1-mesa-dri fonts-wine
+	CGO_ENABLED=1 GOOS=windows CC=x86_64-w64-mingw32-gcc \
+		scripts/planted-panic.sh -tags migrated_fynedo -ldflags '$(LDFLAGS) -H windowsgui' -o .cache/$@/hearth-desktop.exe
+	$(WINE_TEST) packaging/wine/mishaps.sh .cache/$@/hearth-desktop.exe bin/hearth-linux-amd64 .cache/$@
 
 smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless Windows program under Wine; needs root
 	@scripts/apt-install.sh $(WINE_PACKAGES)
@@ -71,4 +78,4 @@ folders-windows: ## Run the folder tests under Wine, or those that RUN matches; 
 	CGO_ENABLED=0 GOOS=windows go test -c -vet=off -o .cache/$@/ ./app/internal/foldersync ./app/internal/folderwatch
 	$(WINE_TEST) packaging/wine/folders.sh .cache/$@ -test.short -test.run '$(RUN)'
 
-.PHONY: package-macos headless $(HEADLESS:%=headless/%) package package-test test-arm package-windows test-windows smoke-windows folders-windows
+.PHONY: package-macos headless $(HEADLESS:%=headless/%) package package-test test-arm package-windows test-windows windows-mishaps smoke-windows folders-windows

@@ -10,7 +10,7 @@ set -euo pipefail
 link=$1 python=$2
 
 # Python, disks, namespaces, a display, a browser, WebDAV clients and shells.
-tools=(python3 python3-venv git curl jq openssl e2fsprogs exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip
+tools=(python3 python3-venv git curl jq openssl e2fsprogs exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip x11-utils x11-xserver-utils
 	imagemagick tesseract-ocr libgl1-mesa-dri fonts-dejavu-core dbus-daemon chromium libnss3-tools litmus rclone zsh fish)
 servers=(avahi-daemon avahi-utils mosquitto mosquitto-clients nginx prometheus-alertmanager)
 requirements=(zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1 zstandard==0.26.0)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Setup and steps that both Wine tests share. Source it under confine.sh, which ends all
+# Setup and steps that the Wine tests share. Source it under confine.sh, which ends all
 # processes, with these variables set:
 : "${folder:?for logs and screenshots}" "${linux:?the Linux program}"
 # The test also sets cli, the Windows command-line program, and defines start_relay.

@@ -9,23 +9,7 @@ name=$(scripts/app-info.sh Name) version=$(scripts/app-info.sh Version)
 manual=$(realpath bin/manual)
 windows_key='HKCU\Software\Microsoft\Windows\CurrentVersion'
 source packaging/wine/common.sh
-
-start_display() {
-	local number
-	mkdir -p /tmp/.X11-unix
-	mount -t tmpfs x11 /tmp/.X11-unix
-	exec 4< <(exec Xvfb -displayfd 1 -noreset -screen 0 1280x900x24 +extension GLX -nolisten tcp 2>/dev/null)
-	read -r -t "$limit" number <&4
-	export DISPLAY=:$number
-	openbox >/dev/null 2>&1 &
-}
-
-# shows TEXT NAME saves a screenshot and reports whether it contains the text.
-shows() {
-	timeout "$limit" import -window root "$folder/$2.png" &&
-		convert "$folder/$2.png" -trim -colorspace Gray -resize 200% "$scratch/ocr.pgm" &&
-		OMP_THREAD_LIMIT=1 prints "$1" timeout "$limit" tesseract "$scratch/ocr.pgm" - --psm 11
-}
+source packaging/wine/display.sh
 
 # await_window TEXT waits for the relay and for a window with the text.
 await_window() {
@@ -146,7 +130,8 @@ test_uninstall() {
 	ok "uninstalled; the data remains"
 }
 
-start_display
+start_display 1280x900
+openbox >/dev/null 2>&1 &
 setup
 programs=$PWD/users/$USER/AppData/Local/Programs/$name
 shortcut="$PWD/users/$USER/AppData/Roaming/Microsoft/Windows/Start Menu/Programs/$name.lnk"

@@ -33,9 +33,9 @@ type guiSession struct {
 	runtime string
 }
 
-func newGUISession(t *testing.T, settings string) guiSession {
+func newGUISession(t *testing.T, settings string, xOptions ...string) guiSession {
 	t.Helper()
-	p := guiSession{guiBinary(t), startXServer(t), newBus(t), t.TempDir(), t.TempDir()}
+	p := guiSession{guiBinary(t), startXServerIn(t, "", xOptions...), newBus(t), t.TempDir(), t.TempDir()}
 	if err := os.WriteFile(filepath.Join(p.data, config.FileName), []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -25,26 +25,34 @@ const (
 // newBus starts a session bus for the duration of the test and returns its address.
 func newBus(t *testing.T) string {
 	t.Helper()
+	address, _ := startBus(t, "unix:dir="+t.TempDir())
+	return address
+}
+
+// startBus is like newBus for a bus that listens as given, and that the test can end.
+func startBus(t *testing.T, listen string) (address string, stop func()) {
+	t.Helper()
 	needtest.Program(t, "dbus-daemon")
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	bus := exec.CommandContext(t.Context(), "dbus-daemon", "--session", "--nofork", "--print-address=3", "--address=unix:dir="+t.TempDir())
+	bus := exec.CommandContext(t.Context(), "dbus-daemon", "--session", "--nofork", "--print-address=3", "--address="+listen)
 	bus.ExtraFiles = []*os.File{w}
 	if err := errors.Join(bus.Start(), w.Close()); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
+	stop = func() {
 		_ = bus.Process.Kill()
 		_ = bus.Wait()
-	})
-	address, err := bufio.NewReader(r).ReadString('\n')
+	}
+	t.Cleanup(stop)
+	address, err = bufio.NewReader(r).ReadString('\n')
 	if err != nil {
 		t.Fatalf("read bus address: %v", err)
 	}
-	return strings.TrimSpace(address)
+	return strings.TrimSpace(address), stop
 }
 
 // trayHost is a fake system tray on D-Bus.

@@ -42,8 +42,8 @@ func startXServer(t *testing.T) xServer {
 
 // startXServerIn is like startXServer in a network namespace. The server has only an
 // abstract socket, because display numbers repeat across namespaces and their socket files
-// would replace each other.
-func startXServerIn(t *testing.T, namespace string) xServer {
+// would replace each other. The options for Xvfb override the usual ones.
+func startXServerIn(t *testing.T, namespace string, options ...string) xServer {
 	t.Helper()
 	needTools(t, "Xvfb", "openbox", "xdotool", "wmctrl", "import")
 	d := xServer{namespace: namespace}
@@ -54,6 +54,7 @@ func startXServerIn(t *testing.T, namespace string) xServer {
 	defer ready.Close()
 	x := d.command(t, "Xvfb", "-displayfd", "3", "-noreset", "-screen", "0", fmt.Sprintf("%dx%dx24", screenWidth, screenHeight),
 		"+extension", "GLX", "-nolisten", "tcp", "-nolisten", "unix")
+	x.Args = append(x.Args, options...)
 	x.ExtraFiles = []*os.File{w}
 	var output bytes.Buffer
 	x.Stderr = &output
