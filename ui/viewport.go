@@ -79,10 +79,14 @@ func (v *viewport) show() error {
 		return err
 	}
 
-	if !v.placed {
-		v.placed = true
-		v.place()
+	if v.placed {
+		v.window.Show()
+		v.followMonitor() // not fit, because the window manager may be animating the window
+		return nil
 	}
+
+	v.placed = true
+	v.place()
 	v.window.Show()
 	v.fit()
 	return nil
@@ -129,8 +133,9 @@ func (v *viewport) fit() {
 	}
 	if rescales || content.Size() != p.Content.Size() {
 		v.resize(content.Size(), scale)
+		v.repaintLater()
 	}
-	if content.Min != p.Content.Min {
+	if content.Min != p.Content.Min || rescales && !p.Maximized { // a new scale enlarges the window for a moment
 		v.move(content.Min)
 	}
 	v.onFit()
@@ -154,6 +159,14 @@ func toPixels(size fyne.Size, scale float32) image.Point {
 func (v *viewport) resize(pixels image.Point, scale float32) {
 	const margin = 0.01
 	v.window.Resize(fyne.NewSize((float32(pixels.X)-margin)/scale, (float32(pixels.Y)-margin)/scale))
+}
+
+// repaintLater repaints once the window manager has applied a new size. Fyne paints only before that.
+func (v *viewport) repaintLater() {
+	repaint := func() { v.window.Canvas().Refresh(v.window.Content()) }
+	for _, delay := range []time.Duration{200 * time.Millisecond, 2 * time.Second} {
+		time.AfterFunc(delay, func() { fyne.Do(repaint) })
+	}
 }
 
 func (v *viewport) move(corner image.Point) {

@@ -105,7 +105,7 @@ func TestTextSize(t *testing.T) {
 		percent int
 	}{{"ctrl+plus", 110}, {"ctrl+equal", 120}, {"ctrl+0", 100}, {"ctrl+minus", 90}, {"ctrl+KP_Add", 100}, {"ctrl+plus", 110}} {
 		p.desktop.press(t, step.key)
-		apptest.Eventually(t, step.key+" keeps the window's size", func() bool { return p.wantScale(t, step.percent, width, height).Size() == frame.Size() })
+		apptest.Eventually(t, step.key+" keeps the window's place", func() bool { return p.wantScale(t, step.percent, width, height) == frame })
 	}
 	p.desktop.quit(t)
 	wait()
@@ -114,6 +114,22 @@ func TestTextSize(t *testing.T) {
 	p.wantScale(t, 110, width, height)
 	p.desktop.quit(t)
 	wait()
+}
+
+func TestSecondStartKeepsThePlace(t *testing.T) {
+	const width, height = 1920, 1080
+	p := newGUISession(t, `{"port": 0}`, "-screen", "0", "1920x1080x24")
+	p.saveState(t, "")
+	p.start(t)
+	p.waitForRelay(t)
+	frame := p.wantScale(t, 100, width, height)
+
+	for range 2 {
+		p.desktop.run(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$", "windowminimize", "--sync")
+		p.wantVisible(t, false, "the window is minimized")
+		p.startAgain(t)
+		apptest.Eventually(t, "the window is back in its place", func() bool { return p.wantScale(t, 100, width, height) == frame })
+	}
 }
 
 // A laptop with a closed lid has no monitor. The window opens all the same, and follows the monitor.
