@@ -40,8 +40,9 @@ type Launcher struct {
 	Minimized bool // start without showing the window
 	Version   string
 
-	startEmpty bool  // see [console.Remedy]
-	crash      crash // of the process that this one replaces
+	startEmpty bool   // see [console.Remedy]
+	crash      crash  // of the process that this one replaces
+	port       uint16 // see replacePort; 0 if it has replaced none
 }
 
 // session is the relay, service or link that the window shows.

@@ -94,8 +94,7 @@ func (s *startup) Retry(ctx context.Context, r console.Remedy) (started bool, er
 // usePort saves a free port. A port from a flag or the environment would override the
 // saved one, so it is replaced for this process instead.
 func (s *startup) usePort(ctx context.Context, port uint16) error {
-	flags := &s.launcher.Flags
-	settings, err := flags.Settings(s.command)
+	settings, err := s.launcher.Flags.Settings(s.command)
 	if err != nil {
 		return err
 	}
@@ -103,15 +102,24 @@ func (s *startup) usePort(ctx context.Context, port uint16) error {
 	if err := server.CheckListen(ctx, addr); err != nil {
 		return err
 	}
-	switch {
-	case flags.Listen != nil:
-		flags.Listen = &addr
-	case flags.Port != nil:
-		flags.Port = &port
-	default:
+	if !s.launcher.replacePort(port) {
 		_, err = settings.Save(console.Change{Port: new(int(port))})
 	}
 	return err
+}
+
+// replacePort replaces the port from a flag or the environment, and reports whether there is one.
+func (l *Launcher) replacePort(port uint16) bool {
+	switch flags := &l.Flags; {
+	case flags.Listen != nil:
+		flags.Listen = &config.ListenAddr{Addr: flags.Listen.Addr, Port: port}
+	case flags.Port != nil:
+		flags.Port = &port
+	default:
+		return false
+	}
+	l.port = port
+	return true
 }
 
 // diagnose classifies the latest error. For known causes, it replaces the command line's

@@ -23,8 +23,7 @@ import (
 // appear in the window, because a program started from a launcher has no terminal.
 // If the window crashes, Run starts Hearth again; see [crash].
 func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
-	l.crash = takeCrash()
-	l.Minimized = l.Minimized || l.crash.Cause != ""
+	l.follow(takeCrash())
 	if err := ui.HasDisplay(); err != nil && !l.crash.Repeated {
 		return err
 	}
@@ -51,10 +50,19 @@ func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 	}
 
 	slog.Error("cannot restart; serving without a window", "error", err)
-	l.crash = crash{Cause: next.Cause, Repeated: true}
-	l.Minimized = true
+	next.Repeated = true
+	l.follow(*next)
 	_, err = l.runSession(ctx, command, quit)
 	return err
+}
+
+// follow makes l continue after a crash, unless c is none.
+func (l *Launcher) follow(c crash) {
+	l.crash = c
+	l.Minimized = l.Minimized || c.Cause != ""
+	if c.Port != 0 {
+		l.replacePort(c.Port)
+	}
 }
 
 // runSession opens a session, shows it and closes it. It returns a crash if Hearth should start again.
@@ -79,6 +87,7 @@ func (l Launcher) runSession(ctx context.Context, command *kong.Context, quit fu
 
 	if panicked, ok := errors.AsType[*admin.WindowPanic](err); ok {
 		next = new(l.crash.followedBy(panicked, time.Now()))
+		next.Port = s.launcher.port
 		next.announce(panicked)
 		err = nil
 	}

@@ -2,10 +2,12 @@ package windowtest
 
 import (
 	"errors"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -126,6 +128,26 @@ func TestPanicCostsOnlyTheWindow(t *testing.T) {
 	p.nextRelay(t, run)
 	p.desktop.quit(t)
 	waitForSecond()
+}
+
+func TestPanicKeepsChosenPort(t *testing.T) {
+	needTools(t, "tesseract", "convert")
+	p := newGUISession(t, `{}`)
+	trigger := p.plantPanic(t)
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+
+	p.start(t, "--listen", taken.Addr().String())
+	button := p.desktop.findText(t, "Use another port")[0]
+	p.desktop.run(t, "xdotool", "mousemove", strconv.Itoa(button.X), strconv.Itoa(button.Y), "click", "1")
+	run := p.nextRelay(t, nil)
+	trigger("")
+	if next := p.nextRelay(t, run); next.URL != run.URL {
+		t.Errorf("the relay has moved from %s to %s", run.URL, next.URL)
+	}
 }
 
 func TestPanicWhileQuittingRestartsNothing(t *testing.T) {
