@@ -24,7 +24,7 @@ log_in() {
 
 # start FLAG... starts the program, waits for its relay, and sets token to that relay's token.
 start() {
-	wine "$program" "$@" >>"$folder/window.log" 2>&1 &
+	wine "$program" "$@" > >(cat >>"$folder/window.log") 2>&1 &
 	eventually has_restarted
 }
 
@@ -33,7 +33,7 @@ read_token() { grep '"token"' "$data/run.json"; }
 has_restarted() { healthy "$url" && [[ $(read_token) != "$token" ]] && token=$(read_token); }
 is_same_relay() { healthy "$url" >/dev/null && [[ $(read_token) == "$token" ]]; }
 
-# fits WIDTH HEIGHT reports whether the window lies within the screen. Without a window manager, Wine draws the title bar into it.
+# fits WIDTH HEIGHT reports whether the window lies within the screen. Wine draws the title bar into it.
 fits() {
 	local X Y WIDTH HEIGHT
 	eval "$(xdotool search --onlyvisible --name '^Hearth$' getwindowgeometry --shell | grep -E '^(X|Y|WIDTH|HEIGHT)=')"
@@ -84,7 +84,7 @@ test_sizes() {
 		log_in "$size" "$dpi"
 		echo "{\"welcomed\": true$state}" >"$data/window.json"
 		start
-		eventually shows Automations "$size-$dpi"
+		eventually shows 'Running normally' "$size-$dpi"
 		eventually fits "${size%x*}" "${size#*x}"
 	done <<-'EOF'
 		1366x768 96 , "width": 2400, "height": 1300
@@ -114,23 +114,24 @@ test_panic() {
 
 # dismiss_alert waits for the message about OpenGL, and closes it.
 dismiss_alert() {
-	eventually shows 'hearth serve' "$1"
-	xdotool search --onlyvisible --name 'cannot open' windowfocus --sync key Return
+	eventually xdotool search --onlyvisible --name 'cannot open' windowfocus --sync
+	xdotool key Return
 }
 
 test_no_opengl() {
 	local status=0
 	log_in 1366x768 96 -extension GLX
-	wine "$program" >"$folder/no-opengl.log" 2>&1 &
-	dismiss_alert no-opengl
+	wine "$program" > >(cat >"$folder/no-opengl.log") 2>&1 & # Wine gives a window's program a pipe, but no file
+	eventually shows 'hearth serve' no-opengl
+	dismiss_alert
 	wait $! || status=$?
 	test "$status" = 1
-	grep --quiet 'OpenGL.*hearth sync --all' "$folder/no-opengl.log"
+	eventually grep 'OpenGL.*hearth sync --all' "$folder/no-opengl.log"
 
 	start --minimized
 	change_theme
 	win "$program"
-	dismiss_alert no-opengl-hidden
+	dismiss_alert
 	is_same_relay
 	log_off
 	ok "without OpenGL, a start by hand says why, and a hidden start keeps serving"
@@ -140,6 +141,7 @@ start_display 1366x768
 setup
 mkdir -p "$data"
 set_value "$themes" AppsUseLightTheme 1
+win reg add 'HKCU\Software\Wine\X11 Driver' /v Decorated /d N /f >/dev/null
 
 test_hidden_start
 test_logoff
