@@ -51,7 +51,7 @@ func (c crash) followedBy(panicked *admin.WindowPanic, now time.Time) crash {
 	}
 }
 
-// announce tells the owner of c. That can take seconds, so the relay should still run.
+// announce notifies the owner of c. That can take seconds, so the relay should still run.
 func (c crash) announce(panicked *admin.WindowPanic) {
 	text := "Hearth restarts in the background, and keeps syncing. Open the window again when you need it."
 	if c.Repeated {

@@ -9,7 +9,7 @@ import (
 //
 // A counter follows the clock, so it also passes the versions that its device does not know of. That
 // happens on cloned computers, which share a device, and on a computer that has lost its newest files
-// together with the relay. [record.Previous] tells which version the author has replaced.
+// together with the relay. [record.Previous] shows which version the author has replaced.
 //
 // After a restore of the relay, the log can lack the versions between the base and the head. They are
 // taken to derive from the base if the log has had the base all the time, because a clone pulls the
@@ -43,9 +43,9 @@ func (d *descent) add(v record) {
 
 	own := d.base[d.device]
 	if counter := v.Vector[d.device]; own > 0 && own < counter && counter < d.next {
-		staysLogged := d.logged && own > d.lastReset
+		trustsGap := followsGap && d.logged && own > d.lastReset
 		d.next = counter
-		d.skippedHere = v.Previous != own && !(followsGap && staysLogged)
+		d.skippedHere = v.Previous != own && !trustsGap
 	}
 
 	if len(raised) == 1 && v.Run != 0 { // earlier releases write neither Run nor Previous

@@ -129,7 +129,7 @@ func copyNotice(files int) string {
 		". Hearth downloads the current versions, and keeps the different files as conflict copies. " + restoreWarning
 }
 
-// reportReturned tells the user of the files that a copy has brought back, once all are sent.
+// reportReturned reports the files that a copy has brought back, once all are sent.
 func (f *Folder) reportReturned() error {
 	if f.isBusy() {
 		return nil

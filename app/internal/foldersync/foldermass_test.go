@@ -80,8 +80,8 @@ func TestRenumberingIsNoMassChange(t *testing.T) {
 	a.apply(photos(2))
 	syncAll(a, b)
 	wantFiles(photos(2), a, b)
-	if got := append(a.status.MassChanges, b.status.MassChanges...); len(got) > 0 {
-		t.Errorf("mass changes: %+v", got)
+	if len(a.status.MassChanges)+len(b.status.MassChanges) > 0 {
+		t.Errorf("mass changes: %+v and %+v", a.status.MassChanges, b.status.MassChanges)
 	}
 	if versions, err := History(b.o.Data, b.o.Dir, "30.jpg"); len(versions) != 2 {
 		t.Errorf("got %+v, %v; want two versions", versions, err)

@@ -14,12 +14,12 @@ const returnPeriod = 7 * 24 * time.Hour
 // ownDeletions knows which paths return to the other computers if a copy of the folder has them.
 //
 // A move to another disk takes one file after the other, and a running sync sends each as a deletion
-// until the marker has gone too. Nothing tells these deletions from the user's, so all recent
+// until the marker has gone too. These deletions look like the user's, so all recent
 // deletions of this device are undone. An old backup brings them back too, which is the lesser harm.
 // A plain join has a new device, and so no such deletions.
 type ownDeletions struct {
 	recent   map[string]deletion // by path; nil until the log has been read
-	returned map[string]bool     // the paths that the user has not been told of
+	returned map[string]bool     // the paths that no notice has counted yet
 }
 
 // deletion is a head that has deleted a path.
