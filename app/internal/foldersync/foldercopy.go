@@ -143,6 +143,6 @@ func (f *Folder) reportReturned() error {
 }
 
 func returnNotice(files int) string {
-	return "the folder was moved, or replaced by a copy. Hearth has brought back " + english.Plural(files, "file", "") +
-		" that this computer had recently deleted, for example during the move. " + restoreWarning
+	return "Hearth has brought back " + english.Plural(files, "file", "") +
+		" that this computer had recently deleted, for example while the folder was moved. " + restoreWarning
 }
