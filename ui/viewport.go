@@ -88,6 +88,7 @@ func (v *viewport) show() error {
 	v.placed = true
 	v.place()
 	v.window.Show()
+	platform.RepaintAfterResize(v.window)
 	v.fit()
 	return nil
 }
@@ -133,7 +134,6 @@ func (v *viewport) fit() {
 	}
 	if rescales || content.Size() != p.Content.Size() {
 		v.resize(content.Size(), scale)
-		v.repaintLater()
 	}
 	if content.Min != p.Content.Min || rescales && !p.Maximized { // a new scale enlarges the window for a moment
 		v.move(content.Min)
@@ -159,14 +159,6 @@ func toPixels(size fyne.Size, scale float32) image.Point {
 func (v *viewport) resize(pixels image.Point, scale float32) {
 	const margin = 0.01
 	v.window.Resize(fyne.NewSize((float32(pixels.X)-margin)/scale, (float32(pixels.Y)-margin)/scale))
-}
-
-// repaintLater repaints once the window manager has applied a new size. Fyne paints only before that.
-func (v *viewport) repaintLater() {
-	repaint := func() { v.window.Canvas().Refresh(v.window.Content()) }
-	for _, delay := range []time.Duration{200 * time.Millisecond, 2 * time.Second} {
-		time.AfterFunc(delay, func() { fyne.Do(repaint) })
-	}
 }
 
 func (v *viewport) move(corner image.Point) {

@@ -85,9 +85,16 @@ func IsMaximized(w fyne.Window) (maximized bool) {
 // Maximize maximizes w.
 func Maximize(w fyne.Window) { withView(w, func(view *glfw.Window) { view.Maximize() }) }
 
-// withView calls f with the native window, unless w has none yet.
+// views holds the native windows, which Fyne reveals only as the current OpenGL context. If that context is
+// made current between two frames, Mesa's software renderer misses the next change of the size. UI thread only.
+var views = make(map[fyne.Window]*glfw.Window)
+
+// withView calls f with the native window, unless w has none yet. w must not be closed.
 func withView(w fyne.Window, f func(*glfw.Window)) {
-	if native, ok := w.(interface{ RunWithContext(f func()) }); ok {
-		native.RunWithContext(func() { f(glfw.GetCurrentContext()) })
+	if native, ok := w.(interface{ RunWithContext(f func()) }); ok && views[w] == nil {
+		native.RunWithContext(func() { views[w] = glfw.GetCurrentContext() })
+	}
+	if view := views[w]; view != nil {
+		f(view)
 	}
 }

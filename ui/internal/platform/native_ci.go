@@ -27,3 +27,6 @@ func ProbeOpenGL() error { return nil }
 
 // CreateHidden does nothing, because Fyne's test driver has no native window.
 func CreateHidden(fyne.Window) {}
+
+// RepaintAfterResize does nothing, because Fyne's test driver has no native window.
+func RepaintAfterResize(fyne.Window) {}
