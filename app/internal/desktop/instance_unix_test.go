@@ -194,3 +194,23 @@ func TestWindowOfCopyKeepsOriginalSocket(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestInstanceAnswersOneKindOfRequest(t *testing.T) {
+	for answered, refused := range map[request]request{showRequest: quitRequest, quitRequest: showRequest} {
+		folder := t.TempDir()
+		inst, err := acquireInstance(folder, answered)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if err := activate(folder, refused); err == nil || len(inst.Activated()) > 0 {
+			t.Errorf("an instance for %q has accepted %q", answered, refused)
+		}
+		if err := activate(folder, answered); err != nil || len(inst.Activated()) == 0 {
+			t.Errorf("%q has not arrived: %v", answered, err)
+		}
+		if err := inst.Close(); err != nil {
+			t.Error(err)
+		}
+	}
+}
