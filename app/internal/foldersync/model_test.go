@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -215,6 +216,11 @@ func (m *model) cleanUp() {
 	i := m.random.IntN(3)
 	c, other := m.computers[i], m.computers[(i+1)%3]
 	m.sync(c)
+
+	// Rewound content that has returned to the history may expire like any earlier version.
+	stored := sync.OnceValue(c.stored)
+	maps.DeleteFunc(m.live, func(content string, _ bool) bool { return m.rewound[content] && stored()[content] })
+
 	cleanup := m.openCleanup(c)
 	defer cleanup.Close()
 
