@@ -108,6 +108,7 @@ var hints = []struct {
 	hint string
 }{
 	{foldersync.ErrMissing, `mount the folder, or sync it at its new path. The other computers then get back the files that they lost during the move.` +
+		"\n        To see which files were removed before the folder went missing, " + `run "hearth history DIR --changes".` +
 		"\n        If the folder is lost, and you have neither its passphrase nor a recovery file, " +
 		`first rescue the files with "hearth history DIR --as-of now --to NEW_DIR".` +
 		"\n        To start over, " + startOver},
