@@ -2,7 +2,6 @@ package ui
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"image"
 	"log/slog"
@@ -20,9 +19,6 @@ import (
 
 // monitorPoll is the time between two checks of the monitors. GLFW reports no change of a resolution or a panel.
 const monitorPoll = 3 * time.Second
-
-// errNoOpenGL is the cause of each error of [viewport.show].
-var errNoOpenGL = errors.New("the window needs OpenGL 2.1")
 
 // viewport shows the window, and keeps it within its monitor's work area at the chosen text size.
 // Use it on the UI thread.
@@ -51,8 +47,8 @@ func (v *viewport) probe() error {
 
 	v.probed = true
 	if err := platform.ProbeOpenGL(); err != nil {
-		v.failure = fmt.Errorf(`%w, which is not available (%w). Install or update the graphics driver. Without a window, `+
-			`run "hearth serve" for the relay or "hearth link" on a linked computer, and "hearth sync --all" for the folders`, errNoOpenGL, err)
+		v.failure = fmt.Errorf(`the window needs OpenGL 2.1, which is not available (%w). Install or update the graphics driver. Without a window, `+
+			`run "hearth serve" for the relay or "hearth link" on a linked computer, and "hearth sync --all" for the folders`, err)
 	}
 	return v.failure
 }

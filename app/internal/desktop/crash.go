@@ -64,19 +64,8 @@ func (c crash) announce(panicked *admin.WindowPanic) {
 	}
 }
 
-// process is how this process was started.
-type process struct {
-	dir string
-	env []string
-}
-
-func currentProcess() process {
-	dir, _ := os.Getwd() // without it, the next process inherits the directory
-	return process{dir: dir, env: os.Environ()}
-}
-
-// restart runs this program again with the same arguments. It returns nil only if a new process does that.
-func (p process) restart(c crash) error {
+// restart runs this program again with the same arguments, and with env. It returns nil only if a new process does that.
+func restart(c crash, env []string) error {
 	program, err := os.Executable()
 	if err != nil {
 		return err
@@ -87,6 +76,5 @@ func (p process) restart(c crash) error {
 		return err
 	}
 
-	_ = os.Chdir(p.dir) // it may be gone
-	return replaceProcess(program, append(p.env, crashVariable+"="+string(value)))
+	return replaceProcess(program, append(env, crashVariable+"="+string(value)))
 }

@@ -28,7 +28,7 @@ func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 		return err
 	}
 
-	self := currentProcess() // before the toolkit changes the environment and the working directory
+	env := os.Environ() // before the window sets the toolkit's variables
 	ctx, quit := context.WithCancel(ctx)
 	defer quit()
 	defer closeAtLogoff(quit)()
@@ -44,7 +44,7 @@ func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 		return nil
 	}
 
-	err = self.restart(*next)
+	err = restart(*next, env)
 	if err == nil {
 		return nil
 	}
