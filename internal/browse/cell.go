@@ -13,11 +13,16 @@ type Cell struct {
 // Compare orders two cells that have a value, as [Group.Compare] does.
 func (c Cell) Compare(other Cell) int { return c.sortKey.compare(other.sortKey) }
 
-// Cells returns a cell for each [Field.Name] in names. If the record is partial, a field that may
-// be in the rest gets an ellipsis.
-func (r Record) Cells(names []string) []Cell {
+// Cells returns a cell for each [Field.Name] in names. A long text is cut around a word of the search.
+// If the record is partial, a field that may be in the rest gets an ellipsis.
+func (r Record) Cells(names []string, search string) []Cell {
 	if len(names) == 0 {
 		return nil
+	}
+
+	var words []word
+	if search != "" {
+		words = newMarker(search, r.preview().document()).words
 	}
 
 	cells := make([]Cell, len(names))
@@ -26,6 +31,9 @@ func (r Record) Cells(names []string) []Cell {
 		last = f.indexIn(names)
 		if last >= 0 && cells[last].Text == "" && !f.null {
 			cells[last] = newCell(f.label(maxRowLen))
+			if text, cut := wordExcerpt(f.value, maxKeptStart, maxRowLen, words...); cut {
+				cells[last].Text = text
+			}
 		}
 		return true
 	})

@@ -16,7 +16,7 @@ func cellTexts(cells []Cell) (texts []string) {
 
 func TestCells(t *testing.T) {
 	record := event(`{"type":"t","data":{"c":-5.10,"f":"35.1","state":"O\u001b[2JN","none":null,"load":[1,2]},"c":7}`)
-	cells := record.Cells([]string{"data.c", "data.f", "data.load[1]", "data.state", "data.none", "f", "data"})
+	cells := record.Cells([]string{"data.c", "data.f", "data.load[1]", "data.state", "data.none", "f", "data"}, "")
 	if got, want := cellTexts(cells), []string{"-5.10", "35.1", "2", `O\u001b[2JN`, "", "", ""}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -30,13 +30,13 @@ func TestCells(t *testing.T) {
 func TestCellsOfAPreview(t *testing.T) {
 	record := entry(`{"a":1,"b":12`)
 	record.Partial = true
-	if got := cellTexts(record.Cells([]string{"a", "b", "c"})); !slices.Equal(got, []string{"1", "…", "…"}) {
+	if got := cellTexts(record.Cells([]string{"a", "b", "c"}, "")); !slices.Equal(got, []string{"1", "…", "…"}) {
 		t.Errorf("got %q", got)
 	}
 }
 
 func TestCellOrder(t *testing.T) {
-	cells := entry(`["room 10","100",9.5,"Room 2",-20]`).Cells([]string{"[0]", "[1]", "[2]", "[3]", "[4]"})
+	cells := entry(`["room 10","100",9.5,"Room 2",-20]`).Cells([]string{"[0]", "[1]", "[2]", "[3]", "[4]"}, "")
 	slices.SortFunc(cells, Cell.Compare)
 	if got := strings.Join(cellTexts(cells), ","); got != "-20,9.5,100,Room 2,room 10" {
 		t.Errorf("got %s", got)

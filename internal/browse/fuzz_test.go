@@ -33,7 +33,7 @@ func FuzzEvent(f *testing.F) {
 		record.Text()
 		record.NumericFields()
 		for _, f := range record.Fields() {
-			if text := record.Cells([]string{f.Name})[0].Text; text != escape.TerminalLine(text) {
+			if text := record.Cells([]string{f.Name}, "")[0].Text; text != escape.TerminalLine(text) {
 				t.Errorf("unsafe cell %q", text)
 			}
 		}

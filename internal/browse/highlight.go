@@ -1,81 +1,49 @@
 package browse
 
-import (
-	"bytes"
-	"slices"
-	"unicode/utf8"
-)
+import "slices"
 
-// Row returns the record's text or fields, or else a description with its size. It marks the words
-// of a [Query.Search] and the fields that pass its tests. If the first such field lies beyond the
-// row's end, an ellipsis replaces earlier fields. The row leaves out the fields with the whole paths
-// in omit, which have their own columns.
+// Row returns the record's text or fields, or else a description with its size. It starts with the
+// fields that match a [Query.Search], and marks the words and the fields that pass a test. The row
+// leaves out the fields with the whole paths in omit, which have their own columns.
 func (r Record) Row(search string, omit ...string) Row {
-	s := parseSearch(search)
-	d := r.preview().document()
+	r = r.preview()
+	d := r.document()
+	m := newMarker(search, d)
 
-	words := newWords(s.words())
-	var passed []int
-	for _, t := range s.terms {
-		c := newCondition(t)
-		fields, found := c.passingFields(d)
-		passed = append(passed, fields...)
-		if !found {
-			words = append(words, c.phrase.readings)
-		}
+	leads, complete := r.leadFields(d, m.words)
+	row := r.format(d, leads, m, omit)
+	row = row.mark(findWords([]byte(row.String()), maxRowLen, m.words...))
+
+	if r.Partial && !complete {
+		row = slices.Insert(row, 0, Span{Text: "open to see the match" + fieldSeparator, Dim: true})
 	}
-	slices.Sort(passed)
-
-	row := r.format(d, passed, omit)
-	return row.mark(findWords(row.String(), slices.Concat(words...)))
+	return row
 }
 
-// findWords reports for each byte of a row's text whether it belongs to one of the folded words.
-func findWords(text string, words [][]byte) []bool {
-	found := make([]bool, len(text))
-
-	// A row is already composed. Its lower case has the same number of characters, but not their sizes.
-	folded, _ := appendLower(nil, []byte(text))
-	remaining := 0 // characters of the current match
-	for start := range text {
-		for _, word := range words {
-			if bytes.HasPrefix(folded, word) {
-				remaining = max(remaining, utf8.RuneCount(word))
-			}
-		}
-		_, size := utf8.DecodeRune(folded)
-		folded = folded[size:]
-		if remaining == 0 {
-			continue
-		}
-
-		remaining--
-		_, size = utf8.DecodeRuneInString(text[start:])
-		for i := range size {
-			found[start+i] = true
-		}
-	}
-	return found
-}
-
-// mark splits the spans of a row so that the found bytes are matches.
-func (r Row) mark(found []bool) Row {
+// mark splits the spans of a row so that the sorted ranges of its text are matches.
+func (r Row) mark(ranges []Range) Row {
 	var marked Row
+	at := 0
 	for _, span := range r {
 		for span.Text != "" {
-			n := slices.Index(found[:len(span.Text)], !found[0])
-			if n < 0 {
-				n = len(span.Text)
+			for len(ranges) > 0 && ranges[0].End <= at {
+				ranges = ranges[1:]
 			}
 
 			part := span
-			part.Text = span.Text[:n]
-			part.Match = span.Match || found[0]
+			switch {
+			case len(ranges) == 0:
+			case ranges[0].Start <= at:
+				part.Match = true
+				part.Text = span.Text[:min(len(span.Text), ranges[0].End-at)]
+			default:
+				part.Text = span.Text[:min(len(span.Text), ranges[0].Start-at)]
+			}
 			marked = append(marked, part)
 
-			span.Text = span.Text[n:]
+			span.Text = span.Text[len(part.Text):]
 			span.StartsField = false
-			found = found[n:]
+			at += len(part.Text)
 		}
 	}
 	return marked

@@ -7,17 +7,29 @@ import (
 	"strings"
 )
 
-// headlines are the fields that describe a record best, in the order of a row. Those that are usually
-// short come first, so that a note's text does not hide its title.
-var headlines = [...]string{"title", "subject", "summary", "name", "message", "text", "description", "error", "reason"}
+// headlines are the fields that describe a record best, in the order of a row. A title comes first,
+// so that a note's text does not hide it.
+var headlines = [...]string{
+	"title", "subject", "summary", "message", "msg", "text", "content", "body",
+	"name", "description", "error", "reason", "action",
+}
+
+// The first messageCount headlines also count within an object, as a webhook's issue.title does.
+const messageCount = 8
+
+// minIDDigits is the length of a long hexadecimal ID. A shorter one, such as a sensor's address, names a device.
+const minIDDigits = 20
 
 // Ranks of fields, in the order of a row. The rank of a headline is its index.
 const (
-	dataRank = len(headlines) + iota // the payload of a bridge or a hook
+	passedRank = -1 // the field has passed a test of the search
+
+	dataRank = len(headlines) + messageCount + iota // the payload of a bridge or a hook
 	otherRank
 	relayIDRank // the ID of a firing or a run
 	dateRank    // the row has a time of its own
 	typeRank    // the row has a type of its own
+	lastRank    // a URL or a long hexadecimal ID
 )
 
 // rank returns the rank of a field of r. The elements of a list share a rank, and so keep their order.
@@ -39,18 +51,41 @@ func (r Record) rank(f field) int {
 		return dateRank
 	case rank == otherRank && bytes.HasSuffix(f.path, []byte("_id")) && r.isRelayEvent():
 		return relayIDRank
+	case isURL(f.value) || f.quoted && isHexID(f.value):
+		return lastRank
 	default:
 		return rank
 	}
 }
 
-// headline returns the index of a field in headlines, or -1.
+// headline returns the rank of a field that is a headline, or -1.
 func (r Record) headline(f field) int {
-	name := f.path
-	if r.isEvent() {
-		name = bytes.TrimPrefix(name, []byte("data."))
+	name := r.rowName(f)
+	_, member, isNested := bytes.Cut(name, []byte("."))
+	if !isNested {
+		return indexFold(headlines[:], name)
 	}
-	return slices.IndexFunc(headlines[:], func(h string) bool { return bytes.EqualFold(name, []byte(h)) })
+
+	i := indexFold(headlines[:messageCount], member)
+	if i < 0 || !f.quoted {
+		return -1
+	}
+	return len(headlines) + i
+}
+
+// indexFold returns the index of text among words, in any letter case, or -1.
+func indexFold(words []string, text []byte) int {
+	return slices.IndexFunc(words, func(w string) bool { return bytes.EqualFold(text, []byte(w)) })
+}
+
+// isURL reports whether a value is a URL with a host, and no sentence around one.
+func isURL(value []byte) bool {
+	return bytes.Index(value, []byte("://")) > 0 && bytes.IndexByte(value, ' ') < 0
+}
+
+// isHexID reports whether a value is a long hexadecimal number or a UUID.
+func isHexID(value []byte) bool {
+	return len(value) >= minIDDigits && len(bytes.Trim(value, "0123456789abcdefABCDEF-")) == 0
 }
 
 // repeatsType reports whether a value is the type, or some levels of an MQTT topic. A reading is no

@@ -1,6 +1,7 @@
 package browse
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -45,18 +46,22 @@ func (r Row) String() string {
 	return b.String()
 }
 
-// format returns the row of the record's document, and marks the fields with the sorted indexes in passed.
-func (r Record) format(d document, passed []int, omit []string) Row {
+// format returns the row of the record's document. It starts with leads, and marks the fields that
+// have passed a test.
+func (r Record) format(d document, leads []rowField, m marker, omit []string) Row {
 	if d.syntax == syntaxBinary {
 		return Row{{Text: r.describe(), Dim: true}}
 	}
 
 	if d.syntax != syntaxText {
-		fields := r.rowFields(d, passed)
+		fields := r.rowFields(d, leads, m)
 		if len(fields) > 0 || r.isEvent() {
-			fields = slices.DeleteFunc(fields, func(f rowField) bool { return f.path != "" && slices.Contains(omit, f.path) })
-			return joinFields(skipToMatch(fields))
+			hasColumn := func(f rowField) bool { return f.path != "" && !f.cut && slices.Contains(omit, f.path) }
+			return joinFields(skipToMatch(slices.DeleteFunc(fields, hasColumn)))
 		}
+	}
+	if slices.ContainsFunc(leads, func(f rowField) bool { return f.cut }) {
+		return joinFields(leads)
 	}
 
 	text := line(d.source, maxRowLen)
@@ -66,7 +71,7 @@ func (r Record) format(d document, passed []int, omit []string) Row {
 	case text == "":
 		return Row{{Text: "white space", Dim: true}}
 	default:
-		return Row{{Text: text, Match: len(passed) > 0}}
+		return Row{{Text: text, Match: len(m.passed) > 0}}
 	}
 }
 
@@ -97,6 +102,8 @@ func (r Record) describe() string {
 type rowField struct {
 	name, value string
 	path        string // empty in a list, or if it is long
+	index       int    // among the document's fields; only a lead has it
+	cut         bool   // the value lacks its start
 	passed      bool
 	rank        int
 }
@@ -105,49 +112,77 @@ func (f rowField) length() int {
 	return utf8.RuneCountInString(fieldSeparator + f.name + " " + f.value)
 }
 
-// rowFields lists the first fields that have a value, at least up to the first index in passed, and
-// the later headlines. It omits an event's type, which has its own column. The members of "data", where
-// hooks put the payload, replace a later "body", which repeats them.
-func (r Record) rowFields(d document, passed []int) []rowField {
-	var fields []rowField
-	isEvent := r.isEvent()
+func (r Record) newRowField(f field, limit int) rowField {
+	shown := rowField{name: line(r.rowName(f), maxNameLen), value: line(f.value, limit), rank: r.rank(f)}
+	if !f.inList && len(f.path) <= maxPathLen {
+		shown.path = string(f.path)
+	}
+	return shown
+}
+
+// rowName returns the path of a field, without the "data" in which hooks put an event's payload.
+func (r Record) rowName(f field) []byte {
+	if r.isEvent() {
+		return bytes.TrimPrefix(f.path, []byte("data."))
+	}
+	return f.path
+}
+
+// walkRow visits the fields that a row can show. It omits an event's type, which has its own column.
+// The members of "data" replace a later "body", which repeats them.
+func (r Record) walkRow(d document, visit func(f field, index int)) {
 	hasData := false
 	index := -1
 	new(walker).walk(d, func(f field) bool {
 		index++
-		if f.null || len(f.value) == 0 {
+		isRepeated := string(f.path) == "type" || string(f.path) == "body" && hasData
+		if r.isEvent() && isRepeated {
 			return true
+		}
+
+		hasData = hasData || f.hasValue() && bytes.HasPrefix(f.path, []byte("data."))
+		visit(f, index)
+		return true
+	})
+}
+
+// rowFields lists leads, the first fields that have a value, and the later headlines and matches.
+// A field that has passed a test comes before the others, but in a list its neighbors identify it.
+func (r Record) rowFields(d document, leads []rowField, m marker) []rowField {
+	for i, lead := range leads {
+		leads[i].passed = m.passes(lead.index)
+	}
+
+	var fields []rowField
+	r.walkRow(d, func(f field, index int) {
+		isLead := slices.ContainsFunc(leads, func(lead rowField) bool { return lead.index == index })
+		isPassed := m.passes(index)
+		if isLead || !f.hasValue() && !isPassed {
+			return
 		}
 
 		limit, length := maxRowFields, maxValueLen
-		if r.headline(f) >= 0 {
+		if isPassed || r.headline(f) >= 0 {
 			limit, length = 2*maxRowFields, maxHeadlineLen
 		}
-		beforeMatch := len(passed) > 0 && index <= passed[0]
+		beforeMatch := len(m.passed) > 0 && index <= m.passed[0]
 		if len(fields) >= limit && !beforeMatch {
-			return true
+			return
 		}
 
-		name := line(f.path, maxNameLen)
-		if isEvent && (name == "type" || name == "body" && hasData) {
-			return true
+		shown := r.newRowField(f, length)
+		if isPassed {
+			shown.passed = true
+			shown.value = f.label(maxValueLen)
 		}
-		if member, ok := strings.CutPrefix(name, "data."); ok && isEvent {
-			name = member
-			hasData = true
-		}
-
-		_, isPassed := slices.BinarySearch(passed, index)
-		shown := rowField{name: name, value: line(f.value, length), passed: isPassed, rank: r.rank(f)}
-		if !f.inList && len(f.path) <= maxPathLen {
-			shown.path = string(f.path)
+		if isPassed && !f.inList {
+			shown.rank = passedRank
 		}
 		fields = append(fields, shown)
-		return true
 	})
 
 	slices.SortStableFunc(fields, func(a, b rowField) int { return a.rank - b.rank })
-	return fields
+	return append(leads, fields...)
 }
 
 // skipToMatch replaces fields by an ellipsis if the first field that has passed a test would be beyond

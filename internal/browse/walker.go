@@ -18,6 +18,8 @@ type field struct {
 	empty  string // [] or {}, for an empty list or object
 }
 
+func (f field) hasValue() bool { return !f.null && len(f.value) > 0 }
+
 // recentPath returns the path. Of a long path, it returns only the names that the previous field
 // lacked, because searching each whole path would take quadratic time.
 func (f field) recentPath() []byte {
@@ -36,6 +38,8 @@ type walker struct {
 	shared   int
 	levels   []level
 	unquoted []byte
+
+	nameAt, valueAt Range // the tokens of the last name and of the visited value, in the source
 }
 
 // level is an open object or array.
@@ -57,6 +61,8 @@ func (w *walker) walk(d document, visit func(field) bool) {
 	w.cutPath()
 	for rest := d.source; len(rest) > 0; {
 		token := rest[:tokenLen(rest)]
+		w.valueAt.Start = len(d.source) - len(rest)
+		w.valueAt.End = w.valueAt.Start + len(token)
 		rest = trimSpace(rest[len(token):])
 
 		var next byte
@@ -101,6 +107,7 @@ func (w *walker) consume(token []byte, next byte) (value []byte, ok bool) {
 	case isDelimiter[c]:
 	case next == '(' && isDigit(c): // a CBOR tag
 	case next == ':':
+		w.nameAt = w.valueAt
 		w.cutPath()
 		if len(w.path) > 0 {
 			w.path = append(w.path, '.')

@@ -84,6 +84,17 @@ func (w word) occursIn(text []byte) bool {
 	return slices.ContainsFunc(w, func(reading []byte) bool { return bytes.Contains(text, reading) })
 }
 
+// mayOccurIn reports whether folded text contains the word, or the first word of a phrase.
+func (w word) mayOccurIn(text []byte) bool {
+	return slices.ContainsFunc(w, func(reading []byte) bool {
+		first, _, _ := bytes.Cut(reading, []byte(" "))
+		return bytes.Contains(text, first)
+	})
+}
+
+// isShownIn reports whether text, which need not be folded, contains the word or phrase.
+func (w word) isShownIn(text string) bool { return len(findWords([]byte(text), 1, w)) > 0 }
+
 // equals reports whether folded text is the word.
 func (w word) equals(text []byte) bool {
 	return slices.ContainsFunc(w, func(reading []byte) bool { return bytes.Equal(text, reading) })

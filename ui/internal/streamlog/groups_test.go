@@ -116,6 +116,10 @@ func TestQuestionsByMouse(t *testing.T) {
 
 	// Which batteries are low?
 	s.search("battery<10")
+	for i, r := range rooms { // the matching field comes first
+		celsius, battery, _ := strings.Cut(r.content, " · ")
+		rooms[i].content = battery + " · " + celsius
+	}
 	want, _ = summarize(rooms, func(r report) bool { return r.low })
 	s.wantGroups(want...)
 	s.tap("Clear")

@@ -33,7 +33,7 @@ func (l lastValues) read(ctx context.Context, r *browse.Reader, groups []browse.
 		if err != nil {
 			return false, err
 		}
-		l[g.Key] = lastValue{position: g.Charted, cell: record.Cells([]string{field})[0]}
+		l[g.Key] = lastValue{position: g.Charted, cell: record.Cells([]string{field}, "")[0]}
 	}
 	return true, nil
 }

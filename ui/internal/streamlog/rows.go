@@ -25,7 +25,10 @@ type row struct {
 	content []widgets.Segment
 	cells   []browse.Cell // one for each field that has a column
 	fields  fieldNames
+	mark    widgets.RowMark
 }
+
+var severityMarks = map[browse.Severity]widgets.RowMark{browse.Warning: widgets.WarningMark, browse.Failure: widgets.ErrorMark}
 
 // newRow formats a match of q, and highlights what the search found. The content omits the fields
 // that are columns, and the group field, if any. It parses the record, so call it in the background.
@@ -46,10 +49,11 @@ func newRow(r browse.Record, q browse.Query, columns []string, group string) row
 		content = append(content, segment)
 	}
 
-	cells := r.Cells(columns)
+	cells := r.Cells(columns, q.Search)
 	fields := newFieldNames(r, q)
+	mark := severityMarks[r.Severity()]
 	r.Data, r.Content = nil, nil
-	return row{Record: r, content: content, cells: cells, fields: fields}
+	return row{Record: r, content: content, cells: cells, fields: fields, mark: mark}
 }
 
 // logRows implements widgets.RowModel.
@@ -119,6 +123,7 @@ func (v *logRows) entryRow(r row) widgets.RowState {
 			writerColumn: writerName(v.env, r.Record),
 		},
 		Segments: r.content,
+		Mark:     r.mark,
 	}
 	for i, cell := range r.cells {
 		state.Cells[fieldColumn+i] = cell.Text

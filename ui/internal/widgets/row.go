@@ -37,6 +37,7 @@ type RowState struct {
 	Segments  []Segment             // drawn in the flexible column, whose cell must be empty
 	Values    []float64
 	GroupLine GroupLine
+	Mark      RowMark
 }
 
 // GroupLine is a line at the left edge that joins a row to its neighbors.
@@ -98,6 +99,7 @@ type rowRenderer struct {
 	texts                      []*canvas.Text
 	chart                      *BarChart // nil without a chart column
 	segments                   segmentLine
+	mark                       markIcon
 	objects                    []fyne.CanvasObject
 	fixed                      int // the number of objects before those of segments
 }
@@ -122,7 +124,7 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 	v.bar.Move(fyne.Position{})
 	v.bar.Resize(fyne.NewSize(focusBarWidth, size.Height))
 	v.layoutGroupLine(size.Height)
-	v.objects = v.objects[:v.fixed]
+	v.objects = v.mark.layout(v.objects[:v.fixed], v.row.State.Mark, size.Height)
 	spans := v.row.columns.spans(size.Width)
 	for i, s := range spans {
 		if i == v.row.focusedColumn {
