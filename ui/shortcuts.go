@@ -53,6 +53,7 @@ func (v *mainWindow) shortcuts() []shortcut {
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
 		shortcut{"Home, End", "Select the first or last row", "", nil},
 		shortcut{"Shift+F10, " + withModifier("C"), "Open the selected row's menu, or copy the entry", "", nil},
+		shortcut{"F3, Shift+F3", "Go to the open entry's next or previous match", "", nil},
 		shortcut{"Page up/down, Home, End", "Scroll the page, outside a list or text field", "", nil},
 		shortcut{"Esc", "Cancel a dialog, close an entry, or leave a group", "", nil},
 		shortcut{"F1 or ?", "Show this list (" + modifierName() + "+F1 while typing)", widgets.HelpKey, v.showHelp},
@@ -72,6 +73,8 @@ func (v *mainWindow) bindKeys() {
 			v.showHelp()
 		case fyne.KeyEscape:
 			v.escape()
+		case fyne.KeyF3:
+			v.stepMatch()
 		case fyne.KeyUp, fyne.KeyDown:
 			widgets.SelectByKey(c, e)
 		}
@@ -138,6 +141,19 @@ func (v *mainWindow) escape() {
 	if !closed && v.shows(v.streams) {
 		v.streams.Escape()
 	}
+}
+
+// stepMatch goes to the next match in the open entry, or with Shift to the previous match.
+func (v *mainWindow) stepMatch() {
+	if !v.shows(v.streams) || v.window.Canvas().Overlays().Top() != nil {
+		return
+	}
+
+	step := 1
+	if d, ok := fyne.CurrentApp().Driver().(desktop.Driver); ok && d.CurrentKeyModifiers()&fyne.KeyModifierShift != 0 {
+		step = -1
+	}
+	v.streams.StepMatch(step)
 }
 
 func withModifier(key string) string { return modifierName() + "+" + key }

@@ -8,7 +8,8 @@
 //
 // A record ([Record]) is an entry or an event. Its content is the event without its envelope, the
 // decrypted item, or else the stored bytes. A row ([Row]) is the content as one short line, and
-// a cell ([Cell]) is the value of a field that has its own column.
+// a cell ([Cell]) is the value of a field that has its own column. A display ([Display]) is the whole
+// content as the opened entry shows it.
 //
 // A document is content with its recognized syntax: JSON, CBOR, text or binary. A field is one
 // value in a document. Its path joins the nested names with dots, as in ENERGY.Power.

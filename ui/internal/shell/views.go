@@ -19,6 +19,7 @@ type Views struct {
 	// The places of the dividers; 0 for the default.
 	LogShare   float32 `json:"log_share,omitzero"`   // of the width, beside the list of streams
 	EntryShare float32 `json:"entry_share,omitzero"` // of the height, below the rows
+	ChartShare float32 `json:"chart_share,omitzero"` // of the log's height
 
 	ListFolded bool `json:"list_folded,omitempty"` // the log also has the room of the list of streams
 }

@@ -2,16 +2,15 @@ package streamlog
 
 import (
 	"context"
-	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/browse"
-	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -35,13 +34,23 @@ type menuEntry struct {
 }
 
 // menuChoice is a term or a field, with its label.
-type menuChoice struct{ label, argument string }
+type menuChoice struct {
+	label, argument string
+	field           string // that the choice concerns
+}
+
+// menuAction is something that the menu does with a field.
+type menuAction struct {
+	title   string
+	choices []menuChoice
+	choose  func(argument string)
+}
 
 // newMenuEntry parses a match of q, so call it in the background.
 func newMenuEntry(r browse.Record, q browse.Query) menuEntry {
-	e := menuEntry{text: copiedText(r.Content)}
-	add := func(choices *[]menuChoice, label, argument string) {
-		choice := menuChoice{label, argument}
+	e := menuEntry{text: entryView{View: formats(r.Content)[0], data: r.Content}.copiedText()}
+	add := func(choices *[]menuChoice, field, label, argument string) {
+		choice := menuChoice{label: label, argument: argument, field: field}
 		if argument != "" && !slices.Contains(*choices, choice) {
 			*choices = append(*choices, choice)
 		}
@@ -54,14 +63,14 @@ func newMenuEntry(r browse.Record, q browse.Query) menuEntry {
 	for _, f := range fields {
 		paths.Add(f.Name)
 	}
-	addField := func(choices *[]menuChoice, name string) { add(choices, paths.Shorten(name, maxChoiceLen), name) }
+	addField := func(choices *[]menuChoice, name string) { add(choices, name, paths.Shorten(name, maxChoiceLen), name) }
 
 	for _, f := range fields {
 		label := paths.Shorten(f.Name, max(maxShortLabel, maxChoiceLen-utf8.RuneCountInString(f.Value)))
 		label += ": " + format.ShortenMiddle(f.Value, maxChoiceLen-utf8.RuneCountInString(label))
 		if slices.Contains(stored, f) { // a search sees only the stored content
-			add(&e.only, label, f.Term("="))
-			add(&e.not, label, f.Term("!="))
+			add(&e.only, f.Name, label, f.Term("="))
+			add(&e.not, f.Name, label, f.Term("!="))
 		}
 		addField(&e.columns, f.Name)
 	}
@@ -74,18 +83,6 @@ func newMenuEntry(r browse.Record, q browse.Query) menuEntry {
 		addField(&e.groups, name)
 	}
 	return e
-}
-
-// copiedText returns all of the content: text as it is, CBOR in diagnostic notation, or else hexadecimal.
-func copiedText(content []byte) string {
-	switch view := formats(content)[0]; {
-	case view.Kind == render.KindJSON || view.Kind == render.KindText:
-		return string(content)
-	case view.Kind == render.KindCBOR && !view.Cut:
-		return view.Text
-	default:
-		return hex.EncodeToString(content)
-	}
 }
 
 // load reads the entry in row i, and passes it to use. A row holds too little of it.
@@ -115,26 +112,53 @@ func (e menuEntry) copy() { fyne.CurrentApp().Clipboard().SetContent(e.text) }
 
 func (m *contextMenu) copyRow(i int) { m.load(i, menuEntry.copy) }
 
+func (m *contextMenu) actions(e menuEntry) []menuAction {
+	v := m.v
+	hasColumn := func(c menuChoice) bool { return slices.Contains(v.listing.fields, c.argument) }
+	return []menuAction{
+		{"Only this value", e.only, m.narrow},
+		{"Not this value", e.not, m.narrow},
+		{"Show as column", slices.DeleteFunc(e.columns, hasColumn), v.columnMenu.toggleColumn},
+		{"Chart", e.chart, v.state.chooseChart},
+		{"Group by", e.groups, v.state.chooseGroup},
+	}
+}
+
 // open shows the actions for row i. Each action then lists its fields in the same place, so
 // that the menu fits a small window whatever the number of fields.
 func (m *contextMenu) open(i int, at fyne.Position) {
-	v := m.v
 	m.load(i, func(e menuEntry) {
 		items := []*fyne.MenuItem{widgets.NewMenuItem("Copy", e.copy)}
-		add := func(title string, choices []menuChoice, choose func(string)) {
-			if len(choices) > 0 {
-				items = append(items, widgets.NewMenuItem(title+" ›", func() { m.showChoices(at, choices, choose) }))
+		for _, a := range m.actions(e) {
+			if len(a.choices) > 0 {
+				items = append(items, widgets.NewMenuItem(a.title+" ›", func() { m.showChoices(at, a.choices, a.choose) }))
 			}
 		}
-
-		hasColumn := func(c menuChoice) bool { return slices.Contains(v.listing.fields, c.argument) }
-		add("Only this value", e.only, m.narrow)
-		add("Not this value", e.not, m.narrow)
-		add("Show as column", slices.DeleteFunc(e.columns, hasColumn), v.columnMenu.toggleColumn)
-		add("Chart", e.chart, v.state.chooseChart)
-		add("Group by", e.groups, v.state.chooseGroup)
-		m.popup = widgets.ShowMenuAt(v.Content, at, items...)
+		m.popup = widgets.ShowMenuAt(m.v.Content, at, items...)
 	})
+}
+
+// openForField shows the items of the open entry's text, and then the actions for one field, if any.
+func (m *contextMenu) openForField(field string, at fyne.Position, items []*fyne.MenuItem) {
+	m.close()
+	v := m.v
+	record := v.pane.entry.Record
+	query := v.listing.query
+	if v.pane.view.title == envelopeTab {
+		_, field, _ = strings.Cut("."+field, ".event.")
+	}
+
+	m.job = v.env.StartJob(func(context.Context) (func(), error) {
+		e := newMenuEntry(record, query)
+		return func() {
+			for _, a := range m.actions(e) {
+				if i := slices.IndexFunc(a.choices, func(c menuChoice) bool { return c.field == field }); i >= 0 {
+					items = append(items, widgets.NewMenuItem(a.title, func() { a.choose(a.choices[i].argument) }))
+				}
+			}
+			m.popup = widgets.ShowMenuAt(v.Content, at, items...)
+		}, nil
+	}, v.banner.showError)
 }
 
 func (m *contextMenu) showChoices(at fyne.Position, choices []menuChoice, choose func(string)) {

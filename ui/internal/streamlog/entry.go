@@ -1,6 +1,8 @@
 package streamlog
 
 import (
+	"cmp"
+	"encoding/hex"
 	"fmt"
 
 	"hearth/internal/browse"
@@ -10,10 +12,13 @@ import (
 	"hearth/ui/internal/shell"
 )
 
-// chainTab is the title of the tab with an event's causes and effects.
-const chainTab = "Chain"
+// Titles of an event's tabs.
+const (
+	envelopeTab = "Envelope"
+	chainTab    = "Chain" // its causes and effects
+)
 
-// entry is a record without its data, but with bounded views of it.
+// entry is a record with bounded views of it.
 type entry struct {
 	browse.Record
 	views []entryView // best first
@@ -22,36 +27,53 @@ type entry struct {
 // entryView is one tab of the pane.
 type entryView struct {
 	render.View
-	title  string
-	size   int  // of the complete data
-	stored bool // Save writes the stored bytes instead of the content
+	display browse.Display // zero for a hex dump
+	title   string
+	data    []byte // complete
+	stored  bool   // data is the stored bytes instead of the content
 }
 
-// newEntry formats a record. It parses the record, so call it in the background.
-func newEntry(r browse.Record, kind console.Kind) entry {
+// newEntry formats a record, and marks the matches of a search. It parses the record, so call it in
+// the background.
+func newEntry(r browse.Record, kind console.Kind, search string) entry {
 	var views []entryView
-	add := func(title string, view render.View, data []byte, stored bool) {
-		views = append(views, entryView{View: view, title: title, size: len(data), stored: stored})
+	add := func(title string, view render.View, shown, data []byte, stored bool) {
+		v := entryView{View: view, title: cmp.Or(title, string(view.Kind)), data: data, stored: stored}
+		if view.Kind != shell.KindHex && title != chainTab {
+			v.display = browse.NewDisplay(view, shown, search)
+		}
+		views = append(views, v)
 	}
 
+	content := r.WithJournalText().Content
 	switch {
 	case kind == console.KindEvents && r.State != browse.Unreadable:
-		add("Event", formats(r.Content)[0], r.Content, false)
-		add("Envelope", formats(r.Data)[0], r.Data, true)
-		add(chainTab, render.View{Kind: render.KindJSON}, r.Data, true)
+		add("Event", formats(content)[0], content, r.Content, false)
+		add(envelopeTab, formats(r.Data)[0], r.Data, r.Data, true)
+		add(chainTab, render.View{Kind: render.KindJSON}, nil, r.Data, true)
 	case r.State == browse.Decrypted:
-		for _, view := range formats(r.Content) {
-			add(string(view.Kind), view, r.Content, false)
+		for _, view := range append(render.Views(content), hexView(r.Content)) {
+			add("", view, content, r.Content, false)
 		}
-		add("Stored", hexView(r.Data), r.Data, true)
+		add("Stored", hexView(r.Data), nil, r.Data, true)
 	default:
-		for _, view := range formats(r.Data) {
-			add(string(view.Kind), view, r.Data, true)
+		for _, view := range append(render.Views(content), hexView(r.Data)) {
+			add("", view, content, r.Data, true)
 		}
 	}
-
-	r.Data, r.Content = nil, nil
 	return entry{Record: r, views: views}
+}
+
+// copiedText returns all of the data: text as it is, CBOR in diagnostic notation, or else hexadecimal.
+func (v entryView) copiedText() string {
+	switch {
+	case v.Kind == render.KindJSON || v.Kind == render.KindText:
+		return string(v.data)
+	case v.Kind == render.KindCBOR && !v.Cut:
+		return v.Text
+	default:
+		return hex.EncodeToString(v.data)
+	}
 }
 
 // formats returns data in each format that fits, best first.
@@ -63,12 +85,12 @@ func hexView(data []byte) render.View {
 
 func (v entryView) sizeLabel() string {
 	switch {
-	case v.size == 0:
+	case len(v.data) == 0:
 		return "empty"
 	case v.Cut:
-		return "preview of " + format.ByteSize(uint64(v.size))
+		return "preview of " + format.ByteSize(uint64(len(v.data)))
 	default:
-		return format.Plural(v.size, "byte", "bytes")
+		return format.Plural(len(v.data), "byte", "bytes")
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 
 const (
 	// defaultPaneShare is the open entry's share of the height that it divides with the rows.
-	defaultPaneShare = 0.42
+	defaultPaneShare = 0.58
 
 	// minPaneBody fits three lines below the pane's title.
 	minPaneBody = 64
@@ -52,13 +52,20 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	chartHeight := v.chart.height(width)
 	headingHeight := v.heading.MinSize().Height
 	minPane := widgets.WrappedHeight(v.pane.top, width) + minPaneBody
-	crowded := paneOpen && bottom-y < chartHeight+headingHeight+minRowsHeight+minPane
-	v.chart.content.Hidden = v.chart.pass == nil || crowded
-	if v.chart.pass != nil && v.state.Group != "" && !paneOpen {
+	maxChartHeight := bottom - y - headingHeight - minRowsHeight
+	if paneOpen {
+		maxChartHeight -= minPane
+	}
+	v.chart.content.Hidden = v.chart.pass == nil || paneOpen && maxChartHeight < chartHeight
+	if share := v.env.State.Views.ChartShare; share != 0 {
+		chartHeight = max(chartHeight, min(share*size.Height, maxChartHeight))
+	} else if v.chart.pass != nil && v.state.Group != "" && !paneOpen {
 		spare := bottom - y - chartHeight - headingHeight - roomyRowsHeight
 		chartHeight += min(max(spare, 0), maxChartGrowth)
 	}
 	y = widgets.PlaceRow(v.chart.content, y, width, min(chartHeight, bottom-y))
+	v.chartDivider.Hidden = v.chart.content.Hidden
+	widgets.PlaceRow(v.chartDivider, y-dividerHeight/2, width, dividerHeight)
 	v.heading.Hidden = v.chart.content.Visible() && bottom-y < headingHeight // a legend can take several lines
 	v.body.Hidden = v.heading.Hidden
 	y = widgets.PlaceRow(v.heading, y, width, headingHeight)
@@ -86,5 +93,13 @@ func (l viewLayout) moveDivider(to fyne.Position) {
 	top := v.body.Position().Y
 	bottom := v.footer.content.Position().Y
 	v.env.State.Views.EntryShare = (bottom - to.Y - v.list.Height/2) / (bottom - top)
+	widgets.Relayout(v.Content)
+}
+
+// moveChartDivider lets the chart end at the pointer.
+func (l viewLayout) moveChartDivider(to fyne.Position) {
+	v := l.v
+	height := max(1, to.Y-v.chart.content.Position().Y)
+	v.env.State.Views.ChartShare = min(1, height/v.Content.Size().Height)
 	widgets.Relayout(v.Content)
 }

@@ -9,13 +9,16 @@ import (
 
 // openEntry selects a position. Once the pane has taken its room, scroll brings the row into view.
 func (v *View) openEntry(position uint64, scroll func(row int)) {
-	v.pane.open(v.reader, v.stream, position, func() {
+	v.pane.open(v.reader, v.stream, position, v.listing.query.Search, func() {
 		v.render()
 		if i := (*logRows)(v).SelectedRow(); i >= 0 {
 			scroll(i)
 		}
 	})
 }
+
+// StepMatch scrolls the open entry to its next match for 1, or to its previous match for -1.
+func (v *View) StepMatch(step int) { v.pane.stepMatch(step) }
 
 // FocusGoTo gives the keyboard to the "Go to" field, and selects its text.
 func (v *View) FocusGoTo() {

@@ -2,7 +2,6 @@ package streamlog
 
 import (
 	"context"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,13 +23,13 @@ import (
 // pane shows the selected entry or event.
 type pane struct {
 	env       *shell.Env
-	reader    *browse.Reader
 	stream    console.Stream
 	position  uint64 // of the selection; 0 for none
 	job       *shell.Job
 	entry     entry // the previous selection while job runs
 	view      entryView
 	preferred string // the tab that the user chose last
+	search    string // whose matches the entry marks
 
 	name, size, info *widgets.Label
 	message          *widgets.Paragraph
@@ -39,12 +38,13 @@ type pane struct {
 	tabLine, top     *fyne.Container
 	save             *shell.SaveButton
 	text             *textView
+	nextMatch        *widgets.Button
 	chain            *chainView
 	content          *fyne.Container
 }
 
 // newPane returns a closed pane. It calls goTo to open a related event.
-func newPane(env *shell.Env, goTo func(console.Event), onClose func()) *pane {
+func newPane(env *shell.Env, goTo func(console.Event), onMenu textMenuFunc, onClose func()) *pane {
 	p := &pane{
 		env:     env,
 		name:    widgets.Bold(""),
@@ -52,15 +52,17 @@ func newPane(env *shell.Env, goTo func(console.Event), onClose func()) *pane {
 		info:    widgets.Caption(""),
 		message: widgets.NewMessage(theme.ColorNameError),
 		tabLine: widgets.HBox(2),
-		text:    newTextView(),
+		text:    newTextView(onMenu),
 	}
+	p.nextMatch = widgets.NewIconButton("", theme.MoveDownIcon(), func() { p.stepMatch(1) })
+	p.nextMatch.Importance = widget.LowImportance
 	p.info.Truncate = true
 	p.chain = newChainView(env, goTo, p.setChainTitle)
 	p.save = shell.NewSaveButton(env, p.saveTarget, p.showMessage)
 	closeButton := widgets.NewIconButton("", theme.CancelIcon(), onClose)
 	closeButton.Importance = widget.LowImportance
 
-	tools := widgets.HBox(0, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
+	tools := widgets.HBox(0, p.nextMatch, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
 	lines := widgets.VBox(0, widgets.Bar(tools, p.name), widgets.HBoxGrow(0, 1, p.size, p.info), p.message)
 	p.top = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(lines, style.Gap, 3))
 	body := container.NewStack(p.text.content(), widgets.Padded(p.chain.content, style.SmallGap, 0))
@@ -69,10 +71,10 @@ func newPane(env *shell.Env, goTo func(console.Event), onClose func()) *pane {
 	return p
 }
 
-// open loads and shows the entry at a position, and then calls onShown.
-func (p *pane) open(reader *browse.Reader, s console.Stream, position uint64, onShown func()) {
+// open loads and shows the entry at a position, and then calls onShown. It marks the matches of a
+// search, and scrolls to the first.
+func (p *pane) open(reader *browse.Reader, s console.Stream, position uint64, search string, onShown func()) {
 	p.job.Cancel()
-	p.reader = reader
 	p.stream = s
 	p.position = position
 
@@ -82,10 +84,12 @@ func (p *pane) open(reader *browse.Reader, s console.Stream, position uint64, on
 			return nil, err
 		}
 
-		e := newEntry(record, s.Kind)
+		e := newEntry(record, s.Kind, search)
 		return func() {
+			p.search = search
 			p.show(e, "")
 			onShown()
+			p.stepMatch(0) // the pane has its size now
 		}, nil
 	}, func(err error) {
 		p.show(entry{Record: browse.Record{Position: position}}, format.Error(fmt.Errorf("cannot load the entry: %w", err)))
@@ -99,7 +103,6 @@ func (p *pane) close() {
 	}
 
 	p.job.Cancel()
-	p.reader = nil
 	p.position = 0
 	p.entry = entry{}
 	p.setTabs(nil)
@@ -148,6 +151,7 @@ func (p *pane) setTabs(titles []string) {
 		tab := widgets.NewTab(title, func() {
 			p.preferred = title
 			p.showView(p.entry.views[i])
+			p.stepMatch(0)
 		})
 		p.tabs = append(p.tabs, tab)
 		p.tabLine.Add(tab.Clickable)
@@ -168,12 +172,37 @@ func (p *pane) showView(view entryView) {
 	}
 	p.size.Set(view.sizeLabel())
 	p.size.Hidden = view.title == ""
-	p.top.Refresh()
 
 	p.text.Hidden = view.title == chainTab
-	p.text.show(view.View)
+	p.text.show(view)
 	p.chain.content.Hidden = view.title != chainTab
 	p.chain.content.Refresh()
+	p.showMatchCount()
+}
+
+// stepMatch scrolls to the next match for 1, the previous match for -1, or the current match for 0.
+func (p *pane) stepMatch(step int) {
+	p.text.stepMatch(step)
+	p.showMatchCount()
+}
+
+func (p *pane) showMatchCount() {
+	count := len(p.text.Matches)
+	p.nextMatch.Hidden = count == 0
+	p.nextMatch.SetText(format.Number(p.text.match+1) + " of " + format.Number(count))
+	p.top.Refresh()
+}
+
+// dropMatches removes the marks of a search that has ended. The text keeps its place.
+func (p *pane) dropMatches() {
+	p.search = ""
+	for i := range p.entry.views {
+		p.entry.views[i].display.Matches = nil
+	}
+
+	p.text.Matches = nil
+	p.text.Refresh()
+	p.showMatchCount()
 }
 
 func (p *pane) showMessage(text string, color fyne.ThemeColorName) {
@@ -204,17 +233,11 @@ func (p *pane) describe(l *listing) {
 	p.info.Set(" · " + strings.Join(parts, " · "))
 }
 
-func (p *pane) clipboardText() string {
-	if p.view.Kind == shell.KindHex {
-		return hex.EncodeToString([]byte(p.view.Text))
-	}
-	return p.view.Text
-}
+func (p *pane) clipboardText() string { return p.view.copiedText() }
 
 // saveTarget returns the complete data of the current tab.
 func (p *pane) saveTarget() shell.SaveTarget {
-	reader := p.reader
-	position := p.entry.Position
+	data := p.view.data
 	stored := p.view.stored
 
 	kind := shell.KindHex
@@ -226,13 +249,7 @@ func (p *pane) saveTarget() shell.SaveTarget {
 	}
 
 	return shell.SaveTarget{
-		Name: shell.FileName(p.stream.Name, position, kind),
-		Read: func(ctx context.Context) ([]byte, error) {
-			r, err := reader.Record(ctx, position)
-			if stored {
-				return r.Data, err
-			}
-			return r.Content, err
-		},
+		Name: shell.FileName(p.stream.Name, p.entry.Position, kind),
+		Read: func(context.Context) ([]byte, error) { return data, nil },
 	}
 }

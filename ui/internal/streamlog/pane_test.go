@@ -77,6 +77,9 @@ func TestSaveEntry(t *testing.T) {
 	d.list.Select(0)
 	s.Drain()
 	uitest.WantText(t, d.pane.content, "preview of 200 kB")
+	if got := d.pane.clipboardText(); got != whole {
+		t.Errorf("copied %d bytes", len(got))
+	}
 	test.Tap(d.pane.save.Button)
 	uitest.WantText(t, s.Canvas.Overlays().Top(), "Save", "notes-1.txt")
 	if got := d.saveAs("entry.txt"); got != whole {
@@ -90,12 +93,12 @@ func TestEventPane(t *testing.T) {
 	s := openLog(h)
 	s.click(1)
 	uitest.WantText(t, s.pane.content, "Event 1", "this computer")
-	if got, want := s.pane.clipboardText(), "{\n  \"type\": \"a\",\n  \"n\": 1.500,\n  \"big\": 123456789012345678901234567890\n}"; got != want {
+	if got, want := s.pane.clipboardText(), `{"type":"a","n":1.500,"big":123456789012345678901234567890}`; got != want {
 		t.Errorf("event text = %s", got)
 	}
 
 	uitest.TapText(t, s.pane.content, "Envelope")
-	if !strings.Contains(s.pane.clipboardText(), `"correlation_id": "`+s.pane.entry.ID) {
+	if !strings.Contains(s.pane.clipboardText(), `"correlation_id":"`+s.pane.entry.ID) {
 		t.Errorf("the envelope lacks the correlation ID: %s", s.pane.clipboardText())
 	}
 
@@ -144,4 +147,28 @@ func BenchmarkScroll(b *testing.B) {
 		s.Drain()
 	}
 	b.ReportMetric(float64(slowest.Microseconds())/1000, "ms/slowest")
+}
+
+// BenchmarkOpenHugeEntry opens an entry of 16 MiB, and pages through it.
+func BenchmarkOpenHugeEntry(b *testing.B) {
+	const line = `{"level":"info","msg":"handled request","status":200},`
+	h := screentest.New(b)
+	h.Write("notes", "["+strings.Repeat(line, (16<<20-1024)/len(line))+`"kettle"]`)
+	s := openLog(h)
+
+	for _, search := range []string{"", "kettle"} {
+		s.search(search)
+		b.Run("search="+search, func(b *testing.B) {
+			for b.Loop() {
+				s.Escape()
+				s.click(0)
+			}
+		})
+	}
+	b.Run("page", func(b *testing.B) {
+		for b.Loop() {
+			s.pane.text.TypedKey(&fyne.KeyEvent{Name: fyne.KeyPageDown})
+			s.pane.text.TypedKey(&fyne.KeyEvent{Name: fyne.KeyPageUp})
+		}
+	})
 }

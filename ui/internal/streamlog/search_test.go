@@ -229,7 +229,7 @@ func TestChartOpensTheSpikeInABatch(t *testing.T) {
 }
 
 func TestRowKeepsItsDevice(t *testing.T) {
-	const whole = "room garden · celsius -2 · humidity 63 · pressure 1013 · linkquality 73 · battery 7"
+	const whole = "battery 7 · room garden · celsius -2 · humidity 63 · pressure 1013 · linkquality 73"
 	h := screentest.New(t)
 	h.Write("climate", `{"room":"garden","celsius":-2,"humidity":63,"pressure":1013,"linkquality":73,"battery":7}`)
 	s := openLog(h)
@@ -237,7 +237,7 @@ func TestRowKeepsItsDevice(t *testing.T) {
 	uitest.WantText(t, s.list, whole)
 
 	s.Frame.Resize(fyne.NewSize(540, 600))
-	uitest.WantText(t, s.list, "room garden … ·", "linkquality 73 · battery 7")
+	uitest.WantText(t, s.list, "battery 7 · room garden ·")
 }
 
 func TestUnlock(t *testing.T) {
@@ -276,7 +276,7 @@ func TestUnlock(t *testing.T) {
 	h.Submit(filepath.Join(t.TempDir(), "late.json"))
 	uitest.WantText(t, h.Dialog(), "Nothing was saved")
 
-	everything := fmt.Sprint(uitest.VisibleText(s.Content), s.pane.text.text, s.chart.menu.fields, s.groupBy.fields, spy.queries, spy.reductions)
+	everything := fmt.Sprint(uitest.VisibleText(s.Content), s.pane.text.Text, s.chart.menu.fields, s.groupBy.fields, spy.queries, spy.reductions)
 	if s.Unlocked() || strings.Contains(everything, "milk") || strings.Contains(everything, "litres") {
 		t.Errorf("the window or the relay has plaintext:\n%s", everything)
 	}

@@ -1,13 +1,16 @@
 package streamlog
 
 import (
+	"slices"
 	"sort"
 	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/browse"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -22,23 +25,29 @@ var textColumns = widgets.Columns{MinFlexWidth: 10, List: []widgets.Column{{
 }}}
 
 // textView shows wrapped monospace text that the user can select. Unlike a label, it lays out only
-// the visible lines, and tints the names in JSON and CBOR.
+// the visible lines, tints the names in JSON and CBOR, and marks the matches of a search.
 type textView struct {
 	widgets.RowList
-	view  render.View // of kind shell.KindHex, its text is the bytes to dump
-	width int         // characters per line
-	text  string      // as displayed
-	lines []textLine
+	browse.Display
+	view   entryView // of kind shell.KindHex, its text is the bytes to dump
+	width  int       // characters per line
+	lines  []textLine
+	match  int // the index of the current match
+	onMenu textMenuFunc
 
-	anchor, caret int // the ends of the selection, as offsets in text
+	anchor, caret int // the ends of the selection, as offsets in Text
 	dragging      bool
 }
 
-func newTextView() *textView {
-	t := &textView{}
+func newTextView(onMenu textMenuFunc) *textView {
+	t := &textView{onMenu: onMenu}
 	t.Configure(&textColumns, lineHeight-1, t)
 	t.HideSeparators = true
 	t.Resized = func(size fyne.Size) { t.setWidth(int((size.Width - 2*style.Gap) / textWidth("0"))) }
+
+	update := t.UpdateItem
+	t.CreateItem = func() fyne.CanvasObject { return newTextRow(t) }
+	t.UpdateItem = func(i int, o fyne.CanvasObject) { update(i, o.(*textRow).row) }
 	t.ExtendBaseWidget(t)
 	return t
 }
@@ -53,31 +62,67 @@ func (t *textView) content() fyne.CanvasObject {
 }
 
 // show displays a view from its start.
-func (t *textView) show(view render.View) {
+func (t *textView) show(view entryView) {
 	t.view = view
+	t.Display = view.display
+	t.match = 0
+	t.anchor, t.caret = 0, 0
 	t.wrap()
 	t.ScrollToTop()
 }
 
+// setWidth wraps the text again, and keeps its first visible line.
 func (t *textView) setWidth(chars int) {
-	if chars != t.width {
-		t.width = chars
-		t.wrap()
+	if chars == t.width {
+		return
 	}
+	top := 0
+	if len(t.lines) > 0 {
+		top = t.lines[t.lineAt(fyne.Position{})].offset
+	}
+
+	t.width = chars
+	t.wrap()
+	t.ScrollToOffset(float32(t.lineOf(top)) * lineHeight)
 }
 
 func (t *textView) wrap() {
-	t.text = t.view.Text
 	if t.view.Kind == shell.KindHex {
-		t.text = dump([]byte(t.view.Text), dumpWidth(t.width))
+		t.Text = dump([]byte(t.view.Text), dumpWidth(t.width))
+		t.anchor, t.caret = 0, 0
 	}
 
-	t.lines = wrapText(t.text, t.width)
-	t.anchor, t.caret = 0, 0
+	t.lines = wrapText(t.Text, t.width, t.continuesValue)
 	t.Refresh()
 }
 
-func (t *textView) selection() string { return t.text[min(t.anchor, t.caret):max(t.anchor, t.caret)] }
+// continuesValue reports whether an offset is within a value, after its start.
+func (t *textView) continuesValue(offset int) bool {
+	v, ok := t.valueAt(offset)
+	return ok && v.Start < offset && offset <= v.End
+}
+
+// lineOf returns the index of the line that holds an offset.
+func (t *textView) lineOf(offset int) int {
+	return sort.Search(len(t.lines), func(i int) bool { return t.lines[i].offset > offset }) - 1
+}
+
+// stepMatch makes another match the current one, and scrolls to it. The first match follows the last.
+func (t *textView) stepMatch(step int) {
+	count := len(t.Matches)
+	if count == 0 {
+		return
+	}
+
+	t.match = (t.match + step + count) % count
+	t.Refresh()
+
+	line := t.lineOf(t.Matches[t.match].Start)
+	y := float32(line)*lineHeight - t.GetScrollOffset()
+	if y < 0 || y+lineHeight > t.Size().Height {
+		t.Center(line)
+	}
+}
 
 // Count implements widgets.RowModel.
 func (t *textView) Count() int { return len(t.lines) }
@@ -87,16 +132,34 @@ func (t *textView) Row(i int) widgets.RowState {
 	line := t.lines[i]
 	name := 0
 	structured := t.view.Kind == render.KindJSON || t.view.Kind == render.KindCBOR
-	if structured && (line.offset == 0 || t.text[line.offset-1] == '\n') {
+	startsLine := line.offset == 0 || t.Text[line.offset-1] == '\n'
+	if structured && startsLine && !t.continuesValue(line.offset) {
 		name = nameLen(line.text)
 	}
 
-	segments := widgets.Highlight([]widgets.Segment{
+	segments := []widgets.Segment{
 		{Text: line.text[:name], Color: theme.ColorNamePrimary},
 		{Text: line.text[name:], Color: theme.ColorNameForeground},
-	}, min(t.anchor, t.caret)-line.offset, max(t.anchor, t.caret)-line.offset, theme.ColorNameSelection)
+	}
+	highlight := func(r browse.Range, fill fyne.ThemeColorName) {
+		segments = widgets.Highlight(segments, r.Start-line.offset, r.End-line.offset, fill)
+	}
+
+	first := sort.Search(len(t.Matches), func(m int) bool { return t.Matches[m].End > line.offset })
+	for m := first; m < len(t.Matches) && t.Matches[m].Start < line.offset+len(line.text); m++ {
+		fill := style.ColorMatch
+		if m == t.match {
+			fill = style.ColorCurrent
+		}
+		highlight(t.Matches[m], fill)
+	}
+	highlight(t.selection(), theme.ColorNameSelection)
+
 	for i := range segments {
 		segments[i].Text = expandTabs(segments[i].Text)
+	}
+	if line.indent > 0 {
+		segments = slices.Insert(segments, 0, widgets.Segment{Text: strings.Repeat(" ", line.indent), Color: style.ColorNone})
 	}
 
 	focusMark := widgets.GroupLine{Above: t.HasFocus(), Results: t.HasFocus()}
@@ -126,26 +189,8 @@ func expandTabs(text string) string {
 // SelectedRow implements widgets.RowModel.
 func (t *textView) SelectedRow() int { return -1 }
 
-// SelectRow implements widgets.RowModel. A click clears the selection.
-func (t *textView) SelectRow(int) { t.anchor = t.caret }
-
-// Dragged extends the selection.
-func (t *textView) Dragged(e *fyne.DragEvent) {
-	if len(t.lines) == 0 {
-		return
-	}
-	if !t.dragging {
-		widgets.WindowOf(t).Canvas().Focus(t)
-		t.dragging = true
-		t.anchor = t.offsetAt(e.Position.Subtract(e.Dragged))
-	}
-
-	t.caret = t.offsetAt(e.Position)
-	t.ScrollTo(t.lineAt(e.Position))
-}
-
-// DragEnd implements fyne.Draggable.
-func (t *textView) DragEnd() { t.dragging = false }
+// SelectRow implements widgets.RowModel. A textRow takes the clicks.
+func (t *textView) SelectRow(int) {}
 
 func (t *textView) lineAt(p fyne.Position) int {
 	return min(max(int((p.Y+t.GetScrollOffset())/lineHeight), 0), len(t.lines)-1)
@@ -155,13 +200,18 @@ func (t *textView) lineAt(p fyne.Position) int {
 func (t *textView) offsetAt(p fyne.Position) int {
 	line := t.lines[t.lineAt(p)]
 	runes := []rune(line.text)
-	x := p.X - style.Gap - textWidth("0")/2
+	x := p.X - style.Gap - textWidth("0")*(float32(line.indent)+0.5)
 	n := sort.Search(len(runes), func(n int) bool { return textWidth(expandTabs(string(runes[:n]))) >= x })
 	return line.offset + len(string(runes[:n]))
 }
 
-// TypedKey scrolls the text.
+// TypedKey scrolls the text, or opens the menu.
 func (t *textView) TypedKey(e *fyne.KeyEvent) {
+	if e.Name == desktop.KeyMenu || e.Name == fyne.KeyF10 {
+		widgets.Guard(t.openMenuByKey)()
+		return
+	}
+
 	page := t.Size().Height - lineHeight
 	all := float32(len(t.lines)) * lineHeight
 	steps := map[fyne.KeyName]float32{
@@ -181,11 +231,11 @@ func (t *textView) TypedKey(e *fyne.KeyEvent) {
 func (t *textView) TypedShortcut(s fyne.Shortcut) {
 	switch s.(type) {
 	case *fyne.ShortcutSelectAll:
-		t.anchor, t.caret = 0, len(t.text)
+		t.anchor, t.caret = 0, len(t.Text)
 		t.Refresh()
 	case *fyne.ShortcutCopy:
-		if text := t.selection(); text != "" {
-			fyne.CurrentApp().Clipboard().SetContent(text)
+		if t.anchor != t.caret {
+			widgets.Guard(t.copySelection)()
 		}
 	default:
 		widgets.ForwardShortcut(t, s)

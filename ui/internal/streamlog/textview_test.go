@@ -13,7 +13,7 @@ import (
 )
 
 func wrapped(text string, width int) (lines []string) {
-	for _, line := range wrapText(text, width) {
+	for _, line := range wrapText(text, width, func(int) bool { return false }) {
 		lines = append(lines, text[line.offset:][:len(line.text)])
 	}
 	return lines

@@ -69,8 +69,8 @@ type View struct {
 	pane       *pane
 	footer     *footer
 
-	heading, body *fyne.Container // hold the header and the list
-	divider       *widgets.Divider
+	heading, body         *fyne.Container // hold the header and the list
+	divider, chartDivider *widgets.Divider
 }
 
 // New returns an empty view. It calls onChange when the result of Kind, Unlocked or HasView changes.
@@ -78,8 +78,8 @@ func New(env *shell.Env, onChange func()) *View {
 	v := &View{env: env, onChange: onChange, keys: newKeyring(env), views: newViewStore(env), empty: newEmptyResult()}
 	v.state = &state{now: env.Now, changed: v.update}
 	v.banner = newBanner(v.render)
-	v.pane = newPane(env, v.openRelated, v.closeEntry)
 	v.menu = &contextMenu{v: v}
+	v.pane = newPane(env, v.openRelated, v.menu.openForField, v.closeEntry)
 	v.footer = newFooter(v)
 
 	v.filter = newFilter(env, v.state)
@@ -103,8 +103,9 @@ func New(env *shell.Env, onChange func()) *View {
 	v.body = container.NewStack(v.list.Content(), v.empty.content)
 
 	v.divider = widgets.NewDivider(viewLayout{v}.moveDivider, env.SaveViews)
+	v.chartDivider = widgets.NewDivider(viewLayout{v}.moveChartDivider, env.SaveViews)
 	v.heading = widgets.VBox(0, widgets.NewContainer(widgets.FixedHeight(headerHeight), v.columns.header), widget.NewSeparator())
-	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner.content, v.chart.content, v.heading, v.body, v.pane.content, v.footer.content, v.divider)
+	v.Content = widgets.NewContainer(viewLayout{v}, v.toolbar, v.banner.content, v.chart.content, v.heading, v.body, v.pane.content, v.footer.content, v.divider, v.chartDivider)
 	return v
 }
 
@@ -287,6 +288,9 @@ func (v *View) render() {
 	v.list.Refresh()
 	v.empty.render(v)
 	v.pane.describe(v.listing)
+	if v.pane.search != "" && v.pane.search != v.listing.query.Search {
+		v.pane.dropMatches()
+	}
 	v.filter.period.render(v.paused() || v.periodLags())
 	v.banner.render(v)
 	v.footer.render(v)

@@ -6,6 +6,9 @@ const (
 	// tabWidth is the number of spaces per tab.
 	tabWidth = 4
 
+	// valueIndent is the number of columns by which a value's later lines follow its name.
+	valueIndent = 2
+
 	// firstWide is the first double-width character (Hangul Jamo, UAX #11). Treating all
 	// later ones as wide only shortens lines.
 	firstWide = 0x1100
@@ -15,17 +18,25 @@ const (
 type textLine struct {
 	text   string
 	offset int // in the whole text
+	indent int // columns before the text
 }
 
 // wrapText breaks text into lines of at most width columns, preferring a space in the
-// second half of a line.
-func wrapText(text string, width int) []textLine {
-	width = max(width, 2) // must fit a wide character
+// second half of a line. A line that continues a value is indented below the value's name.
+func wrapText(text string, width int, continues func(offset int) bool) []textLine {
 	var lines []textLine
-	offset := 0
+	offset, depth := 0, 0
 	for line := range strings.Lines(text) {
-		for _, part := range wrapLine(strings.TrimSuffix(line, "\n"), width) {
-			lines = append(lines, textLine{part, offset})
+		indent := 0
+		if continues(offset) {
+			indent = min(depth+valueIndent, width/4)
+		} else {
+			depth = len(line) - len(strings.TrimLeft(line, " "))
+		}
+
+		columns := max(width-indent, 2) // must fit a wide character
+		for _, part := range wrapLine(strings.TrimSuffix(line, "\n"), columns) {
+			lines = append(lines, textLine{part, offset, indent})
 			offset += len(part)
 		}
 		offset += len("\n")

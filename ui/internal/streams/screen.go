@@ -303,6 +303,9 @@ func (v *Screen) Escape() {
 	}
 }
 
+// StepMatch scrolls the open entry to its next match for 1, or to its previous match for -1.
+func (v *Screen) StepMatch(step int) { v.detail.log.StepMatch(step) }
+
 // SetURL sets the relay address shown in the instructions.
 func (v *Screen) SetURL(url string) {
 	v.url = url

@@ -17,6 +17,7 @@ const (
 	ColorTint      fyne.ThemeColorName = "hearthTint"    // background of a selection
 	ColorErrorTint fyne.ThemeColorName = "hearthAlarm"   // background of an error
 	ColorMatch     fyne.ThemeColorName = "hearthMatch"   // background of a word that a search found
+	ColorCurrent   fyne.ThemeColorName = "hearthCurrent" // background of the match that F3 has reached
 	ColorNone      fyne.ThemeColorName = "hearthNone"    // transparent
 )
 
@@ -40,6 +41,7 @@ var palette = map[fyne.ThemeColorName]colorPair{
 	ColorTint:      {0xFBEDE5FF, 0x3D2B20FF},
 	ColorErrorTint: {0xFCEAE8FF, 0x44211DFF},
 	ColorMatch:     {0xFFE49CFF, 0x5E4712FF},
+	ColorCurrent:   {0xFFAE42FF, 0x8F4E00FF},
 	ColorNone:      {0, 0},
 
 	"hearthBlue":   {0x1F5FC4FF, 0x6C9EFFFF},

@@ -8,10 +8,17 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
 )
 
-// dividerLine is the thickness of the line that a Divider shows under the pointer.
-const dividerLine = 2
+const (
+	// dividerLine is the thickness of the line that a Divider shows under the pointer.
+	dividerLine = 2
+
+	// A horizontal divider always shows a grip, because it has no gap that would reveal it.
+	gripWidth, gripHeight = 44, 4
+)
 
 // Divider is a handle that lies on the border between two panes, along its longer side. Unlike
 // Fyne's split container, it takes no room, and leaves the sizes to the parent's layout.
@@ -33,7 +40,8 @@ func NewDivider(onDrag func(to fyne.Position), onDrop func()) *Divider {
 
 // CreateRenderer implements fyne.Widget.
 func (d *Divider) CreateRenderer() fyne.WidgetRenderer {
-	return widget.NewSimpleRenderer(NewContainer(centerLineLayout{}, d.line))
+	grip := NewPanel(theme.ColorNameInputBorder, style.ColorNone, gripHeight/2, VBox(0))
+	return widget.NewSimpleRenderer(NewContainer(centerLineLayout{}, d.line, grip))
 }
 
 // Cursor implements desktop.Cursorable.
@@ -81,15 +89,21 @@ func (d *Divider) paint() {
 	d.line.Refresh()
 }
 
-// centerLineLayout makes an object a line through the middle, along the longer side.
+// centerLineLayout makes an object a line through the middle, along the longer side. A second object is
+// its grip.
 type centerLineLayout struct{}
 
 func (centerLineLayout) MinSize([]fyne.CanvasObject) fyne.Size { return fyne.Size{} }
 
 func (centerLineLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	line := fyne.NewSize(dividerLine, size.Height)
+	var grip fyne.Size
 	if size.Width > size.Height {
 		line = fyne.NewSize(size.Width, dividerLine)
+		grip = fyne.NewSize(gripWidth, gripHeight)
 	}
-	setBounds(objects[0], fyne.NewPos((size.Width-line.Width)/2, (size.Height-line.Height)/2), line)
+
+	for i, part := range []fyne.Size{line, grip} {
+		setBounds(objects[i], fyne.NewPos((size.Width-part.Width)/2, (size.Height-part.Height)/2), part)
+	}
 }

@@ -83,9 +83,9 @@ func ForwardShortcut(o fyne.CanvasObject, s fyne.Shortcut) {
 	}
 }
 
-// TypedKey forwards F1 and Esc to the window and sends other keys to e, which o embeds.
+// TypedKey forwards F1, F3 and Esc to the window and sends other keys to e, which o embeds.
 func TypedKey(o fyne.CanvasObject, e *widget.Entry, k *fyne.KeyEvent) {
-	if k.Name == HelpKey || k.Name == fyne.KeyEscape {
+	if k.Name == HelpKey || k.Name == fyne.KeyF3 || k.Name == fyne.KeyEscape {
 		ForwardKey(o, k)
 		return
 	}

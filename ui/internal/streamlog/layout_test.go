@@ -1,0 +1,52 @@
+package streamlog
+
+import (
+	"testing"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
+)
+
+func TestChartKeepsItsDivider(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("climate", `{"c":1}`, `{"c":2}`)
+	s := openLog(h)
+	if s.chartDivider.Visible() {
+		t.Error("the divider shows without a chart")
+	}
+	s.state.chooseChart("c")
+	h.Drain()
+
+	drag := func(by float32) float32 {
+		s.chartDivider.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(0, dividerHeight/2+by)}})
+		s.chartDivider.DragEnd()
+		h.Drain()
+		return s.chart.content.Size().Height
+	}
+	least := s.chart.content.Size().Height
+	if got := drag(-1000); got != least {
+		t.Errorf("the chart shrank from %v to %v", least, got)
+	}
+	if drag(5000); s.body.Size().Height < minRowsHeight {
+		t.Errorf("the rows have %v", s.body.Size().Height)
+	}
+
+	want := drag(least + 100 - s.chart.content.Size().Height)
+	s = openLog(h)
+	if got := s.chart.content.Size().Height; got != want || got < least+99 {
+		t.Errorf("the chart has %v, want %v", got, want)
+	}
+}
+
+func TestSeverityIsMarked(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("log", `{"level":"error"}`, `{"level":"warn"}`, `{"level":"info"}`)
+	s := openLog(h)
+	for i, want := range []widgets.RowMark{nil, widgets.WarningMark, widgets.ErrorMark} {
+		if got := s.rows().Row(i).Mark; got != want {
+			t.Errorf("row %d has the mark %v", i, got)
+		}
+	}
+}
