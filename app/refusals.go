@@ -85,7 +85,7 @@ func (r refusalJSON) String() string {
 		heading += " (routine)"
 	}
 
-	lines := []string{heading + "  " + r.Title, r.Details, r.Cause, r.Advice}
+	lines := []string{heading + "  " + r.Title, r.Details, refusal.ForOwner(r.Cause), r.Advice}
 	for i, line := range lines {
 		lines[i] = terminal.Printable(line)
 	}

@@ -84,7 +84,7 @@ func streamName(r console.Refusal) string { return foldername.Readable(r.Stream)
 
 // searchText returns the text that the query is matched against.
 func searchText(r console.Refusal, device string) string {
-	e := console.Explain(r)
+	e := explain(r)
 	return strings.Join([]string{r.Code, r.Client, r.Method + " " + r.Path, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Todo}, "\n")
 }
 

@@ -2,12 +2,15 @@ package refusals
 
 import (
 	"fmt"
+	"strings"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/cause"
+	"hearth/internal/escape"
 	"hearth/internal/refusal"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -16,26 +19,31 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// adviceLabel sets the remedy apart from the cause.
+const adviceLabel = "What to do: "
+
 // refusalRow shows one refusal.
 type refusalRow struct {
-	navigate                 func(shell.Link)
-	refusal                  console.Refusal
-	code, status, newMark    *widgets.Label
-	title, explanation, meta *widgets.Paragraph
-	chip                     *widgets.Panel
-	fixButton                *widgets.Button
-	content                  fyne.CanvasObject
+	navigate                   func(shell.Link)
+	refusal                    console.Refusal
+	code, status, newMark      *widgets.Label
+	title, cause, advice, meta *widgets.Paragraph
+	chip                       *widgets.Panel
+	fixButton                  *widgets.Button
+	copyButton                 *widgets.CopyButton
+	content                    fyne.CanvasObject
 }
 
-func newRefusalRow(navigate func(shell.Link)) *refusalRow {
+func newRefusalRow(env *shell.Env, navigate func(shell.Link)) *refusalRow {
 	r := &refusalRow{
-		navigate:    navigate,
-		code:        widgets.NewLabel("", theme.ColorNamePrimary),
-		status:      widgets.Caption(""),
-		newMark:     widgets.NewLabel("", theme.ColorNameError),
-		title:       widgets.NewParagraph("", theme.ColorNameForeground),
-		explanation: widgets.NewParagraph("", theme.ColorNameForeground),
-		meta:        widgets.NewParagraph("", style.ColorMuted),
+		navigate: navigate,
+		code:     widgets.NewLabel("", theme.ColorNamePrimary),
+		status:   widgets.Caption(""),
+		newMark:  widgets.NewLabel("", theme.ColorNameError),
+		title:    widgets.NewParagraph("", theme.ColorNameForeground),
+		cause:    widgets.NewParagraph("", theme.ColorNameForeground),
+		advice:   widgets.NewParagraph("", theme.ColorNameForeground),
+		meta:     widgets.NewParagraph("", style.ColorMuted),
 	}
 	r.code.SizeName, r.newMark.SizeName = theme.SizeNameCaptionText, theme.SizeNameCaptionText
 	r.chip = widgets.Chip(r.code, style.ColorTint)
@@ -44,17 +52,20 @@ func newRefusalRow(navigate func(shell.Link)) *refusalRow {
 			r.navigate(to)
 		}
 	})
+	r.copyButton = widgets.NewCopyButton("Copy", func() string { return plainText(r.refusal, env) })
+
 	label := widgets.VBox(5, container.NewHBox(r.chip), r.status, r.newMark)
-	text := widgets.VBox(4, r.title, r.explanation, r.meta)
+	text := widgets.VBox(4, r.title, r.cause, r.advice, r.meta)
+	buttons := container.NewVBox(r.fixButton, r.copyButton.Button)
 	r.content = widgets.Padded(container.NewBorder(nil, nil,
-		widgets.NewContainer(widgets.TopMargin(1), widgets.FixedWidth(150, label)), widgets.NewContainer(widgets.LeftMargin(style.Gap), container.NewVBox(r.fixButton)),
+		widgets.NewContainer(widgets.TopMargin(1), widgets.FixedWidth(150, label)), widgets.NewContainer(widgets.LeftMargin(style.Gap), buttons),
 		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), text)), style.Gap, 12)
 	return r
 }
 
 func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
 	r.refusal = shown
-	e := console.Explain(shown)
+	e := explain(shown)
 	codeColor, chipColor, textColor := theme.ColorNamePrimary, style.ColorTint, theme.ColorNameForeground
 	if e.Routine {
 		codeColor, chipColor, textColor = style.ColorMuted, theme.ColorNameBackground, style.ColorMuted
@@ -74,7 +85,8 @@ func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
 	}
 	r.title.Style.TextStyle.Bold = !e.Routine
 	r.title.SetColored(e.Title, textColor)
-	r.explanation.SetColored(e.What+" "+e.Todo, textColor)
+	r.cause.SetColored(e.What, textColor)
+	r.advice.SetColored(adviceLabel+e.Todo, textColor)
 	button, _, ok := remedy(shown)
 	r.fixButton.SetText(button)
 	r.fixButton.Hidden = !ok || e.Routine
@@ -82,6 +94,29 @@ func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
 }
 
 func (r *refusalRow) refreshTimes(env *shell.Env) { r.meta.Set(requestSummary(r.refusal, env)) }
+
+// explain explains a refusal to the owner.
+func explain(r console.Refusal) console.Explanation {
+	e := console.Explain(r)
+	e.What = refusal.ForOwner(e.What)
+	return e
+}
+
+// plainText returns the whole refusal for the clipboard. It escapes the control characters that a
+// client has sent, because the text may be pasted into a terminal.
+func plainText(r console.Refusal, env *shell.Env) string {
+	heading := r.Last.Local().Format(time.DateTime) + "  " + r.Code
+	if r.Status != 0 {
+		heading += fmt.Sprintf(" (status %d)", r.Status)
+	}
+
+	e := explain(r)
+	lines := []string{heading + "  " + e.Title, refusal.Details(r, env.Keys, env.Now()), e.What, adviceLabel + e.Todo}
+	for i, line := range lines {
+		lines[i] = escape.TerminalLine(line)
+	}
+	return strings.Join(lines, "\n")
+}
 
 // requestSummary formats the time and the details of a refusal.
 func requestSummary(r console.Refusal, env *shell.Env) string {

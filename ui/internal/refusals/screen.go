@@ -164,7 +164,7 @@ func (v *Screen) applyFilter() {
 func (v *Screen) render() {
 	n := v.visibleRows()
 	for len(v.rows) < n {
-		v.rows = append(v.rows, newRefusalRow(v.navigate))
+		v.rows = append(v.rows, newRefusalRow(v.env, v.navigate))
 	}
 	objects := make([]fyne.CanvasObject, 0, 2*n)
 	for i, row := range v.rows[:n] {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -142,6 +143,52 @@ func TestRefusalLinks(t *testing.T) {
 	if !reflect.DeepEqual(s.Links, want) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}
+}
+
+func TestRemedyHasItsOwnLine(t *testing.T) {
+	s := newFixture(t)
+	s.View.show([]console.Refusal{{Code: "epoch_behind", Stream: "notes", Last: s.Now}})
+	lines := strings.Split(uitest.VisibleText(s.View.body), "\n")
+	if !slices.Contains(lines, "What to do: Update the app on that device.") {
+		t.Errorf("got the lines %q", lines)
+	}
+}
+
+func TestCopyRefusal(t *testing.T) {
+	s := newFixture(t)
+	last := time.Date(2026, 5, 1, 8, 55, 7, 0, time.Local)
+	s.View.show([]console.Refusal{{Code: "busy"}}) // the row is reused
+	s.View.show([]console.Refusal{{
+		Code: "bad_request", Status: 400, Client: "192.0.2.7", Method: "GET", Path: "/v1/limits", Message: "one\ntwo\x1b", Last: last,
+	}})
+	uitest.TapText(t, s.View.body, "Copy")
+
+	want := `2026-05-01 08:55:07  bad_request (status 400)  An app sent a malformed request.
+192.0.2.7 · GET /v1/limits
+The request did not follow the protocol. Nothing was stored. Reason: one\ntwo\u001b.
+What to do: Update the app. If it is up to date, report this to its developer.`
+	if diff := cmp.Diff(want, fyne.CurrentApp().Clipboard().Content()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestOwnerIsNotSentToTheOwner(t *testing.T) {
+	s := newFixture(t)
+	s.Key = "mistyped"
+	s.Post("notes", nil)
+	s.Reload()
+	if got := s.View.All[0].Message; !strings.Contains(got, "ask the relay's owner") {
+		t.Errorf("the device was told %q", got)
+	}
+	uitest.WantText(t, s.View.body, "Reason: unknown key. What to do:")
+
+	uitest.TapText(t, s.View.body, "Copy")
+	if got := fyne.CurrentApp().Clipboard().Content(); !strings.Contains(got, "Reason: unknown key.\n") {
+		t.Errorf("copied %q", got)
+	}
+
+	s.View.filter.text.SetText("owner")
+	uitest.WantText(t, s.View.body, "No refusals match")
 }
 
 func TestFilterBarLayout(t *testing.T) {

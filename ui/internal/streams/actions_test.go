@@ -1,6 +1,7 @@
 package streams
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net/http/httptest"
@@ -10,7 +11,9 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
+	"hearth/relay/console"
 	"hearth/relay/consolehttp"
+	"hearth/relay/store"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -106,6 +109,41 @@ func TestExportDetectsBadDisk(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "check the disk") {
 		t.Errorf("got %v, want a failed verification", err)
 	}
+}
+
+// fullConsole refuses writes, because the quota is used up.
+type fullConsole struct{ admin.Owner }
+
+var errFull = &store.QuotaError{Space: "default", Limit: 9}
+
+func (fullConsole) PublishEvent(context.Context, console.StreamRef, string) (uint64, error) {
+	return 0, errFull
+}
+
+func (fullConsole) Import(context.Context, io.Reader) ([]console.Imported, error) {
+	return nil, errFull
+}
+
+func TestRefusedActionSpeaksToTheOwner(t *testing.T) {
+	const want = "(9 bytes): raise it."
+	s := newFixture(t)
+	s.Write("notes", "one")
+	s.Reload()
+	s.Env.Console = fullConsole{s.Env.Console}
+
+	path := filepath.Join(t.TempDir(), "notes.hearth")
+	if err := os.WriteFile(path, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	choose(s, s.View.body, "Import…")
+	s.Submit(path)
+	uitest.WantText(t, s.Dialog(), want)
+	s.TapDialog("Close")
+
+	choose(s, s.View.body, "Send test event…")
+	uitest.FindAll[*widgets.Entry](s.Dialog())[0].SetText("home")
+	s.TapDialog("Send")
+	uitest.WantText(t, s.Dialog(), want)
 }
 
 func TestSendTestEvent(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/input"
+	"hearth/internal/refusal"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -72,7 +73,7 @@ func (v *Screen) sendTestEvent() {
 	var send *widgets.Button
 	fail := func(err error) {
 		send.Enable()
-		failure.SetOrHide(format.Error(err))
+		failure.SetOrHide(refusal.ForOwner(format.Error(err)))
 		d.Show(page, nil)
 	}
 	send = widgets.PrimaryButton("Send", func() {

@@ -1,0 +1,26 @@
+package refusal
+
+import "strings"
+
+// ownerPhrases maps each phrase in which a relay tells a device about its owner to the words for the owner.
+// Saved refusals and older relays still have the phrases of earlier releases, so those stay.
+var ownerPhrases = strings.NewReplacer(
+	// The remedy of these refusals says how to issue a key.
+	": pair the device again, or ask the relay's owner for a new key", "",
+	": pair the device, or ask the relay's owner for a key", "",
+	": correct it, or ask the relay's owner for a new key", "",
+	": ask the relay's owner for a key with write access", "",
+
+	": ask the relay's owner to ", ": ",
+	": its owner can ", ": you can ",
+	": its owner has to ", ": ",
+	"; its owner must ", ": ",
+	" and the relay's owner must ", ": ",
+	" until the relay's owner releases it", " until you release it",
+	"only the relay's owner can ", "the client needs the owner token to ",
+	": ask the user for the stream's name", "",
+)
+
+// ForOwner rewords a text that quotes a relay's message to a device, so that it does not refer
+// the owner to the owner. An administrator counts as the owner.
+func ForOwner(text string) string { return ownerPhrases.Replace(text) }
