@@ -29,7 +29,9 @@ func TestAlertsStayOnOverview(t *testing.T) {
 	s.Publish(`{"type":"bell","door":"side"}`, `{"type":"bell","door":"back"}`)
 	s.WaitFor("two more", func() bool { return len(s.window.inbox.Alerts) == len(types)+2 && s.window.inbox.DesktopFailed })
 	screen := s.window.overview.Content()
-	uitest.WantText(t, screen, "Visitor at back", "Rule “bell”", "Visitor at side", "2 more rules have alerts.", "The desktop notification was not shown.")
+	uitest.WantText(t, screen, "Visitor at back", "Rule “bell”", "Visitor at side", "2 more rules have alerts.")
+	uitest.TapText(t, screen, "Show 1 more issue")
+	uitest.WantText(t, screen, "The desktop notification was not shown.")
 	if !s.window.overview.NeedsPolling() {
 		t.Error("Overview does not poll for alerts that clear themselves")
 	}

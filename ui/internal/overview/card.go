@@ -76,7 +76,7 @@ func (c *card) show(lines []line, message string) {
 	c.body.Hidden = false
 	c.lines = lines[:min(len(lines), maxRows)]
 	for i := len(c.rows); i < len(c.lines); i++ {
-		c.rows = append(c.rows, widgets.NewRow(c.columns, style.DenseRowHeight))
+		c.rows = append(c.rows, widgets.NewRow(c.columns, c.rowHeight()))
 		c.list.Add(widgets.VBox(0, widget.NewSeparator(), widgets.NewClickable(c.rows[i], func() { c.navigate(c.lines[i].link) })))
 	}
 	for i, row := range c.rows {
@@ -91,6 +91,13 @@ func (c *card) show(lines []line, message string) {
 	}
 	c.message.Set(message)
 	c.empty.Hidden = message == ""
+}
+
+func (c *card) rowHeight() float32 {
+	if c.columns.SecondLine != nil {
+		return style.TwoLineRowHeight
+	}
+	return style.DenseRowHeight
 }
 
 // collapse reduces the card to its title and a note.

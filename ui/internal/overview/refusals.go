@@ -15,12 +15,18 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-var refusalColumns = widgets.Columns{MinFlexWidth: 70, List: []widgets.Column{
-	{Title: "Code", Width: 120, Grow: 0.1},
-	{Title: "Stream", Color: theme.ColorNameForeground, TruncateMiddle: true},
-	{Title: "Device", Width: 96, Grow: 0.35, Color: theme.ColorNameForeground, TruncateMiddle: true, HidePriority: 1},
-	{Title: "Time", Width: 78, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 2},
-}}
+// refusalColumns shows the headline, and below it the code, the stream, the device and the time.
+// Half a window is too narrow for a headline and a code in one line.
+var refusalColumns = widgets.Columns{
+	MinFlexWidth: 70,
+	List:         []widgets.Column{{Color: theme.ColorNameForeground}},
+	SecondLine: &widgets.Columns{MinFlexWidth: 70, List: []widgets.Column{
+		{Width: 120, Grow: 0.1},
+		{Color: style.ColorMuted, TruncateMiddle: true},
+		{Width: 96, Grow: 0.35, Color: style.ColorMuted, TruncateMiddle: true, HidePriority: 1},
+		{Width: 78, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 2},
+	}},
+}
 
 // showRefusals lists the latest refusals, and highlights the codes that the sidebar counts.
 func (v *Screen) showRefusals() {
@@ -46,10 +52,11 @@ func (v *Screen) showRefusals() {
 			stream = "–"
 		}
 		device := cmp.Or(v.env.DeviceName(r.Key), r.Client)
+		headline := render.Line(console.Explain(r).Title, 2*format.MaxLineLen)
 
 		lines = append(lines, line{
-			cells:  []string{r.Code, render.Line(stream, format.MaxLineLen), device, format.Ago(r.Last, v.env.Now())},
-			colors: []fyne.ThemeColorName{color},
+			cells:  []string{headline, r.Code, render.Line(stream, format.MaxLineLen), device, format.Ago(r.Last, v.env.Now())},
+			colors: []fyne.ThemeColorName{1: color},
 			link:   shell.Link{To: shell.ToRefusals},
 		})
 	}

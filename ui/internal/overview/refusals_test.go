@@ -22,19 +22,20 @@ func TestLatestRefusals(t *testing.T) {
 	s.Key = key.Secret
 	s.Post("tasks", []byte("no CBOR"))
 	s.Reload()
-	uitest.WantText(t, card.content, "bad_request tasks Laptop just now bad_request notes 127.0.0.1 just now")
+	uitest.WantText(t, card.content, "An app sent a malformed request. bad_request tasks Laptop just now "+
+		"An app sent a malformed request. bad_request notes 127.0.0.1 just now")
 
 	uitest.TapText(t, card.content, "tasks")
 	if want := []shell.Link{{To: shell.ToRefusals}}; !reflect.DeepEqual(s.Links, want) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}
 
-	if got := card.rows[0].State.Colors[0]; got != theme.ColorNamePrimary {
+	if got := card.rows[0].State.Colors[1]; got != theme.ColorNamePrimary {
 		t.Errorf("a new refusal has the color %s", got)
 	}
 	s.Env.State.RefusalsSeen = s.View.health.Refusals[0].Last
 	s.Reload()
-	if got := card.rows[0].State.Colors[0]; got != style.ColorMuted {
+	if got := card.rows[0].State.Colors[1]; got != style.ColorMuted {
 		t.Errorf("a seen refusal has the color %s", got)
 	}
 }
@@ -46,9 +47,18 @@ func TestRefusalOfUnknownClient(t *testing.T) {
 		{Code: "unauthorized", Stream: "a\nb", Client: "192.168.1.9", Last: s.Now},
 		{Code: "https_required", Client: "192.168.1.9", Last: s.Now},
 	}}, nil)
-	uitest.WantText(t, s.View.refusals.content, "unauthorized a b 192.168.1.9 just now https_required – 192.168.1.9 just now")
-	if got := s.View.refusals.rows[0].State.Cells[1]; got != "a b" {
+	uitest.WantText(t, s.View.refusals.content, "A client without a valid key was refused. unauthorized a b 192.168.1.9 just now "+
+		"A request used an unencrypted connection. https_required – 192.168.1.9 just now")
+	if got := s.View.refusals.rows[0].State.Cells[2]; got != "a b" {
 		t.Errorf("stream = %q, want one line", got)
+	}
+}
+
+func TestHeadlineIsOneLine(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	s.View.SetStatus(Health{Refusals: []console.Refusal{{Code: "cursor_ahead", Stream: "a\nb", Last: s.Now}}}, nil)
+	if got, want := s.View.refusals.rows[0].State.Cells[0], "An app is ahead of “a b”."; got != want {
+		t.Errorf("headline = %q, want %q", got, want)
 	}
 }
 

@@ -61,13 +61,14 @@ type Screen struct {
 func New(env *shell.Env, st *streams.Screen) *Screen {
 	v := &Screen{
 		env: env, streams: st, lastReload: env.Now(),
-		issues: newIssueList(env.Navigate), restored: backups.NewRestoreNote(env),
-		bar: newStorageBar(), nextSteps: newNextSteps(env),
+		restored: backups.NewRestoreNote(env),
+		bar:      newStorageBar(), nextSteps: newNextSteps(env),
 	}
+	v.issues = newIssueList(env.Navigate, v.render)
 	v.listing.Store(&listing{})
 
 	v.heads = newCard(env.Navigate, "Streams", shell.Link{To: shell.ToStreams}, &streamColumns, widgets.NewHeader(&streamColumns))
-	v.refusals = newCard(env.Navigate, "Latest refusals", shell.Link{To: shell.ToRefusals}, &refusalColumns, widgets.NewHeader(&refusalColumns))
+	v.refusals = newCard(env.Navigate, "Latest refusals", shell.Link{To: shell.ToRefusals}, &refusalColumns)
 	v.relayRow = newPair(v.heads, v.refusals)
 
 	toFolders := shell.Link{To: shell.ToSyncedFolders}
