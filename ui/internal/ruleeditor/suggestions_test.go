@@ -4,9 +4,11 @@ import (
 	"slices"
 	"testing"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -52,4 +54,29 @@ func TestOpenListGainsTypes(t *testing.T) {
 	types.Suggest([]string{"doorbell"})
 	uitest.WantText(t, menu, "doorbell")
 	uitest.WantNoText(t, menu, "Looking")
+}
+
+func TestTypingInTheOpenStreamList(t *testing.T) {
+	s, v := newRuleFixture(t)
+	for _, name := range []string{"garden", "house", "greenhouse"} {
+		stream := console.StreamRef{Space: "default", Name: name}
+		if _, err := s.Env.Console.PublishEvent(t.Context(), stream, `{"type":"bell"}`); err != nil {
+			t.Fatal(err)
+		}
+	}
+	v.Create(nil)
+	s.Drain()
+
+	streams := v.ruleForm.streams
+	for typed, want := range map[string]string{"gre": "greenhouse", "house": "house", "cellar": "cellar"} {
+		test.Tap(streams.ActionItem.(*widgets.Button))
+		uitest.WantText(t, s.Dialog(), "garden")
+		test.Type(s.Canvas.Focused(), typed)
+		uitest.WantNoText(t, s.Dialog(), "garden")
+
+		s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+		if streams.Text != want || s.Canvas.Focused() != streams {
+			t.Errorf("after %q: got %q and the keyboard at %T, want %q", typed, streams.Text, s.Canvas.Focused(), want)
+		}
+	}
 }

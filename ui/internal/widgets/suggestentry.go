@@ -12,22 +12,19 @@ import (
 	"hearth/ui/internal/format"
 )
 
-// SuggestEntry is a text field with a drop-down list of suggestions.
+// SuggestEntry is a text field with a drop-down list of suggestions. Typing filters the open list.
 type SuggestEntry struct {
 	widget.Entry
 
 	// Split, if set, splits the text at its commas. The suggestions are then a tick list.
 	Split func(string) []string
 
-	// Note says why the tick list is incomplete. It may be empty. Set it before calling Suggest.
+	// Note says why the list is incomplete. It may be empty. Set it before calling Suggest.
 	Note string
 
 	suggestions []string
-	ticks       Picker
+	picker      Picker
 }
-
-// maxSuggestions keeps a plain list quick to open. A tick list has no limit.
-const maxSuggestions = 300
 
 const noSuggestions = "No suggestions yet"
 
@@ -41,27 +38,49 @@ func NewSuggestEntry(hint string) *SuggestEntry {
 	return e
 }
 
-// Suggest replaces the suggestions. An open tick list gains the new names at its end.
+// Suggest replaces the suggestions. An open list shows them at once; a tick list adds them at its end.
 func (e *SuggestEntry) Suggest(list []string) {
 	e.suggestions = list
-	e.ticks.Update()
+	e.picker.Update()
 }
 
 func (e *SuggestEntry) showSuggestions() {
 	WindowOf(e).Canvas().Focus(e) // the keyboard returns here
 	if e.Split != nil {
 		e.showTicks()
-		return
+	} else {
+		e.showList()
+	}
+}
+
+// showList lists the suggestions. A choice replaces the text.
+func (e *SuggestEntry) showList() {
+	choice := func(text string) Choice {
+		label := format.ShortenMiddle(text, format.MaxLineLen)
+		return Choice{Label: label, Name: text, Checked: text == e.Text, Choose: func() { e.SetText(text) }}
 	}
 
-	var items []*fyne.MenuItem
-	for _, text := range e.suggestions[:min(len(e.suggestions), maxSuggestions)] {
-		items = append(items, NewMenuItem(format.ShortenMiddle(text, format.MaxLineLen), func() { e.SetText(text) }))
+	p := &e.picker
+	p.Choices = func() (choices []Choice, note string) {
+		for _, text := range e.suggestions {
+			choices = append(choices, choice(text))
+		}
+		return choices, e.note(choices)
 	}
-	if len(items) == 0 {
-		items = append(items, NewMenuItem(noSuggestions, func() {}))
+	p.Other = func(text string) (Choice, bool) {
+		c := choice(text)
+		c.Label = "Use “" + c.Label + "”"
+		return c, true
 	}
-	ShowMenu(e, items...)
+	p.ShowBelow(e)
+}
+
+// note returns the text below the choices.
+func (e *SuggestEntry) note(choices []Choice) string {
+	if len(choices) == 0 {
+		return cmp.Or(e.Note, noSuggestions)
+	}
+	return e.Note
 }
 
 // showTicks lists the chosen names, and then the other suggestions.
@@ -81,7 +100,7 @@ func (e *SuggestEntry) showTicks() {
 		e.SetText(strings.Join(chosen, ", "))
 	}
 
-	p := &e.ticks
+	p := &e.picker
 	p.Multiple = true
 	p.Choices = func() (choices []Choice, note string) {
 		others := slices.DeleteFunc(slices.Clone(e.suggestions), func(name string) bool { return slices.Contains(names, name) })
@@ -90,10 +109,7 @@ func (e *SuggestEntry) showTicks() {
 			label := format.ShortenMiddle(name, format.MaxLineLen)
 			choices = append(choices, Choice{Label: label, Name: name, Checked: slices.Contains(chosen, name), Choose: func() { toggle(name) }})
 		}
-		if len(choices) == 0 {
-			return nil, cmp.Or(e.Note, noSuggestions)
-		}
-		return choices, e.Note
+		return choices, e.note(choices)
 	}
 	p.Other = func(name string) (Choice, bool) {
 		return Choice{Label: "Add “" + format.ShortenMiddle(name, format.MaxLineLen) + "”", Name: name, Choose: func() {
