@@ -112,7 +112,7 @@ func (d *detail) show(s console.Stream) {
 	} else {
 		d.log.Open(s)
 		d.fetches.Reload()
-		d.restarts.reset()
+		d.restarts.reset(d.env)
 	}
 
 	d.restarts.add(s)

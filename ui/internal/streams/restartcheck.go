@@ -16,12 +16,15 @@ const keptHeads = 64
 // restartCheck detects a restore after the relay has restarted. Comparing heads is not enough,
 // because a busy stream can pass its old head before the window reconnects.
 type restartCheck struct {
-	started time.Time        // of the relay, at the last run
+	started time.Time        // of the relay, at the last run or reset
 	heads   []console.Stream // as the log has shown them, newest first
 }
 
-// reset forgets the heads of a log that starts again.
-func (c *restartCheck) reset() { c.heads = nil }
+// reset forgets the heads of a log that starts again. Earlier restarts cannot affect that log.
+func (c *restartCheck) reset(env *shell.Env) { *c = restartCheck{started: env.Started} }
+
+// isCurrent reports whether the last run or reset knew of the relay's latest start.
+func (c *restartCheck) isCurrent(env *shell.Env) bool { return c.started.Equal(env.Started) }
 
 func (c *restartCheck) add(s console.Stream) {
 	if len(c.heads) == 0 || c.heads[0].Head != s.Head {
@@ -31,7 +34,7 @@ func (c *restartCheck) add(s console.Stream) {
 
 // run calls reopen if the relay has restarted, unless it still has the last heads from before that.
 func (c *restartCheck) run(env *shell.Env, reopen func()) {
-	restarted := !c.started.IsZero() && !c.started.Equal(env.Started)
+	restarted := !c.started.IsZero() && !c.isCurrent(env)
 	c.started = env.Started
 	if !restarted {
 		return

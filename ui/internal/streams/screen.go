@@ -315,6 +315,14 @@ func (v *Screen) SetURL(url string) {
 // Open clears the filter, selects a stream and scrolls to it. It opens the entry at position
 // unless that is 0.
 func (v *Screen) Open(ref console.StreamRef, position uint64) {
+	// After a restart, the log and the listed head may be older than a restore. The log would then
+	// open a second time, and lose the position. So the jump waits for the current heads.
+	if position > 0 && !v.detail.restarts.isCurrent(v.env) {
+		v.suspended = true
+		v.detail.closeLog()
+		v.detail.restarts.reset(v.env)
+	}
+
 	v.showActivity(false)
 	v.selected, v.scrollPending = ref, true
 	v.position = position

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -177,6 +178,52 @@ func TestRestartKeepsThePlace(t *testing.T) {
 	s.Env.Started = time.Now().Add(time.Minute)
 	s.Reload()
 	uitest.WantText(t, s.View.content, "paused")
+}
+
+// The window learns of the restart on another screen, which does not load the heads.
+func TestOpenAtPositionAfterRestart(t *testing.T) {
+	for _, tt := range []struct {
+		name, viewed string
+		restored     bool
+		listedHead   uint64 // 0 for the true head
+	}{
+		{name: "another stream", viewed: "calendar"},
+		{name: "the same stream", viewed: "notes"},
+		{name: "the same stream, restored", viewed: "notes", restored: true},
+		{name: "a restore has lowered the head", viewed: "calendar", listedHead: 900},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newFixture(t)
+			restart := time.Now().Add(-time.Minute) // the streams were written since
+			if tt.restored {
+				restart = time.Now().Add(time.Minute)
+			}
+			s.Env.Started = restart.Add(-time.Hour)
+			s.Write("calendar", "one")
+			s.Write("notes", make([]string, 200)...)
+			s.View.Open(console.StreamRef{Space: format.DefaultSpace, Name: tt.viewed}, 0)
+			s.Reload()
+
+			notes := &s.View.All[slices.IndexFunc(s.View.All, func(s console.Stream) bool { return s.Name == "notes" })]
+			notes.Head = max(notes.Head, tt.listedHead)
+			if tt.restored {
+				s.Env.Console = divergedConsole{s.Env.Console}
+			}
+			s.Env.Started = restart
+
+			s.View.Open(notes.StreamRef, 12)
+			s.View.RefreshTimes()
+			s.Reload()
+			uitest.WantText(t, s.View.detail.content, "Entry 12", "paused")
+		})
+	}
+}
+
+// divergedConsole knows no cursor, as after a restore.
+type divergedConsole struct{ admin.Owner }
+
+func (divergedConsole) Check(context.Context, console.StreamRef, string) (console.Verdict, error) {
+	return console.Verdict{Answer: console.AnswerDiverged}, nil
 }
 
 func TestOpenStream(t *testing.T) {
