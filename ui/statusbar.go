@@ -64,9 +64,9 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	b.addDevice.Hidden = addDevice == nil
 	b.action = container.NewStack(b.addDevice)
 
-	details := widgets.Caption("Details")
-	details.Color = theme.ColorNamePrimary
-	b.issuesLink = widgets.NewClickable(widgets.Padded(details, 7, 3), showIssues)
+	viewIssues := widgets.Caption("View issues")
+	viewIssues.Color = theme.ColorNamePrimary
+	b.issuesLink = widgets.NewClickable(widgets.Padded(viewIssues, 7, 3), showIssues)
 	b.issuesLink.SetSelected(true) // makes it look like a button
 	b.issuesLink.Hide()
 	b.copy = widgets.NewCopyButton("", func() string { return b.address.Text })

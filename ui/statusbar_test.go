@@ -24,7 +24,7 @@ func TestStatusBar(t *testing.T) {
 	show := func(o console.Overview) { h.show(o, overview.Health{Facts: problem.Facts{Overview: o}}.Issues()) }
 	show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}})
 	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "This computer only")
-	uitest.WantNoText(t, h.content, "Details")
+	uitest.WantNoText(t, h.content, "View issues")
 	test.Tap(h.copy.Button)
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
@@ -87,9 +87,10 @@ func TestStatusBarCountsIssues(t *testing.T) {
 	s.Post("notes", []byte("no CBOR"))
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
-	test.Tap(s.window.statusBar.issuesLink)
+	uitest.WantNoText(t, s.window.statusBar.content, "Details") // a button of Streams
+	uitest.TapText(t, s.window.statusBar.content, "View issues")
 	s.Reload()
-	uitest.WantNoText(t, s.window.statusBar.content, "Details") // the overview is already shown
+	uitest.WantNoText(t, s.window.statusBar.content, "View issues") // the overview is already shown
 	uitest.WantText(t, s.window.overview.Content(), "1 new refusal.")
 	test.Tap(uitest.FindButton(t, s.window.overview.Content(), "View refusals"))
 	s.Reload()
