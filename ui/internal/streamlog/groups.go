@@ -203,8 +203,11 @@ func (t *groupTable) index(position uint64) int {
 	return slices.IndexFunc(t.shown.rows, func(r groupRow) bool { return r.Newest == position })
 }
 
-// summary is as in "4 values of room in 114 matches".
+// summary is as in "4 values of room in 114 matches", or "13 types in 114 matches".
 func (t *groupTable) summary() string {
-	values := format.Plural(t.shown.values, "value", "values")
-	return values + " of " + shortLabel(t.field) + " in " + format.Plural(t.shown.matches, "match", "matches")
+	values := format.Plural(t.shown.values, "value", "values") + " of " + shortLabel(t.field)
+	if t.field == typeField {
+		values = format.Plural(t.shown.values, "type", "types")
+	}
+	return values + " in " + format.Plural(t.shown.matches, "match", "matches")
 }

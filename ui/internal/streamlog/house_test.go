@@ -233,7 +233,7 @@ func TestHouseTableOvernight(t *testing.T) {
 		}
 		h.Reload()
 
-		uitest.WantText(t, s.Content, today, fmt.Sprint(len(counts), " values of type"))
+		uitest.WantText(t, s.Content, today, fmt.Sprint(len(counts), " types in "))
 		for i, g := range s.listing.groups.shown.rows {
 			if cell := s.rows().Row(i).Cells[fieldColumn]; g.Count != counts[g.Value] || cell != watts[g.Value] {
 				t.Errorf("at %v, %s has %d matches and %q, want %d and %q", h.Now, g.Value, g.Count, cell, counts[g.Value], watts[g.Value])
