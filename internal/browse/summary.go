@@ -327,6 +327,9 @@ func (s *Summary) Newest(ctx context.Context, key GroupKey) (record Record, err 
 	return record, nil
 }
 
+// HasLine reports whether a group has a line.
+func (s *Summary) HasLine(key GroupKey) bool { return s.lines[key] != nil }
+
 // Line returns a copy of a group's line and the words of its boolean values, or nil if it has no line.
 func (s *Summary) Line(key GroupKey) (*series.Series, series.StateSet) {
 	l := s.lines[key]

@@ -53,8 +53,14 @@ type StreamView struct {
 	Sort    GroupOrder `json:"sort,omitzero"`
 	Back    Grouping   `json:"back,omitzero"` // the groups from which the user came
 
-	// Lines holds the groups that the chart has drawn, in the order of their colors.
-	Lines []admin.GroupKey `json:"lines,omitempty"`
+	ChartLines
+}
+
+// ChartLines says which groups a chart draws. Each of its places has one color.
+type ChartLines struct {
+	Lines     []admin.GroupKey       `json:"lines,omitempty"`    // the group in each used place
+	Unticked  []admin.GroupKey       `json:"unticked,omitempty"` // never drawn, even if they are in Lines
+	Borrowers map[admin.GroupKey]int `json:"-"`                  // the places that other groups have borrowed
 }
 
 // ViewPeriod is a period by its name, its times or its positions.

@@ -18,10 +18,11 @@ const spanStep = 10 * time.Second
 
 // chart draws one numeric or boolean field of the matches, with one line for each group.
 type chart struct {
+	state  *state
 	pass   *pass // nil while the chart is off
-	lines  []widgets.Line
+	shown  chartSnapshot
 	marked uint64
-	keep   func([]browse.GroupKey)
+	keep   func(shell.ChartLines)
 
 	menu    *fieldSelect
 	line    *widgets.LineChart
@@ -29,14 +30,15 @@ type chart struct {
 	content *fyne.Container
 }
 
-// newChart returns a chart that is off. It calls onSelect for a click, and keep with the groups
-// in the order of their colors.
-func newChart(s *state, onSelect func(position uint64), keep func([]browse.GroupKey)) *chart {
+// newChart returns a chart that is off. It calls onSelect for a click, and keep with the places
+// of the drawn groups.
+func newChart(s *state, onSelect func(position uint64), keep func(shell.ChartLines)) *chart {
 	c := &chart{
+		state:  s,
 		keep:   keep,
 		menu:   newFieldSelect("Chart", noChart, "", s.chooseChart),
 		line:   widgets.NewLineChart(onSelect),
-		legend: newLegend(s.chooseGroup),
+		legend: newLegend(s),
 	}
 	c.line.OnPeriod = func(since, until time.Time) { s.choosePeriod(roundedPeriod(since, until).saved()) }
 	c.line.OnPositions = func(first, last uint64) { s.choosePeriod(shell.ViewPeriod{First: first, Last: last}) }
@@ -100,11 +102,20 @@ func (c *chart) mark(r browse.Record) {
 }
 
 func (c *chart) show(s chartSnapshot) {
-	c.lines = s.lines
+	c.shown = s
 	c.line.Set(s.plot)
+	if s.grouped && sameLines(s.before, c.state.ChartLines) { // the user may have chosen during the step
+		c.keep(s.after)
+	}
+
 	c.legend.set(s)
-	if s.kept != nil {
-		c.keep(s.kept)
+	c.redraw()
+}
+
+// redraw starts a step if the chart shows other groups than the user has chosen.
+func (c *chart) redraw() {
+	if c.shown.grouped && !sameLines(c.shown.after, c.state.ChartLines) {
+		c.pass.refresh()
 	}
 }
 

@@ -2,11 +2,13 @@ package streamlog
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"hearth/internal/browse"
 	"hearth/internal/series"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
@@ -30,16 +32,22 @@ type chartSnapshot struct {
 	others int      // the number of groups without a line
 	offers []string // fields by which the single line could be divided
 
-	kept []browse.GroupKey // replaces the view's Lines, unless it is nil
+	grouped       bool
+	groups        []browse.Group   // also the groups without values
+	before, after shell.ChartLines // at the start and the end of the step
+	lacksLine     bool             // only a new pass can draw a ticked group
 }
 
 func (d *chartData) newConsumer(round *browse.Round) consumer {
-	round.Chart = d.field
+	var places shell.ChartLines
 	if d.groupField != "" {
-		round.Preferred = d.state.Lines
+		places = d.state.ChartLines
 	}
+	round.Chart = d.field
+	round.Preferred = slices.AppendSeq(tickedLines(places), maps.Keys(places.Borrowers))
+
 	c := consumer{finish: func(_ context.Context, summary *browse.Summary) (func(), error) {
-		snapshot := d.snapshot(summary, round.Preferred)
+		snapshot := d.snapshot(summary, places)
 		return func() { d.apply(snapshot) }, nil
 	}}
 	if d.groupField != "" {
@@ -63,63 +71,47 @@ func (d *chartData) apply(s chartSnapshot) {
 	}
 }
 
-func (d *chartData) snapshot(summary *browse.Summary, kept []browse.GroupKey) chartSnapshot {
-	groups := slices.DeleteFunc(summary.Groups(), func(g browse.Group) bool { return g.Charted == 0 })
+func (d *chartData) snapshot(summary *browse.Summary, places shell.ChartLines) chartSnapshot {
+	s := chartSnapshot{
+		offers: d.senders.groupFields(d.field), grouped: d.groupField != "", groups: summary.Groups(), before: places,
+	}
+
+	groups := slices.DeleteFunc(slices.Clone(s.groups), func(g browse.Group) bool { return g.Charted == 0 })
 	names := groupNames(groups)
 	length := maxShortLabel
 	if len(groups) <= fewLines {
 		length = format.MaxTitleLen
 	}
 
-	s := chartSnapshot{offers: d.senders.groupFields(d.field)}
-	var drawn []browse.GroupKey
+	var drawable, skipped []browse.GroupKey
+	for _, g := range groups {
+		if summary.HasLine(g.Key) {
+			drawable = append(drawable, g.Key)
+		} else if isTicked(places, g.Key) {
+			skipped = append(skipped, g.Key)
+		}
+	}
+	s.after = placeLines(places, drawable, skipped)
+	s.lacksLine = len(skipped) > 0
+
 	var allStates series.StateSet
 	for _, g := range groups {
-		values, states := summary.Line(g.Key)
-		if values == nil {
+		color, placed := lineColor(s.after, g.Key)
+		if !placed || !summary.HasLine(g.Key) {
 			s.others++
 			continue
 		}
 
-		line := widgets.Line{Series: values}
-		if d.groupField != "" {
+		values, states := summary.Line(g.Key)
+		line := widgets.Line{Series: values, Color: color}
+		if s.grouped {
 			line.Name = names.Shorten(groupLabel(g, d.groupField), length)
 		}
 		s.lines = append(s.lines, line)
-		drawn = append(drawn, g.Key)
 		allStates |= states
-	}
-
-	order := placeLines(kept, drawn)
-	for i, key := range drawn {
-		s.lines[i].Color = slices.Index(order, key)
-	}
-
-	// Only a complete pass shows that a group has no values.
-	oldest, _ := summary.Covered()
-	final := oldest <= 1 || slices.Equal(order[:len(kept)], kept)
-	if final && d.groupField != "" {
-		s.kept = order
 	}
 
 	s.plot = widgets.NewPlot(s.lines)
 	s.plot.States = allStates.Labels()
 	return s
-}
-
-// placeLines returns kept with a place for each drawn group. A group without a line loses its place
-// only when no other place is free, so up to eight groups keep their colors through any search.
-func placeLines(kept, drawn []browse.GroupKey) []browse.GroupKey {
-	order := slices.Clone(kept)
-	isFree := func(key browse.GroupKey) bool { return !slices.Contains(drawn, key) }
-	for _, key := range drawn {
-		switch {
-		case slices.Contains(order, key):
-		case len(order) < browse.MaxLines:
-			order = append(order, key)
-		default:
-			order[slices.IndexFunc(order, isFree)] = key
-		}
-	}
-	return order
 }

@@ -1,10 +1,12 @@
 package streamlog
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -66,7 +68,7 @@ func TestChartKeepsItsLinesAndColors(t *testing.T) {
 	s.Publish(letterEvents("eh")...)
 	s = s.restarted(dir)
 	s.tap("Clear")
-	s.wantColors("dafgbijc")
+	s.wantColors("defghijc")
 
 	s.choose("By type", "By c")
 	s.wantColors("20.......")
@@ -81,4 +83,33 @@ func TestKeptLineOfASilentSensor(t *testing.T) {
 	s = s.restarted(dir)
 	s.wantColors("abcdefgh")
 	s.wantLines(map[string]int{"a": 2, "b": 151, "c": 151, "d": 151, "e": 151, "f": 151, "g": 151, "h": 151})
+}
+
+func TestLinesSurviveMidnight(t *testing.T) {
+	h := newHarnessAt(t, midnight.Add(-time.Hour))
+	h.Publish(letterEvents("ijabcdefgh")...)
+	s := openLog(h)
+	s.choose(allTime, today)
+	s.choose("Group by", "By type")
+	s.choose("Chart", "c")
+	s.wantColors("abcdefgh")
+	saved := s.marshalViews()
+
+	s.pass(2 * time.Hour)
+	for _, c := range [][2]string{{"j", "j......."}, {"i", "ji......"}, {"hc", "jic....h"}, {"gfedba", "abcdefgh"}} {
+		h.Publish(letterEvents(c[0])...)
+		h.Reload()
+		s.wantColors(c[1])
+		if got := s.marshalViews(); got != saved {
+			t.Errorf("after %s, the views changed from %s to %s", c[0], saved, got)
+		}
+	}
+}
+
+func (s fixture) marshalViews() string {
+	data, err := json.Marshal(s.Env.State.Views)
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	return string(data)
 }

@@ -65,7 +65,7 @@ func (f *filter) toggleType(name string) {
 }
 
 // toggled returns a copy of list without value, or with value if list lacks it. An empty result is nil.
-func toggled(list []string, value string) []string {
+func toggled[T comparable](list []T, value T) []T {
 	if i := slices.Index(list, value); i >= 0 {
 		return slices.Concat(list[:i], list[i+1:])
 	}

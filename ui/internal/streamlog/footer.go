@@ -68,6 +68,8 @@ func (f *footer) render(v *View) {
 func (v *View) chartStatus() string {
 	p := v.chart.pass
 	switch {
+	case v.chart.shown.lacksLine && v.next != nil:
+		return " · chart at " + v.next.search.progress
 	case p == nil || p.complete() || p == v.listing.search && !v.listing.truncated():
 		return ""
 	case p.err != nil || v.stream.Damage != "":

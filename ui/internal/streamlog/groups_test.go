@@ -50,7 +50,7 @@ func (s fixture) wantGroups(want ...string) {
 func (s fixture) wantLines(want map[string]int) {
 	s.T.Helper()
 	got := map[string]int{}
-	for _, line := range s.chart.lines {
+	for _, line := range s.chart.shown.lines {
 		got[line.Name] = line.Series.Len()
 	}
 	if !maps.Equal(got, want) {

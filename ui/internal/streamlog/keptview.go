@@ -62,9 +62,9 @@ func (v *View) keepView() {
 }
 
 // keepLines records the groups that the chart has drawn.
-func (v *View) keepLines(lines []browse.GroupKey) {
-	if !slices.Equal(lines, v.state.Lines) {
-		v.state.Lines = lines
+func (v *View) keepLines(lines shell.ChartLines) {
+	if !sameLines(lines, v.state.ChartLines) {
+		v.state.ChartLines = lines
 		v.keepView()
 	}
 }

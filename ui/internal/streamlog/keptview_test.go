@@ -354,7 +354,7 @@ func TestChoiceAfterALinkKeepsTheFilter(t *testing.T) {
 
 			s.tap("‹ Back")
 			s.wantGroups(c.want)
-			s.keepLines(nil) // the groups are drawn only now
+			s.keepLines(shell.ChartLines{}) // the groups are drawn only now
 			if got := s.savedViews(dir); got != saved {
 				t.Errorf("saved %s, but went back to %s", saved, got)
 			}

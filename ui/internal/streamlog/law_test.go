@@ -29,7 +29,7 @@ func (s fixture) table() []string {
 	}
 
 	lines := []string{s.footer.summary.Text, s.filter.period.menu.Selected}
-	for _, line := range s.chart.lines {
+	for _, line := range s.chart.shown.lines {
 		lines = append(lines, fmt.Sprintf("%s: %d values in color %d", line.Name, line.Series.Len(), line.Color))
 	}
 	for i, text := range s.groupRows() {
@@ -98,6 +98,13 @@ func actionsOn(s fixture, spy *scanSpy, r *rand.Rand) map[string]action {
 			s.Publish(randomReports(r, 1+r.IntN(12))...)
 			s.Advance(s.latest())
 		}),
+		"line": live(func() {
+			if groups := s.chart.shown.groups; s.chart.shown.grouped && len(groups) > 0 {
+				key := pick(r, pick(r, groups...).Key, pick(r, append(tickedLines(s.state.ChartLines), groups[0].Key)...))
+				s.state.ChartLines, _ = toggleLine(s.state.ChartLines, key)
+				s.state.changed()
+			}
+		}),
 		"scroll": func() bool {
 			s.scroll(pick[float32](r, 90, -9000))
 			return s.state.Group == ""
@@ -127,7 +134,7 @@ func testLaw(t *testing.T, r *rand.Rand) {
 	actions := actionsOn(s, spy, r)
 
 	// In two rounds of three, the user only watches. A choice would hide a stale view behind a new pass.
-	all := append(slices.Sorted(maps.Keys(actions)), "group", "group", "period", "chart")
+	all := append(slices.Sorted(maps.Keys(actions)), "group", "group", "period", "chart", "line", "line")
 	passive := []string{"reports", "reports", "reports", "reports", "minutes", "sleep", "scroll", "other window", "dropout"}
 	s.groupBy.choose(pick(r, "room", "type"))
 	s.chart.menu.choose("c")

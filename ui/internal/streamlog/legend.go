@@ -15,26 +15,34 @@ import (
 const swatchWidth, swatchHeight = 14, 4
 
 // legend names the lines of a chart, or offers the fields that would divide its single line.
+// A click on the names opens the menu of lines.
 type legend struct {
-	onGroup func(field string)
-	content *fyne.Container
+	onGroup        func(field string)
+	menu           *lineMenu
+	items, content *fyne.Container
 
 	lines  []widgets.Line // without their series
 	offers []string
 	others int
 }
 
-func newLegend(onGroup func(field string)) *legend {
-	return &legend{onGroup: onGroup, content: widgets.NewContainer(new(flowLayout))}
+func newLegend(s *state) *legend {
+	l := &legend{onGroup: s.chooseGroup, menu: newLineMenu(s), items: widgets.NewContainer(new(flowLayout))}
+	l.content = container.NewStack(widgets.Padded(l.menu.button, -style.SmallGap, -1), l.items) // the focus ring clears the names
+	return l
 }
 
 // set keeps the widgets of an unchanged legend, so that they keep the focus.
 func (l *legend) set(s chartSnapshot) {
+	wasGrouped := l.menu.button.Visible()
+	l.menu.set(s)
+
 	var lines []widgets.Line
 	for _, line := range s.lines {
 		lines = append(lines, widgets.Line{Name: line.Name, Color: line.Color})
 	}
-	if slices.Equal(lines, l.lines) && slices.Equal(s.offers, l.offers) && s.others == l.others {
+	sameItems := slices.Equal(lines, l.lines) && slices.Equal(s.offers, l.offers) && s.others == l.others
+	if sameItems && s.grouped == wasGrouped {
 		return
 	}
 	l.lines = lines
@@ -50,12 +58,17 @@ func (l *legend) set(s chartSnapshot) {
 	if s.others > 0 {
 		items = append(items, widgets.Caption(format.Plural(s.others, "other value is", "other values are")+" not drawn"))
 	}
+	if s.grouped {
+		hint := widgets.Caption("Choose lines…")
+		hint.Color = theme.ColorNamePrimary
+		items = append(items, hint)
+	}
 	for _, field := range s.offers {
 		items = append(items, l.newOffer(field))
 	}
 
-	widgets.UnfocusWithin(l.content)
-	l.content.Objects = items
+	widgets.UnfocusWithin(l.items)
+	l.items.Objects = items
 	l.content.Refresh()
 }
 

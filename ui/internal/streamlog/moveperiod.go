@@ -11,7 +11,7 @@ import (
 // maxPeriodLag is how long the menu keeps the period's name while the rows have its old bounds.
 const maxPeriodLag = 2 * time.Second
 
-// nextListing is the listing of a moved period, before it is shown.
+// nextListing is the listing of a moved period or of another line, before it is shown.
 type nextListing struct {
 	*listing
 	bounds  period
@@ -45,17 +45,22 @@ func (n *nextListing) ready() bool {
 // movePeriod keeps a named period current, unless the view is paused. When a bound changes, a second
 // listing reads the new period, and replaces the first once it is complete. The rows and the chart
 // thus never flash empty, and the groups keep their scroll position.
+//
+// A ticked group whose values the search has skipped gets its line in the same way.
 func (v *View) movePeriod() {
-	name := v.state.Period.Name
-	if name == "" || v.paused() {
+	moves := v.state.Period.Name != "" && !v.paused()
+	if !moves && v.nextMoves() {
 		v.dropNext()
-		return
 	}
-
 	if v.next != nil && v.next.ready() {
 		v.showNext()
 	}
-	if p := presetPeriod(name, v.env.Now()); v.next == nil && p != v.state.bounds {
+
+	p := v.state.bounds
+	if moves {
+		p = presetPeriod(v.state.Period.Name, v.env.Now())
+	}
+	if v.next == nil && (p != v.state.bounds || v.chart.shown.lacksLine) {
 		v.next = &nextListing{listing: v.newListing(p), bounds: p, started: v.env.Now()}
 		v.next.advance(v.stream.Head)
 	}
@@ -64,7 +69,14 @@ func (v *View) movePeriod() {
 	}
 }
 
+// nextMoves reports whether a listing of other bounds is being read.
+func (v *View) nextMoves() bool { return v.next != nil && v.next.bounds != v.state.bounds }
+
 func (v *View) showNext() {
+	if v.paused() && v.listing.groups != nil {
+		v.next.groups.shown = v.listing.groups.shown
+	}
+
 	v.listing.stop()
 	v.listing = v.next.listing
 	v.state.bounds = v.next.bounds
@@ -84,5 +96,5 @@ func (v *View) dropNext() {
 
 // periodLags reports whether the rows stay with the old period for a noticeable time.
 func (v *View) periodLags() bool {
-	return v.next != nil && (v.next.search.err != nil || v.env.Now().Sub(v.next.started) > maxPeriodLag)
+	return v.nextMoves() && (v.next.search.err != nil || v.env.Now().Sub(v.next.started) > maxPeriodLag)
 }

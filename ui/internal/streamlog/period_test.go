@@ -86,7 +86,7 @@ func (s fixture) dragChart(from, to float32) {
 
 // charted returns the number of values in the chart's lines.
 func (s fixture) charted() (count int) {
-	for _, line := range s.chart.lines {
+	for _, line := range s.chart.shown.lines {
 		count += line.Series.Len()
 	}
 	return count

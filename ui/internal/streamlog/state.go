@@ -53,7 +53,7 @@ func (s *state) normalize() {
 	s.Lines = firstDistinct(s.Lines, browse.MaxLines)
 
 	if !s.hasGrouping() {
-		s.Lines = nil
+		s.ChartLines = shell.ChartLines{}
 	}
 
 	if s.sortColumn() == unsorted || !s.hasGrouping() {
@@ -101,7 +101,7 @@ func (s *state) chooseChart(field string) {
 // chooseGroup groups by a field, or by none for "".
 func (s *state) chooseGroup(field string) {
 	if field != cmp.Or(s.Group, s.Back.Group) {
-		s.Lines = nil
+		s.ChartLines = shell.ChartLines{}
 	}
 	s.Group = field
 	s.Back = shell.Grouping{}
@@ -158,7 +158,7 @@ func (s *state) kept() shell.StreamView {
 		view.Group = s.lifted.Group
 		view.Sort = s.lifted.Sort
 		view.Back = s.lifted.Back
-		view.Lines = s.lifted.Lines
+		view.ChartLines = s.lifted.ChartLines
 	}
 	return view
 }

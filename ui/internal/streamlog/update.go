@@ -29,6 +29,7 @@ func (v *View) update() {
 	}
 	v.listing.advance(v.stream.Head)
 	v.chart.advance(v.stream.Head)
+	v.chart.redraw()
 
 	v.applyOrder()
 	v.keepView()

@@ -69,6 +69,11 @@ func (p *Picker) Update() {
 	}
 }
 
+// Refuse says why a choice had no effect. The reason replaces the open menu's note until the next choice.
+func (p *Picker) Refuse(reason string) {
+	p.open.refusal = reason
+}
+
 // Close closes the menu, and drops its texts, which can be decrypted names.
 func (p *Picker) Close() {
 	if p.open != nil {
@@ -83,6 +88,7 @@ type pickerPopUp struct {
 	shown   []Choice
 	matches int // the number of shown choices before the typed name
 	active  int // the highlighted choice; 0 if none is shown
+	refusal string
 
 	at           fyne.Position
 	rowHeight    float32
@@ -126,7 +132,12 @@ func (m *pickerPopUp) update() {
 	if len(m.shown) == 0 && (typed != "" || note == "") {
 		note = strings.TrimSpace("Nothing matches. " + note)
 	}
-	m.note.Set(note)
+	color := style.ColorMuted
+	if m.refusal != "" {
+		note = m.refusal
+		color = theme.ColorNameError
+	}
+	m.note.SetColored(note, color)
 	m.footer.Hidden = note == ""
 	m.fit(all)
 	m.list.Refresh()
@@ -185,6 +196,7 @@ func (m *pickerPopUp) choose(i int) {
 
 	if m.picker.Multiple {
 		m.active = i
+		m.refusal = ""
 		m.popup.Canvas.Focus(m.filter)
 		m.filter.restart()
 	} else {

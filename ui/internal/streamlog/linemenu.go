@@ -1,0 +1,87 @@
+package streamlog
+
+import (
+	"fmt"
+	"slices"
+
+	"hearth/internal/browse"
+	"hearth/ui/internal/widgets"
+)
+
+// lineMenu lets the user choose the groups that a chart draws.
+type lineMenu struct {
+	widgets.Picker
+	state  *state
+	button *widgets.Clickable // lies behind the legend's names; hidden unless the chart has groups
+	groups []browse.Group
+	first  []browse.GroupKey // the groups that were ticked when the menu opened
+}
+
+func newLineMenu(s *state) *lineMenu {
+	m := &lineMenu{state: s}
+	m.Picker = widgets.Picker{Choices: m.choices, Multiple: true}
+	m.button = widgets.NewClickable(widgets.VBox(0), m.open)
+	m.button.Hide()
+	return m
+}
+
+func (m *lineMenu) open() {
+	widgets.WindowOf(m.button).Canvas().Focus(m.button) // the keyboard returns here
+	m.first = tickedLines(m.state.ChartLines)
+	m.ShowBelow(m.button)
+}
+
+// set lists the groups of a chart. A chart without groups closes the menu, which can list decrypted names.
+func (m *lineMenu) set(s chartSnapshot) {
+	if m.button.Visible() && !s.grouped {
+		m.Close()
+		widgets.UnfocusWithin(m.button)
+	}
+
+	m.groups = s.groups
+	m.button.Hidden = !s.grouped
+	m.Update()
+}
+
+// choices lists the ticked groups, and then the other groups that have values.
+func (m *lineMenu) choices() ([]widgets.Choice, string) {
+	var choices []widgets.Choice
+	for i, key := range m.first {
+		at := slices.IndexFunc(m.groups, func(g browse.Group) bool { return g.Key == key })
+		if at < 0 { // a view keeps only the hash of a value, so a group without matches has no name
+			choices = append(choices, m.newChoice(browse.Group{Key: key}, fmt.Sprint("Kept line ", i+1)))
+			continue
+		}
+		choices = append(choices, m.newChoice(m.groups[at], groupLabel(m.groups[at], m.state.Group)))
+	}
+
+	for _, g := range m.groups {
+		if g.Charted != 0 && !slices.Contains(m.first, g.Key) {
+			choices = append(choices, m.newChoice(g, groupLabel(g, m.state.Group)))
+		}
+	}
+	return choices, fmt.Sprintf("Choose up to %d lines.", browse.MaxLines)
+}
+
+func (m *lineMenu) newChoice(g browse.Group, name string) widgets.Choice {
+	c := widgets.Choice{Label: name, Name: name, Checked: isTicked(m.state.ChartLines, g.Key), Choose: func() { m.toggle(g.Key) }}
+	_, borrows := m.state.Borrowers[g.Key]
+	switch {
+	case g.Charted == 0:
+		c.Label += " (no values)"
+	case borrows:
+		c.Label += " (drawn for now)"
+	}
+	return c
+}
+
+func (m *lineMenu) toggle(key browse.GroupKey) {
+	lines, ok := toggleLine(m.state.ChartLines, key)
+	if !ok {
+		m.Refuse(fmt.Sprintf("The limit is %d lines. Untick another line first.", browse.MaxLines))
+		return
+	}
+
+	m.state.ChartLines = lines
+	m.state.changed()
+}
