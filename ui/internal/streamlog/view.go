@@ -236,6 +236,7 @@ func (v *View) Escape() {
 		v.filter.closeMenus()
 		v.columnMenu.Close()
 		v.chart.menu.Close()
+		v.chart.legend.menu.Close()
 		v.groupBy.Close()
 		v.menu.close()
 	case c.Focused() == v.filter.text && v.filter.text.Text != "":
