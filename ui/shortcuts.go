@@ -125,7 +125,7 @@ func (v *mainWindow) showHelp() {
 		return
 	}
 	c.Unfocus() // so that Esc and F1 reach the window
-	lines := widgets.VBox(5)
+	lines := widgets.VBox(4)
 	for _, s := range v.shortcuts() {
 		lines.Add(widgets.HBox(style.Gap,
 			widgets.FixedWidth(170, widgets.Mono(s.keys)),

@@ -57,6 +57,26 @@ func TestFindFilter(t *testing.T) {
 	}
 }
 
+// F3 also works while the search has the focus.
+func TestF3GoesToTheNextMatch(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "tea, more tea")
+	s.window.showScreen(s.window.streams)
+	s.Reload()
+	s.window.focusFilter()
+	search := s.Canvas.Focused().(*widgets.Entry)
+	search.SetText("tea")
+	s.window.focusGoTo()
+	s.Submit("1")
+	uitest.WantText(t, s.Frame.Content(), "1 of 2")
+
+	for _, want := range []string{"2 of 2", "1 of 2"} {
+		s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyF3})
+		uitest.WantText(t, s.Frame.Content(), want)
+		s.Canvas.Focus(search)
+	}
+}
+
 // Tab reaches the sidebar, the filter and the list.
 func TestTabReachesAll(t *testing.T) {
 	s := newFixture(t)

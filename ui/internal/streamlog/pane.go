@@ -38,7 +38,8 @@ type pane struct {
 	tabLine, top     *fyne.Container
 	save             *shell.SaveButton
 	text             *textView
-	nextMatch        *widgets.Button
+	matchCount       *widgets.Label
+	nextMatch        *widgets.Clickable
 	chain            *chainView
 	content          *fyne.Container
 }
@@ -54,16 +55,17 @@ func newPane(env *shell.Env, goTo func(console.Event), onMenu textMenuFunc, onCl
 		tabLine: widgets.HBox(2),
 		text:    newTextView(onMenu),
 	}
-	p.nextMatch = widgets.NewIconButton("", theme.MoveDownIcon(), func() { p.stepMatch(1) })
-	p.nextMatch.Importance = widget.LowImportance
+	p.matchCount = widgets.Caption("")
+	p.matchCount.Color = theme.ColorNamePrimary
+	p.nextMatch = widgets.NewClickable(widgets.Padded(p.matchCount, 4, 0), func() { p.stepMatch(1) })
 	p.info.Truncate = true
 	p.chain = newChainView(env, goTo, p.setChainTitle)
 	p.save = shell.NewSaveButton(env, p.saveTarget, p.showMessage)
 	closeButton := widgets.NewIconButton("", theme.CancelIcon(), onClose)
 	closeButton.Importance = widget.LowImportance
 
-	tools := widgets.HBox(0, p.nextMatch, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
-	lines := widgets.VBox(0, widgets.Bar(tools, p.name), widgets.HBoxGrow(0, 1, p.size, p.info), p.message)
+	tools := widgets.HBox(0, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
+	lines := widgets.VBox(0, widgets.Bar(tools, p.name), widgets.HBoxGrow(0, 1, p.size, p.info, p.nextMatch), p.message)
 	p.top = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(lines, style.Gap, 3))
 	body := container.NewStack(p.text.content(), widgets.Padded(p.chain.content, style.SmallGap, 0))
 	p.content = widgets.HeaderBody(p.top, body)
@@ -189,7 +191,7 @@ func (p *pane) stepMatch(step int) {
 func (p *pane) showMatchCount() {
 	count := len(p.text.Matches)
 	p.nextMatch.Hidden = count == 0
-	p.nextMatch.SetText(format.Number(p.text.match+1) + " of " + format.Number(count))
+	p.matchCount.Set(fmt.Sprintf("Match %s of %s (F3)", format.Number(p.text.match+1), format.Number(count)))
 	p.top.Refresh()
 }
 

@@ -19,6 +19,15 @@ func wrapped(text string, width int) (lines []string) {
 	return lines
 }
 
+// displayWidth returns the number of columns that s occupies.
+func displayWidth(s string) int {
+	n := 0
+	for _, r := range s {
+		n += runeWidth(r)
+	}
+	return n
+}
+
 func TestWrapText(t *testing.T) {
 	for _, test := range []struct {
 		text  string

@@ -153,7 +153,7 @@ func TestOpenEntryScrollsToItsMatches(t *testing.T) {
 
 	s.StepMatch(1)
 	uitest.WantText(t, s.pane.content, "2 of 2", "second Kettle")
-	s.tap("2 of 2")
+	s.tap("Match 2 of 2 (F3)")
 	uitest.WantText(t, s.pane.content, "1 of 2", "first kettle")
 	s.StepMatch(-1)
 	uitest.WantText(t, s.pane.content, "2 of 2", "second Kettle")

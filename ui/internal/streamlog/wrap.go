@@ -21,56 +21,48 @@ type textLine struct {
 	indent int // columns before the text
 }
 
-// wrapText breaks text into lines of at most width columns, preferring a space in the
-// second half of a line. A line that continues a value is indented below the value's name.
+// wrapText breaks text into lines of at most width columns. A line that continues a value is
+// indented below the value's name.
 func wrapText(text string, width int, continues func(offset int) bool) []textLine {
 	var lines []textLine
-	offset, depth := 0, 0
-	for line := range strings.Lines(text) {
-		indent := 0
+	depth := 0
+	for offset := 0; offset < len(text); {
+		line := textLine{offset: offset}
 		if continues(offset) {
-			indent = min(depth+valueIndent, width/4)
-		} else {
-			depth = len(line) - len(strings.TrimLeft(line, " "))
+			line.indent = min(depth+valueIndent, width/4)
 		}
 
-		columns := max(width-indent, 2) // must fit a wide character
-		for _, part := range wrapLine(strings.TrimSuffix(line, "\n"), columns) {
-			lines = append(lines, textLine{part, offset, indent})
-			offset += len(part)
+		line.text = firstLine(text[offset:], max(width-line.indent, 2)) // must fit a wide character
+		if line.indent == 0 {
+			depth = len(line.text) - len(strings.TrimLeft(line.text, " "))
 		}
-		offset += len("\n")
+		lines = append(lines, line)
+
+		offset += len(line.text)
+		if strings.HasPrefix(text[offset:], "\n") {
+			offset++
+		}
 	}
 	return lines
 }
 
-func wrapLine(line string, width int) (lines []string) {
-	start, space, remaining := 0, 0, width
-	for i, r := range line {
-		if remaining < runeWidth(r) {
-			end := i
-			if space > start+(i-start)/2 {
-				end = space
-			}
-			lines = append(lines, line[start:end])
-			remaining = width - displayWidth(line[end:i])
-			start, space = end, end
-		}
-		remaining -= runeWidth(r)
-		if r == ' ' {
+// firstLine returns the start of text that fits a width. It prefers to end after a space in its second half.
+func firstLine(text string, width int) string {
+	space := 0
+	for i, r := range text {
+		width -= runeWidth(r)
+		switch {
+		case r == '\n':
+			return text[:i]
+		case width < 0 && space > i/2:
+			return text[:space]
+		case width < 0 && i > 0:
+			return text[:i]
+		case r == ' ':
 			space = i + 1
 		}
 	}
-	return append(lines, line[start:])
-}
-
-// displayWidth returns the number of columns that s occupies.
-func displayWidth(s string) int {
-	n := 0
-	for _, r := range s {
-		n += runeWidth(r)
-	}
-	return n
+	return text
 }
 
 func runeWidth(r rune) int {

@@ -42,7 +42,8 @@ func revealMatch(segments []Segment, width float32, measure func(string) float32
 
 func isMatch(s Segment) bool { return s.Fill != "" }
 
-// hiddenMatchEnd returns the index after the first match that ends beyond the width, or 0.
+// hiddenMatchEnd returns the index after the first match that ends beyond the width, or 0. A word that
+// the line has shown before does not count.
 func hiddenMatchEnd(segments []Segment, width float32, measure func(string) float32) int {
 	end := 0
 	for i, s := range segments {
@@ -53,7 +54,12 @@ func hiddenMatchEnd(segments []Segment, width float32, measure func(string) floa
 		if width >= 0 {
 			width -= measure(s.Text)
 		}
-		if width < 0 && isMatch(s) {
+		if width >= 0 || !isMatch(s) {
+			continue
+		}
+
+		isSame := func(earlier Segment) bool { return isMatch(earlier) && strings.EqualFold(earlier.Text, s.Text) }
+		if end > 0 || !slices.ContainsFunc(segments[:i], isSame) {
 			end = i + 1
 		}
 	}

@@ -45,6 +45,7 @@ func TestRowIsCutOnlyForAHiddenMatch(t *testing.T) {
 		{"*room a*|b 1234|*c 2*|d 1234|*e 3*", 22, "room a … · c 2 … · e 3"},
 		{note + "*saffron*", 47, note + "saffron"},
 		{note + "*saffron*", 21, "… stock and saffron"},
+		{"*Rice* first|" + note + "*rice*", 21, "Rice first · " + note + "rice"},
 		{note + "|*id 7*", 23, "für the risotto… · id 7"},
 	} {
 		var got strings.Builder

@@ -205,7 +205,7 @@ func (v *rowRenderer) Refresh() {
 	if v.row.State.focused || v.row.focusedColumn != noColumn {
 		v.bar.FillColor = paint(theme.ColorNamePrimary)
 	}
-	if v.row.State.GroupLine != (GroupLine{}) {
+	if v.row.State.GroupLine != (GroupLine{}) && v.row.State.Mark == nil {
 		v.groupLine.FillColor = paint(theme.ColorNameInputBorder)
 	}
 	v.columns = v.row.columns.all() // only their number is fixed
