@@ -10,7 +10,7 @@ import (
 
 const (
 	// defaultPaneShare is the open entry's share of the height that it divides with the rows.
-	defaultPaneShare = 0.48
+	defaultPaneShare = 0.42
 
 	// minPaneBody fits three lines below the pane's title.
 	minPaneBody = 64
