@@ -2,7 +2,7 @@ package refusal
 
 import "strings"
 
-// ownerPhrases maps each phrase in which a relay tells a device about its owner to the words for the owner.
+// ownerPhrases rewords each phrase that refers a device to the relay's owner.
 // Saved refusals and older relays still have the phrases of earlier releases, so those stay.
 var ownerPhrases = strings.NewReplacer(
 	// The remedy of these refusals says how to issue a key.

@@ -3,6 +3,7 @@ package windowtest
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -72,7 +73,7 @@ func TestBrowsingGuide(t *testing.T) {
 	r.press("ctrl+2")
 	r.waitForText("washer")
 	r.choose("Group by", "By type")
-	r.waitForText("26 values")
+	r.waitForText("26 types")
 	r.choose("Chart")
 	r.waitForText("whole path")
 	r.typeText("temp")
@@ -83,7 +84,7 @@ func TestBrowsingGuide(t *testing.T) {
 
 	r.stop()
 	r.open("--name", "Hearth on Desktop")
-	r.waitForText("26 values")
+	r.waitForText("26 types")
 	r.waitForNoText("searching")
 	r.waitForNoText("chart at")
 	r.picture("browse.png", "Attic sensor")
@@ -103,7 +104,7 @@ func TestBrowsingGuide(t *testing.T) {
 	r.waitForClipboard(`type="zigbee2mqtt/Attic sensor" retained=false`)
 
 	r.choose("Groups")
-	r.waitForText("26 values")
+	r.waitForText("26 types")
 	r.choose("Reset view")
 	r.waitForText("washer")
 	r.press("ctrl+f")
@@ -113,6 +114,35 @@ func TestBrowsingGuide(t *testing.T) {
 	r.waitForText("Last hour")
 	r.choose("Clear")
 	r.waitForText("washer")
+}
+
+// A word in a long text is found, and a double click selects that text.
+func TestFindAndCopyAValue(t *testing.T) {
+	t.Parallel()
+	network, _ := apptest.NewNamespaces(t)
+	d := startDesktop(t, network, "Hearth at home")
+	filler := strings.Repeat("the soup simmers\n", 40)
+	text := filler + "first kettle\n" + filler + "second kettle\nserve with bread"
+	d.Run(0, "", "append", "notes", `{"title":"dinner","steps":`+strconv.Quote(text)+`}`)
+	d.waitForText("notes")
+	d.press("ctrl+2", "ctrl+f")
+	d.waitForText("dinner")
+	d.typeText("kettle")
+	d.waitForText("1 match")
+
+	d.press("Return", "Down")
+	d.waitForText("Match 1 of 2")
+	d.press("F3")
+	at := d.screen.findText(t, "serve with bread")[0]
+	d.screen.run(t, "xdotool", "mousemove", strconv.Itoa(at.X), strconv.Itoa(at.Y), "click", "--repeat", "2", "--delay", "20", "1")
+	apptest.Eventually(t, "Ctrl+C copies the value", func() bool {
+		d.press("ctrl+c")
+		copied, _ := d.screen.command(t, "xclip", "-out", "-selection", "clipboard").Output() // fails while it is empty
+		return string(copied) == text
+	})
+
+	d.press("shift+F3")
+	d.waitForText("Match 1 of 2")
 }
 
 // The window draws new entries after a sleep that outlasts Fyne's cache.

@@ -145,7 +145,11 @@ func (m *contextMenu) openForField(field string, at fyne.Position, items []*fyne
 	record := v.pane.entry.Record
 	query := v.listing.query
 	if v.pane.view.title == envelopeTab {
-		_, field, _ = strings.Cut("."+field, ".event.")
+		member, inEvent := strings.CutPrefix(field, "event.")
+		field = member
+		if !inEvent {
+			field = ""
+		}
 	}
 
 	m.job = v.env.StartJob(func(context.Context) (func(), error) {

@@ -29,7 +29,8 @@ func TestChartKeepsItsDivider(t *testing.T) {
 	if got := drag(-1000); got != least {
 		t.Errorf("the chart shrank from %v to %v", least, got)
 	}
-	if drag(5000); s.body.Size().Height < minRowsHeight {
+	drag(5000)
+	if s.body.Size().Height < minRowsHeight {
 		t.Errorf("the rows have %v", s.body.Size().Height)
 	}
 

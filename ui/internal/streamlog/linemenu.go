@@ -12,7 +12,7 @@ import (
 type lineMenu struct {
 	widgets.Picker
 	state  *state
-	button *widgets.Clickable // lies behind the legend's names; hidden unless the chart has groups
+	button *widgets.Clickable // is drawn behind the legend's names; hidden unless the chart has groups
 	groups []browse.Group
 	first  []browse.GroupKey // the groups that were ticked when the menu opened
 }

@@ -23,6 +23,7 @@ import (
 // pane shows the selected entry or event.
 type pane struct {
 	env       *shell.Env
+	reader    *browse.Reader
 	stream    console.Stream
 	position  uint64 // of the selection; 0 for none
 	job       *shell.Job
@@ -77,6 +78,7 @@ func newPane(env *shell.Env, goTo func(console.Event), onMenu textMenuFunc, onCl
 // search, and scrolls to the first.
 func (p *pane) open(reader *browse.Reader, s console.Stream, position uint64, search string, onShown func()) {
 	p.job.Cancel()
+	p.reader = reader
 	p.stream = s
 	p.position = position
 
@@ -105,7 +107,9 @@ func (p *pane) close() {
 	}
 
 	p.job.Cancel()
+	p.reader = nil
 	p.position = 0
+	p.search = ""
 	p.entry = entry{}
 	p.setTabs(nil)
 	p.showView(entryView{})
@@ -239,7 +243,8 @@ func (p *pane) clipboardText() string { return p.view.copiedText() }
 
 // saveTarget returns the complete data of the current tab.
 func (p *pane) saveTarget() shell.SaveTarget {
-	data := p.view.data
+	reader := p.reader
+	position := p.entry.Position
 	stored := p.view.stored
 
 	kind := shell.KindHex
@@ -251,7 +256,13 @@ func (p *pane) saveTarget() shell.SaveTarget {
 	}
 
 	return shell.SaveTarget{
-		Name: shell.FileName(p.stream.Name, p.entry.Position, kind),
-		Read: func(context.Context) ([]byte, error) { return data, nil },
+		Name: shell.FileName(p.stream.Name, position, kind),
+		Read: func(ctx context.Context) ([]byte, error) {
+			r, err := reader.Record(ctx, position)
+			if stored {
+				return r.Data, err
+			}
+			return r.Content, err
+		},
 	}
 }
