@@ -6,6 +6,7 @@ import "slices"
 type Cell struct {
 	Text     string // shortened; safe to display; empty if the field is missing or null
 	IsNumber bool   // also for text such as "21.5"
+	Match    bool   // it has a word of the search
 
 	sortKey sortKey
 }
@@ -31,7 +32,8 @@ func (r Record) Cells(names []string, search string) []Cell {
 		last = f.indexIn(names)
 		if last >= 0 && cells[last].Text == "" && !f.null {
 			cells[last] = newCell(f.label(maxRowLen))
-			if text, cut := wordExcerpt(f.value, maxKeptStart, maxRowLen, words...); cut {
+			if text, _ := wordExcerpt(f.value, maxKeptStart, maxRowLen, words...); text != "" {
+				cells[last].Match = true
 				cells[last].Text = text
 			}
 		}

@@ -20,6 +20,7 @@ type Display struct {
 	Text    string
 	Values  []Value // in order; plain text has none
 	Matches []Range // in order
+	More    bool    // the content may have further matches
 
 	whole document
 }
@@ -60,14 +61,15 @@ func NewDisplay(view render.View, content []byte, search string) Display {
 	return b.Display
 }
 
-// Field returns the [Field.Name] of a value, and its exact text without quotes and escapes. The text
-// is complete, even if the display cuts it.
+// Field returns the [Field.Name] of a value, and its text without quotes, escapes and color codes.
+// The text is complete, even if the display cuts it.
 func (d Display) Field(v Value) (name, text string) {
 	index := 0
 	w := walker{indexes: true}
 	w.walk(d.whole, func(f field) bool {
 		if index == v.index {
-			name, text = string(f.name()), cmp.Or(f.empty, string(f.value))
+			name = string(f.name())
+			text = cmp.Or(f.empty, string(escape.StripColors(f.value)))
 		}
 		index++
 		return index <= v.index

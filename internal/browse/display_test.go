@@ -37,6 +37,7 @@ func TestDisplayedStrings(t *testing.T) {
 
 		var exact string
 		json.Unmarshal([]byte(token), &exact)
+		exact = strings.ReplaceAll(exact, "\x1b[31m", "")
 		if name, text := d.Field(d.Values[0]); name != "s" || text != exact {
 			t.Errorf("%s has the field %s with %q", token, name, text)
 		}
@@ -88,7 +89,7 @@ func TestDisplayShowsMatchesBeyondItsView(t *testing.T) {
 		quoted, _ := json.Marshal(body)
 		d := display(`{"body":`+string(quoted)+`,"l":[{"n":7},"KETTLE"]}`, "kettle n=7")
 
-		if got, want := marked(d), []string{"kettle", "Kettle", "l[0].n: 7", "KETTLE"}; !slices.Equal(got, want) {
+		if got, want := marked(d), []string{"kettle", "Kettle", "l[0].n: 7", "KETTLE"}; !slices.Equal(got, want) || d.More {
 			t.Errorf("got %q, want %q", got, want)
 		}
 		if _, text := d.Field(d.Values[0]); text != body {
@@ -105,7 +106,7 @@ func TestDisplayShowsMatchesBeyondItsView(t *testing.T) {
 	}
 
 	d := display(strings.Repeat(" ", viewSize)+strings.Repeat("kettle"+strings.Repeat(" ", 200), 1000), "kettle")
-	if lines := strings.Count(d.Text, "\n"); lines != 1+maxLaterMatches {
+	if lines := strings.Count(d.Text, "\n"); lines != 1+maxLaterMatches || !d.More {
 		t.Errorf("%d lines follow the view", lines)
 	}
 }

@@ -59,6 +59,7 @@ func TestRowStartsWithItsMatch(t *testing.T) {
 		{`{"msg":"` + filler + `Ku\u0308che \u001b[31mred"}`, "küche red", "msg …ipsum lorem ipsum <Küche> <red>"},
 		{`{"msg":"` + strings.Repeat("ȺȺ", 1000) + `x"}`, "x", "msg …" + strings.Repeat("Ⱥ", 12) + "<x>"},
 		{filler + "kettle", "kettle", "…ipsum lorem ipsum <kettle>"},
+		{"red " + filler + "kettle", "red kettle", "<red> " + filler[:95] + "…, …ipsum lorem ipsum <kettle>"},
 		{filler[:120] + "kettle", "kettle", filler[:120] + "<kettle>"},
 		{strings.Repeat(filler, 30) + "kettle", "kettle", "open to see the match · lorem"},
 	} {

@@ -32,7 +32,8 @@ func (b *displayBuilder) addLaterMatches() {
 			b.addExcerpt(f, index, text)
 			room--
 		}
-		return room > 0
+		b.More = b.More || room == 0
+		return !b.More
 	})
 }
 
@@ -46,7 +47,9 @@ func (b *displayBuilder) laterExcerpts(f field, index, limit int) (excerpts []st
 	text = escape.StripColors(text)
 
 	shown := 0
-	for _, match := range findWords(text, limit, b.words...) {
+	matches := findWords(text, limit, b.words...)
+	b.More = len(matches) >= limit
+	for _, match := range matches {
 		if match.End > shown && len(excerpts) < limit {
 			part, _ := cutAround(text, match, 0, maxValueLen)
 			excerpts = append(excerpts, part)

@@ -17,9 +17,10 @@ func (r Record) leadFields(d document, words []word) (leads []rowField, complete
 		return nil, true
 	}
 
-	keep, limit := maxKeptStart, max(minLeadLen, maxHeadlineLen/len(words))
-	if d.syntax == syntaxText {
-		keep, limit = maxHeadlineLen, maxRowLen
+	limit := max(minLeadLen, maxHeadlineLen/len(words))
+	keep := maxKeptStart
+	if d.syntax == syntaxText { // a line has no other fields that need room
+		keep = maxHeadlineLen
 	}
 
 	best := make([]rowField, len(words))

@@ -85,7 +85,7 @@ func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
 	}
 	r.title.Style.TextStyle.Bold = !e.Routine
 	r.title.SetColored(e.Title, textColor)
-	r.cause.SetColored(e.What, textColor)
+	r.cause.SetColored(e.What, style.ColorMuted) // lets the title and the remedy stand out
 	r.advice.SetColored(adviceLabel+e.Todo, textColor)
 	button, _, ok := remedy(shown)
 	r.fixButton.SetText(button)

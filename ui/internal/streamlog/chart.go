@@ -27,6 +27,7 @@ type chart struct {
 	menu    *fieldSelect
 	line    *widgets.LineChart
 	legend  *legend
+	body    *fyne.Container // holds the legend and the lines
 	content *fyne.Container
 }
 
@@ -43,8 +44,8 @@ func newChart(s *state, onSelect func(position uint64), keep func(shell.ChartLin
 	c.line.OnPeriod = func(since, until time.Time) { s.choosePeriod(roundedPeriod(since, until).saved()) }
 	c.line.OnPositions = func(first, last uint64) { s.choosePeriod(shell.ViewPeriod{First: first, Last: last}) }
 
-	body := widgets.HeaderBody(c.legend.content, c.line)
-	c.content = widgets.NewContainer(widgets.TopMargin(style.SmallGap), widgets.Padded(body, style.Gap, 0))
+	c.body = widgets.HeaderBody(c.legend.content, c.line)
+	c.content = widgets.NewContainer(widgets.TopMargin(style.SmallGap/2), widgets.Padded(c.body, style.Gap, style.SmallGap/2))
 	return c
 }
 
@@ -59,6 +60,7 @@ func (c *chart) reset() {
 	c.attach(nil)
 	c.mark(browse.Record{})
 	c.menu.reset()
+	clear(c.legend.menu.names)
 }
 
 // field returns the drawn field, or "".

@@ -156,8 +156,12 @@ func (m *contextMenu) openForField(field string, at fyne.Position, items []*fyne
 		e := newMenuEntry(record, query)
 		return func() {
 			for _, a := range m.actions(e) {
-				if i := slices.IndexFunc(a.choices, func(c menuChoice) bool { return c.field == field }); i >= 0 {
-					items = append(items, widgets.NewMenuItem(a.title, func() { a.choose(a.choices[i].argument) }))
+				choices := slices.DeleteFunc(a.choices, func(c menuChoice) bool { return c.field != field })
+				switch {
+				case len(choices) == 1:
+					items = append(items, widgets.NewMenuItem(a.title, func() { a.choose(choices[0].argument) }))
+				case len(choices) > 1: // the entry repeats the name
+					items = append(items, widgets.NewMenuItem(a.title+" ›", func() { m.showChoices(at, choices, a.choose) }))
 				}
 			}
 			m.popup = widgets.ShowMenuAt(v.Content, at, items...)

@@ -1,8 +1,6 @@
 package streamlog
 
 import (
-	"cmp"
-
 	"fyne.io/fyne/v2"
 
 	"hearth/ui/internal/widgets"
@@ -12,8 +10,9 @@ const (
 	// defaultPaneShare is the open entry's share of the height that it divides with the rows.
 	defaultPaneShare = 0.42
 
-	// minPaneBody fits three lines below the pane's title.
-	minPaneBody = 64
+	// These fit three and seven lines below the pane's title.
+	minPaneBody     = 64
+	defaultPaneBody = 7 * lineHeight
 
 	// minRowsHeight fits three rows. The chart gives way to them.
 	minRowsHeight = 3 * (rowHeight + 1)
@@ -58,12 +57,16 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	}
 	v.chart.content.Hidden = v.chart.pass == nil || paneOpen && maxChartHeight < chartHeight
 	if share := v.env.State.Views.ChartShare; share != 0 {
+		if paneOpen { // leaves room to move the pane's divider
+			maxChartHeight = min(maxChartHeight, (bottom-y)/3)
+		}
 		chartHeight = max(chartHeight, min(share*size.Height, maxChartHeight))
 	} else if v.chart.pass != nil && v.state.Group != "" && !paneOpen {
 		spare := bottom - y - chartHeight - headingHeight - roomyRowsHeight
 		chartHeight += min(max(spare, 0), maxChartGrowth)
 	}
 	y = widgets.PlaceRow(v.chart.content, y, width, min(chartHeight, bottom-y))
+	widgets.Relayout(v.chart.body) // the legend can change its height within the same chart
 	v.chartDivider.Hidden = v.chart.content.Hidden
 	widgets.PlaceRow(v.chartDivider, y-dividerHeight/2, width, dividerHeight)
 	v.heading.Hidden = v.chart.content.Visible() && bottom-y < headingHeight // a legend can take several lines
@@ -72,9 +75,14 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 
 	height := max(0, bottom-y)
 	if paneOpen {
-		share := cmp.Or(v.env.State.Views.EntryShare, defaultPaneShare)
+		wanted := height * v.env.State.Views.EntryShare
+		if wanted == 0 {
+			readable := min(minPane-minPaneBody+defaultPaneBody, height-minRowsHeight)
+			wanted = max(height*defaultPaneShare, readable)
+		}
+
 		pitch := v.list.Height + 1
-		wholeRows := int((height - max(minPane, height*share)) / pitch)
+		wholeRows := int((height - max(minPane, wanted)) / pitch)
 		height = float32(max(1, wholeRows)) * pitch
 	}
 	y = widgets.PlaceRow(v.body, y, width, height)
@@ -92,7 +100,8 @@ func (l viewLayout) moveDivider(to fyne.Position) {
 	v := l.v
 	top := v.body.Position().Y
 	bottom := v.footer.content.Position().Y
-	v.env.State.Views.EntryShare = (bottom - to.Y - v.list.Height/2) / (bottom - top)
+	height := max(1, bottom-to.Y-v.list.Height/2)
+	v.env.State.Views.EntryShare = min(1, height/(bottom-top))
 	widgets.Relayout(v.Content)
 }
 

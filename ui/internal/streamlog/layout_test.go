@@ -11,7 +11,7 @@ import (
 
 func TestChartKeepsItsDivider(t *testing.T) {
 	h := screentest.New(t)
-	h.Write("climate", `{"c":1}`, `{"c":2}`)
+	h.Write("climate", `{"c":1,"room":"a"}`, `{"c":2,"room":"b"}`)
 	s := openLog(h)
 	if s.chartDivider.Visible() {
 		t.Error("the divider shows without a chart")
@@ -39,6 +39,18 @@ func TestChartKeepsItsDivider(t *testing.T) {
 	if got := s.chart.content.Size().Height; got != want || got < least+99 {
 		t.Errorf("the chart has %v, want %v", got, want)
 	}
+
+	s.state.chooseGroup("room")
+	h.Drain()
+	if top, legend := s.chart.line.Position().Y, s.chart.legend.content.MinSize().Height; legend == 0 || top < legend {
+		t.Errorf("the lines start at %v, within a legend of %v", top, legend)
+	}
+
+	s.click(0)
+	s.divider.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(0, -5000)}})
+	if got := h.Env.State.Views.EntryShare; got != 1 {
+		t.Errorf("the entry's share is %v", got)
+	}
 }
 
 func TestSeverityIsMarked(t *testing.T) {
@@ -48,6 +60,19 @@ func TestSeverityIsMarked(t *testing.T) {
 	for i, want := range []widgets.RowMark{nil, widgets.WarningMark, widgets.ErrorMark} {
 		if got := s.rows().Row(i).Mark; got != want {
 			t.Errorf("row %d has the mark %v", i, got)
+		}
+	}
+}
+
+func TestMatchInAColumnIsMarked(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("log", `{"msg":"red kettle"}`)
+	s := openLog(h)
+	s.columnMenu.toggleColumn("msg")
+	for search, marked := range map[string]bool{"": false, "kettle": true} {
+		s.search(search)
+		if got := s.rows().Row(0).Colors[fieldColumn]; (got != "") != marked {
+			t.Errorf("for %q, the cell has the color %q", search, got)
 		}
 	}
 }

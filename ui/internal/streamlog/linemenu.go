@@ -1,6 +1,7 @@
 package streamlog
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -15,10 +16,12 @@ type lineMenu struct {
 	button *widgets.Clickable // is drawn behind the legend's names; hidden unless the chart has groups
 	groups []browse.Group
 	first  []browse.GroupKey // the groups that were ticked when the menu opened
+
+	names map[browse.GroupKey]string // of the kept groups, for a search that leaves them out
 }
 
 func newLineMenu(s *state) *lineMenu {
-	m := &lineMenu{state: s}
+	m := &lineMenu{state: s, names: map[browse.GroupKey]string{}}
 	m.Picker = widgets.Picker{Choices: m.choices, Multiple: true}
 	m.button = widgets.NewClickable(widgets.VBox(0), m.open)
 	m.button.Hide()
@@ -38,6 +41,12 @@ func (m *lineMenu) set(s chartSnapshot) {
 		widgets.UnfocusWithin(m.button)
 	}
 
+	for _, g := range s.groups {
+		if slices.Contains(m.state.Lines, g.Key) {
+			m.names[g.Key] = groupLabel(g, m.state.Group)
+		}
+	}
+
 	m.groups = s.groups
 	m.button.Hidden = !s.grouped
 	m.Update()
@@ -48,8 +57,9 @@ func (m *lineMenu) choices() ([]widgets.Choice, string) {
 	var choices []widgets.Choice
 	for i, key := range m.first {
 		at := slices.IndexFunc(m.groups, func(g browse.Group) bool { return g.Key == key })
-		if at < 0 { // a view keeps only the hash of a value, so a group without matches has no name
-			choices = append(choices, m.newChoice(browse.Group{Key: key}, fmt.Sprint("Kept line ", i+1)))
+		if at < 0 { // a view keeps only the hash of a value, so the name can be unknown
+			name := cmp.Or(m.names[key], fmt.Sprint("Kept line ", i+1))
+			choices = append(choices, m.newChoice(browse.Group{Key: key}, name))
 			continue
 		}
 		choices = append(choices, m.newChoice(m.groups[at], groupLabel(m.groups[at], m.state.Group)))
@@ -78,7 +88,7 @@ func (m *lineMenu) newChoice(g browse.Group, name string) widgets.Choice {
 func (m *lineMenu) toggle(key browse.GroupKey) {
 	lines, ok := toggleLine(m.state.ChartLines, key)
 	if !ok {
-		m.Refuse(fmt.Sprintf("The limit is %d lines. Untick another line first.", browse.MaxLines))
+		m.Refuse(fmt.Sprintf("%d groups are ticked already. Untick one first.", browse.MaxLines))
 		return
 	}
 

@@ -63,7 +63,7 @@ func TestSwapALine(t *testing.T) {
 
 			s.clickLegend()
 			s.TapMenu("j")
-			uitest.WantText(t, s.Dialog(), "The limit is 8 lines. Untick another line first.")
+			uitest.WantText(t, s.Dialog(), "8 groups are ticked already. Untick one first.")
 			s.wantColors("abcdefgh")
 
 			s.TapMenu("c")
@@ -115,6 +115,12 @@ func TestUntickAGroupWithoutValues(t *testing.T) {
 	s.search("type!=a")
 	s.wantColors("ibcdefgh")
 
+	s.tap("Choose lines…")
+	uitest.WantText(t, s.Dialog(), "a (no values)")
+	s.Escape()
+
+	s.Open(s.latest()) // the view keeps no names
+	s.Drain()
 	s.tickLines("Kept line 1 (no values)")
 	s.wantColors(".bcdefgh")
 	s.search("battery=5")

@@ -193,9 +193,13 @@ func (p *pane) stepMatch(step int) {
 }
 
 func (p *pane) showMatchCount() {
-	count := len(p.text.Matches)
-	p.nextMatch.Hidden = count == 0
-	p.matchCount.Set(fmt.Sprintf("Match %s of %s (F3)", format.Number(p.text.match+1), format.Number(count)))
+	count := format.Number(len(p.text.Matches))
+	if p.text.More {
+		count += "+"
+	}
+
+	p.nextMatch.Hidden = len(p.text.Matches) == 0
+	p.matchCount.Set(fmt.Sprintf("Match %s of %s (F3)", format.Number(p.text.match+1), count))
 	p.top.Refresh()
 }
 

@@ -105,7 +105,6 @@ func (v *logRows) groupRow(g groupRow) widgets.RowState {
 	state.Cells[numberColumn] = format.Number(g.Count)
 	state.Cells[valueColumn] = v.columns.label(valueColumn, names, groupLabel(g.Group, groups.field))
 
-	state.Colors = make([]fyne.ThemeColorName, columnCount)
 	if g.Key == browse.NoValue {
 		state.Colors[valueColumn] = style.ColorMuted
 	}
@@ -122,11 +121,15 @@ func (v *logRows) entryRow(r row) widgets.RowState {
 			timeColumn:   r.Time.Local().Format(v.columns.timeLayout),
 			writerColumn: writerName(v.env, r.Record),
 		},
+		Colors:   make([]fyne.ThemeColorName, columnCount),
 		Segments: r.content,
 		Mark:     r.mark,
 	}
 	for i, cell := range r.cells {
 		state.Cells[fieldColumn+i] = cell.Text
+		if cell.Match {
+			state.Colors[fieldColumn+i] = theme.ColorNamePrimary
+		}
 	}
 
 	switch {

@@ -8,12 +8,17 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/browse"
+	"hearth/internal/lazyregexp"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
 // wordEnds are the characters around a value in plain text, such as an address or a path.
-const wordEnds = " \t\n\"'`=,;()[]{}<>"
+const wordEnds = " \t\n\"'`,;()[]{}<>"
+
+// keyPrefix matches the name in a word such as port=80.
+var keyPrefix = lazyregexp.New(`^[\w.-]+=`)
 
 // textMenuFunc shows a menu that starts with items. The field is empty if the pointer is on none.
 type textMenuFunc func(field string, at fyne.Position, items []*fyne.MenuItem)
@@ -29,13 +34,18 @@ func (t *textView) setSelection(r browse.Range) {
 	t.Refresh()
 }
 
-// copySelection copies the text as it is shown. But a whole value is exact, and the whole text stays valid JSON.
+// copySelection copies the text as it is shown. But a whole value has no escapes, and the whole text
+// is complete and stays valid JSON.
 func (t *textView) copySelection() {
 	s := t.selection()
 	text := t.Text[s.Start:s.End]
-	if v, ok := t.valueAt(s.Start); ok && v.Range == s {
+	isAll := len(text) == len(t.Text) && t.view.Kind != shell.KindHex
+	switch v, ok := t.valueAt(s.Start); {
+	case ok && v.Range == s:
 		_, text = t.Field(v)
-	} else if len(text) == len(t.Text) && len(t.Values) > 0 {
+	case isAll && t.view.Cut:
+		text = t.view.copiedText()
+	case isAll:
 		text = t.view.Text
 	}
 	fyne.CurrentApp().Clipboard().SetContent(text)
@@ -60,6 +70,7 @@ func (t *textView) valueOrWordAt(offset int) browse.Range {
 	}
 
 	start := strings.LastIndexAny(t.Text[:offset], wordEnds) + 1
+	start += len(keyPrefix().FindString(t.Text[start:]))
 	word := t.Text[start:]
 	if end := strings.IndexAny(word, wordEnds); end >= 0 {
 		word = word[:end]

@@ -88,7 +88,8 @@ func TestDoubleClickSelectsAValue(t *testing.T) {
 		{traceEntry, "app.js", trace},
 		{`{"box":{"tags":["a b"]}}`, "box", "box"},
 		{`{"box":{"tags":["a b"]}}`, `b"`, "a b"},
-		{`{"MESSAGE":[27,91,49,109,104,105]}`, "hi", "\x1b[1mhi"},
+		{`{"MESSAGE":[27,91,49,109,104,105]}`, "hi", "hi"},
+		{"at=1 url=http://nas/a?b=1&c=2.", "nas", "http://nas/a?b=1&c=2"},
 		{"refused src=192.0.2.7:80. Retrying", "0.2", "192.0.2.7:80"},
 	} {
 		h := screentest.New(t)
@@ -164,4 +165,31 @@ func TestOpenEntryScrollsToItsMatches(t *testing.T) {
 	s.tap("Clear")
 	uitest.WantText(t, s.pane.content, "first kettle")
 	uitest.WantNoText(t, s.pane.content, " of 2")
+}
+
+func TestSelectAllOfAPreviewIsComplete(t *testing.T) {
+	entry := `{"a":"` + strings.Repeat("word ", 20_000) + `"}`
+	h := screentest.New(t)
+	h.Write("log", entry)
+	s := openLog(h)
+	s.click(0)
+
+	s.Canvas.Focus(s.pane.text)
+	s.shortcut(&fyne.ShortcutSelectAll{})
+	s.shortcut(&fyne.ShortcutCopy{})
+	if got := fyne.CurrentApp().Clipboard().Content(); got != entry {
+		t.Errorf("copied %d bytes, want %d", len(got), len(entry))
+	}
+}
+
+func TestMenuOfARepeatedName(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("log", `{"tag":"first","tag":"second"}`)
+	s := openLog(h)
+	s.click(0)
+
+	s.rightClickInPane("second")
+	s.TapMenu("Only this value ›")
+	s.TapMenu("tag: second")
+	s.wantSearch("tag=second")
 }

@@ -52,6 +52,9 @@ func (d *Divider) Cursor() desktop.Cursor {
 	return desktop.HResizeCursor
 }
 
+// Tapped keeps a click from reaching the pane below the divider.
+func (*Divider) Tapped(*fyne.PointEvent) {}
+
 // Dragged implements fyne.Draggable.
 func (d *Divider) Dragged(e *fyne.DragEvent) {
 	d.dragging = true

@@ -126,7 +126,7 @@ func (r *lineChartRenderer) refreshCaption() {
 	case len(r.chart.points) == 0 && r.chart.loading:
 		r.caption.SetColored("Loading…", style.ColorMuted)
 	case len(r.chart.points) == 0:
-		r.caption.SetColored("No values", style.ColorMuted)
+		r.caption.SetColored("No values are drawn", style.ColorMuted)
 	case text == "" && r.chart.byPosition:
 		r.caption.SetColored("By position: a batch has only one time", style.ColorMuted)
 	default:

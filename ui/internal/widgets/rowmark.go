@@ -17,7 +17,7 @@ var (
 	ErrorMark   RowMark = theme.NewErrorThemedResource(style.CrossIcon)
 )
 
-const markSize = style.Gap - focusBarWidth
+const markSize = 11
 
 // markIcon draws a RowMark. Most rows never have one, and so create no image.
 type markIcon struct{ image *canvas.Image }
@@ -32,6 +32,6 @@ func (m *markIcon) layout(objects []fyne.CanvasObject, mark RowMark, height floa
 	}
 
 	m.image.Resource = mark
-	setBounds(m.image, fyne.NewPos(focusBarWidth-1, (height-markSize)/2), fyne.NewSquareSize(markSize))
+	setBounds(m.image, fyne.NewPos(focusBarWidth, (height-markSize)/2), fyne.NewSquareSize(markSize))
 	return append(objects, m.image)
 }
