@@ -13,6 +13,10 @@ var journalMessage = regexp.MustCompile(`"MESSAGE" ?: ?(\[[0-9, ]+\])`)
 // WithJournalText returns r with a journal's message as text instead of a list of bytes. The
 // result is only for display, because searches and saved files use the stored content.
 func (r Record) WithJournalText() Record {
+	if len(r.Content) > maxInline {
+		return r
+	}
+
 	at := journalMessage.FindSubmatchIndex(r.Content)
 	if at == nil || r.document().syntax != syntaxJSON {
 		return r

@@ -115,7 +115,7 @@ func TestUntickAGroupWithoutValues(t *testing.T) {
 	s.search("type!=a")
 	s.wantColors("ibcdefgh")
 
-	s.tap("Choose lines…")
+	s.clickLegend()
 	uitest.WantText(t, s.Dialog(), "a (no values)")
 	s.Escape()
 

@@ -20,6 +20,9 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
+// maxQuickSearch is the size in bytes of the largest entry that waits for its matches, for about 10 ms.
+const maxQuickSearch = 1 << 20
+
 // pane shows the selected entry or event.
 type pane struct {
 	env       *shell.Env
@@ -88,17 +91,41 @@ func (p *pane) open(reader *browse.Reader, s console.Stream, position uint64, se
 			return nil, err
 		}
 
-		e := newEntry(record, s.Kind, search)
+		marked := search
+		if len(record.Content) > maxQuickSearch {
+			marked = ""
+		}
+
+		e := newEntry(record, s.Kind, marked)
 		return func() {
 			p.search = search
 			p.show(e, "")
 			onShown()
 			p.stepMatch(0) // the pane has its size now
+			if marked != search {
+				p.markLater()
+			}
 		}, nil
 	}, func(err error) {
 		p.show(entry{Record: browse.Record{Position: position}}, format.Error(fmt.Errorf("cannot load the entry: %w", err)))
 		onShown()
 	})
+}
+
+// markLater searches the shown entry in the background, and then shows it again with its matches.
+func (p *pane) markLater() {
+	record := p.entry.Record
+	kind := p.stream.Kind
+	search := p.search
+	p.job = p.env.StartJob(func(context.Context) (func(), error) {
+		e := newEntry(record, kind, search)
+		return func() {
+			if p.search == search {
+				p.show(e, "")
+				p.stepMatch(0)
+			}
+		}, nil
+	}, func(err error) { p.showMessage(format.Error(err), theme.ColorNameError) })
 }
 
 func (p *pane) close() {

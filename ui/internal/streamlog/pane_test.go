@@ -149,7 +149,8 @@ func BenchmarkScroll(b *testing.B) {
 	b.ReportMetric(float64(slowest.Microseconds())/1000, "ms/slowest")
 }
 
-// BenchmarkOpenHugeEntry opens an entry of 16 MiB, and pages through it.
+// BenchmarkOpenHugeEntry opens an entry of 16 MiB, and pages through it. With a search, it also waits
+// for the matches, which follow the text.
 func BenchmarkOpenHugeEntry(b *testing.B) {
 	const line = `{"level":"info","msg":"handled request","status":200},`
 	h := screentest.New(b)

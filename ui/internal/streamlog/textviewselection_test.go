@@ -193,3 +193,14 @@ func TestMenuOfARepeatedName(t *testing.T) {
 	s.TapMenu("tag: second")
 	s.wantSearch("tag=second")
 }
+
+func TestLargeEntryShowsALateMatch(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("log", strings.Repeat("some words\n", maxQuickSearch/10)+"the kettle boils")
+	s := openLog(h)
+	s.search("kettle")
+	uitest.WantText(t, s.list, "open to see the match")
+
+	s.click(0)
+	uitest.WantText(t, s.pane.content, "Match 1 of 1", "the kettle boils")
+}
