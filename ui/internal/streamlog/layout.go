@@ -57,7 +57,7 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	}
 	v.chart.content.Hidden = v.chart.pass == nil || paneOpen && maxChartHeight < chartHeight
 	if share := v.env.State.Views.ChartShare; share != 0 {
-		if paneOpen { // leaves room to move the pane's divider
+		if paneOpen { // the chart gives way to the entry, and hides its divider
 			maxChartHeight = min(maxChartHeight, (bottom-y)/3)
 		}
 		chartHeight = max(chartHeight, min(share*size.Height, maxChartHeight))
@@ -67,7 +67,7 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	}
 	y = widgets.PlaceRow(v.chart.content, y, width, min(chartHeight, bottom-y))
 	widgets.Relayout(v.chart.body) // the legend can change its height within the same chart
-	v.chartDivider.Hidden = v.chart.content.Hidden
+	v.chartDivider.Hidden = v.chart.content.Hidden || paneOpen
 	widgets.PlaceRow(v.chartDivider, y-dividerHeight/2, width, dividerHeight)
 	v.heading.Hidden = v.chart.content.Visible() && bottom-y < headingHeight // a legend can take several lines
 	v.body.Hidden = v.heading.Hidden

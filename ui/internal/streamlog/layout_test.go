@@ -46,7 +46,12 @@ func TestChartKeepsItsDivider(t *testing.T) {
 		t.Errorf("the lines start at %v, within a legend of %v", top, legend)
 	}
 
+	s.state.chooseGroup("")
+	h.Drain()
 	s.click(0)
+	if s.chartDivider.Visible() {
+		t.Error("the divider shows, although the entry limits the chart")
+	}
 	s.divider.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(0, -5000)}})
 	if got := h.Env.State.Views.EntryShare; got != 1 {
 		t.Errorf("the entry's share is %v", got)

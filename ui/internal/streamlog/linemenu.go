@@ -15,7 +15,7 @@ type lineMenu struct {
 	state  *state
 	button *widgets.Clickable // is drawn behind the legend's names; hidden unless the chart has groups
 	groups []browse.Group
-	first  []browse.GroupKey // the groups that were ticked when the menu opened
+	order  []browse.GroupKey // of the open menu, which only grows at its end
 
 	names map[browse.GroupKey]string // of the kept groups, for a search that leaves them out
 }
@@ -30,7 +30,7 @@ func newLineMenu(s *state) *lineMenu {
 
 func (m *lineMenu) open() {
 	widgets.WindowOf(m.button).Canvas().Focus(m.button) // the keyboard returns here
-	m.first = tickedLines(m.state.ChartLines)
+	m.order = tickedLines(m.state.ChartLines)
 	m.ShowBelow(m.button)
 }
 
@@ -54,20 +54,26 @@ func (m *lineMenu) set(s chartSnapshot) {
 
 // choices lists the ticked groups, and then the other groups that have values.
 func (m *lineMenu) choices() ([]widgets.Choice, string) {
-	var choices []widgets.Choice
-	for i, key := range m.first {
-		at := slices.IndexFunc(m.groups, func(g browse.Group) bool { return g.Key == key })
-		if at < 0 { // a view keeps only the hash of a value, so the name can be unknown
-			name := cmp.Or(m.names[key], fmt.Sprint("Kept line ", i+1))
-			choices = append(choices, m.newChoice(browse.Group{Key: key}, name))
-			continue
-		}
-		choices = append(choices, m.newChoice(m.groups[at], groupLabel(m.groups[at], m.state.Group)))
+	listed := map[browse.GroupKey]bool{}
+	for _, key := range m.order {
+		listed[key] = true
 	}
 
+	groups := map[browse.GroupKey]browse.Group{}
 	for _, g := range m.groups {
-		if g.Charted != 0 && !slices.Contains(m.first, g.Key) {
+		groups[g.Key] = g
+		if g.Charted != 0 && !listed[g.Key] {
+			m.order = append(m.order, g.Key)
+		}
+	}
+
+	var choices []widgets.Choice
+	for i, key := range m.order {
+		if g, ok := groups[key]; ok {
 			choices = append(choices, m.newChoice(g, groupLabel(g, m.state.Group)))
+		} else if slices.Contains(m.state.Lines, key) { // a view keeps only the hash of a value, so the name can be unknown
+			name := cmp.Or(m.names[key], fmt.Sprint("Kept line ", i+1))
+			choices = append(choices, m.newChoice(browse.Group{Key: key}, name))
 		}
 	}
 	return choices, fmt.Sprintf("Choose up to %d lines.", browse.MaxLines)

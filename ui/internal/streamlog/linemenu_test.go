@@ -212,3 +212,15 @@ func TestLinesOfAnEncryptedStream(t *testing.T) {
 		t.Errorf("the lock left the menu %v, the groups %v and the view %+v", s.Dialog(), groups, s.state.StreamView)
 	}
 }
+
+func TestOpenLineMenuGrowsAtItsEnd(t *testing.T) {
+	s, _ := chartLetters(t, "jkbcdefghi")
+	s.clickLegend()
+	s.Publish(letterEvents("a")...)
+	s.Reload()
+
+	choices, _ := s.chart.legend.menu.choices()
+	if len(choices) != 11 || choices[10].Name != "a" {
+		t.Errorf("the menu lists %+v", choices)
+	}
+}

@@ -8,17 +8,10 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/browse"
-	"hearth/internal/lazyregexp"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
-
-// wordEnds are the characters around a value in plain text, such as an address or a path.
-const wordEnds = " \t\n\"'`,;()[]{}<>"
-
-// keyPrefix matches the name in a word such as port=80.
-var keyPrefix = lazyregexp.New(`^[\w.-]+=`)
 
 // textMenuFunc shows a menu that starts with items. The field is empty if the pointer is on none.
 type textMenuFunc func(field string, at fyne.Position, items []*fyne.MenuItem)
@@ -69,13 +62,7 @@ func (t *textView) valueOrWordAt(offset int) browse.Range {
 		return v.Range
 	}
 
-	start := strings.LastIndexAny(t.Text[:offset], wordEnds) + 1
-	start += len(keyPrefix().FindString(t.Text[start:]))
-	word := t.Text[start:]
-	if end := strings.IndexAny(word, wordEnds); end >= 0 {
-		word = word[:end]
-	}
-	return browse.Range{Start: start, End: start + len(strings.TrimRight(word, ".:"))}
+	return wordAt(t.Text, offset)
 }
 
 // openMenu offers the actions for the value at an offset. It selects that value, unless the offset is
