@@ -57,6 +57,11 @@ func ignoresDensity() bool {
 // PlacementOf reports where w is, unless it is minimized or has never been shown.
 func PlacementOf(w fyne.Window) (p Placement, ok bool) {
 	withView(w, func(view *glfw.Window) {
+		// For a minimized window, GLFW asks the window manager for the frame. Its answer would wake the render loop.
+		if view.GetAttrib(glfw.Iconified) == glfw.True {
+			return
+		}
+
 		x, y := view.GetPos()
 		width, height := view.GetSize()
 		left, top, right, bottom := view.GetFrameSize()
@@ -65,7 +70,7 @@ func PlacementOf(w fyne.Window) (p Placement, ok bool) {
 			Frame:     image.Rect(x-left, y-top, x+width+right, y+height+bottom),
 			Maximized: view.GetAttrib(glfw.Maximized) == glfw.True,
 		}
-		ok = view.GetAttrib(glfw.Iconified) == glfw.False
+		ok = true
 	})
 	return p, ok
 }
