@@ -29,7 +29,7 @@ type contextMenu struct {
 
 // menuEntry is what the context menu needs of an entry.
 type menuEntry struct {
-	text                              string // for the clipboard
+	text                              string // for the clipboard; only load sets it
 	only, not, columns, chart, groups []menuChoice
 }
 
@@ -48,7 +48,7 @@ type menuAction struct {
 
 // newMenuEntry parses a match of q, so call it in the background.
 func newMenuEntry(r browse.Record, q browse.Query) menuEntry {
-	e := menuEntry{text: entryView{View: formats(r.Content)[0], data: r.Content}.copiedText()}
+	var e menuEntry
 	add := func(choices *[]menuChoice, field, label, argument string) {
 		choice := menuChoice{label: label, argument: argument, field: field}
 		if argument != "" && !slices.Contains(*choices, choice) {
@@ -104,6 +104,7 @@ func (m *contextMenu) load(i int, use func(menuEntry)) {
 		}
 
 		e := newMenuEntry(record, query)
+		e.text = entryView{View: formats(record.Content)[0], data: record.Content}.copiedText()
 		return func() { use(e) }, nil
 	}, v.banner.showError)
 }
@@ -131,7 +132,7 @@ func (m *contextMenu) open(i int, at fyne.Position) {
 		items := []*fyne.MenuItem{widgets.NewMenuItem("Copy", e.copy)}
 		for _, a := range m.actions(e) {
 			if len(a.choices) > 0 {
-				items = append(items, widgets.NewMenuItem(a.title+" ›", func() { m.showChoices(at, a.choices, a.choose) }))
+				items = append(items, m.submenu(a, at))
 			}
 		}
 		m.popup = widgets.ShowMenuAt(m.v.Content, at, items...)
@@ -156,17 +157,22 @@ func (m *contextMenu) openForField(field string, at fyne.Position, items []*fyne
 		e := newMenuEntry(record, query)
 		return func() {
 			for _, a := range m.actions(e) {
-				choices := slices.DeleteFunc(a.choices, func(c menuChoice) bool { return c.field != field })
+				a.choices = slices.DeleteFunc(a.choices, func(c menuChoice) bool { return c.field != field })
 				switch {
-				case len(choices) == 1:
-					items = append(items, widgets.NewMenuItem(a.title, func() { a.choose(choices[0].argument) }))
-				case len(choices) > 1: // the entry repeats the name
-					items = append(items, widgets.NewMenuItem(a.title+" ›", func() { m.showChoices(at, choices, a.choose) }))
+				case len(a.choices) == 1:
+					items = append(items, widgets.NewMenuItem(a.title, func() { a.choose(a.choices[0].argument) }))
+				case len(a.choices) > 1: // the entry repeats the name
+					items = append(items, m.submenu(a, at))
 				}
 			}
 			m.popup = widgets.ShowMenuAt(v.Content, at, items...)
 		}, nil
 	}, v.banner.showError)
+}
+
+// submenu returns an item that lists the choices of an action.
+func (m *contextMenu) submenu(a menuAction, at fyne.Position) *fyne.MenuItem {
+	return widgets.NewMenuItem(a.title+" ›", func() { m.showChoices(at, a.choices, a.choose) })
 }
 
 func (m *contextMenu) showChoices(at fyne.Position, choices []menuChoice, choose func(string)) {

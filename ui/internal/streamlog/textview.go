@@ -7,7 +7,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/browse"
@@ -207,7 +206,7 @@ func (t *textView) offsetAt(p fyne.Position) int {
 
 // TypedKey scrolls the text, or opens the menu.
 func (t *textView) TypedKey(e *fyne.KeyEvent) {
-	if e.Name == desktop.KeyMenu || e.Name == fyne.KeyF10 {
+	if widgets.IsMenuKey(e.Name) {
 		widgets.Guard(t.openMenuByKey)()
 		return
 	}

@@ -204,7 +204,7 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 	i := l.rows.SelectedRow()
 	enter := e.Name == fyne.KeyReturn || e.Name == fyne.KeyEnter
 	canSelect := l.ManualSelect && i < 0 && last >= 0
-	if canSelect && (enter || isMenuKey(e.Name)) {
+	if canSelect && (enter || IsMenuKey(e.Name)) {
 		i = l.firstVisible()
 		GuardArg(l.selectRow)(i)
 	}
@@ -212,7 +212,7 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 		GuardArg(l.OnActivate)(i)
 		return
 	}
-	if isMenuKey(e.Name) && i >= 0 && l.OnMenu != nil {
+	if IsMenuKey(e.Name) && i >= 0 && l.OnMenu != nil {
 		l.openMenuBelow(i)
 		return
 	}

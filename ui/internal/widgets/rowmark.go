@@ -8,7 +8,7 @@ import (
 	"hearth/ui/internal/style"
 )
 
-// RowMark is an icon in a row's left margin, where it shows with any columns. The zero value is no icon.
+// RowMark is an icon in a row's left margin, so hiding a column cannot hide it. The zero value is no icon.
 type RowMark fyne.Resource
 
 // These marks differ in shape, and not only in color.

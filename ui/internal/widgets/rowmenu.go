@@ -39,8 +39,9 @@ func (r *menuRow) TappedSecondary(e *fyne.PointEvent) {
 	Guard(func() { r.list.OnMenu(r.index, e.AbsolutePosition) })()
 }
 
-// isMenuKey accepts F10 also without Shift, because Fyne's key events have no modifiers.
-func isMenuKey(key fyne.KeyName) bool { return key == desktop.KeyMenu || key == fyne.KeyF10 }
+// IsMenuKey reports whether a key opens a context menu. It accepts F10 also without Shift, because
+// Fyne's key events have no modifiers.
+func IsMenuKey(key fyne.KeyName) bool { return key == desktop.KeyMenu || key == fyne.KeyF10 }
 
 func (l *RowList) openMenuBelow(i int) {
 	l.ScrollTo(i)
