@@ -26,7 +26,7 @@ const (
 // second reaches it through a link, over TLS.
 type hearth struct {
 	program string
-	far     bool // the second computer is behind the line of [withLine]
+	far     bool // the second computer is behind the line of [withLine] or [longLine.run]
 }
 
 // command returns a command that runs on the computer of a side.
@@ -116,4 +116,4 @@ func (h hearth) startFolders(ctx context.Context, t *trial, n int) error {
 }
 
 // scan does nothing, so Hearth's times include its watcher's delay.
-func (hearth) scan(context.Context) error { return nil }
+func (hearth) scan(context.Context, *trial) error { return nil }

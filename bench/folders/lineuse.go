@@ -12,8 +12,8 @@ import (
 
 const sampleInterval = 250 * time.Millisecond
 
-// recordLine appends to t.lineUse the percentage of the line's rate that reaches the second
-// computer in each interval, until stop is called.
+// recordLine appends to t.lineUse the percentage of the line's rate that reaches the
+// receiver in each interval, until stop is called.
 func (t *trial) recordLine(ctx context.Context) (stop func()) {
 	if t.mbits == 0 {
 		return func() {}
@@ -48,14 +48,18 @@ func (t *trial) sampleLine(ctx context.Context) error {
 		}
 
 		mbits := float64(after-before) * 8 / 1e6 / time.Since(start).Seconds()
-		t.lineUse = append(t.lineUse, int(math.Round(100*mbits/float64(t.mbits))))
+		t.lineUse = append(t.lineUse, int(math.Round(100*mbits/t.mbits)))
 	}
 }
 
-// received returns the bytes that have reached the second computer. Unlike [direction.moved],
+// received returns the bytes that have reached the receiver's computer. Unlike [direction.moved],
 // it starts no process.
 func (t *trial) received() (bytes int, err error) {
 	receiver := t.pids[len(t.pids)-1]
+	if t.upload {
+		receiver = t.pids[0]
+	}
+
 	table, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/dev", receiver))
 	if err != nil {
 		return 0, err

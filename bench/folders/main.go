@@ -2,8 +2,8 @@
 // stored, slow lines, CPU time, memory and scaling; and WebDAV for phones beside rclone. It
 // needs Linux and a network namespace with only loopback.
 //
-// A timed trial starts two connected, idle computers, moves files into the first folder,
-// and waits until the second folder has them all.
+// A timed trial starts two connected, idle computers, moves files into one folder,
+// and waits until the other folder has them all.
 package main
 
 import (

@@ -14,6 +14,15 @@ var (
 	notes  = workload{5000, 2e3}
 	movie  = workload{1, 1e9}
 	clip   = workload{1, 30e6}
+	album  = workload{30, 3e6}
+	papers = workload{1000, 20e3}
+)
+
+var (
+	line80    = longLine{mbits: 50, roundTrip: 80 * time.Millisecond}
+	line300   = longLine{mbits: 50, roundTrip: 300 * time.Millisecond}
+	lossyLine = longLine{mbits: 50, roundTrip: 20 * time.Millisecond, lossPercent: 2}
+	slowLine  = longLine{mbits: 0.256, roundTrip: 80 * time.Millisecond}
 )
 
 // scenarios lists the measurements, each of which prints its rows.
@@ -42,6 +51,15 @@ var scenarios = []struct {
 	{"many", workload{100_000, 1e3}, (*bench).many},
 	{"idle", workload{1000, 2e3}, (*bench).idleRelay},
 	{"sensor", workload{1000, 2e3}, (*bench).sensor},
+	{"long-80-up", album, compareOnLongLine(line80, upload)},
+	{"long-80-down", album, compareOnLongLine(line80, download)},
+	{"long-300-up", album, compareOnLongLine(line300, upload)},
+	{"long-300-down", album, compareOnLongLine(line300, download)},
+	{"long-small-up", papers, compareOnLongLine(line300, upload)},
+	{"long-small-down", papers, compareOnLongLine(line300, download)},
+	{"loss-up", workload{5, 3e6}, compareOnLongLine(lossyLine, upload)},
+	{"loss-down", workload{5, 3e6}, compareOnLongLine(lossyLine, download)},
+	{"slow-up", workload{1, 2e6}, compareOnLongLine(slowLine, upload)},
 	{"phone-list", workload{10_000, 1e3}, compareDAV("listing", "a", (*phone).list)},
 	{"phone-upload", photos, compareDAV("upload", "camera", (*phone).upload)},
 	{"phone-download", photos, compareDAV("download", "a", (*phone).download)},
@@ -58,7 +76,7 @@ func (b *bench) compareOnLoopback(ctx context.Context, w workload) error {
 func compareOnLine(mbits int) func(*bench, context.Context, workload) error {
 	return func(b *bench, ctx context.Context, w workload) error {
 		label := fmt.Sprintf("%s at %d Mbit/s", w, mbits)
-		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{workload: w, mbits: mbits}, label) })
+		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{workload: w, mbits: float64(mbits)}, label) })
 	}
 }
 
@@ -71,7 +89,26 @@ func compareTree(mbits int) func(*bench, context.Context, workload) error {
 		}
 
 		label := fmt.Sprintf("%s at %d Mbit/s", files, mbits)
-		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{tree: files, mbits: mbits}, label) })
+		return withLine(ctx, mbits, func() error { return b.compare(ctx, trial{tree: files, mbits: float64(mbits)}, label) })
+	}
+}
+
+// compareOnLongLine times a bare socket, and then the first sync, on a line with delay.
+func compareOnLongLine(line longLine, d direction) func(*bench, context.Context, workload) error {
+	return func(b *bench, ctx context.Context, w workload) error {
+		return line.run(ctx, func() error {
+			var seconds []float64
+			for range b.rounds {
+				elapsed, err := timeBareSocket(ctx, d, w.files*w.size)
+				if err != nil {
+					return err
+				}
+				seconds = append(seconds, elapsed.Seconds())
+			}
+
+			t := trial{workload: w, mbits: line.mbits, upload: d == upload, bareSocket: measure.Median(seconds)}
+			return b.compare(ctx, t, fmt.Sprintf("%s at %s, %s", w, line, d.name))
+		})
 	}
 }
 
@@ -115,6 +152,8 @@ type timing struct {
 	elapsed []float64
 	cpu     [][]float64 // by process, then by round
 	lineUse []int       // of the last round
+
+	bareSocket float64 // see [trial.bareSocket]
 }
 
 func (t *timing) add(elapsed time.Duration, cpu []float64) {
@@ -138,7 +177,12 @@ func (t timing) String() string {
 		cpu = append(cpu, measure.Median(rounds))
 	}
 
-	text := fmt.Sprintf("%.2f s, CPU by process %.2f s", t.elapsed, cpu)
+	text := fmt.Sprintf("%.2f s", t.elapsed)
+	if t.bareSocket > 0 {
+		text += fmt.Sprintf(", %.2f × a bare socket's %.2f s", measure.Median(t.elapsed)/t.bareSocket, t.bareSocket)
+	}
+
+	text += fmt.Sprintf(", CPU by process %.2f s", cpu)
 	if t.lineUse != nil {
 		text += fmt.Sprintf(", line's use per %s %d %%", sampleInterval, t.lineUse)
 	}
@@ -155,6 +199,7 @@ func (b *bench) alternate(ctx context.Context, trials ...trial) ([]timing, error
 			}
 			times[i].add(t.firstSync, t.cpu)
 			times[i].lineUse = t.lineUse
+			times[i].bareSocket = t.bareSocket
 		}
 	}
 	return times, nil

@@ -81,13 +81,20 @@ func (s syncthing) start(ctx context.Context, t *trial) error {
 	return nil
 }
 
-func (syncthing) scan(ctx context.Context) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://127.0.0.1:8380/rest/db/scan?folder=bench", http.NoBody)
+func (syncthing) scan(ctx context.Context, t *trial) error {
+	gui := "127.0.0.1:8380"
+	client := http.DefaultClient
+	if t.upload {
+		gui = "127.0.0.1:8381"
+		client = &http.Client{Transport: &http.Transport{DialContext: dialFromFar, DisableKeepAlives: true}}
+	}
+
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+gui+"/rest/db/scan?folder=bench", http.NoBody)
 	if err != nil {
 		return err
 	}
 	request.Header.Set("X-API-Key", "bench")
-	response, err := http.DefaultClient.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ const (
 	trialTimeout = 20 * time.Minute
 )
 
-// sides names the folders of the sender and the receiver.
+// sides names the folders of the first and the second computer.
 var sides = [2]string{"a", "b"}
 
 // system is a sync program under test.
@@ -32,7 +32,7 @@ type system interface {
 	// start runs both sides.
 	start(ctx context.Context, t *trial) error
 	// scan makes the sender notice new files without its watcher's delay.
-	scan(ctx context.Context) error
+	scan(ctx context.Context, t *trial) error
 }
 
 // workload is a number of incompressible files of one size in bytes.
@@ -55,7 +55,10 @@ type trial struct {
 	system    system
 	extraTime time.Duration // beyond trialTimeout
 	tree      *tree         // replaces the workload
-	mbits     int           // of the line whose use is recorded; 0 on loopback
+	mbits     float64       // of the line whose use is recorded; 0 on loopback
+	upload    bool          // the second computer sends the workload, from behind the line
+
+	bareSocket float64 // seconds that [timeBareSocket] needs for the workload; 0 if not measured
 
 	dir  string
 	pids []int
@@ -69,6 +72,13 @@ type trial struct {
 }
 
 func (t *trial) path(parts ...string) string { return filepath.Join(t.dir, filepath.Join(parts...)) }
+
+func (t *trial) direction() direction {
+	if t.upload {
+		return upload
+	}
+	return download
+}
 
 func fileName(i int) string { return fmt.Sprintf("tree/%04d/%06d.dat", i/filesPerDir, i) }
 
@@ -148,13 +158,14 @@ func (t *trial) measureFirstSync(ctx context.Context) (err error) {
 	return err
 }
 
-// sendWorkload moves the workload into the first folder and waits until the second has it.
+// sendWorkload moves the workload into the sender's folder and waits until the receiver has it.
 // Both programs give a file its name only when it is complete.
 func (t *trial) sendWorkload(ctx context.Context) error {
-	if err := os.Rename(t.path("tree"), t.path("a/tree")); err != nil {
+	d := t.direction()
+	if err := os.Rename(t.path("tree"), t.path(d.from, "tree")); err != nil {
 		return err
 	}
-	if err := t.system.scan(ctx); err != nil {
+	if err := t.system.scan(ctx, t); err != nil {
 		return err
 	}
 
@@ -162,7 +173,7 @@ func (t *trial) sendWorkload(ctx context.Context) error {
 		return t.waitForTree(ctx)
 	}
 	for i := range t.files {
-		if err := t.waitForFile(ctx, "b/"+fileName(i), t.size); err != nil {
+		if err := t.waitForFile(ctx, d.to+"/"+fileName(i), t.size); err != nil {
 			return err
 		}
 	}
