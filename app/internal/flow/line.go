@@ -2,7 +2,13 @@
 // the connection, and limits the memory of their buffers.
 package flow
 
-import "golang.org/x/sync/semaphore"
+import (
+	"context"
+	"net/http/httptrace"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+)
 
 // Line is the connection to a relay.
 type Line struct {
@@ -24,4 +30,22 @@ func NewLine(limits Limits) *Line {
 		Up:   newWindow(semaphore.NewWeighted(up), limits.Least, limits.Up),
 		Down: newWindow(semaphore.NewWeighted(down), limits.Least, limits.Down),
 	}
+}
+
+// Measure calls request, which must send HTTP requests one after another. If it succeeds, the time
+// until the last response began counts as a round trip.
+func (l *Line) Measure(ctx context.Context, request func(context.Context) error) error {
+	var sent time.Time
+	var took time.Duration
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GotConn:              func(httptrace.GotConnInfo) { sent = time.Now() },
+		GotFirstResponseByte: func() { took = time.Since(sent) },
+	})
+	if err := request(ctx); err != nil {
+		return err
+	}
+
+	l.Up.noteRoundTrip(took)
+	l.Down.noteRoundTrip(took)
+	return nil
 }

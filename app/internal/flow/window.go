@@ -16,8 +16,28 @@ const (
 	// MinWindow is the size in bytes at which a window should start on a line of unknown speed.
 	MinWindow = 512 << 10
 
-	// RequestsPerWindow is the number of requests that fill a window.
+	// RequestsPerWindow is the number of requests that fill a window on a short line.
 	RequestsPerWindow = 3
+
+	// MaxRequests is that number on a long line, if each request gets MinWindow bytes. There, TCP
+	// can keep a connection slow for many seconds, and the others must make up for it.
+	MaxRequests = 8
+
+	// A line is long from longRoundTrip on. Longer round trips than maxRoundTrip count as that.
+	longRoundTrip = 40 * time.Millisecond
+	maxRoundTrip  = 400 * time.Millisecond
+
+	// A window lasts at least tripsPerWindow round trips, which TCP's slow start can take. A
+	// shorter window would never grow.
+	tripsPerWindow = 10
+
+	// A round of small files lasts at least tripsPerRound round trips, because the line is idle
+	// for several of them at its end. It moves at most windowsPerRound windows.
+	tripsPerRound   = 30
+	windowsPerRound = 4
+
+	// A drop discards the downloads of a round, so rounds stay short for dropMemory after one.
+	dropMemory = 10 * time.Minute
 
 	// minSample is the size in bytes of the smallest request whose duration shows the line's speed.
 	minSample = 64 << 10
@@ -33,8 +53,8 @@ const (
 	windowLife = 10 * time.Second
 )
 
-// Window limits the bytes in flight in one direction to about a second of the line. That is
-// what an interruption repeats, and what a small change waits for.
+// Window limits the bytes in flight in one direction to about a second of the line, or to
+// tripsPerWindow round trips. That is what an interruption repeats, and what a small change waits for.
 type Window struct {
 	least, most int64
 	memory      *semaphore.Weighted
@@ -46,10 +66,14 @@ type Window struct {
 	mu        sync.Mutex
 	bytes     int64         // see Size
 	latency   time.Duration // of the fastest request
+	roundTrip time.Duration // see [Line.Measure]; 0 if unknown
+	speed     float64       // in bytes per second; 0 if unknown
+	requests  int           // in flight
 	inFlight  int64
 	delivered int64 // in all
 	atReset   int64 // the value of delivered
 	lastEnd   time.Time
+	lastDrop  time.Time
 }
 
 func newWindow(memory *semaphore.Weighted, least, most int64) *Window {
@@ -59,7 +83,7 @@ func newWindow(memory *semaphore.Weighted, least, most int64) *Window {
 	}
 }
 
-// Size returns the bytes that may be in flight.
+// Size returns the bytes that should be in flight.
 func (w *Window) Size() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -67,20 +91,27 @@ func (w *Window) Size() int64 {
 }
 
 func (w *Window) sizeLocked() int64 {
-	if w.inFlight == 0 && time.Since(w.lastEnd) > windowLife {
+	if w.hasPaused() {
 		w.reset()
 	}
 	return w.bytes
 }
 
+func (w *Window) hasPaused() bool { return w.inFlight == 0 && time.Since(w.lastEnd) > windowLife }
+
 func (w *Window) reset() {
 	w.bytes = w.least
 	w.latency = maxLatency
+	w.speed = 0
 	w.atReset = w.delivered
 }
 
-// IsFast reports whether the window has its maximum size.
-func (w *Window) IsFast() bool { return w.Size() == w.most }
+// IsFast reports whether the window has its maximum size, and not because of its round trips.
+func (w *Window) IsFast() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.sizeLocked() == w.most && tripsPerWindow*w.roundTrip <= time.Second
+}
 
 // RampSize is like Size, but grows more slowly after a reset.
 func (w *Window) RampSize() int64 {
@@ -92,8 +123,74 @@ func (w *Window) RampSize() int64 {
 	return min(size, ramp)
 }
 
+// IsLong reports whether the relay is far away.
+func (w *Window) IsLong() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.isLong()
+}
+
+func (w *Window) isLong() bool { return w.roundTrip >= longRoundTrip }
+
+// RoundSize returns the bytes that a round of small files should move. On a short line, that is one window.
+func (w *Window) RoundSize() int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	size := w.sizeLocked()
+	if !w.isLong() || time.Since(w.lastDrop) < dropMemory {
+		return size
+	}
+
+	wanted := w.bytesIn(tripsPerRound * w.roundTrip)
+	return max(size, min(wanted, windowsPerRound*size))
+}
+
+func (w *Window) bytesIn(d time.Duration) int64 { return int64(w.speed * d.Seconds()) }
+
+// Requests returns the number of requests that fill the window.
+func (w *Window) Requests() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.requestsLocked()
+}
+
+func (w *Window) requestsLocked() int {
+	if !w.isLong() {
+		return RequestsPerWindow
+	}
+
+	fitting := int(w.sizeLocked() / MinWindow)
+	return max(RequestsPerWindow, min(fitting, MaxRequests))
+}
+
 // RequestSize returns the bytes that a request should move. A chunk can be larger.
-func (w *Window) RequestSize() int64 { return w.Size() / RequestsPerWindow }
+func (w *Window) RequestSize() int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	size := w.sizeLocked()
+	requests := int64(w.requestsLocked())
+	if requests > RequestsPerWindow { // the end of a sync waits for the request on the slowest connection
+		size = min(size, max(w.bytesIn(time.Second+w.latency), requests*MinWindow))
+	}
+	return size / requests
+}
+
+// noteRoundTrip keeps the shortest sample while requests flow, because they fill the router's queue.
+func (w *Window) noteRoundTrip(took time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if w.least == w.most { // it adapts to nothing
+		return
+	}
+
+	if w.hasPaused() {
+		w.roundTrip = maxRoundTrip
+	}
+	w.roundTrip = min(w.roundTrip, took)
+}
 
 // Run calls request, which moves n bytes, and adapts the size to its duration. If queued is
 // set, it first waits for room.
@@ -139,9 +236,18 @@ func (w *Window) enter(n int64, force bool) bool {
 	defer w.mu.Unlock()
 
 	// The last request may exceed the size, or a window below two chunks could never grow.
-	if full := w.inFlight >= w.sizeLocked(); full && !force {
+	full := w.inFlight >= w.sizeLocked()
+
+	// On a long line, a constant number of requests keeps the same connections busy. An idle
+	// connection would fall back to slow start. Large chunks can make that up to two windows.
+	if limit := w.requestsLocked(); limit > RequestsPerWindow {
+		full = w.requests >= limit || w.inFlight >= 2*w.bytes
+	}
+	if full && !force {
 		return false
 	}
+
+	w.requests++
 	w.inFlight += n
 	return true
 }
@@ -152,10 +258,12 @@ func (w *Window) leave(n, deliveredBefore int64, took time.Duration, err error) 
 	defer w.mu.Unlock()
 	defer wake.Signal(w.freed)
 
+	w.requests--
 	w.inFlight -= n
 	w.lastEnd = time.Now()
 	if errors.Is(err, client.ErrUnavailable) {
 		w.reset()
+		w.lastDrop = w.lastEnd
 	}
 	if err != nil {
 		return
@@ -169,8 +277,16 @@ func (w *Window) leave(n, deliveredBefore int64, took time.Duration, err error) 
 	// Adding the latency keeps a line full whose requests are slow for another reason than their size.
 	took = max(took, time.Millisecond)
 	w.latency = min(w.latency, took)
+	horizon := max(time.Second+w.latency, tripsPerWindow*w.roundTrip)
+
+	// A quick request misses what the slow connections of a long line have moved meanwhile.
 	speed := float64(w.delivered-deliveredBefore) / took.Seconds()
-	next := int64(speed * (time.Second + w.latency).Seconds())
+	if w.isLong() && took < horizon {
+		speed = max(speed, w.speed)
+	}
+	w.speed = speed
+
+	next := w.bytesIn(horizon)
 	w.bytes = max(w.least, min(next, 2*w.bytes, w.most)) // a router's burst must not fill it at once
 }
 

@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -96,5 +98,139 @@ func TestRampTrailsTheWindow(t *testing.T) {
 			t.Errorf("the ramp ends at %d bytes", got)
 		}
 		w.lastEnd = w.lastEnd.Add(-2 * windowLife)
+	}
+}
+
+// lineWith returns a window that has sent for a while, on a line with a speed in bytes per second.
+func lineWith(speed float64, roundTrip time.Duration) *Window {
+	l := NewLine(testLimits)
+	l.Up.noteRoundTrip(roundTrip)
+	send(l.Up, 30, speed, roundTrip)
+	return l.Up
+}
+
+func TestOnlyALongFastLineGetsMore(t *testing.T) {
+	for _, test := range []struct {
+		name      string
+		speed     float64
+		roundTrip time.Duration
+		requests  int
+		round     float64 // in windows
+	}{
+		{"home network", 100e6, time.Millisecond, RequestsPerWindow, 1},
+		{"50 Mbit/s nearby", 6e6, 20 * time.Millisecond, RequestsPerWindow, 1},
+		{"50 Mbit/s far away", 6e6, 300 * time.Millisecond, MaxRequests, 3},
+		{"256 kbit/s far away", 32e3, 300 * time.Millisecond, RequestsPerWindow, 1},
+	} {
+		w := lineWith(test.speed, test.roundTrip)
+		round := float64(w.RoundSize()) / float64(w.Size())
+		if w.Requests() != test.requests || round < test.round-0.01 || round > test.round+0.01 {
+			t.Errorf("%s: a window has %d requests, and a round %.2f windows", test.name, w.Requests(), round)
+		}
+	}
+}
+
+func TestWindowGrowsDuringSlowStart(t *testing.T) {
+	const roundTrip = 300 * time.Millisecond
+	l := NewLine(testLimits)
+	l.Up.noteRoundTrip(roundTrip)
+	w := l.Up
+
+	// One warm connection has shown a low latency. The others need six round trips for each window.
+	w.enter(minSample, true)
+	w.leave(minSample, 0, roundTrip, nil)
+	for range 6 {
+		n := w.Size()
+		w.enter(n, true)
+		w.leave(n, w.delivered, 6*roundTrip, nil)
+	}
+	if got := w.Size(); got < 8e6 {
+		t.Errorf("the window holds %d bytes", got)
+	}
+}
+
+func TestLongLineKeepsItsRequestsConstant(t *testing.T) {
+	for size, want := range map[int64]int{1: MaxRequests, 3 << 20: MaxRequests, 16 << 20: 2} {
+		w := lineWith(6e6, 300*time.Millisecond)
+		entered := 0
+		for entered < 100 && w.enter(size, false) {
+			entered++
+		}
+		if entered != want {
+			t.Errorf("%d requests of %d bytes have entered", entered, size)
+		}
+	}
+}
+
+func TestOnlyASlowRequestShrinksALongWindow(t *testing.T) {
+	w := lineWith(6e6, 300*time.Millisecond)
+	size := w.Size()
+
+	w.enter(chunkSize, true)
+	w.leave(chunkSize, w.delivered, time.Second, nil)
+	if got := w.Size(); got != size {
+		t.Errorf("a quick request changes the window from %d to %d bytes", size, got)
+	}
+
+	w.enter(chunkSize, true)
+	w.leave(chunkSize, w.delivered, time.Minute, nil)
+	if w.Size() != MinWindow || w.RoundSize() != MinWindow || w.Requests() != RequestsPerWindow {
+		t.Errorf("after a slow request: %d bytes in %d requests, and %d in a round", w.Size(), w.Requests(), w.RoundSize())
+	}
+}
+
+func TestBurstMakesNoEndlessRound(t *testing.T) {
+	l := NewLine(testLimits)
+	l.Up.noteRoundTrip(time.Minute)
+	send(l.Up, 1, 100e6, 0)
+	if got := l.Up.RoundSize(); got != windowsPerRound*2*MinWindow {
+		t.Errorf("a round has %d bytes", got)
+	}
+}
+
+func TestLongLineIsNotFastAndHasSmallRequests(t *testing.T) {
+	w := lineWith(12e6, 300*time.Millisecond)
+	if w.Size() != testLimits.Up || w.IsFast() || w.RequestSize() > w.Size()/MaxRequests*3/4 {
+		t.Errorf("a window of %d bytes has requests of %d, and IsFast is %t", w.Size(), w.RequestSize(), w.IsFast())
+	}
+}
+
+func TestRoundsStayShortAfterADrop(t *testing.T) {
+	const roundTrip = 300 * time.Millisecond
+	w := lineWith(6e6, roundTrip)
+	w.Run(t.Context(), 1, true, func() error { return client.ErrUnavailable })
+	send(w, 30, 6e6, roundTrip)
+	if w.RoundSize() != w.Size() {
+		t.Errorf("a round has %d bytes, and a window %d", w.RoundSize(), w.Size())
+	}
+
+	w.lastDrop = w.lastDrop.Add(-dropMemory)
+	if w.RoundSize() == w.Size() {
+		t.Error("the rounds stay short for good")
+	}
+}
+
+func TestRoundTripFollowsTheNetwork(t *testing.T) {
+	w := lineWith(6e6, time.Millisecond)
+	w.Run(t.Context(), 1, true, func() error { return client.ErrUnavailable })
+	w.noteRoundTrip(time.Second)
+	if w.IsLong() {
+		t.Fatal("a router's queue makes the line long")
+	}
+
+	w.lastEnd = w.lastEnd.Add(-2 * windowLife)
+	w.noteRoundTrip(80 * time.Millisecond)
+	if w.Size() != MinWindow || !w.IsLong() {
+		t.Errorf("after a pause, the round trip is %s", w.roundTrip)
+	}
+}
+
+// A link refuses at once while the relay is unreachable.
+func TestFailedRequestIsNoRoundTrip(t *testing.T) {
+	l := NewLine(testLimits)
+	l.Up.noteRoundTrip(80 * time.Millisecond)
+	err := l.Measure(t.Context(), func(context.Context) error { return client.ErrUnavailable })
+	if !errors.Is(err, client.ErrUnavailable) || !l.Up.IsLong() {
+		t.Errorf("after %v, the round trip is %s", err, l.Up.roundTrip)
 	}
 }

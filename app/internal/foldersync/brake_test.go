@@ -89,8 +89,25 @@ func (b *brake) work() {
 
 	select {
 	case b.start <- struct{}{}:
-		<-b.worked
+		b.awaitWork()
 	default:
+	}
+}
+
+// awaitWork waits until a transfer has worked. If that takes long, it lets others end, because a
+// follower waits for a leader that has uploaded the same content.
+func (b *brake) awaitWork() {
+	for {
+		select {
+		case <-b.worked:
+			return
+		case <-time.After(500 * time.Millisecond):
+		}
+
+		select {
+		case b.end <- struct{}{}:
+		default:
+		}
 	}
 }
 
@@ -163,8 +180,7 @@ func (c *computer) stallAfter(requests int64) *stall {
 	return s
 }
 
-// stallAfterChunks is like stallAfter, with one request at a time. A download writes its chunks in
-// order, so it would not write those that have overtaken the hanging request.
+// stallAfterChunks is like stallAfter, with one request at a time, so that the first chunks pass.
 func (c *computer) stallAfterChunks(chunks int64) *stall {
 	s := c.stallAfter(chunks)
 	lines.Store(c.relay.URL, flow.NewLine(flow.Limits{Memory: lineMemory, Least: minChunk2, Up: minChunk2, Down: minChunk2}))

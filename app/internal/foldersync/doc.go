@@ -23,8 +23,9 @@
 //
 // A job is the upload or download of one large file. A transfer (transfer.go) is a goroutine that
 // runs jobs of one direction. The transfer pool (transferpool.go) holds a folder's jobs, and decides
-// when a transfer starts. A follower is a download that starts just before the current one ends.
-// A line is the connection to one relay, and its windows limit the bytes in flight.
+// when a transfer starts. A follower is a transfer that starts while others of its direction are
+// ending, and these are its leaders. A line is the connection to one relay, and its windows limit the
+// bytes in flight.
 //
 // The timeline is the log in memory, and a step is a version in it. A change is the steps that one
 // computer synced at one time. A burst is a series of deletions and overwrites by one computer, and

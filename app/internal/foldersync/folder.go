@@ -44,6 +44,7 @@ type Folder struct {
 
 	queue      *queue
 	transfers  *transferPool
+	poll       *poll // of Run
 	ignore     ignoreRules
 	status     Status
 	mass       massWatch
@@ -310,6 +311,7 @@ func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err er
 }
 
 func (f *Folder) disconnect() error {
+	f.poll.stop()
 	f.stopTransfers()
 
 	stream := f.client

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 	"path"
-	"sync"
 	"time"
 
 	"hearth/app/internal/folderwatch"
@@ -88,6 +87,7 @@ func (f *Folder) Run(ctx context.Context) error {
 	f.queue.setRunning(true)
 	f.transfers.patience = outagePatience
 	defer func() {
+		f.poll.stop()
 		f.stopTransfers()
 		f.queue.setRunning(false)
 		f.transfers.patience = 0
@@ -116,6 +116,7 @@ func (f *Folder) Run(ctx context.Context) error {
 			return err
 		}
 
+		f.poll.stop()
 		f.status.Err = err
 		f.progress.report(Retrying)
 		select {
@@ -141,11 +142,6 @@ func pathToScan(name string) (string, bool) {
 // wait blocks until a pass is due, and returns the paths to scan.
 func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan time.Time) (map[string]bool, error) {
 	q := f.queue
-	var group sync.WaitGroup
-	defer group.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
 	nextScan := q.scanned.Add(w.ScanDelay(q.scanTime, q.idleTime()))
 	if time.Now().After(nextScan) {
 		return everything(), nil
@@ -154,11 +150,11 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 		return f.changesSoFar(w), nil
 	}
 
-	if _, err := acknowledge(f.db, f.client); err != nil {
+	cursor, err := acknowledge(f.db, f.client)
+	if err != nil {
 		return nil, err
 	}
-	remote := make(chan error, 1)
-	group.Go(func() { remote <- f.client.Wait(ctx) })
+	f.poll = f.poll.renew(ctx, f.client, cursor)
 
 	var settled <-chan time.Time
 	if len(q.growing) > 0 {
@@ -200,8 +196,10 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 			return q.takeGrowing(), nil
 		case <-f.transfers.ended:
 			return q.takeGrowing(), nil
-		case err := <-remote:
-			return q.takeGrowing(), err
+		case <-f.transfers.vacancy():
+			return q.takeGrowing(), nil
+		case <-f.poll.done:
+			return q.takeGrowing(), f.poll.err
 		case <-progress:
 			progress = f.nextProgress()
 			f.progress.report(Syncing)

@@ -33,6 +33,8 @@ func (f *Folder) awaitTransfer(ctx context.Context) error {
 		select {
 		case <-f.transfers.ended:
 			return ctx.Err()
+		case <-f.transfers.vacancy():
+			return ctx.Err()
 		case <-f.nextProgress():
 			f.progress.report(Syncing)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"hearth/app/internal/flow"
@@ -13,7 +14,6 @@ import (
 const (
 	blobSize  = 8 << 20 // bytes at which a blob is full, on a fast line
 	maxPieces = 10_000  // in a blob, so that its announcement fits in an entry
-	maxPuts   = 3       // concurrent requests
 
 	// Stored blobs are announced without waiting for their versions, once there are
 	// announceBlobs or after announceDelay. An interrupted upload resumes from there.
@@ -31,6 +31,7 @@ type packer struct {
 
 	blob      packedBlob // being filled
 	running   int
+	unsent    sync.WaitGroup // the running puts that wait for the window
 	results   chan packedBlob
 	stored    []announcement // not yet announced
 	announced time.Time
@@ -49,7 +50,7 @@ type packedBlob struct {
 func newPacker(r *replica, size int64) *packer {
 	return &packer{
 		replica: r, size: size, onStored: func(int64) {}, chunks: make(map[hash]bool),
-		results: make(chan packedBlob, maxPuts), announced: time.Now(),
+		results: make(chan packedBlob, flow.MaxRequests), announced: time.Now(),
 	}
 }
 
@@ -100,18 +101,27 @@ func (p *packer) grow(ctx context.Context, n int) (err error) {
 	return nil
 }
 
-// put starts storing the current blob.
+// put starts storing the current blob, unless it is empty.
 func (p *packer) put(ctx context.Context) {
-	for p.running == maxPuts || len(p.results) > 0 {
+	if len(p.blob.announcement.Pieces) == 0 {
+		return
+	}
+
+	for p.running >= p.replica.line.Up.Requests() || len(p.results) > 0 {
 		p.collect()
 	}
 
 	b := p.blob
 	p.blob = packedBlob{}
 	p.running++
+	p.unsent.Add(1)
+	markSent := sync.OnceFunc(p.unsent.Done)
 	go func() {
+		defer markSent()
+
 		r := p.replica
 		b.err = r.request(ctx, r.line.Up, int64(len(b.data)), func() (err error) {
+			markSent()
 			b.announcement.ID, err = r.stream.PutBlob(ctx, b.data)
 			return err
 		})
@@ -121,6 +131,12 @@ func (p *packer) put(ctx context.Context) {
 		}
 		p.results <- packedBlob{announcement: b.announcement, err: b.err}
 	}()
+}
+
+// putRest starts storing the current blob, and waits until all puts have entered the window.
+func (p *packer) putRest(ctx context.Context) {
+	p.put(ctx)
+	p.unsent.Wait()
 }
 
 // collect waits for one put.
@@ -158,9 +174,7 @@ func (p *packer) wait() []announcement {
 
 // flush is like wait, but first stores the current blob. The caller must check p.err.
 func (p *packer) flush(ctx context.Context) []announcement {
-	if len(p.blob.announcement.Pieces) > 0 {
-		p.put(ctx)
-	}
+	p.put(ctx)
 	return p.wait()
 }
 

@@ -142,7 +142,9 @@ func (p *pass) collect() (failure error) {
 		switch {
 		case t.err == nil:
 		case t.isUpload() && !endsPass(t.err) && !isAny(t.err, ErrState, context.Canceled, context.DeadlineExceeded):
-			p.uploads.restrict(t.err)
+			if p.uploads.refusal == nil { // a refused follower says nothing new about small files
+				p.uploads.restrict(t.err)
+			}
 		default:
 			failure = t.err
 		}
@@ -162,7 +164,7 @@ func (p *pass) pull(ctx context.Context) (before uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := p.log.pull(ctx); err != nil {
+	if err := p.log.line.Measure(ctx, p.log.pull); err != nil {
 		return 0, err
 	}
 

@@ -15,7 +15,9 @@ import (
 
 const (
 	spanSize = 4 << 20 // bytes that one request reads on a fast line
-	maxReads = 4       // concurrent requests
+
+	// forcedShare is how many times smaller a span is if it exceeds the line's memory.
+	forcedShare = 4
 )
 
 // span is adjacent pieces of a blob, or the chunks of an entry, which one request reads.
@@ -26,7 +28,6 @@ type span struct {
 
 	buffer  *flow.Buffer  // nil if it is small, or exceeds the budget
 	entered chan struct{} // closed when the request is sent
-	done    chan struct{} // closed when data and err are set
 	data    [][]byte      // by piece; nil for a corrupt one
 	err     error
 }
@@ -107,7 +108,7 @@ func (r *replica) takeSpan(spans []*span, force bool) (s *span, rest []*span) {
 			return nil, spans
 		}
 		if s.buffer == nil {
-			n, length = countAdjacent(spans, limit/maxReads) // each busy folder adds this to the budget
+			n, length = countAdjacent(spans, limit/forcedShare) // each busy folder adds this to the budget
 		}
 	}
 
@@ -118,71 +119,72 @@ func (r *replica) takeSpan(spans []*span, force bool) (s *span, rest []*span) {
 	return s, spans[n:]
 }
 
-// readSpans delivers spans in order, while it reads the next ones. It notes the missing blobs
-// and the corrupt pieces, and returns their chunks.
+// readSpans requests spans in order, and delivers them as they arrive, so that a slow connection
+// delays no other. It notes the missing blobs and the corrupt pieces, and returns their chunks.
 func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(hash, []byte) error) (failed []hash, err error) {
-	var started []*span
-	release := func() {
-		<-started[0].done
-		r.line.Down.Release(started[0].buffer)
-		started[0].buffer = nil
-		started[0].data = nil
-		started = started[1:]
+	arrived := make(chan *span, flow.MaxRequests+1)
+	running := 0
+	release := func(s *span) {
+		r.line.Down.Release(s.buffer)
+		s.buffer = nil
+		s.data = nil
+		running--
 	}
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
 		cancel()
-		for len(started) > 0 {
-			release()
+		for running > 0 {
+			release(<-arrived)
 		}
 	}()
 
+	var last *span
 	starved := false // of memory, until a span is released
-	for len(spans)+len(started) > 0 {
-		// A read starts once the one before it has entered the window, so that they arrive in order.
-		if n := len(started); n > 0 {
+	for len(spans)+running > 0 {
+		// A read starts once the one before it has entered the window.
+		if running > 0 {
 			var entered chan struct{}
-			if len(spans) > 0 && n < maxReads && !starved {
-				entered = started[n-1].entered
+			if len(spans) > 0 && running <= r.line.Down.Requests() && !starved {
+				entered = last.entered
 			}
 
 			select {
 			case <-entered:
-			case <-started[0].done:
-				unread, err := r.deliverSpan(ctx, started[0], deliver)
+			case s := <-arrived:
+				unread, err := r.deliverSpan(ctx, s, deliver)
+				release(s)
 				if err != nil {
 					return nil, err
 				}
 				failed = append(failed, unread...)
-				release()
 				starved = false
 				continue
 			}
 		}
 
 		var s *span
-		s, spans = r.takeSpan(spans, len(started) == 0)
+		s, spans = r.takeSpan(spans, running == 0)
 		starved = s == nil
 		if !starved {
-			r.startRead(ctx, s)
-			started = append(started, s)
+			r.startRead(ctx, s, arrived)
+			last = s
+			running++
 		}
 	}
 	return failed, nil
 }
 
-// startRead reads s in a goroutine.
-func (r *replica) startRead(ctx context.Context, s *span) {
+// startRead reads s in a goroutine, and then sends it to arrived.
+func (r *replica) startRead(ctx context.Context, s *span, arrived chan<- *span) {
 	s.entered = make(chan struct{})
-	s.done = make(chan struct{})
 	enter := sync.OnceFunc(func() { close(s.entered) })
 	go func() {
-		defer close(s.done)
 		s.err = r.request(ctx, r.line.Down, s.at.length, func() error {
 			enter()
 			return r.readSpan(ctx, s)
 		})
+		arrived <- s
 	}()
 }
 

@@ -10,7 +10,7 @@ import (
 const roundReads = 256 << 20
 
 // round finds the paths that differ, and merges each of them at most once. It ends after about a
-// second of the line, so that new changes can pass the rest.
+// second, or some seconds on a long line, so that new changes can pass the rest.
 type round struct {
 	queue     *queue
 	scanner   *scanner
@@ -93,7 +93,9 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 
 	early, late, err = r.scheduler.plan(dirty, wanted)
 	r.queue.resetMerged()
-	r.batch.early = len(late) == 0 // both parts of a rename belong in one batch
+
+	// Both parts of a rename belong in one batch, and a commit leaves a long line idle.
+	r.batch.early = len(late) == 0 && !r.batch.log.line.Up.IsLong()
 	r.progress.expect(r.queue.remaining())
 	return early, late, err
 }
@@ -148,7 +150,7 @@ func (r *round) isFull() bool {
 	}
 
 	line := b.log.line
-	return b.log.index.format() == format2 && (b.uploads.total >= line.Up.Size() || b.downloads.total >= line.Down.Size())
+	return b.log.index.format() == format2 && (b.uploads.total >= line.Up.RoundSize() || b.downloads.total >= line.Down.RoundSize())
 }
 
 // settle handles the result of a merge. It returns an error that affects more than the path.

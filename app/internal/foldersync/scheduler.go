@@ -217,9 +217,10 @@ func (s *scheduler) takeRenamed() (names []string) {
 	return names
 }
 
-// takeBacklog takes a few times as many paths as the last round could merge.
+// takeBacklog takes many times as many paths as the last round could merge, because the window
+// can grow that much during a round.
 func (s *scheduler) takeBacklog() (names []string) {
-	limit := min(4*s.queue.merged+16, roundFiles)
+	limit := min(32*s.queue.merged+16, roundFiles)
 	hasJob := func(name string) bool { return s.transfers.jobs[name] != nil }
 	names = s.queue.takeBacklog(limit, s.transfers.hasRoom, hasJob)
 	if len(names) > 0 {

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
-)
 
-// endingBytes is the rest of a download at which all of its requests are under way on a fast line.
-const endingBytes = (maxReads - 1) * spanSize
+	"hearth/app/internal/flow"
+)
 
 // transfer runs jobs of one direction in a goroutine. It has its own connection to the index,
 // which it only reads.
@@ -21,9 +19,9 @@ type transfer struct {
 	tree   *tree
 	moved  atomic.Int64 // bytes that have arrived, or were there already
 
-	after      <-chan struct{} // of a follower: the channel ending of the download before it
-	ending     chan struct{}   // closed when at most endingBytes remain, or the work has ended
-	markEnding func()          // closes ending once
+	leaders    []*transfer   // of a follower, until its work has ended
+	ending     chan struct{} // closed when its rest fits in the window, or the work has ended
+	markEnding func()        // closes ending once
 
 	cancel    context.CancelFunc
 	done      chan struct{} // closed when err is set
@@ -31,8 +29,15 @@ type transfer struct {
 	collected bool // the syncing goroutine has seen done
 }
 
-// newTransfer takes the first job, and the next jobs up to batch bytes in all. limit is the [capacity].
-func newTransfer(jobs []*job, limit, batch int64) *transfer {
+// newTransfer takes the first job, and the next jobs up to the [capacity]. The first uploads are
+// shorter, because the other computers see no file of a transfer before its end.
+func newTransfer(jobs []*job, w *flow.Window) *transfer {
+	limit := capacity(w)
+	batch := limit
+	if jobs[0].isUpload() {
+		batch = transferWindows * w.RampSize()
+	}
+
 	n := 1
 	size := jobs[0].size
 	for n < len(jobs) && size+jobs[n].size <= batch {
@@ -40,20 +45,29 @@ func newTransfer(jobs []*job, limit, batch int64) *transfer {
 		n++
 	}
 
-	t := &transfer{
+	return &transfer{
 		jobs: slices.Clone(jobs[:n]), size: size, weight: max(size, limit),
 		ending: make(chan struct{}), done: make(chan struct{}),
 	}
-	t.markEnding = sync.OnceFunc(func() { close(t.ending) })
-	return t
 }
 
 func (t *transfer) isUpload() bool { return t.jobs[0].isUpload() }
 
 func (t *transfer) advance(bytes int64) {
 	moved := t.moved.Add(bytes)
-	if t.size-moved <= endingBytes {
+	if !t.isUpload() && t.size-moved <= t.log.line.Down.Size() {
 		t.markEnding()
+	}
+}
+
+func (t *transfer) isEnding() bool { return isClosed(t.ending) }
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
 	}
 }
 
@@ -70,15 +84,13 @@ func (t *transfer) sharesChunks(other *transfer) bool {
 	return slices.ContainsFunc(other.jobs, func(j *job) bool { return slices.ContainsFunc(j.staged.version.Chunks, isShared) })
 }
 
-// awaitTurn delays a follower until the download before it is ending, or ctx is canceled.
+// awaitTurn delays a follower until its leaders are ending, or ctx is canceled.
 func (t *transfer) awaitTurn(ctx context.Context) {
-	if t.after == nil {
-		return
-	}
-
-	select {
-	case <-t.after:
-	case <-ctx.Done():
+	for _, leader := range t.leaders {
+		select {
+		case <-leader.ending:
+		case <-ctx.Done():
+		}
 	}
 }
 
@@ -91,6 +103,7 @@ func (t *transfer) present() (bytes int64) {
 }
 
 func (t *transfer) run(ctx context.Context) error {
+	defer func() { t.leaders = nil }() // or the last transfer would keep all others in memory
 	defer t.markEnding()
 	defer t.tree.root.Close()
 	defer t.log.index.Close()
@@ -103,12 +116,21 @@ func (t *transfer) run(ctx context.Context) error {
 
 // upload reads the files, and stores and announces the chunks that the stream lacks.
 func (t *transfer) upload(ctx context.Context) (err error) {
+	if ctx.Err() != nil { // the leaders may still be reading
+		return ctx.Err()
+	}
+
 	p := newPacker(t.log, blobSize)
 	p.onStored = t.advance
+	leading := t.leadingChunks()
 	pack := func(c chunk, data []byte) error {
 		_, found, err := t.log.locate(c.Hash)
 		if err := cmp.Or(ctx.Err(), err); err != nil {
 			return err
+		}
+
+		if leader := leading[c.Hash]; leader != nil && !found {
+			found = leader.succeeds(ctx)
 		}
 		if found || p.chunks[c.Hash] {
 			t.advance(int64(c.Size))
@@ -123,9 +145,35 @@ func (t *transfer) upload(ctx context.Context) (err error) {
 		}
 	}
 
+	p.putRest(ctx)
+	t.markEnding()
+
 	// Even after a failure, the stored blobs must be announced, or they would be sent again.
 	finishErr := p.finish(ctx)
 	return cmp.Or(ctx.Err(), err, finishErr)
+}
+
+// leadingChunks returns the leader of each chunk that a leader has read. The index may not list these yet.
+func (t *transfer) leadingChunks() map[hash]*transfer {
+	chunks := make(map[hash]*transfer)
+	for _, leader := range t.leaders {
+		for _, j := range leader.jobs {
+			for _, c := range j.chunks {
+				chunks[c.Hash] = leader
+			}
+		}
+	}
+	return chunks
+}
+
+// succeeds waits for the end of t, and reports whether it had no error.
+func (t *transfer) succeeds(ctx context.Context) bool {
+	select {
+	case <-t.done:
+		return t.err == nil
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // download writes the temporary files, and makes them durable.

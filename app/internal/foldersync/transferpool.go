@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"hearth/app/internal/flow"
@@ -17,6 +18,10 @@ const (
 
 	// overtakeFactor is how many times smaller a transfer must be to run beside another one.
 	overtakeFactor = 4
+
+	// maxLeaders limits the transfers that a follower joins. One slow connection can keep a
+	// transfer from ending for many seconds.
+	maxLeaders = 4
 
 	// maxJobs is the number of jobs above which large files stay in the backlog.
 	maxJobs = 2000
@@ -32,6 +37,7 @@ type transferPool struct {
 	indexPath string
 	patience  time.Duration // see [replica.patience]
 	ended     chan struct{} // signals that a transfer has ended
+	ending    chan struct{} // signals that a transfer can get a follower
 
 	// Tests lower smallFile, and delay transfers in hold, which is called before and after their work.
 	smallFile int64
@@ -44,8 +50,8 @@ type transferPool struct {
 
 func newTransferPool(indexPath string) *transferPool {
 	return &transferPool{
-		indexPath: indexPath, ended: make(chan struct{}, 1), smallFile: smallFile,
-		hold: func(context.Context) {}, jobs: make(map[string]*job),
+		indexPath: indexPath, ended: make(chan struct{}, 1), ending: make(chan struct{}, 1),
+		smallFile: smallFile, hold: func(context.Context) {}, jobs: make(map[string]*job),
 	}
 }
 
@@ -83,66 +89,48 @@ func (tp *transferPool) writerOf(temp string) *job {
 
 // start runs the queued jobs that need not wait.
 func (tp *transferPool) start(ctx context.Context, log *replica, t *tree) error {
-	for _, next := range []func(*flow.Line) *transfer{tp.nextUpload, tp.nextDownload, tp.nextFollower} {
-		tr := next(log.line)
-		if tr == nil {
-			continue
-		}
+	select {
+	case <-tp.ending:
+	default:
+	}
 
-		if err := tp.open(tr, log, t); err != nil {
-			return err
+	for _, w := range []*flow.Window{log.line.Up, log.line.Down} {
+		upload := w == log.line.Up
+		for tr := tp.next(upload, w); tr != nil; tr = tp.next(upload, w) {
+			if err := tp.open(tr, log, t); err != nil {
+				return err
+			}
+			tp.launch(ctx, tr)
 		}
-		tp.launch(ctx, tr)
 	}
 	return nil
 }
 
-// nextUpload returns an upload that may start, or nil. The first uploads are short, because the
-// other computers see no file of a transfer before its end.
-func (tp *transferPool) nextUpload(l *flow.Line) *transfer {
-	return tp.next(true, capacity(l.Up), transferWindows*l.Up.RampSize())
-}
-
-// nextDownload returns a download that may start, or nil.
-func (tp *transferPool) nextDownload(l *flow.Line) *transfer {
-	limit := capacity(l.Down)
-	return tp.next(false, limit, limit)
-}
-
-// next returns a transfer of one file, or of several with up to batch bytes. It returns nil if
-// all jobs must wait. limit is the [capacity].
-func (tp *transferPool) next(upload bool, limit, batch int64) *transfer {
-	if len(tp.blockers(upload, limit)) > 0 {
-		return nil
-	}
-
+// next returns a transfer that may start, or nil.
+//
+// A follower keeps the line busy while its leaders end and a round merges their files. It is chosen
+// once they are ending, so that a new file still goes next. A fast line leaves no time for that
+// round, so there a short follower waits in advance.
+func (tp *transferPool) next(upload bool, w *flow.Window) *transfer {
+	limit := capacity(w)
 	jobs := tp.sorted(upload, limit)
-	if len(jobs) == 0 || len(tp.blockers(upload, max(jobs[0].size, limit))) > 0 {
-		return nil
-	}
-	return newTransfer(jobs, limit, batch)
-}
-
-// nextFollower returns a download that keeps a fast line busy while the files of the current
-// download are synced and installed, or nil. On a slow line, that pause hardly counts, and new
-// files would wait for both transfers.
-func (tp *transferPool) nextFollower(l *flow.Line) *transfer {
-	limit := capacity(l.Down)
-	blockers := tp.blockers(false, limit)
-	if len(blockers) != 1 || !l.Down.IsFast() {
+	if len(jobs) == 0 {
 		return nil
 	}
 
-	jobs := tp.sorted(false, limit)
-	if len(jobs) == 0 || jobs[0].size > limit {
+	leaders := tp.blockers(upload, max(jobs[0].size, limit))
+	busy := slices.ContainsFunc(leaders, func(t *transfer) bool { return !t.isEnding() })
+	inAdvance := len(leaders) == 1 && w.IsFast() && jobs[0].size <= limit
+	mustWait := busy && !inAdvance
+	if mustWait || len(leaders) > maxLeaders {
 		return nil
 	}
 
-	tr := newTransfer(jobs, limit, limit)
-	if tr.sharesChunks(blockers[0]) { // it can copy them after the installation
+	tr := newTransfer(jobs, w)
+	if !upload && slices.ContainsFunc(leaders, tr.sharesChunks) { // it can copy them after the installation
 		return nil
 	}
-	tr.after = blockers[0].ending
+	tr.leaders = leaders
 	return tr
 }
 
@@ -159,7 +147,7 @@ func (tp *transferPool) sorted(upload bool, limit int64) []*job {
 // capacity returns the bytes of the files that share a transfer.
 func capacity(w *flow.Window) int64 { return transferWindows * w.Size() }
 
-// blockers returns the transfers for which a new transfer must wait. Files of equal size wait for
+// blockers returns the transfers that a new transfer must follow. Files of equal size follow
 // each other, so a copy finds the content of its original.
 func (tp *transferPool) blockers(upload bool, weight int64) []*transfer {
 	return slices.DeleteFunc(slices.Clone(tp.active), func(t *transfer) bool {
@@ -193,6 +181,11 @@ func (tp *transferPool) launch(ctx context.Context, t *transfer) {
 	tp.active = append(tp.active, t)
 	tp.queued = slices.DeleteFunc(tp.queued, func(j *job) bool { return j.transfer != nil })
 
+	t.markEnding = sync.OnceFunc(func() {
+		close(t.ending)
+		wake.Signal(tp.ending)
+	})
+
 	hold := tp.hold
 	go func() {
 		t.awaitTurn(ctx)
@@ -205,6 +198,14 @@ func (tp *transferPool) launch(ctx context.Context, t *transfer) {
 	}()
 }
 
+// vacancy returns a channel that receives when a queued job may start as a follower, or nil.
+func (tp *transferPool) vacancy() <-chan struct{} {
+	if len(tp.queued) == 0 {
+		return nil
+	}
+	return tp.ending
+}
+
 // collect returns the transfers that have ended since the last call.
 func (tp *transferPool) collect() (ended []*transfer) {
 	select {
@@ -213,14 +214,10 @@ func (tp *transferPool) collect() (ended []*transfer) {
 	}
 
 	for _, t := range tp.active {
-		select {
-		case <-t.done:
-			if !t.collected {
-				t.cancel()
-				t.collected = true
-				ended = append(ended, t)
-			}
-		default:
+		if isClosed(t.done) && !t.collected {
+			t.cancel()
+			t.collected = true
+			ended = append(ended, t)
 		}
 	}
 	return ended

@@ -1,0 +1,69 @@
+package foldersync
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"hearth/app/internal/flow"
+)
+
+func TestDownloadNeedsOneLongPoll(t *testing.T) {
+	t.Parallel()
+	want := shortPhotos(40)
+	_, b := awaitingDownloads(t, want)
+
+	var polls atomic.Int64
+	polled := make(chan struct{})
+	b.intercept(func(_ http.ResponseWriter, req *http.Request) bool {
+		if req.URL.Path == "/v1/wait" {
+			if polls.Add(1) == 1 {
+				close(polled)
+			}
+			<-req.Context().Done() // the relay would end it after a while
+			return true
+		}
+		if movesContent(req) {
+			<-polled
+		}
+		return false
+	})
+
+	b.run()
+	b.await(want)
+	if n := polls.Load(); n != 1 {
+		t.Errorf("%d transfers have cost %d long polls", len(want), n)
+	}
+}
+
+func TestRoundsSpanWindowsOnALongLine(t *testing.T) {
+	t.Parallel()
+	const window, windows = 1 << 20, 9
+	_, a, b := pair(t, nil)
+	want := make(files)
+	for i := range windows * 5 {
+		want[fmt.Sprint("scan ", i)] = seededText(byte(i), 210_000)
+	}
+	a.write(want)
+
+	for _, c := range []*computer{a, b} {
+		var pulls atomic.Int64
+		lines.Store(c.relay.URL, flow.NewLine(flow.Limits{Memory: lineMemory, Least: window - 1, Up: window, Down: window}))
+		c.intercept(func(_ http.ResponseWriter, req *http.Request) bool {
+			if req.Method == http.MethodGet && strings.HasSuffix(req.URL.Path, "/entries") {
+				pulls.Add(1)
+				time.Sleep(400 * time.Millisecond)
+			}
+			return false
+		})
+
+		syncAll(c)
+		if n := pulls.Load(); n > 6 {
+			t.Errorf("%s has moved %d windows in %d rounds", c.o.Computer(), windows, n)
+		}
+	}
+	wantFiles(want, b)
+}
