@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
+	"strings"
 
 	"github.com/alecthomas/kong"
 
@@ -73,9 +75,25 @@ type commandLine struct {
 	Takeover backupcmd.Takeover `cmd:"" page:"reference/backups" help:"Let a restored or copied relay continue the backups."`
 }
 
-// newParser returns the parser of the command line. It calls exit only for --help, and then continues.
-func newParser(out, errs io.Writer, exit func(int)) (*kong.Kong, error) {
-	return kong.New(&commandLine{}, append(config.ParserOptions(errs),
+// grammarFor returns a pointer to the grammar that args need. If the first argument names a command,
+// the grammar has only that field of [commandLine], because kong is slow to build all commands.
+func grammarFor(args []string) any {
+	if len(args) == 0 {
+		return &commandLine{}
+	}
+
+	for field := range reflect.TypeFor[commandLine]().Fields() {
+		if strings.ToLower(field.Name) == args[0] {
+			grammar := reflect.StructOf([]reflect.StructField{field})
+			return reflect.New(grammar).Interface()
+		}
+	}
+	return &commandLine{}
+}
+
+// newParser returns the parser of a grammar. It calls exit only for --help, and then continues.
+func newParser(grammar any, out, errs io.Writer, exit func(int)) (*kong.Kong, error) {
+	return kong.New(grammar, append(config.ParserOptions(errs),
 		kong.Name("hearth"),
 		kong.Help(printHelp),
 		kong.Writers(out, errs),
@@ -88,8 +106,10 @@ func newParser(out, errs io.Writer, exit func(int)) (*kong.Kong, error) {
 
 // run executes the command line and returns the exit code.
 func run(args []string, out, errs io.Writer) int {
+	args = expandAlias(args)
+
 	exited := false
-	parser, err := newParser(out, errs, func(int) { exited = true })
+	parser, err := newParser(grammarFor(args), out, errs, func(int) { exited = true })
 	if err != nil {
 		terminal.PrintError(errs, err)
 		return exitError
@@ -100,7 +120,6 @@ func run(args []string, out, errs io.Writer) int {
 		return exitOK
 	}
 
-	args = expandAlias(args)
 	command, err := parser.Parse(args)
 	if exited {
 		return exitOK

@@ -33,7 +33,7 @@ var (
 
 // visibleCommands returns the commands and subcommands that the help lists, in its order.
 func visibleCommands(t *testing.T) (commands []*kong.Node) {
-	parser, err := newParser(io.Discard, io.Discard, nil)
+	parser, err := newParser(&commandLine{}, io.Discard, io.Discard, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 
 func testGrammar(t testing.TB) *kong.Node {
 	t.Helper()
-	parser, err := newParser(t.Output(), t.Output(), func(int) {})
+	parser, err := newParser(&commandLine{}, t.Output(), t.Output(), func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -151,7 +151,7 @@ var trials = []trial{
 }
 
 func TestEveryCommandHasTrial(t *testing.T) {
-	parser, err := newParser(io.Discard, io.Discard, func(int) {})
+	parser, err := newParser(&commandLine{}, io.Discard, io.Discard, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}

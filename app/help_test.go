@@ -61,7 +61,7 @@ func TestHelpReachesEveryCommand(t *testing.T) {
 
 func TestRecoveryFileAlias(t *testing.T) {
 	for _, command := range [][]string{{"restore"}, {"sync", "dir"}, {"verify", "--repair"}} {
-		parser, err := newParser(io.Discard, io.Discard, nil)
+		parser, err := newParser(&commandLine{}, io.Discard, io.Discard, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
