@@ -28,6 +28,10 @@ func TestARM(t *testing.T) {
 			t.Parallel()
 			testEmulated(t, program, filepath.Join(dir, "hearth-linux-amd64"))
 		})
+		t.Run(arch+" with a failed fdatasync", func(t *testing.T) {
+			t.Parallel()
+			testFailedFdatasync(t, program)
+		})
 	}
 }
 

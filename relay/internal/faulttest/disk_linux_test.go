@@ -29,6 +29,7 @@ func TestFailingDisk(t *testing.T) {
 		want          string // refusal code for writes during the fault; empty for success
 		readsFail     bool   // uncached reads fail during the fault
 		mayNotTrigger bool   // the fault may not trigger before shutdown
+		syncCall      string // the value of envSyncCall
 	}{
 		"WAL write error":        {faults: []fault{{opWrite, wal, syscall.EIO}}, want: "internal"},
 		"WAL sync error":         {faults: []fault{{opSync, wal, syscall.EIO}}, want: "internal"},
@@ -39,12 +40,16 @@ func TestFailingDisk(t *testing.T) {
 		"database write error":   {faults: []fault{{opWrite, file, syscall.EIO}}, mayNotTrigger: true},
 		"database sync error":    {faults: []fault{{opSync, file, syscall.EIO}}, mayNotTrigger: true},
 		"read error":             {faults: []fault{{opRead, "", syscall.EIO}}, readsFail: true, mayNotTrigger: true},
+
+		"WAL fdatasync error":        {faults: []fault{{opDatasync, wal, syscall.EIO}}, want: "internal", syncCall: "fdatasync"},
+		"disk full on WAL fdatasync": {faults: []fault{{opDatasync, wal, syscall.ENOSPC}}, want: "internal", syncCall: "fdatasync"},
+		"database fdatasync error":   {faults: []fault{{opDatasync, file, syscall.EIO}}, mayNotTrigger: true, syncCall: "fdatasync"},
 	} {
 		for _, killed := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, killed=%v", name, killed), func(t *testing.T) {
 				t.Parallel()
 				d := mountFaultDisk(t)
-				p := startProcess(t, d.dir)
+				p := startProcess(t, d.dir, "env", envSyncCall+"="+tt.syncCall)
 				c := &http.Client{Transport: &http.Transport{}}
 				defer c.CloseIdleConnections()
 				var want [][]byte

@@ -25,6 +25,9 @@ const (
 	opWrite diskOp = "write"
 	opSync  diskOp = "sync"
 
+	// opDatasync matches only fdatasync, while opSync also matches fsync.
+	opDatasync diskOp = "datasync"
+
 	// opBitFlip is a read that silently flips a bit.
 	opBitFlip diskOp = "bit flip"
 
@@ -204,6 +207,12 @@ func (f *diskFile) Write(ctx context.Context, data []byte, off int64) (uint32, s
 }
 
 // Fsync skips the real sync, since written data survives a process kill.
-func (f *diskFile) Fsync(context.Context, uint32) syscall.Errno {
+func (f *diskFile) Fsync(_ context.Context, flags uint32) syscall.Errno {
+	const dataOnly = 1 // FUSE_FSYNC_FDATASYNC
+	if flags&dataOnly != 0 {
+		if errno := f.disk.inject(opDatasync, f.name); errno != 0 {
+			return errno
+		}
+	}
 	return f.disk.inject(opSync, f.name)
 }

@@ -20,10 +20,17 @@ import (
 // the WAL is synced, with no WAL write in between. New parent folders must be synced
 // before the first response.
 func TestResponseFollowsSync(t *testing.T) {
+	for _, call := range []string{"fsync", "fdatasync"} {
+		t.Run(call, func(t *testing.T) { testResponseFollowsSync(t, call) })
+	}
+}
+
+func testResponseFollowsSync(t *testing.T, call string) {
 	strace := needtest.Program(t, "strace")
 	trace := filepath.Join(t.TempDir(), "trace")
 	parent := t.TempDir()
-	p := startProcess(t, filepath.Join(parent, "new", "data"), strace, "-f", "-y", "-s", "16", "-o", trace, "-e", "trace=write,pwrite64,fsync,fdatasync")
+	p := startProcess(t, filepath.Join(parent, "new", "data"), strace, "-E", envSyncCall+"="+call,
+		"-f", "-y", "-s", "16", "-o", trace, "-e", "trace=write,pwrite64,fsync,fdatasync")
 	transport := &http.Transport{}
 	c := &http.Client{Transport: transport}
 	const batches = 20
@@ -52,6 +59,9 @@ func TestResponseFollowsSync(t *testing.T) {
 	responses, syncs := checkTrace(t, string(text))
 	if responses != batches {
 		t.Errorf("trace has %d responses, want %d", responses, batches)
+	}
+	if !regexp.MustCompile(call + `\(\d+<[^>]*hearth\.db-wal>`).Match(text) {
+		t.Errorf("the WAL was not synced with %s", call)
 	}
 	t.Logf("%d responses, %d WAL syncs", responses, syncs)
 }

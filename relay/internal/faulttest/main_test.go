@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+	"modernc.org/sqlite"
 
 	"hearth/internal/admin"
 	"hearth/relay"
@@ -101,7 +102,17 @@ func printRepair(ctx context.Context, dir string, paths []string) error {
 // envServeChannel holds the URL of a channel for the problems of a served relay.
 const envServeChannel = "HEARTH_TEST_SERVE_CHANNEL"
 
+// envSyncCall names the system call with which SQLite syncs in a child process. The program
+// uses fdatasync on Linux, and an app that embeds the relay uses fsync, the default.
+const envSyncCall = "HEARTH_TEST_SYNC_CALL"
+
 func TestMain(m *testing.M) {
+	if os.Getenv(envSyncCall) == "fdatasync" {
+		if _, err := sqlite.Fdatasync(true); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+	}
 	if code, ok := runJob(); ok {
 		os.Exit(code)
 	}

@@ -52,9 +52,9 @@ func TestRepairInterruptedAtEachStep(t *testing.T) {
 	h := newHousehold(t)
 	damaged := h.altered(note(33), note(150))
 
-	steps := map[string]int{"mkdirat": 1, "renameat,renameat2": 1, "unlinkat": 1, "fsync": 1, "pwrite64": 60}
+	steps := map[string]int{"mkdirat": 1, "renameat,renameat2": 1, "unlinkat": 1, "fsync": 1, "fdatasync": 1, "pwrite64": 60}
 	if os.Getenv(envPageFlips) == "" {
-		steps = map[string]int{"renameat,renameat2": 1, "fsync": 6, "pwrite64": 150}
+		steps = map[string]int{"renameat,renameat2": 1, "fsync": 6, "fdatasync": 6, "pwrite64": 150}
 	}
 
 	for name, fault := range map[string]string{"kill": "signal=KILL", "full disk": "error=ENOSPC"} {
@@ -65,9 +65,12 @@ func TestRepairInterruptedAtEachStep(t *testing.T) {
 					dir := h.with(t, damaged)
 					inject := fmt.Sprintf("inject=%s:%s:when=%d+", call, fault, n)
 					cmd := exec.CommandContext(t.Context(), "strace", "-f", "-qq", "-e", "trace="+call, "-e", inject, self)
-					cmd.Env = append(os.Environ(), envJob+"=repair\n"+h.backups+"\n"+dir)
+					cmd.Env = append(os.Environ(), envJob+"=repair\n"+h.backups+"\n"+dir, envSyncCall+"="+call)
 					output, err := cmd.CombinedOutput()
 					hit = !cmd.ProcessState.Exited() || strings.Contains(string(output), "(INJECTED)")
+					if n == 1 && !hit {
+						t.Fatalf("the repair never calls %s", call)
+					}
 
 					repaired := h.checkOldOrRepaired(t, dir, damaged)
 					if t.Failed() || err == nil && !repaired || err != nil && !hit {
