@@ -91,6 +91,7 @@ func TestTenMistakes(t *testing.T) {
 	nas.Run(1, "no relay is running", "refusals", "--follow")
 
 	startShared(nas)
+	apptest.Eventually(t, "the link reconnects", func() bool { return laptop.Command("refusals").Run() == nil })
 	local, localPrints := nas.Start("refusals", "--follow", "--json")
 	_ = apptest.CommandIn(laptopNet, curl, "--noproxy", "*", linked+"/v1/streams/typo/entries").Run() // the row is the result
 	followerPrints("typo")
