@@ -33,7 +33,7 @@ const (
 
 	// A round of small files lasts at least tripsPerRound round trips, because the line is idle
 	// for several of them at its end. It moves at most windowsPerRound windows.
-	tripsPerRound   = 30
+	tripsPerRound   = 20
 	windowsPerRound = 4
 
 	// A drop discards the downloads of a round, so rounds stay short for dropMemory after one.

@@ -119,7 +119,7 @@ func TestOnlyALongFastLineGetsMore(t *testing.T) {
 	}{
 		{"home network", 100e6, time.Millisecond, RequestsPerWindow, 1},
 		{"50 Mbit/s nearby", 6e6, 20 * time.Millisecond, RequestsPerWindow, 1},
-		{"50 Mbit/s far away", 6e6, 300 * time.Millisecond, MaxRequests, 3},
+		{"50 Mbit/s far away", 6e6, 300 * time.Millisecond, MaxRequests, 2},
 		{"256 kbit/s far away", 32e3, 300 * time.Millisecond, RequestsPerWindow, 1},
 	} {
 		w := lineWith(test.speed, test.roundTrip)

@@ -149,8 +149,8 @@ func TestNewFileGoesNextOnASlowLine(t *testing.T) {
 	<-a.transfers.active[0].ending
 	scan := a.transfers.jobs["z scan"]
 	a.pass()
-	if scan.transfer == nil || scan.transfer.jobs[0] != scan {
-		t.Error("the next transfer does not begin with the new file")
+	if scan.transfer == nil || len(scan.transfer.jobs) != 1 {
+		t.Error("the new file does not go next and alone")
 	}
 }
 
@@ -202,6 +202,9 @@ func TestRefusedFollowersBlockNoSmallChange(t *testing.T) {
 	a.brake.release()
 	for _, refused := range a.transfers.active {
 		<-refused.done
+		if refused.isEnding() {
+			t.Error("a refused transfer asks for a follower")
+		}
 	}
 	if n := len(a.transfers.active); n != 2 {
 		t.Fatalf("%d transfers have started", n)

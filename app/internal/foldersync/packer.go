@@ -134,9 +134,15 @@ func (p *packer) put(ctx context.Context) {
 }
 
 // putRest starts storing the current blob, and waits until all puts have entered the window.
-func (p *packer) putRest(ctx context.Context) {
+// It returns the first failure so far.
+func (p *packer) putRest(ctx context.Context) error {
 	p.put(ctx)
 	p.unsent.Wait()
+
+	for len(p.results) > 0 {
+		p.collect()
+	}
+	return p.err
 }
 
 // collect waits for one put.

@@ -20,7 +20,7 @@ type transfer struct {
 	moved  atomic.Int64 // bytes that have arrived, or were there already
 
 	leaders    []*transfer   // of a follower, until its work has ended
-	ending     chan struct{} // closed when its rest fits in the window, or the work has ended
+	ending     chan struct{} // closed when its rest fits in the window, unless it has failed
 	markEnding func()        // closes ending once
 
 	cancel    context.CancelFunc
@@ -29,8 +29,8 @@ type transfer struct {
 	collected bool // the syncing goroutine has seen done
 }
 
-// newTransfer takes the first job, and the next jobs up to the [capacity]. The first uploads are
-// shorter, because the other computers see no file of a transfer before its end.
+// newTransfer takes the first job, and the next jobs up to the [capacity]. No file of a transfer
+// arrives before its end. So the first uploads are shorter, and a new file takes no older file along.
 func newTransfer(jobs []*job, w *flow.Window) *transfer {
 	limit := capacity(w)
 	batch := limit
@@ -40,7 +40,7 @@ func newTransfer(jobs []*job, w *flow.Window) *transfer {
 
 	n := 1
 	size := jobs[0].size
-	for n < len(jobs) && size+jobs[n].size <= batch {
+	for n < len(jobs) && size+jobs[n].size <= batch && jobs[n].found == jobs[0].found {
 		size += jobs[n].size
 		n++
 	}
@@ -84,11 +84,12 @@ func (t *transfer) sharesChunks(other *transfer) bool {
 	return slices.ContainsFunc(other.jobs, func(j *job) bool { return slices.ContainsFunc(j.staged.version.Chunks, isShared) })
 }
 
-// awaitTurn delays a follower until its leaders are ending, or ctx is canceled.
+// awaitTurn delays a follower until its leaders are ending or have failed, or ctx is canceled.
 func (t *transfer) awaitTurn(ctx context.Context) {
 	for _, leader := range t.leaders {
 		select {
 		case <-leader.ending:
+		case <-leader.done:
 		case <-ctx.Done():
 		}
 	}
@@ -104,7 +105,6 @@ func (t *transfer) present() (bytes int64) {
 
 func (t *transfer) run(ctx context.Context) error {
 	defer func() { t.leaders = nil }() // or the last transfer would keep all others in memory
-	defer t.markEnding()
 	defer t.tree.root.Close()
 	defer t.log.index.Close()
 
@@ -145,8 +145,13 @@ func (t *transfer) upload(ctx context.Context) (err error) {
 		}
 	}
 
-	p.putRest(ctx)
-	t.markEnding()
+	t.tree.splitter = splitter{} // frees its buffer
+
+	// After a refusal, a follower would only be refused too.
+	putErr := p.putRest(ctx)
+	if err == nil && putErr == nil {
+		t.markEnding()
+	}
 
 	// Even after a failure, the stored blobs must be announced, or they would be sent again.
 	finishErr := p.finish(ctx)
