@@ -36,9 +36,6 @@ const (
 	tripsPerRound   = 20
 	windowsPerRound = 4
 
-	// A drop discards the downloads of a round, so rounds stay short for dropMemory after one.
-	dropMemory = 10 * time.Minute
-
 	// minSample is the size in bytes of the smallest request whose duration shows the line's speed.
 	minSample = 64 << 10
 
@@ -73,7 +70,6 @@ type Window struct {
 	delivered int64 // in all
 	atReset   int64 // the value of delivered
 	lastEnd   time.Time
-	lastDrop  time.Time
 }
 
 func newWindow(memory *semaphore.Weighted, least, most int64) *Window {
@@ -138,7 +134,7 @@ func (w *Window) RoundSize() int64 {
 	defer w.mu.Unlock()
 
 	size := w.sizeLocked()
-	if !w.isLong() || time.Since(w.lastDrop) < dropMemory {
+	if !w.isLong() {
 		return size
 	}
 
@@ -263,7 +259,6 @@ func (w *Window) leave(n, deliveredBefore int64, took time.Duration, err error) 
 	w.lastEnd = time.Now()
 	if errors.Is(err, client.ErrUnavailable) {
 		w.reset()
-		w.lastDrop = w.lastEnd
 	}
 	if err != nil {
 		return

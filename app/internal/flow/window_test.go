@@ -195,21 +195,6 @@ func TestLongLineIsNotFastAndHasSmallRequests(t *testing.T) {
 	}
 }
 
-func TestRoundsStayShortAfterADrop(t *testing.T) {
-	const roundTrip = 300 * time.Millisecond
-	w := lineWith(6e6, roundTrip)
-	w.Run(t.Context(), 1, true, func() error { return client.ErrUnavailable })
-	send(w, 30, 6e6, roundTrip)
-	if w.RoundSize() != w.Size() {
-		t.Errorf("a round has %d bytes, and a window %d", w.RoundSize(), w.Size())
-	}
-
-	w.lastDrop = w.lastDrop.Add(-dropMemory)
-	if w.RoundSize() == w.Size() {
-		t.Error("the rounds stay short for good")
-	}
-}
-
 func TestRoundTripFollowsTheNetwork(t *testing.T) {
 	w := lineWith(6e6, time.Millisecond)
 	w.Run(t.Context(), 1, true, func() error { return client.ErrUnavailable })

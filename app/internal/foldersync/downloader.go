@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
+
+	"hearth/relay/client"
 )
 
 // downloader writes the files that a round receives, and puts them in place.
@@ -21,6 +23,11 @@ type downloader struct {
 	filled []*stagedFile // by transfers
 	bytes  int64         // of the staged files that need content
 	total  int64         // the same for the whole round
+
+	// If keepsComplete is set, an outage fails only the files that lack content, and the round
+	// commits the others before it returns the outage.
+	keepsComplete bool
+	outage        error
 
 	room  *int64              // see roomAt; nil until it is needed
 	parts map[string][]string // see [temps.idle]
@@ -108,9 +115,13 @@ func (d *downloader) addMove(head record, l local, source *local) {
 // fill writes the staged files, and makes them durable.
 func (d *downloader) fill(ctx context.Context) error {
 	d.bytes = 0
-	if err := newFiller(d.log, d.tree, d.progress.advance).fill(ctx, d.staged); err != nil {
+	err := newFiller(d.log, d.tree, d.progress.advance).fill(ctx, d.staged)
+	if d.keepsComplete && errors.Is(err, client.ErrUnavailable) {
+		d.outage = err
+	} else if err != nil {
 		return err
 	}
+
 	d.tree.syncStaged(d.staged...)
 	return nil
 }
@@ -161,8 +172,13 @@ func (d *downloader) fail(s *stagedFile, err error) error {
 		return nil
 	}
 
-	// The next pull may find another copy, and so may the pull since a transfer has ended.
 	isLost := errors.Is(err, errLost)
+	if isLost && d.outage != nil { // the outage has kept its content from arriving
+		d.queue.rescan(name)
+		return nil //nolint:nilerr // the round returns the outage after its commit
+	}
+
+	// The next pull may find another copy, and so may the pull since a transfer has ended.
 	lostSincePull := isLost && d.foundLosses()
 	if lostSincePull || isLost && slices.Contains(d.filled, s) {
 		d.queue.rescan(name)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/app/internal/flow"
+	"hearth/relay/client"
 )
 
 func TestDownloadNeedsOneLongPoll(t *testing.T) {
@@ -66,4 +67,44 @@ func TestRoundsSpanWindowsOnALongLine(t *testing.T) {
 		}
 	}
 	wantFiles(want, b)
+}
+
+func TestDropKeepsTheCompleteFilesOfARound(t *testing.T) {
+	t.Parallel()
+	const n, size = 12, 100_000
+	_, a, b := pair(t, nil)
+	want := make(files)
+	for i := range n {
+		name := fmt.Sprint("scan ", i)
+		want[name] = seededText(byte(i), size)
+		a.write(files{name: want[name]})
+		syncAll(a) // one blob, and so one request, for each file
+	}
+
+	var reads atomic.Int64
+	b.intercept(func(w http.ResponseWriter, req *http.Request) bool {
+		drops := movesContent(req) && reads.Add(1) == n
+		if drops {
+			w.WriteHeader(http.StatusGatewayTimeout)
+		}
+		return drops
+	})
+	_, err := b.Sync(t.Context())
+	wantError(t, err, client.ErrUnavailable)
+
+	// The drop cancels the other requests in flight.
+	kept := userFiles(b)
+	if len(kept) < n-flow.RequestsPerWindow-1 || len(kept) == n || len(b.queue.problems) > 0 {
+		t.Fatalf("%d files are kept, with the problems %v", len(kept), b.queue.problems)
+	}
+
+	// They are in the index, so an edit during the outage is no conflict.
+	for name := range kept {
+		want[name] = "edited"
+		b.apply(files{name: want[name]})
+	}
+	b.downloaded.Store(0)
+	syncAll(b, a)
+	wantFiles(want, a, b)
+	wantTraffic(t, "the rest", &b.downloaded, (n-len(kept)+1)*size)
 }

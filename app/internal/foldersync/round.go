@@ -68,7 +68,7 @@ func (r *round) run(ctx context.Context) error {
 	}
 	r.queue.clearWork()
 	r.progress.expect(r.queue.remaining())
-	return nil
+	return r.batch.downloads.outage
 }
 
 // plan returns the paths to merge, as [scheduler.plan] does.
@@ -96,6 +96,7 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 
 	// Both parts of a rename belong in one batch, and a commit leaves a long line idle.
 	r.batch.early = len(late) == 0 && !r.batch.log.line.Up.IsLong()
+	r.batch.downloads.keepsComplete = len(late) == 0 // a deletion may need the relay before the commit
 	r.progress.expect(r.queue.remaining())
 	return early, late, err
 }
