@@ -116,7 +116,13 @@ func (c *Cleanup) chooseDamaged(d *decision, listed map[client.BlobID]client.Blo
 // chooseUnused decides about the relay's blobs that are retired or were never announced. A
 // retired blob stays while it has the only copy of a kept chunk, whoever has retired it.
 func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob) error {
-	for id, blob := range blobs {
+	ids, err := c.purgedFirst(d, blobs)
+	if err != nil {
+		return err
+	}
+
+	for _, id := range ids {
+		blob := blobs[id]
 		a, retired, err := c.log.index.blob(id)
 		if err != nil {
 			return err
@@ -139,4 +145,26 @@ func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob)
 		}
 	}
 	return nil
+}
+
+// purgedFirst returns the IDs of blobs, beginning with those that hold purged content. Such a blob
+// can be deleted only once its kept chunks are in a live blob, so it must not leave them to
+// another retired blob.
+func (c *Cleanup) purgedFirst(d *decision, blobs map[client.BlobID]client.Blob) ([]client.BlobID, error) {
+	isPurged := func(p piece) bool { return d.has(p.Hash, chunkPurged) && !d.has(p.Hash, chunkKept) }
+
+	var purged, others []client.BlobID
+	for id := range blobs {
+		a, _, err := c.log.index.blob(id)
+		if err != nil {
+			return nil, err
+		}
+
+		if slices.ContainsFunc(a.Pieces, isPurged) {
+			purged = append(purged, id)
+		} else {
+			others = append(others, id)
+		}
+	}
+	return append(purged, others...), nil
 }
