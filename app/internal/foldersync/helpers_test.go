@@ -359,7 +359,7 @@ func (c *computer) apply(changes files) {
 	c.t.Helper()
 	for name, content := range changes {
 		if info, err := os.Lstat(c.path(name)); err == nil && (content == gone || info.IsDir() != (content == emptyDir)) {
-			check(c.t, os.RemoveAll(c.path(name)))
+			check(c.t, removeAll(c.path(name)))
 		}
 	}
 	for name, content := range changes {
@@ -370,6 +370,15 @@ func (c *computer) apply(changes files) {
 			check(c.t, os.WriteFile(c.path(name), []byte(content), 0o644))
 		}
 	}
+}
+
+// removeAll tries again, as a user would, if a running download adds a temporary file meanwhile.
+func removeAll(name string) error {
+	err := os.RemoveAll(name)
+	for retries := 10; os.IsExist(err) && retries > 0; retries-- { // the directory is not empty
+		err = os.RemoveAll(name)
+	}
+	return err
 }
 
 // files returns the regular files and empty directories. It tolerates a concurrent sync.
