@@ -51,7 +51,7 @@ const (
 )
 
 // Window limits the bytes in flight in one direction to about a second of the line, or to
-// tripsPerWindow round trips. That is what an interruption repeats, and what a small change waits for.
+// tripsPerWindow round trips. An interruption repeats these bytes, and a small change waits for them.
 type Window struct {
 	least, most int64
 	memory      *semaphore.Weighted

@@ -151,8 +151,6 @@ func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob)
 // can be deleted only once its kept chunks are in a live blob, so it must not leave them to
 // another retired blob.
 func (c *Cleanup) purgedFirst(d *decision, blobs map[client.BlobID]client.Blob) ([]client.BlobID, error) {
-	isPurged := func(p piece) bool { return d.has(p.Hash, chunkPurged) && !d.has(p.Hash, chunkKept) }
-
 	var purged, others []client.BlobID
 	for id := range blobs {
 		a, _, err := c.log.index.blob(id)
@@ -160,7 +158,7 @@ func (c *Cleanup) purgedFirst(d *decision, blobs map[client.BlobID]client.Blob) 
 			return nil, err
 		}
 
-		if slices.ContainsFunc(a.Pieces, isPurged) {
+		if d.purgesAny(a) {
 			purged = append(purged, id)
 		} else {
 			others = append(others, id)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"slices"
 
 	"hearth/internal/escape"
 	"hearth/relay/client"
@@ -124,7 +123,7 @@ func (c *Cleanup) checkPurged(ctx context.Context, d *decision, removed map[clie
 		if err != nil {
 			return err
 		}
-		if !slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkPurged) && !d.has(p.Hash, chunkKept) }) {
+		if !d.purgesAny(a) {
 			continue
 		}
 

@@ -65,6 +65,11 @@ func (d *decision) keepsAny(a announcement) bool {
 	return slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkKept) })
 }
 
+// purgesAny reports whether a has a purged piece that no kept version needs.
+func (d *decision) purgesAny(a announcement) bool {
+	return slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkPurged) && !d.has(p.Hash, chunkKept) })
+}
+
 // protect leaves a blob alone that the relay would not delete. A repack would only add data.
 func (d *decision) protect(a announcement, unused int64) {
 	d.Protected += unused
@@ -91,10 +96,10 @@ func (d *decision) placePieces(a announcement, recent bool) (rest announcement, 
 			}
 		}
 
-		purged = purged || state&(chunkPurged|chunkKept) == chunkPurged
 		d.chunks[prefix(p.Hash)] = state
 	}
 
+	purged = d.purgesAny(a)
 	if purged {
 		d.purging = append(d.purging, a.ID)
 	}

@@ -98,7 +98,7 @@ func TestDropKeepsTheCompleteFilesOfARound(t *testing.T) {
 		t.Fatalf("%d files are kept, with the problems %v", len(kept), b.queue.problems)
 	}
 
-	// They are in the index, so an edit during the outage is no conflict.
+	// The index lists the kept files, so an edit during the outage causes no conflict.
 	for name := range kept {
 		want[name] = "edited"
 		b.apply(files{name: want[name]})
