@@ -127,7 +127,7 @@ func (v *evaluator) evaluateRule(b *batch, m *activeRule, e *envelope) error {
 		return &corruptStateError{m.version, err}
 	}
 	b.size += m.state.dirtyBytes - before
-	m.warnings.add(e.Seq, outcome.Diagnostics)
+	m.warnings.add(e, &outcome)
 	for _, f := range outcome.Firings {
 		if err := b.addFiring(v.ref, &m.spec, f, v.engine.mayRepeat(e, f)); err != nil {
 			return err

@@ -66,6 +66,7 @@ func (a *Analyst) simulate(ctx context.Context, ref store.Ref, rule *version, fr
 	run := &dryRun{
 		DryRunResult: reflex.DryRunResult{FromSeq: from, UpToSeq: from, Firings: []reflex.Firing{}},
 		sim:          simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
+		log:          warningLog{fields: rule.spec.NewFieldCheck()},
 		tally:        rule.spec.NewTally(),
 		silent:       make(map[string]uint64),
 	}
@@ -140,7 +141,7 @@ func (r *dryRun) visit(e *envelope) error {
 	if err := r.tally.AddEvent(e.Envelope, e.text); err != nil {
 		return fmt.Errorf("decoding event %d: %w", e.Seq, err)
 	}
-	r.log.add(e.Seq, outcome.Diagnostics)
+	r.log.add(e, &outcome)
 	r.Events++
 	r.UpToSeq = e.Seq
 	err = r.record(outcome, e.Time())

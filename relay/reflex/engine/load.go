@@ -185,12 +185,16 @@ func (l *loader) start(ctx context.Context, rule *version) (begin rules.Progress
 	if l.missing {
 		return begin, nil
 	}
-	history := historyReader{l.engine.store}
-	list, err := history.versions(ctx, l.ref, rule.Name)
+	return historyReader{l.engine.store}.start(ctx, l.stream, rule)
+}
+
+// start returns the progress with which a rule has begun in an existing stream.
+func (h historyReader) start(ctx context.Context, stream store.Stream, rule *version) (rules.Progress, error) {
+	list, err := h.versions(ctx, stream.Ref, rule.Name)
 	if err != nil {
-		return begin, err
+		return rules.Progress{}, err
 	}
-	first, _, err := history.firstGeneration(ctx, l.stream, sinceArchived(list))
+	first, _, err := h.firstGeneration(ctx, stream, sinceArchived(list))
 	return first.Progress, err
 }
 

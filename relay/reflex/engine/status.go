@@ -25,7 +25,10 @@ type streamStatus struct {
 }
 
 func (v *version) statusIn(stream string) *streamStatus {
-	s, _ := v.statuses.LoadOrStore(stream, new(streamStatus))
+	s, ok := v.statuses.Load(stream)
+	if !ok {
+		s, _ = v.statuses.LoadOrStore(stream, &streamStatus{warnings: warningLog{fields: v.spec.NewFieldCheck()}})
+	}
 	return s.(*streamStatus)
 }
 
@@ -36,7 +39,7 @@ func (e *Engine) Warn(ctx context.Context, ref store.Ref, rule string, seq uint6
 		return err
 	}
 	if v := set.rules[rule]; v != nil {
-		v.statusIn(ref.Name).warnings.add(seq, rules.Diagnostics{Warning: warning})
+		v.statusIn(ref.Name).warnings.set(seq, warning)
 	}
 	return nil
 }
@@ -155,9 +158,17 @@ const (
 // recallWarnings adds recent events to a rule's warnings. Otherwise a restart or an edit would hide
 // a state's warning until the next report, which a sensor may send only at a change. And the first
 // event of another device would make the fields of a right rule look wrong.
+//
+// The other events can only refute a warning: those before the rule's start, and all events of
+// a rule that is not a state.
 func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) {
 	stream, err := e.store.Stream(ctx, ref)
 	if err != nil || stream.Kind != store.Events {
+		return
+	}
+
+	start, err := historyReader{e.store}.start(ctx, stream, v)
+	if err != nil {
 		return
 	}
 
@@ -172,7 +183,11 @@ func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) 
 			return nil
 		}
 		outcome, err := sim.step(event)
-		log.add(event.Seq, outcome.Diagnostics)
+		if !v.isState() || event.Seq <= start.Cursor {
+			outcome.Diagnostics.Warning = ""
+			outcome.Diagnostics.WrongType = ""
+		}
+		log.add(event, &outcome)
 		return err
 	})
 }

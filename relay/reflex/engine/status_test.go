@@ -33,7 +33,7 @@ func TestStateWarnsOfMissingField(t *testing.T) {
 		rule := strings.Replace(fanRule{70, 60, 0, 0, "both"}.json(true), "event.h", "event.hum", 1)
 		p.play(rule, `{"type":"climate","room":"0"}`, climateBatch(1, "", 80), climateBatch(1, "", 50))
 		equal(t, "health", reflex.RuleHealth{
-			Warning: `event 4: expression event.hum < 60 failed: field "hum" is missing`,
+			Warning: `event 4: field "hum" is missing; check its name and its path, such as data.NAME for a hook`,
 			Active:  &reflex.ActiveScopes{Count: 1, Keys: []string{`["0"]`}},
 		}, p.health())
 	})

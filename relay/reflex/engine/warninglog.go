@@ -3,7 +3,6 @@ package engine
 import (
 	"fmt"
 	"math"
-	"strings"
 	"sync"
 
 	"hearth/relay/reflex/rules"
@@ -15,18 +14,14 @@ type warningLog struct {
 	warning    string
 	warningSeq uint64
 	tests      [rules.TestUntil + 1]fieldLog // by Diagnostics.Test
+	fields     *rules.FieldCheck
 }
 
 // fieldLog keeps what a rule's filter, or one test of a state, has found in the fields of events.
 type fieldLog struct {
-	missing    string
+	missing    string // for a field that only the evaluation can name, such as one in a list
 	missingSeq uint64
 	evaluated  bool // some event had all the fields that expressions read
-
-	missingField    string
-	missingFieldSeq uint64
-	fieldsFound     int  // in the event at missingFieldSeq
-	hadFields       bool // some event had all the fields that where filters need
 
 	wrongType    string // see rules.Diagnostics
 	wrongTypeSeq uint64
@@ -35,15 +30,22 @@ type fieldLog struct {
 }
 
 // confirmed is the log of a test that an event has passed.
-var confirmed = fieldLog{evaluated: true, hadFields: true, compared: math.MaxUint64}
+var confirmed = fieldLog{evaluated: true, compared: math.MaxUint64}
 
-// add records the diagnostics of the event at seq.
-func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
-	if d == (rules.Diagnostics{}) {
-		return
-	}
+// set records a warning about the event at seq.
+func (w *warningLog) set(seq uint64, warning string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.warning, w.warningSeq = warning, seq
+}
+
+// add records the outcome of an event.
+func (w *warningLog) add(e *envelope, o *rules.Outcome) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.fields.Add(&e.Envelope, o.Stage)
+
+	seq, d := e.Seq, &o.Diagnostics
 	if d.Test != rules.TestFilter {
 		w.tests[rules.TestFilter] = confirmed
 	}
@@ -58,15 +60,6 @@ func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
 		f.evaluated = true
 	}
 
-	switch {
-	case d.MissingField != "" && d.FieldsFound >= f.fieldsFound:
-		f.missingField = d.MissingField
-		f.missingFieldSeq = seq
-		f.fieldsFound = d.FieldsFound
-	case d.HasFields, d.MissingField == "" && d.WrongType != "":
-		f.hadFields = true
-	}
-
 	f.compared |= d.Compared
 	if d.WrongType != "" && !f.neverCompared() {
 		f.wrongType = d.WrongType
@@ -78,46 +71,52 @@ func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
 // neverCompared reports whether the test that wrongType describes could compare no event.
 func (f *fieldLog) neverCompared() bool { return f.wrongTypeIn&^f.compared != 0 }
 
-// describe names a field that every event lacked, and a test that could compare no event.
-// It returns "" if there is neither.
-func (f *fieldLog) describe() string {
-	var faults []string
-	switch {
-	case f.missing != "" && !f.evaluated:
-		faults = append(faults, fmt.Sprintf("event %d: %s", f.missingSeq, f.missing))
-	case f.missingField != "" && !f.hadFields:
-		const format = "event %d: field %q is missing; check its name and its path, such as data.NAME for a hook"
-		faults = append(faults, fmt.Sprintf(format, f.missingFieldSeq, f.missingField))
-	}
-
-	if f.neverCompared() {
-		faults = append(faults, fmt.Sprintf("event %d: %s", f.wrongTypeSeq, f.wrongType))
-	}
-	return strings.Join(faults, "; ")
-}
-
 // confirmStart records that an event has passed the filter and, in a state rule, the test is.
 func (w *warningLog) confirmStart() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.tests[rules.TestFilter] = confirmed
 	w.tests[rules.TestIs] = confirmed
+	w.fields.Confirm()
 }
 
-// latest returns the latest warning, or "". It also reports whether one suitable event would
-// refute that warning.
+// latest returns the latest warning, followed by the fields that every event lacked, or "". It also
+// reports whether suitable events would refute a part of that text.
 func (w *warningLog) latest() (warning string, refutable bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
+	missing := w.fields.Warning()
 	if w.warning != "" {
-		return fmt.Sprintf("event %d: %s", w.warningSeq, w.warning), false
+		return joinFaults(describeAt(w.warningSeq, w.warning), missing), missing != ""
 	}
+
+	var wrongType string
 	for _, f := range w.tests {
-		if text := f.describe(); text != "" {
-			return text, true
+		if missing == "" && !f.evaluated {
+			missing = describeAt(f.missingSeq, f.missing)
+		}
+		if wrongType == "" && f.neverCompared() {
+			wrongType = describeAt(f.wrongTypeSeq, f.wrongType)
 		}
 	}
-	return "", false
+	warning = joinFaults(missing, wrongType)
+	return warning, warning != ""
+}
+
+// describeAt adds an event's position to a fault, unless the fault is empty.
+func describeAt(seq uint64, fault string) string {
+	if fault == "" {
+		return ""
+	}
+	return fmt.Sprintf("event %d: %s", seq, fault)
+}
+
+func joinFaults(a, b string) string {
+	if a == "" || b == "" {
+		return a + b
+	}
+	return a + "; " + b
 }
 
 // firstWarning describes the first warning about a definition, or returns "".

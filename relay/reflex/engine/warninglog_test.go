@@ -55,7 +55,7 @@ func TestWarningsOfIncomparableValues(t *testing.T) {
 		groupJSON("all", typo, channel):                             `^event 3: field "typo" is missing[^:]*$`,
 		groupJSON("all", battery, typo):                             `field "typo" is missing.*field "battery" is "low"`,
 		groupJSON("all", celJSON("double(event.state) < 99"), typo): `^event 3: field "typo" is missing[^:]*$`,
-		celJSON("event.channel != 3 && event.typo > 9"):             `field "typo" is missing$`,
+		celJSON("event.channel != 3 && event.typo > 9"):             `^event 3: field "typo" is missing[^:]*$`,
 	} {
 		for _, rule := range []string{reportRule(","+filter, ""), reportRule("", `,"pattern":{"kind":"state","is":`+filter+`}`)} {
 			synctest.Test(t, func(t *testing.T) {
@@ -97,4 +97,74 @@ func TestRestartKeepsComparedValue(t *testing.T) {
 		p.play(reportRule(","+whereJSON("channel", "eq", "2"), ""), `{"type":"r","channel":1}`, "night", `{"type":"r","channel":"A"}`)
 		equal(t, "warning", "", p.health().Warning)
 	})
+}
+
+// Each rule is tried in the dry run and in the status, also after it has fired and after a restart.
+func TestWarnsOfMissingFields(t *testing.T) {
+	const (
+		inData  = `^event \d+: field "room" is missing; the events have "data.room"$`
+		nowhere = `^event \d+: field "typo" is missing; check its name and its path[^;]*$`
+		none    = `^$`
+	)
+	not := func(f string) string { return `{"kind":"not","filter":` + f + `}` }
+	filter := func(f string) string { return reportRule(","+f, "") }
+	pattern := func(members string) string { return reportRule("", `,"pattern":{`+members+`}`) }
+	dedupe := func(field string) string { return reportRule("", `,"dedupe":{"key":["`+field+`"],"within":"1h"}`) }
+	leak, room, typo := whereJSON("data.leak", "eq", "true"), whereJSON("room", "eq", `"bath"`), whereJSON("typo", "eq", "1")
+
+	for rule, want := range map[string]string{
+		filter(room):                         inData,
+		filter(not(room)):                    inData,
+		filter(groupJSON("any", leak, room)): inData,
+		dedupe("room"):                       inData,
+		dedupe("typo"):                       nowhere,
+		dedupe("data.room"):                  none,
+		strings.Replace(filter(whereJSON("data.leak", "eq", "false")), `"then"`, `"scope":{"fields":["room"]},"then"`, 1): inData,
+
+		pattern(`"kind":"state","is":` + room):                                         inData,
+		pattern(`"kind":"state","is":` + leak + `,"until":` + typo):                    nowhere,
+		pattern(`"kind":"sequence","within":"1h","steps":[` + leak + "," + room + "]"): inData,
+
+		filter(not(celJSON("event.room == 'bath'"))):               inData,
+		filter(celJSON("event.data.leak || event.typo")):           nowhere,
+		filter(celJSON("!event.data.leak && event.typo")):          nowhere,
+		filter(celJSON("has(event.data.leak) && event.typo")):      nowhere,
+		filter(celJSON("event.data.list.exists(x, x.typo)")):       `failed: field "typo" is missing$`,
+		filter(groupJSON("all", leak, whereJSON("c", "gt", "30"))): `field "c" is missing`, // only another device has it
+		filter(groupJSON("any", leak, typo, room)):                 `"typo" is missing.*"room" is missing`,
+
+		filter(not(typo)): none,
+		filter(whereJSON("room", "exists", "true")):                                               none,
+		filter(not(whereJSON("room", "exists", "true"))):                                          none,
+		filter(celJSON("has(event.room) && event.room == 'a'")):                                   none,
+		filter(celJSON("'room' in event && event.room == 'a'")):                                   none,
+		filter(celJSON("type == 'r' ? true : event.typo")):                                        none,
+		filter(celJSON("type == 'smoke' && event.typo || true")):                                  none,
+		filter(groupJSON("any", leak, whereJSON("c", "gt", "30"))):                                none,
+		filter(groupJSON("any", leak, groupJSON("all", `{"kind":"on","types":["smoke"]}`, typo))): none,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newTestEngine(t, 0)
+			p.play(rule, "1s", `{"type":"r","c":20}`, `{"type":"r","data":{"leak":true,"room":"bath","list":[{}]}}`, `{"type":"other","room":1,"typo":1}`)
+			got := []string{p.health().Warning, strings.Join(p.dryRun(rule).Warnings, "\n")}
+			p.play("night", `{"type":"r","data":{"leak":true,"room":"attic","list":[{}]}}`)
+
+			for _, got := range append(got, p.health().Warning) {
+				if !regexp.MustCompile(want).MatchString(got) {
+					t.Errorf("%s\nwarning = %q, want %s", rule, got, want)
+				}
+			}
+		})
+	}
+}
+
+func TestNoWarningOfUnreadEvent(t *testing.T) {
+	hot := whereJSON("t", "gt", "30")
+	for _, rule := range []string{reportRule(","+hot, ""), reportRule("", `,"pattern":{"kind":"state","is":`+hot+`}`)} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newTestEngine(t, 0)
+			p.play(`{"type":"r","t":"21.5"}`, `{"type":"r","t":"low"}`, "1s", rule, `{"type":"r"}`)
+			equal(t, "warning", "", p.health().Warning)
+		})
+	}
 }

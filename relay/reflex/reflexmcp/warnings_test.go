@@ -24,7 +24,7 @@ func TestDryRunWarnings(t *testing.T) {
 	}
 }
 
-// A field counts as missing only if the rule needs it and no event has it.
+// A field counts as missing only if the rule compares it and no event has it.
 func TestMissingFieldWarning(t *testing.T) {
 	t.Parallel()
 	r := start(t)
@@ -50,9 +50,9 @@ func TestMissingFieldWarning(t *testing.T) {
 		{right, false},
 		{`{"kind":"where","field":"data.c","op":"gt","value":99}`, false},
 		{`{"kind":"where","field":"c","op":"exists","value":true}`, false},
-		{`{"kind":"not","filter":` + wrong + "}", false},
+		{`{"kind":"not","filter":` + wrong + "}", true},
 		{join("all", wrong, later), false},
-		{join("any", later, wrong), false},
+		{join("any", later, wrong), true},
 	} {
 		var got struct{ Warnings []string }
 		rule := `{"name":"r","when":{"filter":` + test.filter + `},"then":{"action":"worker"}}`

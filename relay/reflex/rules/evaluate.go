@@ -97,6 +97,9 @@ func (r *Rule) Evaluate(p *Progress, m Memory, e *Envelope, maxDepth int) (Outco
 		return Outcome{}, err
 	}
 	err := v.match()
+	if r.ofJob { // its reports can have any data
+		e.diagnostics = Diagnostics{HasFields: e.diagnostics.HasFields, Test: e.diagnostics.Test}
+	}
 	v.outcome.Diagnostics = e.diagnostics
 	return v.outcome, err
 }

@@ -3,6 +3,7 @@ package rules
 import (
 	"strings"
 
+	"hearth/internal/jobrule"
 	"hearth/internal/lazyregexp"
 )
 
@@ -103,6 +104,7 @@ func (p node) rule() Rule {
 		p.checkHolds(&rule)
 	}
 	if len(p.v.errors) == 0 {
+		rule.ofJob = jobrule.Is(rule.Name, rule.Streams, rule.When.Filter.types().sorted())
 		p.warnOfReports(&rule)
 		member("then").warnOfActive(&rule)
 		member("then").warnOfUTCInAction(&rule)

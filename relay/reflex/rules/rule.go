@@ -21,8 +21,9 @@ type Rule struct {
 	Warnings []FieldError
 
 	types       typeSet // see EventTypes
-	outline     Filter  // of a state rule's filter; see the function outline
+	outline     Filter  // of the filter of a state or an absence; see the function outline
 	needsFields bool    // the filter cannot match an event without fields
+	ofJob       bool    // it watches a job, so its fields and senders cause no warning
 }
 
 // Values of Rule.Ordering.

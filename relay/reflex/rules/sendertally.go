@@ -11,11 +11,11 @@ import (
 // maxSampledScopes limits the scopes in which a dry run looks for several senders.
 const maxSampledScopes = 32
 
-// senderTally finds out whether several senders set the state of one scope.
+// senderTally finds out whether several senders set the state or the deadline of one scope.
 type senderTally struct {
-	pattern Holds
-	is      Filter // the outline of pattern.Is
-	scopes  map[string]*scopeSample
+	is     Filter   // the outline of a state's test
+	tested []string // the fields whose values name no sender
+	scopes map[string]*scopeSample
 }
 
 type scopeSample struct {
@@ -23,12 +23,12 @@ type scopeSample struct {
 	events int
 }
 
-func newSenderTally(p Holds) *senderTally {
-	return &senderTally{pattern: p, is: outline(p.Is), scopes: make(map[string]*scopeSample)}
+func newSenderTally(is Filter, tested []string) *senderTally {
+	return &senderTally{is: is, tested: tested, scopes: make(map[string]*scopeSample)}
 }
 
-// add samples an event with the given result of the test is. It skips the senders that cannot start
-// the state, such as a button that only ends it.
+// add samples an event with the given result of the test is, which is true for an absence. It skips the
+// senders that cannot start the state, such as a button that only ends it.
 func (t *senderTally) add(scope string, e *Envelope, result truth) {
 	if result == isUnknown || result == isFalse && droppingPart(t.is, e) == nil {
 		return
@@ -69,15 +69,14 @@ func (t *senderTally) warning(r *Rule) string {
 	if t == nil || r.separatesSenders() {
 		return ""
 	}
-	if r.sharedTypes(t.pattern) != "" { // the definition has the warning
+	if r.sharedTypes() != "" { // the definition has the warning
 		return ""
 	}
 
-	tested := inputsOf(t.pattern.Is, t.pattern.Until).fields
 	for _, scope := range slices.Sorted(maps.Keys(t.scopes)) {
 		s := t.scopes[scope]
 		for _, f := range s.Fields() {
-			if f.Events == s.events && f.SplitsState(tested) {
+			if f.Events == s.events && f.SplitsState(t.tested) {
 				return r.describeShared(fmt.Sprintf("any of %d senders", f.Senders), f.Path)
 			}
 		}

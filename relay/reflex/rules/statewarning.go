@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -14,68 +13,26 @@ import (
 // moveToIs is the cure for a filter that drops the end of a state.
 const moveToIs = `move that test to "is", and add an "until" without it, as in the recipe "Motion light"`
 
-// warnOfReports warns if the filter of a state rule hides a start or an end, or mixes the reports
-// of several senders. It sets r.outline, which checkDropped needs later.
+// warnOfReports warns if the filter of a state rule hides a start or an end, or if a state or an absence
+// mixes the reports of several senders. It sets r.outline, which checkDropped needs later.
 func (p node) warnOfReports(r *Rule) {
-	h, ok := r.When.Pattern.(Holds)
-	if !ok {
+	if !r.Waits() {
 		return
 	}
 	r.outline = outline(r.When.Filter)
 
+	h, isState := r.When.Pattern.(Holds)
 	filter := p.child("when", nil, true).child("filter", nil, true)
-	if slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), h.hiddenBy) {
+	if isState && slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), h.hiddenBy) {
 		filter.warn("state", "must pass the reports that start the state and the reports that end it")
 	}
-	if inputsOf(r.When.Filter).time {
+	if isState && inputsOf(r.When.Filter).time {
 		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; "+moveToIs)
 	}
 
-	if types := r.sharedTypes(h); types != "" {
+	if types := r.sharedTypes(); types != "" {
 		filter.warn("state", "%s", r.describeShared(types, "type"))
 	}
-}
-
-// describeShared returns the warning that senders, which differ in a field, share one state.
-func (r *Rule) describeShared(senders, field string) string {
-	state := "one shared state"
-	if len(r.Scope.Fields) > 0 {
-		state += " for each " + strings.Join(r.Scope.Fields, " and ")
-	}
-
-	text := fmt.Sprintf("a report of %s sets %s, so one sensor can end it while another still reports the condition; "+
-		"to track each sensor, add %s to the scope", senders, state, field)
-	if r.Then.Name != "notify" {
-		text += ", but to switch one device, combine the sensors before they report"
-	}
-	return text
-}
-
-// sharedTypes describes the types whose data sets one state. It returns "" if there is only one such
-// type, or if the filter does not select by type.
-func (r *Rule) sharedTypes(h Holds) string {
-	if !inputsOf(h.Is).hasData() || slices.Contains(r.Scope.Fields, "type") {
-		return ""
-	}
-
-	start, end := inputsOf(h.Is).onlyField(), inputsOf(h.Until).onlyField()
-	if start != "" && end != "" && start != end { // another kind of device may end the state
-		return ""
-	}
-
-	types := r.outline.types().intersect(outline(h.Is).types())
-	if len(types) > 1 {
-		return formatAlternatives(stringList(types.sorted()))
-	}
-	if types == nil && slices.ContainsFunc(conjuncts(r.outline), testsOnlyType) {
-		return "any type that passes the filter"
-	}
-	return ""
-}
-
-func testsOnlyType(f Filter) bool {
-	in := inputsOf(f)
-	return len(in.fields) > 0 && !in.hasData()
 }
 
 // conjuncts returns the filters that must all match for f to match.

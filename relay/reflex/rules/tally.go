@@ -46,7 +46,7 @@ type Tally struct {
 	types   typeSet // that can pass the filter
 	filter  *filterTally
 	steps   []*filterTally // is and until, or the steps of a sequence
-	senders *senderTally   // nil unless the pattern is a state
+	senders *senderTally   // nil unless the pattern is a state or an absence
 	fields  []*usedField
 	scopes  map[uint64]bool
 
@@ -82,8 +82,13 @@ func (r *Rule) NewTally() *Tally {
 		if p.Until != nil {
 			until = outline(p.Until)
 		}
-		t.senders = newSenderTally(p)
+		t.senders = newSenderTally(outline(p.Is), inputsOf(p.Is, p.Until).fields)
 		t.steps = []*filterTally{newFilterTally(partIs, t.senders.is), newFilterTally(partUntil, until)}
+	case Absence:
+		t.senders = newSenderTally(nil, nil)
+		if r.outline.types() != nil { // sharedTypes judges them
+			t.senders.tested = []string{"type"}
+		}
 	case Sequence:
 		for i, step := range p.Steps {
 			t.steps = append(t.steps, newFilterTally(fmt.Sprint("step ", i+1), outline(step)))
@@ -153,6 +158,10 @@ func (t *Tally) addPassed(e *Envelope) {
 		return // the outcome has the failure
 	}
 	t.scopes[maphash.String(scopeSeed, key)] = true
+
+	if _, isAbsence := t.rule.When.Pattern.(Absence); isAbsence {
+		t.senders.add(key, e, isTrue)
+	}
 
 	rank := 0
 	for _, step := range t.steps {
@@ -245,6 +254,10 @@ func (t *Tally) Warnings() []string {
 	allFailed := t.failed == t.relevant || t.filter.passed > 0 && t.evaluated == 0
 	if t.failed > 0 && allFailed {
 		warnings = append(warnings, "every evaluation failed, so the rule cannot fire: "+t.failure)
+	}
+
+	if t.rule.ofJob {
+		return warnings
 	}
 
 	leaves := t.leaves()

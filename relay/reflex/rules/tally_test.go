@@ -122,9 +122,49 @@ func TestSuggestedConversionWorks(t *testing.T) {
 		for _, test := range [][2]string{{"gt", "25"}, {"gt", `"25"`}, {"eq", "31"}} {
 			_, warning := dryRun(t, parseWithFilter(t, where("data."+field, test[0], test[1])), events...)
 			_, cure, _ := strings.Cut(warning, "replace this test with ")
+			cure, _, _ = strings.Cut(cure, "\n")
 			if tally, warning := dryRun(t, parseWithFilter(t, cure), events...); tally.fired != 1 || warning != "" {
 				t.Errorf("%s fired %d times: %s", cure, tally.fired, warning)
 			}
+		}
+	}
+}
+
+func TestQuotedNumberOnNumericField(t *testing.T) {
+	t.Parallel()
+	for _, op := range []string{"gt", "le", "eq"} {
+		_, warnings := dryRun(t, parseWithFilter(t, where("c", op, `"-12"`)), `w "c":-18`)
+		if !strings.HasSuffix(warnings, "; remove the quotes") || strings.Contains(warnings, "kind: cel") {
+			t.Errorf("%s: warnings = %q", op, warnings)
+		}
+	}
+}
+
+func TestAbsenceWarnsOfSenders(t *testing.T) {
+	t.Parallel()
+	const byDevice, byType = "hide the silence of another; to track each sensor, add device to the scope", "add type to the scope"
+	on := func(types string) string { return "{kind: on, types: [" + types + "]}" }
+	for _, test := range []struct{ filter, pattern, rest, want string }{
+		{on("fridge, freezer"), "", "", `"freezer" or "fridge" sets one shared deadline`},
+		{on("fridge, freezer"), ", from_save: true", "", byType + ", and replace from_save with grace"},
+		{on("door1.open, door2.open"), "", "", byType},
+		{where("type", "matches", "^fr"), "", "", "any type that passes the filter"},
+		{on("climate"), "", "", byDevice},
+		{where("device", "in", "[a, b]"), "", "", byDevice},
+
+		{on("fridge, freezer"), "", ", scope: {fields: [type]}", ""},
+		{on("climate, battery"), "", ", scope: {fields: [device]}", ""},
+		{on("fridge"), "", "", ""},
+		{on("door.opened, door.closed"), "", "", ""},
+		{on("backup, backup.fail"), "", "", ""},
+		{"{kind: all, of: [" + on("climate") + "," + where("device", "eq", "a") + "]}", "", "", ""},
+	} {
+		const format = "{name: r, then: {action: a}, when: {filter: %s, pattern: {kind: absence, within: 1h%s}}%s}"
+		rule := parseYAML(t, fmt.Sprintf(format, test.filter, test.pattern, test.rest))
+		_, warnings := dryRun(t, rule, `fridge "c":4`, `freezer "c":-18`, `door.opened "n":1`, `door.closed "n":1`,
+			`climate "device":"a"`, `climate "device":"b"`, `climate "device":"a"`)
+		if !mentions(warnings, test.want) || strings.Contains(warnings, "\n") {
+			t.Errorf("%v: warnings = %q", test, warnings)
 		}
 	}
 }
@@ -148,7 +188,7 @@ func TestTallyNamesAbsentFields(t *testing.T) {
 	t.Parallel()
 	for rest, want := range map[string]string{
 		"then: {action: notify, params: {text: '{{event.data.batery}}'}}": `"data.batery", which the action's text uses.`,
-		"then: {action: notify}, scope: {fields: [rom]}":                  `"rom", which the rule's scope requires.`,
+		"then: {action: webhook, params: {body: '{{event.rom}}'}}":        `"rom", which the action's body uses.`,
 	} {
 		rule := parseYAML(t, "{name: r, when: {filter: "+where("data.battery", "lt", "10")+"}, "+rest+"}")
 		tally, warnings := dryRun(t, rule, `a "data":{"battery":80}`)

@@ -9,22 +9,19 @@ import (
 // maxUsedFields limits the fields that a dry run looks up in each event.
 const maxUsedFields = 40
 
-// usedField is a field that the scope or the action reads. A dry run looks for it before the
+// usedField is a field that the action reads. A dry run looks for it before the
 // filter's tests, because a rule for a rare event has no firing that could show a wrong name.
 type usedField struct {
 	path  string
-	param string // of the action, such as text; empty for the scope
+	param string // of the action, such as text
 
 	found       bool
 	foundInData bool // hooks and the MQTT pipe put a device's fields below data
 }
 
 func (r *Rule) usedFields() (fields []*usedField) {
-	for _, path := range r.Scope.Fields {
-		fields = append(fields, &usedField{path: path})
-	}
-	if r.Then.Name == "worker" { // its expressions are not evaluated
-		return fields
+	if r.ofJob || r.Then.Name == "worker" { // a worker's expressions are not evaluated
+		return nil
 	}
 
 	params := node{v: new(validator), value: r.Then.Params}
@@ -54,7 +51,7 @@ func (f *usedField) add(e *Event) {
 // It returns "" if there is no such field.
 func (t *Tally) ActionWarning() string {
 	for _, f := range t.fields {
-		if f.param != "" && f.foundInData && !f.found {
+		if f.foundInData && !f.found {
 			return fmt.Sprintf("the action's %s uses the field %s, which does not exist; write event.data.%s", f.param, formatValue(f.path), excerpt(f.path))
 		}
 	}
@@ -70,9 +67,5 @@ func (t *Tally) describeAbsentField() []string {
 		return nil
 	}
 
-	user := "the rule's scope requires"
-	if param := t.fields[i].param; param != "" {
-		user = "the action's " + param + " uses"
-	}
-	return []string{fmt.Sprintf("No event of the rule's types has the field %s, which %s.", formatValue(t.fields[i].path), user)}
+	return []string{fmt.Sprintf("No event of the rule's types has the field %s, which the action's %s uses.", formatValue(t.fields[i].path), t.fields[i].param)}
 }

@@ -25,7 +25,7 @@ type Diagnostics struct {
 	Evaluated bool
 
 	// MissingField names a field that the rule's [Where] filters need and the envelope lacks.
-	// This too is normal, unless no envelope ever HasFields.
+	// This too is normal, unless no envelope ever HasFields. [FieldCheck] covers more fields.
 	MissingField string
 
 	// WrongType describes a value that a test cannot compare, or for which an expression fails.
@@ -87,7 +87,7 @@ func (e *Envelope) hasField(f Where) bool {
 }
 
 // missingField returns a field whose absence keeps f from matching, or "". A field under Not, or
-// in only some alternatives of Any, is optional: the rules of a job test such a field.
+// in only some alternatives of Any, is optional.
 func missingField(f Filter, has func(Where) bool) (field string) {
 	switch f := f.(type) {
 	case Where:
@@ -151,8 +151,8 @@ func (p node) checkOrdered(f Where) {
 	switch v := p.value.(type) {
 	case Number:
 	case string:
-		if cure := f.conversionCure(); cure != "" {
-			p.warn("comparison", "%s is text, which is compared letter by letter and never matches a number%s", formatValue(v), cure)
+		if decimal().MatchString(v) {
+			p.warn("comparison", "%s is text, which is compared letter by letter and never matches a number; remove the quotes", formatValue(v))
 		} else if v == "" || quantity().MatchString(v) {
 			p.warn("comparison", "%s is text and never matches a number; write a number without quotes or unit, such as 30.5", formatValue(v))
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"hearth/internal/celtext"
 )
 
 // This file judges the values that a test cannot compare. Text that reads as a number or a state
@@ -82,10 +84,20 @@ func (f Where) diagnose(e *Envelope, v any) {
 		f.warnOfMixed(e, v, kind)
 	case kind == "" && f.accepts(v):
 		e.diagnostics.Compared |= f.bit
+		if f.ordersDigits(v) {
+			e.warn("%s compares text letter by letter: field %s is %s%s", f.Op, formatValue(f.Field), formatValue(v), f.conversionCure())
+		}
 	case asksIfOffline(f.Value): // the sensor may never have failed
 	case kind != "" && !isOffline(v), v != nil && f.Op != "ne":
 		e.noteWrongType(f.bit, f.describeWrongType(v))
 	}
+}
+
+// ordersDigits reports whether f orders the field's value v and its own value as text, although both
+// read as numbers.
+func (f Where) ordersDigits(v any) bool {
+	text, isText := v.(string)
+	return isText && f.Op != "eq" && f.Op != "ne" && f.isQuotedLiteral() && decimal().MatchString(text)
 }
 
 // warnOfMixed warns that f compares text with a value of the given kind. The field's value is v.
@@ -103,11 +115,11 @@ func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
 	e.warn("%s compares text with a %s: field %s is %s, the rule has %s%s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value), cure)
 }
 
-// isQuotedLiteral reports whether f checks for equality with the text of a number or a boolean.
+// isQuotedLiteral reports whether f compares its field with the text of a number or a boolean.
 func (f Where) isQuotedLiteral() bool {
 	text, _ := f.Value.(string)
-	isLiteral := text == "true" || text == "false" || decimal().MatchString(text)
-	return isLiteral && (f.Op == "eq" || f.Op == "ne")
+	isBoolean := (text == "true" || text == "false") && (f.Op == "eq" || f.Op == "ne")
+	return isBoolean || decimal().MatchString(text) && celtext.Operators[f.Op] != ""
 }
 
 // describeWrongType describes a value v that f does not accept.
