@@ -75,11 +75,7 @@ func (h historyReader) initialStates(ctx context.Context, stream store.Stream, v
 	if err != nil || len(states) > 0 || !v.absence().FromSave {
 		return states, err
 	}
-	saved, err := h.savedAt(ctx, stream.Ref, v)
-	if err != nil {
-		return nil, err
-	}
-	saved, err = h.streamTime(ctx, stream, saved)
+	saved, err := h.savedInStreamTime(ctx, stream, v)
 	return latestMatches{scopekey.Unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
 }
 
@@ -111,6 +107,15 @@ func (h historyReader) savedAt(ctx context.Context, ref store.Ref, v *version) (
 	}
 	cache.Store(&at)
 	return at, nil //nolint:nilerr // an invalid older version only ends the search
+}
+
+// savedInStreamTime is like savedAt, on the stream's clock.
+func (h historyReader) savedInStreamTime(ctx context.Context, stream store.Stream, v *version) (time.Time, error) {
+	saved, err := h.savedAt(ctx, stream.Ref, v)
+	if err != nil {
+		return saved, err
+	}
+	return h.streamTime(ctx, stream, saved)
 }
 
 // absenceStates is like initialStates, for a generation that starts now.

@@ -42,9 +42,9 @@ const maxRearmedScopes = 10_000
 // rearm returns the states of an absence rule that was changed at the position head. It
 // counts from the same events as a new rule, and from those at the positions armed, which
 // set the deadlines of the previous version. It does not arm a silence that an earlier version has
-// reported.
+// reported, unless the new deadline is still ahead.
 func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *version, head uint64, armed []uint64) (latestMatches, error) {
-	r := rearming{rule: v, states: make(latestMatches), fired: make(map[string]uint64), reported: make(map[uint64]bool)}
+	r := rearming{rule: v, armed: armed, states: make(latestMatches), fired: make(map[string]uint64), reported: make(map[uint64]bool)}
 	for _, seq := range armed {
 		sc := scanner{store: h.store, ref: stream.Ref}
 		if err := sc.scan(ctx, seq-1, seq, r.visit); err != nil {
@@ -66,11 +66,13 @@ func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *versio
 	if len(r.states) == 0 && len(v.spec.Scope.Fields) > 0 {
 		return r.states, r.noteOldSilence(ctx, h, stream.Ref, head)
 	}
+
+	changed, err := h.savedInStreamTime(ctx, stream, v)
+	if err != nil {
+		return nil, err
+	}
 	for scope, s := range r.states {
-		// A changed filter can select another last event of the same silence.
-		last := s.Members[0].Seq
-		reported := r.reported[last] || r.fired[scope] > last && s.Deadline <= r.now
-		if reported && !slices.Contains(armed, last) {
+		if r.isReported(scope) && s.Deadline <= max(r.now, changed.UnixMicro()) {
 			r.states.markOverdue(scope)
 		}
 	}
@@ -80,10 +82,18 @@ func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *versio
 // rearming is the state of one call to rearm.
 type rearming struct {
 	rule     *version
+	armed    []uint64
 	states   latestMatches
 	fired    map[string]uint64 // position of the last rule_fired event, by scope
 	reported map[uint64]bool   // positions of the events for which the rule has fired
 	now      int64             // time of the last event
+}
+
+// isReported reports whether the rule has fired for the silence of a scope, and has no deadline for it.
+// A changed filter can select another last event of the same silence.
+func (r *rearming) isReported(scope string) bool {
+	last := r.states[scope].Members[0].Seq
+	return (r.reported[last] || r.fired[scope] > last) && !slices.Contains(r.armed, last)
 }
 
 func (r *rearming) visit(e *envelope) error {
@@ -106,8 +116,8 @@ func (r *rearming) visit(e *envelope) error {
 		return err
 	}
 	if e.EndsDowntime() {
-		for _, s := range r.states {
-			if s.Members[0].Seq < e.Seq {
+		for scope, s := range r.states {
+			if s.Members[0].Seq < e.Seq && !r.isReported(scope) {
 				r.rule.spec.Postpone(s, e.TS)
 			}
 		}
