@@ -81,6 +81,7 @@ var trials = []trial{
 	{effect: changes, line: "channels delete pager --force"},
 	{effect: reads, line: "jobs list"},
 	{effect: changes, line: "jobs add weekly --every 7d"},
+	{effect: changes, line: "jobs edit nightly --every 2d"},
 	{effect: changes, line: "jobs delete nightly"},
 	{effect: reads, line: "hooks list"},
 	{effect: changes, line: "hooks add gate --stream house"},

@@ -23,18 +23,20 @@ const day = 24 * time.Hour
 type jobsCommand struct {
 	List   jobsListCommand   `cmd:"" default:"withargs" help:"List jobs and their status (default)."`
 	Add    jobsAddCommand    `cmd:"" help:"Watch a job, and print its cron line once."`
+	Edit   jobsEditCommand   `cmd:"" help:"Change a job's period or channel, and update its rules. Its URL and reports are kept."`
 	Delete jobsDeleteCommand `cmd:"" help:"Delete a job's hook and rules. Its reports are kept."`
 }
 
 // Help returns the detailed help text.
 func (jobsCommand) Help() string {
-	return `A job reports each run with curl. You get an alert when it fails, when it is late, and when it works again. The relay must be running.
+	return `A job reports each run with curl. You get one alert when it starts to fail, one when it is late, and one when it works again. The relay must be running.
 
 A job is late after --every and a margin. The margin is 5 minutes if --every is below an hour, 15 minutes below a day, 2 hours below a week, 3 hours below 28 days, and otherwise 2 days.
 
 Examples:
 
   hearth jobs add backup --every 1d --channel phone
+  hearth jobs edit backup --every 7d
   hearth jobs delete backup`
 }
 
@@ -46,8 +48,10 @@ type jobsAddCommand struct {
 }
 
 // Validate checks the period.
-func (c jobsAddCommand) Validate() error {
-	if c.Every < time.Minute || c.Every > 366*day {
+func (c jobsAddCommand) Validate() error { return checkPeriod(c.Every) }
+
+func checkPeriod(every time.Duration) error {
+	if every < time.Minute || every > 366*day {
 		return errors.New("--every must be between a minute and a year, such as 1d")
 	}
 	return nil
@@ -96,6 +100,40 @@ func cronTimes(every time.Duration) string {
 		return "0 4 * * 0"
 	}
 	return "0 4 1 * *"
+}
+
+type jobsEditCommand struct {
+	config.FolderFlag
+	Name    string         `arg:"" help:"Name of the job."`
+	Every   *time.Duration `help:"Longest time between two runs, such as 1h or 1d." placeholder:"TIME"`
+	Channel *string        `help:"Send the alerts through this channel instead, or through none if it is empty." placeholder:"NAME"`
+	Force   bool           `help:"Replace the job's rules even if you have changed them."`
+}
+
+// Validate checks the period.
+func (c jobsEditCommand) Validate() error {
+	if c.Every == nil {
+		return nil
+	}
+	return checkPeriod(*c.Every)
+}
+
+// Run changes a job.
+func (c jobsEditCommand) Run(ctx context.Context, out io.Writer) error {
+	edit := admin.JobEdit{Name: strings.TrimSpace(c.Name), Channel: c.Channel, Force: c.Force}
+	if c.Every != nil {
+		edit.Limit = jobs.Limit(*c.Every)
+	}
+
+	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
+		limit, err := o.EditJob(ctx, edit)
+		if err != nil {
+			return err
+		}
+
+		_, err = fmt.Fprintf(out, "Updated job %s. It is late after %s without a success.\n", terminal.Printable(edit.Name), input.SpellDuration(limit))
+		return err
+	})
 }
 
 type jobsListCommand struct {

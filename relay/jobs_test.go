@@ -3,7 +3,6 @@ package relay
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,6 +26,14 @@ func (c *clockTest) watchJob(limit time.Duration) console.NewHook {
 	c.must(err)
 	c.sleep(time.Second)
 	return hook
+}
+
+// job returns the only job.
+func (c *clockTest) job() jobs.Job {
+	c.t.Helper()
+	list, err := jobs.List(c.t.Context(), c.console)
+	c.must(err)
+	return list[0]
 }
 
 // wantJob checks the status of the only job, also without the relay's results.
@@ -54,7 +61,7 @@ func TestJobStatusIsNewestResult(t *testing.T) {
 			{"?status=fail", "", "failed"},
 			{"/0?status=fail", "", "failed"},
 			{"/0", "", "ok"},
-			{"?status=fail", "", "failed"}, // the sixth failure raises no alert
+			{"?status=fail", "", "failed"},
 			{"/log", "", "failed"},
 			{"", "", "ok"},
 			{"/start?status=fail", "", "ok"},
@@ -87,24 +94,8 @@ func TestFailuresDoNotPostponeSilence(t *testing.T) {
 
 		alerts, err := c.console.Alerts(c.t.Context())
 		c.must(err)
-		if len(alerts) != 5 || alerts[0].Rule != "borg did not report" {
-			c.t.Errorf("got %+v, want four failures and then the silence", alerts)
-		}
-	})
-}
-
-func TestAllClearNamesTheThrottle(t *testing.T) {
-	withClock(t, func(c *clockTest) {
-		hook := c.watchJob(day)
-		c.request("", hook.URL+"?status=fail", "no space")
-		c.request("", hook.URL, "")
-		c.sleep(time.Second)
-
-		alerts, err := c.console.Alerts(c.t.Context())
-		c.must(err)
-		isAllClear := func(a console.Alert) bool { return strings.Contains(a.Text, "At most five failures a day") }
-		if len(alerts) != 2 || !slices.ContainsFunc(alerts, isAllClear) {
-			c.t.Errorf("got %+v, want a failure and its all-clear", alerts)
+		if len(alerts) != 2 || !strings.HasPrefix(alerts[0].Text, "borg has not succeeded since ") {
+			c.t.Errorf("got %+v, want a failure and then the silence", alerts)
 		}
 	})
 }
@@ -136,8 +127,12 @@ func TestJobResultIsSearchedIfNotSaved(t *testing.T) {
 
 		c.request("", hook.URL+"?status=fail", "")
 		c.request("", hook.URL+"/start", "")
+		reported := time.Now()
 		c.restartWithHook(succeeded)
 		c.wantJob("a crash", "failed")
+		if got := c.job().LastReport; got.Sub(reported).Abs() > time.Second {
+			c.t.Errorf("the last report after a crash is %v, want %v", got, reported)
+		}
 
 		otherHistory := succeeded
 		otherHistory.State = []byte(strings.Replace(string(succeeded.State), `"link":"`, `"link":"0`, 1))
@@ -147,6 +142,19 @@ func TestJobResultIsSearchedIfNotSaved(t *testing.T) {
 		released, err := json.Marshal(hook.Hook)
 		c.must(err)
 		c.restartWithHook(store.Hook{Digest: succeeded.Digest, State: released})
+		c.wantJob("an upgrade", "failed")
+	})
+}
+
+// 0.10 has stored "ok" for such a report.
+func TestReleasedResultIsReadAgain(t *testing.T) {
+	withClock(t, func(c *clockTest) {
+		c.request("", c.watchJob(day).URL+"?status=down", "")
+		c.sleep(time.Minute)
+
+		released := c.storedHook()
+		released.State = []byte(strings.NewReplacer(`"failed"`, `"ok"`, `,"words":true`, "").Replace(string(released.State)))
+		c.restartWithHook(released)
 		c.wantJob("an upgrade", "failed")
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"time"
 
 	"hearth/relay/console"
 )
@@ -45,6 +46,17 @@ type Service interface {
 	console.Automations
 	console.Publisher
 	console.Sharing
+
+	// EditJob gives a job today's rules in one transaction, and returns its limit.
+	EditJob(ctx context.Context, edit JobEdit) (time.Duration, error)
+}
+
+// JobEdit changes the rules of a job.
+type JobEdit struct {
+	Name    string        `json:"name"`
+	Limit   time.Duration `json:"limit,omitempty"`   // the silence that raises an alert; 0 keeps it
+	Channel *string       `json:"channel,omitempty"` // nil keeps the channels, and "" removes them
+	Force   bool          `json:"force,omitempty"`   // replaces rules that the owner has changed
 }
 
 // Editor is the operations that change the database of a running or stopped relay.

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"time"
 
 	"hearth/relay/console"
 )
@@ -172,6 +173,13 @@ var jobResults = declareQuery(Route{Pattern: "GET /jobs/results"}, Owner.JobResu
 // JobResults implements [Owner].
 func (c Client) JobResults(ctx context.Context) (map[string]string, error) {
 	return jobResults.call(ctx, c, none{})
+}
+
+var editJob = declare(Route{Pattern: "POST /jobs/edit"}, Owner.EditJob)
+
+// EditJob implements [Owner].
+func (c Client) EditJob(ctx context.Context, edit JobEdit) (time.Duration, error) {
+	return editJob.call(ctx, c, edit)
 }
 
 // Events.

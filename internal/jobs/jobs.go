@@ -9,53 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/escape"
+	"hearth/internal/admin"
+	"hearth/internal/jobrule"
 	"hearth/relay/console"
 )
 
-// stream receives the reports of all jobs. Their event types tell them apart.
-const stream = "job-reports"
-
 const day = 24 * time.Hour
-
-// The names of a job's rules are its name with these suffixes.
-const (
-	silent    = " did not report"
-	failed    = " failed"
-	recovered = " works again"
-	late      = " is late" // jobs of the first recipe have this for silent, and a reminder
-	stillDown = " is still down"
-)
-
-// Filters for the reports of a job. The query ?status=fail counts as a failure. It becomes the
-// event's data, unless the request has a body.
-const (
-	report    = `{"kind": "on", "types": ["$job"]}`
-	dataFail  = `{"kind": "where", "field": "data.status", "op": "eq", "value": "fail"}`
-	queryFail = `{"kind": "where", "field": "query.status", "op": "eq", "value": "fail"}`
-
-	failure = `{"kind": "any", "of": [{"kind": "on", "types": ["$job.fail"]},
-		{"kind": "all", "of": [` + report + `, {"kind": "any", "of": [` + dataFail + `, ` + queryFail + `]}]}]}`
-	success = `{"kind": "all", "of": [` + report + `, {"kind": "not", "filter": ` + dataFail + `}, {"kind": "not", "filter": ` + queryFail + `}]}`
-)
-
-// ruleTexts holds a job's rules. They set no title, so a job's name is never read as an expression.
-var ruleTexts = []string{
-	`{"name": "$job` + silent + `",
-	"when": {"filter": ` + success + `, "pattern": {"kind": "absence", "within": "$limit", "from_save": true}},
-	"then": {"action": "notify", "params": {"priority": "high", "channels": [$channel]}}}`,
-
-	`{"name": "$job` + failed + `",
-	"when": {"filter": ` + failure + `, "throttle": {"at_most": 5, "per": "1d"}},
-	"then": {"action": "notify", "params": {"priority": "high", "channels": [$channel], "text":
-		"{{ has(event.exit_status) ? 'Exit status ' + string(event.exit_status) : 'It reported a failure' }}. ` +
-		`{{ has(event.body) ? event.body : event.data != null ? event.data : 'It sent no output.' }}"}}}`,
-
-	`{"name": "$job` + recovered + `",
-	"when": {"filter": {"kind": "on", "types": ["$job", "$job.fail", "rule_fired"]}, "pattern": {"kind": "sequence", "within": "3650d", "steps": [
-		{"kind": "any", "of": [` + failure + `, {"kind": "where", "field": "rule", "op": "eq", "value": "$job` + silent + `"}]}, ` + success + `]}},
-	"then": {"action": "notify", "params": {"text": "It succeeded at {{ localTime(ts) }}. At most five failures a day raise alerts.", "channels": [$channel]}}}`,
-}
 
 // Relay is the operations of a running relay that jobs need.
 type Relay interface {
@@ -92,7 +51,7 @@ func Limit(every time.Duration) time.Duration {
 
 // Rule returns the rule that alerts when the job of a new hook is silent.
 func Rule(hook console.Hook) console.RuleRef {
-	return console.RuleRef{Space: hook.Space, Name: hook.Name + silent}
+	return console.RuleRef{Space: hook.Space, Name: hook.Name + jobrule.Silent}
 }
 
 // Add creates a job's hook and rules. It replaces nothing. If a step fails, it removes the earlier ones.
@@ -101,19 +60,13 @@ func Add(ctx context.Context, r Relay, spec Spec) (console.NewHook, error) {
 		return console.NewHook{}, err
 	}
 
-	hook, err := r.AddHook(ctx, console.HookSpec{Name: spec.Name, Stream: stream})
+	hook, err := r.AddHook(ctx, console.HookSpec{Name: spec.Name, Stream: jobrule.Stream})
 	if err != nil {
 		return console.NewHook{}, err
 	}
 
-	channel := ""
-	if spec.Channel != "" {
-		channel = `"` + escape.JSONString(spec.Channel) + `"`
-	}
-	values := strings.NewReplacer("$job", escape.JSONString(hook.Name), "$channel", channel, "$limit", spec.Limit.String())
-
-	for _, text := range ruleTexts {
-		_, err := r.PutRule(ctx, hook.Ref(), values.Replace(text))
+	for _, text := range Rules(hook.Hook, spec.Limit, spec.Channel) {
+		_, err := r.PutRule(ctx, hook.Ref(), text)
 		if err == nil {
 			continue
 		}
@@ -140,26 +93,21 @@ func checkUnused(ctx context.Context, r Relay, name string) error {
 		return err
 	}
 	for _, rule := range rules {
-		if rule.Space == "default" && isRuleOf(name, rule) {
+		if rule.Space == "default" && jobrule.IsNamed(rule.Name, name) {
 			return fmt.Errorf("the rule %q already exists: choose another name, or archive that rule", rule.Name)
 		}
 	}
 	return nil
 }
 
-func isRuleOf(prefix string, rule console.Rule) bool {
-	suffix, ok := strings.CutPrefix(rule.Name, prefix)
-	return ok && slices.Contains([]string{silent, failed, recovered, stillDown, late}, suffix)
-}
-
 // Is reports whether a hook belongs to a job. Jobs of the first recipe have a stream each.
 func Is(hook console.Hook) bool {
-	return hook.Stream == stream || hook.Stream == "job-"+hook.Name && hook.Type == "job"
+	return hook.Stream == jobrule.Stream || hook.Stream == "job-"+hook.Name && hook.Type == "job"
 }
 
 // prefix returns the start of the names of a job's rules.
 func prefix(hook console.Hook) string {
-	if hook.Stream == stream {
+	if hook.Stream == jobrule.Stream {
 		return hook.Name
 	}
 	return hook.Name + " job"
@@ -170,7 +118,7 @@ func rulesOf(hook console.Hook, all []console.Rule) map[string]console.Rule {
 	rules := make(map[string]console.Rule)
 	for _, rule := range all {
 		inStream := len(rule.Streams) == 1 && rule.Space == hook.Space && rule.Streams[0].Stream == hook.Stream
-		if inStream && isRuleOf(prefix(hook), rule) {
+		if inStream && jobrule.IsNamed(rule.Name, prefix(hook)) {
 			rules[strings.TrimPrefix(rule.Name, prefix(hook))] = rule
 		}
 	}
@@ -219,6 +167,9 @@ type Job struct {
 	Due        time.Time `json:"due,omitzero"` // when silence raises an alert
 }
 
+// IsDown reports whether the job has failed or is late.
+func (j Job) IsDown() bool { return j.Status == resultFailed || j.Status == "late" }
+
 // List returns the jobs, oldest first.
 func List(ctx context.Context, r Relay) ([]Job, error) {
 	all, err := r.Rules(ctx)
@@ -226,29 +177,34 @@ func List(ctx context.Context, r Relay) ([]Job, error) {
 		return nil, err
 	}
 
-	hooks, err := r.ListHooks(ctx)
-	if err != nil {
+	// The search for the results also finds the last reports that a crash has lost, so it comes first.
+	results, err := r.JobResults(ctx)
+	keepsNone := errors.Is(err, admin.ErrUnsupported) || errors.Is(err, console.ErrNotFound)
+	if err != nil && !keepsNone {
 		return nil, err
 	}
-	hooks = slices.DeleteFunc(hooks, func(hook console.Hook) bool { return !Is(hook) })
 
-	results, err := readResults(ctx, r, hooks)
+	hooks, err := r.ListHooks(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	list := []Job{}
-	for _, hook := range hooks {
-		list = append(list, describe(hook, rulesOf(hook, all), results[hook.Name]))
+	for _, hook := range slices.DeleteFunc(hooks, func(hook console.Hook) bool { return !Is(hook) }) {
+		result := results[hook.Name]
+		if keepsNone {
+			result = searchResult(ctx, r, hook)
+		}
+		list = append(list, describe(hook, rulesOf(hook, all), result))
 	}
-	return list, nil
+	return list, ctx.Err()
 }
 
 func describe(hook console.Hook, rules map[string]console.Rule, result string) Job {
 	job := Job{Name: hook.Name, Status: "unwatched", LastReport: hook.LastEvent.At}
-	watch, ok := rules[silent]
+	watch, ok := rules[jobrule.Silent]
 	if !ok {
-		watch = rules[late]
+		watch = rules[jobrule.Late]
 	}
 	if !watch.On {
 		return job

@@ -2,12 +2,13 @@ package jobs
 
 import (
 	"context"
-	"errors"
+	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/admin"
+	"hearth/internal/lazyregexp"
 	"hearth/relay/console"
 )
 
@@ -25,6 +26,12 @@ func ResultTypes(hook console.Hook) []string { return []string{hook.Type, failur
 
 func failureType(hook console.Hook) string { return hook.Type + ".fail" }
 
+// IsReport reports whether the hook of a job publishes events of a type.
+func IsReport(hook console.Hook, eventType string) bool {
+	signal, ok := strings.CutPrefix(eventType, hook.Type)
+	return ok && slices.Contains([]string{"", ".fail", ".start", ".log"}, signal)
+}
+
 // Result returns "ok" or "failed" for the envelope of an event with one of the [ResultTypes].
 // It must agree with the filters success and failure.
 func Result(hook console.Hook, envelope []byte) string {
@@ -40,32 +47,20 @@ func Result(hook console.Hook, envelope []byte) string {
 		return ""
 	}
 
-	if e.Event.Type != hook.Type || hasStatusFail(e.Event.Data) || hasStatusFail(e.Event.Query) {
+	if e.Event.Type != hook.Type || hasFailedStatus(e.Event.Data) || hasFailedStatus(e.Event.Query) {
 		return resultFailed
 	}
 	return resultOK
 }
 
-func hasStatusFail(value jsontext.Value) bool {
+var isFailed = lazyregexp.New(failedStatus)
+
+func hasFailedStatus(value jsontext.Value) bool {
 	var object struct {
 		Status string `json:"status"`
 	}
 	err := json.Unmarshal(value, &object)
-	return err == nil && object.Status == "fail"
-}
-
-// readResults returns the results of the jobs by name. If the relay keeps none, it searches their events.
-func readResults(ctx context.Context, r Relay, hooks []console.Hook) (map[string]string, error) {
-	results, err := r.JobResults(ctx)
-	if !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, console.ErrNotFound) {
-		return results, err
-	}
-
-	results = make(map[string]string)
-	for _, hook := range hooks {
-		results[hook.Name] = searchResult(ctx, r, hook)
-	}
-	return results, ctx.Err()
+	return err == nil && isFailed().MatchString(object.Status)
 }
 
 // searchResult returns the newest result of a job, or "" if it cannot find or read one.

@@ -66,6 +66,16 @@ func (h *hook) setLastEvent(eventType string, p store.Published) {
 	h.unsaved.Store(true)
 }
 
+// recoverLastEvent records an event from the stream, unless the hook knows of a later request.
+func (h *hook) recoverLastEvent(event console.HookEvent) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if event.Position != h.state.LastEvent.Position && event.At.After(h.state.LastEvent.At) {
+		h.state.LastEvent = event
+		h.unsaved.Store(true)
+	}
+}
+
 // setJobResult records a search. A job that has never had a result causes no write.
 func (h *hook) setJobResult(job jobResult) {
 	h.mu.Lock()

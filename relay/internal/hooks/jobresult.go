@@ -24,6 +24,9 @@ const (
 type jobResult struct {
 	Result string `json:"result,omitempty"` // empty if the search found none
 	Link   string `json:"link"`             // empty before the first search
+
+	// Words reports that the search knew all words for a failure. In 0.10, only "fail" counted.
+	Words bool `json:"words,omitempty"`
 }
 
 // JobResults implements [admin.Editor].
@@ -39,7 +42,7 @@ func (r *Registry) JobResults(ctx context.Context) (map[string]string, error) {
 			continue
 		}
 
-		job, err := r.searchResult(ctx, state.Hook, state.Job)
+		job, err := r.searchResult(ctx, h, state.Hook, state.Job)
 		if err != nil {
 			continue // the stream is missing or unreadable
 		}
@@ -50,16 +53,18 @@ func (r *Registry) JobResults(ctx context.Context) (map[string]string, error) {
 }
 
 // searchResult brings known up to the head of the stream. If it reaches a limit, the job has no
-// result, because the events beyond the limit may contradict known.
-func (r *Registry) searchResult(ctx context.Context, hook console.Hook, known jobResult) (jobResult, error) {
+// result, because the events beyond the limit may contradict known. It also gives h the reports
+// that a crash has kept it from saving.
+func (r *Registry) searchResult(ctx context.Context, h *hook, hook console.Hook, known jobResult) (jobResult, error) {
 	ref := store.Ref(hook.Ref())
 	stream, err := r.store.Stream(ctx, ref)
 	if err != nil {
 		return jobResult{}, err
 	}
 
-	found := jobResult{Link: stream.Link.String()}
-	if found.Link == known.Link {
+	found := jobResult{Link: stream.Link.String(), Words: true}
+	isCurrent := known.Words || known.Result != "ok"
+	if found.Link == known.Link && isCurrent {
 		return known, nil
 	}
 
@@ -74,7 +79,9 @@ func (r *Registry) searchResult(ctx context.Context, hook console.Hook, known jo
 		for _, record := range records {
 			if record.Link.String() == known.Link {
 				found.Result = known.Result
-				return found, nil
+				if isCurrent {
+					return found, nil
+				}
 			}
 
 			e, err := store.ReadEnvelope(record.Data)
@@ -86,6 +93,9 @@ func (r *Registry) searchResult(ctx context.Context, hook console.Hook, known jo
 			}
 
 			eventType, _ := store.Text(e.Type) // an invalid type matches nothing
+			if jobs.IsReport(hook, eventType) {
+				h.recoverLastEvent(console.HookEvent{At: record.WrittenAt.UTC(), Type: eventType, Position: record.Seq})
+			}
 			if slices.Contains(types, eventType) {
 				found.Result = jobs.Result(hook, record.Data)
 				return found, nil

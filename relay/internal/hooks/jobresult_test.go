@@ -43,10 +43,12 @@ func TestResultSearchIsLimited(t *testing.T) {
 		name     string
 		size     int    // of an event's data
 		searched uint64 // the position of the known result
+		released bool   // 0.10 has stored it
 		want     string
 		maxRead  int
 	}{
 		{name: "recent", searched: year - 250, want: "ok", maxRead: 250 + searchStep},
+		{name: "released", searched: year - 250, released: true, want: "ok", maxRead: maxSearchEvents},
 		{name: "many events", searched: 1, maxRead: maxSearchEvents},
 		{name: "large events", size: 1 << 20, searched: 1, maxRead: maxSearchBytes>>20 + searchStep},
 	} {
@@ -57,7 +59,7 @@ func TestResultSearchIsLimited(t *testing.T) {
 
 		r := &Registry{store: s}
 		hook := console.Hook{HookSpec: console.HookSpec{Name: "borg", Stream: "job-reports", Type: "borg"}}
-		r.insert(newHook(digestOf(""), savedState{Hook: hook, Job: jobResult{Result: "ok", Link: linkAt(c.searched).String()}}))
+		r.insert(newHook(digestOf(""), savedState{Hook: hook, Job: jobResult{Result: "ok", Link: linkAt(c.searched).String(), Words: !c.released}}))
 
 		for range 2 { // the second call must read nothing
 			results, err := r.JobResults(t.Context())

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/clock"
+	"hearth/internal/jobrule"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )
@@ -34,6 +35,9 @@ func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
 				sender = types[0] // by default the name of its hook
 			}
 		}
+		if types, _ := a.Rule.EventTypes(); jobrule.Is(a.Rule.Name, a.Rule.Streams, types) {
+			return describeLateJob(cmp.Or(sender, eventType), at, cmp.Or(a.Run.CausedAt, a.Run.CreatedAt))
+		}
 		if sender == "" {
 			return fmt.Sprintf("No %s event%s since %s.", eventType, scope, formatRecent(at, now))
 		}
@@ -45,6 +49,13 @@ func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
 		return fmt.Sprintf("Event %s%s on %s.", eventType, scope, formatRecent(at, now))
 	}
 	return fmt.Sprintf("%s reported %s%s on %s.", sender, eventType, scope, formatRecent(at, now))
+}
+
+// describeLateJob describes a job that may still report failures. The times have the form of
+// localTime, as in the job's other alerts.
+func describeLateJob(name string, since, late time.Time) string {
+	const layout = "2006-01-02 15:04 MST"
+	return fmt.Sprintf("%s has not succeeded since %s. It became late at %s.", name, since.Local().Format(layout), late.Local().Format(layout))
 }
 
 // lastEvent returns the hook or other source, the type and the time of the newest matched

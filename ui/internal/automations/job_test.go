@@ -197,7 +197,7 @@ func TestJobThatNeverReports(t *testing.T) {
 				notices, _ = f.owner.Notices(t.Context(), 0)
 				return len(notices) > 0 && len(f.messages) > 0
 			})
-			if !strings.HasPrefix(notices[0].Text, name+" has not reported since ") {
+			if !strings.HasPrefix(notices[0].Text, name+" has not succeeded since ") {
 				t.Errorf("got %+v", notices)
 			}
 		})
