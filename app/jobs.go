@@ -16,6 +16,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/input"
 	"hearth/internal/jobs"
+	"hearth/relay/console"
 )
 
 const day = 24 * time.Hour
@@ -127,11 +128,17 @@ func (c jobsEditCommand) Run(ctx context.Context, out io.Writer) error {
 
 	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		limit, err := o.EditJob(ctx, edit)
+		if errors.Is(err, console.ErrNotFound) {
+			return errors.New("the running relay is too old to edit a job: upgrade it, and start it again")
+		}
 		if err != nil {
 			return err
 		}
 
-		_, err = fmt.Fprintf(out, "Updated job %s. It is late after %s without a success.\n", terminal.Printable(edit.Name), input.SpellDuration(limit))
+		if c.Channel != nil && *c.Channel == "" {
+			fmt.Fprintln(os.Stderr, "Without a channel, its alerts do not reach your phone.")
+		}
+		_, err = fmt.Fprintf(out, "Updated job %s. It becomes late after %s without a success.\n", terminal.Printable(edit.Name), input.SpellDuration(limit))
 		return err
 	})
 }

@@ -52,23 +52,26 @@ func TestRecipeJobFailsAndRecovers(t *testing.T) {
 	r.wantJob("ok")
 	r.wantNoRuleWarnings()
 	r.runJob(line, "exit 3")
-	r.wantAlerts(1, `"title":"backup failed","text":"Exit status 3. It sent no output."`)
-	r.shell(`curl -fsS "$1/start" "$1/fail" "$1/log"`, url)
-	r.wantAlerts(1, `"title":"backup failed","text":"It reported a failure. It sent no output."`)
+	r.wantAlerts(1, `"title":"backup failed","text":"Exit status 3 at `)
+	r.wantAlerts(1, `. It sent no output."`)
+
+	r.shell(`curl -fsS "$1" "$1/start" "$1/fail" "$1/log" "$1/4"`, url)
+	r.wantAlerts(1, `"title":"backup failed","text":"It reported a failure at `)
 	r.wantJob("failed")
-	r.shell(`curl -fsS "$1?status=fail"`, url)
-	r.wantAlerts(2, `"text":"It reported a failure.`)
-	r.shell(`(printf "caf\351"; exit 7) >job.out 2>&1; curl -fsS -H Content-Type:text/plain -T job.out "$1/$?"`, url)
-	r.wantAlerts(1, `"text":"Exit status 7. café"`)
+	r.shell(`curl -fsS "$1" "$1?status=fail"`, url)
+	r.wantAlerts(2, `"text":"It reported a failure at `)
+	r.shell(`curl -fsS "$1"; (printf "caf\351"; exit 7) >job.out 2>&1; curl -fsS -H Content-Type:text/plain -T job.out "$1/$?"`, url)
+	r.wantAlerts(1, `"text":"Exit status 7 at `)
+	r.wantAlerts(1, `. café"`)
 
 	r.runJob(line, "true")
 	r.runJob(line, "true")
 	r.wantJob("ok")
 	r.runJob(line, "false")
-	r.wantAlerts(1, `"text":"Exit status 1.`)
-	r.wantAlerts(1, `"title":"backup works again"`)
-	if got := strings.Count(r.shell("hearth follow job-reports --type rule_fired --once"), "works again"); got != 1 {
-		t.Errorf("got %d reports of recovery, want 1", got)
+	r.wantAlerts(1, `"text":"Exit status 1 at `)
+	r.wantAlerts(4, `"title":"backup works again"`)
+	if got := strings.Count(r.shell("hearth follow job-reports --type rule_fired --once"), "works again"); got != 4 {
+		t.Errorf("got %d reports of recovery, want 4", got)
 	}
 	r.wantNoRuleWarnings()
 }
@@ -218,8 +221,8 @@ func TestRecipesCombined(t *testing.T) {
 	r.wantRequest("Still here.")
 	r.runJob(backup, "exit 1")
 	r.runJob(photos, "exit 2")
-	r.wantRequest("backup failed", "Exit status 1.")
-	r.wantRequest("photos failed", "Exit status 2.")
+	r.wantRequest("backup failed", "Exit status 1 at ")
+	r.wantRequest("photos failed", "Exit status 2 at ")
 
 	var commands map[string]map[string]string
 	r.check(yaml.Unmarshal([]byte(homeAssistant), &commands))

@@ -40,12 +40,25 @@ func TestJobSendsOneMessageForEachChange(t *testing.T) {
 	const limit = time.Hour
 	type report struct{ path, body string }
 	failures := []report{
-		{"/fail", ""}, {"/2", "no space"}, {"?status=down", ""}, {"/0?status=ERROR", "log"}, {"", `{"status":"Failed","host":"nas"}`},
-		{"?status=fail", `{"status":"up"}`}, {"/1", `{"status":0}`}, {"?status=down", "[1]"},
+		{"/fail", ""},
+		{"/2", "no space"},
+		{"?status=down", ""},
+		{"/0?status=ERROR", "log"},
+		{"", `{"status":"Failed","host":"nas"}`},
+		{"?status=fail", `{"status":"up"}`},
+		{"/1", `{"status":0}`},
+		{"?status=failure", "[1]"},
 	}
 	successes := []report{
-		{"", ""}, {"/0", "done"}, {"?status=up", ""}, {"", `{"status":1,"host":"pi"}`}, {"", `{"status":null}`}, {"", `{"status":["fail"]}`},
-		{"?status=no+error", ""}, {"", "7"}, {"", `{"status":"` + strings.Repeat("fail ", 100_000) + `"}`},
+		{"", ""},
+		{"/0", "done"},
+		{"?status=up", ""},
+		{"", `{"status":1,"host":"pi"}`},
+		{"", `{"status":null}`},
+		{"", `{"status":["fail"]}`},
+		{"?status=no+error", ""},
+		{"", "7"},
+		{"", `{"status":"` + strings.Repeat("fail ", 100_000) + `"}`},
 	}
 
 	for seed := range uint64(3) {
@@ -241,7 +254,7 @@ func TestEditJobKeepsChangedRules(t *testing.T) {
 			c.must(change())
 			changed := text()
 			_, err := c.console.EditJob(c.t.Context(), admin.JobEdit{Name: "borg", Limit: time.Hour})
-			if err == nil || !strings.Contains(err.Error(), "--force") || text() != changed {
+			if err == nil || !strings.Contains(err.Error(), `"borg failed" was edited`) || text() != changed {
 				c.t.Errorf("got %v and the rule %s", err, text())
 			}
 
@@ -250,5 +263,62 @@ func TestEditJobKeepsChangedRules(t *testing.T) {
 				c.t.Errorf("got the rule %s", text())
 			}
 		}
+	})
+}
+
+func TestEditKeepsDeadlineOfJobWithoutSuccess(t *testing.T) {
+	withPhone(t, func(c *clockTest, p *phone) {
+		created := time.Now()
+		c.addReleasedJob("7879fb6c")
+		c.suspend(24 * time.Hour)
+		c.sleep(3 * time.Hour)
+		p.want(c, "borg did not report")
+
+		c.editJob(admin.JobEdit{})
+		p.want(c)
+		c.wantJob("the update", "late")
+
+		c.editJob(admin.JobEdit{Limit: 2 * day})
+		if job := c.job(); job.Status != "waiting" || !job.Due.Equal(created.Add(2*day)) {
+			c.t.Errorf("got %+v for a job from %v", job, created)
+		}
+	})
+}
+
+func TestEditJobSkipsReportsOfDisabledRules(t *testing.T) {
+	withPhone(t, func(c *clockTest, p *phone) {
+		hook := c.addReleasedJob("7879fb6c")
+		c.editJob(admin.JobEdit{})
+		for _, name := range []string{"borg failed", "borg works again"} {
+			c.must(c.console.SwitchRule(c.t.Context(), console.RuleRef{Space: "default", Name: name}, false))
+		}
+		c.sleep(time.Second)
+		for _, path := range []string{"/1", "/0", "/1"} {
+			c.request("", hook.URL+path, "")
+		}
+
+		c.editJob(admin.JobEdit{Force: true})
+		p.want(c, "borg failed")
+		c.request("", hook.URL, "")
+		p.want(c, "borg works again")
+	})
+}
+
+// The released rules take the second failure for a success.
+func TestEditJobCorrectsNewestMessage(t *testing.T) {
+	withPhone(t, func(c *clockTest, p *phone) {
+		hook := c.addReleasedJob("7879fb6c")
+		c.request("", hook.URL+"/1", "")
+		p.want(c, "borg failed")
+		c.request("", hook.URL+"?status=down", "")
+		p.want(c, "borg works again")
+
+		c.editJob(admin.JobEdit{})
+		p.want(c, "borg failed")
+		c.editJob(admin.JobEdit{Limit: 2 * day})
+		c.request("", hook.URL+"/1", "")
+		p.want(c)
+		c.request("", hook.URL, "")
+		p.want(c, "borg works again")
 	})
 }

@@ -167,9 +167,6 @@ type Job struct {
 	Due        time.Time `json:"due,omitzero"` // when silence raises an alert
 }
 
-// IsDown reports whether the job has failed or is late.
-func (j Job) IsDown() bool { return j.Status == resultFailed || j.Status == "late" }
-
 // List returns the jobs, oldest first.
 func List(ctx context.Context, r Relay) ([]Job, error) {
 	all, err := r.Rules(ctx)

@@ -10,23 +10,24 @@ import (
 )
 
 // failedStatus matches the values of the field status that report a failure.
-const failedStatus = `(?i)^(fail|failed|error|down)$`
+const failedStatus = `(?i)^(fail|failed|failure|error|down)$`
 
 // Filters for the reports of a job. A query becomes the event's data, unless the request has a body.
-// Each filter has a known result for any report, or the state rule would ignore that report.
 const (
 	report     = `{"kind": "on", "types": ["$type"]}`
 	failReport = `{"kind": "on", "types": ["$type.fail"]}`
 
+	// A state rule ignores a report for which a where filter is unknown, so it needs an expression.
 	// The test of the size keeps a long text within the cost limit.
 	statusFailed = `{"kind": "cel", "expression": "['data', 'query'].exists(k, k in event && type(event[k]) == map && has(event[k].status) && ` +
 		`type(event[k].status) == string && size(event[k].status) < 20 && event[k].status.matches('` + failedStatus + `'))"}`
 
 	failure = `{"kind": "any", "of": [` + failReport + `, {"kind": "all", "of": [` + report + `, ` + statusFailed + `]}]}`
-	success = `{"kind": "all", "of": [` + report + `, {"kind": "not", "filter": ` + statusFailed + `}]}`
 
-	// A deleted job may have had the name.
-	sinceCreated = `{"kind": "cel", "expression": "ts >= timestamp('$created')"}`
+	// The window's form can show these tests, so the limit can be changed there.
+	success = `{"kind": "all", "of": [` + report + `,
+		{"kind": "not", "filter": {"kind": "where", "field": "data.status", "op": "matches", "value": "` + failedStatus + `"}},
+		{"kind": "not", "filter": {"kind": "where", "field": "query.status", "op": "matches", "value": "` + failedStatus + `"}}]}`
 )
 
 // ruleTexts holds a job's rules. Each fires once for a change, and its alert gives the time.
@@ -34,7 +35,7 @@ const (
 //
 // If you change them after a release, add the released texts to releasedTexts.
 var ruleTexts = []string{
-	silentRule(`{"kind": "all", "of": [` + report + `, {"kind": "not", "filter": ` + statusFailed + `}, ` + sinceCreated + `]}`),
+	silentRule(success),
 
 	`{"name": "$job` + jobrule.Failed + `", "streams": ["$stream"],
 	"when": {"filter": {"kind": "on", "types": ["$type", "$type.fail"]}, "pattern": {"kind": "state", "is": ` + failure + `}},
@@ -72,7 +73,6 @@ func fill(templates []string, hook console.Hook, limit time.Duration, channel st
 		"$job", escape.JSONString(hook.Name),
 		"$type", escape.JSONString(hook.Type),
 		"$stream", jobrule.Stream,
-		"$created", hook.Created.UTC().Format("2006-01-02T15:04:05.000000Z"),
 		"$limit", limit.String(),
 		"$channel", channel,
 	)

@@ -18,10 +18,14 @@ import (
 	"hearth/relay/store"
 )
 
-// The indexes of a job's rules; see [jobs.Rules].
+// jobSuffixes ends the names of a job's rules, in the order of [jobs.Rules].
+var jobSuffixes = []string{jobrule.Silent, jobrule.Failed, jobrule.Recovered}
+
+// Indexes in that order.
 const (
-	silentRule    = 0
-	recoveredRule = 2
+	silentRule = iota
+	failedRule
+	recoveredRule
 )
 
 // EditJob implements [admin.Service].
@@ -39,8 +43,8 @@ func (svc *Service) EditJob(ctx context.Context, edit admin.JobEdit) (time.Durat
 		return 0, err
 	}
 	absence, _ := old[silentRule].When.Pattern.(rules.Absence)
-	if !edit.Force && !isJobForm(hook, old, absence.Within.Time()) {
-		return 0, fmt.Errorf("a rule of the job %q was edited, disabled or archived: see hearth rules list, or add --force to replace its rules", hook.Name)
+	if i := changedJobRule(hook, old, absence.Within.Time()); i >= 0 && !edit.Force {
+		return 0, fmt.Errorf("the rule %q was edited, disabled or archived: to undo that, add --force", hook.Name+jobSuffixes[i])
 	}
 	limit := cmp.Or(edit.Limit, absence.Within.Time())
 	if limit <= 0 {
@@ -57,7 +61,7 @@ func (svc *Service) EditJob(ctx context.Context, edit admin.JobEdit) (time.Durat
 // storedJobRules returns the rules that have the names of a job's rules. A missing or invalid rule is zero.
 func (svc *Service) storedJobRules(ctx context.Context, hook console.Hook) ([]rules.Rule, error) {
 	var texts []string
-	for _, suffix := range []string{jobrule.Silent, jobrule.Failed, jobrule.Recovered} {
+	for _, suffix := range jobSuffixes {
 		stored, err := svc.activeRule(ctx, console.RuleRef{Space: hook.Space, Name: hook.Name + suffix})
 		if err != nil && !errors.Is(err, console.ErrNotFound) {
 			return nil, err
@@ -69,7 +73,7 @@ func (svc *Service) storedJobRules(ctx context.Context, hook console.Hook) ([]ru
 
 // parseJobRules returns three rules. A missing or invalid rule is zero.
 func parseJobRules(texts []string) []rules.Rule {
-	list := make([]rules.Rule, recoveredRule+1)
+	list := make([]rules.Rule, len(jobSuffixes))
 	for i, text := range texts {
 		if rule, err := rules.Parse([]byte(text)); err == nil {
 			list[i] = rule
@@ -78,11 +82,23 @@ func parseJobRules(texts []string) []rules.Rule {
 	return list
 }
 
-// isJobForm reports whether Hearth has given a job these rules, apart from their channels.
-func isJobForm(hook console.Hook, stored []rules.Rule, limit time.Duration) bool {
-	return limit > 0 && slices.ContainsFunc(jobs.Forms(hook, limit), func(form []string) bool {
-		return slices.EqualFunc(stored, parseJobRules(form), func(a, b rules.Rule) bool { return withoutChannels(a) == withoutChannels(b) })
-	})
+// changedJobRule returns the index of a rule that differs from Hearth's in more than its channels, or -1.
+// The rule for silence tells the forms apart.
+func changedJobRule(hook console.Hook, stored []rules.Rule, limit time.Duration) int {
+	for _, texts := range jobs.Forms(hook, limit) {
+		form := parseJobRules(texts)
+		if limit == 0 || withoutChannels(form[silentRule]) != withoutChannels(stored[silentRule]) {
+			continue
+		}
+
+		for i := range form {
+			if withoutChannels(form[i]) != withoutChannels(stored[i]) {
+				return i
+			}
+		}
+		return -1
+	}
+	return silentRule
 }
 
 // withoutChannels returns the text of a rule without its channels, or "" for the zero rule.
@@ -112,18 +128,21 @@ func jobChannels(edit admin.JobEdit, old, silent rules.Rule) rules.List {
 
 // replaceJobRules saves a job's rules, and waits until its status follows them.
 func (svc *Service) replaceJobRules(ctx context.Context, hook console.Hook, old, next []rules.Rule) error {
-	list, err := jobs.List(ctx, svc)
-	if err != nil {
-		return err
+	// The reports that wait for a disabled rule would raise old alerts.
+	for _, rule := range old {
+		if !rule.Enabled && slices.Contains(rule.Streams, hook.Stream) {
+			if err := svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: rule.Name, Mode: "skip"}); err != nil {
+				return fmt.Errorf("skip the reports that wait for the rule %q: %w", rule.Name, err)
+			}
+		}
 	}
-	isDown := slices.ContainsFunc(list, func(j jobs.Job) bool { return j.Name == hook.Name && j.IsDown() })
 
 	var definitions reflex.Definitions
 	for _, rule := range next {
 		text, _ := rule.MarshalJSON() // a parsed rule always encodes
 		definitions.Rules = append(definitions.Rules, text)
 	}
-	_, err = svc.relay.Reflex.Apply(ctx, asOwner(hook.Space), definitions)
+	_, err := svc.relay.Reflex.Apply(ctx, asOwner(hook.Space), definitions)
 	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && len(rejection.Errors) > 0 {
 		err = errors.New(rejection.Errors[0].Msg) // the user has not seen the text
 	}
@@ -131,15 +150,43 @@ func (svc *Service) replaceJobRules(ctx context.Context, hook console.Hook, old,
 		return err
 	}
 
-	// A changed sequence starts over, and would omit the all-clear for the current fault.
-	recovered := next[recoveredRule]
-	if isDown && (old[recoveredRule].Name == "" || old[recoveredRule].Definition() != recovered.Definition()) {
-		if err := svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: recovered.Name}); err != nil {
-			return fmt.Errorf("the job is changed, but may not tell you when it works again: %w", err)
-		}
+	if err := svc.resumeJob(ctx, hook, old, next); err != nil {
+		return fmt.Errorf("the job is changed, but its next message may be missing: %w", err)
 	}
 	svc.awaitCondition(ctx, store.Ref(hook.Ref()), next[silentRule])
 	return nil
+}
+
+// resumeJob tells the rules that have started over about the job's current fault.
+func (svc *Service) resumeJob(ctx context.Context, hook console.Hook, old, next []rules.Rule) error {
+	startsOver := func(i int) bool { return !old[i].Enabled || old[i].Definition() != next[i].Definition() }
+
+	results, err := svc.JobResults(ctx)
+	if err != nil {
+		return err
+	}
+	silent, err := svc.Rule(ctx, jobs.Rule(hook))
+	if err != nil {
+		return err
+	}
+
+	// The sequence needs the fault for its all-clear. In a job that is still new, it could find that of a deleted job.
+	isNew := results[hook.Name] == "" && silent.Streams[0].FiredAt.Before(hook.Created)
+	if startsOver(recoveredRule) && !isNew {
+		if err := svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: next[recoveredRule].Name}); err != nil {
+			return err
+		}
+	}
+	if !startsOver(failedRule) || results[hook.Name] != "failed" {
+		return nil
+	}
+
+	// The earlier rule may have dropped this failure, or have taken it for a success.
+	newest, err := svc.Events(ctx, hook.Ref(), console.EventQuery{Types: jobs.ResultTypes(hook), Limit: 1})
+	if err != nil || len(newest.Events) == 0 {
+		return err
+	}
+	return svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: next[failedRule].Name, FromSeq: newest.Events[0].Position - 1, Mode: "refire"})
 }
 
 // awaitCondition waits a limited time for the evaluator of a stream to take up a rule's condition.

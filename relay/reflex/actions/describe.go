@@ -30,13 +30,17 @@ func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
 	switch p := a.Rule.When.Pattern.(type) {
 	case rules.Absence:
 		if at.IsZero() { // counted from saving
-			at = a.Run.CreatedAt.Add(-p.Within.Time())
+			at = cmp.Or(a.Run.CausedAt, a.Run.CreatedAt).Add(-p.Within.Time())
 			if types, _ := a.Rule.EventTypes(); len(types) == 1 {
 				sender = types[0] // by default the name of its hook
 			}
 		}
 		if types, _ := a.Rule.EventTypes(); jobrule.Is(a.Rule.Name, a.Rule.Streams, types) {
-			return describeLateJob(cmp.Or(sender, eventType), at, cmp.Or(a.Run.CausedAt, a.Run.CreatedAt))
+			late := cmp.Or(a.Run.CausedAt, a.Run.CreatedAt)
+			if !late.After(at) { // the example of a dry run has no deadline
+				late = at.Add(p.Within.Time())
+			}
+			return describeLateJob(cmp.Or(sender, eventType), at, late)
 		}
 		if sender == "" {
 			return fmt.Sprintf("No %s event%s since %s.", eventType, scope, formatRecent(at, now))

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/jobrule"
 	"hearth/internal/scopekey"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -25,11 +26,7 @@ func (h historyReader) startAbsence(ctx context.Context, stream store.Stream, v 
 		return nil
 	}
 	if len(v.spec.Scope.Fields) == 0 {
-		last, err := h.lastMatch(ctx, stream.Ref, v, p.Cursor)
-		if last > 0 {
-			p.Cursor = last - 1
-		}
-		return err
+		return h.startUnscoped(ctx, stream, v, p)
 	}
 	now, err := h.eventTime(ctx, stream.Ref, p.Cursor)
 	if err != nil {
@@ -40,6 +37,41 @@ func (h historyReader) startAbsence(ctx context.Context, stream store.Stream, v 
 		p.Cursor, p.SilentThrough = from, p.Cursor
 	}
 	return err
+}
+
+// startUnscoped is startAbsence for a rule without a scope. The rule of a job starts no earlier than the
+// job, because a deleted job may have had its name.
+func (h historyReader) startUnscoped(ctx context.Context, stream store.Stream, v *version, p *rules.Progress) error {
+	last, err := h.lastMatch(ctx, stream.Ref, v, p.Cursor)
+	if err != nil {
+		return err
+	}
+
+	first, err := h.firstOfJob(ctx, stream.Ref, v)
+	if first == nil {
+		if last > 0 {
+			p.Cursor = last - 1
+		}
+		return err
+	}
+
+	installed, err := h.installPosition(ctx, stream, *first)
+	p.Cursor = min(p.Cursor, max(last, installed+1)-1)
+	return err
+}
+
+// firstOfJob returns the version with which the rule of a job was installed, or nil for another rule.
+func (h historyReader) firstOfJob(ctx context.Context, ref store.Ref, v *version) (*versionInfo, error) {
+	if v.Version == 0 || !jobrule.Is(v.Name, v.spec.Streams, v.types) { // a dry run has no version
+		return nil, nil
+	}
+
+	list, err := h.versions(ctx, ref, v.Name)
+	list = sinceArchived(slices.DeleteFunc(list, func(e versionInfo) bool { return e.number > v.Version }))
+	if len(list) == 0 || inFuture(list[0].at) {
+		return nil, err
+	}
+	return &list[0], nil
 }
 
 // lastMatch returns the position of the rule's last match up to upTo, or 0 if there is
@@ -75,7 +107,26 @@ func (h historyReader) initialStates(ctx context.Context, stream store.Stream, v
 	if err != nil || len(states) > 0 || !v.absence().FromSave {
 		return states, err
 	}
-	saved, err := h.savedInStreamTime(ctx, stream, v)
+	return h.fromSave(ctx, stream, v)
+}
+
+// fromSave returns the deadline of a rule that counts from saving and has no match. An edit does not
+// postpone the deadline of a job.
+func (h historyReader) fromSave(ctx context.Context, stream store.Stream, v *version) (latestMatches, error) {
+	saved, err := h.savedAt(ctx, stream.Ref, v)
+	if err != nil {
+		return nil, err
+	}
+
+	first, err := h.firstOfJob(ctx, stream.Ref, v)
+	if err != nil {
+		return nil, err
+	}
+	if first != nil {
+		saved = first.at
+	}
+
+	saved, err = h.streamTime(ctx, stream, saved)
 	return latestMatches{scopekey.Unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
 }
 
@@ -107,15 +158,6 @@ func (h historyReader) savedAt(ctx context.Context, ref store.Ref, v *version) (
 	}
 	cache.Store(&at)
 	return at, nil //nolint:nilerr // an invalid older version only ends the search
-}
-
-// savedInStreamTime is like savedAt, on the stream's clock.
-func (h historyReader) savedInStreamTime(ctx context.Context, stream store.Stream, v *version) (time.Time, error) {
-	saved, err := h.savedAt(ctx, stream.Ref, v)
-	if err != nil {
-		return saved, err
-	}
-	return h.streamTime(ctx, stream, saved)
 }
 
 // absenceStates is like initialStates, for a generation that starts now.

@@ -67,7 +67,13 @@ func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *versio
 		return r.states, r.noteOldSilence(ctx, h, stream.Ref, head)
 	}
 
-	changed, err := h.savedInStreamTime(ctx, stream, v)
+	if len(r.states) == 0 && v.absence().FromSave {
+		if r.states, err = h.fromSave(ctx, stream, v); err != nil {
+			return nil, err
+		}
+	}
+
+	changed, err := h.streamTime(ctx, stream, v.At)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +98,10 @@ type rearming struct {
 // isReported reports whether the rule has fired for the silence of a scope, and has no deadline for it.
 // A changed filter can select another last event of the same silence.
 func (r *rearming) isReported(scope string) bool {
-	last := r.states[scope].Members[0].Seq
+	var last uint64 // 0 if the rule counts from saving
+	if members := r.states[scope].Members; len(members) > 0 {
+		last = members[0].Seq
+	}
 	return (r.reported[last] || r.fired[scope] > last) && !slices.Contains(r.armed, last)
 }
 
@@ -103,9 +112,11 @@ func (r *rearming) visit(e *envelope) error {
 		if err := json.Unmarshal(e.text, &event); err != nil {
 			return fmt.Errorf("decoding event %d: %w", e.Seq, err)
 		}
-		if event.Rule == r.rule.Name && len(event.Matched) == 1 {
+		if event.Rule == r.rule.Name && len(event.Matched) <= 1 {
 			r.fired[event.ScopeKey] = e.Seq
-			r.reported[event.Matched[0]] = true
+			for _, seq := range event.Matched {
+				r.reported[seq] = true
+			}
 		}
 	}
 	if e.Type != ruleDue && !r.rule.matchesType(e.Type) {

@@ -133,6 +133,11 @@ func TestWarnsOfMissingFields(t *testing.T) {
 		filter(groupJSON("all", leak, whereJSON("c", "gt", "30"))): `field "c" is missing`, // only another device has it
 		filter(groupJSON("any", leak, typo, room)):                 `"typo" is missing.*"room" is missing`,
 
+		pattern(`"kind":"state","is":` + not(typo)): nowhere,
+
+		filter(groupJSON("any", whereJSON("typo", "exists", "false"), typo)):  none,
+		filter(groupJSON("all", whereJSON("button", "exists", "true"), typo)): none,
+		filter(celJSON("has(event.button) && event.typo")):                    none,
 		filter(not(typo)): none,
 		filter(whereJSON("room", "exists", "true")):                                               none,
 		filter(not(whereJSON("room", "exists", "true"))):                                          none,

@@ -16,6 +16,10 @@ func celFieldTests(e ast.Expr, optional []string) Filter {
 		return On{Types: names}
 	}
 
+	if field, inEvent := strings.CutPrefix(celPath(e), "event."); inEvent && e.AsSelect().IsTestOnly() {
+		return Where{Field: field, Op: "exists", Value: true}
+	}
+
 	var parts []Filter
 	operator := e.AsCall().FunctionName()
 	if operator == operators.LogicalAnd || operator == operators.LogicalOr {

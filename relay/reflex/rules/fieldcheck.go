@@ -15,6 +15,7 @@ const maxMissingFields = 3
 type FieldCheck struct {
 	unseen   []namedField // the fields that no event has had so far
 	required []string     // the paths without which the rule cannot fire
+	optional []string     // the paths that the rule tests with exists
 }
 
 // namedField is one use of a field in a rule. An event counts for it if the event has one of the
@@ -24,6 +25,7 @@ type namedField struct {
 	types   typeSet
 	after   []string
 	negated bool // below Not, which often tests a field that few events have
+	inState bool // a missing field makes the test unknown, even below Not
 
 	lackedBy uint64 // position of the last event that counts
 	inData   bool   // such an event has the field below data
@@ -51,6 +53,7 @@ func (r *Rule) NewFieldCheck() *FieldCheck {
 
 	switch p := r.When.Pattern.(type) {
 	case Holds:
+		place.inState = true
 		c.required = append(c.required, c.collect(p.Is, place)...)
 		c.collect(p.Until, place)
 	case Sequence:
@@ -70,8 +73,12 @@ func (c *FieldCheck) name(path string, place namedField) {
 func (c *FieldCheck) collect(f Filter, place namedField) (required []string) {
 	switch f := f.(type) {
 	case Where:
-		if f.Op != "exists" {
+		if f.Op == "exists" {
+			c.optional = append(c.optional, f.Field)
+		} else {
 			c.name(f.Field, place)
+		}
+		if f.Op != "exists" || f.Value == true {
 			return []string{f.Field}
 		}
 	case All:
@@ -90,7 +97,7 @@ func (c *FieldCheck) collect(f Filter, place namedField) (required []string) {
 			required = paths
 		}
 	case Not:
-		place.negated = true
+		place.negated = !place.inState
 		c.collect(f.Filter, place)
 	case CEL:
 		root := filterLanguage.parse(f.Expression)
@@ -147,7 +154,8 @@ func (c *FieldCheck) Confirm() {
 func (c *FieldCheck) Warning() string {
 	var paths, faults []string
 	for _, f := range c.unseen {
-		missing := f.inData || f.lackedBy > 0 && !f.negated
+		isOptional := f.negated || slices.Contains(c.optional, f.path)
+		missing := f.inData || f.lackedBy > 0 && !isOptional
 		if !missing || slices.Contains(paths, f.path) || len(paths) == maxMissingFields {
 			continue
 		}

@@ -15,13 +15,13 @@ func (r *Rule) describeShared(senders, field string) string {
 		each = " for each " + strings.Join(r.Scope.Fields, " and ")
 	}
 
-	effect := "state" + each + ", so one sensor can end it while another still reports the condition"
+	effect := "state" + each + ", so one sensor can end it while another still reports the condition; to track each sensor"
 	absence, isAbsence := r.When.Pattern.(Absence)
 	if isAbsence {
-		effect = "deadline" + each + ", so one sensor can hide the silence of another"
+		effect = "deadline" + each + ", so one sensor can hide the silence of another; if each sensor must report"
 	}
 
-	text := fmt.Sprintf("a report of %s sets one shared %s; to track each sensor, add %s to the scope", senders, effect, field)
+	text := fmt.Sprintf("a report of %s sets one shared %s, add %s to the scope", senders, effect, field)
 	switch {
 	case absence.FromSave:
 		text += ", and replace from_save with grace"
@@ -65,7 +65,7 @@ func testsOnlyType(f Filter) bool {
 }
 
 // outcome matches the end of a type that says what has happened, and not where.
-var outcome = lazyregexp.New(`(?i)[._/-](on|off|up|down|open(ed)?|closed?|start(ed)?|stop(ped)?|ok|done|fail(ed)?|log)$`)
+var outcome = lazyregexp.New(`(?i)[._/-](on|off|(un)?locked|open(ed)?|closed?|start(ed)?|stop(ped)?|ok|done|fail(ed)?|log)$`)
 
 // isOneSender reports whether the types differ only in their outcome, as door.opened and door.closed do.
 func (t typeSet) isOneSender() bool {

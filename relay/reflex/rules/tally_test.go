@@ -134,7 +134,7 @@ func TestQuotedNumberOnNumericField(t *testing.T) {
 	t.Parallel()
 	for _, op := range []string{"gt", "le", "eq"} {
 		_, warnings := dryRun(t, parseWithFilter(t, where("c", op, `"-12"`)), `w "c":-18`)
-		if !strings.HasSuffix(warnings, "; remove the quotes") || strings.Contains(warnings, "kind: cel") {
+		if !strings.HasSuffix(warnings, " remove the quotes") || strings.Contains(warnings, "kind: cel") {
 			t.Errorf("%s: warnings = %q", op, warnings)
 		}
 	}
@@ -142,7 +142,7 @@ func TestQuotedNumberOnNumericField(t *testing.T) {
 
 func TestAbsenceWarnsOfSenders(t *testing.T) {
 	t.Parallel()
-	const byDevice, byType = "hide the silence of another; to track each sensor, add device to the scope", "add type to the scope"
+	const byDevice, byType = "hide the silence of another; if each sensor must report, add device to the scope", "add type to the scope"
 	on := func(types string) string { return "{kind: on, types: [" + types + "]}" }
 	for _, test := range []struct{ filter, pattern, rest, want string }{
 		{on("fridge, freezer"), "", "", `"freezer" or "fridge" sets one shared deadline`},

@@ -18,6 +18,10 @@ func (t *Tally) Summary() []string {
 		return append(lines, "The dry run found no event from a device or an app in this stream.")
 	}
 
+	if t.rule.ofJob { // its tests are for faults that may never happen
+		return lines
+	}
+
 	var previous *filterTally
 	for _, test := range t.unmatched() {
 		line := t.describeUnmatched(test)

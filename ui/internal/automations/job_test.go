@@ -231,7 +231,14 @@ func TestJobWithPhone(t *testing.T) {
 		}
 		f.View.edit(r)
 		f.Drain()
-		uitest.WantText(t, f.View.body, "No event for a time", within)
+		uitest.WantText(t, f.View.body, "No event for a time", within, "mismatches")
+
+		// The form must keep the rule, or a later edit of the job would need --force.
+		uitest.TapText(t, f.View.body, "Save")
+		f.Drain()
+		if _, err := f.owner.EditJob(t.Context(), admin.JobEdit{Name: name}); err != nil {
+			t.Errorf("editing the job %s after the form: %v", name, err)
+		}
 	}
 }
 

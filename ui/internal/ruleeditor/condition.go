@@ -46,13 +46,14 @@ func (c *condition) adapt(field string, recent *samples) {
 	}
 }
 
-// Operators with special values. All but opMissing are JSON names.
+// Operators with special values. All but opNoMatch and opMissing are JSON names.
 const (
 	opEqual    = "eq"
 	opNotEqual = "ne"
 	opIn       = "in"
 	opContains = "contains"
 	opMatches  = "matches"
+	opNoMatch  = "no match"
 	opExists   = "exists"
 	opMissing  = "missing"
 )
@@ -67,6 +68,7 @@ var operators = []widgets.Option[string]{
 	{Value: opIn, Name: "is one of"},
 	{Value: opContains, Name: "contains"},
 	{Value: opMatches, Name: "matches"},
+	{Value: opNoMatch, Name: "mismatches"},
 	{Value: opExists, Name: "exists"},
 	{Value: opMissing, Name: "is missing"},
 }
@@ -95,24 +97,35 @@ type celJSON struct {
 	Expression string `json:"expression"`
 }
 
-// parseFilterCondition is like parseCondition, but also accepts a negated "is", which a job's rule has.
+// parseFilterCondition is like parseCondition, but also accepts a negated "is", which an older job's rule has.
 func parseFilterCondition(filter jsontext.Value) (*condition, bool) {
-	var not notJSON
-	if !decode(filter, &not) || not.Kind != "not" {
+	c, ok := parseNegated(filter, opEqual)
+	if !ok {
 		return parseCondition(filter)
-	}
-
-	c, ok := parseCondition(encode(not.Filter))
-	if !ok || c.op != opEqual {
-		return nil, false
 	}
 	c.op = opNotEqual
 	c.orMissing = true
 	return c, true
 }
 
+// parseNegated returns the comparison that filter negates, if that comparison has the operator op.
+func parseNegated(filter jsontext.Value, op string) (*condition, bool) {
+	var not notJSON
+	if !decode(filter, &not) || not.Kind != "not" {
+		return nil, false
+	}
+
+	c, ok := parseCondition(encode(not.Filter))
+	return c, ok && c.op == op
+}
+
 // parseCondition reports whether filter is a comparison that the form can show.
 func parseCondition(filter jsontext.Value) (*condition, bool) {
+	if c, ok := parseNegated(filter, opMatches); ok {
+		c.op = opNoMatch
+		return c, true
+	}
+
 	var cel celJSON
 	if decode(filter, &cel) {
 		m := textComparison().FindStringSubmatch(cel.Expression)
@@ -173,6 +186,10 @@ func (c *condition) marshal() jsontext.Value {
 		w.Op = opEqual
 		w.Value = c.operand(c.value)
 		return encode(notJSON{"not", w})
+	case c.op == opNoMatch:
+		w.Op = opMatches
+		w.Value = c.operand(c.value)
+		return encode(notJSON{"not", w})
 	case c.op != opIn:
 		w.Value = c.operand(c.value)
 	case w.Value.Kind() != '[':
@@ -209,7 +226,7 @@ func (c *condition) conversion() (function string, value jsontext.Value) {
 // operand is like parseValue, but returns a string for a field that may hold text.
 func (c *condition) operand(text string) jsontext.Value {
 	value := parseValue(text)
-	if value.Kind() != '"' && (c.encoding != encodedJSON && value.Kind() != 'n' || c.op == opMatches) {
+	if value.Kind() != '"' && (c.encoding != encodedJSON && value.Kind() != 'n' || c.op == opMatches || c.op == opNoMatch) {
 		return encode(string(value))
 	}
 	return value

@@ -43,6 +43,7 @@ func TestFormWordsMatchTheRelay(t *testing.T) {
 		{state(all(lamp, where("window", "eq", "closed")), "is: "+on), "", "“Only if” dropped a report that would end the condition"},
 		{state(all(lamp, where("window", "eq", "closed")), "is: "+on), "", "choose Edit as text, and follow the recipe “Motion light”"},
 		{state(lampOrFan, "is: "+on), "", "one shared condition, so one sensor can end it while another still reports it; to track each sensor, add type to Group by"},
+		{"when: {filter: " + lampOrFan + ", pattern: {kind: absence, within: 1h, from_save: true}}", "", "must report, add type to Group by"},
 		{each(lamp) + "\nscope: {fields: [room]}", "", `"room", which Group by needs`},
 		{each("{kind: on, types: [lamp*]}"), "", "is not a wildcard; tick each type in the list"},
 		{each(all(lamp, where("watts", "gt", "5"))), "", "the test compares text with a number"},
