@@ -1,7 +1,9 @@
 package relay
 
 import (
+	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"strings"
 	"testing"
@@ -145,6 +147,11 @@ func TestJobIgnoresDeletedNamesake(t *testing.T) {
 			c.must(err)
 			p.want(c)
 			c.wantJob("adding it again", "waiting")
+
+			const replay = `{"type":"command","command_id":"1","command":{"type":"replay_rule","rule":"%s did not report"}}`
+			if w := c.request("", "/reflex/v1/streams/job-reports/commands", fmt.Sprintf(replay, name)); w.Code != http.StatusOK {
+				c.t.Fatalf("status %d: %s", w.Code, w.Body)
+			}
 			c.request("", hook.URL+"/1", "")
 			p.want(c, "failed")
 			c.sleep(time.Hour)
@@ -320,5 +327,17 @@ func TestEditJobCorrectsNewestMessage(t *testing.T) {
 		p.want(c)
 		c.request("", hook.URL, "")
 		p.want(c, "borg works again")
+	})
+}
+
+func TestEditJobRestoresArchivedRuleWithItsChannel(t *testing.T) {
+	withPhone(t, func(c *clockTest, p *phone) {
+		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
+		c.must(err)
+		c.must(c.console.ArchiveRule(c.t.Context(), jobs.Rule(hook.Hook)))
+
+		c.editJob(admin.JobEdit{Force: true})
+		c.sleep(time.Hour)
+		p.want(c, "borg did not report")
 	})
 }

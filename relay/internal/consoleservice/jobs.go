@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/cause"
 	"hearth/internal/jobrule"
 	"hearth/internal/jobs"
 	"hearth/relay/console"
@@ -38,11 +39,11 @@ func (svc *Service) EditJob(ctx context.Context, edit admin.JobEdit) (time.Durat
 		return 0, fmt.Errorf("the job %q comes from an early recipe: delete it, and add it again", hook.Name)
 	}
 
-	old, err := svc.storedJobRules(ctx, hook)
+	old, last, err := svc.storedJobRules(ctx, hook)
 	if err != nil {
 		return 0, err
 	}
-	absence, _ := old[silentRule].When.Pattern.(rules.Absence)
+	absence, _ := last[silentRule].When.Pattern.(rules.Absence)
 	if i := changedJobRule(hook, old, absence.Within.Time()); i >= 0 && !edit.Force {
 		return 0, fmt.Errorf("the rule %q was edited, disabled or archived: to undo that, add --force", hook.Name+jobSuffixes[i])
 	}
@@ -53,22 +54,29 @@ func (svc *Service) EditJob(ctx context.Context, edit admin.JobEdit) (time.Durat
 
 	next := parseJobRules(jobs.Rules(hook, limit, ""))
 	for i := range next {
-		next[i].Then.Params["channels"] = jobChannels(edit, old[i], old[silentRule])
+		next[i].Then.Params["channels"] = jobChannels(edit, last[i], last[silentRule])
 	}
 	return limit, svc.replaceJobRules(ctx, hook, old, next)
 }
 
-// storedJobRules returns the rules that have the names of a job's rules. A missing or invalid rule is zero.
-func (svc *Service) storedJobRules(ctx context.Context, hook console.Hook) ([]rules.Rule, error) {
-	var texts []string
-	for _, suffix := range jobSuffixes {
-		stored, err := svc.activeRule(ctx, console.RuleRef{Space: hook.Space, Name: hook.Name + suffix})
-		if err != nil && !errors.Is(err, console.ErrNotFound) {
-			return nil, err
+// storedJobRules returns the rules that have the names of a job's rules. last also has the archived rules.
+func (svc *Service) storedJobRules(ctx context.Context, hook console.Hook) (current, last []rules.Rule, err error) {
+	currentTexts := make([]string, len(jobSuffixes))
+	lastTexts := make([]string, len(jobSuffixes))
+	for i, suffix := range jobSuffixes {
+		versions, err := svc.Store.RuleHistory(ctx, hook.Space, hook.Name+suffix, 0, 1)
+		if err != nil && !cause.Has[*store.UnknownRuleError](err) {
+			return nil, nil, err
 		}
-		texts = append(texts, string(stored.Spec))
+
+		for _, v := range versions {
+			lastTexts[i] = string(v.Spec)
+			if !v.Archived {
+				currentTexts[i] = lastTexts[i]
+			}
+		}
 	}
-	return parseJobRules(texts), nil
+	return parseJobRules(currentTexts), parseJobRules(lastTexts), nil
 }
 
 // parseJobRules returns three rules. A missing or invalid rule is zero.
@@ -83,7 +91,7 @@ func parseJobRules(texts []string) []rules.Rule {
 }
 
 // changedJobRule returns the index of a rule that differs from Hearth's in more than its channels, or -1.
-// The rule for silence tells the forms apart.
+// Each form has another rule for silence.
 func changedJobRule(hook console.Hook, stored []rules.Rule, limit time.Duration) int {
 	for _, texts := range jobs.Forms(hook, limit) {
 		form := parseJobRules(texts)
@@ -157,7 +165,7 @@ func (svc *Service) replaceJobRules(ctx context.Context, hook console.Hook, old,
 	return nil
 }
 
-// resumeJob tells the rules that have started over about the job's current fault.
+// resumeJob replays the job's current fault for the rules that have started over.
 func (svc *Service) resumeJob(ctx context.Context, hook console.Hook, old, next []rules.Rule) error {
 	startsOver := func(i int) bool { return !old[i].Enabled || old[i].Definition() != next[i].Definition() }
 
@@ -171,7 +179,7 @@ func (svc *Service) resumeJob(ctx context.Context, hook console.Hook, old, next 
 	}
 
 	// The sequence needs the fault for its all-clear. In a job that is still new, it could find that of a deleted job.
-	isNew := results[hook.Name] == "" && silent.Streams[0].FiredAt.Before(hook.Created)
+	isNew := results[hook.Name] == "" && hook.LastEvent.At.IsZero() && silent.Streams[0].FiredAt.Before(hook.Created)
 	if startsOver(recoveredRule) && !isNew {
 		if err := svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: next[recoveredRule].Name}); err != nil {
 			return err

@@ -26,7 +26,16 @@ func (h historyReader) startAbsence(ctx context.Context, stream store.Stream, v 
 		return nil
 	}
 	if len(v.spec.Scope.Fields) == 0 {
-		return h.startUnscoped(ctx, stream, v, p)
+		last, err := h.lastMatch(ctx, stream.Ref, v, p.Cursor)
+		if err != nil {
+			return err
+		}
+
+		created, isJob, err := h.jobStart(ctx, stream, v)
+		if last > 0 || isJob {
+			p.Cursor = min(p.Cursor, max(last, created+1)-1)
+		}
+		return err
 	}
 	now, err := h.eventTime(ctx, stream.Ref, p.Cursor)
 	if err != nil {
@@ -39,25 +48,15 @@ func (h historyReader) startAbsence(ctx context.Context, stream store.Stream, v 
 	return err
 }
 
-// startUnscoped is startAbsence for a rule without a scope. The rule of a job starts no earlier than the
-// job, because a deleted job may have had its name.
-func (h historyReader) startUnscoped(ctx context.Context, stream store.Stream, v *version, p *rules.Progress) error {
-	last, err := h.lastMatch(ctx, stream.Ref, v, p.Cursor)
-	if err != nil {
-		return err
-	}
-
+// jobStart returns the position after which the absence of a job counts matches, because a deleted
+// job may have had its name. It returns 0 for another rule.
+func (h historyReader) jobStart(ctx context.Context, stream store.Stream, v *version) (after uint64, isJob bool, err error) {
 	first, err := h.firstOfJob(ctx, stream.Ref, v)
-	if first == nil {
-		if last > 0 {
-			p.Cursor = last - 1
-		}
-		return err
+	if first == nil || !v.isAbsence() {
+		return 0, false, err
 	}
-
-	installed, err := h.installPosition(ctx, stream, *first)
-	p.Cursor = min(p.Cursor, max(last, installed+1)-1)
-	return err
+	after, err = h.installPosition(ctx, stream, *first)
+	return after, true, err
 }
 
 // firstOfJob returns the version with which the rule of a job was installed, or nil for another rule.

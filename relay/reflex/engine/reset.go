@@ -57,7 +57,13 @@ func (r *reset) change(ctx context.Context) error {
 }
 
 // replay evaluates the events after from again.
-func (r *reset) replay(ctx context.Context, from uint64, refire bool) (err error) {
+func (r *reset) replay(ctx context.Context, from uint64, refire bool) error {
+	created, _, err := historyReader{r.engine.store}.jobStart(ctx, r.stream, r.rule)
+	if err != nil {
+		return err
+	}
+
+	from = max(from, created)
 	if refire {
 		r.progress = r.rule.spec.Refire(r.previous(), from)
 	} else {

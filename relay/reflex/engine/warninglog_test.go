@@ -116,9 +116,10 @@ func TestWarnsOfMissingFields(t *testing.T) {
 		filter(room):                         inData,
 		filter(not(room)):                    inData,
 		filter(groupJSON("any", leak, room)): inData,
-		dedupe("room"):                       inData,
-		dedupe("typo"):                       nowhere,
-		dedupe("data.room"):                  none,
+		filter(groupJSON("all", whereJSON("room", "exists", "true"), room)): inData,
+		dedupe("room"):      inData,
+		dedupe("typo"):      nowhere,
+		dedupe("data.room"): none,
 		strings.Replace(filter(whereJSON("data.leak", "eq", "false")), `"then"`, `"scope":{"fields":["room"]},"then"`, 1): inData,
 
 		pattern(`"kind":"state","is":` + room):                                         inData,

@@ -128,7 +128,7 @@ func (f *namedField) counts(e *Envelope, stage Stage) bool {
 	if f.types == nil {
 		unrelated = stage == Filtered && isAboutRule(e.Type)
 	}
-	return !unrelated && !slices.ContainsFunc(f.after, func(path string) bool { return !e.Event.has(path) })
+	return !unrelated && !slices.ContainsFunc(f.after, func(path string) bool { return path != f.path && !e.Event.has(path) })
 }
 
 // has reports whether the event has a field. An unreadable field counts, because it causes a failure.
