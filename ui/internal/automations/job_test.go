@@ -15,6 +15,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
@@ -269,4 +270,14 @@ func TestJobIsNeverHalfCreated(t *testing.T) {
 		uitest.WantText(t, f.Dialog(), want)
 	}
 	f.want([3]int{1, 3, 0})
+}
+
+func TestFailedJobIsNotGreen(t *testing.T) {
+	rule := console.Rule{
+		RuleRef: console.RuleRef{Name: "backup failed"}, On: true,
+		Streams: []console.RuleInStream{{Stream: "job-reports", Active: "active"}},
+	}
+	if label, color := ruleState(rule, time.Now()); label != "active" || color != theme.ColorNameWarning {
+		t.Errorf("got %q in the color %s", label, color)
+	}
 }

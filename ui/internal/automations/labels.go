@@ -3,11 +3,14 @@ package automations
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/jobrule"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -61,7 +64,8 @@ func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
 
 // ruleState returns a short status label and its color.
 func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
-	all, _ := ruleTotals(r)
+	all, streams := ruleTotals(r)
+	isJobFailure := slices.Contains(streams, jobrule.Stream) && strings.HasSuffix(r.Name, jobrule.Failed)
 	switch {
 	case all.Trouble != "":
 		return "error", theme.ColorNameError
@@ -79,6 +83,8 @@ func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
 		return "no event yet", theme.ColorNameWarning
 	case all.Pending:
 		return "pending", theme.ColorNameSuccess
+	case all.Active != "" && isJobFailure:
+		return "active", theme.ColorNameWarning
 	case all.Active != "":
 		return "active", theme.ColorNameSuccess
 	case !all.Due.IsZero():
