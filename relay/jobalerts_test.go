@@ -115,6 +115,39 @@ func TestJobSendsOneMessageForEachChange(t *testing.T) {
 	}
 }
 
+func TestJobMessagesKeepTheirOrderInBurst(t *testing.T) {
+	withPhone(t, func(c *clockTest, p *phone) {
+		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
+		c.must(err)
+
+		c.request("", hook.URL+"/1", "")
+		want := []string{"borg failed"}
+		for range 20 {
+			c.request("", hook.URL+"/0", "")
+			c.request("", hook.URL+"/1", "")
+			want = append(want, "borg works again", "borg failed")
+		}
+		p.want(c, want...)
+		c.wantJob("the burst", "failed")
+	})
+}
+
+// No worker claims the run of the changed rule, so it stays pending.
+func TestJobMessagePassesStuckRun(t *testing.T) {
+	withPhone(t, func(c *clockTest, p *phone) {
+		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
+		c.must(err)
+		const rule = `{"name":"borg works again","when":{"filter":{"kind":"on","types":["borg"]}},"then":{"action":"worker"}}`
+		_, err = c.console.PutRule(c.t.Context(), hook.Ref(), rule)
+		c.must(err)
+		c.sleep(time.Second)
+
+		c.request("", hook.URL+"/0", "")
+		c.request("", hook.URL+"/1", "")
+		p.want(c, "borg failed")
+	})
+}
+
 func TestJobMessagesGiveTheirTime(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
 		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})

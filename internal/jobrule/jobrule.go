@@ -1,5 +1,5 @@
 // Package jobrule names the rules that watch a periodic job, and recognizes them. Package jobs
-// writes these rules, and the warnings and the default alert treat them differently.
+// writes these rules, and the engine and the default alert treat them differently.
 package jobrule
 
 import (
@@ -23,6 +23,21 @@ const (
 func IsNamed(name, prefix string) bool {
 	suffix, ok := strings.CutPrefix(name, prefix)
 	return ok && slices.Contains([]string{Silent, Failed, Recovered, Late, StillDown}, suffix)
+}
+
+// Siblings returns the names of the other rules of a job, or nil if name has no job's suffix.
+func Siblings(name string) (names []string) {
+	suffixes := []string{Silent, Failed, Recovered}
+	i := slices.IndexFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
+	if i < 0 {
+		return nil
+	}
+
+	job := strings.TrimSuffix(name, suffixes[i])
+	for _, suffix := range slices.Delete(suffixes, i, i+1) {
+		names = append(names, job+suffix)
+	}
+	return names
 }
 
 // Is reports whether a rule with the given streams and event types belongs to a job. Jobs of the

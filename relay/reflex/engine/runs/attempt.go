@@ -82,6 +82,8 @@ func (a *attempt) start(ctx context.Context) error {
 	a.mu.Lock()
 	listed := a.run
 	a.mu.Unlock()
+	a.pool.awaitEarlierJobRuns(ctx, listed)
+
 	if listed.Epoch > 1 { // it was updated before, so load its attempts and checkpoint
 		run, err := a.pool.store.RuleRun(ctx, listed.Ref, listed.ID)
 		if err != nil {

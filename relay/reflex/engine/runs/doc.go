@@ -4,7 +4,8 @@
 // A [Pool] sleeps until it is woken or a run is due. It executes up to 128 runs
 // concurrently, and up to 16 per rule and stream, so a hung action occupies only one
 // slot. The store decides which runs are due and orders the runs of a scope. Each
-// transition commits atomically with the event that reports it.
+// transition commits atomically with the event that reports it. The three rules of a job
+// also start their runs in one order.
 //
 // # Transitions
 //

@@ -1,0 +1,44 @@
+package runs
+
+import (
+	"context"
+	"time"
+
+	"hearth/internal/jobrule"
+	"hearth/relay/store"
+)
+
+const (
+	// maxJobWait limits the wait for a job's earlier message, whose rule may be disabled
+	// or whose channel may hang.
+	maxJobWait = 10 * time.Second
+
+	jobPollInterval = 20 * time.Millisecond
+)
+
+// awaitEarlierJobRuns delays the first attempt of a job's run until the job's earlier runs have
+// had theirs. Rules run concurrently, so "works again" could otherwise arrive after a later
+// failure. It does not wait for a retry, so an outage of one channel delays no other channel.
+func (p *Pool) awaitEarlierJobRuns(ctx context.Context, run store.RuleRun) {
+	if run.Status != store.Pending || run.Name != jobrule.Stream {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, maxJobWait)
+	defer cancel()
+	for _, rule := range jobrule.Siblings(run.Rule) {
+		filter := store.RunFilter{Rule: rule, Before: run.Number, Status: []store.RunStatus{store.Pending, store.Running}}
+		for {
+			earlier, err := p.store.RuleRuns(ctx, run.Ref, filter, 1)
+			if err != nil || len(earlier) == 0 {
+				break // a job can lack a rule, and a message is better out of order than lost
+			}
+
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(jobPollInterval):
+			}
+		}
+	}
+}
