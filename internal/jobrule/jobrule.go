@@ -19,6 +19,9 @@ const (
 	StillDown = " is still down"
 )
 
+// Suffixes ends the names of the rules that a job gets today.
+var Suffixes = [...]string{Silent, Failed, Recovered}
+
 // IsNamed reports whether a rule's name is prefix with one of the suffixes.
 func IsNamed(name, prefix string) bool {
 	suffix, ok := strings.CutPrefix(name, prefix)
@@ -27,15 +30,16 @@ func IsNamed(name, prefix string) bool {
 
 // Siblings returns the names of the other rules of a job, or nil if name has no job's suffix.
 func Siblings(name string) (names []string) {
-	suffixes := []string{Silent, Failed, Recovered}
-	i := slices.IndexFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
+	i := slices.IndexFunc(Suffixes[:], func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 	if i < 0 {
 		return nil
 	}
 
-	job := strings.TrimSuffix(name, suffixes[i])
-	for _, suffix := range slices.Delete(suffixes, i, i+1) {
-		names = append(names, job+suffix)
+	job := strings.TrimSuffix(name, Suffixes[i])
+	for _, suffix := range Suffixes {
+		if job+suffix != name {
+			names = append(names, job+suffix)
+		}
 	}
 	return names
 }

@@ -19,10 +19,7 @@ import (
 	"hearth/relay/store"
 )
 
-// jobSuffixes ends the names of a job's rules, in the order of [jobs.Rules].
-var jobSuffixes = []string{jobrule.Silent, jobrule.Failed, jobrule.Recovered}
-
-// Indexes in that order.
+// Indexes in [jobs.Rules] and [jobrule.Suffixes].
 const (
 	silentRule = iota
 	failedRule
@@ -45,7 +42,7 @@ func (svc *Service) EditJob(ctx context.Context, edit admin.JobEdit) (time.Durat
 	}
 	absence, _ := last[silentRule].When.Pattern.(rules.Absence)
 	if i := changedJobRule(hook, old, absence.Within.Time()); i >= 0 && !edit.Force {
-		return 0, fmt.Errorf("the rule %q was edited, disabled or archived: to undo that, add --force", hook.Name+jobSuffixes[i])
+		return 0, fmt.Errorf("the rule %q was edited, disabled or archived: to undo that, add --force", hook.Name+jobrule.Suffixes[i])
 	}
 	limit := cmp.Or(edit.Limit, absence.Within.Time())
 	if limit <= 0 {
@@ -61,9 +58,9 @@ func (svc *Service) EditJob(ctx context.Context, edit admin.JobEdit) (time.Durat
 
 // storedJobRules returns the rules that have the names of a job's rules. last also has the archived rules.
 func (svc *Service) storedJobRules(ctx context.Context, hook console.Hook) (current, last []rules.Rule, err error) {
-	currentTexts := make([]string, len(jobSuffixes))
-	lastTexts := make([]string, len(jobSuffixes))
-	for i, suffix := range jobSuffixes {
+	currentTexts := make([]string, len(jobrule.Suffixes))
+	lastTexts := make([]string, len(jobrule.Suffixes))
+	for i, suffix := range jobrule.Suffixes {
 		versions, err := svc.Store.RuleHistory(ctx, hook.Space, hook.Name+suffix, 0, 1)
 		if err != nil && !cause.Has[*store.UnknownRuleError](err) {
 			return nil, nil, err
@@ -81,7 +78,7 @@ func (svc *Service) storedJobRules(ctx context.Context, hook console.Hook) (curr
 
 // parseJobRules returns three rules. A missing or invalid rule is zero.
 func parseJobRules(texts []string) []rules.Rule {
-	list := make([]rules.Rule, len(jobSuffixes))
+	list := make([]rules.Rule, len(jobrule.Suffixes))
 	for i, text := range texts {
 		if rule, err := rules.Parse([]byte(text)); err == nil {
 			list[i] = rule

@@ -16,9 +16,9 @@ const (
 	jobPollInterval = 20 * time.Millisecond
 )
 
-// awaitEarlierJobRuns delays the first attempt of a job's run until the job's earlier runs have
-// had theirs. Rules run concurrently, so "works again" could otherwise arrive after a later
-// failure. It does not wait for a retry, so an outage of one channel delays no other channel.
+// awaitEarlierJobRuns delays the first attempt of a job's run while an earlier run of the job is
+// pending or running. Rules run concurrently, so "works again" could otherwise arrive after a
+// later failure. It does not wait for a run that is between two attempts, as in a channel's outage.
 func (p *Pool) awaitEarlierJobRuns(ctx context.Context, run store.RuleRun) {
 	if run.Status != store.Pending || run.Name != jobrule.Stream {
 		return
