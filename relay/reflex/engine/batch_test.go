@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -86,4 +87,68 @@ func evaluatedLog(t *testing.T, rules, events []string, limit func() int, restar
 	}
 	p.evaluate()
 	return p.events()
+}
+
+// fromBeginning formats a rule that fires for each event with the rule's name as its type.
+const fromBeginning = `{"name":%q,"start":"beginning","when":{"filter":{"kind":"on","types":[%[1]q]}},"then":{"action":"note"}}`
+
+// A job's messages rely on this order, and its last rule can start behind the others.
+func TestLaggingRuleJoinsBeforeNextBatch(t *testing.T) {
+	p := newTestEngine(t, 0)
+	p.put(fmt.Sprintf(fromBeginning, "ping"))
+	p.publish(`{"type":"other"}`)
+	p.evaluate()
+
+	p.put(fmt.Sprintf(fromBeginning, "pong"))
+	want := []string{"pong", "ping", "pong", "ping"}
+	for _, name := range want {
+		p.publish(fmt.Sprintf(`{"type":%q}`, name))
+	}
+	p.evaluate()
+
+	var got []string
+	for _, run := range p.runs() {
+		got = append(got, run.Rule)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got runs of %q, want %q", got, want)
+	}
+}
+
+// damagedStore calls fail instead of reading the first event.
+type damagedStore struct {
+	Store
+	fail func() error
+}
+
+func (s damagedStore) Page(ctx context.Context, r store.Read) (store.Page, error) {
+	if r.Behind == 0 {
+		return store.Page{}, s.fail()
+	}
+	return s.Store.Page(ctx, r)
+}
+
+func TestFailingLaggingRuleStopsNoOtherRule(t *testing.T) {
+	failures := map[string]func() error{
+		"an error": func() error { return errors.New("damaged") },
+		"a panic":  func() error { panic("damaged") },
+	}
+	for name, fail := range failures {
+		synctest.Test(t, func(t *testing.T) {
+			p := newTestEngine(t, 0)
+			p.put(fmt.Sprintf(fromBeginning, "ping"))
+			p.publish(`{"type":"other"}`, `{"type":"other"}`)
+			p.evaluate()
+
+			p.Engine = New(Options{Store: damagedStore{p.store, fail}, Hub: p.hub, Now: time.Now, Logger: p.logger})
+			p.put(fmt.Sprintf(fromBeginning, "pong"))
+			defer p.start()()
+			p.publish(`{"type":"ping"}`)
+			time.Sleep(time.Minute)
+
+			if runs := p.runs(); len(runs) != 1 {
+				t.Errorf("got the runs %+v after %s, want one", runs, name)
+			}
+		})
+	}
 }

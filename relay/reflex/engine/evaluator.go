@@ -44,6 +44,7 @@ type evaluator struct {
 	mu      sync.Mutex      // held from reading a batch until its commit
 	ctx     context.Context // for rules.Memory, whose methods take no context
 	missing bool            // the stream did not exist at the last load
+	failed  bool            // the last call of work ended with an error
 	next    int64           // earliest deadline
 	clock   clock.Stream    // follows the store's clock for this stream
 
@@ -118,6 +119,7 @@ func (v *evaluator) work(ctx context.Context) (next int64, err error) {
 			v.unload()
 			next, err = never, fmt.Errorf("evaluating rules: panic: %v\n%s", value, debug.Stack())
 		}
+		v.failed = err != nil
 	}()
 	err = v.repeat(ctx, func(ctx context.Context) (bool, error) {
 		worked, err := v.step(ctx)
@@ -181,7 +183,9 @@ func (v *evaluator) unload() {
 	v.loaded, v.set, v.synced, v.unsynced = false, nil, nil, nil
 }
 
-// step evaluates at most one batch for the synced rules and one for lagging rules.
+// step evaluates at most one batch for lagging rules and one for the synced rules. If the
+// lagging rules share a cursor that is less than a batch behind, they thus join the synced rules
+// first, and all new runs follow the order of the log.
 func (v *evaluator) step(ctx context.Context) (worked bool, err error) {
 	if v.loaded && v.set != v.engine.rules(v.ref.Space) {
 		v.unload()
@@ -191,12 +195,17 @@ func (v *evaluator) step(ctx context.Context) (worked bool, err error) {
 			return false, err
 		}
 	}
-	advanced, err := v.advance(ctx)
+
+	first, second := v.catchUp, v.advance
+	if v.failed { // a damaged old event must not stop the synced rules
+		first, second = second, first
+	}
+	worked, err = first(ctx)
 	if err != nil {
 		return false, err
 	}
-	caught, err := v.catchUp(ctx)
-	return advanced || caught, err
+	workedToo, err := second(ctx)
+	return worked || workedToo, err
 }
 
 // advance evaluates the next batch for the synced rules.
