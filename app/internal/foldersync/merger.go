@@ -101,6 +101,9 @@ func (m *merger) merge(ctx context.Context, name string) error {
 		// A concurrent version must not make a private file readable by other users.
 		l.Privacy = private
 		return m.uploadChange(ctx, l, f)
+	case l.matches(head) && m.mayBeNamesake(f):
+		// The user has put the file back, so it must not be deleted with the namesake.
+		return m.uploadChange(ctx, l, f)
 	case l.matches(head):
 		// Both sides agree. The file can still replace chunks that the relay has lost.
 		if head.Vector != nil {
@@ -119,6 +122,14 @@ func (m *merger) merge(ctx context.Context, name string) error {
 	}
 
 	return m.mergeExisting(ctx, l, f)
+}
+
+// mayBeNamesake reports whether the head may be one of the [namesakes], at a path that this computer
+// knows as deleted. A copy of the folder has no base there, but the vector shows its device.
+func (m *merger) mayBeNamesake(f fileState) bool {
+	overrides := f.head.Kind == kindFile && f.head.Restored && m.lastReset > 0
+	known := f.base.Vector != nil || f.head.Vector[m.device] > 0
+	return overrides && known && f.base.Kind == kindNone
 }
 
 // mergeExisting handles a new head for a path whose local state differs from it.

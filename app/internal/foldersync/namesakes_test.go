@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"fmt"
 	"os"
 	"testing"
 
@@ -80,6 +81,44 @@ func TestNamesakeStays(t *testing.T) {
 			test.do(w, a, b)
 			syncAll(a, b, a, b)
 			b.wantContent(files{"Work/old/readme": test.want})
+		})
+	}
+}
+
+// b keeps the deleted file as a namesake, which equals the file that a user has put back.
+func TestNamesakeStaysIfFileWasPutBack(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ onB, inCopy bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
+		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
+			t.Parallel()
+			if test.inCopy {
+				needtest.Long(t, "repeats the test with a moved folder")
+			}
+
+			w := newWorld(t)
+			a, b := w.pair(files{"Work/readme": "old", "Archive/f": "0"})
+			b.leaveOff(nil, "Archive")
+			backup := w.backUp()
+			c := a
+			if test.onB {
+				c = b
+			}
+
+			c.apply(files{"Work/readme": gone})
+			syncAll(c, a)
+			a.apply(files{"Archive/readme": "1"})
+			syncAll(a, b)
+
+			c.apply(files{"Work/readme": "old"})
+			if test.inCopy {
+				moved := c.copyFolder()
+				c.close()
+				check(t, os.RemoveAll(c.o.Dir))
+				c.openAt(moved)
+			}
+			w.restore(backup)
+			syncAll(b, a, b, a)
+			wantFiles(files{"Work/readme": "old", "Archive/f": "0", "Archive/readme": "1"}, a)
 		})
 	}
 }
