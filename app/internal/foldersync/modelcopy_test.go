@@ -35,6 +35,7 @@ func (m *model) copyOrReplace() {
 	}
 	m.sync(other)
 	current := m.currentFiles(other)
+	m.omitNamesakes(current)
 
 	// On the third computer, a directory with a skipped file does not make way for a new file.
 	third := m.computers[(slices.Index(m.computers, c)+2)%3]
@@ -60,6 +61,16 @@ func (m *model) copyOrReplace() {
 				m.t.Fatalf("after a restore, %s on %s is %q, want %q", name, c.o.Computer(), found[name], content)
 			}
 		}
+	}
+}
+
+// omitNamesakes removes the files that the user has deleted, and that a computer keeps as
+// [namesakes]. They are deleted again when a copy or a move returns the content that they stand for.
+func (m *model) omitNamesakes(found files) {
+	for _, c := range m.computers {
+		kept, err := c.db.keptNamesakes()
+		check(m.t, err)
+		maps.DeleteFunc(found, func(name, _ string) bool { return kept[name] != nil })
 	}
 }
 
@@ -111,6 +122,7 @@ func (m *model) moveSlowly() {
 
 	want := userFiles(c)
 	maps.DeleteFunc(want, func(name, _ string) bool { return c.queue.problems[name] != nil })
+	m.omitNamesakes(want)
 	c.reopen() // so that the move begins a new change
 
 	target := m.t.TempDir()
