@@ -2,7 +2,10 @@ package foldersync
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -97,9 +100,9 @@ func (h formerHead) candidates(x *index) (versions []record, err error) {
 }
 
 // conflictVersion returns v as a conflict copy, because head has taken its name meanwhile. It
-// returns nothing if head derives from the content of v, or if the log has had such a copy.
+// returns nothing if head derives from the content of v, or if the folder has had such a copy.
 func conflictVersion(x *index, v, head record) ([]record, error) {
-	known, err := x.hasVersion(v.Path, func(r record) bool { return r.sameContent(v) && head.Vector.includes(r.Vector) })
+	known, err := derivesFromContent(x, head, v)
 	if err != nil || known {
 		return nil, err
 	}
@@ -111,15 +114,32 @@ func conflictVersion(x *index, v, head record) ([]record, error) {
 			return nil, err
 		}
 		if f.head.Vector == nil {
-			v.Path = name
-			return []record{v}, nil
+			return []record{asNewFile(v, name)}, nil
 		}
 
-		copied, err := x.hasVersion(name, v.sameContent)
+		copied, err := derivesFromContent(x, f.head, v)
 		if err != nil || copied {
 			return nil, err
 		}
 	}
+}
+
+// derivesFromContent reports whether head or one of its ancestors has the content of v.
+func derivesFromContent(x *index, head, v record) (bool, error) {
+	return x.hasVersion(head.Path, func(r record) bool { return r.sameContent(v) && head.Vector.includes(r.Vector) })
+}
+
+// asNewFile returns v as the first version of another path. With its old vector, it could pass for a
+// descendant of a file that the relay has lost there. All computers derive the same new vector.
+func asNewFile(v record, name string) record {
+	id := v.id()
+	device := binary.BigEndian.Uint64(id[:])
+	counter := slices.Max(slices.Collect(maps.Values(v.Vector)))
+
+	v.Path = name
+	v.Vector = vector{device: counter}
+	v.Previous = 0
+	return v
 }
 
 // replay adds the best version of h whose chunks exist to w. It returns the better versions.

@@ -1,8 +1,12 @@
 package foldersync
 
 import (
+	"maps"
+	"os"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"hearth/internal/testutil/needtest"
 )
@@ -146,6 +150,59 @@ func TestReplayKeepsBothFilesOfOneName(t *testing.T) {
 	syncAll(b, a, b)
 	wantFiles(files{"Archive/photo": "other", "Archive/photo(a)": "1"}, b)
 	a.wantDropped("")
+}
+
+// wantAmongFiles checks that each content is in a file of any name.
+func (c *computer) wantAmongFiles(contents ...string) {
+	c.t.Helper()
+	found := slices.Collect(maps.Values(c.files()))
+	for _, content := range contents {
+		if !slices.Contains(found, content) {
+			c.t.Errorf("%s lacks %q in %q", c.o.Computer(), content, c.files())
+		}
+	}
+}
+
+// The copies of two edits in one minute get the same name. b makes both edits, and never returns.
+func TestReplayedCopyReplacesNoEarlierCopy(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"photo": "1"})
+	c := w.computer("c")
+	backup := w.backUp()
+	a.apply(files{"photo": gone, "Archive/photo": "1"})
+	syncAll(a, b)
+
+	date := time.Unix(1e9, 0)
+	name := conflictName(record{Path: "Archive/photo", Computer: "b", Modified: date.UnixNano()}, 1)
+	b.apply(files{name: "earlier"})
+	syncAll(b)
+	check(t, os.Chtimes(b.path("Archive/photo"), date, date))
+	syncAll(b, a, c)
+	a.leaveOff(nil, "Archive")
+
+	w.restore(backup)
+	d := w.computer("d")
+	d.apply(files{"Archive/photo": "other"})
+	syncAll(d, a, c, d)
+	d.wantAmongFiles("1", "earlier", "other")
+}
+
+func TestReplayedCopyLosesRaceForItsName(t *testing.T) {
+	needtest.Long(t, "races with the sync at each step")
+	t.Parallel()
+	for step, raced := 1, true; raced; step++ {
+		w, a, b, backup := archivePhoto(t)
+		photo, err := a.db.file("Archive/photo")
+		check(t, err)
+
+		w.restore(backup)
+		b.apply(files{"Archive/photo": "other"})
+		syncAll(b)
+		b.apply(files{conflictName(photo.head, 1): "faster"})
+		raced = a.syncWith(step, func() { syncAll(b) })
+		syncAll(b, a, b)
+		b.wantAmongFiles("1", "faster", "other")
+	}
 }
 
 func TestReplayLeavesPurgedContentOut(t *testing.T) {
