@@ -180,7 +180,7 @@ linters:
           deny: [{pkg: fyne.io}]
         sql-only-in-store:
           list-mode: lax
-          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/foldersync/index*.go", "!${config-path}/relay/client/internal/state/**", "!$test"]
+          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/folders/foldersync/index*.go", "!${config-path}/relay/client/internal/state/**", "!$test"]
           deny: [{pkg: database/sql}, {pkg: modernc.org/sqlite}, {pkg: zombiezen.com/go/sqlite}]
         s3-only-in-bucket:
           list-mode: lax
@@ -192,47 +192,47 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/appstate/**", "!${config-path}/internal/browse/**", "!${config-path}/internal/datafolder/**", "!${config-path}/internal/jobs/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/problem/**", "!${config-path}/internal/recovery/**", "!${config-path}/internal/refusal/**", "!**/housetest/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/data/appstate/**", "!${config-path}/internal/admin/browse/**", "!${config-path}/internal/data/datafolder/**", "!${config-path}/internal/admin/jobs/**", "!${config-path}/internal/connect/locate/**", "!${config-path}/internal/admin/problem/**", "!${config-path}/internal/data/recovery/**", "!${config-path}/internal/admin/refusal/**", "!**/housetest/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
         appstate:
           list-mode: lax
-          files: ["${config-path}/internal/appstate/**", "!$test"]
+          files: ["${config-path}/internal/data/appstate/**", "!$test"]
           allow: [hearth/relay/durable$]
           deny: [{pkg: hearth}]
         datafolder:
           list-mode: lax
-          files: ["${config-path}/internal/datafolder/**", "!$test"]
+          files: ["${config-path}/internal/data/datafolder/**", "!$test"]
           allow: [hearth/internal, hearth/relay/durable$]
           deny: [{pkg: hearth}]
         browse:
           list-mode: lax
-          files: ["${config-path}/internal/browse/**", "!$test"]
+          files: ["${config-path}/internal/admin/browse/**", "!$test"]
           allow: [hearth/internal, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/protocol$, hearth/relay/store$]
           deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
         jobs-and-refusal:
           list-mode: lax
-          files: ["${config-path}/internal/jobs/**", "${config-path}/internal/refusal/**", "!$test"]
+          files: ["${config-path}/internal/admin/jobs/**", "${config-path}/internal/admin/refusal/**", "!$test"]
           allow: [hearth/internal, hearth/relay/console$]
           deny: [{pkg: hearth}]
         locate:
           list-mode: lax
-          files: ["${config-path}/internal/locate/**", "!$test"]
+          files: ["${config-path}/internal/connect/locate/**", "!$test"]
           allow: [hearth/internal, hearth/discovery$]
           deny: [{pkg: hearth}]
         problem:
           list-mode: lax
-          files: ["${config-path}/internal/problem/**", "!$test"]
+          files: ["${config-path}/internal/admin/problem/**", "!$test"]
           allow: [hearth/internal, hearth/relay/console$, hearth/relay/console/render$]
           deny: [{pkg: hearth}]
         recovery:
           list-mode: lax
-          files: ["${config-path}/internal/recovery/**", "!$test"]
+          files: ["${config-path}/internal/data/recovery/**", "!$test"]
           allow: [hearth/internal, hearth/relay/console$, hearth/relay/durable$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
         admin:
           list-mode: lax
-          files: ["${config-path}/internal/admin/**", "!$test"]
+          files: ["${config-path}/internal/admin/*.go", "!$test"]
           allow: [hearth/internal/retention$, hearth/internal/series$, hearth/relay/console$, hearth/relay/protocol$]
           deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
         pure:
@@ -271,7 +271,7 @@ linters:
           deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
         folder-engine:
           list-mode: lax
-          files: ["${config-path}/app/internal/foldersync/**", "!$test"]
+          files: ["${config-path}/app/internal/folders/foldersync/**", "!$test"]
           deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/remote}, {pkg: hearth/relay/consolehttp}]
         bench:
           list-mode: lax

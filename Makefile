@@ -120,7 +120,7 @@ ISOLATE := -exec "'$(CURDIR)/scripts/isolate.sh'"
 RACE := -race '-gcflags=modernc.org/...=-race=false -dwarf=false' '-gcflags=zombiezen.com/...=-d=checkptr=0 -dwarf=false'
 
 # The packages whose goroutines share the most state. make test-race checks them, and make test-race-all the others too.
-CONCURRENT := ./app/internal/{foldersync,foldermanager,folderwatch,flow,link} ./relay/{.,backup,client,guard,notify,streamhttp} \
+CONCURRENT := ./app/internal/folders/{foldersync,foldermanager,folderwatch,flow} ./app/internal/link ./relay/{.,backup,client,guard,notify,streamhttp} \
 	./relay/store/sqlite ./relay/reflex/{.,engine,engine/runs,reflexhttp} ./discovery
 
 # These packages have no quick tests, because they drive built programs.

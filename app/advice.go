@@ -2,7 +2,7 @@ package main
 
 import (
 	"hearth/app/internal/config"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // relayAdvice matches the commands in a relay's advice that must not reach another relay.

@@ -14,8 +14,8 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/escape"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 )
 

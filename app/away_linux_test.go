@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/folderrelay"
+	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/remote"
 )
 

@@ -12,7 +12,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/rottest"
 )

@@ -10,11 +10,11 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"hearth/app/internal/backupcmd"
+	"hearth/app/internal/commands/backupcmd"
+	"hearth/app/internal/commands/eventscmd"
+	"hearth/app/internal/commands/rulescmd"
+	"hearth/app/internal/commands/synccmd"
 	"hearth/app/internal/config"
-	"hearth/app/internal/eventscmd"
-	"hearth/app/internal/rulescmd"
-	"hearth/app/internal/synccmd"
 	"hearth/app/internal/terminal"
 )
 

@@ -7,14 +7,14 @@ import (
 	"io"
 	"slices"
 
-	"hearth/app/internal/backupcmd"
+	"hearth/app/internal/commands/backupcmd"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 )
 

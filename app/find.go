@@ -12,8 +12,8 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
-	"hearth/internal/macos"
-	"hearth/internal/netkit"
+	"hearth/internal/base/macos"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/internal/testutil/mounttest"
 )
 

@@ -14,8 +14,8 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/input"
-	"hearth/internal/jobs"
+	"hearth/internal/admin/jobs"
+	"hearth/internal/base/input"
 	"hearth/relay/console"
 )
 

@@ -14,10 +14,10 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/escape"
-	"hearth/internal/locate"
-	"hearth/internal/pairing"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/escape"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/console"
 )
 

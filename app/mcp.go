@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"hearth/app/internal/mcpproxy"
+	"hearth/app/internal/commands/mcpproxy"
 	"hearth/app/internal/remote"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 	"hearth/internal/testutil/needtest"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/netkit"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/connect/netkit"
 	"hearth/internal/testutil/waittest"
 )
 

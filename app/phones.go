@@ -11,12 +11,12 @@ import (
 	"strings"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/foldermanager"
-	"hearth/app/internal/phones"
+	"hearth/app/internal/folders/foldermanager"
+	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 type phonesCommand struct {

@@ -16,7 +16,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/refusal"
+	"hearth/internal/admin/refusal"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/foldermanager"
+	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/link"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"

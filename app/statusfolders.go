@@ -6,11 +6,11 @@ import (
 	"io"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/foldermanager"
-	"hearth/app/internal/folderrelay"
+	"hearth/app/internal/folders/foldermanager"
+	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 )
 
 // hasOnlyFolders reports whether a data folder has synced folders or phones, and no trace of a relay

@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/foldername"
+	"hearth/internal/data/foldername"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 // An Announcer advertises one service. It is safe for concurrent use.

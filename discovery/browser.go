@@ -13,7 +13,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 const (

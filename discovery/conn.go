@@ -14,7 +14,7 @@ import (
 	"golang.org/x/net/ipv4"
 	"golang.org/x/net/ipv6"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // maxAddresses limits the addresses announced per interface. More would not fit in one

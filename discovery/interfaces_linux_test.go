@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 	"hearth/internal/testutil/waittest"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/netkit"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
+	"hearth/internal/connect/netkit"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // maxLabelLen is the DNS label limit (RFC 1035, section 2.3.4). An instance name is one

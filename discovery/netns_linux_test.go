@@ -15,8 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/base/wake"
 	"hearth/internal/testutil/needtest"
-	"hearth/internal/wake"
 )
 
 // nic is the interface name on each host. It does not match any virtual prefix.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // internetAddr takes the default route, because no network uses it (RFC 5737).

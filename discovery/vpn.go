@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // vpnPrefixes identifies the interfaces of VPNs by name.

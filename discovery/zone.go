@@ -10,7 +10,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 const (

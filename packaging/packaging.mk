@@ -49,7 +49,7 @@ test-arm: export HEARTH_TEST_ALL := 1
 test-arm: headless/linux/amd64 headless/linux/arm64 headless/linux/arm ## Test both ARM programs under qemu-user; needs root
 	@scripts/apt-install.sh qemu-user iproute2
 	HEARTH_HEADLESS_DIR='$(CURDIR)/bin' $(GO_TEST) $(CONFINED) -count 1 -run '^TestARM$$' ./app
-	CGO_ENABLED=0 GOARCH=arm GOARM=6 $(GO_TEST) -exec 'qemu-arm -cpu arm1176' -run '^TestLateDate' ./app/internal/foldersync
+	CGO_ENABLED=0 GOARCH=arm GOARM=6 $(GO_TEST) -exec 'qemu-arm -cpu arm1176' -run '^TestLateDate' ./app/internal/folders/foldersync
 
 package-windows: headless/windows/amd64 manual ## Cross-build the Windows installer and zip in dist
 	@scripts/apt-install.sh $(MINGW_PACKAGE) nsis imagemagick zip
@@ -75,7 +75,7 @@ smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless 
 
 folders-windows: ## Run the folder tests under Wine, or those that RUN matches; needs root
 	@scripts/apt-install.sh $(WINE_PACKAGES)
-	CGO_ENABLED=0 GOOS=windows go test -c -vet=off -o .cache/$@/ ./app/internal/foldersync ./app/internal/folderwatch
+	CGO_ENABLED=0 GOOS=windows go test -c -vet=off -o .cache/$@/ ./app/internal/folders/foldersync ./app/internal/folders/folderwatch
 	$(WINE_TEST) packaging/wine/folders.sh .cache/$@ -test.short -test.run '$(RUN)'
 
 .PHONY: package-macos headless $(HEADLESS:%=headless/%) package package-test test-arm package-windows test-windows windows-mishaps smoke-windows folders-windows

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
 )

@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/clock"
 	"hearth/relay/console"
 	"hearth/relay/guard"
 	"hearth/relay/internal/consoleservice"

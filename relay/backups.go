@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/internal/blobstore"

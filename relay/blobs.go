@@ -3,7 +3,7 @@ package relay
 import (
 	"context"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/protocol"

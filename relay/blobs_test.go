@@ -18,7 +18,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/admin"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
-	"hearth/internal/testutil/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/reflex/actions"

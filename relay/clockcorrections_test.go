@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/testhook"
 	"hearth/relay/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/relay/console"
 	"hearth/relay/store"
 )

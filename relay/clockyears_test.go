@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
-	"hearth/internal/testutil/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/reflex"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/jobs"
-	"hearth/internal/problem"
+	"hearth/internal/admin/jobs"
+	"hearth/internal/admin/problem"
 	"hearth/internal/testutil/needtest"
 )
 

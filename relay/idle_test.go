@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/admin"
+	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
-	"hearth/internal/testutil/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/reflex"
 )

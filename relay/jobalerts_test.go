@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/jobs"
+	"hearth/internal/admin/jobs"
 	"hearth/relay/console"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/jobs"
+	"hearth/internal/admin/jobs"
 	"hearth/relay/console"
 	"hearth/relay/store"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/store/sqlite"
 )

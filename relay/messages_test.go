@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/jobs"
-	"hearth/internal/problem"
+	"hearth/internal/admin/jobs"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/relay/reflex/actions"
 )

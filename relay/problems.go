@@ -3,7 +3,7 @@ package relay
 import (
 	"net/http"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"

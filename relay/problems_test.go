@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/problem"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/testhook"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/store"

@@ -20,8 +20,8 @@ import (
 	"github.com/coder/websocket"
 	"go.yaml.in/yaml/v3"
 
+	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
-	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"

@@ -11,9 +11,9 @@ import (
 
 	"github.com/gtank/ristretto255"
 
-	"hearth/internal/certs"
-	"hearth/internal/pairing"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/console"
 )
 

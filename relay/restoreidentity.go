@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 
 	"hearth/internal/admin"
-	"hearth/internal/clock"
-	"hearth/internal/datafolder"
+	"hearth/internal/base/clock"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/durable"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"

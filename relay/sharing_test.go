@@ -16,8 +16,8 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/internal/certs"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/store"
 )

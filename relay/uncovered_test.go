@@ -12,8 +12,8 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/admin"
-	"hearth/internal/foldername"
-	"hearth/internal/recovery"
+	"hearth/internal/data/foldername"
+	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"

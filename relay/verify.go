@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/consoleservice"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 )
 

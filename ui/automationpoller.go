@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )

@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/escape"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"

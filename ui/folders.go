@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/platform"

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/problem"
-	"hearth/internal/wake"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/wake"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/widgets"

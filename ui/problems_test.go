@@ -17,7 +17,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/admin"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay"
 	"hearth/relay/console"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/uitest"

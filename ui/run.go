@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/app"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 const (

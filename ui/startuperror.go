@@ -5,7 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/platform"

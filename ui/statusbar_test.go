@@ -9,8 +9,8 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/admin"
-	"hearth/internal/cause"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"

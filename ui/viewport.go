@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/ui/internal/platform"
 )
 

@@ -12,8 +12,8 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/devices"

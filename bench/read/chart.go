@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"hearth/bench/internal/measure"
-	"hearth/internal/admin"  //nolint:depguard // no command draws a chart
-	"hearth/internal/browse" //nolint:depguard // no command draws a chart
-	"hearth/internal/series" //nolint:depguard // no command draws a chart
+	"hearth/internal/admin"        //nolint:depguard // no command draws a chart
+	"hearth/internal/admin/browse" //nolint:depguard // no command draws a chart
+	"hearth/internal/series"       //nolint:depguard // no command draws a chart
 	"hearth/internal/testutil/housetest"
 	"hearth/relay/console"     //nolint:depguard // no command draws a chart
 	"hearth/relay/consolehttp" //nolint:depguard // no command draws a chart

@@ -16,7 +16,7 @@ import (
 
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 const (

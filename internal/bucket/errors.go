@@ -13,8 +13,8 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
-	"hearth/internal/escape"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/lazyregexp"
 )
 
 // Causes that callers act on. The errors of a [Client] wrap them.

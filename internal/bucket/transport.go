@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // dialPipes gives a transport's connections their usual timeout, but ends them at answer in memory.

@@ -33,7 +33,7 @@ interop-phones: ## Test WebDAV with litmus, a recent rclone, npm's webdav and Jo
 	@scripts/apt-install.sh litmus rclone iproute2 g++ python3
 	rclone=$$($(FIND_RCLONE)) && webdav=$$(scripts/npm-tool.sh webdav 5.11.0) && joplin=$$(scripts/npm-tool.sh joplin 3.5.1 sqlite3) && \
 		HEARTH_RCLONE=$$rclone HEARTH_WEBDAV=$$webdav HEARTH_JOPLIN=$$joplin \
-		$(GO_TEST) -exec "'$(CURDIR)/scripts/isolate.sh' --network" -count 1 -run 'Litmus|Rclone|NpmWebDAV|Joplin' ./app/internal/phones
+		$(GO_TEST) -exec "'$(CURDIR)/scripts/isolate.sh' --network" -count 1 -run 'Litmus|Rclone|NpmWebDAV|Joplin' ./app/internal/folders/phones
 
 # 1,000 kills take over 20 minutes on two cores.
 SOAK_KILLS ?= 1000

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 	"hearth/relay/protocol"
 )
 

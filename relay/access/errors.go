@@ -3,7 +3,7 @@ package access
 import (
 	"fmt"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 )
 
 // Challenge is the WWW-Authenticate value of a 401 response (RFC 6750, section 3).

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 )
 
 // Permissions describes what a [Grant] allows.

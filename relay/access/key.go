@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // The key format and the digest are those of the published v1 clients.

@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"time"
 
+	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
-	"hearth/internal/clock"
 )
 
 // A disk may be connected only for its backups, and its owner is not punctual. So within the plan's

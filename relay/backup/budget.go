@@ -3,7 +3,7 @@ package backup
 import (
 	"path/filepath"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 )
 
 // budget stops a backup before it writes more than [Maker.Free] allows. No estimate can do that,

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/internal/appstate"
 	"hearth/internal/bucket"
-	"hearth/internal/datafolder"
+	"hearth/internal/data/appstate"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/protocol"
 )
 

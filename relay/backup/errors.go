@@ -8,9 +8,9 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/internal/cause"
-	"hearth/internal/macos"
-	"hearth/internal/recovery"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/macos"
+	"hearth/internal/data/recovery"
 )
 
 // ErrRunning is returned when another backup is in progress.

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"path/filepath"
 
-	"hearth/internal/appstate"
+	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
-	"hearth/internal/escape"
+	"hearth/internal/data/appstate"
 )
 
 // maxFailureLen limits the text of a saved failure, in bytes.

@@ -1,7 +1,7 @@
 package backup
 
 import (
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )

@@ -8,7 +8,7 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 )
 
 // recipientOf returns the public key that the marker records for a backup, or "".

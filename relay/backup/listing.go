@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"hearth/internal/base/input"
 	"hearth/internal/bucket"
-	"hearth/internal/datafolder"
-	"hearth/internal/diskspace"
-	"hearth/internal/input"
+	"hearth/internal/data/datafolder"
+	"hearth/internal/data/diskspace"
 )
 
 const (

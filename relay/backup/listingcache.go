@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"reflect"
 
-	"hearth/internal/appstate"
 	"hearth/internal/bucket"
+	"hearth/internal/data/appstate"
 )
 
 // listingCacheName returns the file in the data folder that holds the listingCache of a destination.

@@ -14,8 +14,8 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
-	"hearth/internal/clock"
 	"hearth/relay/archive"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/base/clock"
+	"hearth/internal/base/wake"
 	"hearth/internal/bucket"
-	"hearth/internal/clock"
-	"hearth/internal/wake"
 )
 
 // Manager schedules, runs and prunes backups, one at a time.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"hearth/internal/appstate"
-	"hearth/internal/input"
+	"hearth/internal/base/input"
+	"hearth/internal/data/appstate"
 )
 
 const (

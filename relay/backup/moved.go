@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"hearth/internal/escape"
-	"hearth/internal/recovery"
+	"hearth/internal/base/escape"
+	"hearth/internal/data/recovery"
 )
 
 // A copy of the recovery file may name a place that no longer gets backups. So a change of the

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strconv"
 
+	"hearth/internal/base/lazyregexp"
 	"hearth/internal/bucket"
-	"hearth/internal/lazyregexp"
 	"hearth/relay/internal/blobstore"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 
 	"filippo.io/age"
 )

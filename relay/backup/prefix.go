@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
-	"hearth/internal/escape"
 )
 
 // maxSearchedPrefixes limits the listings of findPrefix, because requests cost money.

@@ -11,7 +11,7 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/archive"
 	"hearth/relay/store"
 )

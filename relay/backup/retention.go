@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/escape"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/escape"
 	"hearth/internal/retention"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/recovery"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/testhook"
+	"hearth/internal/data/recovery"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 )
 
 // A system call on a share whose server is off may never return, and cannot be canceled. So each

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/locate"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/protocol"
 )
 

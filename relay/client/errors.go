@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/cause"
-	"hearth/internal/certs"
-	"hearth/internal/escape"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/escape"
+	"hearth/internal/connect/certs"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )

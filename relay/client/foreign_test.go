@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 )
 
 func skipping(o Options) Options {

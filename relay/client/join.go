@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
 )
 

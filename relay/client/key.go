@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
 )
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"iter"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
 )
 

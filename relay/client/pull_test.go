@@ -11,7 +11,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )

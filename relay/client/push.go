@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"slices"
 
-	"hearth/internal/seal"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
+	"hearth/internal/data/seal"
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hearth/discovery"
-	"hearth/internal/locate"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/pairing"
 )
 
 // discoverTime covers a responder that delays its answer by a second.

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"hearth/discovery"
-	"hearth/internal/certs"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

@@ -17,11 +17,11 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/certs"
-	"hearth/internal/lazyregexp"
-	"hearth/internal/locate"
-	"hearth/internal/seal"
-	"hearth/internal/throttle"
+	"hearth/internal/base/lazyregexp"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/throttle"
+	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"hearth/internal/seal"
-	"hearth/internal/throttle"
+	"hearth/internal/connect/throttle"
+	"hearth/internal/data/seal"
 	"hearth/relay/client/internal/state"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/internal/cause"
-	"hearth/internal/foldername"
+	"hearth/internal/base/cause"
+	"hearth/internal/data/foldername"
 )
 
 // Explanation describes a refusal or cursor check for the user, in complete sentences.

@@ -3,7 +3,7 @@ package console
 import (
 	"strings"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 )
 
 // Hints shared by several templates.

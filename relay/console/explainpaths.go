@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 )
 
 // pathTemplates explains the mistakes that a request's path reveals. They have no code, because the

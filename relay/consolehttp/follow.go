@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 const (

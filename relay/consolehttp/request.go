@@ -12,7 +12,7 @@ import (
 	"net/url"
 	"strings"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/httpkit"

@@ -11,7 +11,7 @@ import (
 	"net/url"
 	"time"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

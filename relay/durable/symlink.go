@@ -9,7 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 // Resolve returns the target of path if it is a symbolic link, and otherwise path, which

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // corsPolicy lists what a page may send. No policy allows the browser's credentials.

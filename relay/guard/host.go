@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 )
 
 // checkHost refuses requests addressed to another host (RFC 9110, section 7.2). This

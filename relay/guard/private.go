@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // isPrivateHost reports whether a canonical host cannot be used for DNS rebinding, which

@@ -5,7 +5,7 @@ package notify
 import (
 	"sync"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/store"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/reflex/internal/jsonscan"
 )
 

@@ -3,7 +3,7 @@ package reflex
 import (
 	"context"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"hearth/internal/eventtype"
+	"hearth/internal/automation/eventtype"
 	"hearth/relay/protocol"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/cause"
-	"hearth/internal/escape"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/eventtype"
+	"hearth/internal/automation/eventtype"
 )
 
 func TestReservedEventsMatchReservedTypes(t *testing.T) {

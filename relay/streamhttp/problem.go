@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/blobstore"

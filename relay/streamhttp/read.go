@@ -3,7 +3,7 @@ package streamhttp
 import (
 	"net/http"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 )
 
 // LoginEntry is an in-memory autostart entry.

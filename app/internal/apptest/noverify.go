@@ -1,5 +1,5 @@
 package apptest
 
-import "hearth/internal/testutil/testhook"
+import "hearth/internal/base/testhook"
 
 func init() { testhook.NoVerify = "true" }

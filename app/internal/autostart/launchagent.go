@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 	"hearth/relay/durable"
 )
 

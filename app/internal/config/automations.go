@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/reflex/actions"

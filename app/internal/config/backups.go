@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/internal/retention"
 	"hearth/relay/backup"
 )

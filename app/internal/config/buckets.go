@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"hearth/internal/admin"
+	"hearth/internal/base/input"
 	"hearth/internal/bucket"
-	"hearth/internal/input"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

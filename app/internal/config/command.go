@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"strings"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // Command returns a hearth command for the user to paste, with --data if the data folder needs it.

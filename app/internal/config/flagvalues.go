@@ -13,8 +13,8 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/input"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/input"
+	"hearth/internal/base/lazyregexp"
 )
 
 // ParserOptions configures how all commands read flags, arguments and variables. Fields

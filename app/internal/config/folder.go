@@ -13,8 +13,8 @@ import (
 	"github.com/adrg/xdg"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/datafolder"
-	"hearth/internal/input"
+	"hearth/internal/base/input"
+	"hearth/internal/data/datafolder"
 )
 
 // FolderFlag selects the data folder.

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"hearth/discovery"
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

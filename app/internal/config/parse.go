@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/input"
-	"hearth/internal/netkit"
+	"hearth/internal/base/input"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 
 	"hearth/discovery"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // Phones holds the settings of the server for phones.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/protocol"
 )
 

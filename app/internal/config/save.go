@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 )

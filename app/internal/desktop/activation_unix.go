@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"hearth/internal/input"
-	"hearth/internal/wake"
+	"hearth/internal/base/input"
+	"hearth/internal/base/wake"
 )
 
 var allowSetForegroundWindow = windows.NewLazySystemDLL("user32.dll").NewProc("AllowSetForegroundWindow")

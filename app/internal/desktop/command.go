@@ -9,7 +9,7 @@ import (
 	"runtime"
 
 	"hearth/app/internal/config"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // commandProgram returns the path of the program that runs commands.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 func TestSampleCommand(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/adrg/xdg"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 	"hearth/relay/durable"
 )
 

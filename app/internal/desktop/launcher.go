@@ -14,8 +14,8 @@ import (
 
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
-	"hearth/app/internal/foldermanager"
-	"hearth/app/internal/phones"
+	"hearth/app/internal/folders/foldermanager"
+	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"

@@ -11,7 +11,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
 	"hearth/relay/console"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/foldermanager"
+	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/link"
 	"hearth/relay"
 	"hearth/relay/console"

@@ -5,8 +5,8 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/fasttest"
-	"hearth/internal/testutil/testhook"
 )
 
 func init() {

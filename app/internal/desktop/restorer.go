@@ -12,7 +12,7 @@ import (
 	"runtime"
 	"time"
 
-	"hearth/app/internal/folderrelay"
+	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"

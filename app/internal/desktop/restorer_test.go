@@ -17,7 +17,7 @@ import (
 
 	"hearth/app/internal/server"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/protocol"

@@ -16,11 +16,11 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/phones"
+	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"

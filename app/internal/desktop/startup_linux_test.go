@@ -18,7 +18,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/app/internal/phones"
+	"hearth/app/internal/folders/phones"
 	"hearth/internal/admin"
 	"hearth/relay/console"
 )

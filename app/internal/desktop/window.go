@@ -11,8 +11,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"hearth/app/internal/foldermanager"
-	"hearth/app/internal/phones"
+	"hearth/app/internal/folders/foldermanager"
+	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
 	"hearth/relay/console"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hearth/discovery"
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
 )
 
 // headStart is how long an address at home may take before the others are tried too (RFC 8305, section 5).

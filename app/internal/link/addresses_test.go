@@ -16,7 +16,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/admin"
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
 	"hearth/relay/console"
 )
 

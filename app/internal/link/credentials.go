@@ -10,9 +10,9 @@ import (
 	"reflect"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/appstate"
-	"hearth/internal/datafolder"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/pairing"
+	"hearth/internal/data/appstate"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/durable"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/internal/cause"
-	"hearth/internal/certs"
-	"hearth/internal/netkit"
+	"hearth/internal/base/cause"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"

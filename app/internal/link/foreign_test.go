@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"

@@ -24,7 +24,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 	"hearth/relay/guard"
 )

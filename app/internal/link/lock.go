@@ -7,7 +7,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"hearth/app/internal/remote"
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 	"hearth/relay"
 )
 

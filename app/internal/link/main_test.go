@@ -16,9 +16,9 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
-	"hearth/internal/certs"
-	"hearth/internal/locate"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/pairing"
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay/console"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/certs"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
+	"hearth/internal/connect/certs"
 	"hearth/relay/console"
 )
 

@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/certs"
-	"hearth/internal/datafolder"
-	"hearth/internal/locate"
-	"hearth/internal/macos"
-	"hearth/internal/netkit"
-	"hearth/internal/pairing"
+	"hearth/internal/base/macos"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/netkit"
+	"hearth/internal/connect/pairing"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/protocol"
 )
 

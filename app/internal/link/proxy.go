@@ -18,8 +18,8 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
-	"hearth/internal/certs"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
+	"hearth/internal/connect/certs"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

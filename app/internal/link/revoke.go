@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // revokeTimeout is how long a user who disconnects waits for a relay that may be away.

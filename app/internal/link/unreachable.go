@@ -12,12 +12,12 @@ import (
 	"syscall"
 
 	"hearth/discovery"
-	"hearth/internal/cause"
-	"hearth/internal/certs"
-	"hearth/internal/escape"
-	"hearth/internal/locate"
-	"hearth/internal/macos"
-	"hearth/internal/netkit"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/macos"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

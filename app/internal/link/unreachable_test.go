@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/certs"
-	"hearth/internal/locate"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/locate"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/console"
 )

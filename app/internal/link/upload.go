@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/http/httptrace"
 
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
 )
 
 // connKey is the context key of a request's local [net.Conn].

@@ -15,8 +15,8 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/admin"
-	"hearth/internal/certs"
-	"hearth/internal/locate"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/locate"
 	"hearth/relay/protocol"
 )
 

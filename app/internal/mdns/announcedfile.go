@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 )
 
 const announcedFileName = "announced.json"

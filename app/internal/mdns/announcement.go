@@ -5,7 +5,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
 )
 
 // Announcement describes what to announce and on which interfaces.

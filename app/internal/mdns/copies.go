@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/locate"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
+	"hearth/internal/connect/locate"
 	"hearth/relay/console"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/discovery"
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 	"hearth/relay/console"
 )
 

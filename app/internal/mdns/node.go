@@ -11,7 +11,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/console"
 )
 

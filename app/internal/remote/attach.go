@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"hearth/internal/appstate"
-	"hearth/internal/cause"
-	"hearth/internal/datafolder"
+	"hearth/internal/base/cause"
+	"hearth/internal/data/appstate"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/consolehttp"
 )
 

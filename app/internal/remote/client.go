@@ -18,8 +18,8 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
-	"hearth/internal/cause"
-	"hearth/internal/netkit"
+	"hearth/internal/base/cause"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/consolehttp"
 	"hearth/relay/reflex"

@@ -7,7 +7,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // A linked data folder can still hold the database of a relay that has moved away. That leftover

@@ -9,7 +9,7 @@ import (
 	"net/http"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )

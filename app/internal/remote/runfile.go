@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/appstate"
-	"hearth/internal/datafolder"
+	"hearth/internal/data/appstate"
+	"hearth/internal/data/datafolder"
 )
 
 // RunFileName is the name of the run file in the data folder.

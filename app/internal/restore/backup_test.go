@@ -17,11 +17,11 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/client"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"

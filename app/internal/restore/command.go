@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"hearth/internal/escape"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/console"
 )
 

@@ -15,9 +15,9 @@ import (
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 )
 

@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/backup"
 	"hearth/relay/client"

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/client"
 	"hearth/relay/console"

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
 	"hearth/relay/backup"

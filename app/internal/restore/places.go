@@ -6,7 +6,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 )
 

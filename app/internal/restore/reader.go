@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

@@ -13,9 +13,9 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
-	"hearth/internal/appstate"
-	"hearth/internal/datafolder"
-	"hearth/internal/recovery"
+	"hearth/internal/data/appstate"
+	"hearth/internal/data/datafolder"
+	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/console"
 )

@@ -16,9 +16,9 @@ import (
 
 	"hearth/app/internal/runas"
 	"hearth/internal/admin"
+	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
-	"hearth/internal/escape"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

@@ -13,7 +13,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/app/internal/foldersync"
+	"hearth/app/internal/folders/foldersync"
 	"hearth/relay/durable"
 )
 

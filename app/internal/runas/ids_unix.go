@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"syscall"
 
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 )
 
 // noGroup is a group that owns no files.

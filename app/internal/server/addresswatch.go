@@ -9,8 +9,8 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
-	"hearth/internal/netkit"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
+	"hearth/internal/connect/netkit"
 )
 
 // addressPollInterval is short enough for an address change to show within five seconds.

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"hearth/app/internal/mdns"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/console"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/internal/datafolder"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/console"
 )

@@ -3,8 +3,8 @@ package server
 import (
 	"log/slog"
 
-	"hearth/internal/datafolder"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/data/datafolder"
 )
 
 // NoteStart records where a relay or link has started, or warns that its data folder is a copy.

@@ -13,7 +13,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // allowHint accompanies a command that opens the firewall.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"sync"
 
-	"hearth/internal/escape"
-	"hearth/internal/wake"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/wake"
 	"hearth/relay/console"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/internal/macos"
-	"hearth/internal/netkit"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/macos"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

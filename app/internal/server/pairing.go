@@ -1,8 +1,8 @@
 package server
 
 import (
-	"hearth/internal/locate"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/pairing"
 )
 
 // OwnRelay describes the relay to a pairing of this computer, which must not link to itself.

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
-	"hearth/internal/certs"
-	"hearth/internal/locate"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/locate"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )

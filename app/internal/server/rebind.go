@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 )
 

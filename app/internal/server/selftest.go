@@ -17,9 +17,9 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
-	"hearth/internal/cause"
-	"hearth/internal/certs"
-	"hearth/internal/netkit"
+	"hearth/internal/base/cause"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
 

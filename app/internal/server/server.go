@@ -19,7 +19,7 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay"
 )
 

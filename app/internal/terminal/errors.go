@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
-	"hearth/internal/escape"
-	"hearth/internal/macos"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/macos"
 )
 
 // ErrInterrupted means that a signal has stopped a command before its work was done. The command

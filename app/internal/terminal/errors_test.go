@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/relay/backup"
 )
 

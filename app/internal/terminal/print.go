@@ -10,7 +10,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // ColumnGap is the number of spaces between table columns.

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 const maxSecretFile = 4096 // bytes

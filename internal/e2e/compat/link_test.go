@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/pairing"
+	"hearth/internal/connect/pairing"
 )
 
 // link pairs p with a shared relay and runs the link until stop is called or the test ends.

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-const portsFile = "internal/netkit/ports.go"
+const portsFile = "internal/connect/netkit/ports.go"
 
 var (
 	portConstant = regexp.MustCompile(`(?m)^\t\w+ = (\d+)$`)

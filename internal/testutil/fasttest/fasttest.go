@@ -18,7 +18,7 @@ import (
 	"zombiezen.com/go/sqlite"         //nolint:depguard // it bypasses the store
 	"zombiezen.com/go/sqlite/sqlitex" //nolint:depguard // it bypasses the store
 
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 )
 
 // UseCheapKeys replaces Argon2id with one hash. No other program can unlock the resulting key

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/seal"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
+	"hearth/internal/data/seal"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
 )
@@ -31,7 +31,7 @@ func TestCheapKeys(t *testing.T) {
 func TestProgramLacksCheapKeys(t *testing.T) {
 	for _, tags := range []string{"headless", "migrated_fynedo"} {
 		out, err := exec.Command("go", "list", "-deps", "-tags", tags, "hearth/app").Output()
-		if err != nil || !strings.Contains(string(out), "hearth/internal/seal\n") {
+		if err != nil || !strings.Contains(string(out), "hearth/internal/data/seal\n") {
 			t.Fatalf("go list: %v\n%s", err, out)
 		}
 		if strings.Contains(string(out), "fasttest") {

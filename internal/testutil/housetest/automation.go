@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/testhook"
 	"hearth/relay/notify"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"

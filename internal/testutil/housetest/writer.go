@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/cause"
-	"hearth/internal/seal"
+	"hearth/internal/base/cause"
+	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 	"hearth/relay/store"

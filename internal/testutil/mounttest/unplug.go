@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 )
 
 // Unplug imitates unplugging a backup disk, and needs no root. It tells the relay with the data

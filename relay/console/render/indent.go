@@ -8,7 +8,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // maxIndent limits the indentation depth, so that deep nesting cannot inflate a view.

@@ -7,8 +7,8 @@ import (
 	"encoding/json"
 	"unicode/utf8"
 
-	"hearth/internal/cbordiag"
-	"hearth/internal/escape"
+	"hearth/internal/base/cbordiag"
+	"hearth/internal/base/escape"
 )
 
 const (

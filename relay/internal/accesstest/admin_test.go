@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/certs"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"testing"
 
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 	"hearth/relay"
 	"hearth/relay/console"
 )

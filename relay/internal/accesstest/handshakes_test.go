@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 	"hearth/relay"
 	"hearth/relay/console"
 )

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/internal/bucket"
-	"hearth/internal/wake"
 )
 
 // Providers charge for each request, so a healthy bucket is rarely probed. A failed request

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"sync"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/store"
 )
 

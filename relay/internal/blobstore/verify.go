@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/backup"
 )
 

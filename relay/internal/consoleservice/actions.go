@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"hearth/internal/admin"
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"

@@ -15,8 +15,8 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"hearth/internal/admin"
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
-	"hearth/internal/cause"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

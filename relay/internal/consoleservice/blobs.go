@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"hearth/internal/admin"
+	"hearth/internal/admin/problem"
 	"hearth/internal/bucket"
-	"hearth/internal/problem"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"hearth/internal/admin"
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
-	"hearth/internal/cause"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

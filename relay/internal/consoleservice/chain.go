@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/relay/store"

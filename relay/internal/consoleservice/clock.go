@@ -11,7 +11,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/store"

@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"hearth/internal/admin"
-	"hearth/internal/datafolder"
-	"hearth/internal/seal"
+	"hearth/internal/data/datafolder"
+	"hearth/internal/data/seal"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/hooks"

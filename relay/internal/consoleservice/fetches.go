@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/clock"
-	"hearth/internal/recovery"
+	"hearth/internal/base/clock"
+	"hearth/internal/data/recovery"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/store"

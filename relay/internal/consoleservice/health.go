@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 )
 
 // Devices share one check, and a stalled check delays them only briefly.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
 )

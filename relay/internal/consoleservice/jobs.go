@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/cause"
-	"hearth/internal/jobrule"
-	"hearth/internal/jobs"
+	"hearth/internal/admin/jobs"
+	"hearth/internal/automation/jobrule"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"

@@ -2,7 +2,7 @@ package consoleservice
 
 import (
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/internal/relaytest"
 )

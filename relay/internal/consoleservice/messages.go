@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/foldername"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/data/foldername"
 	"hearth/relay/console"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"

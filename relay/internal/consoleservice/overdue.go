@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
-	"hearth/internal/clock"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/cause"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/relay/store"

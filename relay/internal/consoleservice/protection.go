@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
-	"hearth/internal/clock"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"

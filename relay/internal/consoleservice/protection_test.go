@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 )
 

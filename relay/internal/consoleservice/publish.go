@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"

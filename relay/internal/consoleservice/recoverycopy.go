@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/internal/datadir"
 )
 

@@ -20,8 +20,8 @@ import (
 	"pgregory.net/rapid"
 
 	"hearth/internal/admin"
-	"hearth/internal/browse"
-	"hearth/internal/seal"
+	"hearth/internal/admin/browse"
+	"hearth/internal/data/seal"
 	"hearth/internal/series"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"

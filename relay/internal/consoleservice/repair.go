@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"hearth/internal/admin"
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
-	"hearth/internal/cause"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/appstate"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/data/appstate"
 	"hearth/relay/console"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 )
 
 func healthyReport(source int) problem.ComputerReport {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/cause"
-	"hearth/internal/scopekey"
+	"hearth/internal/automation/scopekey"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/relay/reflex"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/relay/store"
 )
 

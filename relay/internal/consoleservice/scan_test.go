@@ -18,8 +18,8 @@ import (
 	"pgregory.net/rapid"
 
 	"hearth/internal/admin"
-	"hearth/internal/browse"
-	"hearth/internal/seal"
+	"hearth/internal/admin/browse"
+	"hearth/internal/data/seal"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/console"

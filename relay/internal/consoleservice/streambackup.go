@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"hearth/internal/admin"
-	"hearth/internal/cause"
-	"hearth/internal/recovery"
+	"hearth/internal/base/cause"
+	"hearth/internal/data/recovery"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

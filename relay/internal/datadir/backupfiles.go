@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/archive"
 	"hearth/relay/durable"
 	"hearth/relay/reflex/actions"

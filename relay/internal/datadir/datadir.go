@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 )

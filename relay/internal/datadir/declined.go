@@ -1,6 +1,6 @@
 package datadir
 
-import "hearth/internal/appstate"
+import "hearth/internal/data/appstate"
 
 // declinedFile lists the folders that the owner does not want the recovery file to cover. It names
 // each by its directory in the blob store, which a new stream of the same name does not share.

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"sync"
 
-	"hearth/internal/appstate"
-	"hearth/internal/input"
+	"hearth/internal/base/input"
+	"hearth/internal/data/appstate"
 	"hearth/relay/durable"
 )
 

@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 )
 
 // acceptedID is the content of [AcceptedFile]. The checksum tells damage to that file from a changed key.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/internal/datafolder"
-	"hearth/internal/input"
+	"hearth/internal/base/input"
+	"hearth/internal/data/datafolder"
 )
 
 // sharedLockTimeout is how long a read-only command waits for a stopping relay. It is

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 )
 
 func TestDatabaseHasOneWriter(t *testing.T) {

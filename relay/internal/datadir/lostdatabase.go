@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 )
 
 // LossFile holds a [Loss], so that its warning outlasts a restart.

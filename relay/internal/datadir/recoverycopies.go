@@ -2,7 +2,7 @@ package datadir
 
 import (
 	"hearth/internal/admin"
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 )
 
 // restoreTime is the content of [HeldTicksFile].

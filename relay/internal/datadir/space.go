@@ -3,7 +3,7 @@ package datadir
 import (
 	"path/filepath"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/durable"
 )
 

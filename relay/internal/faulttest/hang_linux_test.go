@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/internal/relaytest"
 )
 

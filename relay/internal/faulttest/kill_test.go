@@ -17,7 +17,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/diskspace"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/data/diskspace"
 	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/console"

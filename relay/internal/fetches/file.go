@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/store"

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

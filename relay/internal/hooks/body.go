@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/guard"
 	"hearth/relay/reflex"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/guard"

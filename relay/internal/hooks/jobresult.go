@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"hearth/internal/jobs"
+	"hearth/internal/admin/jobs"
 	"hearth/relay/console"
 	"hearth/relay/store"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 // object builds a JSON object from encoded values. The zero value has no members.

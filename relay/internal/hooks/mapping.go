@@ -12,7 +12,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
 	"hearth/relay/store"

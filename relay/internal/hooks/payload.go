@@ -11,7 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/text/encoding/htmlindex"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 const formType = "application/x-www-form-urlencoded"

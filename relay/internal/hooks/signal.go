@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/reflex"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // encryptedHello is the TLS extension encrypted_client_hello. Chromium and Firefox send it in every hello, and libraries do not.

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"net/http"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 )
 
 // Hijack takes the connection from net/http. It copies the bytes that the server has

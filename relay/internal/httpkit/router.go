@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 )
 
 // Errors of [Router.Match].

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 )
 
 func listenTLS(t *testing.T, timeout time.Duration) net.Listener {

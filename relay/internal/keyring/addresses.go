@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"sync"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 	"hearth/relay/access"
 	"hearth/relay/internal/datadir"
 )

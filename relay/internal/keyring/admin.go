@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"hearth/internal/cause"
-	"hearth/internal/escape"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
 )

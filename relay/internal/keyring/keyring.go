@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"

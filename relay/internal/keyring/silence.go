@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/console"
 	"hearth/relay/store"
 )

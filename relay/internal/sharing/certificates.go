@@ -15,9 +15,9 @@ import (
 	"strings"
 	"sync"
 
-	"hearth/internal/certs"
-	"hearth/internal/clock"
-	"hearth/internal/pairing"
+	"hearth/internal/base/clock"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/certs"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/internal/datadir"
 )
 

@@ -11,9 +11,9 @@ import (
 	"net/netip"
 	"strconv"
 
-	"hearth/internal/cause"
-	"hearth/internal/certs"
-	"hearth/internal/pairing"
+	"hearth/internal/base/cause"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/guard"

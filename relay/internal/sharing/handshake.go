@@ -7,8 +7,8 @@ import (
 	"net"
 	"strings"
 
-	"hearth/internal/cause"
-	"hearth/internal/certs"
+	"hearth/internal/base/cause"
+	"hearth/internal/connect/certs"
 	"hearth/relay/internal/httpkit"
 )
 

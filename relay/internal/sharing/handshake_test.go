@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/cause"
-	"hearth/internal/certs"
+	"hearth/internal/base/cause"
+	"hearth/internal/connect/certs"
 	"hearth/relay/console"
 	"hearth/relay/internal/httpkit"
 )

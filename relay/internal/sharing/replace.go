@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"hearth/internal/admin"
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"hearth/internal/certs"
+	"hearth/internal/connect/certs"
 )
 
 func TestReplaceCAKeepsEveryOldCA(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/pairing"
+	"hearth/internal/base/clock"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/keyring"

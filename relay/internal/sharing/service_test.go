@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/certs"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/console"
 	"hearth/relay/guard"
 	"hearth/relay/internal/keyring"

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"time"
 
-	"hearth/internal/cause"
-	"hearth/internal/pairing"
+	"hearth/internal/base/cause"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"

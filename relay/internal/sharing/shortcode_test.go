@@ -12,7 +12,7 @@ import (
 
 	"github.com/gtank/ristretto255"
 
-	"hearth/internal/pairing"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/console"
 	"hearth/relay/guard"
 )

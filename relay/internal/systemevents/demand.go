@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 // A stream_moved event is as large as a sensor's reading, and most relays have no use for it. So

@@ -14,9 +14,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/appstate"
-	"hearth/internal/cause"
-	"hearth/internal/clock"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/clock"
+	"hearth/internal/data/appstate"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/relay/protocol"

@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"hearth/internal/cause"
-	"hearth/internal/scopekey"
+	"hearth/internal/automation/scopekey"
+	"hearth/internal/base/cause"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 	"hearth/relay/internal/datadir"
 )
 

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/problem"
-	"hearth/internal/testutil/testhook"
-	"hearth/internal/wake"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/testhook"
+	"hearth/internal/base/wake"
 	"hearth/relay/reflex/actions"
 )
 

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )

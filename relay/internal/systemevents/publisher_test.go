@@ -19,8 +19,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/cause"
-	"hearth/internal/diskspace"
+	"hearth/internal/base/cause"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"

@@ -5,9 +5,9 @@ import (
 	"syscall"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
-	"hearth/internal/cause"
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"

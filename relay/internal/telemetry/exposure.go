@@ -3,7 +3,7 @@ package telemetry
 import (
 	"net/netip"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 )
 
 // ReportPublicClient records a keyless client on the internet. Only the first one is

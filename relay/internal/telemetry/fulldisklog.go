@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/cause"
-	"hearth/internal/escape"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/protocol"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/appstate"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
+	"hearth/internal/data/appstate"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 )

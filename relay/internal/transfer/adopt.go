@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/appstate"
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
+	"hearth/internal/data/appstate"
 	"hearth/relay/durable"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"

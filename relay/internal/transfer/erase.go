@@ -14,7 +14,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/rogpeppe/go-internal/robustio"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/durable"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"

@@ -17,8 +17,8 @@ import (
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/internal/admin"
-	"hearth/internal/appstate"
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
+	"hearth/internal/data/appstate"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/durable"

@@ -15,7 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/durable"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/durable"

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hearth/internal/datafolder"
+	"hearth/internal/data/datafolder"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/access"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/base/input"
 	"hearth/internal/bucket"
-	"hearth/internal/input"
 	"hearth/relay/archive"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/reflex"

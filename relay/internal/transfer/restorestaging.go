@@ -12,7 +12,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 )

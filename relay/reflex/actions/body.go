@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )

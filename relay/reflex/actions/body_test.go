@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/escape/escapetest"
+	"hearth/internal/base/escape/escapetest"
 )
 
 // echo is a request as the receiver saw it.

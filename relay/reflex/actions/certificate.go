@@ -13,7 +13,7 @@ import (
 	"os"
 	"strings"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 // maxCAFile limits a CA file, in bytes. A system's whole bundle has about 200 kB.

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/console"
 )
 

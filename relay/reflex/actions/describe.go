@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/jobrule"
+	"hearth/internal/automation/jobrule"
+	"hearth/internal/base/clock"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/lazyregexp"
 	"hearth/internal/bucket"
-	"hearth/internal/lazyregexp"
 	"hearth/relay/reflex/rules"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/escape"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/reflex/rules"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"hearth/internal/braces"
+	"hearth/internal/automation/braces"
 	"hearth/internal/bucket"
 	"hearth/relay/reflex/rules"
 )

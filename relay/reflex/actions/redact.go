@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/reflex"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/console"
 )
 

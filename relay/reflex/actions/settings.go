@@ -13,7 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"hearth/internal/braces"
+	"hearth/internal/automation/braces"
 )
 
 // Settings lists the resources that the owner allows rules to use. Rules cannot change

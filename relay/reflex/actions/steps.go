@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"

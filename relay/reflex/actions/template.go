@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/braces"
+	"hearth/internal/automation/braces"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )

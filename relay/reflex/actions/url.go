@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/escape"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/reflex/rules"
 )
 

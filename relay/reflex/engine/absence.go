@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/jobrule"
-	"hearth/internal/scopekey"
+	"hearth/internal/automation/jobrule"
+	"hearth/internal/automation/scopekey"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )

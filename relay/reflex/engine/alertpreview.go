@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )

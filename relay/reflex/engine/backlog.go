@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"hearth/internal/cause"
-	"hearth/internal/rulestate"
+	"hearth/internal/automation/rulestate"
+	"hearth/internal/base/cause"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"

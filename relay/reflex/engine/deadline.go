@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/store"
 )
 

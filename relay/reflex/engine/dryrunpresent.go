@@ -9,7 +9,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/internal/scopekey"
+	"hearth/internal/automation/scopekey"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"

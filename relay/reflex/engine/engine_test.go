@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/testhook"
 	"hearth/relay/store"
 
 	"github.com/google/go-cmp/cmp"

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/wake"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/wake"
 	"hearth/relay/store"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"

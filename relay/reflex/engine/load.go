@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/clock"
-	"hearth/internal/rulestate"
+	"hearth/internal/automation/rulestate"
+	"hearth/internal/base/clock"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )

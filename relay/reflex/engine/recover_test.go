@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/rulestate"
+	"hearth/internal/automation/rulestate"
 	"hearth/relay/reflex/rules"
 )
 

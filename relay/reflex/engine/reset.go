@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/rulestate"
+	"hearth/internal/automation/rulestate"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"

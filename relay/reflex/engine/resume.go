@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"

@@ -11,7 +11,7 @@ import (
 	"hearth/relay/store"
 
 	"golang.org/x/sync/errgroup"
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 // ticker publishes the schedule ticks of all spaces.

@@ -3,7 +3,7 @@ package engine
 import (
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )

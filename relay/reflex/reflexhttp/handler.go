@@ -16,7 +16,7 @@ import (
 	"context"
 	"net/http"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"

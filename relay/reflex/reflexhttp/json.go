@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"

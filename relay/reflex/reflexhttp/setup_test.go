@@ -17,8 +17,8 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/fasttest"
-	"hearth/internal/testutil/testhook"
 	"hearth/relay"
 	"hearth/relay/internal/relaytest"
 )

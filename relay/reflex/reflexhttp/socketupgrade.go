@@ -11,7 +11,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"

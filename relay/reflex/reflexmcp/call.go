@@ -13,7 +13,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/reflex"

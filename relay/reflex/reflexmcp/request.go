@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"go.yaml.in/yaml/v3"

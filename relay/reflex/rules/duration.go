@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 // Duration is a time span in microseconds. In JSON it is a number of seconds or a

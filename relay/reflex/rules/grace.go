@@ -3,7 +3,7 @@ package rules
 import (
 	"time"
 
-	"hearth/internal/scopekey"
+	"hearth/internal/automation/scopekey"
 )
 
 // Nothing can report while the relay is off. So a rule_due event that marks the end of a downtime

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // Refusal explains to a user why the filter rejects an envelope. It returns "" if the

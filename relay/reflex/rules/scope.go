@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"hearth/internal/scopekey"
+	"hearth/internal/automation/scopekey"
 )
 
 // maxScope limits a scope key in bytes. Clients control its content, and it is a database

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/sender"
+	"hearth/internal/automation/sender"
 )
 
 // maxSampledScopes limits the scopes in which a dry run looks for several senders.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // describeShared returns the warning that senders, which differ in a field, share one state or one deadline.

@@ -6,8 +6,8 @@ import (
 
 	"cel.dev/cel-go/common/ast"
 
-	"hearth/internal/braces"
-	"hearth/internal/sender"
+	"hearth/internal/automation/braces"
+	"hearth/internal/automation/sender"
 )
 
 // moveToIs is the cure for a filter that drops the end of a state.

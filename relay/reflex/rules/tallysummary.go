@@ -7,7 +7,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 // Summary describes the counts for people. The first line has the counts, and each further line

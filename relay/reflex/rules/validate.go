@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 )
 
 // FieldError is a validation error at one location.

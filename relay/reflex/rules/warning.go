@@ -7,8 +7,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"hearth/internal/celtext"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/automation/celtext"
+	"hearth/internal/base/lazyregexp"
 )
 
 // Diagnostics reports why a rule may have missed an envelope by mistake. Unlike a

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/internal/braces"
+	"hearth/internal/automation/braces"
 )
 
 // checkWorkerParams warns about expressions in the parameters of a worker, which the relay

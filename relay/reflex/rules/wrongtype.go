@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/celtext"
+	"hearth/internal/automation/celtext"
 )
 
 // This file judges the values that a test cannot compare. Text that reads as a number or a state

@@ -7,9 +7,9 @@ import (
 	"io"
 	"strings"
 
-	"hearth/internal/escape"
-	"hearth/internal/input"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/input"
+	"hearth/internal/base/lazyregexp"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"go.yaml.in/yaml/v3"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/escape"
-	"hearth/internal/escape/escapetest"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/escape/escapetest"
 )
 
 // Strings stay strings, and numbers are copied verbatim.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 const quoteTemplate = `a value with {{ }} is not plain YAML text: put it in quotes, as in text: "{{ event.c }}"`

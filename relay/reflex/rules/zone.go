@@ -6,7 +6,7 @@ import (
 	"time"
 	_ "time/tzdata" // for hosts without a time zone database
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // zone parses the name of a time zone.

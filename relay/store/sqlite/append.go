@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

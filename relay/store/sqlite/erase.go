@@ -8,8 +8,8 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/clock"
-	"hearth/internal/input"
+	"hearth/internal/base/clock"
+	"hearth/internal/base/input"
 	"hearth/relay/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"

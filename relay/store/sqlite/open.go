@@ -17,8 +17,8 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/cause"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/testhook"
 	"hearth/relay/durable"
 )
 

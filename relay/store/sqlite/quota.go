@@ -4,7 +4,7 @@ import (
 	"math"
 	"sync"
 
-	"hearth/internal/diskspace"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/store"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 )
 
 // Conditions and values for a row that refers to other tables.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"hearth/internal/admin"
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"

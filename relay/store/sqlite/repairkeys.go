@@ -3,7 +3,7 @@ package sqlite
 import (
 	"encoding/json"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/store"
 )
 

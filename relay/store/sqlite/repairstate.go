@@ -3,7 +3,7 @@ package sqlite
 import (
 	"slices"
 
-	"hearth/internal/rulestate"
+	"hearth/internal/automation/rulestate"
 	"hearth/relay/store"
 )
 

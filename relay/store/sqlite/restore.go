@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )

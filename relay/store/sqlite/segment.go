@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/store"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -10,7 +10,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 )
 

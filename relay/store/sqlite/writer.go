@@ -10,7 +10,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/clock"
+	"hearth/internal/base/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"strings"
 
-	"hearth/internal/appstate"
-	"hearth/internal/datafolder"
+	"hearth/internal/data/appstate"
+	"hearth/internal/data/datafolder"
 )
 
 // causeRefusals waits for the window's relay. It then writes as an outdated app, and as a script

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/appstate"
+	"hearth/internal/data/appstate"
 )
 
 // homeVariables name the folders in which Hearth, Fyne and graphics drivers keep a user's files.

@@ -8,8 +8,8 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/escape"
-	"hearth/internal/outdated"
+	"hearth/internal/automation/outdated"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"

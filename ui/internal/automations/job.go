@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
-	"hearth/internal/jobs"
+	"hearth/internal/admin/jobs"
 	"hearth/relay/console"
 	"hearth/ui/internal/phone"
 	"hearth/ui/internal/shell"

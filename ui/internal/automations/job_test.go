@@ -19,7 +19,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/jobs"
+	"hearth/internal/admin/jobs"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"

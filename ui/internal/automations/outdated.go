@@ -8,9 +8,9 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/admin"
-	"hearth/internal/browse"
-	"hearth/internal/outdated"
-	"hearth/internal/problem"
+	"hearth/internal/admin/browse"
+	"hearth/internal/admin/problem"
+	"hearth/internal/automation/outdated"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -14,7 +14,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"

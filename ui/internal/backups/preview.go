@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"hearth/internal/admin"
-	"hearth/internal/foldername"
-	"hearth/internal/recovery"
+	"hearth/internal/data/foldername"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -10,7 +10,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/format"

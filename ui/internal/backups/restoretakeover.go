@@ -12,7 +12,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"

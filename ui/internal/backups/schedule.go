@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/internal/retention"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"

@@ -14,7 +14,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"

@@ -4,8 +4,8 @@ import (
 	"net"
 	"net/url"
 
-	"hearth/internal/locate"
-	"hearth/internal/netkit"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )

@@ -9,8 +9,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/netkit"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"

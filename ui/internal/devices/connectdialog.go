@@ -9,8 +9,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/locate"
-	"hearth/internal/pairing"
+	"hearth/internal/connect/locate"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -5,8 +5,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/cause"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 )

@@ -15,8 +15,8 @@ import (
 	"github.com/adrg/xdg"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
-	"hearth/internal/input"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -3,7 +3,7 @@ package format
 import (
 	"regexp"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 )
 
 // The errors of a relay can arrive as text, and from any release.

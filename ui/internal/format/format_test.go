@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/console"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/foldername"
-	"hearth/internal/locate"
+	"hearth/internal/connect/locate"
+	"hearth/internal/data/foldername"
 	"hearth/relay/console"
 )
 

@@ -4,7 +4,7 @@ package format
 import (
 	"errors"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // MaxTitleLen is the number of characters of a name that fit in a title.

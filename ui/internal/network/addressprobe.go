@@ -7,8 +7,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/escape"
-	"hearth/internal/netkit"
+	"hearth/internal/base/escape"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"

@@ -7,8 +7,8 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/internal/admin/problem"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/problem"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"

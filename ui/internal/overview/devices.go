@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"

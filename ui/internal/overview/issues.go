@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"hearth/internal/admin"
-	"hearth/internal/escape"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 )
 
 func TestFailedBackupHidesOnlyWhatItCovers(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/recovery"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/problem"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 )
 

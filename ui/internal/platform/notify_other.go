@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // Notify shows a desktop notification with untrusted text. It can block. On Linux, a click on the

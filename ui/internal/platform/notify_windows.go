@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/registry"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 )
 
 // toastScript reads all text from the environment, so that PowerShell never parses it.

@@ -8,7 +8,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // documentName matches the file types that desktops display rather than run.

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 // Fyne's render loop runs at 60 Hz even with nothing to draw, which costs 2% of a core.

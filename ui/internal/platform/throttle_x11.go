@@ -22,7 +22,7 @@ import (
 	"github.com/go-gl/glfw/v3.4/glfw"
 	"golang.org/x/sys/unix"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 // Start enables the throttle. Call it before queuing any update, and call end after the

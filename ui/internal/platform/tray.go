@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/netkit"
+	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/format"

@@ -13,7 +13,7 @@ import (
 	"fyne.io/systray"
 	"github.com/godbus/dbus/v5"
 
-	"hearth/internal/wake"
+	"hearth/internal/base/wake"
 )
 
 // watcherName is the bus name that all desktops use for the StatusNotifierItem watcher.

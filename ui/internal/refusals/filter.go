@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/foldername"
+	"hearth/internal/data/foldername"
 	"hearth/relay/console"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"

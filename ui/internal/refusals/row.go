@@ -9,9 +9,9 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/cause"
-	"hearth/internal/escape"
-	"hearth/internal/refusal"
+	"hearth/internal/admin/refusal"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

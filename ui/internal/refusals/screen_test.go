@@ -19,7 +19,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/pairing"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/celtext"
+	"hearth/internal/automation/celtext"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"

@@ -6,8 +6,8 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/celtext"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/automation/celtext"
+	"hearth/internal/base/lazyregexp"
 	"hearth/ui/internal/widgets"
 )
 

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // formWords replaces the terms and cures of a rule file with those of the form. It works on the

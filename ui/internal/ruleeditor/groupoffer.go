@@ -7,7 +7,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/sender"
+	"hearth/internal/automation/sender"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

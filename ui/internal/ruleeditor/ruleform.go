@@ -9,7 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/sender"
+	"hearth/internal/automation/sender"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )

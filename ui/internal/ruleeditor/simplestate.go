@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/celtext"
+	"hearth/internal/automation/celtext"
 )
 
 // JSON names of the moments at which a state rule fires.

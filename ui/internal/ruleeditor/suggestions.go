@@ -10,8 +10,8 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/lazyregexp"
-	"hearth/internal/sender"
+	"hearth/internal/automation/sender"
+	"hearth/internal/base/lazyregexp"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/lazyregexp"
+	"hearth/internal/base/lazyregexp"
 )
 
 // A rule that fires at the start and at the end of a state has one action. The form shows a text

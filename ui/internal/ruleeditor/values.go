@@ -9,7 +9,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )

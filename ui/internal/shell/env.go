@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/admin"
-	"hearth/internal/refusal"
+	"hearth/internal/admin/refusal"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )

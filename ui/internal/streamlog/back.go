@@ -3,7 +3,7 @@ package streamlog
 import (
 	"reflect"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 )
 
 // parkedGroups spares the way back from a group a second pass over the whole stream.

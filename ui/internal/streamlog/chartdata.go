@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/internal/series"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"hearth/internal/admin"
-	"hearth/internal/browse"
-	"hearth/internal/foldername"
+	"hearth/internal/admin/browse"
+	"hearth/internal/data/foldername"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

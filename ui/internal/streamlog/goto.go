@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/browse"
-	"hearth/internal/input"
+	"hearth/internal/admin/browse"
+	"hearth/internal/base/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

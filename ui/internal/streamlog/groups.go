@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

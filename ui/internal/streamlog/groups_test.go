@@ -14,7 +14,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/admin"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/relay/console"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"

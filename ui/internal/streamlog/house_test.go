@@ -13,7 +13,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/eventtype"
+	"hearth/internal/automation/eventtype"
 	"hearth/internal/testutil/housetest"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 )
 
 // lastValues holds the last value that each group has reported in the charted field. A device that

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/ui/internal/widgets"
 )
 

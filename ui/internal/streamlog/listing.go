@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/ui/internal/shell"
 )
 

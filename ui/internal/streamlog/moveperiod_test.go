@@ -7,7 +7,7 @@ import (
 
 	"fyne.io/fyne/v2/canvas"
 
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )

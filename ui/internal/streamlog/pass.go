@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/ui/internal/shell"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"hearth/internal/admin"
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/input"
+	"hearth/internal/base/input"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/ui/internal/shell"
 )
 

@@ -7,8 +7,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/browse"
-	"hearth/internal/eventtype"
+	"hearth/internal/admin/browse"
+	"hearth/internal/automation/eventtype"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -1,8 +1,8 @@
 package streamlog
 
 import (
-	"hearth/internal/browse"
-	"hearth/internal/sender"
+	"hearth/internal/admin/browse"
+	"hearth/internal/automation/sender"
 )
 
 const (

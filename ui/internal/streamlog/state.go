@@ -9,8 +9,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"hearth/internal/browse"
-	"hearth/internal/input"
+	"hearth/internal/admin/browse"
+	"hearth/internal/base/input"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"

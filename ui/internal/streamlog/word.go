@@ -3,8 +3,8 @@ package streamlog
 import (
 	"strings"
 
-	"hearth/internal/browse"
-	"hearth/internal/lazyregexp"
+	"hearth/internal/admin/browse"
+	"hearth/internal/base/lazyregexp"
 )
 
 const wordEnds = `\s"'\x60,;()\[\]{}<>`

@@ -3,7 +3,7 @@ package streamlog
 import (
 	"testing"
 
-	"hearth/internal/browse"
+	"hearth/internal/admin/browse"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 )

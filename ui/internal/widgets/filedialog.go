@@ -13,8 +13,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/escape"
-	"hearth/internal/input"
+	"hearth/internal/base/escape"
+	"hearth/internal/base/input"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 )

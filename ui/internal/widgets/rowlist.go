@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/ui/internal/style"
 )
 

@@ -15,7 +15,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/durable"
 )
 

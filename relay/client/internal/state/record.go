@@ -6,7 +6,7 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
 )
 

@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"slices"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/store"
 )
 

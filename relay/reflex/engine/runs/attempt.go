@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"

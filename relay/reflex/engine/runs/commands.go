@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/escape"
+	"hearth/internal/base/escape"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/jobrule"
+	"hearth/internal/automation/jobrule"
 	"hearth/relay/store"
 )
 

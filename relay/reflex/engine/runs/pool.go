@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"hearth/internal/cause"
-	"hearth/internal/wake"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/wake"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"

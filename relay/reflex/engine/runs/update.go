@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/cause"
+	"hearth/internal/base/cause"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"

@@ -7,7 +7,7 @@ import (
 	"net/http/httptest"
 	"strings"
 
-	"hearth/internal/seal"
+	"hearth/internal/data/seal"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 )

@@ -15,7 +15,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/testutil/testhook"
+	"hearth/internal/base/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"

@@ -1,0 +1,343 @@
+package backupcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/restore"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/base/escape"
+	"hearth/internal/bucket"
+	"hearth/internal/data/recovery"
+	"hearth/relay"
+	"hearth/relay/access"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+)
+
+var errInterrupted = errors.New("interrupted; repeat the command to continue")
+
+// Restore is the restore command.
+type Restore struct {
+	config.FolderFlag
+	File *string `arg:"" optional:"" name:"source" help:"Backup, backup folder or s3://BUCKET/PREFIX[/NAME] (default: the places that the recovery file names)." type:"path"`
+	bucketFlags
+	readFlags
+	RecoveryFile string `aliases:"identity" help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are. Also named --identity." placeholder:"FILE" type:"path"`
+	Force        bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
+	List         bool   `help:"Only list the backups in the source's place, newest first."`
+}
+
+// Help returns the detailed help text.
+func (Restore) Help() string {
+	return `Verifies a backup and restores it. The relay must be stopped. A backup folder or a bucket means its newest backup. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Existing data is never removed: it is moved to before-restore-TIME in the data folder.
+
+--list, --dry-run and --to restore nothing, so they also work beside a running relay. --dry-run checks the whole backup. --to writes the current files of each synced folder into a directory, and replaces no file.
+
+The exit code of --dry-run is 1 if anything is damaged or missing, or if the relay backs up to a place that the recovery file lacks. The exit code of --to is 1 if it leaves out a file or a folder.
+
+Output: each stream is listed with one of these results.
+
+  same       unchanged; readers are unaffected
+  forward    the backup has more entries; readers are unaffected
+  new        did not exist before
+  back       ends earlier; readers past that point must resync
+  diverged   history differs; readers must resync
+  replaced   another stream has this name now; readers must resync
+  gone       not in the backup; readers get "not found"
+
+Examples:
+
+  hearth restore --recovery-file key.txt
+  hearth restore --recovery-file key.txt --list
+  hearth restore /mnt/nas/hearth/hearth-20261130T081500Z.backup
+  hearth restore --recovery-file key.txt --endpoint https://s3.example.com s3://my-bucket/hearth
+  hearth restore --recovery-file key.txt /mnt/nas/hearth --dry-run
+  hearth restore --recovery-file key.txt --to ~/Rescued --stream Notes --path Letters/tax.odt`
+}
+
+// Validate refuses flags that do not go together.
+func (c Restore) Validate() error {
+	switch {
+	case c.File == nil && c.RecoveryFile == "":
+		return errors.New("name a backup, a backup folder or a bucket, or pass the recovery file with --recovery-file")
+	case c.File != nil && *c.File == "": // an unset shell variable must not choose another backup
+		return errors.New("the backup's path is empty")
+	case c.List && (c.Force || c.readOnly()):
+		return errors.New("--list does not go with --force, --dry-run or --to")
+	case c.Force && c.readOnly():
+		return errors.New("--force does not apply to --dry-run and --to, which replace nothing")
+	}
+	return c.validate()
+}
+
+// Run restores or reads a backup.
+func (c Restore) Run(ctx context.Context, out io.Writer) error {
+	err := c.run(ctx, out)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !c.DryRun { // a dry run starts over
+		return errInterrupted
+	}
+	return err
+}
+
+func (c Restore) run(ctx context.Context, out io.Writer) error {
+	folder, err := c.Path()
+	if err != nil {
+		return err
+	}
+
+	request, err := c.request(folder)
+	if err != nil {
+		return err
+	}
+
+	if !c.readOnly() && !c.List {
+		err := RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.Command(request) })
+		if err != nil {
+			return err
+		}
+		if err := server.PrepareFolder(ctx, c.FolderFlag); err != nil {
+			return err
+		}
+		noteReplacedData(folder)
+	}
+
+	bar := terminal.NewProgressBar(os.Stderr)
+	ctx = warnOfOutages(ctx, bar)
+	source, err := locateBackup(ctx, folder, request)
+	if err != nil {
+		return err
+	}
+
+	if c.List {
+		return printBackups(out, source.WithList(ctx, folder))
+	}
+
+	c.printPassedOver(folder, source)
+	if c.readOnly() {
+		err = c.read(ctx, out, folder, source, bar)
+	} else {
+		err = c.restore(ctx, out, folder, source, bar)
+	}
+	return c.explainSource(ctx, folder, source, err)
+}
+
+func (c Restore) restore(ctx context.Context, out io.Writer, folder string, source restore.Source, bar *terminal.ProgressBar) error {
+	if err := c.checkOmitted(ctx, folder, source); err != nil {
+		return err
+	}
+
+	r, err := restore.Open(folder, source, bar.ShowPercent) // it counts several passes over the data
+	if err != nil {
+		return err
+	}
+	defer r.Source.Close()
+	r.Force = c.Force
+	result, err := restore.Run(ctx, r, folder)
+	bar.Clear()
+	err = source.ReportRestore(ctx, folder, result, err)
+	if err != nil {
+		return c.explainError(out, folder, err)
+	}
+
+	name := source.Location()
+	if c.File != nil {
+		name = filepath.Base(name)
+	}
+
+	command := func(args string) string { return escape.TerminalText(config.Command(folder, args)) }
+	t := terminal.NewTable(out)
+	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, name)), terminal.FormatTime(result.Made))
+	fmt.Fprintf(t, "to\t%s\n", folder)
+	printNewer(t, source.Newer(ctx, folder, result.OmittedSettings), command("recovery create NEW_FILE"))
+	summary := restore.Summarize(result, folder)
+	switch {
+	case summary.OnlySettingsAside:
+		fmt.Fprintf(t, "old settings\tmoved to %s\n", result.Aside)
+	case result.Aside != "":
+		fmt.Fprintf(t, "old data\tmoved to %s\n", result.Aside)
+	}
+	switch {
+	case result.ID == "":
+		fmt.Fprintln(t, "relay\tgets a new identity key and ID on its next start, because the backup has none; only encrypted backups can hold one")
+	case result.ID != result.OldID:
+		fmt.Fprintf(t, "relay\tID %s restored\n", result.ID)
+	}
+	if config.HasLink(folder) {
+		fmt.Fprintln(t, "link\tthis computer is still linked; if that relay is lost, end the link before you start Hearth:", command("link --disconnect"))
+	}
+	if result.PairAgain {
+		fmt.Fprintln(t, "devices\tmust pair again or install the new CA; only encrypted backups keep the relay's identity")
+	}
+	if summary.ChangedCA {
+		fmt.Fprintln(t, "CA\tis the backup's, which devices may not trust; to keep the replaced CA, copy ca-key.pem back from the old data before you start")
+	}
+	if summary.NotShared {
+		fmt.Fprintln(t, "sharing\tis off in the settings, but the backup has access keys of devices; to admit them, start with:", command("serve --share"))
+	}
+	saved, err := config.ReadFile(folder)
+	if result.ID != result.OldID && (saved.OffsiteBucket != nil || saved.BlobStore != nil) {
+		fmt.Fprintln(t, "buckets\tnot used until you run "+command("takeover")+"; do not take over if this restore is only a test")
+	}
+	if (result.ID != result.OldID || result.ID == "") && saved.BackupFolder != nil {
+		fmt.Fprintln(t, "backups\tif another data folder owns the backup folder, the schedule waits for "+command("takeover")+"; do not take over if this restore is only a test")
+	}
+	if len(result.OmittedSettings) > 0 {
+		fmt.Fprintf(t, "settings\tnot restored: %s\n", terminal.Printable(strings.Join(result.OmittedSettings, ", ")))
+		fmt.Fprintf(t, "\t%s\n", admin.OmittedSettingsAdvice(result.OmittedSettings))
+	}
+	if result.ID != result.OldID || result.ID == "" {
+		fmt.Fprintf(t, "left out\t%s\n", admin.NotInBackups)
+	}
+	if err == nil && saved.Automations != nil {
+		resources := saved.Automations.Resources()
+		if result.ID == "" && len(resources.Secrets) == 0 {
+			fmt.Fprintln(t, "secrets\tunencrypted backups omit them; enter those that your rules use again")
+		}
+		for _, c := range resources.Channels {
+			if c.Warning != "" {
+				fmt.Fprintf(t, "channel\t%s: %s\n", terminal.Printable(c.Name), c.Warning)
+			}
+		}
+	}
+	for _, key := range result.LostKeys {
+		fmt.Fprintf(t, "lost key\t%s is not active in the backup; its device must pair again\n", terminal.DescribeKey(key))
+	}
+	for _, key := range result.ActivatedKeys {
+		fmt.Fprintf(t, "activated key\t%s; if you revoked it after the backup, revoke it again\n", terminal.DescribeKey(key))
+	}
+	for _, key := range result.DemotedKeys {
+		fmt.Fprintf(t, "administrator\t%s has lost these rights; to grant them again, run: %s\n", terminal.DescribeKey(key), command("keys admin NAME"))
+	}
+	for _, hook := range result.LostHooks {
+		fmt.Fprintf(t, "lost hook\t%s is not in the backup; add it again and update its sender\n", terminal.DescribeHook(hook))
+	}
+	for _, hook := range result.ActivatedHooks {
+		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", terminal.DescribeHook(hook))
+	}
+	for _, rule := range result.StateRules {
+		fmt.Fprintf(t, "state rule\t%s may have a wrong state; check its devices\n", escape.Quote(rule))
+	}
+	for _, rule := range result.HeldRules {
+		fmt.Fprintf(t, "held rule\t%s may have run for the ticks since the backup, so those runs are held; check its devices, and see %s\n", escape.Quote(rule), command("runs list --held"))
+	}
+	printOmitted(t, result.Lacking)
+	for _, ref := range result.LackingBlobs {
+		fmt.Fprintf(t, "MISSING\t%s lacks blobs; run %s, or sync a computer that has the files and run hearth cleanup DIR\n", describeStream(ref), command("verify --repair"))
+	}
+	if result.DamagedFile {
+		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but check the settings, keys and rules")
+	}
+	if flags := c.joinFlags(folder, result); flags != "" {
+		fmt.Fprintln(t, "folders\tstart the relay, and join each with:", command("sync DIR"+flags))
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	if err := printStreamChanges(out, result.Streams); err != nil {
+		return err
+	}
+
+	if result.DamagedFile || len(result.LackingBlobs) > 0 {
+		c.offerAlternative(ctx, folder, source)
+	}
+	return nil
+}
+
+// joinFlags returns the flags that a folder's next sync needs after a restore, each after a space.
+func (c Restore) joinFlags(folder string, result relay.Restored) (flags string) {
+	if slices.ContainsFunc(result.Streams, func(s relay.RestoredStream) bool { return s.Name == recovery.Stream && s.Fate == relay.FateNew }) {
+		flags += " --recovery-file " + config.Quote(cmp.Or(c.reusableRecoveryFile(), recoveryFileWord))
+	}
+
+	usedOtherRelay := config.HasLink(folder) || result.OldID == "" || result.ID != result.OldID
+	if usedOtherRelay && foldersync.HasStates(folder) {
+		flags += " --relay local"
+	}
+	return flags
+}
+
+// request returns what the arguments select.
+func (c Restore) request(folder string) (r console.RestoreRequest, err error) {
+	r.RecoveryFile = c.RecoveryFile
+	switch {
+	case c.File == nil: // the recovery file has the address
+		key := bucket.Config{}.OrEnvironment()
+		r.Bucket = console.Bucket(bucket.Config{Endpoint: c.Endpoint, Region: c.Region}.WithKey(key))
+	case bucket.IsURL(*c.File):
+		r.Bucket, err = c.resolve(*c.File, restore.SavedBucket(folder))
+	default:
+		r.File = *c.File
+		err = c.check(r.File)
+	}
+	return r, err
+}
+
+func describeStream(ref console.StreamRef) string {
+	if ref.Space == access.DefaultSpace {
+		return terminal.Printable(ref.Name)
+	}
+	return terminal.Printable(ref.Name + " in " + ref.Space)
+}
+
+// explainError adds a hint to err. If the data is newer than the backup, it also lists
+// the streams.
+func (c Restore) explainError(out io.Writer, folder string, err error) error {
+	if newer, ok := errors.AsType[*relay.NewerError](err); ok {
+		if err := printStreamChanges(out, newer.Streams); err != nil {
+			return err
+		}
+		return terminal.WithHint(err, "use --force to move the current data aside and restore, or choose another folder with --data")
+	}
+	if incomplete, ok := errors.AsType[*relay.IncompleteError](err); ok {
+		if err := printStreamChanges(out, incomplete.Streams); err != nil {
+			return err
+		}
+		return terminal.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, "+
+			"which restores everything else and keeps the damaged blobs, marked as corrupt")
+	}
+	return remote.AlreadyRunning(folder, c.explainKey(err))
+}
+
+// explainKey adds a hint if err means that the backup needs another recovery file.
+func (c Restore) explainKey(err error) error {
+	locked, ok := errors.AsType[*backup.DecryptError](err)
+	switch {
+	case !ok:
+		return err
+	case c.RecoveryFile == "":
+		return terminal.WithHint(err, "pass the recovery file with --recovery-file")
+	case locked.Err == nil:
+		return fmt.Errorf("%s: %w: it is empty", c.RecoveryFile, backup.ErrKeyFile)
+	}
+	return terminal.WithHint(err, "pass that file instead of "+c.RecoveryFile)
+}
+
+// printStreamChanges lists how the restore affects each stream.
+func printStreamChanges(out io.Writer, streams []relay.RestoredStream) error {
+	if len(streams) == 0 {
+		return nil
+	}
+	t := terminal.NewTable(out)
+	fmt.Fprintln(t, "STREAM\tBEFORE\tAFTER\tRESULT\tREADERS")
+	for _, s := range streams {
+		readers := "unaffected"
+		if s.Fate.Noticed() {
+			readers = "affected"
+		}
+		fmt.Fprintf(t, "%s\t%d\t%d\t%s\t%s\n", describeStream(s.StreamRef), s.Before, s.Head, s.Fate, readers)
+	}
+	return t.Flush()
+}

@@ -1,0 +1,35 @@
+package eventscmd
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"hearth/app/internal/terminal"
+	"hearth/internal/base/input"
+	"hearth/relay/reflex"
+)
+
+// maxSchemaFile fits the largest schema in UTF-16, with a byte order mark.
+const maxSchemaFile = 2*reflex.MaxSchema + 2
+
+// readSchema reads a schema file as UTF-8 and checks its JSON syntax.
+func readSchema(file string) ([]byte, error) {
+	data, err := terminal.ReadInput(file, maxSchemaFile+1)
+	if err != nil {
+		return nil, err
+	}
+	schema, err := input.Text(data)
+	switch {
+	case len(data) > maxSchemaFile || len(schema) > reflex.MaxSchema:
+		err = fmt.Errorf("the schema is larger than %d bytes", reflex.MaxSchema)
+	case err == nil && len(bytes.TrimSpace(schema)) == 0:
+		return nil, terminal.WithHint(errors.New("the schema is empty"), `use {} to accept any event`)
+	case err == nil:
+		err = input.CheckJSON(schema)
+	}
+	if err != nil && file != terminal.Stdio {
+		err = fmt.Errorf("%s: %w", file, err)
+	}
+	return schema, err
+}

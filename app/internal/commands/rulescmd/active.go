@@ -1,0 +1,92 @@
+package rulescmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/internal/automation/scopekey"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+)
+
+// staysOn is the advice for a disabled rule with active scopes, as a clause to append.
+const staysOn = "; a device that it has switched on stays on until you enable the rule"
+
+// activeIn describes the active scopes of a rule in one stream, as in `active for "garage" in house`.
+func activeIn(stream string, active *reflex.ActiveScopes) string {
+	return scopekey.DescribeActive(active.Keys, active.Count) + " in " + stream
+}
+
+// statusCache holds the statuses of the rules in the streams that have been read.
+type statusCache map[string][]reflex.RuleStatus
+
+// statuses returns the status of a stored rule in each of its streams.
+func (r *client) statuses(ctx context.Context, rule rules.Rule, cache statusCache) (found []streamRuleStatus, err error) {
+	for _, stream := range rule.Streams {
+		list, cached := cache[stream]
+		if !cached {
+			if _, err := r.get(ctx, remote.StreamPath(stream, "rules"), &list); err != nil {
+				return nil, err
+			}
+			cache[stream] = list
+		}
+
+		if i := slices.IndexFunc(list, func(s reflex.RuleStatus) bool { return s.Rule == rule.Name }); i >= 0 {
+			found = append(found, streamRuleStatus{stream, list[i]})
+		}
+	}
+	return found, nil
+}
+
+// describeActive describes the active scopes of a rule in all its streams, or returns "". A relay
+// before 0.8 reports none.
+func describeActive(statuses []streamRuleStatus) string {
+	var parts []string
+	for _, s := range statuses {
+		if s.Active != nil {
+			parts = append(parts, activeIn(s.Stream, s.Active))
+		}
+	}
+	return strings.Join(parts, ", and ")
+}
+
+// stopNote returns lines about the devices that a rule may leave on when it stops, or "". stops
+// says what happens to waiting runs, and advice is appended if the rule fires ends.
+func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string) (note string) {
+	rule, _ := rules.Parse(text) // an invalid rule does not run
+	statuses, err := r.statuses(ctx, rule, statusCache{})
+	if err != nil { // which must not keep the owner from stopping the rule
+		return "  cannot tell what it has switched on: " + terminal.Printable(err.Error()) + "\n"
+	}
+
+	if !firesEnds(rule) {
+		advice = ""
+	}
+	if active := describeActive(statuses); active != "" {
+		note = "  its state is " + active + advice + "\n"
+	}
+
+	var waiting uint64
+	for _, s := range statuses {
+		waiting += uint64(s.Waiting)
+	}
+	if waiting > 0 && rule.Then.Name != "notify" {
+		note += fmt.Sprintf("  this %s %s, which may have to switch a device off\n", stops, terminal.Plural(waiting, "waiting run", "waiting runs"))
+	}
+	return note
+}
+
+func isState(rule rules.Rule) bool {
+	_, ok := rule.When.Pattern.(rules.Holds)
+	return ok
+}
+
+// firesEnds reports whether a rule fires when a state ends.
+func firesEnds(rule rules.Rule) bool {
+	p, ok := rule.When.Pattern.(rules.Holds)
+	return ok && p.Fire != rules.FireStart
+}

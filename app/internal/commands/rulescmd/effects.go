@@ -1,0 +1,128 @@
+package rulescmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/base/clock"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+)
+
+// addEffects adds to the steps what their changes do to devices, and prints the warnings that depend
+// on the relay. Call it before the plan is committed.
+func (r *client) addEffects(ctx context.Context, warnings io.Writer, plan []*planStep) error {
+	cache := statusCache{}
+	for _, step := range plan {
+		var err error
+		switch {
+		case step.Action == unchanged:
+		case step.def.Schedule:
+			step.addNextTick(warnings, clock.Now())
+		case step.Action == updated:
+			err = r.addRuleEffects(ctx, step, cache)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// addNextTick adds the next tick of a changed schedule, and warns if the change drops a near tick.
+func (s *planStep) addNextTick(warnings io.Writer, now time.Time) {
+	s.NextTick = s.def.schedule.Next(now)
+	s.notes = append(s.notes, "its next tick is at "+formatTick(s.def.schedule, s.NextTick))
+
+	old, err := rules.ParseSchedule(s.before)
+	if err != nil || old.Cron == nil { // a new schedule, or an interval, which has no time of day
+		return
+	}
+	if tick := old.Next(now); dropsTick(now.In(old.Zone), tick, s.NextTick) {
+		const format = "this change drops the tick at %s, and the next tick is at %s; if a rule switches a device off at that tick, switch it off yourself"
+		warning := fmt.Errorf(format, formatTick(old, tick), formatTick(s.def.schedule, s.NextTick))
+		terminal.PrintWarning(warnings, s.def.errorAt(nil, warning).Error())
+	}
+}
+
+// formatTick formats a tick in the time zone of its schedule, as the summary does.
+func formatTick(s rules.Schedule, tick time.Time) string {
+	if s.Cron == nil {
+		return terminal.FormatTime(tick)
+	}
+	return tick.In(s.Zone).Format("2006-01-02 15:04 MST")
+}
+
+// dropsTick reports whether moving a schedule's next tick from old to next drops it, rather than
+// shifting it. That holds if it leaves today by hours, or if it is near and moves by over half a day.
+func dropsTick(now, old, next time.Time) bool {
+	const shift, halfDay = 3 * time.Hour, 12 * time.Hour
+
+	year, month, day := now.Date()
+	midnight := time.Date(year, month, day+1, 0, 0, 0, 0, now.Location())
+	leavesToday := old.Before(midnight) && !next.Before(midnight) && next.Sub(old) > shift
+	return leavesToday || old.Sub(now) < halfDay && next.Sub(old) > halfDay
+}
+
+// addRuleEffects adds the active scopes of an updated rule, and the events that wait for it.
+func (r *client) addRuleEffects(ctx context.Context, step *planStep, cache statusCache) error {
+	old, err := rules.Parse(step.before)
+	if err != nil {
+		return err
+	}
+	next := step.def.rule
+
+	if isState(old) {
+		statuses, _ := r.statuses(ctx, old, cache) // an edit also repairs unreadable state
+		if active := describeActive(statuses); active != "" {
+			step.notes = append(step.notes, "its state is "+active+editAdvice(old, next, step.Changed))
+		}
+	}
+	if old.Enabled || !next.Enabled {
+		return nil
+	}
+
+	backlog, err := r.backlogOf(ctx, step)
+	if backlog != (reflex.Backlog{}) {
+		step.Backlog = &backlog
+		step.notes = append(step.notes, "enabling it catches up on "+formatBacklog(backlog)+`; to skip waiting events, use "hearth rules enable --from-now" instead`)
+	}
+	return err
+}
+
+// editAdvice says what an edit means for the devices of active scopes, as a clause to append.
+func editAdvice(old, next rules.Rule, changed []string) string {
+	switch {
+	case !firesEnds(old):
+		return ""
+	case !next.Enabled:
+		return staysOn
+	case slices.Contains(changed, "then"):
+		return "; the end uses the new action, so if that is for another device, switch the old device off yourself"
+	}
+	return ""
+}
+
+// backlogOf counts the events that the new version of a rule catches up on. The count is zero if
+// the relay is too old to tell, or if this computer may not change rules.
+func (r *client) backlogOf(ctx context.Context, step *planStep) (reflex.Backlog, error) {
+	attached, _ := remote.AttachIfOwner(ctx, r.Folder)
+	if attached == nil {
+		return reflex.Backlog{}, nil
+	}
+	defer attached.Close()
+
+	owner, _ := admin.Adapt(attached)
+	backlog, err := owner.RuleBacklog(ctx, admin.BacklogQuery{RuleName: admin.RuleName{Space: r.Space}, Text: string(step.text)})
+	if errors.Is(err, admin.ErrUnsupported) {
+		return reflex.Backlog{}, nil
+	}
+	return reflex.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
+}

@@ -1,0 +1,171 @@
+package synccmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/runas"
+	"hearth/app/internal/terminal"
+	"hearth/internal/data/recovery"
+	"hearth/relay/durable"
+)
+
+func readRecoveryFile(path string) (file *recovery.File, err error) {
+	err = runas.Caller(func() (err error) {
+		file, err = recovery.Read(path)
+		return err
+	})
+	return file, err
+}
+
+// findSealed returns the folder that the recovery file opens in a stream, or after its moves.
+// If byName is set, the stream may also be that of a folder's name.
+func (s *session) findSealed(ctx context.Context, stream string, byName bool) (foldersync.SealedFolder, error) {
+	relay, err := s.Relay()
+	if err != nil {
+		return foldersync.SealedFolder{}, err
+	}
+
+	sealed, err := foldersync.FindSealed(ctx, relay, s.recoveryFile.Identities, stream)
+	if !errors.Is(err, foldersync.ErrNotCovered) {
+		return sealed, err
+	}
+
+	list, _ := foldersync.SealedFolders(ctx, relay, s.recoveryFile.Identities) // it only improves the error
+	var streams []string
+	for _, f := range list {
+		if byName && foldersync.StreamName(f.Name) == stream {
+			return f, nil
+		}
+		streams = append(streams, f.Stream)
+	}
+
+	hint := `check the file, or run "hearth recovery add FILE" on a computer that syncs the folder`
+	if len(streams) > 0 {
+		hint = "use --stream with one of: " + formatNames(streams) + `. For another folder, run "hearth recovery add FILE" on a computer that syncs it`
+	}
+	return sealed, terminal.WithHint(err, hint)
+}
+
+// joinSealed joins a folder with the recovery file. It never creates a stream.
+func (c *Sync) joinSealed(ctx context.Context, s *session, out io.Writer) (*foldersync.Folder, error) {
+	if err := durable.MakeFolder(s.state); err != nil { // finding the local relay records it there
+		return nil, err
+	}
+
+	sealed, err := s.findSealed(ctx, s.Stream, c.Stream == "")
+	if err != nil {
+		return nil, err
+	}
+	if sealed.MovedTo != "" {
+		return nil, terminal.WithHint(fmt.Errorf("the folder has moved to the stream %q, which the recovery file does not open", sealed.MovedTo),
+			"join it with --stream "+sealed.MovedTo+", and the newer recovery file or the new passphrase")
+	}
+
+	options := s.Options
+	options.Sealed = &sealed
+	options.Stream = sealed.Stream
+	options.Confirm = func(p foldersync.Preview) error {
+		if err := c.describeJoin(s, p, out); err != nil {
+			return err
+		}
+		return c.confirmCreator(ctx, sealed, out)
+	}
+
+	s.Stream = sealed.Stream
+	return foldersync.Open(ctx, options)
+}
+
+// coverLaterFolders chooses the recovery file on this computer, as a restore in the window does, if
+// the relay's backups use it. It never seals a folder that the file does not already open.
+func (s *session) coverLaterFolders(ctx context.Context, out io.Writer) {
+	c, err := folderrelay.Coverage(ctx, s.Data)
+	if err != nil || c.Chosen == c.Recipient || !c.AllCovered() || !s.recoveryFile.Has(c.Recipient) {
+		return // "hearth status" names each folder that is not covered
+	}
+
+	if _, err := folderrelay.ChooseRecoveryKey(ctx, s.Data, c.Recipient); err == nil {
+		fmt.Fprintln(out, "While backups use this recovery file, it also opens the folders that you add or move on this computer.")
+	}
+}
+
+// confirmCreator guards against a forged folder: any writer can create one and seal its key.
+func (c *Sync) confirmCreator(ctx context.Context, sealed foldersync.SealedFolder, out io.Writer) error {
+	fmt.Fprintf(out, "Created by %s, %s. If that is not your folder, its creator can read what you put into it.\n",
+		terminal.Printable(cmp.Or(sealed.Creator, "an unknown computer")), terminal.FormatTime(sealed.Created))
+	if c.Yes {
+		return nil
+	}
+
+	err := askYes(ctx, mergeQuestion)
+	if !errors.Is(err, terminal.ErrNoTerminal) {
+		return err
+	}
+
+	entries, err := os.ReadDir(c.Dir)
+	if err == nil && slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() != ".hearth-sync" }) {
+		return terminal.WithHint(fmt.Errorf("%s is not empty, so nothing was uploaded", c.Dir), "check the creator above, then use --yes or an empty directory")
+	}
+	return err
+}
+
+// unsealKey supplies the key of a folder that this computer already syncs.
+func (s *session) unsealKey(ctx context.Context) error {
+	relay, err := s.Relay()
+	if err != nil {
+		return err
+	}
+
+	keys, err := foldersync.SealedKeys(ctx, relay, s.recoveryFile.Identities)
+	for _, k := range keys {
+		if k.Stream == s.Stream {
+			s.Key = k.Key
+			s.unsealed = true
+			return nil
+		}
+	}
+	return cmp.Or(err, fmt.Errorf("%q: %w", s.Stream, foldersync.ErrNotCovered))
+}
+
+// askIfFileWasLost keeps the key of the next stream from a recovery file that a stranger may have.
+func (c *Sync) askIfFileWasLost(ctx context.Context, s *session, out io.Writer) error {
+	coverage, err := folderrelay.Coverage(ctx, s.Data)
+	if err != nil {
+		return err
+	}
+
+	lost := c.RecoveryFileLost
+	if key := cmp.Or(coverage.Recipient, coverage.Chosen); key != "" && !lost {
+		fmt.Fprintf(out, "The recovery file of key %s may also open the new stream, unless you report that file as lost or stolen.\n", recovery.KeyID(key))
+		if coverage.Chosen != key {
+			fmt.Fprintln(out, `If the file is safe, run "hearth recovery add FILE" here after the move. Otherwise the new stream needs its passphrase after a restore.`)
+		}
+		if !c.Yes {
+			lost, err = terminal.Confirm(ctx, "Was that file lost or stolen?")
+		}
+		if c.Yes || errors.Is(err, terminal.ErrNoTerminal) {
+			fmt.Fprintln(out, "Assuming that the recovery file is safe, because you did not pass --recovery-file-lost.")
+			return nil
+		}
+	}
+	if err != nil || !lost {
+		return err
+	}
+
+	relay, err := s.Relay()
+	if err != nil {
+		return err
+	}
+	if err := foldersync.ReportRecoveryFileLost(ctx, s.Data, relay); err != nil {
+		return err
+	}
+	fmt.Fprintln(out, `The lost file will not cover the new stream or this computer's later folders, but it still decrypts new backups. Replace it with "hearth recovery create FILE".`)
+	return nil
+}

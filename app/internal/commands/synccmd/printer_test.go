@@ -1,0 +1,41 @@
+package synccmd
+
+import (
+	"strings"
+	"testing"
+
+	"hearth/app/internal/folders/foldersync"
+)
+
+func TestPrinterEscapesNamesAndDoesNotRepeat(t *testing.T) {
+	var out strings.Builder
+	p := &printer{out: &out, errs: &out}
+	for range 2 {
+		p.printStatus(foldersync.Status{
+			Phase: foldersync.Idle, Problems: []foldersync.Problem{{Path: "\x1b[2J", Message: "denied"}}, Conflicts: []string{"a\nb"},
+		})
+	}
+	want := `hearth: skipped \u001b[2J: denied
+hearth: conflict: the other version is kept as a\nb
+Synced: 0 changes sent, 0 received, 1 skipped.
+`
+	if out.String() != want {
+		t.Errorf("got:\n%s", &out)
+	}
+}
+
+func TestNoticesAboutTheFolderAreNoSkippedFiles(t *testing.T) {
+	var out strings.Builder
+	p := &printer{out: &out, errs: &out}
+	p.printStatus(foldersync.Status{Phase: foldersync.Idle, Problems: []foldersync.Problem{
+		{Path: ".", Message: "this disk lacks 1 MB", NoSpace: true},
+		{Path: ".", Message: "2 large files wait", Skipped: true, Held: true},
+	}})
+	want := `hearth: this disk lacks 1 MB. Free some space, or leave a directory off with --leave-off
+hearth: 2 large files wait
+Synced, except for files that do not fit and large files: 0 changes sent, 0 received.
+`
+	if out.String() != want {
+		t.Errorf("got:\n%s", &out)
+	}
+}

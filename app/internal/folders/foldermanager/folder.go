@@ -1,0 +1,359 @@
+package foldermanager
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hearth/app/internal/folders/folderkey"
+	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/link"
+	"hearth/internal/admin"
+	"hearth/internal/admin/problem"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/wake"
+	"hearth/relay/client"
+	"hearth/relay/console"
+	"hearth/relay/durable"
+)
+
+// reopenInterval is how often a stopped folder checks whether its disk or relay is back.
+const reopenInterval = 3 * time.Second
+
+// folder is a listed folder and its worker.
+type folder struct {
+	options foldersync.Options // without the stream and secrets, which a move changes
+	state   string             // see foldersync.StateDir
+	changed chan struct{}
+
+	// Guarded by Manager.editing.
+	pause pauseState
+	stop  func() // ends the worker and waits for it
+
+	key    atomic.Pointer[[]byte]         // nil until loaded
+	status atomic.Pointer[console.Folder] // written only by the worker while there is one
+
+	mu       sync.Mutex
+	details  admin.FolderDetails // guarded by mu
+	transfer transfer            // guarded by mu
+	settled  transfer            // as of the last pass that changed a file; guarded by mu
+
+	measured      atomic.Bool // the summary in details is current
+	leftOffLoaded atomic.Bool // and so are its left-off directories
+	position      uint64      // in the stream; used only by the worker while there is one
+
+	movedTo       atomic.Pointer[string] // the stream whose passphrase the folder waits for, or nil
+	weeklyFailure atomic.Pointer[string] // nil unless the last weekly clean-up failed
+	cleaning      sync.Mutex             // makes a clean-up wait until a canceled one has ended
+}
+
+// request is what the user has supplied for a new worker.
+type request struct {
+	passphrase   string
+	uploadPurged []string
+}
+
+func (m *Manager) newFolder(s savedFolder) *folder {
+	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, pause: s.pauseState(), stop: func() {}}
+	f.options = foldersync.Options{
+		Dir: s.Dir, Data: m.data, KDF: m.kdf, Metered: m.metered,
+		Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
+		OnCopy: f.reportCopy,
+	}
+	f.status.Store(&console.Folder{Dir: s.Dir, Stream: s.Stream})
+	for _, p := range savedProblems(f.state) {
+		if p.Code == problem.FilesDropped { // the folder may not open
+			f.details.Dropped = p.Advice
+		}
+	}
+	return f
+}
+
+// restart ends the folder's worker, and starts a new one unless the folder is paused.
+func (m *Manager) restart(f *folder, r request) {
+	f.stop()
+	f.movedTo.Store(nil)
+	f.position = 0 // after a move, the new stream can reach the same position
+	f.measured.Store(false)
+	f.leftOffLoaded.Store(false)
+	f.endTransfer()
+	m.adoptStream(f)
+	f.update(func(d *admin.FolderDetails) { d.PausedByAll = f.pause == pausedByAll })
+	if f.pause != notPaused {
+		recordPause(f.state)
+		f.publish(*f.status.Load(), console.FolderPaused, "")
+		return
+	}
+
+	if len(m.folders) > 1 {
+		CollectEarly()
+	}
+
+	f.publish(*f.status.Load(), console.FolderStarting, "")
+	ctx, cancel := context.WithCancel(m.ctx)
+	var worker sync.WaitGroup
+	worker.Go(func() { f.run(ctx, r) })
+	f.stop = func() {
+		cancel()
+		worker.Wait()
+	}
+}
+
+// withOpen replaces the folder's worker for the duration of do.
+func (m *Manager) withOpen(ctx context.Context, f *folder, onStatus func(foldersync.Status), do func(*foldersync.Folder) error) error {
+	f.stop()
+	defer m.restart(f, request{})
+
+	o, err := f.withSecrets(ctx, "")
+	if err != nil {
+		return err
+	}
+	o.OnStatus = func(s foldersync.Status) {
+		f.report(s)
+		onStatus(s)
+	}
+
+	open, err := foldersync.Open(ctx, o)
+	if err != nil {
+		return reword(err)
+	}
+	err = do(open)
+	return reword(errors.Join(err, open.Close()))
+}
+
+// run syncs until ctx is canceled or an error needs the user.
+func (f *folder) run(ctx context.Context, r request) {
+	sync := func() error { return f.sync(ctx, r) }
+	Retry(ctx, f.state, sync, func(err error) time.Duration {
+		RecordStatus(f.state, f.options.Dir, foldersync.Status{Phase: foldersync.Retrying, Err: err})
+		f.fail(err)
+		isElsewhere := errors.Is(err, folderrelay.ErrOtherRelay) || errors.Is(err, foldersync.ErrCopy)
+		mayReturn := errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrStateReplaced)
+		if IsOffline(err) || mayReturn || isElsewhere {
+			return reopenInterval
+		}
+
+		slog.Warn("a folder has stopped syncing", "folder", f.options.Dir, "error", err)
+		return 0
+	})
+}
+
+func (f *folder) sync(ctx context.Context, r request) error {
+	// A new folder at the old path must not take the place of one that "hearth sync" has found elsewhere.
+	if dir := foldersync.Follow(f.options.Data, f.options.Dir); dir != f.options.Dir {
+		return fmt.Errorf("the folder has moved to %s. Choose it in Add folder and leave the passphrase empty, or restart Hearth", dir)
+	}
+
+	o, err := f.withSecrets(ctx, r.passphrase)
+	if err != nil {
+		return err
+	}
+	o.UploadPurged = r.uploadPurged
+
+	weekly := folderrelay.Weekly{RelayData: o.Data, OnResult: f.reportWeekly}
+	defer weekly.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	var open *foldersync.Folder
+	o.OnStatus = func(s foldersync.Status) {
+		if err := f.saveKey(ctx, open.Key()); err != nil {
+			slog.Warn("cannot save a folder's key; the next start needs the passphrase", "folder", o.Dir, "error", err)
+		}
+		f.report(s)
+		o.Key = open.Key()
+		weekly.Start(ctx, o, s)
+	}
+	if open, err = foldersync.Open(ctx, o); err != nil {
+		if errors.Is(err, client.ErrWrongPassphrase) {
+			f.key.Store(nil) // a corrupt key would also block the right passphrase
+		}
+		return err
+	}
+
+	if err := clearExpected(f.state); err != nil { // quitting the window is no problem
+		slog.Warn("cannot record that the window syncs a folder", "folder", o.Dir, "error", err)
+	}
+	return errors.Join(open.Run(ctx), open.Close())
+}
+
+// withSecrets completes the options. It reads the keyring only if it has to.
+func (f *folder) withSecrets(ctx context.Context, passphrase string) (o foldersync.Options, err error) {
+	o = f.options
+	o.Stream = f.stream()
+	o.Passphrase = passphrase
+	if key := f.key.Load(); key != nil {
+		o.Key = *key
+	} else if passphrase == "" {
+		if o.Key, err = folderkey.Load(ctx, f.state); err == nil {
+			f.key.CompareAndSwap(nil, new(o.Key))
+		}
+	}
+	return o, err
+}
+
+func (f *folder) stream() string { return f.status.Load().Stream }
+
+// saveKey stores key if it is known and has changed.
+func (f *folder) saveKey(ctx context.Context, key []byte) error {
+	if old := f.key.Load(); key == nil || old != nil && bytes.Equal(*old, key) {
+		return nil
+	}
+	f.key.Store(&key)
+	return folderkey.Save(ctx, f.state, key)
+}
+
+func (f *folder) report(s foldersync.Status) {
+	RecordStatus(f.state, f.options.Dir, s)
+	if s.Position != f.position {
+		f.position = s.Position
+		f.measured.Store(false)
+	}
+
+	next := *f.status.Load()
+	next.Recovered = s.Recovered
+	if s.Downloaded {
+		f.leftOffLoaded.Store(false) // the user may have edited the rules
+		if s.Sent+s.Received > 0 || !slices.Equal(s.Conflicts, next.Conflicts) {
+			f.loadConflicts(s.Conflicts)
+		}
+		f.update(func(d *admin.FolderDetails) {
+			d.MassChanges = s.MassChanges
+			d.Revision += s.Sent + s.Received
+		})
+		next.Conflicts = s.Conflicts
+	}
+
+	// A pass can end while large files still move. A failed pass lists no problems.
+	if s.Phase == foldersync.Idle || s.Phase == foldersync.Syncing && s.Downloaded {
+		next.Problems = convertProblems(s.Problems)
+		var held string
+		if i := slices.IndexFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held }); i >= 0 {
+			held = s.Problems[i].Message
+		}
+		f.update(func(d *admin.FolderDetails) {
+			d.Held = held
+			d.Warning = s.Warning
+			d.Dropped = s.Dropped
+		})
+	}
+
+	switch s.Phase {
+	case foldersync.Syncing:
+		f.track(s, time.Now())
+		f.publish(next, next.State, next.Message) // List shows a transfer that lasts
+	case foldersync.Idle:
+		f.track(s, time.Now())
+		next.LastSync = s.LastSync
+		f.publish(next, console.FolderUpToDate, "")
+	case foldersync.Retrying:
+		f.status.Store(&next)
+		f.fail(s.Err)
+	}
+}
+
+// reportCopy implements [foldersync.Options.OnCopy].
+func (f *folder) reportCopy(notice string) {
+	slog.Warn(`a folder was replaced by a copy; "hearth history" lists the changes`, "folder", f.options.Dir, "notice", notice)
+	f.update(func(d *admin.FolderDetails) {
+		d.Copy = notice
+		d.CopyFound = time.Now()
+	})
+}
+
+func convertProblems(problems []foldersync.Problem) (list []console.FileProblem) {
+	for _, p := range problems {
+		if p.Held { // see admin.FolderDetails
+			continue
+		}
+		list = append(list, console.FileProblem{
+			Path: p.Path, Message: p.Message, Skipped: p.Skipped, Purged: p.Purged, TooLarge: p.TooLarge, OnlyHere: p.OnlyHere, NoSpace: p.NoSpace,
+		})
+	}
+	return list
+}
+
+func (f *folder) loadConflicts(copies []string) {
+	conflicts, err := foldersync.Conflicts(f.options.Data, f.options.Dir, copies)
+	if err != nil {
+		slog.Warn("cannot read a folder's conflicts", "folder", f.options.Dir, "error", err)
+		conflicts = nil
+		for _, name := range copies {
+			conflicts = append(conflicts, admin.Conflict{Copy: console.FileVersion{Path: name}})
+		}
+	}
+	f.update(func(d *admin.FolderDetails) { d.Conflicts = conflicts })
+}
+
+func (f *folder) update(change func(*admin.FolderDetails)) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	change(&f.details)
+	wake.Signal(f.changed)
+}
+
+func (f *folder) reportWeekly(_ int64, err error) {
+	f.weeklyFailure.Store(nil)
+	if err != nil {
+		slog.Warn("cannot free up space", "folder", f.options.Dir, "error", err)
+		f.weeklyFailure.Store(new(reword(err).Error()))
+	}
+	wake.Signal(f.changed)
+}
+
+func (f *folder) fail(err error) {
+	f.endTransfer()
+	f.update(func(d *admin.FolderDetails) { d.NeedsSpace = needsSpace(err) })
+
+	state, message := console.FolderFailed, reword(err).Error()
+	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {
+	case isMoved:
+		state = console.FolderLocked
+		f.movedTo.Store(&moved.Stream)
+	case errors.Is(err, client.ErrForbidden) && strings.Contains(err.Error(), cause.Erased):
+		message += ". If it has moved to a new passphrase, enter that under More > Move to a new passphrase, or remove it here and join it again"
+	case IsOffline(err):
+		state = console.FolderOffline
+		if link.IsUnreachable(err) {
+			message = "" // the link's state has it
+		}
+	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
+		state = console.FolderLocked
+	case errors.Is(err, folderrelay.ErrOtherRelay):
+		state = console.FolderOtherRelay
+	case errors.Is(err, foldersync.ErrMissing):
+		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
+			"The other computers then get back the files that they lost during the move"
+	case errors.Is(err, foldersync.ErrCopy):
+		message += ". To sync from this copy instead, quit Hearth on the other copy, and rename that copy"
+	case needsSpace(err), errors.Is(err, cause.ErrNoMmap):
+	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
+		message += ". To start over, remove the folder here and join it again, which needs its passphrase or the recovery file"
+	}
+	f.publish(*f.status.Load(), state, message)
+}
+
+func (f *folder) publish(next console.Folder, state console.FolderState, message string) {
+	next.State, next.Message = state, message
+	f.status.Store(&next)
+	wake.Signal(f.changed)
+}
+
+// needsSpace reports whether err comes from a full disk or quota, on this computer or on the relay.
+func needsSpace(err error) bool {
+	return errors.Is(err, client.ErrQuota) || foldersync.IsDatabaseFull(err) || durable.DiskFull(err)
+}
+
+// IsOffline reports whether the relay is out of reach. That includes a refused token, which means
+// that the relay or link has restarted.
+func IsOffline(err error) bool {
+	return errors.Is(err, client.ErrUnavailable) || errors.Is(err, client.ErrRevoked)
+}

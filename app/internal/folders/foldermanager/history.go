@@ -1,0 +1,185 @@
+package foldermanager
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/admin"
+	"hearth/internal/admin/problem"
+	"hearth/relay/console"
+)
+
+// copiesDir, in the data folder, holds the files of [Manager.CopyVersion].
+const copiesDir = "opened-copies"
+
+// recheckTimeout limits how long a list of versions waits for the relay.
+const recheckTimeout = 5 * time.Second
+
+// Files implements [console.Folders].
+func (m *Manager) Files(dir string) ([]console.FileVersion, error) {
+	return convertVersions(foldersync.Files(m.data, dir))
+}
+
+// History implements [console.Folders].
+func (m *Manager) History(dir, path string) ([]console.FileVersion, error) {
+	versions, err := foldersync.History(m.data, dir, path)
+	hasExpired := slices.ContainsFunc(versions, func(v foldersync.Version) bool { return v.Expired })
+	if hasExpired && m.recheck(dir, path, versions) != nil {
+		for i := range versions {
+			versions[i].Expired = false // unknown, so the window offers a restore, which says what is wrong
+		}
+	}
+	return convertVersions(versions, err)
+}
+
+// recheck asks the relay about the expired versions.
+func (m *Manager) recheck(dir, path string, versions []foldersync.Version) error {
+	ctx, cancel := context.WithTimeout(m.ctx, recheckTimeout)
+	defer cancel()
+
+	_, o, err := m.unlock(ctx, dir)
+	if err != nil {
+		return err
+	}
+	return foldersync.Recheck(ctx, o, path, versions)
+}
+
+// Restore implements [console.Folders].
+func (m *Manager) Restore(ctx context.Context, dir string, v console.FileVersion) (kept string, err error) {
+	_, o, err := m.unlock(ctx, dir)
+	if err != nil {
+		return "", err
+	}
+	result, err := foldersync.Restore(m.limited(ctx), o, v.Path, v.Number)
+	return result.Kept, reword(err)
+}
+
+// Details implements [admin.Folders].
+func (m *Manager) Details(dir string) admin.FolderDetails {
+	f, err := m.find(dir)
+	if err != nil {
+		return admin.FolderDetails{}
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	d := f.details
+	d.From = f.transfer.from
+	d.BothWays = f.transfer.last.BothWays
+	d.Left = f.transfer.left(time.Now())
+	return d
+}
+
+// Changes implements [admin.Folders].
+func (m *Manager) Changes(dir string) ([]admin.Change, error) { return foldersync.Changes(m.data, dir) }
+
+// PlanRewind implements [admin.Folders].
+func (m *Manager) PlanRewind(ctx context.Context, dir string, w admin.Rewind) (admin.RewindPlan, error) {
+	_, o, err := m.unlock(ctx, dir)
+	if err != nil {
+		return admin.RewindPlan{}, err
+	}
+	plan, err := foldersync.PlanRewind(ctx, o, w)
+	return plan, reword(err)
+}
+
+// Rewind implements [admin.Folders].
+func (m *Manager) Rewind(ctx context.Context, dir string, w admin.Rewind, progress func(done, total uint64)) (admin.RewindPlan, error) {
+	f, o, err := m.unlock(ctx, dir)
+	if err != nil {
+		return admin.RewindPlan{}, err
+	}
+
+	plan, err := foldersync.Rewind(m.limited(ctx), o, w, unsigned(progress))
+	complete := err == nil && w.Path == "." && len(plan.Expired) == 0
+	undone := func(c admin.MassChange) bool { return c.Number == w.Undo || w.Before > 0 && c.Number >= w.Before }
+	f.update(func(d *admin.FolderDetails) { // a paused folder has no worker that would
+		d.Revision++
+		if complete {
+			d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), undone)
+		}
+	})
+	return plan, reword(err)
+}
+
+// CopyVersion implements [admin.Folders].
+func (m *Manager) CopyVersion(ctx context.Context, dir string, v console.FileVersion, progress func(done, total uint64)) (string, error) {
+	_, o, err := m.unlock(ctx, dir)
+	if err != nil {
+		return "", err
+	}
+
+	to := filepath.Join(m.data, copiesDir, rand.Text())
+	if err := os.MkdirAll(to, 0o700); err != nil {
+		return "", err
+	}
+
+	plan, err := foldersync.CopyEarlier(m.limited(ctx), o, admin.Rewind{Path: v.Path, Version: v.Number}, to, unsigned(progress))
+	if err != nil {
+		return "", reword(err)
+	}
+	if len(plan.Expired) > 0 {
+		return "", errors.New("this version has expired: the relay no longer has its content")
+	}
+
+	name := filepath.Join(to, path.Base(v.Path))
+	return name, os.Chmod(name, 0o400) // an edit would be deleted with the copy
+}
+
+func (m *Manager) deleteCopies() {
+	_ = os.RemoveAll(filepath.Join(m.data, copiesDir)) // Windows keeps an open file until the next call
+}
+
+// DismissMassChanges implements [admin.Folders].
+func (m *Manager) DismissMassChanges(dir string) error {
+	return m.edit(dir, func(f *folder) error {
+		if err := foldersync.DismissMassChanges(m.data, dir); err != nil {
+			return err
+		}
+		details := m.Details(dir)
+		details.MassChanges = nil
+		saveProblems(f.state, problem.OfFolder(*f.status.Load(), details))
+		f.update(func(d *admin.FolderDetails) { d.MassChanges = nil })
+		return nil
+	})
+}
+
+// ResolveConflict implements [admin.Folders].
+func (m *Manager) ResolveConflict(dir, path string, keepCopy bool) error {
+	f, o, err := m.unlock(m.ctx, dir)
+	if err != nil {
+		return err
+	}
+
+	err = foldersync.ResolveConflict(m.ctx, o, path, keepCopy)
+	f.loadConflicts(f.status.Load().Conflicts)
+	return reword(err)
+}
+
+// unlock returns a folder and its options with the key.
+func (m *Manager) unlock(ctx context.Context, dir string) (*folder, foldersync.Options, error) {
+	f, err := m.find(dir)
+	if err != nil {
+		return nil, foldersync.Options{}, err
+	}
+	o, err := f.withSecrets(ctx, "")
+	return f, o, err
+}
+
+func unsigned(progress func(done, total uint64)) func(done, total int64) {
+	return func(done, total int64) { progress(uint64(done), uint64(total)) }
+}
+
+func convertVersions(versions []foldersync.Version, err error) ([]console.FileVersion, error) {
+	list := make([]console.FileVersion, len(versions))
+	for i, v := range versions {
+		list[i] = console.FileVersion(v)
+	}
+	return list, err
+}

@@ -1,0 +1,106 @@
+package foldermanager
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"filippo.io/age"
+
+	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/admin"
+	"hearth/internal/data/recovery"
+	"hearth/relay/client"
+	"hearth/relay/console"
+)
+
+var errNoRelay = fmt.Errorf("%w: it is not running", client.ErrUnavailable)
+
+// Coverage implements [admin.Folders].
+func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
+	c, err := folderrelay.Coverage(ctx, m.data)
+	for i, folder := range c.Folders {
+		f, missing := m.find(folder.Dir)
+		if missing != nil || folder.State != admin.CoveragePending {
+			continue
+		}
+
+		if f.status.Load().State == console.FolderLocked {
+			c.Folders[i].State = admin.CoverageLocked
+			c.Folders[i].Reason = "enter the folder's passphrase"
+		}
+	}
+	return c, err
+}
+
+// UseRecoveryKey implements [admin.Folders].
+func (m *Manager) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
+	return folderrelay.ChooseRecoveryKey(ctx, m.data, publicKey)
+}
+
+// ReportRecoveryFileLost implements [admin.Folders].
+func (m *Manager) ReportRecoveryFileLost(ctx context.Context) error {
+	relay := m.relay()
+	if relay.URL == "" {
+		return errNoRelay
+	}
+	return foldersync.ReportRecoveryFileLost(ctx, m.data, relay)
+}
+
+// SealedFolders implements [admin.Folders].
+func (m *Manager) SealedFolders(ctx context.Context, recoveryFile string) (list []admin.SealedFolder, err error) {
+	relay, identities, err := m.openRecoveryFile(recoveryFile)
+	if err != nil {
+		return nil, err
+	}
+
+	sealed, err := foldersync.SealedFolders(ctx, relay, identities)
+	here := m.List()
+	for _, s := range sealed {
+		syncs := func(f console.Folder) bool { return f.Stream == s.Stream && f.State != console.FolderOtherRelay }
+		if i := slices.IndexFunc(here, syncs); i >= 0 {
+			s.Dir = here[i].Dir
+		}
+		list = append(list, s.SealedFolder)
+	}
+	return list, err
+}
+
+// JoinSealed implements [admin.Folders].
+func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown admin.SealedFolder, dir string, choose admin.Chooser) error {
+	if _, err := m.find(foldersync.Resolve(dir)); err == nil {
+		return fmt.Errorf("%s is already synced. If it asks for a passphrase, remove it here, which keeps its files, and join it again", dir)
+	}
+
+	relay, identities, err := m.openRecoveryFile(recoveryFile)
+	if err != nil {
+		return err
+	}
+
+	s, err := foldersync.FindSealed(ctx, relay, identities, shown.Stream)
+	switch {
+	case err != nil:
+		return reword(err)
+	case s.MovedTo != "":
+		return errors.New("this folder has moved to a new passphrase, and the recovery file does not open the new one. " +
+			"Enter that passphrase, or choose the recovery file on a computer that has the folder")
+	case s.Stream != shown.Stream || s.Creator != shown.Creator || !s.Created.Equal(shown.Created):
+		return errors.New("the folder on the relay has changed since it was shown. Choose it again")
+	}
+	return m.add(ctx, console.FolderRequest{Dir: dir, Stream: s.Stream, Join: true}, &s, choose)
+}
+
+func (m *Manager) openRecoveryFile(name string) (client.Relay, []age.Identity, error) {
+	file, err := recovery.Read(name)
+	if err != nil {
+		return client.Relay{}, nil, err
+	}
+
+	relay := m.relay()
+	if relay.URL == "" {
+		return client.Relay{}, nil, errNoRelay
+	}
+	return relay, file.Identities, nil
+}

@@ -1,0 +1,107 @@
+package foldermanager
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/internal/admin"
+	"hearth/internal/data/recovery"
+	"hearth/relay/client"
+	"hearth/relay/console"
+)
+
+// protect creates a recovery file, makes it the recipient and chooses it. It returns the path.
+func (f *fixture) protect() string {
+	file, err := recovery.Generate()
+	check(f.t, err)
+	path := filepath.Join(f.t.TempDir(), "recovery.txt")
+	check(f.t, file.Create(path))
+
+	_, err = f.server.Change(f.t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &file.PublicKeys[0]}})
+	check(f.t, err)
+
+	c, err := f.UseRecoveryKey(f.t.Context(), file.PublicKeys[0])
+	if err != nil || c.Recipient != file.PublicKeys[0] || c.Chosen != c.Recipient || c.Folders[0].State != admin.Covered {
+		f.t.Fatalf("coverage = %+v, %v", c, err)
+	}
+	return path
+}
+
+func TestJoinWithRecoveryFile(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	check(t, f.Pause(f.dir))
+	path := f.protect()
+
+	// A later folder is sealed by its sync, and cannot take the reserved name.
+	later := filepath.Join(t.TempDir(), recovery.Stream)
+	check(t, f.Add(t.Context(), console.FolderRequest{Dir: later, Passphrase: passphrase}))
+	apptest.Eventually(t, "the later folder is synced", func() bool { return f.List()[1].State == console.FolderUpToDate })
+
+	other := f.another()
+	err := other.Add(t.Context(), console.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: "forgotten", Join: true})
+	if !errors.Is(err, admin.ErrWrongPassphrase) || !strings.Contains(err.Error(), "recovery file") {
+		t.Errorf("a wrong passphrase: %v", err)
+	}
+
+	list, err := other.SealedFolders(t.Context(), path)
+	if err != nil || len(list) != 2 || list[0].Stream != "notes" || list[0].Creator == "" || list[1].Stream != recovery.Stream+"-2" {
+		t.Fatalf("folders = %+v, %v", list, err)
+	}
+
+	unseen := list[0]
+	unseen.Creator = "someone else"
+	if err := other.JoinSealed(t.Context(), path, unseen, other.dir, nil); err == nil || len(other.List()) > 0 {
+		t.Fatalf("a folder that was not shown: %v", err)
+	}
+
+	check(t, other.JoinSealed(t.Context(), path, list[0], other.dir, nil))
+	other.restart()
+	other.waitFor(console.FolderUpToDate)
+	if text, err := os.ReadFile(filepath.Join(other.dir, "todo.md")); string(text) != "one" {
+		t.Errorf("got %q, %v", text, err)
+	}
+	if list, err := other.SealedFolders(t.Context(), path); err != nil || list[0].Dir != other.dir || list[1].Dir != "" {
+		t.Errorf("after the join: %+v, %v", list, err)
+	}
+}
+
+func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	path := f.protect()
+	check(t, f.ReportRecoveryFileLost(t.Context()))
+	f.moveTo("", "new horse")
+	f.waitFor(console.FolderUpToDate)
+
+	if c, err := f.Coverage(t.Context()); err != nil || c.Folders[0].State != admin.CoverageLost {
+		t.Errorf("coverage = %+v, %v", c, err)
+	}
+
+	other := f.another()
+	list, err := other.SealedFolders(t.Context(), path)
+	if err != nil || len(list) != 1 || list[0].MovedTo != "notes--2" {
+		t.Fatalf("folders = %+v, %v", list, err)
+	}
+	if err := other.JoinSealed(t.Context(), path, list[0], other.dir, nil); err == nil || !strings.Contains(err.Error(), "has moved") {
+		t.Errorf("joining the ended stream: %v", err)
+	}
+}
+
+func TestRecoveryStreamIsNotJoinable(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	stream, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: recovery.Stream, Key: *f.all()[0].key.Load(), Create: true})
+	check(t, err)
+	check(t, errors.Join(stream.EnableBlobs(t.Context()), stream.Close()))
+
+	other := f.another()
+	streams, err := other.listStreams(t.Context())
+	if list := other.joinable(streams); err != nil || len(list) != 1 || list[0].Stream != "notes" {
+		t.Errorf("joinable = %+v, %v", list, err)
+	}
+}

@@ -1,0 +1,359 @@
+package foldersync
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"hearth/internal/data/appstate"
+	"hearth/internal/data/recovery"
+	"hearth/relay/client"
+	"hearth/relay/durable"
+	"hearth/relay/protocol"
+)
+
+// Folder is an open synced folder. It is not safe for concurrent use.
+type Folder struct {
+	options Options
+	state   string // see StateDir
+	marker  marker
+	owner   string // see [markerFile.Owner]
+	lock    *flock.Flock
+	db      *index
+	relay   client.Relay
+	client  *client.Stream // nil until the relay's address is known
+
+	joining      bool       // see joiningFile
+	indexChecked bool       // see checkIndex
+	lastReset    uint64     // see resetFile
+	keysSaved    bool       // see saveEarlierKeys
+	startKeys    streamKeys // for the start entry, if a reset recreates the stream
+
+	fingerprint fingerprint // of the directory that the index describes
+
+	previewed *replica // has read the log for Confirm; the first pass takes it
+
+	queue      *queue
+	transfers  *transferPool
+	poll       *poll // of Run
+	ignore     ignoreRules
+	status     Status
+	mass       massWatch
+	sealing    sealSchedule
+	disk       disk
+	progress   progress
+	windows    windowsNames
+	dropped    unrecovered
+	deletions  ownDeletions
+	replayed   replaySchedule
+	movedAgain bool   // see [Options.OnMoveRepeated]
+	runID      uint16 // see record.Run
+
+	temps    temps
+	repaired time.Time // when the relay's blobs were last compared with the log
+	foreign  time.Time // when a foreign entry was last skipped
+
+	damagedBlobs map[client.BlobID]bool // see [replica.damaged]
+
+	// crashPoint is called between the steps that change files, the index or the stream.
+	// Tests abort there.
+	crashPoint func()
+}
+
+// Check reports the errors that [Open] would find without a passphrase or the relay. It
+// returns the folder's stream, and whether Open would continue from an earlier sync.
+func Check(o Options) (stream string, known bool, err error) {
+	dir := Resolve(o.Dir)
+	state := StateDir(o.Data, o.Dir)
+	switch info, err := os.Stat(dir); {
+	case errors.Is(err, fs.ErrNotExist):
+		return "", false, fmt.Errorf("%w: %s", ErrMissing, dir)
+	case err != nil:
+		return "", false, err
+	case !info.IsDir():
+		return "", false, fmt.Errorf("%s is not a folder", dir)
+	}
+
+	if _, inside := Rel(dir, state); inside {
+		return "", false, fmt.Errorf("the data folder %s must be outside the synced folder %s", o.Data, dir)
+	}
+
+	if err := CheckNesting(o.Data, dir); err != nil {
+		return "", false, err
+	}
+
+	saved, err := readState(state)
+	if errors.Is(err, ErrNotSynced) {
+		name, err := protocol.ParseName(cmp.Or(o.Stream, StreamName(dir)))
+		if name == recovery.Stream {
+			return "", false, errReserved
+		}
+		return string(name), false, err
+	}
+	if err != nil {
+		return "", false, err
+	}
+
+	file, err := readMarkerFile(dir)
+	if err != nil {
+		return "", false, err
+	}
+
+	found := file.marker()
+	if found.Device == saved.Device {
+		if err := file.checkOwner(state); err != nil {
+			return "", false, err
+		}
+		found = saved // Open completes an interrupted move
+	}
+
+	for _, other := range []string{o.Stream, found.Stream} {
+		if other != "" && other != saved.Stream {
+			return "", false, fmt.Errorf("%w: %s was synced with %q, not %q", ErrOtherStream, dir, saved.Stream, other)
+		}
+	}
+
+	return saved.Stream, found == saved && !isLost(state, indexFile), nil
+}
+
+// Open locks a folder for syncing. The first time, it joins or creates the stream and
+// writes the marker; later it needs no network. The caller must call Close.
+func Open(ctx context.Context, o Options) (*Folder, error) {
+	o = o.withDefaults()
+	stream, known, err := Check(o)
+	if err != nil {
+		return nil, err
+	}
+
+	o.Stream = stream
+	f := &Folder{
+		options: o, state: StateDir(o.Data, o.Dir), owner: ownerPath(o.Data), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
+		damagedBlobs: make(map[client.BlobID]bool),
+		runID:        newRun(), crashPoint: func() {},
+	}
+	f.transfers = newTransferPool(filepath.Join(f.state, indexFile))
+	f.progress = progress{status: &f.status, notify: f.notify, background: f.transfers.moved, outage: f.transfers.outage}
+
+	if err := durable.MakeFolder(f.state); err != nil {
+		return nil, err
+	}
+
+	if f.lock, err = lockState(f.state, lockFile); err != nil {
+		return nil, err
+	}
+
+	if known {
+		err = f.resume(ctx)
+	} else {
+		err = f.join(ctx)
+	}
+	if err == nil {
+		err = f.relocate(ctx)
+	}
+	if err == nil {
+		err = f.claimMarker()
+	}
+	if err == nil {
+		err = f.db.setMaxFileSize(o.MaxFileSize)
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+
+	if o.Passphrase != "" {
+		debug.FreeOSMemory() // or Argon2id's 64 MiB would set the collector's next target
+	}
+	return f, nil
+}
+
+func (f *Folder) resume(ctx context.Context) (err error) {
+	if f.marker, err = readState(f.state); err != nil {
+		return err
+	}
+	f.joining = appstate.ReadOptional[bool](f.state, joiningFile, nil)
+	f.lastReset = appstate.ReadOptional[uint64](f.state, resetFile, nil)
+	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
+		return err
+	}
+	if isLost(f.state, streamFile) { // the index and the relay have all that it held
+		if err := removeDatabases(f.state, streamFile); err != nil {
+			return err
+		}
+	}
+	if err := f.completeMove(); err != nil {
+		return err
+	}
+	if err := f.connect(ctx); err != nil && !errors.Is(err, client.ErrUnavailable) {
+		return err
+	}
+	return nil
+}
+
+// join starts with an empty index, so the first pass deletes nothing on either side.
+func (f *Folder) join(ctx context.Context) (err error) {
+	if err := removeDatabases(f.state, indexFile, streamFile); err != nil {
+		return err
+	}
+
+	relay, err := f.options.Relay()
+	if err != nil {
+		return err
+	}
+
+	s, err := f.options.newStart(ctx, relay)
+	if err != nil {
+		return err
+	}
+
+	if err := f.dial(ctx, relay, s); err != nil {
+		return err
+	}
+
+	first, err := firstEntry(ctx, f.client)
+	if err != nil {
+		return err
+	}
+
+	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
+		return err
+	}
+	if err := f.db.setStart(first.Start); err != nil {
+		return err
+	}
+	f.indexChecked = true
+
+	if err := f.adoptSealed(ctx); err != nil {
+		return err
+	}
+
+	if err := f.confirmJoin(ctx); err != nil {
+		return err
+	}
+
+	if err := f.beginJoin(); err != nil {
+		return err
+	}
+
+	f.marker = marker{Stream: f.options.Stream, Device: rand.Uint64()} //nolint:gosec // unique, not secret
+	if err := f.marker.write(f.options.Dir, f.owner); err != nil {
+		return err
+	}
+
+	return f.marker.save(f.state)
+}
+
+// firstEntry returns the entry after the key entry, if there is one.
+func firstEntry(ctx context.Context, stream *client.Stream) (entry, error) {
+	for e, err := range stream.Read(ctx, client.Cursor{}, 2) {
+		if err != nil || e.Foreign {
+			return entry{}, err
+		}
+		return decodeEntry(e.Data)
+	}
+	return entry{}, nil
+}
+
+// checkMarker is stricter than [marker.check]: it also stops for a new owner that this process
+// cannot see, as from within a container.
+func (f *Folder) checkMarker() error {
+	found, err := readMarkerFile(f.options.Dir)
+	if err != nil {
+		return err
+	}
+
+	hasOtherOwner := len(found.Owner) > 0 && string(found.Owner) != f.owner
+	if found.marker() != f.marker || hasOtherOwner {
+		return markerChanged(f.options.Dir)
+	}
+	return nil
+}
+
+// connect opens the stream, or reopens it if the relay's address or access key has changed.
+func (f *Folder) connect(ctx context.Context) error {
+	relay, err := f.options.Relay()
+	if err != nil {
+		return err
+	}
+
+	if f.client == nil || relay != f.relay {
+		if err := f.disconnect(); err != nil {
+			return err
+		}
+		if err := f.dial(ctx, relay, f.db.start); err != nil {
+			return err
+		}
+	}
+	return f.checkIndex(ctx)
+}
+
+func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err error) {
+	o := f.options.clientOptions(relay, f.options.Stream, s)
+	o.State = filepath.Join(f.state, streamFile)
+	o.Create = f.options.Create
+	o.Exclusive = f.options.Exclusive
+	if s != nil {
+		o.Initial = [][]byte{encodeEntry(entry{format: format2, Start: s, Keys: f.startKeys})}
+	}
+
+	f.relay = relay
+	f.sealing = sealSchedule{} // the relay may have been restored, or the folder has moved
+	f.client, err = client.Open(ctx, o)
+	return err
+}
+
+func (f *Folder) disconnect() error {
+	f.poll.stop()
+	f.stopTransfers()
+
+	stream := f.client
+	if stream == nil {
+		return nil
+	}
+	f.options.Key = stream.Key()
+	f.client = nil
+	return stream.Close()
+}
+
+// Key returns the stream's key, or nil if it is not known yet. It can change when
+// [Status.Recovered] does. [Options.OnStatus] may call it.
+func (f *Folder) Key() []byte {
+	if f.client == nil {
+		return f.options.Key
+	}
+	return f.client.Key()
+}
+
+// Stream returns the name of the folder's stream.
+func (f *Folder) Stream() string { return f.options.Stream }
+
+// Close releases the folder.
+func (f *Folder) Close() error {
+	err := f.disconnect()
+	if f.db != nil {
+		err = errors.Join(err, f.db.Close())
+	}
+	return errors.Join(err, f.lock.Unlock())
+}
+
+func (f *Folder) newReplica() *replica {
+	r := newReplica(f.db, f.client)
+	if f.previewed != nil && f.previewed.stream == f.client {
+		r = f.previewed
+	}
+	f.previewed = nil
+	r.line = lineTo(f.relay.URL)
+	r.damaged = f.damagedBlobs
+	r.onPull = func() { f.progress.report(Syncing) }
+	r.onVersion = f.queue.noteVersion
+	r.onForeign = func() { f.foreign = time.Now() }
+	return r
+}

@@ -1,0 +1,226 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"path"
+	"time"
+
+	"hearth/app/internal/folders/folderwatch"
+)
+
+const (
+	minBackoff = 250 * time.Millisecond
+	maxBackoff = 10 * time.Second
+
+	// retryInterval is the time between two passes that retry problems, and check the marker.
+	retryInterval = time.Minute
+
+	// During a backlog, scans and the search for mass changes each take at most 1/scanShare of the time.
+	scanShare = 5
+)
+
+// Sync scans the folder and exchanges all changes with the relay. Files that cannot be
+// synced are listed in [Status.Problems] and cause no error.
+func (f *Folder) Sync(ctx context.Context) (Status, error) {
+	f.queue.clearPostponed()
+	f.replayed.time = time.Time{}
+	err := f.sync(ctx, everything(), func(string) {})
+	if err != nil {
+		f.stopTransfers()
+	}
+	return f.status, err
+}
+
+// sync runs a pass that looks for local changes within the dirty paths.
+func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
+	if !f.isBusy() {
+		f.status.Sent = 0
+		f.status.Received = 0
+	}
+	f.status.Err = nil
+	for name := range dirty {
+		f.queue.rescan(name)
+	}
+
+	if err := f.checkMarker(); err != nil {
+		return err
+	}
+
+	if err := f.relocate(ctx); err != nil {
+		return err
+	}
+
+	if err := f.connect(ctx); err != nil {
+		return err
+	}
+
+	f.sealIfDue(ctx) // before a first upload, which can take days
+
+	p := newPass(f, watch)
+	if err := p.run(ctx); err != nil {
+		f.forgetWork()
+		if errors.Is(err, errReplaced) {
+			return f.sync(ctx, nil, watch)
+		}
+		return err
+	}
+
+	if f.status.Sent > 0 || f.status.Received > 0 {
+		f.queue.noteChange()
+	}
+
+	f.sealIfDue(ctx) // after a reset
+	f.announceIfDue(ctx)
+	f.reportRepeatedMove(ctx)
+	return p.finish()
+}
+
+// Run syncs the folder whenever it or the stream changes. It retries failures and reports
+// them in [Status.Err]. It returns when ctx is canceled or an error needs the user, such as
+// [ErrMissing] or a wrong passphrase.
+func (f *Folder) Run(ctx context.Context) error {
+	w := folderwatch.New(f.options.Dir, pathToScan)
+	defer w.Close()
+
+	f.queue.setRunning(true)
+	f.transfers.patience = outagePatience
+	defer func() {
+		f.poll.stop()
+		f.stopTransfers()
+		f.queue.setRunning(false)
+		f.transfers.patience = 0
+	}()
+
+	retry := time.NewTicker(retryInterval)
+	defer retry.Stop()
+
+	dirty := everything()
+	backoff := minBackoff
+	for {
+		f.queue.setUnwatched(w.Partial())
+		err := f.sync(ctx, dirty, w.Add)
+		if err == nil {
+			dirty, err = f.wait(ctx, w, retry.C)
+		}
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err == nil && f.isBusy(): // the transfer that has failed may fail again
+			continue
+		case err == nil:
+			backoff = minBackoff
+			continue
+		case isPermanent(err):
+			return err
+		}
+
+		f.poll.stop()
+		f.status.Err = err
+		f.progress.report(Retrying)
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-f.transfers.ended: // downloads continue while uploads are refused
+			dirty = nil
+		case <-time.After(backoff):
+			dirty = everything()
+		}
+		backoff = min(2*backoff, maxBackoff)
+	}
+}
+
+// pathToScan returns the path to scan after name has changed, if any.
+func pathToScan(name string) (string, bool) {
+	if name == markerName {
+		return ".", true
+	}
+	return name, !isReserved(path.Base(name))
+}
+
+// wait blocks until a pass is due, and returns the paths to scan.
+func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan time.Time) (map[string]bool, error) {
+	q := f.queue
+	nextScan := q.scanned.Add(w.ScanDelay(q.scanTime, q.idleTime()))
+	if time.Now().After(nextScan) {
+		return everything(), nil
+	}
+	if f.hasBacklog() {
+		return f.changesSoFar(w), nil
+	}
+
+	cursor, err := acknowledge(f.db, f.client)
+	if err != nil {
+		return nil, err
+	}
+	f.poll = f.poll.renew(ctx, f.client, cursor)
+
+	var settled <-chan time.Time
+	if len(q.growing) > 0 {
+		settled = time.After(timestampTick / 6)
+	}
+
+	// Closing a file raises no event, and virus scanners open new files for a moment.
+	var closed <-chan time.Time
+	open := make(map[string]bool)
+	for name, err := range q.problems {
+		if errors.Is(err, errOpen) {
+			open[name] = true
+			closed = time.After(minRetry)
+		}
+	}
+
+	var requests <-chan time.Time
+	if w.Partial() {
+		requests = time.Tick(scanRequestPoll)
+	}
+
+	progress := f.nextProgress()
+	for {
+		select {
+		case <-requests:
+			if takeScanRequest(f.state) {
+				return everything(), nil
+			}
+		case <-closed:
+			return open, nil
+		case <-retry:
+			return q.retries(), nil
+		case <-time.After(time.Until(nextScan)):
+			return everything(), nil
+		case dirty := <-w.Changes():
+			maps.Copy(dirty, q.takeGrowing())
+			return dirty, nil
+		case <-settled:
+			return q.takeGrowing(), nil
+		case <-f.transfers.ended:
+			return q.takeGrowing(), nil
+		case <-f.transfers.vacancy():
+			return q.takeGrowing(), nil
+		case <-f.poll.done:
+			return q.takeGrowing(), f.poll.err
+		case <-progress:
+			progress = f.nextProgress()
+			f.progress.report(Syncing)
+			if f.mustHoldTransfer() {
+				return nil, nil //nolint:nilnil // no path is dirty
+			}
+		}
+	}
+}
+
+// changesSoFar returns the paths to scan between the rounds of a backlog.
+func (f *Folder) changesSoFar(w *folderwatch.Watcher) map[string]bool {
+	dirty := f.queue.takeGrowing()
+	if time.Since(f.queue.scanned) < scanShare*f.queue.scanTime {
+		return dirty
+	}
+
+	select {
+	case changed := <-w.Changes():
+		maps.Copy(dirty, changed)
+	default:
+	}
+	return dirty
+}

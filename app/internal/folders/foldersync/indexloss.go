@@ -1,0 +1,55 @@
+package foldersync
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"zombiezen.com/go/sqlite"
+
+	"hearth/internal/base/cause"
+)
+
+// errSplit contains its cure, because a saved problem has no hint.
+var errSplit = errors.New("this computer's index of the folder was emptied, so its files can differ from those of the other computers. " +
+	`With its passphrase or the recovery file at hand, remove the folder in the window or with "hearth sync --forget DIR", then join it again`)
+
+// ErrIndexDamaged is a cause of [ErrState].
+var ErrIndexDamaged = errors.New("this computer's index of the folder is damaged")
+
+// indexError wraps an error of the index's database in [ErrState].
+func indexError(err error) error {
+	if sqlite.ErrCode(err) == sqlite.ResultIOErrSHMMap {
+		return fmt.Errorf("%w in the data folder: %w", ErrState, cause.ErrNoMmap)
+	}
+
+	code := sqlite.ErrCode(err).ToPrimary()
+	if code == sqlite.ResultCorrupt || code == sqlite.ResultNotADB {
+		return fmt.Errorf("%w: %w: %w", ErrState, ErrIndexDamaged, err)
+	}
+	return fmt.Errorf("%w: %w", ErrState, err)
+}
+
+// isLost reports whether a database in a state directory is missing or has been emptied. SQLite
+// would take a file of up to one byte for a new database.
+func isLost(state, name string) bool {
+	info, err := os.Stat(filepath.Join(state, name))
+	if err != nil {
+		return errors.Is(err, fs.ErrNotExist)
+	}
+	return info.Size() <= 1
+}
+
+// skippedEntries counts the entries between the key entry and the start of an index in format 1.
+// An intact index skips only foreign entries and further key entries.
+func (x *index) skippedEntries() (uint64, error) {
+	if x.format() != format1 {
+		return 0, nil
+	}
+
+	const firstItem = 2 // the position after the key entry
+	first, err := x.queryCursor("SELECT cursor FROM entries ORDER BY seq LIMIT 1")
+	return max(first.Seq, firstItem) - firstItem, err
+}

@@ -1,0 +1,323 @@
+package foldersync
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"hearth/internal/base/escape"
+	"hearth/relay/client"
+)
+
+// The log has no renames: a rename is a new path and a deletion. This file makes the deletion
+// wait for the new path, on the computer that sends them and on those that receive them.
+
+// nameCacheTime limits the wait for a name to become free.
+const nameCacheTime = 5 * time.Second
+
+// renames finds the received deletions whose files are about to appear under other names.
+type renames struct {
+	index *index
+	tree  *tree
+	queue *queue
+
+	losesPrivateDir bool // on a disk without modes, where a new directory may be its new name
+
+	deletes   bool              // the round has deletions that wait
+	sizes     map[int64]bool    // of the files that were deleted here
+	sent      map[hash]int64    // the sync times of the content that the round has sent with such a size
+	deletions []record          // the bases of the received deletions
+	ends      map[int64]bool    // see ends; of the files to receive
+	dirs      map[string]bool   // the directories to receive, in lowercase
+	created   map[string]bool   // the directories that the round has received, until they inherit metadata
+	similar   map[int64]string  // the deleted files that wait, by their ends
+	sources   map[hash][]string // the deleted files that can be moved, by their content
+	oldNames  map[string]string // the deleted paths that wait, by their lowercase form
+}
+
+func newRenames(x *index, t *tree, q *queue) *renames {
+	return &renames{
+		index: x, tree: t, queue: q, sizes: make(map[int64]bool), sent: make(map[hash]int64),
+		ends: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
+		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
+	}
+}
+
+// add notes a head that this computer has to apply.
+func (n *renames) add(f fileState) {
+	switch f.head.Kind {
+	case kindNone:
+		if f.base.Kind != kindNone {
+			n.deletions = append(n.deletions, f.base)
+		}
+	case kindDir:
+		n.dirs[strings.ToLower(f.head.Path)] = true
+	case kindFile:
+		n.expect(ends(f.head))
+	}
+}
+
+// expect notes the ends of a file to receive.
+func (n *renames) expect(ends []int64) {
+	for _, end := range ends {
+		n.ends[end] = true
+	}
+}
+
+// noteSent notes a new version, which may be the new name of a file that was deleted here.
+func (n *renames) noteSent(version record) {
+	if len(version.Chunks) > 0 && n.sizes[version.size()] {
+		n.sent[version.contentID()] = version.Synced
+	}
+}
+
+// newNameTime returns the sync time with which the round has sent the content of base, or 0.
+func (n *renames) newNameTime(base record) int64 {
+	if len(n.sent) == 0 {
+		return 0
+	}
+	return n.sent[base.contentID()]
+}
+
+// involves reports whether t may be the new name of a path that the round deletes. Both then
+// belong in one round.
+func (n *renames) involves(t task) bool {
+	if t.incoming {
+		return len(n.sources[t.content]) > 0
+	}
+	return n.sizes[t.size]
+}
+
+// delay marks the received deletions that may be part of a rename as late. It marks the
+// parents of every late path too, because they cannot be deleted or replaced earlier.
+func (n *renames) delay() error {
+	work := n.queue.work
+	for _, base := range n.deletions {
+		lower := strings.ToLower(base.Path)
+		t, ok := work[base.Path]
+		if !ok || !n.dirs[lower] && !slices.ContainsFunc(ends(base), func(end int64) bool { return n.ends[end] }) {
+			continue
+		}
+		t.late = true
+		n.queue.addWork(base.Path, t)
+		n.oldNames[lower] = base.Path
+		n.sources[base.contentID()] = append(n.sources[base.contentID()], base.Path)
+		for _, end := range ends(base) {
+			n.similar[end] = base.Path
+		}
+	}
+	n.deletions = nil
+
+	for name, t := range work {
+		if t.deletion && !t.incoming {
+			f, err := n.index.file(name)
+			if err != nil {
+				return err
+			}
+			n.sizes[f.base.size()] = true
+		}
+
+		n.deletes = n.deletes || t.late
+		for dir := path.Dir(name); t.late && dir != "."; dir = path.Dir(dir) {
+			if parent, ok := work[dir]; ok {
+				parent.late = true
+				n.queue.addWork(dir, parent)
+			}
+		}
+	}
+	return nil
+}
+
+// takeSource returns a deleted file with the content of head, if this computer still has one.
+func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
+	if len(n.sources) == 0 || len(head.Chunks) == 0 {
+		return nil, nil
+	}
+
+	content := head.contentID()
+	for i, name := range n.sources[content] {
+		f, err := n.index.file(name)
+		if err != nil {
+			return nil, err
+		}
+		if f.head.Kind != kindNone || f.base.Kind != kindNone && !f.headFollows() {
+			continue
+		}
+
+		// Moving destroys nothing, so an unchanged stamp is proof enough.
+		l, err := n.tree.stat(name)
+		if err == nil && l.stamp != stampUnknown && l.stamp == f.stamp {
+			l.Chunks = f.base.Chunks
+		} else {
+			l, err = n.tree.readContext(ctx, name)
+		}
+
+		if err == nil && l.sameContent(head) {
+			n.sources[content] = n.sources[content][i+1:]
+			return &l, nil
+		}
+	}
+
+	delete(n.sources, content)
+	for _, end := range ends(head) { // a file that was also edited keeps its metadata
+		if name, ok := n.similar[end]; ok && !n.tree.former[head.Path].isFile() {
+			n.tree.former[head.Path], _ = n.tree.lookup(name)
+		}
+	}
+	return nil, nil
+}
+
+// inheritDirectories gives the new directories above a moved file the local metadata of the
+// deleted ones above its old name. It never opens a private one.
+func (n *renames) inheritDirectories(from, to string) {
+	for runtime.GOOS != "windows" {
+		from = path.Dir(from)
+		to = path.Dir(to)
+		if !n.created[to] || !n.queue.work[from].deletion {
+			return
+		}
+		delete(n.created, to)
+
+		old, _ := n.tree.lookup(from)
+		created, _ := n.tree.lookup(to)
+		wouldOpen := isPrivate(created.info) && !isPrivate(old.info)
+		if old.info != nil && created.info != nil && !wouldOpen {
+			copyDirMetadata(n.tree, created, old)
+		}
+	}
+}
+
+// copyDirMetadata ignores failures, which leave dir like any new directory.
+func copyDirMetadata(t *tree, dir, old location) {
+	file, err := t.root.Open(dir.disk)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+
+	if mode, err := t.copyMetadata(file, old); err == nil {
+		_ = file.Chmod(mode | 0o700 | old.info.Mode()&(fs.ModeSetgid|fs.ModeSticky))
+	}
+}
+
+// changeCase gives l's name to the deleted path that the file system takes for it, and
+// reports whether there is one. A directory keeps what it holds, such as ignored files.
+func (n *renames) changeCase(l local, computer string) (bool, error) {
+	lower := strings.ToLower(l.Path)
+	old, ok := n.oldNames[lower]
+	if !ok {
+		return false, nil
+	}
+	delete(n.oldNames, lower)
+	old = path.Join(path.Dir(l.Path), path.Base(old)) // a parent may have changed its case too
+
+	from, err := n.tree.stat(old)
+	if from.info == nil || err != nil {
+		return false, err
+	}
+
+	// Some systems ignore a rename that changes only the case. A crash between the two
+	// steps leaves a conflict copy.
+	via, err := n.tree.conflictCopy(record{Path: old, Computer: computer, Modified: n.tree.widen(from).Modified})
+	if err != nil {
+		return false, err
+	}
+	if err := n.tree.rename(from.disk, via.disk); err != nil {
+		return false, failFile(l.Path, err)
+	}
+
+	for _, names := range n.sources {
+		for i, name := range names {
+			if within(name, old) {
+				names[i] = l.Path + name[len(old):]
+			}
+		}
+	}
+
+	clear(n.tree.dirs)
+	n.queue.rescan(l.Path)
+	n.queue.rescan(via.Path)
+
+	// FUSE and network shares remember for a moment that the name exists.
+	for start := time.Now(); time.Since(start) < nameCacheTime; time.Sleep(nameCacheTime / 50) {
+		if _, err := n.tree.root.Lstat(l.disk); isGone(err) {
+			return true, failFile(l.Path, n.tree.rename(via.disk, l.disk))
+		}
+	}
+	return false, failFile(l.Path, n.tree.rename(via.disk, from.disk))
+}
+
+// stuck describes the new paths that wait, or could not be sent or received. A file for which the relay
+// has no room is not among them: a renamed one needs none.
+type stuck struct {
+	received map[int64]string // by the ends of their content
+	local    map[int64]string // by their size; their content may be unknown
+}
+
+func (n *renames) findStuck() (stuck, error) {
+	s := stuck{received: make(map[int64]string), local: make(map[int64]string)}
+	for name, t := range n.queue.waiting {
+		for _, end := range t.ends {
+			s.received[end] = name
+		}
+		if !t.incoming && t.size > 0 {
+			s.local[t.size] = name
+		}
+	}
+
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(n.queue.problems)), n.queue.failed) {
+		f, err := n.index.file(name)
+		if err != nil {
+			return s, err
+		}
+
+		if !f.hasApplied() {
+			for _, end := range ends(f.head) {
+				s.received[end] = name
+			}
+			continue
+		}
+
+		at, _ := n.tree.lookup(name)
+		isNew := at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile
+		if isNew && !isAny(n.queue.problems[name], errPurged, errRepository, errBackup, client.ErrQuota) {
+			s.local[at.info.Size()] = name
+		}
+	}
+	return s, nil
+}
+
+// checkRenamed fails if a deletion has to wait for a stuck path.
+func (n *renames) checkRenamed(name string, s stuck) error {
+	if len(s.received)+len(s.local) == 0 {
+		return nil
+	}
+
+	f, err := n.index.file(name)
+	if err != nil {
+		return err
+	}
+
+	if f.hasApplied() && n.newNameTime(f.base) != 0 {
+		return nil
+	}
+
+	target := s.local[f.base.size()]
+	if !f.hasApplied() {
+		target = ""
+		for _, end := range ends(f.base) {
+			target = max(target, s.received[end])
+		}
+	}
+
+	if target == "" || target == name {
+		return nil
+	}
+	return failFile(name, fmt.Errorf("%w %s is synced", errRenaming, escape.Quote(target)))
+}

@@ -1,0 +1,47 @@
+package phones
+
+import (
+	"errors"
+	"net/http"
+
+	"hearth/app/internal/folders/foldersync"
+	"hearth/relay/guard"
+)
+
+// statuses maps the errors of the file layer.
+var statuses = []struct {
+	err    error
+	status int
+}{
+	{foldersync.ErrUnavailable, http.StatusServiceUnavailable},
+	{foldersync.ErrNotFound, http.StatusNotFound},
+	{foldersync.ErrNoParent, http.StatusConflict},
+	{foldersync.ErrCollision, http.StatusConflict},
+	{foldersync.ErrExists, http.StatusMethodNotAllowed},
+	{foldersync.ErrIsDir, http.StatusMethodNotAllowed},
+	{foldersync.ErrForbidden, http.StatusForbidden},
+	{foldersync.ErrName, http.StatusBadRequest},
+	{foldersync.ErrPrecondition, http.StatusPreconditionFailed},
+	{foldersync.ErrTooLarge, http.StatusRequestEntityTooLarge},
+	{foldersync.ErrNoSpace, http.StatusInsufficientStorage},
+}
+
+// statusOf returns the status and the text for an error of the file layer or of
+// [guard.StreamBody]. Any other error is 503, since apps delete their copies after a 404.
+func statusOf(err error) (status int, message string) {
+	for _, known := range statuses {
+		if errors.Is(err, known.err) {
+			return known.status, err.Error()
+		}
+	}
+
+	switch {
+	case errors.As(err, new(*guard.TooLargeError)):
+		return http.StatusRequestEntityTooLarge, err.Error()
+	case errors.As(err, new(*guard.EncodingError)):
+		return http.StatusUnsupportedMediaType, err.Error()
+	case errors.As(err, new(*guard.BodyError)):
+		return http.StatusBadRequest, "The upload was interrupted. Send it again."
+	}
+	return http.StatusServiceUnavailable, "The computer could not read or write the file. Try again later."
+}

@@ -1,0 +1,187 @@
+package browse
+
+import (
+	"bytes"
+	"crypto/rand"
+	"encoding/csv"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"hearth/internal/base/escape"
+	"hearth/internal/series"
+	"hearth/internal/testutil/alloctest"
+)
+
+func TestRow(t *testing.T) {
+	for want, record := range map[string]Record{
+		"Lunch at noon":                        entry("Lunch at\r\nnoon\n"),
+		`red\u001b[2J`:                         entry("\x1b[31mred\x1b[2J"),
+		"empty":                                entry(""),
+		"white space":                          entry("\n "),
+		"{}":                                   entry("{}"),
+		"[info] up":                            entry("[info] up"),
+		"binary, 3 B":                          entry("\xff\x00\x01"),
+		"encrypted, 62 B":                      entry("S\x01" + strings.Repeat("a", 60)),
+		"unreadable, 184 B":                    event(`{"no":"type"}`),
+		"type a · box.id abc · tags 1, 2":      entry(`{"type":"a", "box":{"id":"abc"},"no":null,"tags":[1,2]}`),
+		"n 1234 · 1 h'ff'":                     entry("\xbf\x61n\x19\x04\xd2\x01\xd8\x40\x41\xff\xff"),
+		"message hi · room attic · run_id 7":   event(`{"type":"a","run_id":7,"data":{"room":"attic","message":"hi"},"body":"…"}`),
+		"a " + strings.Repeat("ü", 120) + "…":  entry(`{"a": "` + strings.Repeat("ü", 1<<20) + `"}`),
+		"b " + strings.Repeat("\"", 120) + "…": entry(`{"b": "` + strings.Repeat(`\"`, 1<<20) + `"}`),
+		strings.Repeat("[", 240) + "…":         entry(strings.Repeat("[", 1<<20)),
+	} {
+		if got := record.Row("").String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestRowOfHugeEntryIsCheap(t *testing.T) {
+	record := entry("[" + strings.Repeat("1,", 4<<20) + "1]")
+	if n := alloctest.Bytes(func() { record.Row("") }); n > 1<<20 {
+		t.Errorf("allocated %d bytes", n)
+	}
+}
+
+func TestNumbers(t *testing.T) {
+	record := entry(`{"c":-1.5,"d":{"load":[2,{"x":"3e1"}]},"big":1e999,"word":"NaN","phone":"+49","day":"2026-12-28"}`)
+	names := []string{"c", "d.load[0]", "d.load[1].x"}
+	if got := record.NumericFields(); !slices.Equal(got, names) {
+		t.Errorf("got %q, want %q", got, names)
+	}
+	for i, want := range []float64{-1.5, 2, 30} {
+		if got, _, _ := chartedValue(record, names[i]); got != want {
+			t.Errorf("%s is %v, want %v", names[i], got, want)
+		}
+	}
+	if got, _, _ := chartedValue(entry("21.5\n"), "value"); got != 21.5 {
+		t.Errorf("a bare number is %v", got)
+	}
+}
+
+func TestBooleans(t *testing.T) {
+	for _, record := range []Record{entry(`{"a":false,"b":"true","n":2}`), entry("\xa3\x61a\xf4\x61b\xf5\x61n\x02")} {
+		names := record.NumericFields()
+		if !slices.Equal(names, []string{"a", "b", "n"}) {
+			t.Errorf("%s has the fields %q", record.Text(), names)
+		}
+		for i, name := range names {
+			n, states, _ := chartedValue(record, name)
+			if isBoolean := states != 0; n != float64(i) || isBoolean != (name != "n") {
+				t.Errorf("%s of %s is %v, and boolean: %v", name, record.Text(), n, isBoolean)
+			}
+		}
+	}
+}
+
+// csvRows returns the header and rows for records, without the four fixed columns.
+func csvRows(t *testing.T, records ...Record) [][]string {
+	t.Helper()
+	table := newTable(false, nil)
+	for _, r := range records {
+		table.fill(r)
+	}
+	data := table.header()
+	for _, r := range records {
+		data = table.appendRow(data, r)
+	}
+
+	rows, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range rows {
+		rows[i] = rows[i][4:]
+	}
+	return rows
+}
+
+func TestCSV(t *testing.T) {
+	got := csvRows(t, entry(`{"time":-4.5,"=a":" =1+1"}`), entry(`{"time":"-2+3","n":[12345678901234567890]}`), entry("\"ü\",\nb"), entry("\xff"))
+	want := [][]string{
+		{"content.time", "'=a", "n[0]", "value", "base64"},
+		{"-4.5", "' =1+1", "", "", ""},
+		{"'-2+3", "", "12345678901234567890", "", ""},
+		{"", "", "", "\"ü\",\nb", ""},
+		{"", "", "", "", "/w=="},
+	}
+	if !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	for _, content := range []string{"[" + strings.Repeat("1,", 2*maxColumns) + "2]", `{"a.b":1,"a":{"b":2}}`} {
+		row := csvRows(t, entry(content))[1]
+		if len(row) > maxColumns+1 || row[len(row)-1] != content {
+			t.Errorf("%s lost fields: %q", content, row)
+		}
+	}
+}
+
+func TestRowBufferIsBounded(t *testing.T) {
+	var buffer rowBuffer
+	noise := make([]byte, blockSize)
+	rand.Read(noise)
+	for size := 0; buffer.add(csvRow{cells: noise}); size += len(noise) {
+		if size > maxBuffered {
+			t.Fatalf("the buffer holds %d bytes", size)
+		}
+	}
+}
+
+// Any entry has a safe row, valid CSV and exact JSON, and the prefilter never changes a result.
+func FuzzEntry(f *testing.F) {
+	for _, seed := range []string{
+		`{"a":[1e400,{"b":"\u00fc\ud800"}],"":{}}`, "{\n}", " [1]", `[12345678901234567890]`, `]}"\`, "text\r\n", "",
+		"\xff\x00", "\xa1\x81\x01\x7f\x61a\xff", "\xc2\x41\x01", `{"MESSAGE":[27,65]}`,
+	} {
+		f.Add(seed, "a.b Ü")
+	}
+	f.Fuzz(func(t *testing.T, data, search string) {
+		record := entry(data)
+		partial := record
+		partial.Partial = true
+		for _, row := range []string{record.Row("").String(), record.WithJournalText().Row("").String(), partial.Row("").String()} {
+			if row != escape.TerminalLine(row) {
+				t.Errorf("unsafe row %q", row)
+			}
+		}
+		record.Row(search)
+		csvRows(t, record)
+
+		var saved struct {
+			JSON   json.RawMessage
+			Text   string
+			Base64 []byte
+		}
+		line := appendJSON(nil, record)
+		err := json.Unmarshal(line, &saved)
+		if err != nil || string(saved.JSON)+saved.Text+string(saved.Base64) != data || bytes.Count(line, []byte("\n")) != 1 {
+			t.Errorf("saved as %q: %v", line, err)
+		}
+
+		if m, _ := newMatcher(search, ""); m != nil {
+			filtered := m.matchEntry(record.Content)
+			m.prefilter = prefilter{}
+			if m.matchEntry(record.Content) != filtered {
+				t.Error("the prefilter changed the result")
+			}
+		}
+	})
+}
+
+func chartedValue(r Record, name string) (float64, series.StateSet, bool) {
+	return newValueFinder(name).find(r.document())
+}
+
+func TestActorCacheIsBounded(t *testing.T) {
+	actors := actorCache{}
+	for run := range 3 * maxMatches {
+		actors.parse(fmt.Appendf(nil, `{"kind":"agent","run_id":"%d"}`, run))
+	}
+	if len(actors) > maxMatches {
+		t.Errorf("%d actors", len(actors))
+	}
+}

@@ -1,0 +1,82 @@
+// Package refusal words the details of a refusal, so that the window and "hearth refusals" say the same.
+// The texts are untrusted.
+package refusal
+
+import (
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+
+	"hearth/internal/base/cause"
+	"hearth/relay/console"
+)
+
+// Details returns a line with the device, the request and the repeats of r.
+func Details(r console.Refusal, keys []console.Key, now time.Time) string {
+	parts := []string{Device(r, keys)}
+	if r.Path == "" || r.Stream != "" && r.Action != console.ActionOther {
+		parts = append(parts, doing(r))
+	}
+	if r.Path != "" {
+		parts = append(parts, r.Method+" "+r.Path)
+	}
+	if r.Times > 1 {
+		parts = append(parts, humanize.Comma(int64(r.Times))+" times since "+formatStart(r.First.Local(), now.Local()))
+	}
+	return strings.Join(parts, " · ")
+}
+
+// Device returns the name and the address of the client. A client without a key may be any app
+// at its address, so Device then names the device that was last seen there.
+func Device(r console.Refusal, keys []console.Key) string {
+	if r.Key != "" {
+		return Name(r.Key, keys) + " (" + r.Client + ")"
+	}
+
+	var last console.Key
+	for _, k := range keys {
+		if k.Address == r.Client && k.LastSeen.After(last.LastSeen) {
+			last = k
+		}
+	}
+
+	addr, err := netip.ParseAddr(r.Client)
+	if last.ID == "" || err != nil || addr.IsLoopback() {
+		return r.Client
+	}
+	return r.Client + " (last used by " + last.Name + ")"
+}
+
+// Name returns the name of the key with an ID, or "" for an empty ID.
+func Name(id string, keys []console.Key) string {
+	if id == "" {
+		return ""
+	}
+	for _, k := range keys {
+		if k.ID == id {
+			return k.Name
+		}
+	}
+	return "key " + id
+}
+
+// doing is like [console.Doing], and knows the failures that precede a request.
+func doing(r console.Refusal) string {
+	switch r.Code {
+	case cause.TLSFailed:
+		return "TLS handshake"
+	case cause.PairingUnfinished:
+		return "pairing"
+	}
+	return console.Doing(r)
+}
+
+// formatStart formats t to the minute, with its date unless that is the date of now.
+func formatStart(t, now time.Time) string {
+	if t.Format(time.DateOnly) == now.Format(time.DateOnly) {
+		return t.Format("15:04")
+	}
+	return t.Format("2006-01-02 15:04")
+}

@@ -1,0 +1,54 @@
+// Package scopekey holds the key of a rule's scope that the rules, the engine, the alerts and
+// their displays share. It is not in package rules, whose exported names are frozen.
+package scopekey
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"hearth/internal/base/escape"
+)
+
+// Unscoped is the scope key of a rule without scope fields.
+const Unscoped = "[]"
+
+// Format returns the values of a key, separated by commas. The caller escapes the result.
+func Format(key string) string {
+	var values []json.RawMessage
+	if json.Unmarshal([]byte(key), &values) != nil {
+		return key
+	}
+
+	texts := make([]string, len(values))
+	for i, v := range values {
+		if v[0] != '"' || json.Unmarshal(v, &texts[i]) != nil {
+			texts[i] = string(v)
+		}
+	}
+	return strings.Join(texts, ", ")
+}
+
+// DescribeActive describes the active scopes of a state rule, as in `active for "front", "garage"`.
+// The keys are the first of count scopes.
+func DescribeActive(keys []string, count int) string {
+	if len(keys) == 1 && keys[0] == Unscoped {
+		return "active"
+	}
+	return "active for " + List(keys, count)
+}
+
+// List names the first of count scopes, as in `"front", "garage" and 3 more`.
+func List(keys []string, count int) string {
+	const maxName = 80 // bytes
+
+	names := make([]string, len(keys))
+	for i, key := range keys {
+		names[i] = escape.Quote(escape.Abbreviate(Format(key), maxName))
+	}
+	text := strings.Join(names, ", ")
+	if more := count - len(keys); more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
+}
