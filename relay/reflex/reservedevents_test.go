@@ -7,11 +7,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/automation/eventtype"
+	"hearth/internal/automation"
 )
 
 func TestReservedEventsMatchReservedTypes(t *testing.T) {
-	if diff := cmp.Diff(eventtype.Reserved, slices.Sorted(maps.Keys(ReservedEvents()))); diff != "" {
-		t.Errorf("(-eventtype.Reserved +ReservedEvents)\n%s", diff)
+	if diff := cmp.Diff(automation.Reserved, slices.Sorted(maps.Keys(ReservedEvents()))); diff != "" {
+		t.Errorf("(-automation.Reserved +ReservedEvents)\n%s", diff)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"hearth/internal/automation/scopekey"
+	"hearth/internal/automation"
 	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
@@ -105,7 +105,7 @@ func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.
 
 	health, err := svc.relay.Engine.RuleHealth(ctx, ref, r.Name, row.LastRun)
 	if active := health.Active; active != nil {
-		out.Active = scopekey.DescribeActive(active.Keys, active.Count)
+		out.Active = automation.DescribeActive(active.Keys, active.Count)
 	}
 	out.Warning, out.Due = render.Line(health.Warning, maxSummaryLen), health.Due
 	out.Unarmed, out.Overdue = health.Absence == reflex.AbsenceWaiting, health.Absence == reflex.AbsenceOverdue

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"hearth/internal/automation/braces"
+	"hearth/internal/automation"
 	"hearth/internal/bucket"
 	"hearth/relay/reflex/rules"
 )
@@ -158,7 +158,7 @@ func (n node) literal() string {
 		n.fail("empty", "must not be empty")
 	case utf8.RuneCountInString(text) > rules.MaxName:
 		n.fail("too_long", "must be at most %d characters", rules.MaxName)
-	case strings.Contains(text, braces.Open):
+	case strings.Contains(text, automation.Open):
 		n.fail("expression", "must not contain an expression")
 	}
 	return text

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/automation/braces"
+	"hearth/internal/automation"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )
@@ -87,16 +87,16 @@ func (n node) text(allowSecrets bool) textTemplate {
 	}
 	t := textTemplate{path: strings.Join(n.loc, ".")}
 	for s != "" {
-		literal, rest, found := strings.Cut(s, braces.Open)
+		literal, rest, found := strings.Cut(s, automation.Open)
 		if literal != "" {
 			t.parts = append(t.parts, part{literal: literal})
 		}
 		if !found {
 			break
 		}
-		expression, rest, closed := braces.Cut(rest)
+		expression, rest, closed := automation.Cut(rest)
 		if !closed {
-			n.fail("expression", "expression opened with %s has no closing %s", braces.Open, braces.Close)
+			n.fail("expression", "expression opened with %s has no closing %s", automation.Open, automation.Close)
 			break
 		}
 		t.parts = append(t.parts, part{expression: n.expression(expression, allowSecrets)})

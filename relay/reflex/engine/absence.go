@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/automation"
 	"hearth/internal/automation/jobrule"
-	"hearth/internal/automation/scopekey"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
@@ -126,7 +126,7 @@ func (h historyReader) fromSave(ctx context.Context, stream store.Stream, v *ver
 	}
 
 	saved, err = h.streamTime(ctx, stream, saved)
-	return latestMatches{scopekey.Unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
+	return latestMatches{automation.Unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
 }
 
 // absence returns the rule's pattern, or the zero value if it is of another kind.

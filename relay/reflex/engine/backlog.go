@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"hearth/internal/automation/rulestate"
+	"hearth/internal/automation"
 	"hearth/internal/base/cause"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
@@ -104,7 +104,7 @@ func (a *Analyst) predictStart(ctx context.Context, stream store.Stream, rule *v
 	}
 
 	switch row := status.Rules[i]; row.Definition {
-	case rulestate.LostDefinition:
+	case automation.LostDefinition:
 		return row.SilentThrough, nil
 	case rule.spec.Definition():
 		return max(row.Cursor, row.SilentThrough), nil

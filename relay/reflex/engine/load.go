@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/automation/rulestate"
+	"hearth/internal/automation"
 	"hearth/internal/base/clock"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -104,8 +104,8 @@ func (l *loader) pause(rule string, row store.Progress) {
 
 // retire drops the state of a rule that no longer applies to the stream.
 func (l *loader) retire(rule string, row store.Progress) {
-	if row.Definition != rulestate.RetiredDefinition {
-		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: rulestate.RetiredDefinition}
+	if row.Definition != automation.RetiredDefinition {
+		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: automation.RetiredDefinition}
 		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now, DropStates: true})
 	}
 }
@@ -156,11 +156,11 @@ func (l *loader) restart(ctx context.Context, m *activeRule) (states []store.Sco
 	r.stream.Head = l.status.Head
 	reason := reasonChanged
 	switch {
-	case r.was.Definition == rulestate.LostDefinition && r.keepsStates():
+	case r.was.Definition == automation.LostDefinition && r.keepsStates():
 		reason = reasonReplayed
 		err = r.recover(ctx)
 		l.stateBytes = r.size
-	case r.was.Definition == rulestate.LostDefinition:
+	case r.was.Definition == automation.LostDefinition:
 		reason = reasonReplayed
 		r.progress = m.spec.Rebuild(m.progress, 0, r.was.SilentThrough)
 		r.states, err = l.arm(ctx, m.version, 0)

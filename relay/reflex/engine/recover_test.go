@@ -5,14 +5,14 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/automation/rulestate"
+	"hearth/internal/automation"
 	"hearth/relay/reflex/rules"
 )
 
 func TestRepairedStateDecodes(t *testing.T) {
 	t.Parallel()
 	var s rules.State
-	if err := json.Unmarshal(rulestate.Active(`{"room":"hall"}`, 7, 9), &s); err != nil {
+	if err := json.Unmarshal(automation.Active(`{"room":"hall"}`, 7, 9), &s); err != nil {
 		t.Fatal(err)
 	}
 

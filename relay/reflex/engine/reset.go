@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/automation/rulestate"
+	"hearth/internal/automation"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -86,7 +86,7 @@ func (r *reset) replay(ctx context.Context, from uint64, refire bool) error {
 func (r *reset) skip(ctx context.Context) error {
 	head := r.stream.Head
 	r.progress = r.rule.spec.Rebuild(r.previous(), head, head)
-	evaluated := r.was != store.Progress{} && r.was.Definition != rulestate.RetiredDefinition
+	evaluated := r.was != store.Progress{} && r.was.Definition != automation.RetiredDefinition
 	switch {
 	case r.rule.isAbsence():
 		return r.skipAbsence(ctx)

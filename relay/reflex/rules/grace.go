@@ -3,7 +3,7 @@ package rules
 import (
 	"time"
 
-	"hearth/internal/automation/scopekey"
+	"hearth/internal/automation"
 )
 
 // Nothing can report while the relay is off. So a rule_due event that marks the end of a downtime
@@ -60,7 +60,7 @@ func (v *evaluation) grantGrace() (err error) {
 		return nil
 	}
 
-	scopes := []string{scopekey.Unscoped}
+	scopes := []string{automation.Unscoped}
 	if lister, ok := v.memory.(dueLister); ok {
 		scopes, err = lister.AllDue(e.TS + GraceMargin.Microseconds())
 		if err != nil {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"hearth/internal/automation/scopekey"
+	"hearth/internal/automation"
 )
 
 // maxScope limits a scope key in bytes. Clients control its content, and it is a database
@@ -19,7 +19,7 @@ const maxScope = 4 << 10
 func (r *Rule) scopeKey(e *Envelope) (string, error) {
 	fields := r.Scope.Fields
 	if len(fields) == 0 {
-		return scopekey.Unscoped, nil
+		return automation.Unscoped, nil
 	}
 	text := make([]byte, 0, 64)
 	for i, name := range fields {

@@ -6,7 +6,7 @@ import (
 
 	"cel.dev/cel-go/common/ast"
 
-	"hearth/internal/automation/braces"
+	"hearth/internal/automation"
 	"hearth/internal/automation/sender"
 )
 
@@ -98,8 +98,8 @@ func (p node) pathsWith(name string) (paths []string) {
 func (p node) expressionsWith(part string) (trees []ast.Expr) {
 	text, _ := p.value.(string)
 	for {
-		_, text, _ = strings.Cut(text, braces.Open)
-		expression, rest, found := braces.Cut(text)
+		_, text, _ = strings.Cut(text, automation.Open)
+		expression, rest, found := automation.Cut(text)
 		if !found {
 			return trees
 		}

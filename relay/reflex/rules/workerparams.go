@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/internal/automation/braces"
+	"hearth/internal/automation"
 )
 
 // checkWorkerParams warns about expressions in the parameters of a worker, which the relay
@@ -21,7 +21,7 @@ func (p node) checkWorkerParams() {
 func (p node) templates() (found []node) {
 	switch v := p.value.(type) {
 	case string:
-		if strings.Contains(v, braces.Open) {
+		if strings.Contains(v, automation.Open) {
 			found = append(found, p)
 		}
 	case List:

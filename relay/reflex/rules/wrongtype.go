@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/automation/celtext"
+	"hearth/internal/automation"
 )
 
 // This file judges the values that a test cannot compare. Text that reads as a number or a state
@@ -119,7 +119,7 @@ func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
 func (f Where) isQuotedLiteral() bool {
 	text, _ := f.Value.(string)
 	isBoolean := (text == "true" || text == "false") && (f.Op == "eq" || f.Op == "ne")
-	return isBoolean || decimal().MatchString(text) && celtext.Operators[f.Op] != ""
+	return isBoolean || decimal().MatchString(text) && automation.Operators[f.Op] != ""
 }
 
 // describeWrongType describes a value v that f does not accept.

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation/celtext"
+	"hearth/internal/automation"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"
@@ -115,7 +115,7 @@ func priorityOptions(current string) []widgets.Option[string] {
 
 // showHints describes the defaults of the templates, with an event field as an example.
 func (v *actionForm) showHints(t trigger, field string) {
-	example := "{{" + celtext.Selector(field) + "}}"
+	example := "{{" + automation.Selector(field) + "}}"
 	fieldHint := "Insert event fields like " + example
 	setHint(v.message, fieldHint)
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation/celtext"
+	"hearth/internal/automation"
 )
 
 // JSON names of the moments at which a state rule fires.
@@ -162,7 +162,7 @@ func (s *simpleState) limitsOverlap() bool {
 		return false
 	}
 
-	switch celtext.Operators[s.is.op] + " " + celtext.Operators[s.until.op] {
+	switch automation.Operators[s.is.op] + " " + automation.Operators[s.until.op] {
 	case "> <", "> <=", ">= <":
 		return end > start
 	case "< >", "< >=", "<= >":

@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin/browse"
-	"hearth/internal/automation/eventtype"
+	"hearth/internal/automation"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -82,7 +82,7 @@ func (s *rowSample) addNames(env *shell.Env, rows []row) {
 	for _, r := range rows {
 		s.types.add(nameLabel(r.Type))
 		s.epochs.add(format.Number(r.Epoch))
-		if !eventtype.IsReserved(r.Type) { // the type says enough, and the content needs the room
+		if !automation.IsReserved(r.Type) { // the type says enough, and the content needs the room
 			s.writers.add(writerName(env, r.Record))
 		}
 	}

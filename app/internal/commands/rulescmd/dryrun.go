@@ -12,7 +12,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/automation/scopekey"
+	"hearth/internal/automation"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )
@@ -162,10 +162,10 @@ func formatFired(at time.Time, active *bool) string {
 
 // formatScope formats a scope key as a comma-separated list of values.
 func formatScope(key string) string {
-	if key == scopekey.Unscoped {
+	if key == automation.Unscoped {
 		return "-"
 	}
-	return terminal.Printable(scopekey.Format(key))
+	return terminal.Printable(automation.Format(key))
 }
 
 // maxPositions is the number of positions that fit on a line.

@@ -1,5 +1,4 @@
-// Package rulestate holds the stored values that the engine and the repair of the database share.
-package rulestate
+package automation
 
 import "fmt"
 

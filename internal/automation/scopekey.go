@@ -1,6 +1,4 @@
-// Package scopekey holds the key of a rule's scope that the rules, the engine, the alerts and
-// their displays share. It is not in package rules, whose exported names are frozen.
-package scopekey
+package automation
 
 import (
 	"encoding/json"

@@ -1,6 +1,4 @@
-// Package braces finds the expressions in the parameters of an action, as in "{{ event.door }} is open".
-// The actions evaluate them, and the rules check them for mistakes.
-package braces
+package automation
 
 import "strings"
 

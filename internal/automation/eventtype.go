@@ -1,5 +1,4 @@
-// Package eventtype lists the event types that only the relay may publish.
-package eventtype
+package automation
 
 import "slices"
 

@@ -1,6 +1,4 @@
-// Package celtext writes the CEL that converts a field's text and compares it. The rule form
-// builds these expressions, and the warnings about rules suggest them.
-package celtext
+package automation
 
 import "strings"
 
