@@ -2,15 +2,15 @@ package automation
 
 import "strings"
 
-// Delimiters of an expression.
+// Delimiters of an expression in the parameters of an action, as in "{{ event.door }} is open".
 const (
-	Open  = "{{"
-	Close = "}}"
+	ExpressionStart = "{{"
+	ExpressionEnd   = "}}"
 )
 
-// Cut slices s, which follows an opening delimiter, around the first closing delimiter outside
-// quotes and braces.
-func Cut(s string) (expression, rest string, found bool) {
+// CutExpression slices s, which follows an opening delimiter, around the first closing delimiter
+// outside quotes and braces.
+func CutExpression(s string) (expression, rest string, found bool) {
 	depth, quote := 0, byte(0)
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
@@ -26,8 +26,8 @@ func Cut(s string) (expression, rest string, found bool) {
 			depth++
 		case c == '}' && depth > 0:
 			depth--
-		case strings.HasPrefix(s[i:], Close):
-			return s[:i], s[i+len(Close):], true
+		case strings.HasPrefix(s[i:], ExpressionEnd):
+			return s[:i], s[i+len(ExpressionEnd):], true
 		}
 	}
 	return "", "", false

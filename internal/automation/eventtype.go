@@ -2,8 +2,8 @@ package automation
 
 import "slices"
 
-// Reserved lists those types, sorted.
-var Reserved = []string{
+// ReservedTypes lists the event types that only the relay may publish, sorted.
+var ReservedTypes = []string{
 	"feedback_given",
 	"rule_archived", "rule_due", "rule_errored", "rule_fired", "rule_installed", "rule_reset",
 	"run_cancelled", "run_dead_lettered", "run_progressed", "run_requeued", "run_retrying",
@@ -11,5 +11,5 @@ var Reserved = []string{
 	"tick",
 }
 
-// IsReserved reports whether name is in [Reserved].
-func IsReserved(name string) bool { return slices.Contains(Reserved, name) }
+// IsReservedType reports whether name is in [ReservedTypes].
+func IsReservedType(name string) bool { return slices.Contains(ReservedTypes, name) }

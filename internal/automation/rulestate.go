@@ -10,8 +10,8 @@ const RetiredDefinition = "out of use"
 // lost events. The rule does not fire again up to its SilentThrough; see reset.recover in the engine.
 const LostDefinition = ""
 
-// Active returns the JSON of a rules.State that the event at seq has started. scope is a JSON
+// ActiveState returns the JSON of a rules.State that the event at seq has started. scope is a JSON
 // object, and ts is in Unix microseconds.
-func Active(scope string, seq uint64, ts int64) []byte {
+func ActiveState(scope string, seq uint64, ts int64) []byte {
 	return fmt.Appendf(nil, `{"scope":%s,"active":true,"members":[{"seq":%d,"ts":%d}]}`, scope, seq, ts)
 }

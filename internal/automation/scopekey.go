@@ -8,11 +8,11 @@ import (
 	"hearth/internal/base/escape"
 )
 
-// Unscoped is the scope key of a rule without scope fields.
-const Unscoped = "[]"
+// UnscopedKey is the scope key of a rule without scope fields.
+const UnscopedKey = "[]"
 
-// Format returns the values of a key, separated by commas. The caller escapes the result.
-func Format(key string) string {
+// FormatScope returns the values of a key, separated by commas. The caller escapes the result.
+func FormatScope(key string) string {
 	var values []json.RawMessage
 	if json.Unmarshal([]byte(key), &values) != nil {
 		return key
@@ -27,22 +27,22 @@ func Format(key string) string {
 	return strings.Join(texts, ", ")
 }
 
-// DescribeActive describes the active scopes of a state rule, as in `active for "front", "garage"`.
-// The keys are the first of count scopes.
-func DescribeActive(keys []string, count int) string {
-	if len(keys) == 1 && keys[0] == Unscoped {
+// DescribeActiveScopes describes the active scopes of a state rule, as in
+// `active for "front", "garage"`. The keys are the first of count scopes.
+func DescribeActiveScopes(keys []string, count int) string {
+	if len(keys) == 1 && keys[0] == UnscopedKey {
 		return "active"
 	}
-	return "active for " + List(keys, count)
+	return "active for " + ListScopes(keys, count)
 }
 
-// List names the first of count scopes, as in `"front", "garage" and 3 more`.
-func List(keys []string, count int) string {
+// ListScopes names the first of count scopes, as in `"front", "garage" and 3 more`.
+func ListScopes(keys []string, count int) string {
 	const maxName = 80 // bytes
 
 	names := make([]string, len(keys))
 	for i, key := range keys {
-		names[i] = escape.Quote(escape.Abbreviate(Format(key), maxName))
+		names[i] = escape.Quote(escape.Abbreviate(FormatScope(key), maxName))
 	}
 	text := strings.Join(names, ", ")
 	if more := count - len(keys); more > 0 {

@@ -14,7 +14,7 @@ import (
 const MaxTypeName = 128
 
 // IsReservedType reports whether only the relay may publish events of this type.
-func IsReservedType(name string) bool { return automation.IsReserved(name) }
+func IsReservedType(name string) bool { return automation.IsReservedType(name) }
 
 // ValidStream reports whether name is a valid stream name or [RelayStream].
 func ValidStream(name string) bool { return checkStream(name) == nil }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestReservedEventsMatchReservedTypes(t *testing.T) {
-	if diff := cmp.Diff(automation.Reserved, slices.Sorted(maps.Keys(ReservedEvents()))); diff != "" {
-		t.Errorf("(-automation.Reserved +ReservedEvents)\n%s", diff)
+	if diff := cmp.Diff(automation.ReservedTypes, slices.Sorted(maps.Keys(ReservedEvents()))); diff != "" {
+		t.Errorf("(-automation.ReservedTypes +ReservedEvents)\n%s", diff)
 	}
 }

@@ -153,7 +153,7 @@ func (r *Reducer) addRecord(record Record) {
 func (r *Reducer) readsFields() bool { return r.query.GroupBy != "" || r.query.Chart != "" }
 
 func (r *Reducer) isUserType(name string) bool {
-	return !automation.IsReserved(name) || slices.Contains(r.named, name)
+	return !automation.IsReservedType(name) || slices.Contains(r.named, name)
 }
 
 func (r *Reducer) add(m *reducible, kind *matchKind) {

@@ -105,7 +105,7 @@ func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.
 
 	health, err := svc.relay.Engine.RuleHealth(ctx, ref, r.Name, row.LastRun)
 	if active := health.Active; active != nil {
-		out.Active = automation.DescribeActive(active.Keys, active.Count)
+		out.Active = automation.DescribeActiveScopes(active.Keys, active.Count)
 	}
 	out.Warning, out.Due = render.Line(health.Warning, maxSummaryLen), health.Due
 	out.Unarmed, out.Overdue = health.Absence == reflex.AbsenceWaiting, health.Absence == reflex.AbsenceOverdue

@@ -117,7 +117,7 @@ func (svc *Service) RuleRun(ctx context.Context, ref console.RunRef) (console.Ru
 
 func toRun(r store.RuleRun) console.Run {
 	run := console.Run{
-		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: render.Line(automation.Format(r.ScopeKey), maxScopeLen),
+		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: render.Line(automation.FormatScope(r.ScopeKey), maxScopeLen),
 		Status: console.RunStatus(r.Status.String()), Held: r.Held, Tried: r.Tried,
 		CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredSeq, Matched: r.Matched,
 		Active: r.Active,

@@ -53,7 +53,7 @@ func (b *Inbox) lookUpRun(ctx context.Context, a *inboxAlert) error {
 	run, err := b.store.RuleRun(ctx, store.Ref{Space: a.Space, Name: a.Stream}, a.RunID)
 	switch {
 	case cause.Has[*store.UnknownRunError](err): // pruned, or omitted from a backup
-		a.Scope = automation.Unscoped
+		a.Scope = automation.UnscopedKey
 	case cause.Has[*store.CorruptError](err): // the alert stays
 	case err != nil:
 		return err

@@ -158,7 +158,7 @@ func (n node) literal() string {
 		n.fail("empty", "must not be empty")
 	case utf8.RuneCountInString(text) > rules.MaxName:
 		n.fail("too_long", "must be at most %d characters", rules.MaxName)
-	case strings.Contains(text, automation.Open):
+	case strings.Contains(text, automation.ExpressionStart):
 		n.fail("expression", "must not contain an expression")
 	}
 	return text

@@ -89,7 +89,7 @@ func (s Settings) checkChannels() error {
 		return fmt.Errorf("too many channels: the limit is %d", maxChannels)
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Channels)) {
-		if name == "" || len(name) > maxChannelName || name != oneLine(name, maxChannelName) || strings.Contains(name, automation.Open) {
+		if name == "" || len(name) > maxChannelName || name != oneLine(name, maxChannelName) || strings.Contains(name, automation.ExpressionStart) {
 			return fmt.Errorf("invalid channel name %.100q: use 1 to %d bytes of plain text, such as phone", name, maxChannelName)
 		}
 		if err := s.Channels[name].Check(); err != nil {

@@ -87,16 +87,16 @@ func (n node) text(allowSecrets bool) textTemplate {
 	}
 	t := textTemplate{path: strings.Join(n.loc, ".")}
 	for s != "" {
-		literal, rest, found := strings.Cut(s, automation.Open)
+		literal, rest, found := strings.Cut(s, automation.ExpressionStart)
 		if literal != "" {
 			t.parts = append(t.parts, part{literal: literal})
 		}
 		if !found {
 			break
 		}
-		expression, rest, closed := automation.Cut(rest)
+		expression, rest, closed := automation.CutExpression(rest)
 		if !closed {
-			n.fail("expression", "expression opened with %s has no closing %s", automation.Open, automation.Close)
+			n.fail("expression", "expression opened with %s has no closing %s", automation.ExpressionStart, automation.ExpressionEnd)
 			break
 		}
 		t.parts = append(t.parts, part{expression: n.expression(expression, allowSecrets)})

@@ -126,7 +126,7 @@ func (h historyReader) fromSave(ctx context.Context, stream store.Stream, v *ver
 	}
 
 	saved, err = h.streamTime(ctx, stream, saved)
-	return latestMatches{automation.Unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
+	return latestMatches{automation.UnscopedKey: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
 }
 
 // absence returns the rule's pattern, or the zero value if it is of another kind.

@@ -48,7 +48,7 @@ func formatAge(at, now time.Time) string {
 
 // noteSilent records that the deadline of a scope has passed. Its last event is at seq.
 func (r *dryRun) noteSilent(scope string, seq uint64) {
-	if r.sim.isAbsence() && scope != automation.Unscoped && len(r.silent) < maxSilentScopes {
+	if r.sim.isAbsence() && scope != automation.UnscopedKey && len(r.silent) < maxSilentScopes {
 		r.silent[scope] = seq
 	}
 }
@@ -66,11 +66,11 @@ func (a *Analyst) describeUnwatched(ctx context.Context, stream store.Stream, ru
 	}
 
 	keys := slices.Sorted(maps.Keys(scopes))
-	names := automation.List(keys[:min(len(keys), maxNamedScopes)], len(keys))
+	names := automation.ListScopes(keys[:min(len(keys), maxNamedScopes)], len(keys))
 	switch {
 	case run.sim.isAbsence():
 		return []string{"Silent already: " + names + ". Such a sensor is not watched until it reports again."}, nil
-	case keys[0] == automation.Unscoped:
+	case keys[0] == automation.UnscopedKey:
 		return []string{"The condition holds already, but the saved rule waits for the next report."}, nil
 	}
 	return []string{"The condition holds already for " + names + ", but the saved rule waits for the next report."}, nil

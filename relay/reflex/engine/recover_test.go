@@ -12,7 +12,7 @@ import (
 func TestRepairedStateDecodes(t *testing.T) {
 	t.Parallel()
 	var s rules.State
-	if err := json.Unmarshal(automation.Active(`{"room":"hall"}`, 7, 9), &s); err != nil {
+	if err := json.Unmarshal(automation.ActiveState(`{"room":"hall"}`, 7, 9), &s); err != nil {
 		t.Fatal(err)
 	}
 

@@ -60,7 +60,7 @@ func (v *evaluation) grantGrace() (err error) {
 		return nil
 	}
 
-	scopes := []string{automation.Unscoped}
+	scopes := []string{automation.UnscopedKey}
 	if lister, ok := v.memory.(dueLister); ok {
 		scopes, err = lister.AllDue(e.TS + GraceMargin.Microseconds())
 		if err != nil {

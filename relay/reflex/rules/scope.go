@@ -19,7 +19,7 @@ const maxScope = 4 << 10
 func (r *Rule) scopeKey(e *Envelope) (string, error) {
 	fields := r.Scope.Fields
 	if len(fields) == 0 {
-		return automation.Unscoped, nil
+		return automation.UnscopedKey, nil
 	}
 	text := make([]byte, 0, 64)
 	for i, name := range fields {

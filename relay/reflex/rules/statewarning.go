@@ -98,8 +98,8 @@ func (p node) pathsWith(name string) (paths []string) {
 func (p node) expressionsWith(part string) (trees []ast.Expr) {
 	text, _ := p.value.(string)
 	for {
-		_, text, _ = strings.Cut(text, automation.Open)
-		expression, rest, found := automation.Cut(text)
+		_, text, _ = strings.Cut(text, automation.ExpressionStart)
+		expression, rest, found := automation.CutExpression(text)
 		if !found {
 			return trees
 		}

@@ -168,10 +168,10 @@ var decimal = lazyregexp.New(`^-?(0|[1-9]\d{0,14})(\.\d{1,15})?$`)
 // even if it arrives as text. It returns "" unless f compares the field with a number or its text.
 func (f Where) conversionCure() string {
 	number := plainText(f.Value)
-	if automation.Operators[f.Op] == "" || !decimal().MatchString(number) {
+	if automation.CELOperators[f.Op] == "" || !decimal().MatchString(number) {
 		return ""
 	}
-	return fmt.Sprintf("; replace this test with {kind: cel, expression: %q}", automation.Compare("double", f.Field, f.Op, number))
+	return fmt.Sprintf("; replace this test with {kind: cel, expression: %q}", automation.CELComparison("double", f.Field, f.Op, number))
 }
 
 // wildcard matches the wildcards of shells, and those of MQTT, which are whole levels of a topic.

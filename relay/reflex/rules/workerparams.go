@@ -21,7 +21,7 @@ func (p node) checkWorkerParams() {
 func (p node) templates() (found []node) {
 	switch v := p.value.(type) {
 	case string:
-		if strings.Contains(v, automation.Open) {
+		if strings.Contains(v, automation.ExpressionStart) {
 			found = append(found, p)
 		}
 	case List:

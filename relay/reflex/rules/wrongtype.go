@@ -119,7 +119,7 @@ func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
 func (f Where) isQuotedLiteral() bool {
 	text, _ := f.Value.(string)
 	isBoolean := (text == "true" || text == "false") && (f.Op == "eq" || f.Op == "ne")
-	return isBoolean || decimal().MatchString(text) && automation.Operators[f.Op] != ""
+	return isBoolean || decimal().MatchString(text) && automation.CELOperators[f.Op] != ""
 }
 
 // describeWrongType describes a value v that f does not accept.

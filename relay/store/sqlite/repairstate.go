@@ -196,7 +196,7 @@ func (j *repairJob) addActiveScopes(s *salvagedStream) error {
 	return j.each(starts, func(c *columns) error {
 		rule := c.int()
 		scopeKey := c.text()
-		state := automation.Active(c.text(), c.uint(), c.int())
+		state := automation.ActiveState(c.text(), c.uint(), c.int())
 		return j.exec("INSERT OR IGNORE INTO scope VALUES (?, ?, ?, 0, ?)", s.key, rule, scopeKey, state)
 	}, s.key, automation.LostDefinition)
 }

@@ -115,7 +115,7 @@ func priorityOptions(current string) []widgets.Option[string] {
 
 // showHints describes the defaults of the templates, with an event field as an example.
 func (v *actionForm) showHints(t trigger, field string) {
-	example := "{{" + automation.Selector(field) + "}}"
+	example := "{{" + automation.CELSelector(field) + "}}"
 	fieldHint := "Insert event fields like " + example
 	setHint(v.message, fieldHint)
 

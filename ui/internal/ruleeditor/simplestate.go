@@ -162,7 +162,7 @@ func (s *simpleState) limitsOverlap() bool {
 		return false
 	}
 
-	switch automation.Operators[s.is.op] + " " + automation.Operators[s.until.op] {
+	switch automation.CELOperators[s.is.op] + " " + automation.CELOperators[s.until.op] {
 	case "> <", "> <=", ">= <":
 		return end > start
 	case "< >", "< >=", "<= >":

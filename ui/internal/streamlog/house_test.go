@@ -168,7 +168,7 @@ func TestCSVFollowsTheView(t *testing.T) {
 	}
 
 	count := len(rows) - 1
-	isRelayEvent := func(row []string) bool { return automation.IsReserved(row[2]) }
+	isRelayEvent := func(row []string) bool { return automation.IsReservedType(row[2]) }
 	if count != s.listing.count() || count >= int(s.stream.Head) || slices.ContainsFunc(rows, isRelayEvent) {
 		t.Errorf("saved %d of %d events, and listed %d", count, s.stream.Head, s.listing.count())
 	}

@@ -82,7 +82,7 @@ func (s *rowSample) addNames(env *shell.Env, rows []row) {
 	for _, r := range rows {
 		s.types.add(nameLabel(r.Type))
 		s.epochs.add(format.Number(r.Epoch))
-		if !automation.IsReserved(r.Type) { // the type says enough, and the content needs the room
+		if !automation.IsReservedType(r.Type) { // the type says enough, and the content needs the room
 			s.writers.add(writerName(env, r.Record))
 		}
 	}

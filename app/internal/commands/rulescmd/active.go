@@ -18,7 +18,7 @@ const staysOn = "; a device that it has switched on stays on until you enable th
 
 // activeIn describes the active scopes of a rule in one stream, as in `active for "garage" in house`.
 func activeIn(stream string, active *reflex.ActiveScopes) string {
-	return automation.DescribeActive(active.Keys, active.Count) + " in " + stream
+	return automation.DescribeActiveScopes(active.Keys, active.Count) + " in " + stream
 }
 
 // statusCache holds the statuses of the rules in the streams that have been read.

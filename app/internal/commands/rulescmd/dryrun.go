@@ -162,10 +162,10 @@ func formatFired(at time.Time, active *bool) string {
 
 // formatScope formats a scope key as a comma-separated list of values.
 func formatScope(key string) string {
-	if key == automation.Unscoped {
+	if key == automation.UnscopedKey {
 		return "-"
 	}
-	return terminal.Printable(automation.Format(key))
+	return terminal.Printable(automation.FormatScope(key))
 }
 
 // maxPositions is the number of positions that fit on a line.

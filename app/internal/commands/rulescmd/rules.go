@@ -96,7 +96,7 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 // printRuleNotes prints what is too long for the table: the active scopes, and the warnings.
 func printRuleNotes(out io.Writer, all []streamRuleStatus) {
 	for _, status := range all {
-		if active := status.Active; active != nil && !slices.Contains(active.Keys, automation.Unscoped) {
+		if active := status.Active; active != nil && !slices.Contains(active.Keys, automation.UnscopedKey) {
 			fmt.Fprintf(out, "%s is %s\n", terminal.Printable(status.Rule), activeIn(status.Stream, active))
 		}
 	}
