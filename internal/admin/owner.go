@@ -3,7 +3,8 @@
 // not at all.
 //
 // The interfaces of package console are released and cannot grow. New operations and their
-// JSON-tagged types go here; CONTRIBUTING.md lists the steps.
+// JSON-tagged types go here; CONTRIBUTING.md lists the steps. The packages below this one
+// compute what the owner sees from these operations.
 package admin
 
 import (
