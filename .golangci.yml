@@ -192,49 +192,43 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/data/appstate/**", "!${config-path}/internal/admin/browse/**", "!${config-path}/internal/data/datafolder/**", "!${config-path}/internal/admin/jobs/**", "!${config-path}/internal/connect/locate/**", "!${config-path}/internal/admin/problem/**", "!${config-path}/internal/data/recovery/**", "!${config-path}/internal/admin/refusal/**", "!**/housetest/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/bucket/**", "${config-path}/internal/e2e/**", "${config-path}/internal/manual/**", "${config-path}/internal/retention/**", "${config-path}/internal/series/**", "${config-path}/internal/testutil/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!**/housetest/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
-        appstate:
+        base:
           list-mode: lax
-          files: ["${config-path}/internal/data/appstate/**", "!$test"]
-          allow: [hearth/relay/durable$]
+          files: ["${config-path}/internal/base/**", "!$test"]
+          allow: [hearth/internal/base]
           deny: [{pkg: hearth}]
-        datafolder:
+        data:
           list-mode: lax
-          files: ["${config-path}/internal/data/datafolder/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/durable$]
+          files: ["${config-path}/internal/data/**", "!$test"]
+          allow: [hearth/internal/base, hearth/internal/data, hearth/relay/console$, hearth/relay/durable$]
           deny: [{pkg: hearth}]
-        browse:
+        connect:
           list-mode: lax
-          files: ["${config-path}/internal/admin/browse/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/protocol$, hearth/relay/store$]
-          deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
-        jobs-and-refusal:
-          list-mode: lax
-          files: ["${config-path}/internal/admin/jobs/**", "${config-path}/internal/admin/refusal/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/console$]
+          files: ["${config-path}/internal/connect/**", "!$test"]
+          allow: [hearth/internal/base, hearth/internal/connect, hearth/discovery$]
           deny: [{pkg: hearth}]
-        locate:
+        automation:
           list-mode: lax
-          files: ["${config-path}/internal/connect/locate/**", "!$test"]
-          allow: [hearth/internal, hearth/discovery$]
-          deny: [{pkg: hearth}]
-        problem:
-          list-mode: lax
-          files: ["${config-path}/internal/admin/problem/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/console$, hearth/relay/console/render$]
-          deny: [{pkg: hearth}]
-        recovery:
-          list-mode: lax
-          files: ["${config-path}/internal/data/recovery/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/console$, hearth/relay/durable$, hearth/relay/protocol$]
+          files: ["${config-path}/internal/automation/**", "!$test"]
+          allow: [hearth/internal/automation, hearth/internal/base, hearth/internal/series$]
           deny: [{pkg: hearth}]
         admin:
           list-mode: lax
+          files: ["${config-path}/internal/admin/**", "!$test"]
+          allow: [hearth/internal/admin, hearth/internal/automation, hearth/internal/base, hearth/internal/connect, hearth/internal/data, hearth/internal/retention$, hearth/internal/series$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/protocol$, hearth/relay/store$]
+          deny: [{pkg: hearth}]
+        owner-interface:
+          list-mode: lax
           files: ["${config-path}/internal/admin/*.go", "!$test"]
           allow: [hearth/internal/retention$, hearth/internal/series$, hearth/relay/console$, hearth/relay/protocol$]
-          deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
+          deny: [{pkg: hearth}]
+        no-net-or-os:
+          list-mode: lax
+          files: ["${config-path}/internal/admin/*.go", "${config-path}/internal/admin/browse/**", "!$test"]
+          deny: [{pkg: net}, {pkg: os}]
         pure:
           list-mode: lax
           files: ["${config-path}/relay/protocol/**", "${config-path}/relay/console/**", "!$test"]
@@ -269,6 +263,14 @@ linters:
           files: ["${config-path}/ui/**", "!$test", "!**/uitest/**"]
           allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/durable$]
           deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
+        commands:
+          list-mode: lax
+          files: ["${config-path}/app/internal/commands/**", "!$test"]
+          deny: [{pkg: hearth/app/internal/desktop}, {pkg: hearth/ui}]
+        folders:
+          list-mode: lax
+          files: ["${config-path}/app/internal/folders/**", "!$test"]
+          deny: [{pkg: hearth/app/internal/commands}, {pkg: hearth/app/internal/desktop}, {pkg: hearth/ui}]
         folder-engine:
           list-mode: lax
           files: ["${config-path}/app/internal/folders/foldersync/**", "!$test"]

@@ -1,2 +1,2 @@
-// Package docstest tests the manual: its links, its tables of contents and ports, and the tests that it cites.
+// Package docstest tests the manual and the rules for imports: links, tables, and the paths and tests that they cite.
 package docstest

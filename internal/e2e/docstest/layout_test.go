@@ -1,0 +1,55 @@
+package docstest
+
+import (
+	"io/fs"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var (
+	// lintedPath matches a pattern of files or an import path in the rules of depguard.
+	lintedPath = regexp.MustCompile(`(?:\$\{config-path\}|\bhearth)/([\w/.*]+)`)
+
+	// internalPath matches a package or file below an internal folder, by its path from the root.
+	internalPath = regexp.MustCompile(`[^\w/.](?:\./|hearth/)?((?:app/|relay/|ui/)?internal/[\w/]+(?:\.\w+)?)`)
+)
+
+// depguard silently skips a pattern that matches no file, and a folder that no rule names.
+func TestImportRulesFitLayout(t *testing.T) {
+	config, err := fs.ReadFile(repository, ".golangci.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, match := range lintedPath.FindAllStringSubmatch(string(config), -1) {
+		if names, _ := fs.Glob(repository, match[1]); len(names) == 0 {
+			t.Errorf("%s matches no file", match[0])
+		}
+	}
+
+	folders, err := fs.ReadDir(repository, "internal")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, folder := range folders {
+		if folder.IsDir() && !strings.Contains(string(config), `"${config-path}/internal/`+folder.Name()+`/**"`) {
+			t.Errorf("no rule limits the imports of internal/%s", folder.Name())
+		}
+	}
+}
+
+func TestCitedPackagesExist(t *testing.T) {
+	found := 0
+	for page, text := range readPages(t) {
+		for _, match := range internalPath.FindAllStringSubmatch(text, -1) {
+			found++
+			if _, err := fs.Stat(repository, strings.TrimSuffix(match[1], "/")); err != nil {
+				t.Errorf("%s cites %s: no such file", page, match[1])
+			}
+		}
+	}
+	if found == 0 {
+		t.Error("found no citation")
+	}
+}
