@@ -39,7 +39,7 @@ type Backlog struct {
 	Partial bool   `json:"partial"` // not all events could be read, so there may be more
 }
 
-var ruleBacklog = declare(Route{Pattern: "POST /rules/backlog", MaxBody: maxText}, Owner.RuleBacklog)
+var ruleBacklog = declare(Route{Pattern: "POST /rules/backlog", ReadOnly: true, MaxBody: maxText}, Owner.RuleBacklog)
 
 // RuleBacklog implements [Owner].
 func (c Client) RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error) {

@@ -31,7 +31,7 @@ type BackupDeletion struct {
 // maxDeletionRequest fits the names of all backups of a place, in bytes.
 const maxDeletionRequest = 1 << 20
 
-var listOtherBackups = declare(Route{Pattern: "POST /backups/others", Slow: true}, Owner.ListOtherBackups)
+var listOtherBackups = declare(Route{Pattern: "POST /backups/others", ReadOnly: true, Slow: true}, Owner.ListOtherBackups)
 
 // ListOtherBackups implements [Owner].
 func (c Client) ListOtherBackups(ctx context.Context, p BackupPlace) ([]console.Backup, error) {

@@ -92,21 +92,21 @@ func (c Client) DeleteBlobs(ctx context.Context, d BlobDeletion) (freed int64, e
 	return deleteBlobs.call(ctx, c, d)
 }
 
-var streamCutoff = declare(Route{Pattern: "POST /streams/cutoff", MaxBody: maxSmallRequest, NotFound: streamNotFound}, Owner.StreamCutoff)
+var streamCutoff = declare(Route{Pattern: "POST /streams/cutoff", ReadOnly: true, MaxBody: maxSmallRequest, NotFound: streamNotFound}, Owner.StreamCutoff)
 
 // StreamCutoff implements [Owner].
 func (c Client) StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error) {
 	return streamCutoff.call(ctx, c, r)
 }
 
-var lostBlobs = declare(Route{Pattern: "POST /blobs/lost", MaxBody: maxSmallRequest}, Owner.LostBlobs)
+var lostBlobs = declare(Route{Pattern: "POST /blobs/lost", ReadOnly: true, MaxBody: maxSmallRequest}, Owner.LostBlobs)
 
 // LostBlobs implements [Owner].
 func (c Client) LostBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error) {
 	return lostBlobs.call(ctx, c, stream)
 }
 
-var protectedBlobs = declare(Route{Pattern: "POST /blobs/protected", MaxBody: maxSmallRequest, NotFound: streamNotFound}, Owner.ProtectedBlobs)
+var protectedBlobs = declare(Route{Pattern: "POST /blobs/protected", ReadOnly: true, MaxBody: maxSmallRequest, NotFound: streamNotFound}, Owner.ProtectedBlobs)
 
 // ProtectedBlobs implements [Owner].
 func (c Client) ProtectedBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error) {

@@ -25,6 +25,18 @@ type Route struct {
 
 	// Slow exempts a POST from the client's timeout, because it can wait for hours.
 	Slow bool
+
+	// ReadOnly marks a POST that changes nothing, and only needs a body for its arguments.
+	ReadOnly bool
+}
+
+// IsReadOnly reports whether the POST with the given [Route.Pattern] changes nothing.
+func IsReadOnly(pattern string) bool {
+	switch pattern {
+	case "POST /selftest", "POST /tryrule", "POST /tryschedule", "POST /verify": // released in consolehttp, which gets no new routes
+		return true
+	}
+	return slices.ContainsFunc(endpoints, func(e Endpoint) bool { return e.Pattern == pattern && e.ReadOnly })
 }
 
 // Endpoint is the server side of an operation.

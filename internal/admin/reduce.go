@@ -66,7 +66,7 @@ type ReducedLine struct {
 }
 
 // The body has room for 10,000 known groups.
-var reduce = declare(Route{Pattern: "POST /reduce", NotFound: "stream not found", MaxBody: 512 << 10}, Owner.Reduce)
+var reduce = declare(Route{Pattern: "POST /reduce", ReadOnly: true, NotFound: "stream not found", MaxBody: 512 << 10}, Owner.Reduce)
 
 // Reduce implements [Owner].
 func (c Client) Reduce(ctx context.Context, q ReduceQuery) (Reduction, error) {

@@ -266,7 +266,7 @@ func (c Client) ChangeResources(ctx context.Context, change console.ResourceChan
 }
 
 var blockedAddresses = declare(
-	Route{Pattern: "POST /actions/blocked", MaxBody: maxText},
+	Route{Pattern: "POST /actions/blocked", ReadOnly: true, MaxBody: maxText},
 	func(o Owner, ctx context.Context, r ruleText) ([]string, error) {
 		return o.BlockedAddresses(ctx, r.Text)
 	},

@@ -82,7 +82,7 @@ type TimeQuery struct {
 }
 
 // A scan is a POST, which keeps the words out of the logs of proxies.
-var scan = declare(Route{Pattern: "POST /scan", NotFound: "stream not found"}, Owner.Scan)
+var scan = declare(Route{Pattern: "POST /scan", ReadOnly: true, NotFound: "stream not found"}, Owner.Scan)
 
 // Scan implements [Owner].
 func (c Client) Scan(ctx context.Context, q ScanQuery) (ScanResult, error) {

@@ -12,7 +12,6 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -165,15 +164,9 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 	proxy.ServeHTTP(w, r.WithContext(ctx))
 }
 
-// postedReads lists the owner's operations that change nothing, but use POST for their arguments.
-var postedReads = []string{
-	"actions/blocked", "backups/others", "blobs/lost", "blobs/protected", "reduce", "rules/backlog",
-	"scan", "selftest", "streams/cutoff", "tryrule", "tryschedule", "verify",
-}
-
 // isRead reports whether r changes nothing on the relay.
 func isRead(r *http.Request) bool {
-	if operation, ok := strings.CutPrefix(r.URL.Path, consolehttp.Prefix); ok && slices.Contains(postedReads, operation) {
+	if operation, ok := strings.CutPrefix(r.URL.Path, consolehttp.Prefix); ok && admin.IsReadOnly(r.Method+" /"+operation) {
 		return true
 	}
 	isDryRun := strings.HasPrefix(r.URL.Path, reflexhttp.Prefix) && strings.HasSuffix(r.URL.Path, "/rules/test")

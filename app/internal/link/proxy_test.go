@@ -91,7 +91,15 @@ func TestProxyLostResponse(t *testing.T) {
 	l := startLink(t, c, config.File{})
 	do(t, l, eventsPath, event).want(t, http.StatusServiceUnavailable, "may have been applied")
 
-	for _, path := range []string{"/admin/scan", "/admin/reduce", "/reflex/v1/streams/door/rules/test"} {
+	for _, path := range []string{"/admin/putrule", "/admin/blobs/delete", "/admin/rules/backlog/skip", "/admin/unknown"} {
+		do(t, l, path, "{}", "Authorization", "Bearer "+l.token).want(t, http.StatusServiceUnavailable, "may have been applied")
+	}
+
+	for _, path := range []string{
+		"/admin/actions/blocked", "/admin/backups/others", "/admin/blobs/lost", "/admin/blobs/protected",
+		"/admin/reduce", "/admin/rules/backlog", "/admin/scan", "/admin/streams/cutoff",
+		"/admin/selftest", "/admin/tryrule", "/admin/tryschedule", "/admin/verify", "/reflex/v1/streams/door/rules/test",
+	} {
 		r := do(t, l, path, "{}", "Authorization", "Bearer "+l.token)
 		r.want(t, http.StatusServiceUnavailable, "unreachable")
 		if strings.Contains(r.body, "applied") {
