@@ -1,5 +1,7 @@
-// Package jsonscan walks and compacts JSON in place. Its input must already be
-// known to be valid; it may panic otherwise.
+// Package jsonscan walks and compacts JSON in place. It may panic on JSON that jsontext has not checked.
+//
+// A jsontext.Decoder cannot go back, but a message's "type" can come last and decides how to read
+// the rest. Even without going back, jsontext takes 1.6 times as long in BenchmarkCompact.
 package jsonscan
 
 import (
@@ -50,7 +52,7 @@ func (s *Scanner) SkipRest() {
 	}
 }
 
-// Name consumes a member's name and colon, and returns the Unquote name.
+// Name consumes a member's name and colon, and returns the unquoted name.
 func (s *Scanner) Name() []byte {
 	name := Unquote(s.Value())
 	s.Peek()
