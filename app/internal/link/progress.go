@@ -118,8 +118,8 @@ func (p *progress) confirm(t time.Time) {
 //
 // A router that forgets its connections still carries new ones. So only a connection that is older
 // than the last answered probe shows that the probe is merely slow. Without that proof, closeDead
-// closes the silent connections, and their requests start again. The others stay, because the probe
-// may be waiting behind a transfer that has just begun.
+// closes the silent connections. The transport can repeat an unanswered GET, but a write fails.
+// The other connections stay, because the probe may be waiting behind a transfer that has just begun.
 func (p *progress) closeDead(limit time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
