@@ -11,6 +11,7 @@ import (
 
 	"github.com/miekg/dns"
 
+	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
 )
 
@@ -319,7 +320,7 @@ func (r *responder) rename(now time.Time) {
 
 func (r *responder) status() Status {
 	if r.zone == nil {
-		return Status{Quiet: sentence(r.err)}
+		return Status{Quiet: escape.ErrorSentence(r.err)}
 	}
 	s := Status{Unused: slices.Clone(r.monitor.unused)}
 	var problems []string
@@ -334,7 +335,7 @@ func (r *responder) status() Status {
 				Interface: name, Addresses: r.zone.addresses(reg.conn.iface), Name: r.service.Name, Instance: r.zone.label,
 			})
 		case reg.err != nil:
-			problems = append(problems, sentence(reg.err))
+			problems = append(problems, escape.ErrorSentence(reg.err))
 			s.Unused = append(s.Unused, Unused{name, reg.err.Error()})
 		}
 	}
@@ -343,7 +344,7 @@ func (r *responder) status() Status {
 	switch {
 	case len(s.Announced) > 0:
 	case len(r.registrations) == 0 && r.monitor.err != nil:
-		s.Quiet = sentence(r.monitor.err)
+		s.Quiet = escape.ErrorSentence(r.monitor.err)
 	case len(problems) > 0:
 		s.Quiet = slices.Min(problems) // the same in any order of the map
 	case notListening == len(r.registrations):
@@ -357,10 +358,4 @@ func (r *responder) status() Status {
 // hasAddresses reports whether the service has an address to announce on an interface.
 func (r *responder) hasAddresses(reg *registration) bool {
 	return r.zone != nil && len(r.zone.addresses(reg.conn.iface)) > 0
-}
-
-// sentence formats err as a sentence for display.
-func sentence(err error) string {
-	text := strings.TrimSpace(err.Error())
-	return strings.ToUpper(text[:1]) + strings.ReplaceAll(text[1:], "\n", "; ") + "."
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
+	"hearth/internal/base/escape"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/locate"
 	"hearth/relay/console"
@@ -46,7 +47,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 	baseURL, err := parseAddress(address)
 	if err != nil {
 		return console.Check{
-			Title: "Invalid address", Outcome: console.OutcomeBad, Detail: sentence(err),
+			Title: "Invalid address", Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(err),
 			Todo: fmt.Sprintf("Enter the address that the other relay shows, such as 192.168.1.5:%d.", config.DefaultPort),
 		}, nil
 	}
@@ -62,7 +63,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 	}
 	if probeErr != nil {
 		return console.Check{
-			Title: baseURL, Outcome: console.OutcomeBad, Detail: sentence(probeErr),
+			Title: baseURL, Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
 			Todo: "Check that Hearth is running there and shared, that both computers are on the same network, and that no firewall blocks the connection.",
 		}, nil
 	}

@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
 	"hearth/internal/base/cause"
+	"hearth/internal/base/escape"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
@@ -87,7 +88,7 @@ func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string
 func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks []console.Check) {
 	if probeErr != nil {
 		return []console.Check{{
-			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: sentence(probeErr),
+			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
 			Todo: "Connect this computer to the network that the other devices are on.",
 		}}
 	}
@@ -99,7 +100,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 			check.Detail = fmt.Sprintf("Another program has exclusive use of the discovery port (UDP %d).", netkit.MDNSPort)
 			check.Todo = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
 		case t.Err != nil:
-			check.Detail = sentence(t.Err)
+			check.Detail = escape.ErrorSentence(t.Err)
 			check.Todo = multicastAdvice(runtime.GOOS) + " Until then, enter the relay's address in your apps."
 		default:
 			works, others = true, others+len(t.Others)
@@ -184,10 +185,10 @@ func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.
 		check.Outcome, check.Detail = console.OutcomeBad, "Another server responds at this address."
 		check.Todo = "Correct the announced addresses, or forward the port to this computer."
 	case local:
-		check.Outcome, check.Detail = console.OutcomeBad, sentence(probeErr)
+		check.Outcome, check.Detail = console.OutcomeBad, escape.ErrorSentence(probeErr)
 		check.Todo = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."
 	default: // many routers do not support NAT loopback
-		check.Outcome, check.Detail = console.OutcomeUnknown, sentence(probeErr)+" It may still work from another device."
+		check.Outcome, check.Detail = console.OutcomeUnknown, escape.ErrorSentence(probeErr)+" It may still work from another device."
 		check.Todo = "This address belongs to another computer. Forward the port from that router or container host to this computer."
 	}
 	return check
@@ -232,10 +233,4 @@ func outcome(good bool) console.Outcome {
 		return console.OutcomeGood
 	}
 	return console.OutcomeBad
-}
-
-// sentence formats an error as a capitalized sentence.
-func sentence(err error) string {
-	text := strings.ReplaceAll(err.Error(), "\n", "; ")
-	return strings.ToUpper(text[:1]) + strings.TrimSuffix(text[1:], ".") + "."
 }

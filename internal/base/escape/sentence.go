@@ -37,3 +37,6 @@ func Sentence(s string) string {
 	_, n := utf8.DecodeRuneInString(s)
 	return strings.ToUpper(s[:n]) + s[n:]
 }
+
+// ErrorSentence is [Sentence] for an error. It puts joined errors on one line.
+func ErrorSentence(err error) string { return Sentence(strings.ReplaceAll(err.Error(), "\n", "; ")) }

@@ -1,6 +1,9 @@
 package escape
 
-import "testing"
+import (
+	"errors"
+	"testing"
+)
 
 func TestSentenceShortensChains(t *testing.T) {
 	for message, want := range map[string]string{
@@ -21,5 +24,12 @@ func TestSentenceShortensChains(t *testing.T) {
 		if got := Sentence(message); got != want {
 			t.Errorf("Sentence(%q) = %q, want %q", message, got, want)
 		}
+	}
+}
+
+func TestErrorSentenceHasOneLine(t *testing.T) {
+	err := errors.Join(errors.New("über-0 is down"), errors.New("eth1 is down."))
+	if got, want := ErrorSentence(err), "Über-0 is down; eth1 is down."; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
