@@ -50,20 +50,25 @@ func (v *mainWindow) startLiveLoop(changed <-chan struct{}) <-chan struct{} {
 	return rest
 }
 
-// liveLoop calls reload at the start, after changes and requests, and again after a failure. Unlike
-// in refreshLoop, a request shortens a pause only to liveInterval, and a single slow reload, as in
-// a dropout, causes no long pause.
-func liveLoop(ctx context.Context, changed chan struct{}, requests <-chan struct{}, reload func() (failed bool)) {
-	var previous time.Duration
+// liveLoop calls reload at the start, after changes and requests, and with a backoff after a failure.
+// Unlike in refreshLoop, a request shortens a pause only to liveInterval, and a single slow reload,
+// as in a dropout, causes no long pause.
+func liveLoop(ctx context.Context, changed, requests <-chan struct{}, reload func() (failed bool)) {
+	var previous, backoff time.Duration
 	for ctx.Err() == nil {
 		start := time.Now()
 		failed := reload()
 		took := time.Since(start)
 		pause := time.After(reloadPauseFactor * min(took, previous))
 		previous = took
+
+		var retry <-chan time.Time
 		if failed {
-			wake.Signal(changed)
 			previous = 0
+			backoff = min(max(2*backoff, liveInterval), timeRefreshInterval) // then as often as the rest of the window
+			retry = time.After(backoff - took)
+		} else {
+			backoff = 0
 		}
 
 		select {
@@ -80,6 +85,7 @@ func liveLoop(ctx context.Context, changed chan struct{}, requests <-chan struct
 		case <-ctx.Done():
 		case <-requests:
 		case <-changed:
+		case <-retry:
 		}
 	}
 }

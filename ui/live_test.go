@@ -33,6 +33,9 @@ func TestLiveLoopPace(t *testing.T) {
 		{name: "dropout", took: []time.Duration{80 * ms, 10 * time.Second, 80 * ms}, changes: true, want: 51},
 		{name: "requests", took: []time.Duration{300 * ms}, requests: true, want: 60},
 		{name: "failures", took: []time.Duration{80 * ms}, failures: 3, want: 4},
+		{name: "lasting error", took: []time.Duration{80 * ms}, failures: 100, want: 9},
+		{name: "changes during an error", took: []time.Duration{80 * ms}, changes: true, failures: 100, want: 60},
+		{name: "requests during an error", took: []time.Duration{80 * ms}, requests: true, failures: 100, want: 60},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute-ms)
@@ -57,6 +60,28 @@ func TestLiveLoopPace(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLiveLoopRetriesSoonAfterSuccess(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		changed := make(chan struct{}, 1)
+
+		start := time.Now()
+		var seconds []int
+		liveLoop(ctx, changed, nil, func() bool {
+			seconds = append(seconds, int(time.Since(start).Seconds()))
+			if len(seconds) == 7 {
+				wake.Signal(changed)
+				return false
+			}
+			return len(seconds) < 10
+		})
+		if want := []int{0, 1, 3, 7, 15, 25, 35, 36, 37, 39}; !slices.Equal(seconds, want) {
+			t.Errorf("reloads at %v s, want %v", seconds, want)
+		}
+	})
 }
 
 // listingConsole records the lists that a window reads. Its other operations panic until Owner is set.
