@@ -20,7 +20,8 @@ const (
 // TrialEnd returns the time until which a missing backup is a next step instead of an issue. It
 // returns zero for a relay with a backup or with real data, such as a folder, and if in doubt.
 func TrialEnd(ctx context.Context, owner admin.Owner, f problem.Facts, now time.Time) time.Time {
-	if !f.Problems().Has(problem.NoBackup) {
+	// With more streams, a part of the list would replace the list that a linked window has cached.
+	if f.Overview.Streams > maxTrialStreams || !f.Problems().Has(problem.NoBackup) {
 		return time.Time{}
 	}
 

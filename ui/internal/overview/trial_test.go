@@ -1,10 +1,13 @@
 package overview
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
 
+	"hearth/internal/admin"
+	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 )
 
@@ -27,6 +30,29 @@ func TestTrialEnd(t *testing.T) {
 	} {
 		if !trialEndOf(list, now).IsZero() {
 			t.Errorf("a relay with %s is on trial", name)
+		}
+	}
+}
+
+// streamCounter counts the lists that are read from a relay whose streams are all new.
+type streamCounter struct {
+	admin.Owner
+	streams, lists int
+}
+
+func (c *streamCounter) Streams(_ context.Context, _ console.StreamRef, limit int) ([]console.Stream, error) {
+	c.lists++
+	return slices.Repeat([]console.Stream{{CreatedAt: time.Now()}}, min(c.streams, limit)), nil
+}
+
+// A part of the list would replace a linked window's cached list of all streams.
+func TestTrialEndReadsNoPartialList(t *testing.T) {
+	for streams, wantLists := range map[int]int{maxTrialStreams: 1, maxTrialStreams + 1: 0, 1000: 0} {
+		owner := &streamCounter{streams: streams}
+		facts := problem.Facts{Overview: console.Overview{Streams: streams}, HasData: true}
+		onTrial := !TrialEnd(t.Context(), owner, facts, time.Now()).IsZero()
+		if owner.lists != wantLists || onTrial != (wantLists == 1) {
+			t.Errorf("%d streams: read %d lists, want %d; on trial: %t", streams, owner.lists, wantLists, onTrial)
 		}
 	}
 }
