@@ -169,7 +169,7 @@ func (loop *browseLoop) run(ctx context.Context) {
 		case <-loop.activated:
 			loop.resetBackoff(time.Now())
 		case <-loop.retry:
-			loop.sendRetry(time.Now())
+			loop.sendRetry()
 		case <-timer.C:
 		}
 		now := time.Now()
@@ -276,10 +276,9 @@ func (loop *browseLoop) sendQueries(now time.Time, active bool) {
 }
 
 // sendRetry browses with a one-shot query, outside the query schedule.
-func (loop *browseLoop) sendRetry(now time.Time) {
+func (loop *browseLoop) sendRetry() {
 	for _, c := range loop.monitor.conns {
 		m := &dns.Msg{Question: []dns.Question{{Name: loop.typ, Qtype: dns.TypePTR, Qclass: dns.ClassINET}}}
-		loop.cache(c.iface.name).addKnownAnswers(m, now)
 		loop.sendOneShot(c, m)
 	}
 }

@@ -27,5 +27,6 @@ func (c *conn) sendOneShot(m *dns.Msg) error {
 	// The ID keeps responders from dropping the query as a duplicate of the ordinary one.
 	query := *m
 	query.Id = 1 + rand.N[uint16](math.MaxUint16)
+	query.Answer = nil // Avahi drops a one-shot query that has known answers
 	return c.oneShot.send(&query)
 }

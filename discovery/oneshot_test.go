@@ -216,3 +216,32 @@ func TestFindRetries(t *testing.T) {
 		}
 	}
 }
+
+// Avahi drops a one-shot query that has known answers. The ordinary query keeps them.
+func TestOneShotHasNoKnownAnswers(t *testing.T) {
+	t.Parallel()
+	typ := ownType(t) + "." + domain
+	loop := &browseLoop{monitor: newInterfaceMonitor(loopback(t)), typ: typ, caches: make(map[string]*cache)}
+	defer loop.monitor.close()
+	c := loop.monitor.poll(at(0))[0].after
+	known := newResponse(t, typ+" 4500 IN PTR a."+typ, "a."+typ+" 120 IN SRV 0 0 2451 h.local.", "a."+typ+` 4500 IN TXT "v=1"`, aRR)
+	loop.cache(c.iface.name).addResponse(known, at(0))
+
+	loop.next = at(1)
+	loop.sendQueries(at(1), true)
+
+	knownAnswers := make(map[bool]int) // by whether the query is a one-shot query
+	for timeout := time.After(testTimeout); len(knownAnswers) < 2; {
+		select {
+		case p := <-loop.monitor.in:
+			if slices.Contains(questions(p.msg), typ+" PTR") {
+				knownAnswers[p.from.Port() != port] = len(p.msg.Answer)
+			}
+		case <-timeout:
+			t.Fatal("a query did not arrive")
+		}
+	}
+	if knownAnswers[true] != 0 || knownAnswers[false] != 1 {
+		t.Errorf("the one-shot query has %d known answers and the ordinary query %d, want 0 and 1", knownAnswers[true], knownAnswers[false])
+	}
+}
