@@ -98,7 +98,7 @@ func (c *conn) open4() error {
 	}
 	v4 := ipv4.NewPacketConn(udp)
 	i := &net.Interface{Index: c.iface.index, Name: c.iface.name}
-	if err := errors.Join(v4.JoinGroup(i, group4), v4.SetMulticastInterface(i), v4.SetMulticastTTL(hopLimit), v4.SetMulticastLoopback(true)); err != nil {
+	if err := errors.Join(v4.JoinGroup(i, group4), v4.SetMulticastInterface(i), v4.SetTTL(hopLimit), v4.SetMulticastTTL(hopLimit), v4.SetMulticastLoopback(true)); err != nil {
 		udp.Close()
 		return err
 	}
@@ -125,7 +125,7 @@ func (c *conn) open6() error {
 	}
 	v6 := ipv6.NewPacketConn(udp)
 	i := &net.Interface{Index: c.iface.index, Name: c.iface.name}
-	if err := errors.Join(v6.JoinGroup(i, group6), v6.SetMulticastInterface(i), v6.SetMulticastHopLimit(hopLimit), v6.SetMulticastLoopback(true)); err != nil {
+	if err := errors.Join(v6.JoinGroup(i, group6), v6.SetMulticastInterface(i), v6.SetHopLimit(hopLimit), v6.SetMulticastHopLimit(hopLimit), v6.SetMulticastLoopback(true)); err != nil {
 		udp.Close()
 		return err
 	}

@@ -28,3 +28,27 @@ func TestOneWayMulticast(t *testing.T) {
 	attic.stop()
 	browser.waitFor(t, "gone without a goodbye")
 }
+
+// A receiver may drop an answer with a lower TTL, because a router could have forwarded it.
+func TestUnicastAnswerHasFullTTL(t *testing.T) {
+	t.Parallel()
+	ifaces, _, err := loopback(t).listInterfaces()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := open(ifaces[0], make(chan packet))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.close()
+
+	if ttl, err := c.v4.TTL(); ttl != 255 {
+		t.Errorf("the IPv4 TTL is %d, want 255; error: %v", ttl, err)
+	}
+	if c.v6 == nil {
+		return // the loopback interface has no IPv6
+	}
+	if limit, err := c.v6.HopLimit(); limit != 255 {
+		t.Errorf("the IPv6 hop limit is %d, want 255; error: %v", limit, err)
+	}
+}
