@@ -132,21 +132,11 @@ func Unquote(value []byte) []byte {
 
 // NestsDeeper reports whether valid JSON is nested more than levels deep.
 func NestsDeeper(text []byte, levels int) bool {
-	depth := 0
-	for at := 0; at < len(text); {
-		switch text[at] {
-		case '"':
-			at = StringEnd(text, at)
-			continue
-		case '{', '[':
-			depth++
-			if depth > levels {
-				return true
-			}
-		case '}', ']':
-			depth--
+	d := jsontext.NewDecoder(bytes.NewReader(text))
+	for d.StackDepth() <= levels {
+		if _, err := d.ReadToken(); err != nil {
+			return false
 		}
-		at++
 	}
-	return false
+	return true
 }

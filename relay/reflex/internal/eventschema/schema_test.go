@@ -1,0 +1,16 @@
+package eventschema
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestSchemaDepthLimit(t *testing.T) {
+	for levels, refused := range map[int]bool{64: false, 65: true, 20_000: true} {
+		value := strings.Repeat("[", levels-1) + `"[{\""` + strings.Repeat("]", levels-1)
+		_, err := Compile([]byte(`{"title":"[[","const":` + value + `}`))
+		if (err != nil) != refused || refused && err.Error() != "nesting exceeds 64 levels" {
+			t.Errorf("%d levels: got the error %v", levels, err)
+		}
+	}
+}
