@@ -6,6 +6,8 @@ import (
 	"sync"
 
 	"github.com/invopop/jsonschema"
+
+	"hearth/internal/base/escape"
 )
 
 // Markup that is removed from descriptions: references to the docs, and doc links.
@@ -24,15 +26,7 @@ var goComments = sync.OnceValues(func() (map[string]string, error) {
 	for name, comment := range r.CommentMap {
 		comment = reference.ReplaceAllString(comment, "")
 		comment = link.ReplaceAllString(comment, "$1")
-		r.CommentMap[name] = sentence(strings.Join(strings.Fields(comment), " "))
+		r.CommentMap[name] = escape.Sentence(strings.Join(strings.Fields(comment), " "))
 	}
 	return r.CommentMap, nil
 })
-
-// sentence capitalizes a trailing comment and adds a period.
-func sentence(text string) string {
-	if text == "" || strings.HasSuffix(text, ".") {
-		return text
-	}
-	return strings.ToUpper(text[:1]) + text[1:] + "."
-}
