@@ -71,10 +71,7 @@ func liveLoop(ctx context.Context, changed, requests <-chan struct{}, reload fun
 			backoff = 0
 		}
 
-		select {
-		case <-ctx.Done():
-		case <-time.After(liveInterval - took):
-		}
+		wake.Sleep(ctx, liveInterval-took)
 		select {
 		case <-ctx.Done():
 		case <-requests:

@@ -3,6 +3,8 @@ package backup
 import (
 	"context"
 	"time"
+
+	"hearth/internal/base/wake"
 )
 
 // workSlice is the minimum work time between pauses.
@@ -26,10 +28,7 @@ func (t *throttle) pause(ctx context.Context) error {
 	}
 
 	if t.idle == nil || !t.idle() {
-		select {
-		case <-ctx.Done():
-		case <-time.After(worked * time.Duration(t.ratio)):
-		}
+		wake.Sleep(ctx, worked*time.Duration(t.ratio))
 	}
 	t.woke = time.Now()
 	return ctx.Err()

@@ -30,10 +30,7 @@ func (c *Client) Changes() (changed <-chan struct{}, stop func()) {
 			if c.follow(ctx, notify) {
 				notify() // disconnected
 			}
-			select {
-			case <-ctx.Done():
-			case <-time.After(reconnectDelay):
-			}
+			wake.Sleep(ctx, reconnectDelay)
 		}
 	}()
 	return signals, func() { cancel(); <-done }

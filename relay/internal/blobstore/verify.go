@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/base/clock"
+	"hearth/internal/base/wake"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -158,10 +159,7 @@ func (v Verifier) verifyBlob(ctx context.Context, s Stream, b *Blob, result *Res
 		v.Progress(result.Bytes)
 	}
 
-	select {
-	case <-ctx.Done():
-	case <-time.After(time.Since(start) * time.Duration(v.Rest)):
-	}
+	wake.Sleep(ctx, time.Since(start)*time.Duration(v.Rest))
 	return v.Store.Check(ctx) // a disk that has gone fails every read
 }
 

@@ -229,10 +229,7 @@ func (e *Engine) setRuleset(space string, set *ruleset, change uint64) bool {
 			v.wake()
 		}
 	}
-	select {
-	case e.wakeup <- struct{}{}: // start new evaluators
-	default:
-	}
+	wake.Signal(e.wakeup) // start new evaluators
 	return true
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/coder/websocket"
 
 	"hearth/app/internal/remote"
+	"hearth/internal/base/wake"
 )
 
 // maxQuiet limits a wait, in case the connection has died without a notice.
@@ -61,10 +62,7 @@ func signalFrames(ctx context.Context, conn *websocket.Conn, changed chan<- stru
 			return
 		}
 
-		select {
-		case changed <- struct{}{}:
-		default:
-		}
+		wake.Signal(changed)
 	}
 }
 

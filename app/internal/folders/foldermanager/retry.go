@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/wake"
 )
 
 // Retry calls sync until it succeeds or ctx is canceled. It passes each failure to onError, which
@@ -27,21 +28,13 @@ func Retry(ctx context.Context, state string, sync func() error, onError func(er
 		case delay == 0:
 			return
 		default:
-			sleep(ctx, delay)
+			wake.Sleep(ctx, delay)
 		}
 	}
 }
 
 func waitUntilWritable(ctx context.Context, state string) {
 	for ctx.Err() == nil && foldersync.IsFullOrReadOnly(state) {
-		sleep(ctx, reopenInterval)
-	}
-}
-
-// sleep returns early if ctx is canceled.
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
+		wake.Sleep(ctx, reopenInterval)
 	}
 }
