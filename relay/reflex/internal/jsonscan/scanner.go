@@ -132,7 +132,7 @@ func Unquote(value []byte) []byte {
 
 // NestsDeeper reports whether valid JSON is nested more than levels deep.
 func NestsDeeper(text []byte, levels int) bool {
-	d := jsontext.NewDecoder(bytes.NewReader(text))
+	d := jsontext.NewDecoder(bytes.NewReader(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	for d.StackDepth() <= levels {
 		if _, err := d.ReadToken(); err != nil {
 			return false
