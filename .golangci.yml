@@ -271,6 +271,10 @@ linters:
           list-mode: lax
           files: ["${config-path}/app/internal/folders/**", "!$test"]
           deny: [{pkg: hearth/app/internal/commands}, {pkg: hearth/app/internal/desktop}, {pkg: hearth/ui}]
+        link-and-server:
+          list-mode: lax
+          files: ["${config-path}/app/internal/link/**", "${config-path}/app/internal/server/**", "!$test"]
+          deny: [{pkg: hearth/app/internal/commands}, {pkg: hearth/app/internal/desktop}, {pkg: hearth/app/internal/folders}, {pkg: hearth/ui}]
         folder-engine:
           list-mode: lax
           files: ["${config-path}/app/internal/folders/foldersync/**", "!$test"]
