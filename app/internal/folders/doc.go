@@ -1,3 +1,3 @@
-// Package folders groups the part Folders, which is a client of the relay. Start at foldersync,
-// which syncs one folder. The other packages serve it, run it for the window, or offer its files to phones.
+// Package folders groups the packages of folder sync, which is a client of the relay. Start at foldersync,
+// which syncs one folder. foldermanager runs the window's folders, and phones serves their files.
 package folders
