@@ -28,7 +28,7 @@ func TestSentenceShortensChains(t *testing.T) {
 }
 
 func TestErrorSentenceHasOneLine(t *testing.T) {
-	err := errors.Join(errors.New("über-0 is down"), errors.New("eth1 is down."))
+	err := errors.Join(errors.New("über-0 is down"), errors.New("eth1 is down"))
 	if got, want := ErrorSentence(err), "Über-0 is down; eth1 is down."; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
