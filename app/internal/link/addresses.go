@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/discovery"
+	"hearth/internal/base/wake"
 	"hearth/internal/connect/locate"
 )
 
@@ -95,7 +96,7 @@ func (c Credentials) connectAny(ctx context.Context, addrs []string) (winner *up
 	for _, addr := range addrs {
 		go func() {
 			if len(addrs) > 1 && !c.isHome(addr) {
-				sleep(ctx, headStart, nil)
+				wake.Sleep(ctx, headStart)
 			}
 			u := newUpstream(addr, c.RelayID)
 			results <- result{u, u.probe(ctx, c.Key)}

@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/internal/base/escape"
+	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
 	"hearth/relay/console"
 )
@@ -42,8 +43,12 @@ func (l *Link) monitor(ctx context.Context) {
 			delay = l.saved.Load().probeDelay(l.State().Address)
 			backoff = minDelay
 		}
-		sleep(ctx, minDelay, nil)
-		sleep(ctx, delay-minDelay, l.recheck)
+		wake.Sleep(ctx, minDelay)
+		select {
+		case <-ctx.Done():
+		case <-l.recheck:
+		case <-time.After(delay - minDelay):
+		}
 		if ctx.Err() != nil {
 			return
 		}
@@ -57,14 +62,6 @@ func (c Credentials) probeDelay(addr string) time.Duration {
 		return probeInterval
 	}
 	return homeInterval
-}
-
-func sleep(ctx context.Context, d time.Duration, interrupt <-chan struct{}) {
-	select {
-	case <-ctx.Done():
-	case <-interrupt:
-	case <-time.After(d):
-	}
 }
 
 // check probes the relay, or reconnects to it, and updates the status.
@@ -142,7 +139,7 @@ func (l *Link) choose(ctx context.Context, current *upstream) (*upstream, error)
 func (u *upstream) retire(ctx context.Context, key string) {
 	defer u.close()
 	for {
-		sleep(ctx, probeInterval, nil)
+		wake.Sleep(ctx, probeInterval)
 		if u.active.Load() == 0 {
 			return
 		}

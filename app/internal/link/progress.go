@@ -8,6 +8,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"hearth/internal/base/wake"
 )
 
 const (
@@ -150,7 +152,7 @@ func (p *progress) withTimeout(ctx context.Context, timeout time.Duration, overd
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		for {
-			sleep(ctx, sampleInterval, nil)
+			wake.Sleep(ctx, sampleInterval)
 			if ctx.Err() != nil {
 				return
 			}

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http/httptrace"
 
+	"hearth/internal/base/wake"
 	"hearth/internal/connect/locate"
 )
 
@@ -28,7 +29,7 @@ func watchUpload(ctx context.Context) context.Context {
 			if _, err := app.Write(nil); err != nil {
 				return
 			}
-			sleep(ctx, sampleInterval, nil)
+			wake.Sleep(ctx, sampleInterval)
 		}
 	}()
 
