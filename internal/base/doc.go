@@ -1,2 +1,2 @@
-// Package base groups the helpers that know none of Hearth's parts. They import only each other.
+// Package base groups the general-purpose helpers. They import no other package of Hearth.
 package base
