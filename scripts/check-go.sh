@@ -14,9 +14,16 @@ suffices() { printf '%s\n' "$needed" "$1" | sort -V -C; }
 
 found="no go on the PATH"
 if path=$(command -v go); then
-	# In the module, Go 1.21 and later download the needed version, unless GOTOOLCHAIN forbids it.
+	# In the module, Go 1.21 and later download go.mod's toolchain, unless GOTOOLCHAIN forbids it.
 	suffices "$(version)" && exit
+
 	installed=$(cd / && GOTOOLCHAIN=local version 2>/dev/null) || installed=
+	if suffices "$installed"; then
+		echo "Go could not switch to the toolchain in go.mod, which it must download first.
+Your Go $installed builds Hearth too, but may lack security fixes. To use it, repeat the command after:
+  export GOTOOLCHAIN=local" >&2
+		exit 1
+	fi
 	found="Go ${installed:-of an unknown version} at $path"
 fi
 

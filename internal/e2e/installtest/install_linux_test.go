@@ -119,7 +119,7 @@ func TestMissingOrOldGo(t *testing.T) {
 
 	// In a module, the go command may switch to another version, or fail to download it.
 	const script = `#!/bin/sh
-[ -e go.mod ] || SELECTED=go1.22.2
+[ -e go.mod ] || SELECTED=${INSTALLED:-go1.22.2}
 [ -n "$SELECTED" ] && echo go version $SELECTED linux/arm`
 	check(t, os.WriteFile(bin+"/go", []byte(script), 0o700))
 	for target, selected := range map[string]string{"test": "go1.22.2", "headless/linux/arm": ""} {
@@ -128,6 +128,11 @@ func TestMissingOrOldGo(t *testing.T) {
 	for _, selected := range []string{"go1.100.0", "go1.99rc1", "devel go1.99-0123abc"} {
 		run(t, 0, []string{path, "SELECTED=" + selected}, "scripts/check-go.sh")
 	}
+
+	// If the download fails, a Go that is recent enough need not be installed again.
+	out := run(t, 2, []string{path, "SELECTED=", "INSTALLED=go1.100.0"}, "make", "run")
+	wantText(t, out, "Your Go 1.100.0 builds Hearth too")
+	wantText(t, out, "export GOTOOLCHAIN=local\n")
 }
 
 func TestMissingPackagesWithoutApt(t *testing.T) {
