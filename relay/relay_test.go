@@ -158,6 +158,9 @@ func TestStopWithStalledClients(t *testing.T) {
 		if err := <-served; err != nil {
 			t.Error(err)
 		}
+
+		// After an incomplete body, net/http's goroutine lingers for half a second.
+		time.Sleep(time.Second)
 	})
 }
 
