@@ -77,7 +77,9 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	empty := fmt.Sprintf(`No relays found. A relay is discoverable when it is shared: "hearth serve --share".
-The firewalls of this computer and of the relay's computer must allow mDNS (UDP port %d).`, netkit.MDNSPort)
+The firewalls of this computer and of the relay's computer must allow mDNS (UDP port %d).
+If multicast does not reach this computer, the relay answers by unicast, which ufw and firewalld drop even with that port open.
+You can still pair by the relay's address: "hearth link CODE --relay HOST:PORT".`, netkit.MDNSPort)
 	if runtime.GOOS == "darwin" {
 		empty += "\nAlso " + macos.LocalNetworkAdvice + "."
 	}

@@ -155,6 +155,7 @@ func TestRelayMovesWithoutMDNS(t *testing.T) {
 
 	code := startPairing(t, home).ShortCode
 	laptop.Run(0, "firewalls of this computer", "find", "--timeout", "1s")
+	laptop.Run(0, "hearth link CODE --relay HOST:PORT", "find", "--timeout", "100ms")
 	laptop.Run(1, "this computer's firewall", "link", code)
 	link, prints := laptop.Start("link", code, "--relay", apptest.HomeAddr)
 	prints("msg=connected")

@@ -9,7 +9,7 @@ import (
 // connectFlags holds the flags that append, publish and read share.
 type connectFlags struct {
 	remote.Flags
-	Wait bool `help:"If the relay or link is not running yet, wait for it instead of failing. A write also waits while the relay's disk is full."`
+	Wait bool `help:"If the relay or link is not running yet, wait for it instead of failing."`
 }
 
 func (f connectFlags) connect(ctx context.Context) (*remote.Client, error) {
