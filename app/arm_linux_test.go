@@ -42,9 +42,7 @@ func testEmulated(t *testing.T, emulated, native string) {
 	laptop := apptest.NewComputer(t, native, laptopNet)
 
 	relay, _ := startShared(pi)
-	readme := newReplay(t, "ip netns exec "+piNet+" "+emulated)
-	readme.data = pi.Folder
-	readme.follow("../README.md")
+	followReadme(t, pi, emulated)
 
 	// qemu-user lacks the socket options for mDNS.
 	_, linkPrints := laptop.Start("link", pairingCode(t, pi), "--relay", apptest.HomeAddr)

@@ -8,7 +8,7 @@ import (
 	"hearth/app/internal/apptest"
 )
 
-// A newcomer without a display follows the README, which names a command for each step in the window.
+// A newcomer without a display follows the README. Getting started has a command for each step in the window.
 func TestReadmeWithoutDisplay(t *testing.T) {
 	t.Parallel()
 	homeNet, guestNet := apptest.NewNamespaces(t)
@@ -16,12 +16,12 @@ func TestReadmeWithoutDisplay(t *testing.T) {
 	guest := apptest.NewComputer(t, headlessBinary(t), guestNet)
 
 	var steps []string
-	for _, match := range regexp.MustCompile("`(bin/hearth .*?)`|(Ctrl\\+C)").FindAllStringSubmatch(readText(t, "../README.md"), -1) {
-		steps = append(steps, strings.TrimPrefix(match[1], "bin/hearth ")+match[2])
+	for _, match := range regexp.MustCompile("`hearth (.*?)`|(Ctrl\\+C)").FindAllStringSubmatch(gettingStarted(t, "Without a window"), -1) {
+		steps = append(steps, match[1]+match[2])
 	}
 	const followed = "serve, Ctrl+C, serve --share, pair, link DIGITS, streams, refusals"
 	if got := strings.Join(steps, ", "); got != followed {
-		t.Fatalf("the README says %q, but this test follows %q", got, followed)
+		t.Fatalf("Getting started says %q, but this test follows %q", got, followed)
 	}
 
 	relay, relayPrints := home.Start("serve")
@@ -31,11 +31,32 @@ func TestReadmeWithoutDisplay(t *testing.T) {
 	_, linkPrints := guest.Start("link", startPairing(t, home).ShortCode)
 	linkPrints("listening on")
 
-	readme := newReplay(t, "ip netns exec "+homeNet+" "+headlessBinary(t))
-	readme.data = home.Folder
-	readme.follow("../README.md")
+	followReadme(t, home, headlessBinary(t))
 	guest.Run(0, "buy milk", "read", "shopping")
 	home.Run(0, "shopping", "streams")
 	home.Run(0, "epoch_behind", "refusals")
 	home.Run(0, "Nothing was stored.", "refusals")
+}
+
+// followReadme replays the README's transcripts on a relay's computer, and then the rule from Getting started.
+func followReadme(t *testing.T, home apptest.Computer, program string) {
+	t.Helper()
+	r := newReplay(t, "ip netns exec "+home.Namespace+" "+program)
+	r.data = home.Folder
+
+	r.follow(readText(t, "../README.md"))
+	r.follow(strings.ReplaceAll(gettingStarted(t, "React to an event"), "$ hearth ", "$ bin/hearth "))
+	home.Run(0, "Ding dong", "alerts")
+}
+
+// gettingStarted returns the section of that page below a heading.
+func gettingStarted(t *testing.T, heading string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(readText(t, "../docs/getting-started.md"), "\n## "+heading+"\n")
+	if !found {
+		t.Fatalf("Getting started has no section %q", heading)
+	}
+
+	section, _, _ := strings.Cut(rest, "\n## ")
+	return section
 }

@@ -34,14 +34,15 @@ func TestTranscripts(t *testing.T) {
 	top, _ := filepath.Glob("../docs/*.md")
 	topics, _ := filepath.Glob("../docs/*/*.md")
 	for _, path := range slices.Concat([]string{"../README.md"}, top, topics) {
-		if len(parseTranscript(readText(t, path))) == 0 {
+		page := readText(t, path)
+		if len(parseTranscript(page)) == 0 {
 			continue
 		}
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Parallel()
 			r := newReplay(t, "hearth")
 			r.startRelay()
-			r.follow(path)
+			r.follow(page)
 		})
 	}
 }
@@ -88,9 +89,9 @@ func (r *replay) environment() []string {
 	return []string{"PATH=" + binDir + ":" + os.Getenv("PATH"), "HOME=" + r.home, "HEARTH_DATA=" + r.data, "HEARTH_KEYRING=off"}
 }
 
-func (r *replay) follow(path string) {
+func (r *replay) follow(page string) {
 	r.t.Helper()
-	for _, s := range parseTranscript(readText(r.t, path)) {
+	for _, s := range parseTranscript(page) {
 		switch {
 		case s.command != "":
 			r.compare(s.command, s.text)

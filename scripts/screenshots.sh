@@ -63,6 +63,24 @@ write() {
 	request --data-binary @"$scratch/batch" --header 'Content-Type: application/cbor' "$url/v1/streams/$1/entries"
 }
 
+# write_samples writes the encrypted entries of five apps.
+write_samples() {
+	local i
+	for i in {1..40}; do
+		write notes $((1 + i / 25)) $((300 + RANDOM % 2000)) $((200 + RANDOM % 900))
+		write calendar 3 $((500 + RANDOM % 1500))
+		((i % 3)) || write photos-index 1 900 900 900 1200 800 1000
+		((i % 8)) || write recipes 1 $((700 + RANDOM % 300))
+		((i % 9)) || write shopping 1 $((200 + RANDOM % 300))
+	done
+}
+
+# cause_refusals adds two devices, one with a mistyped URL and one with an outdated app.
+cause_refusals() {
+	key=$(add_device "Kitchen display") request --data '{}' "$url/reflex/v1/streams/sensors/event"
+	key=$(add_device Laptop) write notes 1 400
+}
+
 # publish JSON [STREAM] appends events to a stream, by default "sensors".
 publish() {
 	request --data "$1" --header 'Content-Type: application/json' "$url/reflex/v1/streams/${2-sensors}/events"
@@ -127,7 +145,7 @@ close_window() {
 sync_folders() {
 	local name dir i list=
 	echo 'four or more random words' >"$scratch/passphrase"
-	for name in Documents Notes Recipes Scans; do
+	for name in Documents Photos Scans; do
 		dir=/srv/$name
 		rm -rf "$dir"
 		mkdir "$dir"
@@ -149,13 +167,7 @@ for theme in light dark; do
 	data=$scratch/$theme
 	open_window
 	shot "welcome$suffix"
-	for i in {1..40}; do
-		write notes $((1 + i / 25)) $((300 + RANDOM % 2000)) $((200 + RANDOM % 900))
-		write calendar 3 $((500 + RANDOM % 1500))
-		((i % 3)) || write photos-index 1 900 900 900 1200 800 1000
-		((i % 8)) || write recipes 1 $((700 + RANDOM % 300))
-		((i % 9)) || write shopping 1 $((200 + RANDOM % 300))
-	done
+	write_samples
 	publish_samples
 	mkdir "/srv/app-backups$suffix"
 	"$hearth" backup --data "$data" --every 1d "/srv/app-backups$suffix" >/dev/null
@@ -174,13 +186,10 @@ for theme in light dark; do
 	xdotool mousemove --window "$window" 1025 497 click 1 mousemove --window "$window" 400 700
 	shot "events$suffix"
 
-	# The README's first picture has two refusals: of a mistyped URL, and of an outdated app.
-	key=$(add_device "Kitchen display") request --data '{}' "$url/reflex/v1/streams/sensors/event"
-	key=$(add_device Laptop) write notes 1 400
-	xdotool key ctrl+1 windowsize "$window" 1180 480
+	cause_refusals
+	xdotool key ctrl+1
 	sleep 4 # the list of active streams lags
-	shot "overview$suffix"
-	xdotool windowsize "$window" 1180 760
+	shot "overview-issue$suffix"
 
 	install_rules
 	# Cause further refusals: a missing stream and a cursor beyond the head.
@@ -204,7 +213,7 @@ for theme in light dark; do
 	shot "network$suffix"
 	close_window
 
-	# The folders get a relay of their own, without the refusals and dead letters above.
+	# The folders and the README's first picture get a relay of their own, without the dead letters above.
 	data=$scratch/$theme-folders
 	open_window
 	sync_folders
@@ -214,12 +223,16 @@ for theme in light dark; do
 	"$hearth" backup --data "$data" --every 1d --incremental "/srv/backups$suffix" >/dev/null
 	close_window
 	open_window
-	for name in Laptop "Kitchen display"; do
-		key=$(add_device "$name") request "$url/v1/limits"
-	done
+	write_samples
 	publish_samples
+	cause_refusals
+	xdotool key ctrl+3
+	sleep 2
+	xdotool mousemove --window "$window" 1090 107 click 1 mousemove --window "$window" 90 380 # Mark all as seen
+	xdotool key ctrl+1 windowsize "$window" 1180 500
 	sleep 4 # the list of active streams lags
-	shot "overview-folders$suffix"
+	shot "overview$suffix"
+	xdotool windowsize "$window" 1180 760
 	xdotool key ctrl+7
 	shot "backups$suffix"
 	xdotool key ctrl+4

@@ -166,6 +166,10 @@ func TestGettingStartedGuide(t *testing.T) {
 	home.choose("Refusals")
 	home.picture("refusals.png", "epoch_behind")
 	home.choose("Mark all as seen")
+
+	home.typeCommands(homeNet, transcripts[2]+transcripts[3])
+	home.choose("Overview")
+	home.waitForText("Ding dong")
 }
 
 // Two computers follow the pages on folders and backups, and a third replaces the lost relay.

@@ -9,16 +9,20 @@ import (
 	"hearth/app/internal/apptest"
 )
 
-// pageCommand matches a command of a transcript, without the program's name.
-var pageCommand = regexp.MustCompile(`(?m)^\$ (?:bin/)?hearth (.*)`)
+// pageCommand matches a command of a transcript or a shell block, without the program's name.
+var pageCommand = regexp.MustCompile(`(?m)^(?:\$ |\$ bin/|bin/)hearth (.*)`)
 
 // A newcomer follows the README in its order: a second computer finds the relay by name and pairs,
-// and the window shows what the commands cause.
+// the window shows what the commands cause, and both computers sync a folder.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	homeNet, guestNet := apptest.NewNamespaces(t)
 	home := newReader(t, homeNet, "../README.md")
-	guest := newDesktop(t, guestNet)
+	guest := newReader(t, guestNet, "../README.md")
+
+	f := &folderPair{t: t, home: home.home + "/Documents", guest: guest.home + "/Documents", want: map[string]string{}}
+	f.check(os.Mkdir(f.home, 0o700))
+	f.write(f.home, "list.txt", "milk")
 
 	home.open("--name", "Shelf")
 	home.choose("Run the relay on this computer")
@@ -31,14 +35,33 @@ func TestReadme(t *testing.T) {
 	guest.waitForText("Connected to Shelf")
 	home.clickLast("Close")
 
-	home.typeCommands(homeNet, home.page)
+	home.typeCommands(homeNet, strings.Join(home.blocks("console"), ""))
 	guest.Run(0, "buy milk", "read", "shopping")
-	home.waitForText("Ding dong")
 	home.choose("Streams")
 	home.click("shopping")
 	home.waitForText("buy milk")
 	home.choose("Refusals")
 	home.waitForText("epoch_behind")
+
+	const passphrase = "correct horse battery staple"
+	home.choose("Folders", "Add folder…")
+	home.click("Documents")
+	home.waitForText("The first sync uploads")
+	home.fill(passphrase, passphrase)
+	home.choose("Add")
+	home.waitForText("Up to date")
+	home.waitForDialogToClose()
+
+	guest.choose("Folders")
+	guest.waitForText("Not on this computer")
+	guest.click("Join…") // the lowest match would be "Join by name…"
+	guest.waitForText("The files are downloaded")
+	guest.submitText(passphrase)
+	f.waitUntilEqual("joining")
+
+	home.typeCommands(homeNet, home.blocks("sh")[0])
+	home.choose("Overview")
+	home.waitForText("Ding dong")
 }
 
 // typeCommands runs the commands of a transcript at the top of the clone. TestTranscripts checks what they print.
