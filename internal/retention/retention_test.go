@@ -67,6 +67,18 @@ func (s *shelf) lacks(other *shelf) []time.Time {
 	return slices.DeleteFunc(slices.Clone(other.times), func(t time.Time) bool { return slices.Contains(s.times, t) })
 }
 
+// The backups that stay are those of the example in docs/reference/backups.md.
+func TestManualExample(t *testing.T) {
+	s := newShelf(Policy{Keep: 3, Weekly: 2, Monthly: 2})
+	s.now = time.Date(2026, 12, 31, 3, 0, 0, 0, time.UTC)
+	s.run(31+28+18, day)
+
+	const want = "[27-03-18 daily 27-03-17 daily 27-03-16 daily 27-03-15 weekly 27-03-08 weekly 27-03-01 monthly 27-02-01 monthly]"
+	if got := s.String(); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestSelect(t *testing.T) {
 	for _, test := range []struct {
 		policy   Policy
