@@ -78,8 +78,8 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 
 	empty := fmt.Sprintf(`No relays found. A relay is discoverable when it is shared: "hearth serve --share".
 The firewalls of this computer and of the relay's computer must allow mDNS (UDP port %d).
-If multicast does not reach this computer, the relay answers by unicast, which ufw and firewalld drop even with that port open.
-You can still pair by the relay's address: "hearth link CODE --relay HOST:PORT".`, netkit.MDNSPort)
+If multicast does not reach this computer, ufw and firewalld drop the relay's answers even with that port open.
+To pair by address, get a code with "hearth pair" on the relay, and run "hearth link CODE --relay HOST:PORT" here.`, netkit.MDNSPort)
 	if runtime.GOOS == "darwin" {
 		empty += "\nAlso " + macos.LocalNetworkAdvice + "."
 	}

@@ -28,7 +28,7 @@ type Append struct {
 func (Append) Help() string {
 	return `Appends entries through the relay or link running on the data folder, and prints the position of each once it is on disk. An entry cannot be changed or deleted. Without --passphrase-file, entries are not encrypted.
 
-The first failure stops the command, which then says how far it got. The command waits out a relay outage, but does not send a plain entry again if the relay may have stored it. With --wait, it also waits while the relay's disk is full.
+The first failure stops the command, which then says how far it got. The command waits out a relay outage, but does not send a plain entry again if the relay may have stored it. With --wait, it also waits for the relay's start, and while the relay's disk is full.
 
 Input: standard input is UTF-8 or UTF-16 text, with lines of up to 4 MiB that end in LF, CRLF or CR. Empty lines and byte order marks are skipped. Bytes that are not UTF-8 are stored as they are, with one warning. A binary file needs --whole.
 

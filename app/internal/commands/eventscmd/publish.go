@@ -39,7 +39,7 @@ type Publish struct {
 
 // Help returns the detailed help text.
 func (Publish) Help() string {
-	return `Publishes events through the relay running on the data folder. Publishing resumes after a relay outage, and no event is published twice. With --wait, the command also waits while the relay's disk is full. The first rejected event stops the command; the events before it are published.
+	return `Publishes events through the relay running on the data folder. Publishing resumes after a relay outage, and no event is published twice. With --wait, the command also waits for the relay's start, and while the relay's disk is full. The first rejected event stops the command; the events before it are published.
 
 In a program started by a rule, HEARTH_RUN identifies the run. It is recorded as the cause of the events, so that rules cannot trigger each other forever.
 
