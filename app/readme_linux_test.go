@@ -32,8 +32,8 @@ func TestReadmeWithoutDisplay(t *testing.T) {
 	linkPrints("listening on")
 
 	followReadme(t, home, headlessBinary(t))
-	guest.Run(0, "buy milk", "read", "shopping")
-	home.Run(0, "shopping", "streams")
+	guest.Run(0, "buy milk", "read", "groceries")
+	home.Run(0, "groceries", "streams")
 	home.Run(0, "epoch_behind", "refusals")
 	home.Run(0, "Nothing was stored.", "refusals")
 }

@@ -24,6 +24,9 @@ var (
 	inspection = regexp.MustCompile(`^\S*hearth (alerts|status|runs|runs list|jobs|channels|rules explain .*)$`)
 
 	errorLine = regexp.MustCompile(`(?m)(^|\] |: )hearth: `)
+
+	// syncWarning matches the start of a line that looks like an error, but after which a sync succeeds.
+	syncWarning = regexp.MustCompile(`hearth: (skipped|conflict:|the folder was replaced)`)
 )
 
 // The commands of each page print what the page shows, on a new relay.
@@ -134,7 +137,7 @@ func (r *replay) compare(command, shown string) {
 		got, err = r.run(command, typed)
 	}
 
-	printsError := errorLine.MatchString(strings.ReplaceAll(got, "hearth: skipped", "")) // a skipped file is only a warning
+	printsError := errorLine.MatchString(syncWarning.ReplaceAllString(got, ""))
 	if !matchesOutput(want, got) || (err != nil) != printsError {
 		r.t.Fatalf("$ %s\n%s\nResult: %v. The page shows:\n%s", command, got, err, shown)
 	}

@@ -36,12 +36,13 @@ func TestReadme(t *testing.T) {
 	home.clickLast("Close")
 
 	home.typeCommands(homeNet, strings.Join(home.blocks("console"), ""))
-	guest.Run(0, "buy milk", "read", "shopping")
+	guest.Run(0, "buy milk", "read", "groceries")
 	home.choose("Streams")
-	home.click("shopping")
+	home.click("groceries")
 	home.waitForText("buy milk")
 	home.choose("Refusals")
 	home.waitForText("epoch_behind")
+	home.choose("Mark all as seen")
 
 	const passphrase = "correct horse battery staple"
 	home.choose("Folders", "Add folder…")
