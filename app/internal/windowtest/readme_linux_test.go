@@ -18,7 +18,7 @@ func TestReadme(t *testing.T) {
 	t.Parallel()
 	homeNet, guestNet := apptest.NewNamespaces(t)
 	home := newReader(t, homeNet, "../README.md")
-	guest := newReader(t, guestNet, "../README.md")
+	guest := newDesktop(t, guestNet)
 
 	f := &folderPair{t: t, home: home.home + "/Documents", guest: guest.home + "/Documents", want: map[string]string{}}
 	f.check(os.Mkdir(f.home, 0o700))
@@ -37,6 +37,7 @@ func TestReadme(t *testing.T) {
 
 	home.typeCommands(homeNet, strings.Join(home.blocks("console"), ""))
 	guest.Run(0, "buy milk", "read", "groceries")
+	home.waitForText("new refusal") // it moves Overview's cards
 	home.choose("Streams")
 	home.click("groceries")
 	home.waitForText("buy milk")
@@ -53,9 +54,9 @@ func TestReadme(t *testing.T) {
 	home.waitForText("Up to date")
 	home.waitForDialogToClose()
 
-	guest.choose("Folders")
+	guest.press("ctrl+3") // Folders
 	guest.waitForText("Not on this computer")
-	guest.click("Join…") // the lowest match would be "Join by name…"
+	guest.click("Join…")
 	guest.waitForText("The files are downloaded")
 	guest.submitText(passphrase)
 	f.waitUntilEqual("joining")
