@@ -117,7 +117,10 @@ ISOLATE := -exec "'$(CURDIR)/scripts/isolate.sh'"
 
 # SQLite is excluded from the race detector, which slows it tenfold. It is translated from C, and only one goroutine
 # uses a connection at a time. Its Go wrapper keeps race detection but not pointer checks, which run for each byte of a blob.
-RACE := -race '-gcflags=modernc.org/...=-race=false -dwarf=false' '-gcflags=zombiezen.com/...=-d=checkptr=0 -dwarf=false'
+# The driver modernc.org/sqlite also keeps race detection, because it instantiates the generic code of sync.Map. If the linker
+# took a copy without race detection, every value in a sync.Map would look like a race.
+RACE := -race '-gcflags=modernc.org/...=-race=false -dwarf=false' '-gcflags=modernc.org/sqlite=-d=checkptr=0 -dwarf=false' \
+	'-gcflags=zombiezen.com/...=-d=checkptr=0 -dwarf=false'
 
 # The packages whose goroutines share the most state. make test-race checks them, and make test-race-all the others too.
 CONCURRENT := ./app/internal/folders/{foldersync,foldermanager,folderwatch,flow} ./app/internal/link ./relay/{.,backup,client,guard,notify,streamhttp} \
