@@ -79,7 +79,7 @@ func testEmulated(t *testing.T, emulated, native string) {
 		spare.Run(0, "", "verify")
 
 		relay, _ = startShared(spare)
-		spare.Run(0, "buy milk", "read", "shopping")
+		spare.Run(0, "buy milk", "read", "groceries")
 		restored := t.TempDir()
 		sync(spare, restored)
 		wantTree(t, restored, files)
