@@ -25,11 +25,13 @@ sources linux >"$scratch/linux"
 sources darwin >"$scratch/darwin"
 
 # replace PATH FILE prints the overlay's entry that puts an edited copy of FILE at PATH.
-# The empty slice keeps the import of runtime in use.
 replace() {
 	local copy
 	copy=$(mktemp -p "$scratch")
-	sed -E '/^\/\/go:build.*(linux|darwin)/s/.*//; s/runtime\.GOOS/("darwin" + runtime.GOOS[:0])/g' "$2" >"$copy"
+	sed -E '/^\/\/go:build.*(linux|darwin)/s/.*//; s/runtime\.GOOS/"darwin"/g' "$2" >"$copy"
+	if grep -Eq '^(import)?\s+"runtime"$' "$copy"; then
+		echo 'const _ = runtime.GOOS' >>"$copy" # keeps the import in use
+	fi
 	echo "\"$1\": \"$copy\""
 }
 
