@@ -11,8 +11,9 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
 # fuzz PACKAGE TARGET
+# By default, Go spends up to a minute on shortening each new input, and tries no other meanwhile.
 fuzz() {
-	go test "${flags[@]}" -run '^$' -fuzz "^$2\$" -fuzztime "$time" "$1" | tee "$log"
+	go test "${flags[@]}" -run '^$' -fuzz "^$2\$" -fuzztime "$time" -fuzzminimizetime 100x "$1" | tee "$log"
 }
 
 # Go 1.26 sometimes reports the end of TIME as a failure: https://go.dev/issue/75804
