@@ -3,6 +3,7 @@ package streamlog
 import (
 	"encoding/json"
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -21,6 +22,10 @@ const (
 
 	// released010 has the members that are new in 0.10: a chart's lines and the folded list.
 	released010 = "testdata/0.10"
+
+	// released011 has the members that are new in 0.11: the chart's share and an unticked line, "b" of
+	// the letters "abc". Its window.json has every member, of which the text size is new.
+	released011 = "testdata/0.11"
 )
 
 // openReleased shows the events of openClimate with the view that release 0.9 saved for a stream.
@@ -48,27 +53,58 @@ func openReleased(t *testing.T, stream string) fixture {
 	return s
 }
 
-func TestReleasedViewsLoseNoMember(t *testing.T) {
+// wantReleasedJSON checks that saved has the same JSON value as a release's file.
+func wantReleasedJSON(t *testing.T, file, saved string) {
+	t.Helper()
+	released, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	decode := func(text string) (value any) {
 		if err := json.Unmarshal([]byte(text), &value); err != nil {
 			t.Fatal(err)
 		}
 		return value
 	}
+	if diff := cmp.Diff(decode(string(released)), decode(saved)); diff != "" {
+		t.Errorf("%s (-released +saved):\n%s", file, diff)
+	}
+}
 
+func TestReleasedViewsLoseNoMember(t *testing.T) {
 	s, dir := openClimate(t)
-	for _, folder := range []string{released09, released010} {
-		released, err := os.ReadFile(folder + "/views.json")
-		if err != nil {
-			t.Fatal(err)
-		}
-
+	for _, folder := range []string{released09, released010, released011} {
 		s.Env.State.Views = shell.LoadState(folder).Views
 		s.Env.SaveViews()
-		if diff := cmp.Diff(decode(string(released)), decode(s.savedViews(dir))); diff != "" {
-			t.Errorf("%s/views.json (-released +saved):\n%s", folder, diff)
-		}
+		wantReleasedJSON(t, folder+"/views.json", s.savedViews(dir))
 	}
+}
+
+func TestReleasedWindowStateLosesNoMember(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(released011)); err != nil {
+		t.Fatal(err)
+	}
+
+	state := shell.LoadState(dir)
+	if state.TextSize != 120 {
+		t.Errorf("got the text size %d, want 120", state.TextSize)
+	}
+
+	file := filepath.Join(dir, "window.json")
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	if err := state.Save(); err != nil {
+		t.Fatal(err)
+	}
+
+	saved, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantReleasedJSON(t, released011+"/window.json", string(saved))
 }
 
 func TestReleasedViewOfGroups(t *testing.T) {
@@ -123,5 +159,22 @@ func TestReleasedLinesKeepTheirColors(t *testing.T) {
 	want := map[string]int{"Hall": 0, "no room": 1, "21.0": 2, "attic": 3}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the colors (-released +shown):\n%s", diff)
+	}
+}
+
+func TestReleasedChartChoices(t *testing.T) {
+	s, dir := chartLetters(t, "abc")
+	s.wantColors("abc.....")
+
+	views := shell.LoadState(released011).Views
+	views.Streams[0].StreamID = shell.IDOf(s.stream)
+	s.Env.State.Views = views
+	s.Env.SaveViews()
+	s = s.restarted(dir)
+
+	s.wantColors("a.c.....")
+	share := s.chart.content.Size().Height / s.Content.Size().Height
+	if share < 0.49 || share > 0.51 {
+		t.Errorf("the chart has %v of the log's height, want half", share)
 	}
 }
