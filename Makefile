@@ -3,7 +3,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
-# The released commits that every later version stays compatible with, oldest first.
+# The released commits, oldest first. Every later version opens their data.
 RELEASES := c61a278 b89316e 213324a b6e79b0 a303edc2 31ff9eb0 05c823c4 9a15ed14 a218ad97 7879fb6c 9c6f88b7
 
 # All go commands, also those in scripts and tests, get the same flags and so share the build cache.
@@ -216,11 +216,11 @@ compat compat-quick: compat-window
 compat-window: check-go
 	$(GO_TEST) -run '^TestReleased' ./ui/internal/streamlog
 
-compat: ## Check the Go API, stored data and JSON output against all releases
-	scripts/compat.sh $(TEST_TAGS) 0 $(RELEASES)
+compat: ## Open the data of all releases; check the Go API, output and mixed versions against the newest
+	scripts/compat.sh 0 $(RELEASES)
 
-compat-quick: ## The same against only the oldest and the newest release
-	scripts/compat.sh $(TEST_TAGS) $$(go env CGO_ENABLED) $(firstword $(RELEASES)) $(lastword $(RELEASES))
+compat-quick: ## The same with only the oldest and the newest release
+	scripts/compat.sh $$(go env CGO_ENABLED) $(firstword $(RELEASES)) $(lastword $(RELEASES))
 
 # Each step is a target of its own. As in CI, a missing tool or right fails a test instead of skipping it.
 release-check: export CI := true

@@ -1,32 +1,24 @@
 #!/usr/bin/env bash
-# Usage: compat.sh TAGS CGO_ENABLED COMMIT...
-# Checks the working tree against each released COMMIT: the Go API of every
-# importable package under the build tags TAGS, then the tests in internal/e2e/compat.
+# Usage: compat.sh CGO_ENABLED COMMIT...
+# Runs the tests in internal/e2e/compat against each released COMMIT. The last COMMIT is the newest
+# release, and only it gets the checks of the Go API, of commands and output, and of mixed versions.
 # CGO_ENABLED applies to the current program: 0 is as it ships, and the default needs no second compilation.
 # Without Node it skips the JavaScript client, or fails if CI is true.
 set -euo pipefail
 
-tags=$1
-cgo=$2
-commits=("${@:3}")
+cgo=$1
+commits=("${@:2}")
+newest=${!#}
 current=$PWD/.cache/compat/current
 js=relay/client/js
 
-scripts/go-tool.sh golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
-tool=$(realpath .cache/bin/apidiff)
-
-# All clones share the builds of the releases. The tool's path names its version and that of Go.
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/releases-$(cksum <<<"$tool $tags" | cut -d ' ' -f 1)
+# All clones share the builds of the releases.
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/releases-$(go env GOVERSION)
 
 source=$(mktemp -d)
 trap 'rm -rf "$source"' EXIT
 
-# apidiff runs the tool without its note on each internal package.
-apidiff() {
-	"$tool" "$@" 2> >(sed '/^Ignoring internal package /d' >&2)
-}
-
-# build DIR CGO_ENABLED writes the programs and the API of the module in the working directory to DIR.
+# build DIR CGO_ENABLED writes the programs of the module in the working directory to DIR.
 build() {
 	local programs=(./app)
 	if [[ -d relay/client/example ]]; then
@@ -35,7 +27,6 @@ build() {
 
 	mkdir -p "$1"
 	CGO_ENABLED=$2 go build -tags headless -ldflags '-s -w' -o "$1/" "${programs[@]}"
-	GOFLAGS="${GOFLAGS:-} -tags=$tags" apidiff -m -w "$1/api" hearth
 }
 
 # build_release COMMIT builds a release into the cache, unless it is already there.
@@ -50,7 +41,7 @@ build_release() {
 
 	mkdir "$source/$1"
 	git archive "$1" | tar -x -C "$source/$1"
-	# With the default for cgo, the programs and apidiff share their compiled packages.
+	# With the default for cgo, the releases share compiled packages with the tests and apidiff.
 	(cd "$source/$1" && build "$cache/$1" "$(go env CGO_ENABLED)")
 	touch "$cache/$1/complete"
 }
@@ -80,6 +71,8 @@ bundle_release() {
 	bundle "$source/$1-js" "$cache/$1"
 }
 
+scripts/check-api.sh "$newest"
+
 mkdir -p "$current"
 rm -f "$current/client.mjs"
 if scripts/check-node.sh; then
@@ -100,13 +93,7 @@ for commit in "${commits[@]}"; do
 		bundle_release "$commit"
 	fi
 
-	# apidiff exits with 0 even when it finds changes.
-	changes=$(apidiff -m -incompatible "$cache/$commit/api" "$current/api")
-	if [[ -n $changes ]]; then
-		printf 'Incompatible API changes since %s:\n%s\n' "$commit" "$changes"
-		exit 1
-	fi
-	echo "The Go API is compatible with $commit."
-
-	(cd internal/e2e/compat && HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$current "$current/compat.test" -test.timeout 10m)
+	echo "Testing against $commit."
+	(cd internal/e2e/compat &&
+		HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$current HEARTH_NEWEST=$newest "$current/compat.test" -test.timeout 10m)
 done

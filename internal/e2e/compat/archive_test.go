@@ -6,11 +6,10 @@ import (
 	"testing"
 )
 
-// A release restores the current program's full backups with blobs. For a compressed backup, the first three
-// releases ask for an update, and later releases restore it.
+// The newest release restores the current program's backups, also a full backup with blobs.
 func TestReleaseReadsCurrentBackups(t *testing.T) {
 	t.Parallel()
-	released, current := programs(t)
+	released, current := programsOfNewestRelease(t)
 	stop := current.serve(t)
 	current.run(t, "publish", "house", `{"type":"door.opened"}`)
 	stop()
@@ -24,23 +23,9 @@ func TestReleaseReadsCurrentBackups(t *testing.T) {
 	}
 
 	for _, flag := range []string{"--incremental", "--no-incremental"} {
-		compressed := backUp(flag)
-		if released.isAfterThirdRelease() {
-			restored := released.on(t.TempDir())
-			restored.run(t, "restore", compressed)
-			restored.await(t, `"name": "house"`, 1, "streams", "--json")
-			continue
-		}
-
-		restore := released.command(t, "restore", compressed)
-		restore.Stderr = nil
-		output, err := restore.CombinedOutput()
-		if err == nil || !strings.Contains(string(output), "newer") {
-			t.Errorf("%s: got %v and %q, want advice to update", flag, err, output)
-		}
-	}
-	if !released.hasBlobs() {
-		return
+		restored := released.on(t.TempDir())
+		restored.run(t, "restore", backUp(flag))
+		restored.await(t, `"name": "house"`, 1, "streams", "--json")
 	}
 
 	dir := t.TempDir()
@@ -51,11 +36,10 @@ func TestReleaseReadsCurrentBackups(t *testing.T) {
 	released.run(t, "restore", backUp("--no-incremental"))
 }
 
-// The release restores a backup with a state rule and its run. Release 0.6 cannot evaluate the rule,
-// and holds the run.
+// The newest release restores a backup with a state rule and its run.
 func TestReleaseRestoresStateRule(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterFifthRelease(t)
+	released, current := programsOfNewestRelease(t)
 	stop := current.serve(t)
 	current.applyRule(t, `name: door
 streams: [house]
@@ -68,18 +52,12 @@ then: {action: worker}`)
 	current.await(t, `"active": false`, 1, "runs", "list", "--json")
 	stop()
 
-	const ended = `"active": false`
-	fromRelease := ended
-	if !released.isAfterSixthRelease() {
-		fromRelease = `"held": true`
-	}
-
 	file := backUp(t, current)
-	for p, want := range map[*program]string{released: fromRelease, current.on(t.TempDir()): ended} {
+	for _, p := range []*program{released, current.on(t.TempDir())} {
 		p.run(t, "restore", file)
 		p.run(t, "verify")
 		p.serve(t)
-		p.await(t, want, 1, "runs", "list", "--stream", "house", "--json")
+		p.await(t, `"active": false`, 1, "runs", "list", "--stream", "house", "--json")
 	}
 }
 

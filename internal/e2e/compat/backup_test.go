@@ -115,7 +115,9 @@ func testReleasedBackups(t *testing.T, d destination) {
 
 	current.serve(t)
 	currentOutput := backUp(current)
-	wantMembers(t, "backup --json", releasedOutput, currentOutput)
+	if released.isNewestRelease() {
+		wantMembers(t, "backup --json", releasedOutput, currentOutput)
+	}
 	wantLastTwo()
 	wantRestore(1)
 
@@ -133,15 +135,22 @@ func testReleasedBackups(t *testing.T, d destination) {
 	wantRestore(3)
 }
 
-// Both versions continue the other's list of backups, as after an upgrade that is taken back.
-// The release cannot open the upgraded database, so it restores the newest backup.
-func TestBackupListAcrossVersions(t *testing.T) {
+// The current program continues the release's list of backups. The newest release then continues that
+// list, as after an upgrade that is taken back. It may not open the upgraded database, so it restores a backup.
+func TestReleasedBackupList(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFifthRelease(t)
 	current.data = released.data
 	dir := t.TempDir()
 
-	for i, p := range []*program{released, released, current, released, current, current} {
+	writers := []*program{released, released, current}
+	readers := []*program{current}
+	if released.isNewestRelease() {
+		writers = append(writers, released, current, current)
+		readers = append(readers, released)
+	}
+
+	for i, p := range writers {
 		goesBack := i == 3
 		if goesBack {
 			released.data = t.TempDir()
@@ -161,7 +170,7 @@ func TestBackupListAcrossVersions(t *testing.T) {
 		if len(names) != min(i+1, 2) {
 			t.Fatalf("backup %d left %q, want the last two", i+1, names)
 		}
-		for _, reader := range []*program{released, current} {
+		for _, reader := range readers {
 			restored := reader.on(t.TempDir())
 			restored.await(t, ".backup", len(names), "restore", dir, "--list")
 			restored.run(t, "restore", dir)

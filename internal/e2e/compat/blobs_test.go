@@ -47,7 +47,7 @@ func wantPhotos(t *testing.T, files sizes, photos int) {
 }
 
 // After the upgrade, the relay reads, adds and deletes blobs in each kind of store, without a
-// takeover. A computer with the release follows the clean-up.
+// takeover. A second computer follows the clean-up.
 func TestReleasedBlobStore(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"folder", "link", "bucket"} {
@@ -100,14 +100,14 @@ func TestReleasedBlobStore(t *testing.T) {
 			current.run(t, "verify")
 			current.wantJoin(t, want)
 
-			laptop.run(t, "sync", laptopDir, "--once", "--relay", current.url)
+			laptop.newestOr(current).run(t, "sync", laptopDir, "--once", "--relay", current.url)
 			wantTree(t, laptopDir, want)
 		})
 	}
 }
 
 // A check of a stored and of an unknown blob gets the same answer as from the release.
-func TestBlobCheckOutput(t *testing.T) {
+func TestReleasedBlobIsIntact(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterThirdRelease(t)
 	current.data = released.data

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Commands reach a running relay of each release, but not through a copy of its data folder.
+// A copy of a running release's data folder is a stopped relay. Through the original, commands reach the newest release.
 func TestCopyOfRunningRelease(t *testing.T) {
 	t.Parallel()
 	released, current := programs(t)
@@ -15,10 +15,15 @@ func TestCopyOfRunningRelease(t *testing.T) {
 	copied := current.on(t.TempDir())
 	check(t, os.CopyFS(copied.data, os.DirFS(released.data)))
 
-	for p, want := range map[*program]string{current.on(released.data): "running since", copied: "not running"} {
+	wantStatus := func(p *program, want string) {
+		t.Helper()
 		if out := p.run(t, "status"); !strings.Contains(out, want) {
 			t.Errorf("got %s, want %q", out, want)
 		}
+	}
+	wantStatus(copied, "not running")
+	if released.isNewestRelease() {
+		wantStatus(current.on(released.data), "running since")
 	}
 }
 

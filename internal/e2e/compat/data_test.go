@@ -86,6 +86,45 @@ func TestReleasedData(t *testing.T) {
 	}
 }
 
+// The current program lists the streams, entries, settings, types, rules, runs and schedules as the release does.
+func TestReleasedRecords(t *testing.T) {
+	t.Parallel()
+	released, current := programs(t)
+	released.populate(t)
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+	compareCommands(t, released, current, "streams", "streams notes", "streams house")
+
+	released.serve(t)
+	current.serve(t)
+	const notes = "?space=default&name=notes"
+	compareRoutes(t, released, current, "entries"+notes, "epochs"+notes, "settings")
+
+	const events = "/reflex/v1/streams/house/events"
+	compareJSON(t, events, released.get(t, events), current.get(t, events))
+
+	run := regexp.MustCompile(`fir_\w+`).FindString(released.run(t, "runs", "list", "--json"))
+	compareCommands(t, released, current,
+		"types list", "rules list", "rules show door", "rules show door --history", "runs list", "runs show "+run, "schedules list")
+}
+
+// The current program lists the keys, hooks, alerts, channels, secrets and allowed addresses as the release does.
+func TestReleasedAccess(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFirstRelease(t)
+	released.populate(t)
+	released.populateAccess(t)
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+	compareCommands(t, released, current, "keys list --all", "hooks list")
+
+	released.serve(t)
+	current.serve(t)
+	compareCommands(t, released, current, "keys list --all", "hooks list")
+	compareRoutes(t, released, current, "alerts", "resources")
+	if released.hasBlobs() {
+		compareCommands(t, released, current, "alerts list", "channels list", "secrets list", "allowlist list")
+	}
+}
+
 // A run of the release has no stored cause, and expires by the time of its firing.
 func TestReleasedRunExpires(t *testing.T) {
 	t.Parallel()
@@ -187,10 +226,11 @@ then: {action: worker}`)
 	current.run(t, "rules", "enable", "door")
 	current.await(t, `"active": false`, 1, "runs", "list", "--json")
 
-	// The released command uses the route that skips a backlog.
-	released.run(t, "rules", "disable", "door")
-	released.run(t, "publish", "house", `{"type":"door","open":true}`)
-	released.run(t, "rules", "enable", "door", "--from-now")
+	// The command uses the route that skips a backlog.
+	command := released.newestOr(current)
+	command.run(t, "rules", "disable", "door")
+	command.run(t, "publish", "house", `{"type":"door","open":true}`)
+	command.run(t, "rules", "enable", "door", "--from-now")
 	current.await(t, `"lag": 0`, 1, "rules", "list", "--json")
 	current.await(t, `"active": true`, 1, "runs", "list", "--json")
 }
@@ -238,6 +278,27 @@ func TestReleasedRefusalWithCursor(t *testing.T) {
 	compareJSON(t, "/admin/refusals", want, current.get(t, "/admin/refusals"))
 }
 
+// A job of the release keeps its status and its URL.
+func TestReleasedJob(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterThirdRelease(t)
+	current.data = released.data
+	list := []string{"jobs", "list", "--json"}
+
+	stop := released.serve(t)
+	cronLine := released.run(t, "jobs", "add", "backup", "--every", "1d")
+	hook := regexp.MustCompile(`/hooks/hook_\w+`).FindString(cronLine)
+	released.request(t, http.MethodPost, hook+"/0", "")
+	released.await(t, `"status": "ok"`, 1, list...)
+	want := released.await(t, `"due"`, 1, list...)
+	stop()
+
+	current.serve(t)
+	compareJSON(t, "jobs list", want, current.run(t, list...))
+	current.request(t, http.MethodPost, hook+"/1", "")
+	current.await(t, `"status": "failed"`, 1, list...)
+}
+
 // Each job keeps the result that the release has stored, although its last report is a start.
 func TestReleasedJobResults(t *testing.T) {
 	t.Parallel()
@@ -268,7 +329,9 @@ func TestReleasedJobResults(t *testing.T) {
 	current.serve(t)
 	compareJSON(t, "/admin/jobs/results", results, current.get(t, "/admin/jobs/results"))
 	compareJSON(t, "jobs list", want, current.run(t, list...))
-	compareJSON(t, "the release's jobs list", want, released.run(t, list...))
+	if released.isNewestRelease() {
+		compareJSON(t, "the release's jobs list", want, released.run(t, list...))
+	}
 }
 
 // The current relay holds the runs for the ticks between a backup and the release's restore.

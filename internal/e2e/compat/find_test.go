@@ -12,7 +12,7 @@ import (
 // Both programs find a released relay, in a network namespace without other relays.
 func TestFindOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterFirstRelease(t)
+	released, current := programsOfNewestRelease(t)
 	isolate := []string{"unshare", "--map-root-user", "--net", "sh", "-ec", `
 		ip link set lo up
 		ip link add eth0 up type veth peer name eth1

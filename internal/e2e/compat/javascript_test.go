@@ -122,14 +122,16 @@ func TestReleasedJavaScriptStore(t *testing.T) {
 	newDevice = jsDevice{build: current.build, store: t.TempDir(), key: device.key, epoch: "1"}
 	wantState("new device with an epoch", newDevice.run(t, "online", current.url))
 
-	device.build = released.build
-	wantState("release again", device.run(t, "online", current.url))
+	if released.isNewestRelease() {
+		device.build = released.build
+		wantState("release again", device.run(t, "online", current.url))
+	}
 
 	// The key entry comes first, and no item was sent twice.
 	current.await(t, fmt.Sprintf(`"head": %d,`, 1+len(want.Items)), 1, "streams", "--json")
 }
 
-// An app with an epoch converts the release's queue and draft, and release 0.5 skips its snapshot.
+// An app with an epoch converts the release's queue and draft. An app without an epoch reads the result.
 func TestJavaScriptEpochsWithRelease(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFourthRelease(t)
@@ -152,44 +154,49 @@ func TestJavaScriptEpochsWithRelease(t *testing.T) {
 		}
 	}
 
-	reader := jsDevice{build: released.build, store: t.TempDir(), key: joined.key}
-	want := jsState{Key: joined.key, Items: append(saved, "queued from 0", "draft from 0")}
-	if released.isAfterFifthRelease() {
-		want.FromSnapshot = len(saved)
-	}
+	reader := jsDevice{build: released.newestOr(current).build, store: t.TempDir(), key: joined.key}
+	want := jsState{Key: joined.key, Items: append(saved, "queued from 0", "draft from 0"), FromSnapshot: len(saved)}
 	if diff := cmp.Diff(want, reader.run(t, "online", current.url)); diff != "" {
-		t.Errorf("the release's state (-want +got):\n%.2000s", diff)
+		t.Errorf("the reader's state (-want +got):\n%.2000s", diff)
 	}
 }
 
-// A store and a snapshot with an epoch work with the other version, also after an update of the app.
+func TestReleasedJavaScriptEpochs(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFifthRelease(t)
+	testJavaScriptEpochs(t, current, released, current)
+}
+
 func TestJavaScriptEpochsAcrossVersions(t *testing.T) {
 	t.Parallel()
-	programsAfterFifthRelease(t)
-	bothWays(t, func(t *testing.T, writer, reader *program) {
-		away := needJavaScript(t, reader)
-		writer.serve(t)
-		saved := itemsForSnapshot()
+	bothWays(t, func(t *testing.T, writer, reader *program) { testJavaScriptEpochs(t, writer, writer, reader) })
+}
 
-		device := jsDevice{build: writer.build, store: t.TempDir(), epoch: "1"}
-		device.key = device.run(t, "online", writer.url, saved...).Key
-		device.run(t, "offline", away.URL, "queued")
+// testJavaScriptEpochs checks that the reader's client continues with the writer's store and snapshot,
+// which have an epoch, also after an update of the app.
+func testJavaScriptEpochs(t *testing.T, relay, writer, reader *program) {
+	away := needJavaScript(t, reader)
+	relay.serve(t)
+	saved := itemsForSnapshot()
 
-		wantState := func(name string, got jsState, queued int, last ...string) {
-			t.Helper()
-			want := jsState{Key: device.key, Items: slices.Concat(saved, last), FromSnapshot: len(saved), Queued: queued}
-			if diff := cmp.Diff(want, got); diff != "" {
-				t.Fatalf("%s (-want +got):\n%.2000s", name, diff)
-			}
+	device := jsDevice{build: writer.build, store: t.TempDir(), epoch: "1"}
+	device.key = device.run(t, "online", relay.url, saved...).Key
+	device.run(t, "offline", away.URL, "queued")
+
+	wantState := func(name string, got jsState, queued int, last ...string) {
+		t.Helper()
+		want := jsState{Key: device.key, Items: slices.Concat(saved, last), FromSnapshot: len(saved), Queued: queued}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Fatalf("%s (-want +got):\n%.2000s", name, diff)
 		}
+	}
 
-		device.build = reader.build
-		wantState("offline", device.run(t, "offline", away.URL), 1, "queued")
+	device.build = reader.build
+	wantState("offline", device.run(t, "offline", away.URL), 1, "queued")
 
-		newDevice := jsDevice{build: reader.build, store: t.TempDir(), key: device.key, epoch: "2"}
-		newDevice.run(t, "online", writer.url, "updated")
-		device.epoch = "2"
-		device.run(t, "online", writer.url)
-		wantState("new device", newDevice.run(t, "online", writer.url), 0, "updated", "queued from 1")
-	})
+	newDevice := jsDevice{build: reader.build, store: t.TempDir(), key: device.key, epoch: "2"}
+	newDevice.run(t, "online", relay.url, "updated")
+	device.epoch = "2"
+	device.run(t, "online", relay.url)
+	wantState("new device", newDevice.run(t, "online", relay.url), 0, "updated", "queued from 1")
 }

@@ -71,7 +71,6 @@ func TestLinkAcrossVersions(t *testing.T) {
 
 func TestDigitsAcrossVersions(t *testing.T) {
 	t.Parallel()
-	programsAfterFourthRelease(t)
 	bothWays(t, func(t *testing.T, relay, laptop *program) {
 		relay.serve(t, "--share")
 		digits := field(t, relay.run(t, "pair", "--json"), "short_code")
@@ -80,30 +79,17 @@ func TestDigitsAcrossVersions(t *testing.T) {
 	})
 }
 
-// A relay without short codes does not make digits look wrong.
-func TestDigitsWithReleasedRelay(t *testing.T) {
-	t.Parallel()
-	relay, laptop := programsAfterFirstRelease(t)
-	if relay.isAfterFourthRelease() {
-		t.Skip("this release has short codes")
-	}
-	relay.serve(t, "--share")
-
-	link := laptop.command(t, "link", "1234-5678", "--relay", relay.address(), "--listen", "127.0.0.1:0")
-	link.Stderr = nil
-	out, err := link.CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "enter the long code") {
-		t.Errorf("got %v: %s; want the advice to enter the long code", err, out)
-	}
-}
-
-// An administrator that the release paired keeps its rights, whichever computer is upgraded first.
+// An administrator that the release paired keeps its rights. With the newest release, either computer may be upgraded first.
 func TestReleasedAdministrator(t *testing.T) {
 	t.Parallel()
 	for _, upgraded := range []string{"relay", "laptop", "both"} {
 		t.Run(upgraded, func(t *testing.T) {
 			t.Parallel()
 			relay, current := programsWithBlobs(t)
+			if upgraded != "both" {
+				skipUnlessNewest(t, relay)
+			}
+
 			laptop := relay.on(t.TempDir())
 			dir := t.TempDir()
 
@@ -147,7 +133,6 @@ func TestReleasedAdministrator(t *testing.T) {
 // A command replaces the CA of a relay of the other version, and pairing returns the new CA.
 func TestReplaceCAAcrossVersions(t *testing.T) {
 	t.Parallel()
-	programsAfterSeventhRelease(t)
 	bothWays(t, func(t *testing.T, relay, other *program) {
 		relay.serve(t, "--share")
 		other.data = relay.data

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Releases up to 0.6 sync a NAS's thumbnails and bin. One of two computers is upgraded.
+// Releases up to 0.6 sync a NAS's thumbnails and bin. Their versions stay in the log after the upgrade.
 func TestSyncedNASDirectories(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFirstRelease(t)
@@ -14,8 +14,8 @@ func TestSyncedNASDirectories(t *testing.T) {
 		t.Skip("this release leaves these directories on the NAS")
 	}
 
-	relay := current.on(t.TempDir())
-	relay.serve(t)
+	relay := released.on(t.TempDir())
+	stop := relay.serve(t)
 
 	nas, laptop := t.TempDir(), t.TempDir()
 	files := map[string]string{
@@ -28,11 +28,14 @@ func TestSyncedNASDirectories(t *testing.T) {
 	writeTree(t, nas, files)
 	released.join(t, nas, "--relay", relay.url)
 	released.on(current.data).join(t, laptop, "--relay", relay.url)
+	stop()
 
+	relay = current.on(relay.data)
+	relay.serve(t)
 	syncBoth := func() {
 		for range 2 {
-			current.run(t, "sync", laptop, "--once")
-			released.run(t, "sync", nas, "--once")
+			current.run(t, "sync", laptop, "--once", "--relay", relay.url)
+			current.on(released.data).run(t, "sync", nas, "--once", "--relay", relay.url)
 		}
 	}
 	syncBoth()

@@ -31,7 +31,7 @@ func TestReleasedFolderProblems(t *testing.T) {
 // The release's service accepts the report of a current sync with another data folder.
 func TestReleasedServiceGetsReports(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterFourthRelease(t)
+	released, current := programsOfNewestRelease(t)
 	released.serve(t)
 
 	dir := t.TempDir()

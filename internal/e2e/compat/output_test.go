@@ -16,41 +16,24 @@ import (
 
 func TestCommandsAndFlags(t *testing.T) {
 	t.Parallel()
-	released, current := programs(t)
-	commands := "window,serve,streams,publish,follow,mcp,status,verify," +
-		"backup,restore,export,import,find,version,types list,types show,types add,types drop," +
-		"rules apply,rules list,rules show,rules test,rules explain,rules on,rules off," +
-		"rules archive,rules replay,rules letters,rules acknowledge,runs list,runs show," +
-		"runs retry,runs skip,runs cancel,schedules apply,schedules list,schedules drop"
-	if !released.isFirstRelease() {
-		commands += ",sync,history,pair,ca,link,keys list,keys add,keys revoke,hooks list,hooks add,hooks delete," +
-			"types delete,rules enable,rules disable,rules dead-letters,schedules delete"
-	}
-	if released.hasBlobs() {
-		commands += ",cleanup,erase,takeover,keys admin,alerts list,alerts dismiss," +
-			"channels list,channels add,channels test,channels delete," +
-			"secrets list,secrets add,secrets delete,allowlist list,allowlist add,allowlist delete"
-	}
-	if released.isAfterThirdRelease() {
-		commands += ",recovery show,recovery create,recovery add,recovery decline," +
-			"phones list,phones add,phones password,phones revoke,jobs list,jobs add,jobs delete,keys alert"
-	}
-	if released.isAfterFourthRelease() {
-		commands += ",recovery confirm"
-	}
-	if released.isAfterFifthRelease() {
-		commands += ",append,read"
-	}
-	if released.isAfterSeventhRelease() {
-		commands += ",refusals"
-	}
+	released, current := programsOfNewestRelease(t)
+	const commands = "window,serve,streams,publish,follow,append,read,mcp,status,refusals,verify,version," +
+		"backup,restore,export,import,erase,takeover,find,pair,ca,link,sync,history,cleanup," +
+		"keys list,keys add,keys admin,keys alert,keys revoke,hooks list,hooks add,hooks delete," +
+		"types list,types show,types add,types delete,schedules apply,schedules list,schedules delete," +
+		"rules apply,rules list,rules show,rules test,rules explain,rules enable,rules disable," +
+		"rules archive,rules replay,rules dead-letters,rules acknowledge," +
+		"runs list,runs show,runs retry,runs skip,runs cancel,jobs list,jobs add,jobs edit,jobs delete," +
+		"alerts list,alerts dismiss,channels list,channels add,channels test,channels delete," +
+		"secrets list,secrets add,secrets delete,allowlist list,allowlist add,allowlist delete," +
+		"phones list,phones add,phones password,phones revoke," +
+		"recovery show,recovery create,recovery add,recovery confirm,recovery decline"
 
 	options := regexp.MustCompile(`(?m)^ {6}--[a-z\[\]-]+|\$HEARTH_\w+`)
 	for command := range strings.SplitSeq(commands, ",") {
 		args := append(strings.Fields(command), "--help")
 		got := options.FindAllString(current.run(t, args...), -1)
 		for _, option := range options.FindAllString(released.run(t, args...), -1) {
-			option = strings.Replace(option, "--identity", "--recovery-file", 1) // now an alias, which TestRecoveryFileAlias covers
 			if !slices.Contains(got, option) {
 				t.Errorf("hearth %s lost %s", command, strings.TrimSpace(option))
 			}
@@ -58,53 +41,52 @@ func TestCommandsAndFlags(t *testing.T) {
 	}
 }
 
-// correctedAdvice corrects release 0.5, which called an event's dead letter a failed action, and
-// advised commands that do not end it.
-var correctedAdvice = strings.NewReplacer(
-	"1 action of “door” failed.", "1 event could not be evaluated by “door”.",
-	"Failed actions are kept as dead letters until you retry or skip them.",
-	"Correct the rule or the sender. Such events are kept as dead letters until you acknowledge them.",
-	"hearth runs retry --all or skip --all", "hearth rules acknowledge --all",
-)
+// compareCommand compares the JSON output of a command, whose arguments are separated by spaces.
+func compareCommand(t *testing.T, released, current *program, command string, varying ...string) {
+	t.Helper()
+	args := append(strings.Fields(command), "--json")
+	compareJSON(t, command, released.run(t, args...), current.run(t, args...), varying...)
+}
 
+func compareCommands(t *testing.T, released, current *program, commands ...string) {
+	t.Helper()
+	for _, command := range commands {
+		compareCommand(t, released, current, command)
+	}
+}
+
+// compareRoutes compares the answers of routes below /admin.
+func compareRoutes(t *testing.T, released, current *program, routes ...string) {
+	t.Helper()
+	for _, route := range routes {
+		route = "/admin/" + route
+		compareJSON(t, route, released.get(t, route), current.get(t, route))
+	}
+}
+
+// TestJSONOutput covers the output that TestReleasedRecords leaves out.
 func TestJSONOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programs(t)
+	released, current := programsOfNewestRelease(t)
 	released.populate(t)
 	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
-	if released.isAfterSeventhRelease() {
-		// The status says that a data folder is a copy, so both programs get a copy.
-		released.data = t.TempDir()
-		check(t, os.CopyFS(released.data, os.DirFS(current.data)))
-	}
 
-	compareCommands := func(commands ...string) {
-		t.Helper()
-		for _, command := range commands {
-			args := append(strings.Fields(command), "--json")
-			want := correctedAdvice.Replace(released.run(t, args...))
-			compareJSON(t, command, want, current.run(t, args...))
-		}
-	}
-	offline := []string{"streams", "streams notes", "streams house", "verify", "backup"}
-	compareCommands(offline...)
+	// The status says that a data folder is a copy, so both programs get a copy.
+	released.data = t.TempDir()
+	check(t, os.CopyFS(released.data, os.DirFS(current.data)))
+	compareCommands(t, released, current, "verify", "backup")
 
 	released.serve(t)
 	current.serve(t)
 	run := regexp.MustCompile(`fir_\w+`).FindString(released.run(t, "runs", "list", "--json"))
-	compareCommands(offline...)
+	compareCommands(t, released, current, "streams", "streams notes", "streams house", "verify", "backup")
 	const notes, house = "?space=default&name=notes", "?space=default&name=house"
 	stream := released.get(t, "/admin/stream"+notes)
 	cursor := "3." + field(t, stream, "identity") + "." + field(t, stream, "link")
-	for _, route := range []string{
-		"overview", "streams", "stream" + notes, "entries" + notes, "epochs" + notes,
-		"events" + house, "refusals", "backups", "settings", "rules", "runs" + house,
-		"run" + house + "&id=" + run, "deadletters", "schedules", "rule?space=default&name=door",
-		"chain" + house + "&position=2", "check" + notes + "&cursor=" + cursor, "neighbourhood",
-	} {
-		route = "/admin/" + route
-		compareJSON(t, route, released.get(t, route), current.get(t, route))
-	}
+	compareRoutes(t, released, current,
+		"overview", "streams", "stream"+notes, "events"+house, "refusals", "backups", "rules", "runs"+house,
+		"run"+house+"&id="+run, "deadletters", "schedules", "rule?space=default&name=door",
+		"chain"+house+"&position=2", "check"+notes+"&cursor="+cursor, "neighbourhood")
 	if entry := "/admin/entry" + notes + "&position=1"; current.get(t, entry) != released.get(t, entry) {
 		t.Errorf("%s differs from the release", entry)
 	}
@@ -119,13 +101,10 @@ func TestJSONOutput(t *testing.T) {
 	imported.run(t, "import", filepath.Join(dir, "notes.hearth"))
 	compareJSON(t, "streams notes", released.run(t, "streams", "notes", "--json"), imported.run(t, "streams", "notes", "--json"))
 
-	compareCommands("status", "types list", "rules list", "rules show door", "rules show door --history",
-		"rules test testdata/rules.yaml", "rules explain door 4", "rules letters",
-		"rules apply testdata/rules.yaml", "runs list", "runs show "+run, "schedules list",
-		`publish house {"type":"light.on"} --id light-1`)
-	if released.isAfterSeventhRelease() {
-		compareCommands("rules", "runs", "schedules", "types")
-	}
+	compareCommands(t, released, current,
+		"status", "rules test testdata/rules.yaml", "rules explain door 4", "rules dead-letters",
+		"rules apply testdata/rules.yaml", `publish house {"type":"light.on"} --id light-1`,
+		"rules", "runs", "schedules", "types")
 }
 
 // firstChange returns the first line of /admin/changes, which never ends.
@@ -138,49 +117,25 @@ func firstChange(t *testing.T, p *program) string {
 	return line
 }
 
-// TestAccessOutput covers the output about keys, hooks, alerts and sharing.
+// TestAccessOutput covers the output about sharing, and about new keys, hooks and pairing codes.
 func TestAccessOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterFirstRelease(t)
+	released, current := programsOfNewestRelease(t)
 	released.populate(t)
 	released.populateAccess(t)
 	released.run(t, "ca")
 	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
-	compareCommand := func(command string, varying ...string) {
-		t.Helper()
-		args := append(strings.Fields(command), "--json")
-		compareJSON(t, command, released.run(t, args...), current.run(t, args...), varying...)
-	}
-	compareRoute := func(route string, varying ...string) {
-		t.Helper()
-		route = "/admin/" + route
-		compareJSON(t, route, released.get(t, route), current.get(t, route), varying...)
-	}
-
-	compareCommand("keys list --all")
-	compareCommand("hooks list")
 
 	released.serve(t, "--share")
 	current.serve(t, "--share")
-	compareCommand("keys list --all")
-	compareCommand("hooks list")
-	compareCommand("rules dead-letters")
-	compareRoute("keys")
-	compareRoute("hooks")
-	compareRoute("alerts")
-	compareRoute("resources")
-	compareRoute("settings")
-	compareRoute("sharing", "url", "page_url")
-	if released.hasBlobs() {
-		compareCommand("alerts list")
-		compareCommand("channels list")
-		compareCommand("secrets list")
-		compareCommand("allowlist list")
-	}
+	compareCommand(t, released, current, "rules dead-letters")
+	compareRoutes(t, released, current, "keys", "hooks", "settings")
+	const sharing = "/admin/sharing"
+	compareJSON(t, sharing, released.get(t, sharing), current.get(t, sharing), "url", "page_url")
 
-	compareCommand("keys add tablet --space family --expires 1d --rate 60", "id", "key", "created", "expires")
-	compareCommand("hooks add job --stream home --id-header Job-Id", "url", "local_url", "created", "notes")
-	compareCommand("pair --access read", "id", "code", "short_code", "expires", "url")
+	compareCommand(t, released, current, "keys add tablet --space family --expires 1d --rate 60", "id", "key", "created", "expires")
+	compareCommand(t, released, current, "hooks add job --stream home --id-header Job-Id", "url", "local_url", "created", "notes")
+	compareCommand(t, released, current, "pair --access read", "id", "code", "short_code", "expires", "url")
 	pairing := func(p *program) string {
 		id := field(t, p.run(t, "pair", "--json"), "id")
 		return p.get(t, "/admin/pairing?id="+id)
@@ -188,31 +143,10 @@ func TestAccessOutput(t *testing.T) {
 	compareJSON(t, "/admin/pairing", pairing(released), pairing(current), "id", "code", "short_code", "expires")
 }
 
-// TestJobOutput covers a job of the release, which keeps its status and its URL.
-func TestJobOutput(t *testing.T) {
-	t.Parallel()
-	released, current := programsAfterThirdRelease(t)
-	current.data = released.data
-	list := []string{"jobs", "list", "--json"}
-
-	stop := released.serve(t)
-	cronLine := released.run(t, "jobs", "add", "backup", "--every", "1d")
-	hook := regexp.MustCompile(`/hooks/hook_\w+`).FindString(cronLine)
-	released.request(t, http.MethodPost, hook+"/0", "")
-	released.await(t, `"status": "ok"`, 1, list...)
-	want := released.await(t, `"due"`, 1, list...)
-	stop()
-
-	current.serve(t)
-	compareJSON(t, "jobs list", want, current.run(t, list...))
-	current.request(t, http.MethodPost, hook+"/1", "")
-	current.await(t, `"status": "failed"`, 1, list...)
-}
-
 // TestStateOutput covers the output about an active state, a backlog and a schedule's next tick.
 func TestStateOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterSeventhRelease(t)
+	released, current := programsOfNewestRelease(t)
 	want := stateOutput(t, released)
 	got := stateOutput(t, current)
 	for name := range want {
@@ -247,7 +181,7 @@ func stateOutput(t *testing.T, p *program) map[string]string {
 // TestDryRunOutput covers the counts of a dry run, with a test that no event passes.
 func TestDryRunOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterEighthRelease(t)
+	released, current := programsOfNewestRelease(t)
 	current.data = released.data
 	dryRun := []string{"rules", "test", "testdata/state.json", "--json"}
 
@@ -265,7 +199,7 @@ func TestDryRunOutput(t *testing.T) {
 // program creates its own data, because a backup folder belongs to one data folder.
 func TestProtectionOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterThirdRelease(t)
+	released, current := programsOfNewestRelease(t)
 	want := protectionOutput(t, released)
 	got := protectionOutput(t, current)
 	for name := range want {
@@ -321,7 +255,7 @@ func protectionOutput(t *testing.T, p *program) map[string]string {
 // TestProcessOutput covers the lists that each process fills by itself.
 func TestProcessOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programs(t)
+	released, current := programsOfNewestRelease(t)
 	for _, p := range []*program{released, current} {
 		p.serve(t, "--log-level", "info")
 		p.request(t, http.MethodPost, "/v1/streams/notes/entries", "\xa2\x00\x01\x01\x81\x45hello")
@@ -339,7 +273,7 @@ func TestProcessOutput(t *testing.T) {
 // Both versions replace a list's element with its index in the header Hearth-Known.
 func TestKnownElements(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterNinthRelease(t)
+	released, current := programsOfNewestRelease(t)
 	for _, p := range []*program{released, current} {
 		p.serve(t)
 		p.run(t, "append", "list", "buy milk")
@@ -395,7 +329,6 @@ func TestCommandsAcrossVersions(t *testing.T) {
 func TestProtectionAcrossVersions(t *testing.T) {
 	t.Parallel()
 	bothWays(t, func(t *testing.T, relay, other *program) {
-		skipUpToThirdRelease(t, relay, other)
 		dir := t.TempDir()
 		file := filepath.Join(t.TempDir(), "recovery.txt")
 		files := map[string]string{"photo.jpg": photo()}

@@ -51,6 +51,9 @@ const (
 
 	// ninthRelease has no results of jobs, cursor marks in refusals or lists without known elements.
 	ninthRelease = "a218ad97"
+
+	// tenthRelease does not record when a folder has found its relay restored or wiped.
+	tenthRelease = "7879fb6c"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -69,7 +72,25 @@ func programs(t *testing.T) (released, current *program) {
 	released = &program{build: os.Getenv("HEARTH_RELEASED"), data: t.TempDir()}
 	current = &program{build: os.Getenv("HEARTH_CURRENT"), data: t.TempDir()}
 	needtest.Target(t, "compat", released.build)
+	if os.Getenv("HEARTH_NEWEST") == "" {
+		t.Fatal("HEARTH_NEWEST is not set")
+	}
 	return released, current
+}
+
+// programsOfNewestRelease is like programs, but skips the test for every earlier release.
+func programsOfNewestRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	skipUnlessNewest(t, released)
+	return released, current
+}
+
+func skipUnlessNewest(t *testing.T, released *program) {
+	t.Helper()
+	if !released.isNewestRelease() {
+		t.Skip("output and mixed versions are checked against the newest release only")
+	}
 }
 
 // programsAfterFirstRelease is like programs, but skips the test for the first release.
@@ -86,34 +107,20 @@ func programsAfterFirstRelease(t *testing.T) (released, current *program) {
 func programsWithBlobs(t *testing.T) (released, current *program) {
 	t.Helper()
 	released, current = programs(t)
-	skipWithoutBlobs(t, released)
-	return released, current
-}
-
-func skipWithoutBlobs(t *testing.T, list ...*program) {
-	t.Helper()
-	for _, p := range list {
-		if !p.hasBlobs() {
-			t.Skip("the first two releases lack this feature")
-		}
+	if !released.hasBlobs() {
+		t.Skip("the first two releases lack this feature")
 	}
+	return released, current
 }
 
 // programsAfterThirdRelease is like programs, but skips the test for the first three releases.
 func programsAfterThirdRelease(t *testing.T) (released, current *program) {
 	t.Helper()
 	released, current = programs(t)
-	skipUpToThirdRelease(t, released)
-	return released, current
-}
-
-func skipUpToThirdRelease(t *testing.T, list ...*program) {
-	t.Helper()
-	for _, p := range list {
-		if !p.isAfterThirdRelease() {
-			t.Skip("the first three releases lack this feature")
-		}
+	if !released.isAfterThirdRelease() {
+		t.Skip("the first three releases lack this feature")
 	}
+	return released, current
 }
 
 // programsAfterFourthRelease is like programs, but skips the test for the first four releases.
@@ -176,6 +183,16 @@ func programsAfterNinthRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterTenthRelease is like programs, but skips the test for the first ten releases.
+func programsAfterTenthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterTenthRelease() {
+		t.Skip("the first ten releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -186,25 +203,31 @@ func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
-// bothWays runs test twice, with the released and the current program in either role.
+// bothWays runs test twice, with the newest release and the current program in either role.
 func bothWays(t *testing.T, test func(t *testing.T, a, b *program)) {
 	t.Run("released first", func(t *testing.T) {
 		t.Parallel()
-		released, current := programsAfterFirstRelease(t)
+		released, current := programsOfNewestRelease(t)
 		test(t, released, current)
 	})
 	t.Run("current first", func(t *testing.T) {
 		t.Parallel()
-		released, current := programsAfterFirstRelease(t)
+		released, current := programsOfNewestRelease(t)
 		test(t, current, released)
 	})
 }
+
+func (p *program) isNewestRelease() bool { return filepath.Base(p.build) == os.Getenv("HEARTH_NEWEST") }
 
 func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == firstRelease }
 
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterTenthRelease() bool {
+	return p.isAfterNinthRelease() && filepath.Base(p.build) != tenthRelease
+}
 
 func (p *program) isAfterNinthRelease() bool {
 	return p.isAfterEighthRelease() && filepath.Base(p.build) != ninthRelease
@@ -236,6 +259,15 @@ func (p *program) isAfterThirdRelease() bool {
 
 // on returns the same build with another data folder.
 func (p *program) on(data string) *program { return &program{build: p.build, data: data} }
+
+// newestOr returns p if it is the newest release, which must work beside the current program.
+// An earlier release is upgraded: the result is current with the data folder of p.
+func (p *program) newestOr(current *program) *program {
+	if p.isNewestRelease() {
+		return p
+	}
+	return current.on(p.data)
+}
 
 func check(t *testing.T, err error) {
 	t.Helper()

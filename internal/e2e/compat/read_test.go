@@ -10,8 +10,9 @@ import (
 	"hearth/relay/client"
 )
 
-// Each version of "hearth read" prints the same bytes with each version of the relay.
-func TestReadOutput(t *testing.T) {
+// "hearth read" prints the release's entries as the release does. With the newest release, the
+// command and the relay may also differ in their versions.
+func TestReleasedEntries(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFifthRelease(t)
 	secret := secretFile(t, passphrase)
@@ -26,6 +27,11 @@ func TestReadOutput(t *testing.T) {
 	released.serve(t)
 	current.serve(t)
 
+	readers := []*program{current}
+	if released.isNewestRelease() {
+		readers = append(readers, current.on(released.data), released.on(current.data))
+	}
+
 	for _, args := range [][]string{
 		{"read", "notes"},
 		{"read", "list", "--json"},
@@ -35,11 +41,15 @@ func TestReadOutput(t *testing.T) {
 		{"follow", "diary", "--once", "--passphrase-file", secret},
 	} {
 		want := released.run(t, args...)
-		for _, p := range []*program{current, current.on(released.data), released.on(current.data)} {
+		for _, p := range readers {
 			if got := p.run(t, args...); got != want || got == "" {
 				t.Errorf("%q printed %.200q, want %.200q", args, got, want)
 			}
 		}
+	}
+
+	if !released.isNewestRelease() {
+		return
 	}
 
 	for search, want := range map[string]string{"room=attic": `{"room":"attic"}` + "\n", `"room": "att"`: ""} {
@@ -64,7 +74,7 @@ func TestReadOutput(t *testing.T) {
 // Both versions compute the same groups, charts and chosen columns.
 func TestReductionOutput(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterEighthRelease(t)
+	released, current := programsOfNewestRelease(t)
 	stop := released.serve(t)
 	released.run(t, "publish", "house", `{"type":"climate","room":"attic","celsius":12,"fan":"on"}`)
 	released.run(t, "publish", "house", `{"type":"climate","room":"hall","celsius":20}`)
@@ -101,7 +111,6 @@ func TestReductionOutput(t *testing.T) {
 // A linked computer without the owner's rights appends and reads with a relay of the other version.
 func TestReadAcrossVersions(t *testing.T) {
 	t.Parallel()
-	programsAfterFifthRelease(t)
 	bothWays(t, func(t *testing.T, relay, laptop *program) {
 		secret := secretFile(t, passphrase)
 		relay.serve(t, "--share")
@@ -141,7 +150,7 @@ func TestReleasedFetchRecords(t *testing.T) {
 }
 
 // A job continues at the cursor that the other version has saved.
-func TestCursorFileAcrossVersions(t *testing.T) {
+func TestReleasedCursorFile(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterSixthRelease(t)
 	current.data = released.data
@@ -161,16 +170,19 @@ func TestCursorFileAcrossVersions(t *testing.T) {
 
 	current.serve(t)
 	wantOnly(current, "after the upgrade")
-	wantOnly(released, "with the earlier command")
+	if released.isNewestRelease() {
+		wantOnly(released, "with the earlier command")
+	}
 }
 
 // After a passphrase change, a linked computer finds the key entry by the release's hint.
 func TestReleasedKeyHints(t *testing.T) {
 	t.Parallel()
-	released, relay := programsAfterSeventhRelease(t)
-	current := relay.on(released.data)
-	relay.serve(t, "--share")
-	released.link(t, relay)
+	released, current := programsAfterSeventhRelease(t)
+	current.data = released.data
+	relay := released.on(t.TempDir())
+	stopRelay := relay.serve(t, "--share")
+	stopLink := released.link(t, relay)
 	relay.run(t, "append", "diary", "dear diary", "--passphrase-file", secretFile(t, passphrase))
 
 	stream, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: relay.url}, Stream: "diary", Passphrase: passphrase})
@@ -184,7 +196,13 @@ func TestReleasedKeyHints(t *testing.T) {
 	hints := readFile(t, released.data, name)
 	file := filepath.Join(released.data, name)
 	check(t, os.Chtimes(file, longAgo, longAgo))
+	stopLink()
+	stopRelay()
 
+	relay = current.on(relay.data)
+	relay.serve(t, "--share")
+	current.start(t, "link", "--relay", relay.address(), "--listen", "127.0.0.1:0")
+	current.await(t, `"connected"`, 1, "status", "--json")
 	current.await(t, "dear diary\n", 1, read...)
 	info, err := os.Stat(file)
 	check(t, err)

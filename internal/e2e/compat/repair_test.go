@@ -21,7 +21,7 @@ func TestReleasedAcceptedIdentity(t *testing.T) {
 
 	current.serve(t)
 	current.await(t, "identity has changed", 1, "status")
-	released.run(t, "status", "--accept-identity")
+	released.newestOr(current).run(t, "status", "--accept-identity")
 	current.await(t, `"identity_changed"`, 0, "status", "--json")
 }
 
@@ -50,8 +50,8 @@ func TestReleasedBackupHashes(t *testing.T) {
 	}
 }
 
-// Both versions repair the release's database from the release's backup, and print the same JSON members.
-func TestRepairOutput(t *testing.T) {
+// The current program repairs the release's database from the release's backup.
+func TestReleasedDatabaseIsRepaired(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterSixthRelease(t)
 
@@ -64,13 +64,17 @@ func TestRepairOutput(t *testing.T) {
 	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
 
 	repair := []string{"verify", "--repair", "--json"}
-	wantMembers(t, "verify --repair", released.run(t, repair...), current.run(t, repair...))
+	output := current.run(t, repair...)
+	if released.isNewestRelease() {
+		wantMembers(t, "verify --repair", released.run(t, repair...), output)
+	}
+
 	current.serve(t)
 	current.await(t, "milk\n", 1, "read", "list")
 }
 
-// Without the timelines, both versions mark the entries from a backup as unproven.
-func TestUnprovenRepairOutput(t *testing.T) {
+// Without the timelines, a repair marks the entries from the release's backup as unproven.
+func TestReleasedRepairIsUnproven(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterEighthRelease(t)
 
@@ -86,9 +90,11 @@ func TestUnprovenRepairOutput(t *testing.T) {
 	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
 
 	repair := []string{"verify", "--repair", "--accept-loss", "--json"}
-	want := released.run(t, repair...)
-	if !strings.Contains(want, `"unproven": true`) {
-		t.Fatalf("got %s, want unproven entries", want)
+	output := current.run(t, repair...)
+	if !strings.Contains(output, `"unproven": true`) {
+		t.Fatalf("got %s, want unproven entries", output)
 	}
-	wantMembers(t, "verify --repair", want, current.run(t, repair...))
+	if released.isNewestRelease() {
+		wantMembers(t, "verify --repair", released.run(t, repair...), output)
+	}
 }

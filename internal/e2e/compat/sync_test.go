@@ -2,12 +2,14 @@ package compat
 
 import (
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -165,8 +167,7 @@ func TestFolderEndedByForeignEntry(t *testing.T) {
 	wantTree(t, dir, map[string]string{"todo.md": "first"})
 }
 
-// The two programs share a folder in the newest format that both know. The first one runs the
-// relay and creates the stream.
+// The two programs share a folder. The first one runs the relay and creates the stream.
 func TestSharedFolder(t *testing.T) {
 	t.Parallel()
 	bothWays(t, func(t *testing.T, a, b *program) {
@@ -183,11 +184,7 @@ func TestSharedFolder(t *testing.T) {
 		writeFile(t, dirA, "todo.md", "from a")
 		writeFile(t, dirA, "old.md", "deleted")
 		writeFile(t, dirA, "photo.jpg", image)
-		if b.hasBlobs() {
-			a.join(t, dirA)
-		} else {
-			a.join(t, dirA, "--format", "1")
-		}
+		a.join(t, dirA)
 		b.join(t, dirB, "--relay", a.url)
 		wantTree(t, dirB, map[string]string{"todo.md": "from a", "old.md": "deleted", "photo.jpg": image})
 
@@ -220,29 +217,94 @@ func TestSharedFolder(t *testing.T) {
 	})
 }
 
-func TestReleaseStopsAtFormat2(t *testing.T) {
+// After the upgrade, a computer follows a move that the release has made, and keeps its edit.
+func TestReleasedMove(t *testing.T) {
 	t.Parallel()
-	released, current := programsOfSecondRelease(t)
-	dir, other := t.TempDir(), t.TempDir()
-	current.serve(t)
-	current.join(t, dir)
+	released, current := programsWithBlobs(t)
+	current.data = released.data
+	laptop := released.on(t.TempDir())
+	dir, laptopDir := t.TempDir(), t.TempDir()
+	want := map[string]string{"photo.jpg": photo(), "todo.md": "from the laptop"}
+	next := secretFile(t, "a new passphrase of several words")
 
-	writeFile(t, other, "todo.md", "not uploaded")
-	cmd := released.command(t, "sync", other, "--once", "--stream", "notes", "--relay", current.url, "--passphrase-file", secretFile(t, passphrase))
-	cmd.Stderr = nil
-	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "update Hearth") {
-		t.Errorf("got %v: %s", err, out)
+	stop := released.serve(t)
+	writeFile(t, dir, "photo.jpg", want["photo.jpg"])
+	released.join(t, dir, "--format", "1")
+	laptop.join(t, laptopDir, "--relay", released.url)
+	released.run(t, "sync", dir, "--once", "--move-to", "moved", "--passphrase-file", next)
+	stop()
+
+	current.serve(t)
+	writeFile(t, laptopDir, "todo.md", want["todo.md"])
+	current.on(laptop.data).run(t, "sync", laptopDir, "--once", "--relay", current.url, "--passphrase-file", next)
+	current.run(t, "sync", dir, "--once")
+	wantTree(t, dir, want)
+	wantTree(t, laptopDir, want)
+}
+
+// A folder keeps the time at which the release found its relay wiped, until the next wipe.
+func TestReleasedResetTime(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterTenthRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+	files := map[string]string{"todo.md": "first"}
+
+	readResetTime := func() time.Time {
+		t.Helper()
+		names, err := fs.Glob(os.DirFS(current.data), "*/*/reset.json")
+		if err != nil || len(names) != 1 {
+			t.Fatalf("got files %q (%v), want one reset.json", names, err)
+		}
+
+		var milliseconds int64
+		check(t, json.Unmarshal([]byte(readFile(t, current.data, names[0])), &milliseconds))
+		return time.UnixMilli(milliseconds)
 	}
 
-	current.run(t, "sync", dir, "--once")
-	wantTree(t, dir, map[string]string{})
+	wipe := func(relay *program) {
+		t.Helper()
+		relay.run(t, "erase", "notes", "--yes")
+		relay.run(t, "erase", "notes", "--release")
+	}
+
+	relay := released.on(t.TempDir())
+	stop := relay.serve(t)
+	writeTree(t, dir, files)
+	released.join(t, dir, "--relay", relay.url)
+	stop()
+
+	wipe(relay)
+	stop = relay.serve(t)
+	released.run(t, "sync", dir, "--once", "--relay", relay.url)
+	stop()
+	stored := readResetTime()
+
+	relay = current.on(relay.data)
+	stop = relay.serve(t)
+	files["todo.md"] = "second"
+	writeTree(t, dir, files)
+	current.run(t, "sync", dir, "--once", "--relay", relay.url)
+	relay.wantJoin(t, files)
+	if got := readResetTime(); !got.Equal(stored) {
+		t.Errorf("got the time %v, want the release's %v", got, stored)
+	}
+	stop()
+
+	// The check above holds only if the current program uses this file, with the same unit.
+	wipe(relay)
+	relay.serve(t)
+	current.run(t, "sync", dir, "--once", "--relay", relay.url)
+	relay.wantJoin(t, files)
+	if got := readResetTime(); !got.After(stored) || got.After(time.Now()) {
+		t.Errorf("got the time %v after another wipe, want one between %v and now", got, stored)
+	}
 }
 
 // One program moves a shared folder to a new stream, and the other follows with its edit.
 func TestMoveAcrossVersions(t *testing.T) {
 	t.Parallel()
 	bothWays(t, func(t *testing.T, a, b *program) {
-		skipWithoutBlobs(t, a, b)
 		dirA, dirB := t.TempDir(), t.TempDir()
 		image := photo()
 

@@ -2,7 +2,7 @@
 //
 // Tests skip through this package, so that CI cannot lose a test silently: there, the full
 // suite fails instead of skipping. The exceptions are [Target], [Platform], [NoRace], and the tests in
-// internal/e2e/compat that skip a release without their feature.
+// internal/e2e/compat that do not apply to a release.
 package needtest
 
 import (
