@@ -2,6 +2,7 @@ package config
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -88,6 +89,29 @@ func TestLinkVariables(t *testing.T) {
 	for _, want := range []string{"HEARTH_PORT has no effect: use --listen", `HEARTH_REQUIRE_KEYS has no effect: set "require_keys"`} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("got %q, want %q", out.String(), want)
+		}
+	}
+}
+
+func TestRetentionRefusesBareM(t *testing.T) {
+	const day, refused = 24 * time.Hour, -1
+	for text, want := range map[string]time.Duration{
+		"1m": refused, "6 m": refused, "6\u00a0m": refused, "18m": refused, "1.m": refused, "1.5m": refused, "6M": refused,
+		"1y6m": refused, "2m15d": refused, "1 year, 6 m": refused, "1h30m": refused,
+		"0": 0, "6min": 6 * time.Minute, "6 minutes": 6 * time.Minute, "5ms": 5 * time.Millisecond, "pt5m": 5 * time.Minute,
+		"90d": 90 * day, "6 months": 180 * day, "1y6months": 545 * day, "P6M": 180 * day,
+	} {
+		var flags struct {
+			Keep *time.Duration `type:"retention"`
+		}
+		_, err := kong.Must(&flags, ParserOptions(io.Discard)...).Parse([]string{"--keep", text})
+
+		got := time.Duration(refused)
+		if err == nil {
+			got = *flags.Keep
+		}
+		if got != want {
+			t.Errorf("%q: got %v, error %v; want %v", text, got, err, want)
 		}
 	}
 }

@@ -40,6 +40,13 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		d, err := parseDuration(text)
 		return &d, err
 	}
+	parseRetention := func(text string) (*time.Duration, error) {
+		if bareM().MatchString(text) {
+			return nil, errBareM
+		}
+		d, err := parseDuration(text)
+		return &d, err
+	}
 	return []kong.Option{
 		kong.WithBeforeReset(filterEnvironment),
 		kong.PostBuild(requireUTF8),
@@ -47,6 +54,7 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		kong.NamedMapper("bytes", stringMapper(func(text string) (string, error) { return text, nil })),
 		kong.NamedMapper("interval", mapper(parseInterval)),
 		kong.NamedMapper("lifetime", mapper(parseLifetime)),
+		kong.NamedMapper("retention", mapper(parseRetention)),
 		kong.NamedMapper("size", warningMapper(warnings, input.SizeWarning)),
 		kong.NamedMapper("moment", warningMapper(warnings, momentWarning)),
 		kong.TypeMapper(reflect.TypeFor[bool](), boolMapper{}),
@@ -58,6 +66,12 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		typeMapper(parseUint[uint64]),
 	}
 }
+
+// bareM matches a duration with the unit m, except in ISO 8601, which says what M means. A period
+// that destroys data refuses that unit.
+var bareM = lazyregexp.New(`^[^Pp]*[\d.][\s\pZ]*m(\PL|$)`)
+
+var errBareM = errors.New(`m can mean months or minutes: write "6 months", 180d or 6min`)
 
 var fewMinutes = lazyregexp.New(`^([1-9]|1[0-2]) ?m$`)
 

@@ -145,7 +145,7 @@ func periodName(period time.Duration) string {
 	case period%format.Day == 0:
 		return format.Plural(int(period/format.Day), "day", "days")
 	}
-	return input.FormatDuration(period)
+	return input.SpellDuration(period)
 }
 
 func (d *cleanupDialog) keep() time.Duration { return d.periods[d.period.SelectedIndex()] }

@@ -23,7 +23,7 @@ var errDeclined = errors.New("canceled; nothing was changed")
 // Cleanup is the cleanup command.
 type Cleanup struct {
 	Dir        string         `arg:"" type:"path" help:"A synced folder."`
-	Keep       *time.Duration `help:"Remove versions that were replaced or deleted longer ago, such as 90d; 0 keeps only current files (default: none expire)." placeholder:"PERIOD" xor:"keep"`
+	Keep       *time.Duration `help:"Remove versions that were replaced or deleted longer ago, such as 90d; 0 keeps only current files (default: none expire)." placeholder:"PERIOD" type:"retention" xor:"keep"`
 	Weekly     bool           `help:"Save the period of --keep, and apply it once a week while this computer syncs the folder." xor:"weekly"`
 	NoWeekly   bool           `help:"Turn the weekly clean-up off." xor:"keep,weekly,purge,dry,giveup"`
 	Purge      []string       `help:"Remove all versions of a deleted file or directory (repeatable)." type:"bytes" placeholder:"PATH" sep:"none" xor:"purge"`
@@ -38,7 +38,7 @@ type Cleanup struct {
 func (*Cleanup) Help() string {
 	return `Run it on the relay's computer or an administrator's, while the relay runs. It shows what it removes, asks first, and removes nothing else. All computers can keep syncing. Only --give-up affects current files. Without a terminal, it needs --yes.
 
-Warning: a clean-up cannot be undone. In --keep, m means minutes, so write 180d or "6 months", and not 6m.
+Warning: a clean-up cannot be undone. --keep refuses the ambiguous unit m, so write "6 months", 180d or 6min.
 
 Examples:
 
@@ -224,16 +224,11 @@ func setWeekly(out io.Writer, state string, keep *time.Duration) error {
 }
 
 func printWeekly(out io.Writer, keep *time.Duration) {
-	const day = 24 * time.Hour
 	if keep == nil {
 		fmt.Fprintln(out, "Weekly clean-up: off.")
 		return
 	}
-	period := input.FormatDuration(*keep)
-	if *keep%day == 0 {
-		period = terminal.Plural(uint64(*keep/day), "day", "days")
-	}
-	fmt.Fprintf(out, "Weekly clean-up: keeps earlier versions for %s. Turn it off with --no-weekly.\n", period)
+	fmt.Fprintf(out, "Weekly clean-up: keeps earlier versions for %s. Turn it off with --no-weekly.\n", input.SpellDuration(*keep))
 }
 
 func countVersions(n int) string { return terminal.Plural(uint64(n), "version", "versions") }

@@ -3,8 +3,6 @@ package synccmd
 import (
 	"fmt"
 	"io"
-	"os"
-	"time"
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
@@ -14,9 +12,6 @@ import (
 func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMarked bool) {
 	if c.Keep != nil {
 		fmt.Fprintf(out, "To expire: %s replaced or deleted before %s.\n", countVersions(plan.Expired), terminal.FormatTime(plan.Before))
-	}
-	if c.Keep != nil && *c.Keep >= time.Minute && *c.Keep < time.Hour {
-		terminal.PrintWarning(os.Stderr, "this period is only minutes long; for months, give days, such as 180d")
 	}
 
 	printPurge(out, plan)

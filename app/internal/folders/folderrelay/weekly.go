@@ -12,6 +12,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/clock"
+	"hearth/internal/base/input"
 	"hearth/internal/data/appstate"
 	"hearth/relay/client"
 )
@@ -27,6 +28,18 @@ const (
 type weeklyState struct {
 	Keep time.Duration `json:"keep_ns"`
 	Last time.Time     `json:"last"` // when the period was last applied
+
+	// Unambiguous is false up to release 0.11, which saved "--keep 6m" as six minutes.
+	Unambiguous bool `json:"unambiguous"`
+}
+
+// checkPeriod fails if the period has minutes that the owner may have meant as months.
+func (s *weeklyState) checkPeriod() error {
+	hasMinutes := s.Keep%time.Minute == 0 && s.Keep%time.Hour != 0
+	if s.Unambiguous || !hasMinutes {
+		return nil
+	}
+	return fmt.Errorf(`its period is %s, but months may have been meant: set it again with "hearth cleanup DIR --keep PERIOD --weekly"`, input.SpellDuration(s.Keep))
 }
 
 // readWeekly returns nil if no period is saved.
@@ -54,7 +67,7 @@ func SetWeeklyPeriod(state string, keep *time.Duration) error {
 	if keep == nil {
 		return appstate.Remove(filepath.Join(state, weeklyFile))
 	}
-	return appstate.WriteJSON(state, weeklyFile, weeklyState{Keep: *keep, Last: clock.Now()})
+	return appstate.WriteJSON(state, weeklyFile, weeklyState{Keep: *keep, Last: clock.Now(), Unambiguous: true})
 }
 
 // Weekly applies a folder's saved period in the background, beside its sync.
@@ -123,6 +136,9 @@ func applyWeekly(state string, now time.Time, clean func(keep time.Duration) err
 
 	due = elapsed > 0 // a date in the future is only reset
 	if due {
+		if err := saved.checkPeriod(); err != nil {
+			return true, err
+		}
 		if err := clean(saved.Keep + min(elapsed, math.MaxInt64-saved.Keep)); err != nil {
 			return true, err
 		}

@@ -2,7 +2,10 @@ package folderrelay
 
 import (
 	"errors"
+	"fmt"
 	"math"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -39,6 +42,38 @@ func TestWeeklySchedule(t *testing.T) {
 		})
 		if got != step.keep || due != (step.keep > 0) || !errors.Is(err, step.err) {
 			t.Errorf("%s: keep %v, due %v, error %v; want %v and %v", step.name, got, due, err, step.keep, step.err)
+		}
+	}
+}
+
+func TestWeeklyRefusesAmbiguousMinutes(t *testing.T) {
+	const year = 365 * 24 * time.Hour
+	for keep, want := range map[time.Duration]bool{6 * time.Minute: false, year + 6*time.Minute: false, 0: true, time.Hour: true, year: true} {
+		state := t.TempDir()
+		cleans := func() (cleaned bool) {
+			_, err := applyWeekly(state, clock.Now().Add(2*week), func(time.Duration) error {
+				cleaned = true
+				return nil
+			})
+			if cleaned != (err == nil) {
+				t.Errorf("%v: cleaned %v, error %v", keep, cleaned, err)
+			}
+			return cleaned
+		}
+
+		earlier := fmt.Appendf(nil, `{"keep_ns": %d, "last": "2020-01-01T00:00:00Z"}`, keep)
+		if err := os.WriteFile(filepath.Join(state, weeklyFile), earlier, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := cleans(); got != want {
+			t.Errorf("%v from release 0.11: cleaned %v", keep, got)
+		}
+
+		if err := SetWeeklyPeriod(state, &keep); err != nil {
+			t.Fatal(err)
+		}
+		if !cleans() {
+			t.Errorf("%v is refused after it was set again", keep)
 		}
 	}
 }
