@@ -44,10 +44,10 @@ func commit(ctx context.Context, u *Upload, content string) (Info, error) {
 	return info, err
 }
 
-func (p phone) remove(name string) error { return p.Remove(p.t.Context(), name, nil) }
+func (p phone) remove(name string) error { return p.Remove(p.t.Context(), name, nil, nil) }
 
 func (p phone) move(from, to string) error {
-	_, err := p.Rename(p.t.Context(), from, to, nil, nil)
+	_, err := p.Rename(p.t.Context(), from, to, nil, nil, nil)
 	return err
 }
 
@@ -185,10 +185,10 @@ func TestServedRefusalsChangeNothing(t *testing.T) {
 	p := a.phone()
 	never := func(string) bool { return false }
 	wantError(t, p.put("f", "x", never), ErrPrecondition)
-	wantError(t, p.Remove(t.Context(), "f", never), ErrPrecondition)
-	_, err := p.Rename(t.Context(), "f", "d/x", nil, never)
+	wantError(t, p.Remove(t.Context(), "f", never, nil), ErrPrecondition)
+	_, err := p.Rename(t.Context(), "f", "d/x", nil, never, nil)
 	wantError(t, err, ErrPrecondition)
-	_, err = p.Rename(t.Context(), "f", "g", never, nil)
+	_, err = p.Rename(t.Context(), "f", "g", never, nil, nil)
 	wantError(t, err, ErrPrecondition)
 
 	wantError(t, p.put("d", "x", nil), ErrIsDir)
@@ -219,7 +219,7 @@ func TestServedRefusalsChangeNothing(t *testing.T) {
 	cancel()
 	_, err = commit(canceled, create(1), "x")
 	wantError(t, err, context.Canceled)
-	wantError(t, p.Remove(canceled, "d", nil), context.Canceled)
+	wantError(t, p.Remove(canceled, "d", nil, nil), context.Canceled)
 
 	u := create(1)
 	check(t, os.Remove(a.path(u.staged.temp)))

@@ -42,20 +42,22 @@ func (s *Served) Mkdir(name string) error {
 }
 
 // Remove deletes a file or a whole directory. Content that the history lacks stays as a conflict
-// copy, and so does its directory.
-func (s *Served) Remove(ctx context.Context, name string, c Condition) error {
+// copy, and so does its directory. A single file also stays if seen has another version of it,
+// because some apps delete a file before they save it.
+func (s *Served) Remove(ctx context.Context, name string, c Condition, seen *Seen) error {
 	return s.withView(name, func(v *view, name string) error {
 		_, files, err := v.findSource(name, c)
 		if err != nil {
 			return err
 		}
-		return v.remove(ctx, files)
+		return v.remove(ctx, files, seen)
 	})
 }
 
 // Rename moves a file or directory with one rename, and reports whether to was free. Only a file
-// replaces a file, whose content stays as a conflict copy if the history lacks it.
-func (s *Served) Rename(ctx context.Context, from, to string, source, target Condition) (created bool, err error) {
+// replaces a file, whose content stays as a conflict copy if the history lacks it, or if seen has
+// another version.
+func (s *Served) Rename(ctx context.Context, from, to string, source, target Condition, seen *Seen) (created bool, err error) {
 	to = norm.NFC.String(to)
 	err = s.withView(from, func(v *view, from string) error {
 		old, files, err := v.findSource(from, source)
@@ -88,9 +90,18 @@ func (s *Served) Rename(ctx context.Context, from, to string, source, target Con
 		}
 
 		if changesCase {
-			return v.changeCase(ctx, old, next)
+			err = v.changeCase(ctx, old, next)
+		} else {
+			err = v.replace(ctx, old, next, seen)
 		}
-		return v.replace(ctx, old, next)
+		if err != nil {
+			return err
+		}
+
+		for _, l := range files {
+			seen.rename(s.dir, l.Path, to+strings.TrimPrefix(l.Path, from))
+		}
+		return nil
 	})
 	return created, err
 }

@@ -29,6 +29,9 @@ var errTempGone = errors.New("the temporary file was deleted or moved on the com
 
 // Upload is a temporary file beside its target. It is not safe for concurrent use.
 type Upload struct {
+	// Seen, if set before Commit, has the versions that the uploading app knows. Commit adds the new version.
+	Seen *Seen
+
 	served    *Served
 	name      string
 	condition Condition
@@ -176,8 +179,8 @@ func (u *Upload) Write(p []byte) (int, error) {
 }
 
 // Commit gives the file a date, or the current one for the zero time, and renames it. It reports
-// whether the name was free. Replaced content that the history lacks stays as a conflict copy.
-// Commit ends the upload, whatever the result.
+// whether the name was free. Replaced content that the history lacks stays as a conflict copy, and so
+// does a version other than that in u.Seen. Commit ends the upload, whatever the result.
 func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, created bool, err error) {
 	defer u.Abort()
 	if err := u.finish(modified); err != nil {
@@ -205,7 +208,7 @@ func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, cre
 			info = v.describe(duplicate, duplicate.info)
 			return nil
 		}
-		if err := v.replace(ctx, source, target); err != nil {
+		if err := v.replace(ctx, source, target, u.Seen); err != nil {
 			return err
 		}
 
@@ -215,6 +218,7 @@ func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, cre
 		}
 		info = v.describe(target, written)
 		created = target.info == nil
+		u.Seen.Add(u.served, target.Path, info)
 		return nil
 	})
 	return info, created, err

@@ -99,13 +99,32 @@ func (v *view) isSaved(l local) (bool, error) {
 	return v.index.hasChunks(l.record, nil)
 }
 
+// isDisposable reports whether l never becomes a conflict copy: it is missing, a directory, empty or a scratch file.
+func (v *view) isDisposable(l local) bool {
+	return l.Kind != kindFile || l.info.Size() == 0 || v.isScratch(l.Path)
+}
+
+// findKept returns the files, by path, that a change must keep as conflict copies: a single file of
+// which the app has another version, or else the files that the history lacks.
+func (v *view) findKept(ctx context.Context, seen *Seen, files ...local) (map[string]local, error) {
+	l := files[0]
+	isSingle := len(files) == 1 && !v.isDisposable(l)
+	if !isSingle || !seen.isOutdated(v.tree.root.Name(), l.Path, v.describe(l, l.info)) {
+		return v.awaitHistory(ctx, files...)
+	}
+
+	l, err := v.hash(ctx, l)
+	l.Computer = Options{}.computer()
+	return map[string]local{l.Path: l}, err
+}
+
 // awaitHistory returns the files, by path, that the history still lacks after historyWait. It leaves
 // out scratch files and empty ones. It fails for a single conflict copy, or each retry would add another.
 func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]local, error) {
 	unsaved := make(map[string]local)
 	patience := v.patience
 	for _, l := range files {
-		if l.Kind != kindFile || l.info.Size() == 0 || v.isScratch(l.Path) {
+		if v.isDisposable(l) {
 			continue
 		}
 
@@ -166,25 +185,25 @@ func (v *view) change(ctx context.Context, files []local, do func() error) error
 	return cmp.Or(err, v.tree.syncDirs())
 }
 
-// remove deletes files in their order. Those that the history lacks become or stay conflict copies, and
+// remove deletes files in their order. The files from findKept become or stay conflict copies, and
 // keep their directories.
-func (v *view) remove(ctx context.Context, files []local) error {
-	unsaved, err := v.awaitHistory(ctx, files...)
+func (v *view) remove(ctx context.Context, files []local, seen *Seen) error {
+	kept, err := v.findKept(ctx, seen, files...)
 	if err != nil {
 		return err
 	}
 
 	return v.change(ctx, files, func() (err error) {
 		for _, l := range files {
-			switch hashed, isUnsaved := unsaved[l.Path]; {
+			switch hashed, isKept := kept[l.Path]; {
 			case l.Kind == kindDir:
 				_, err = removeCaches(v.tree, &v.rules, l)
 				if err == nil {
 					err = v.tree.remove(l)
 				}
-			case !isUnsaved:
+			case !isKept:
 				err = v.tree.remove(l)
-			case conflictOriginal(l.Path) == l.Path:
+			case len(files) == 1, conflictOriginal(l.Path) == l.Path:
 				_, err = v.tree.moveAside(hashed)
 			default:
 				continue
@@ -200,20 +219,20 @@ func (v *view) remove(ctx context.Context, files []local) error {
 }
 
 // replace renames source to target. It first copies what would be lost, so that target never vanishes.
-func (v *view) replace(ctx context.Context, source, target local) error {
+func (v *view) replace(ctx context.Context, source, target local, seen *Seen) error {
 	doomed, err := v.findDoomed(ctx, source, target)
 	if err != nil {
 		return err
 	}
 
-	unsaved, err := v.awaitHistory(ctx, doomed)
+	kept, err := v.findKept(ctx, seen, doomed)
 	if err != nil {
 		return err
 	}
 
 	return v.change(ctx, []local{source, target}, func() (err error) {
 		var copied string
-		if l, ok := unsaved[doomed.Path]; ok {
+		if l, ok := kept[doomed.Path]; ok {
 			copied, err = v.copyAside(l)
 		}
 		if err == nil {

@@ -42,6 +42,9 @@ func digest(secret string) string {
 	return hex.EncodeToString(sum[:])
 }
 
+// passwordDigest is like digest, but ignores the capitals and spaces that keyboards add.
+func passwordDigest(typed string) string { return digest(strings.ToLower(strings.TrimSpace(typed))) }
+
 func (p *phone) addPassword() (string, error) {
 	if len(p.Passwords) >= maxSecrets {
 		return "", errManySecrets
@@ -70,8 +73,7 @@ func setCookie(w http.ResponseWriter, r *http.Request, secret string) {
 // it is a password.
 func (reg *registry) authenticate(r *http.Request) (_ *phone, cookie string) {
 	if user, password, ok := r.BasicAuth(); ok {
-		// Keyboards add capitals and spaces.
-		sum := digest(strings.ToLower(strings.TrimSpace(password)))
+		sum := passwordDigest(password)
 		user = strings.TrimSpace(user)
 		return reg.find(func(p *phone) bool { return slices.Contains(p.Passwords, sum) && strings.EqualFold(p.user(), user) }), ""
 	}

@@ -59,12 +59,13 @@ func applyChange(w http.ResponseWriter, r *request) (created bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	noteMatch(r)
 
 	switch r.Method {
 	case http.MethodPut:
 		return putFile(w, r, condition)
 	case http.MethodDelete:
-		return false, r.files.Remove(r.Context(), r.path, condition)
+		return false, r.files.Remove(r.Context(), r.path, condition, r.seen)
 	case "MKCOL":
 		// Only content counts: Remotely Save sends a Content-Type without any.
 		if n, _ := r.Body.Read(make([]byte, 1)); n > 0 {
@@ -98,6 +99,7 @@ func putFile(w http.ResponseWriter, r *request, condition foldersync.Condition) 
 		return false, err
 	}
 	defer upload.Abort()
+	upload.Seen = r.seen
 
 	if _, err := io.CopyBuffer(upload, body, make([]byte, putBufferSize)); err != nil {
 		if size < 0 {
@@ -131,7 +133,7 @@ func moveOrCopy(r *request, condition foldersync.Condition) (created bool, err e
 	case to.folder != r.folder:
 		return false, &refusal{http.StatusForbidden, "Files cannot move between folders. Copy them, and delete the originals."}
 	}
-	return r.files.Rename(r.Context(), r.path, to.path, condition, overwrite)
+	return r.files.Rename(r.Context(), r.path, to.path, condition, overwrite, r.seen)
 }
 
 // copyFile keeps the file's date, as rclone expects.
@@ -152,6 +154,7 @@ func copyFile(r *request, to target, condition, overwrite foldersync.Condition) 
 		return false, err
 	}
 	defer upload.Abort()
+	upload.Seen = r.seen
 
 	if _, err := io.Copy(upload, source); err != nil {
 		return false, err

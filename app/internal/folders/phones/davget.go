@@ -1,6 +1,7 @@
 package phones
 
 import (
+	"io"
 	"mime"
 	"net/http"
 	"path"
@@ -60,6 +61,14 @@ func serveFile(w http.ResponseWriter, r *request) {
 
 	// Without a date, only the ETag validates. A new version can have an earlier date.
 	http.ServeContent(renewingWriter{w}, r.Request, "", time.Time{}, file)
+
+	// The app has this version if it got the last byte, or has the version in its cache.
+	// HEAD, a range at the start and a broken download leave the app with its earlier version.
+	offset, _ := file.Seek(0, io.SeekCurrent) // 0 after an error
+	isCached := namesVersion(r.Header.Values("If-None-Match"), info)
+	if offset >= info.Size || isCached {
+		r.seen.Add(r.files, r.path, info)
+	}
 }
 
 // renewingWriter renews the write deadline while a response makes progress.

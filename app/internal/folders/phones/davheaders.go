@@ -44,6 +44,24 @@ func requireUnmodified(r *request, condition foldersync.Condition) (foldersync.C
 	return func(etag string) bool { return etag == info.ETag && condition(etag) }, nil
 }
 
+// noteMatch records that the app has the current version of a file, if its If-Match names that version.
+func noteMatch(r *request) {
+	if r.Header.Get("If-Match") == "" {
+		return
+	}
+
+	info, err := r.files.Stat(r.path)
+	if err == nil && namesVersion(r.Header.Values("If-Match"), info) {
+		r.seen.Add(r.files, r.path, info)
+	}
+}
+
+// namesVersion reports whether a header's values have the entity tag of info. A "*" names no version.
+func namesVersion(values []string, info foldersync.Info) bool {
+	list := strings.Join(values, ",")
+	return !strings.Contains(list, "*") && listsETag(list, info.ETag)
+}
+
 // listsETag reports whether a list of entity tags covers etag, which is "" for no file. Quotes
 // are optional, because npm's webdav strips them. An invalid tag, like Joplin's, matches nothing.
 func listsETag(list, etag string) bool {

@@ -57,6 +57,8 @@ type request struct {
 	folders  []folder // the phone's, in display order
 	secure   bool     // over TLS
 	byCookie bool     // otherwise by password
+
+	seen *foldersync.Seen // of the password; nil for a cookie, because the page replaces no file
 }
 
 // target is a path in one of a phone's folders.
@@ -173,7 +175,7 @@ func (l *listener) admit(w http.ResponseWriter, r *http.Request) error {
 	}
 	return l.route(w, &request{
 		Request: r.WithContext(ctx), server: l.server, registry: reg, phone: p, folders: reg.foldersOf(p),
-		secure: r.TLS != nil, byCookie: cookie != "",
+		secure: r.TLS != nil, byCookie: cookie != "", seen: l.server.seenBy(g, r),
 	})
 }
 

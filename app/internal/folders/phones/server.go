@@ -6,6 +6,7 @@ package phones
 import (
 	"context"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
@@ -60,6 +62,8 @@ type grant struct {
 	phone *phone
 	ctx   context.Context
 	end   context.CancelFunc
+
+	seen map[string]*foldersync.Seen // by password digest; lasts until the phone is revoked; guarded by Server.mu
 }
 
 // Start starts a server in the background. onProblem receives each new problem once, and
@@ -225,6 +229,9 @@ func (s *Server) reload() (*registry, error) {
 		} else {
 			g.ctx, g.end = context.WithCancel(context.Background())
 		}
+		if !ok {
+			g.seen = make(map[string]*foldersync.Seen)
+		}
 		g.phone = p
 		s.grants[p.ID] = g
 	}
@@ -246,6 +253,23 @@ func (s *Server) enter(p *phone) (g grant, ok bool) {
 	s.lastRequests[p.ID] = currentMinute()
 	g, ok = s.grants[p.ID]
 	return g, ok && g.phone.covers(p)
+}
+
+// seenBy returns the versions that the app behind an authenticated request has, or nil for a cookie.
+func (s *Server) seenBy(g grant, r *http.Request) *foldersync.Seen {
+	_, password, ok := r.BasicAuth()
+	if !ok {
+		return nil
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	sum := passwordDigest(password)
+	if g.seen[sum] == nil {
+		g.seen[sum] = new(foldersync.Seen)
+	}
+	return g.seen[sum]
 }
 
 // snapshot returns the current status.
