@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -115,6 +116,38 @@ func (s *Served) List(name string) (list []Info, err error) {
 		return v.checkComplete(name, children, hidden)
 	})
 	return list, err
+}
+
+// Walk calls visit for each file that is served. osPath is the name of the [os.File] from [Served.Open].
+// It skips the subdirectories that it cannot list, and fails if the folder is unavailable.
+func (s *Served) Walk(ctx context.Context, visit func(osPath string, info Info)) error {
+	err := s.withView(".", func(v *view, name string) error {
+		top, err := v.findExisting(name)
+		if err != nil {
+			return err
+		}
+		return v.walk(ctx, top, visit)
+	})
+	if err != nil {
+		return err
+	}
+	return s.withView(".", func(*view, string) error { return ctx.Err() }) // the disk may have gone meanwhile
+}
+
+func (v *view) walk(ctx context.Context, dir local, visit func(osPath string, info Info)) error {
+	children, _, err := v.list(dir)
+	for _, l := range children {
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case l.Kind == kindDir:
+			_ = v.walk(ctx, l, visit) // see Walk
+		default:
+			top := strings.TrimSuffix(v.tree.root.Name(), string(os.PathSeparator))
+			visit(top+string(os.PathSeparator)+l.disk, v.describe(l, l.info))
+		}
+	}
+	return err
 }
 
 // Open opens a file for reading. The caller must close it.

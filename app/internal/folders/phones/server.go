@@ -103,6 +103,8 @@ func (s *Server) run(ctx context.Context, onProblem func(Problem)) {
 	stopWatching, watching := watchEdits(s.data, s.changed)
 	defer stopWatching()
 
+	go newSweeper(s.data).run(ctx) // Close does not wait for it, because a folder's disk can hang
+
 	saved := s.status()
 	maps.Copy(s.lastRequests, saved.LastRequests)
 	maps.Copy(s.failures, saved.Failures)

@@ -2,9 +2,7 @@ package phones
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net/http"
 	"os"
@@ -13,6 +11,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/durable"
 )
@@ -45,6 +44,14 @@ func newThumbnailCache(dir string) *thumbnailCache {
 	return &thumbnailCache{dir: dir, limit: maxThumbnailBytes, turn: semaphore.NewWeighted(1)}
 }
 
+// thumbnailPrefix starts the names of the folder's thumbnails. Up to release 0.11, names had no prefix.
+func (f folder) thumbnailPrefix() string { return digest(f.Name)[:8] + "-" }
+
+// thumbnailName returns the name, without the prefix, of the thumbnail for one version of a photo.
+func thumbnailName(osPath string, info foldersync.Info) string {
+	return digest(osPath + "\x00" + info.ETag)[:32] + ".jpg"
+}
+
 // serve sends the thumbnail of the file at urlPath.
 func (c *thumbnailCache) serve(w http.ResponseWriter, r *request, urlPath string) error {
 	t, err := r.locateFile(urlPath)
@@ -57,8 +64,8 @@ func (c *thumbnailCache) serve(w http.ResponseWriter, r *request, urlPath string
 	}
 	defer file.Close()
 
-	key := sha256.Sum256([]byte(file.Name() + "\x00" + info.ETag))
-	thumbnail, err := c.get(r.Context(), fmt.Sprintf("%x.jpg", key[:16]), file, info.Size)
+	name := t.folder.thumbnailPrefix() + thumbnailName(file.Name(), info)
+	thumbnail, err := c.get(r.Context(), name, file, info.Size)
 	if err != nil {
 		return err
 	}
