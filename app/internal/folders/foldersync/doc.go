@@ -58,7 +58,9 @@
 //     methods write its fields.
 //   - Log: a replica is the stream together with its index. It pulls entries and fetches chunks;
 //     a packer stores them. The windows of a line (package flow) size the requests.
-//   - Disk: a tree looks up, reads and writes files, and the ignore rules exclude some.
+//   - Disk: a tree looks up, reads and writes files, and the ignore rules exclude some. The kept rules
+//     stand in for an ignore file that has vanished here, and the former rules for one that another
+//     computer has replaced.
 //
 // # The other parts
 //

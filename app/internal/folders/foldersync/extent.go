@@ -14,7 +14,7 @@ type Extent struct {
 func FindExtent(ctx context.Context, data, dir string, dirs []string) (e Extent, err error) {
 	err = withTree(data, dir, func(x *index, t *tree) error {
 		rules := &ignoreRules{leaving: dirs}
-		if _, err := rules.load(t); err != nil {
+		if _, err := rules.load(t, t.state); err != nil {
 			return err
 		}
 

@@ -183,7 +183,8 @@ func TestCopyKeepsIgnoredFilesHidden(t *testing.T) {
 
 	b.shell(takeCopy + `; printf x >"$1-old/d/broken";` + putBack)
 	b.reopen()
-	b.apply(files{localIgnoreName: gone, "d/intact": gone})
+	b.apply(files{"d/intact": gone})
+	b.lift(localIgnoreName)
 	syncAll(b, a)
 	all["d/broken(b)"] = "x"
 	wantFiles(all, a, b)

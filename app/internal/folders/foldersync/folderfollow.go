@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"path"
@@ -13,12 +14,33 @@ import (
 const followedFile = "followed.json"
 
 // loadRules is [ignoreRules.load] for a sync, which calls it after each pull and before any download.
-func (f *Folder) loadRules(rules *ignoreRules, t *tree) (changed bool, err error) {
+func (f *Folder) loadRules(ctx context.Context, t *tree) (changed bool, err error) {
+	rules := &f.ignore
 	rules.leaving = f.options.leaving
-	if changed, err = rules.load(t); err != nil {
+	if changed, err = rules.load(t, f.state); err != nil {
+		return changed, err
+	}
+
+	if f.queue.running {
+		if err := rules.awaitComplete(ctx); err != nil {
+			return changed, err
+		}
+	}
+	if err := rules.keep(); err != nil {
 		return changed, err
 	}
 	return changed, f.followRenames(rules)
+}
+
+// keepNewRules keeps the rules after a pass that may have failed before it loaded them, as without
+// a relay. The next pass reports any failure.
+func (f *Folder) keepNewRules() {
+	_ = f.withRules(nil, func(rules *ignoreRules) error {
+		if rules.liftsKept() {
+			return nil
+		}
+		return rules.keep()
+	})
 }
 
 // followRenames leaves off the new name of a directory that is left off. The old rule stays,

@@ -97,7 +97,7 @@ func (f *Folder) confirmJoin(ctx context.Context) error {
 		return err
 	}
 
-	if p.Listing, err = listDirectories(f.db, t); err != nil {
+	if p.Listing, err = listDirectories(f.db, t, f.state); err != nil {
 		return err
 	}
 

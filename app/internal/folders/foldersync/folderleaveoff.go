@@ -263,7 +263,7 @@ func (f *Folder) withRules(leaving []string, do func(*ignoreRules) error) error 
 	defer t.root.Close()
 
 	rules := &ignoreRules{leaving: leaving}
-	if _, err := rules.load(t); err != nil {
+	if _, err := rules.load(t, f.state); err != nil {
 		return err
 	}
 	return do(rules)

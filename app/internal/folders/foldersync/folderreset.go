@@ -29,7 +29,7 @@ func (f *Folder) forgetStream() error {
 		return err
 	}
 
-	heads, absent, err := unsyncedHeads(f.db, t)
+	heads, absent, err := unsyncedHeads(f.db, t, f.state)
 	if err != nil {
 		return err
 	}

@@ -53,6 +53,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 	}
 
 	if err := f.connect(ctx); err != nil {
+		f.keepNewRules()
 		return err
 	}
 
@@ -64,6 +65,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		if errors.Is(err, errReplaced) {
 			return f.sync(ctx, nil, watch)
 		}
+		f.keepNewRules()
 		return err
 	}
 

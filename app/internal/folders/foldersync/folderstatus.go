@@ -31,7 +31,7 @@ func (f *Folder) reportResult() error {
 	}
 	maps.Copy(problems, f.queue.problems)
 
-	f.status.Problems = slices.Concat(f.blockedNotices(), f.foreignNotice(), f.ignore.followed)
+	f.status.Problems = slices.Concat(f.blockedNotices(), f.foreignNotice(), f.ignore.keptNotices(), f.ignore.followed)
 	byNoticePath := func(a, b string) int {
 		return cmp.Or(cmp.Compare(noticePath(a, problems[a]), noticePath(b, problems[b])), cmp.Compare(a, b))
 	}

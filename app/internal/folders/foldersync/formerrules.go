@@ -1,9 +1,9 @@
 package foldersync
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -14,37 +14,37 @@ type formerRules struct {
 	tree   *tree
 	ignore *ignoreRules
 	queue  *queue
+	state  string // the state directory
 }
 
-// keep copies the ignore file before a head replaces it, unless there is a copy.
+// keep copies the shared rules before a head replaces them, unless there is a copy. The copy takes
+// over from the [keptRules], so that deleting it is enough to lift the rules.
 func (r formerRules) keep(f fileState) error {
-	t := r.tree
-	if _, err := t.root.Lstat(formerIgnoreName); err == nil || f.base.Kind != kindFile || f.head.sameContent(f.base) {
+	if _, err := r.tree.root.Lstat(formerIgnoreName); err == nil || f.head.sameContent(f.base) {
 		return nil
 	}
-	if _, err := readIgnoreFile(t, ignoreName, ignoreName); err != nil {
-		return nil //nolint:nilerr // there are no rules to keep
+
+	var rules ignoreRules
+	_, _ = rules.load(r.tree, r.state) // the head may correct an unreadable file
+	shared := rules.file(ignoreName)
+	text := cmp.Or(shared.text, rules.kept.Shared)
+	isNew := f.base.Kind != kindFile && shared.name != "" && !shared.kept // and so stays, at least as a conflict copy
+	if isNew || len(exclusions(text)) == 0 {
+		return nil
 	}
 
-	data, err := readSmallFile(filepath.Join(t.root.Name(), ignoreName), maxIgnoreSize)
-	if err == nil {
-		err = t.root.WriteFile(formerIgnoreName, data, 0o600)
-	}
-	if err != nil {
+	if err := replaceFile(r.tree, formerIgnoreName, []byte(text)); err != nil {
 		return err
 	}
-	return t.syncFile(formerIgnoreName)
+	rules.kept.Shared = ""
+	return rules.kept.save(r.state)
 }
 
 // drop deletes the copy if the ignore file shares a line with it, or if it has held
-// no unsynced file back in a full scan.
+// no unsynced file back in a full scan. A missing or blank ignore file lifts no rule.
 func (r formerRules) drop(scanned bool) error {
-	texts := make(map[string]string)
-	for _, f := range r.ignore.scope(".").files {
-		texts[f.name] = f.text
-	}
-	former, ok := texts[formerIgnoreName]
-	if !ok {
+	former := r.ignore.file(formerIgnoreName)
+	if former.name == "" || r.ignore.lacksShared() && len(exclusions(former.text)) > 0 {
 		return nil
 	}
 
@@ -55,8 +55,8 @@ func (r formerRules) drop(scanned bool) error {
 		}
 	}
 
-	current := strings.Split(texts[ignoreName], "\n")
-	edited := slices.ContainsFunc(strings.Split(former, "\n"), func(line string) bool { return line != "" && slices.Contains(current, line) })
+	current := strings.Split(r.ignore.file(ignoreName).text, "\n")
+	edited := slices.ContainsFunc(strings.Split(former.text, "\n"), func(line string) bool { return line != "" && slices.Contains(current, line) })
 	if needed && !edited {
 		return nil
 	}

@@ -12,8 +12,12 @@ func TestRulesThatAnotherComputerDestroys(t *testing.T) {
 	b.apply(files{"Private/secret": "0"})
 	for _, damage := range []string{gone, "garbage"} {
 		a.apply(files{ignoreName: damage})
-		syncAll(a)
-		b.wantProblems(map[string]string{"Private": "another computer has removed these rules"})
+		a.mustSync()
+		want := map[string]string{"Private": "another computer has removed these rules"}
+		if damage == gone {
+			want[formerIgnoreName] = "they still apply here"
+		}
+		b.wantNotices(want)
 
 		a.apply(files{ignoreName: rules})
 		syncAll(a, b, a)
@@ -21,7 +25,7 @@ func TestRulesThatAnotherComputerDestroys(t *testing.T) {
 		wantFiles(files{ignoreName: rules, "Private/secret": "0"}, b)
 	}
 
-	a.apply(files{ignoreName: gone})
+	a.lift(ignoreName)
 	syncAll(a)
 	b.mustSync()
 	check(t, os.Remove(b.path(formerIgnoreName)))
@@ -29,7 +33,7 @@ func TestRulesThatAnotherComputerDestroys(t *testing.T) {
 	wantFiles(files{"Private/secret": "0"}, a, b)
 
 	// Rules that hold nothing back leave no trace.
-	for _, change := range []files{{ignoreName: "*.log"}, {ignoreName: gone, "a.log": "1"}} {
+	for _, change := range []files{{ignoreName: "*.log"}, {ignoreName: "#", "a.log": "1"}, {ignoreName: gone}} {
 		a.apply(change)
 		syncAll(a, b)
 	}

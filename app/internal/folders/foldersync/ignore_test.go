@@ -31,7 +31,10 @@ func TestIgnore(t *testing.T) {
 		t.Error("an ignored file was uploaded")
 	}
 
-	a.apply(files{ignoreName: gone, ".f.swp": gone, "~$f.docx": gone})
+	a.apply(files{".f.swp": gone, "~$f.docx": gone})
+	a.apply(files{ignoreName: "#"})
+	syncAll(a, b)
+	a.apply(files{ignoreName: gone})
 	syncAll(a, b)
 	wantFiles(files{"build/old": "0", "old.log": "0", "new.log": "1", "keep.log": "1", "d/build/f": "1"}, a, b)
 }
@@ -70,7 +73,7 @@ func rulesOf(t *testing.T, content files) (*ignoreRules, error) {
 	check(t, err)
 	t.Cleanup(func() { tree.root.Close() })
 	rules := new(ignoreRules)
-	_, err = rules.load(tree)
+	_, err = rules.load(tree, "")
 	return rules, err
 }
 
@@ -146,6 +149,8 @@ func TestLocalRulesKeepFilesPrivate(t *testing.T) {
 
 	// An earlier release uploads the file like any other.
 	a.push(entryOf(record{Path: localIgnoreName, Kind: kindFile, Vector: vector{1: 1}}))
+	a.apply(files{ignoreName: "#"})
+	syncAll(a, b)
 	a.apply(files{ignoreName: gone})
 	syncAll(a, b, a)
 	wantFiles(own, b)
@@ -161,7 +166,8 @@ func TestLeaveOutDirectory(t *testing.T) {
 		// No sync runs between deleting the copy and removing the rule.
 		laptop.apply(rule)
 		syncAll(laptop)
-		laptop.apply(files{"Media/Video": gone, localIgnoreName: gone})
+		laptop.apply(files{"Media/Video": gone})
+		laptop.lift(localIgnoreName)
 		syncAll(laptop, a)
 		wantFiles(all, a, laptop)
 
@@ -184,7 +190,7 @@ func TestLeaveOutDirectory(t *testing.T) {
 
 		laptop.apply(files{"Media": gone})
 		syncAll(laptop, a)
-		laptop.apply(files{localIgnoreName: gone})
+		laptop.lift(localIgnoreName)
 		syncAll(laptop, a)
 		wantFiles(all, a, laptop)
 	})
@@ -197,7 +203,7 @@ func TestEditWhileExcludedIsNoConflict(t *testing.T) {
 	a.apply(files{"d/g": "1", "d/h": gone})
 	syncAll(a)
 	b.wantOnlyHere("d", "only on this computer: f.")
-	b.apply(files{localIgnoreName: gone})
+	b.lift(localIgnoreName)
 	syncAll(b, a)
 	wantFiles(files{"d/f": "1", "d/g": "1"}, a, b)
 

@@ -1,14 +1,18 @@
 package foldersync
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"path"
 	"path/filepath"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/git-pkgs/gitignore"
 	"golang.org/x/text/unicode/norm"
 
+	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
 	"hearth/internal/base/lazyregexp"
 )
@@ -24,6 +28,9 @@ var (
 
 	// alternatives matches a shell's braces, as in *.{log,cr2}. Its length limit bounds their expansion.
 	alternatives = lazyregexp.New(`\{[^{},]{0,50},[^{}]{0,150}\}`)
+
+	// brackets matches a set of characters, as in [a-z], or else an escaped character.
+	brackets = lazyregexp.New(`\\.|\[[^\]]+\]`)
 
 	// nextPattern matches the start of a second pattern on a line, as in "*.log, *.cr2".
 	nextPattern = lazyregexp.New(`[,;| \t]+\*\.`)
@@ -46,8 +53,12 @@ type ignoreFile struct {
 	name, text string
 	exact      *gitignore.Matcher // empty if the file has the wrong name or place
 	probable   *gitignore.Matcher // what the author probably meant, in lowercase
+	kept       bool               // the file is missing or blank, and text is from the [keptRules]
 	lists      []int              // the numbers of the "!" lines that name several patterns, and so include none
 }
+
+// errDanglingLink follows the name of an ignore file.
+var errDanglingLink = errors.New("is a link to a missing file; put that file back, or delete the link")
 
 func isIgnoreLike(name string) bool { return ignoreLike().MatchString(path.Base(firstOriginal(name))) }
 
@@ -57,18 +68,72 @@ func readIgnoreFile(t *tree, name, disk string) (ignoreFile, error) {
 	}
 
 	data, err := readSmallFile(filepath.Join(t.root.Name(), disk), maxIgnoreSize)
+	if isGone(err) {
+		if _, notLink := t.root.Readlink(disk); notLink == nil {
+			return ignoreFile{}, fmt.Errorf("%s %w", name, errDanglingLink)
+		}
+	}
 	if err != nil {
 		return ignoreFile{}, err
 	}
-	if data, err = input.Text(data); err != nil {
+	decoded, err := input.Text(data)
+	if err != nil {
 		return ignoreFile{}, fmt.Errorf("%s: %w, or delete it", name, err)
 	}
 
-	text := norm.NFC.String(strings.ReplaceAll(string(data), "\r\n", "\n"))
+	text := norm.NFC.String(strings.ReplaceAll(string(decoded), "\r\n", "\n"))
 	if strings.HasPrefix(text, `{\rtf`) {
 		return ignoreFile{}, fmt.Errorf("%s is rich text; save it as plain text", name)
 	}
+	if line := appendedLine(data, text); line > 0 {
+		return ignoreFile{}, fmt.Errorf("line %d of %s was added in another encoding; type it again, and save the file as UTF-8", line, name)
+	}
+	if line, file := includeLine(t, path.Dir(name), text); line > 0 && name != formerIgnoreName {
+		return ignoreFile{}, fmt.Errorf("line %d of %s: Hearth has no #include; replace the line with the rules in %s", line, name, escape.Quote(file))
+	}
 	return parseIgnoreFile(name, text, filepath.Base(t.root.Name())), nil
+}
+
+// appendedLine returns the number of a line that was appended in plain text to a UTF-16 file, or 0.
+// Such a line decodes as other letters, and so matches nothing. text is the decoded data.
+func appendedLine(data []byte, text string) int {
+	const misreadCRLF = '\u0a0d' // not a letter
+	if i := strings.IndexRune(text, misreadCRLF); i >= 0 {
+		return input.Line([]byte(text), int64(i))
+	}
+	if !input.IsUTF16(data) {
+		return 0
+	}
+
+	// In UTF-16, a line break has a zero byte. Each letter of Gurmukhi and Gujarati has the byte of a line break.
+	tail := data[bytes.LastIndexByte(data, 0)+1:]
+	endsInLine := len(tail) >= 2 && utf8.Valid(tail) && tail[len(tail)-1] == '\n'
+	endsInLetters := len(tail) >= 4 && tail[len(tail)-3] == '\n'
+	if endsInLine && !endsInLetters || strings.HasSuffix(text, string(utf8.RuneError)) {
+		return input.Line([]byte(text), int64(len(text)))
+	}
+	return 0
+}
+
+// includeLine finds Syncthing's "#include FILE", which would pass for a comment. FILE must exist
+// within the folder, relative to dir. The line number is 0 if there is no such line.
+func includeLine(t *tree, dir, text string) (line int, file string) {
+	for content := range strings.Lines(text) {
+		line++
+		words := strings.Fields(content)
+		if len(words) != 2 || words[0] != "#include" {
+			continue
+		}
+
+		file = path.Join(dir, strings.ReplaceAll(words[1], `\`, "/"))
+		if checkPath(file) != nil {
+			continue
+		}
+		if at, _ := t.lookup(file); at.info != nil && !at.info.IsDir() {
+			return line, file
+		}
+	}
+	return 0, ""
 }
 
 // parseIgnoreFile compiles the text of the file at name, in a folder with the given base name.
@@ -91,6 +156,9 @@ func parseIgnoreFile(name, text, folder string) ignoreFile {
 		}
 
 		patterns := splitPattern(probablePattern(line, strings.ToLower(norm.NFC.String(folder))))
+		if widened := widenBrackets(line); widened != line {
+			patterns += "\n" + strings.TrimSpace(widened)
+		}
 		if rest, ok := strings.CutPrefix(line, "!"); ok {
 			patterns = line + "\n!" + probablePattern(rest, "")
 			if splitPattern(rest) != rest && !strings.Contains(rest, `\{`) {
@@ -122,6 +190,20 @@ func probablePattern(line, folder string) string {
 		return line[1:]
 	}
 	return line
+}
+
+// widenBrackets lets brackets match a letter that is not ASCII, as in [Ää]rzte. The matcher compares
+// single bytes, so a wildcard follows for the letter's other bytes.
+func widenBrackets(line string) string {
+	return brackets().ReplaceAllStringFunc(line, func(match string) string {
+		switch {
+		case match[0] != '[' || utf8.RuneCountInString(match) == len(match):
+			return match
+		case strings.ContainsAny(match[1:2], "!^"):
+			return "?*"
+		}
+		return match + "*"
+	})
 }
 
 // splitPattern adds a line for each pattern that a list or braces probably stand for. It expands

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 func TestDoubtfulRules(t *testing.T) {
@@ -69,6 +71,71 @@ func TestCommentThatNamesAPath(t *testing.T) {
 	}
 }
 
+func TestBracketsAroundLettersBeyondASCII(t *testing.T) {
+	for line, want := range map[string]map[string]bool{
+		"[Ää]rzte":      {"Ärzte": true, "ärzte": true, "Arzte": false, "Ärztin": false},
+		"/[Лл]ично[её]": {"Личное": true, "личноё": true, "Лично": false},
+		"[а-я]*":        {"фото": true, "photo": false},
+		"[!ä]l":         {"öl": true, "öle": false},
+		`\[Ägypten\]`:   {"[Ägypten]": true, "Ägypten": false},
+		"[a-c]x":        {"ax": true, "aax": false},
+	} {
+		rules, err := rulesOf(t, files{ignoreName: line})
+		check(t, err)
+		for name, excluded := range want {
+			if rules.match(name, true) != excluded {
+				t.Errorf("%s: %s is excluded: %t", line, name, !excluded)
+			}
+		}
+	}
+}
+
+func TestLinesThatStopTheSync(t *testing.T) {
+	encode := func(order unicode.Endianness, text string) string {
+		encoded, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String(text)
+		check(t, err)
+		return encoded
+	}
+	little := encode(unicode.LittleEndian, "*.log\r\n")
+	big := encode(unicode.BigEndian, "*.log\r\n")
+
+	for _, text := range []string{
+		"*.log\n#include rules\n", "*.log\r\n  #include\td/rules\r\n", "*.log\n#include /d\\rules",
+		little + "/Private\r\n", little + "/Private/\n", little + "Büro\n", big + "/Private/\n", little + "B\xfcro\r\n",
+		little + "/Private\r\n" + little[2:], encode(unicode.LittleEndian, "*.log\n\ufffd"),
+	} {
+		_, err := rulesOf(t, files{ignoreName: text, "rules": "*.key", "d/rules": "*.key"})
+		if err == nil || !strings.HasPrefix(err.Error(), "line 2 of "+ignoreName) {
+			t.Errorf("%q: got %v", text, err)
+		}
+	}
+
+	harmless := []string{
+		"#include missing", "# include rules", "#include rules here", "#include d", "#include ../Notes/rules", "#included rules",
+		"# 😊", "😊\n", "# ਪੰਜਾਬੀ", addRules("", "#include rules"),
+	}
+	for _, text := range harmless {
+		for _, saved := range []string{text, encode(unicode.LittleEndian, text), encode(unicode.BigEndian, text)} {
+			if _, err := rulesOf(t, files{localIgnoreName: saved, "rules": "*.key", "d": emptyDir}); err != nil {
+				t.Errorf("%q: %v", saved, err)
+			}
+		}
+	}
+}
+
+func TestStoppedComputerReceivesCorrectedRules(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{ignoreName: "#include rules\n"})
+	b.apply(files{"rules": "key\n", "key": "private"})
+	if _, err := b.Sync(t.Context()); err == nil {
+		t.Fatal("the sync has not stopped")
+	}
+
+	a.apply(files{ignoreName: "key\n"})
+	syncAll(a, b, a)
+	wantFiles(files{ignoreName: "key\n", "rules": "key\n"}, a)
+}
+
 func TestListThatIncludesNothingIsReported(t *testing.T) {
 	for line, reported := range map[string]bool{"!*.{jpg,png}": true, "!*.jpg, *.png": true, "!*.jpg": false, `!\{a,b}`: false} {
 		rules, err := rulesOf(t, files{ignoreName: "*\n" + line})
@@ -84,10 +151,13 @@ func TestListThatIncludesNothingIsReported(t *testing.T) {
 
 // Whatever precedes it, a quoted name on the last line is held back.
 func FuzzIgnoreFile(f *testing.F) {
-	for _, text := range []string{"", "!*", `C:\Notes\x`, "/notes/", "![", "\"\r!\\", "é/notes/ # x", "{!a,}{b,c}", "*.a, *.b"} {
+	for _, text := range []string{"", "!*", `C:\Notes\x`, "/notes/", "![", "\"\r!\\", "é/notes/ # x", "{!a,}{b,c}", "*.a, *.b", "[ä][!ö]\\[", "\xff\xfea\x00b\n"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
+		if line := appendedLine([]byte(text), text); line > 1+strings.Count(text, "\n") {
+			t.Errorf("there is no line %d", line)
+		}
 		if parseIgnoreFile(ignoreName, text+"\n\"Private\"", "Notes").doubt("d/Private", true) == nil {
 			t.Error("the directory is not held back")
 		}

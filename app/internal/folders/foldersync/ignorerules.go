@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -31,6 +32,8 @@ var (
 // files that it excludes.
 type ignoreRules struct {
 	tree   *tree
+	state  string // the state directory, or "" if the folder has none
+	kept   keptRules
 	scopes map[string]scope // by directory, since the last load
 
 	admitsScratch bool // the default rules exclude no scratch files, only such directories
@@ -54,17 +57,29 @@ func isIgnoreFile(name string) bool { return firstOriginal(name) == ignoreName }
 
 // load reads the rules of a folder and reports whether they have changed. An unreadable
 // file is an error, because uploads cannot be undone. The rules read t until the next load.
-func (r *ignoreRules) load(t *tree) (changed bool, err error) {
+func (r *ignoreRules) load(t *tree, state string) (changed bool, err error) {
 	names, _, err := t.list(".")
 	if err != nil {
 		return false, err
 	}
 
+	kept, keptErr := readKeptRules(state)
+	for _, name := range []string{ignoreName, localIgnoreName} {
+		if kept.text(name) != "" && names["."+name+stubSuffix] == "" {
+			names[name] = name // so that enter misses the file
+		}
+	}
+
 	old := r.scopes["."]
 	r.tree = t
+	r.state = state
+	r.kept = kept
 	r.scopes = make(map[string]scope)
 	r.lifted = slices.Clone(r.leaving)
 	top := r.enter(".", ".", names)
+	top.err = cmp.Or(keptErr, top.err)
+	r.scopes["."] = top
+
 	same := func(a, b ignoreFile) bool { return a.name == b.name && a.text == b.text }
 	return !slices.EqualFunc(old.files, top.files, same), top.err
 }
@@ -108,7 +123,7 @@ func (r *ignoreRules) enter(dir, disk string, names map[string]string) scope {
 		if !isIgnoreLike(target) || target != child && names[target] != "" {
 			continue
 		}
-		f, err := readIgnoreFile(r.tree, path.Join(dir, child), path.Join(disk, names[child]))
+		f, err := r.read(path.Join(dir, child), path.Join(disk, names[child]))
 		if f.name == localIgnoreName && len(r.leaving) > 0 {
 			f = r.lift(f)
 		}
@@ -122,6 +137,29 @@ func (r *ignoreRules) enter(dir, disk string, names map[string]string) scope {
 	s.backups = names[backupMarker] != "" && !s.includesBackups(dir)
 	r.scopes[dir] = s
 	return s
+}
+
+// read is like readIgnoreFile, but returns the kept rules of a file that is missing or blank.
+func (r *ignoreRules) read(name, disk string) (ignoreFile, error) {
+	f, err := readIgnoreFile(r.tree, name, disk)
+	vanished := isAny(err, fs.ErrNotExist, errDanglingLink) || err == nil && isBlank(f.text)
+	if !vanished || r.kept.text(name) == "" {
+		return f, err
+	}
+
+	f = parseIgnoreFile(name, r.kept.text(name), filepath.Base(r.tree.root.Name()))
+	f.kept = true
+	return f, nil
+}
+
+// file returns an ignore file at the top of the folder, which has no name if it does not exist.
+func (r *ignoreRules) file(name string) ignoreFile {
+	for _, f := range r.scopes["."].files {
+		if f.name == name {
+			return f
+		}
+	}
+	return ignoreFile{}
 }
 
 // isRepository applies git's own test to the names in a directory.

@@ -10,19 +10,15 @@ import (
 )
 
 // localFile returns the local ignore file, which has no name if it does not exist.
-func (r *ignoreRules) localFile() ignoreFile {
-	for _, f := range r.scopes["."].files {
-		if f.name == localIgnoreName {
-			return f
-		}
-	}
-	return ignoreFile{}
-}
+func (r *ignoreRules) localFile() ignoreFile { return r.file(localIgnoreName) }
 
 // writeLocal replaces the local ignore file durably, and loads the rules again.
 func (r *ignoreRules) writeLocal(text string) error {
 	if text == r.localFile().text {
 		return nil
+	}
+	if isBlank(text) {
+		text = "#\n" // a blank file would lift no rule
 	}
 	if len(text) > maxIgnoreSize {
 		return fmt.Errorf("%s would be larger than %d bytes", localIgnoreName, maxIgnoreSize)
@@ -32,8 +28,10 @@ func (r *ignoreRules) writeLocal(text string) error {
 	if err := replaceFile(t, localIgnoreName, []byte(text)); err != nil {
 		return err
 	}
-	_, err := r.load(t)
-	return err
+	if _, err := r.load(t, r.state); err != nil {
+		return err
+	}
+	return r.keep()
 }
 
 // replaceFile is like [durable.WriteFile] for a file at the top, but no sync uploads its temporary file.
@@ -70,6 +68,7 @@ func (r *ignoreRules) lift(f ignoreFile) ignoreFile {
 
 	lifted := parseIgnoreFile(f.name, text, filepath.Base(r.tree.root.Name()))
 	lifted.text = f.text
+	lifted.kept = f.kept
 	return lifted
 }
 

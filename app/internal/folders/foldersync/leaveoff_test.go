@@ -147,7 +147,7 @@ func TestLeaveOffIsInterrupted(t *testing.T) {
 				})
 
 				if mishap == "kill, and lose the rule" {
-					b.apply(files{localIgnoreName: gone})
+					b.apply(files{localIgnoreName: "#"})
 				}
 				b.mustSync()
 				b.leaveOff(nil, dir)
@@ -211,7 +211,7 @@ func TestLeaveOffNames(t *testing.T) {
 	check(t, b.BringBack(dirs))
 	syncAll(b)
 	b.wantContent(a.files())
-	if len(a.files()) != len(others)+len(dirs) || b.files()[localIgnoreName] != "" {
+	if len(a.files()) != len(others)+len(dirs) || b.files()[localIgnoreName] != "#\n" {
 		t.Errorf("the files are %v", b.files())
 	}
 }

@@ -55,15 +55,15 @@ func (l Listing) Lacking() (dirs []string) {
 // ListDirectories describes a folder as of the last sync. It needs no relay, and works during a sync.
 func ListDirectories(data, dir string) (l Listing, err error) {
 	err = withTree(data, dir, func(x *index, t *tree) error {
-		l, err = listDirectories(x, t)
+		l, err = listDirectories(x, t, t.state)
 		return err
 	})
 	return l, err
 }
 
-func listDirectories(x *index, t *tree) (Listing, error) {
+func listDirectories(x *index, t *tree, state string) (Listing, error) {
 	var rules ignoreRules
-	if _, err := rules.load(t); err != nil {
+	if _, err := rules.load(t, state); err != nil {
 		return Listing{}, err
 	}
 
@@ -138,7 +138,7 @@ func measureFile(rules *ignoreRules, head record) Directory {
 func LeftOff(data, dir string) (dirs []string, err error) {
 	err = withTree(data, dir, func(x *index, t *tree) error {
 		var rules ignoreRules
-		if _, err := rules.load(t); err != nil {
+		if _, err := rules.load(t, t.state); err != nil {
 			return err
 		}
 

@@ -21,7 +21,13 @@ func (c *computer) moveSlowly(first int, others ...*computer) string {
 		c.movePath(name, target)
 		if i < first {
 			c.mustSync()
-			syncAll(others...)
+			for _, other := range others {
+				for _, p := range other.mustSync().Problems {
+					if p.Path != formerIgnoreName { // which stands in until the ignore file returns
+						c.t.Fatalf("%s has the problem %v", other.o.Computer(), p)
+					}
+				}
+			}
 		}
 	}
 	return target

@@ -210,10 +210,10 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 		pulledBefore: pulledBefore, joined: f.joinPosition(), lastReset: f.lastReset,
 		uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
 	}
-	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q}
+	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q, state: f.state}
 	return &round{
 		queue: q, scanner: s, scheduler: order, merger: m, renames: renames, batch: b, former: former, progress: &f.progress,
-		loadRules: func() (bool, error) { return f.loadRules(&f.ignore, t) },
+		loadRules: func(ctx context.Context) (bool, error) { return f.loadRules(ctx, t) },
 		endJoin:   func(ctx context.Context) error { return f.endJoin(ctx, m) },
 	}
 }

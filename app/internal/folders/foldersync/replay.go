@@ -30,9 +30,9 @@ type replaySchedule struct {
 
 // unsyncedHeads returns the heads that this computer cannot send from its own files, and the files
 // among them whose content it lacks.
-func unsyncedHeads(x *index, t *tree) (heads []formerHead, absent []record, err error) {
+func unsyncedHeads(x *index, t *tree, state string) (heads []formerHead, absent []record, err error) {
 	var rules ignoreRules
-	_, _ = rules.load(t) // damaged rules exclude everything
+	_, _ = rules.load(t, state) // damaged rules exclude everything
 
 	var unsynced []record
 	err = x.heads(func(head record) error {

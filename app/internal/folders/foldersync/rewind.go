@@ -284,7 +284,7 @@ func (r *rewind) keepUnsynced(t *tree) error {
 // A NAS that still syncs its bin would apply the deletions.
 func (r *rewind) keepBins(t *tree) {
 	var rules ignoreRules
-	_, _ = rules.load(t) // the sync reports damaged rules
+	_, _ = rules.load(t, t.state) // the sync reports damaged rules
 
 	maps.DeleteFunc(r.selection.wanted, func(name string, want record) bool {
 		isNamed := name == r.top && want.Kind == kindFile

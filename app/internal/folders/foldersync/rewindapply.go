@@ -183,7 +183,7 @@ func (r *rewind) await(ctx context.Context, steps []*step, patience time.Duratio
 	defer t.root.Close()
 
 	var ignore ignoreRules
-	_, _ = ignore.load(t) // damaged rules exclude everything, and the restore may be about to replace them
+	_, _ = ignore.load(t, StateDir(r.options.Data, r.options.Dir)) // damaged rules exclude everything, and the restore may be about to replace them
 
 	left := slices.DeleteFunc(slices.Clone(steps), func(s *step) bool {
 		removesDir := s.Kind == kindNone && s.previous.Kind == kindDir // which stays while it holds a file that is not synced

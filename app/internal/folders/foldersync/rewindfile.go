@@ -51,7 +51,7 @@ func (r *rewind) logIfLeftOff(ctx context.Context, name string) error {
 	defer t.root.Close()
 
 	var rules ignoreRules
-	_, _ = rules.load(t) // the sync reports damaged rules
+	_, _ = rules.load(t, t.state) // the sync reports damaged rules
 	holdsFile := func(rule leftOffRule) bool { return within(path.Dir(name), rule.dir) }
 	if !slices.ContainsFunc(leftOffRules(rules.localFile().text), holdsFile) {
 		return nil

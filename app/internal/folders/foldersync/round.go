@@ -21,7 +21,7 @@ type round struct {
 	former    formerRules
 	progress  *progress
 
-	loadRules func() (changed bool, err error)
+	loadRules func(context.Context) (changed bool, err error)
 	endJoin   func(context.Context) error
 
 	committing []string // the merged files, which are done after the commit
@@ -221,7 +221,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		}
 	}
 
-	changed, err := r.loadRules()
+	changed, err := r.loadRules(ctx)
 	if changed {
 		r.queue.rescanAll()
 	}

@@ -54,7 +54,7 @@ func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, er
 			}
 		},
 	}
-	if _, err := w.ignore.load(t); err != nil {
+	if _, err := w.ignore.load(t, ""); err != nil {
 		return size, err
 	}
 

@@ -156,9 +156,12 @@ func Forget(data, dir string) error {
 		return err
 	}
 
-	// Each step runs even if an earlier one failed.
+	// After the rules, each step runs even if an earlier one failed.
 	var markerErr error
 	if m, invalid := readState(state); invalid == nil && m.check(state, dir) == nil {
+		if err := returnKeptRules(state, dir); err != nil {
+			return errors.Join(fmt.Errorf("keep the rules of a missing ignore file: %w", err), lock.Unlock())
+		}
 		markerErr = os.Remove(filepath.Join(dir, markerName))
 	}
 

@@ -36,7 +36,7 @@ func TestUnsentFilesInDirectoryLeftOff(t *testing.T) {
 		b.wantOnlyHere("Videos", "only on this computer: d/edited, in place, new.")
 
 		// The advice makes it safe to delete the directory.
-		b.apply(files{localIgnoreName: gone})
+		b.lift(localIgnoreName)
 		syncAll(b)
 		b.apply(files{localIgnoreName: "/Videos/"})
 		syncAll(b)
@@ -71,7 +71,7 @@ func TestMoveIntoDirectoryLeftOff(t *testing.T) {
 	check(t, os.Rename(b.path("Trips"), b.path("Photos")))
 	b.wantOnlyHere("Photos", "only on this computer: 1, 2, 3 and more.")
 
-	b.apply(files{localIgnoreName: gone})
+	b.lift(localIgnoreName)
 	syncAll(b, a)
 	wantFiles(files{"Photos/p": "p", "Photos/1": "1", "Photos/2": "2", "Photos/3": "3", "Photos/4": "4"}, a, b)
 }

@@ -60,7 +60,7 @@ func openView(s *Served) (*view, error) {
 		err = errJoining
 	}
 	if err == nil {
-		_, err = v.rules.load(t)
+		_, err = v.rules.load(t, state)
 	}
 	if err != nil {
 		v.close()

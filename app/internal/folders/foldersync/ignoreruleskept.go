@@ -1,0 +1,81 @@
+package foldersync
+
+import (
+	"context"
+	"time"
+
+	"hearth/internal/base/wake"
+)
+
+// liftDelay is how long an ignore file must stay the same before a running sync lifts one of its
+// rules. A program may be writing the file in parts.
+const liftDelay = 2 * time.Second
+
+// The notices of ignore files that are missing or blank.
+const (
+	keptNotice   = "the file is missing or empty, so its last rules still apply. Put it back, or lift the rules by saving it with only a # in it"
+	formerNotice = "these rules were in " + ignoreName + ", which is now missing or empty, and they still apply here. To lift them, delete this file"
+)
+
+// current returns the rules to keep after the last load.
+func (r *ignoreRules) current() (k keptRules) {
+	if text := r.file(ignoreName).text; len(exclusions(text)) > 0 {
+		k.Shared = text
+	}
+	if text := r.localFile().text; len(exclusions(text)) > 0 {
+		k.Local = text
+	}
+	return k
+}
+
+// keep saves the rules of the last load, which must have succeeded. The caller holds the folder's lock.
+func (r *ignoreRules) keep() error {
+	current := r.current()
+	if current == r.kept {
+		return nil
+	}
+
+	if err := current.save(r.state); err != nil {
+		return err
+	}
+	r.kept = current
+	return nil
+}
+
+// liftsKept reports whether the last load has lifted a kept rule.
+func (r *ignoreRules) liftsKept() bool {
+	return lacksExclusion(r.file(ignoreName).text, r.kept.Shared) || lacksExclusion(r.localFile().text, r.kept.Local)
+}
+
+// awaitComplete loads the rules again until they lift no kept rule, or have stayed the same for liftDelay.
+func (r *ignoreRules) awaitComplete(ctx context.Context) error {
+	for r.liftsKept() {
+		wake.Sleep(ctx, liftDelay)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if changed, err := r.load(r.tree, r.state); err != nil || !changed {
+			return err
+		}
+	}
+	return nil
+}
+
+// keptNotices returns a problem for each ignore file whose rules apply although it is missing or blank.
+func (r *ignoreRules) keptNotices() (notices []Problem) {
+	for _, f := range r.scopes["."].files {
+		switch {
+		case f.kept:
+			notices = append(notices, Problem{Path: f.name, Message: keptNotice, Skipped: true})
+		case f.name == formerIgnoreName && r.lacksShared():
+			notices = append(notices, Problem{Path: f.name, Message: formerNotice, Skipped: true})
+		}
+	}
+	return notices
+}
+
+// lacksShared reports whether the shared ignore file is missing or blank.
+func (r *ignoreRules) lacksShared() bool {
+	f := r.file(ignoreName)
+	return f.kept || isBlank(f.text)
+}
