@@ -38,6 +38,14 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 	}
 	defer t.root.Close()
 
+	kept, err := readKeptRules(f.state)
+	if err != nil {
+		return err
+	}
+	if err := kept.restore(t); err != nil { // the current shared rules are downloaded first
+		return err
+	}
+
 	names, size, err := f.db.listBases()
 	if err != nil {
 		return err

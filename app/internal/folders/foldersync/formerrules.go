@@ -36,6 +36,7 @@ func (r formerRules) keep(f fileState) error {
 	if err := replaceFile(r.tree, formerIgnoreName, []byte(text)); err != nil {
 		return err
 	}
+	rules.kept.Former = text
 	rules.kept.Shared = ""
 	return rules.kept.save(r.state)
 }

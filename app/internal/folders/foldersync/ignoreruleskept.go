@@ -18,14 +18,14 @@ const (
 )
 
 // current returns the rules to keep after the last load.
-func (r *ignoreRules) current() (k keptRules) {
-	if text := r.file(ignoreName).text; len(exclusions(text)) > 0 {
-		k.Shared = text
+func (r *ignoreRules) current() keptRules {
+	text := func(name string) string {
+		if f := r.file(name); len(exclusions(f.text)) > 0 {
+			return f.text
+		}
+		return ""
 	}
-	if text := r.localFile().text; len(exclusions(text)) > 0 {
-		k.Local = text
-	}
-	return k
+	return keptRules{Shared: text(ignoreName), Local: text(localIgnoreName), Former: text(formerIgnoreName)}
 }
 
 // keep saves the rules of the last load, which must have succeeded. The caller holds the folder's lock.

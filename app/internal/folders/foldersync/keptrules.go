@@ -1,7 +1,6 @@
 package foldersync
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,7 +11,9 @@ import (
 // keptFile, in the state directory, holds the [keptRules].
 const keptFile = "ignore.json"
 
-// keptRules holds the last texts of the two ignore files, if they exclude something.
+const restoredComment = "# Hearth has put back these rules, which this file had at the last sync:"
+
+// keptRules holds the last texts of the ignore files, if they exclude something.
 //
 // An ignore file vanishes in ordinary use: an editor saves it in steps, a folder moves file by file,
 // or a link loses its target. An upload cannot be undone, so the kept text stands in for a file that
@@ -20,6 +21,7 @@ const keptFile = "ignore.json"
 type keptRules struct {
 	Shared string `json:"shared,omitempty"`
 	Local  string `json:"local,omitempty"`
+	Former string `json:"former,omitempty"` // only for restore, because deleting that file lifts its rules
 }
 
 // readKeptRules returns no rules if state is empty, as for a folder that is not synced yet.
@@ -78,8 +80,27 @@ func lacksExclusion(text, old string) bool {
 
 func isBlank(text string) bool { return strings.TrimSpace(text) == "" }
 
-// returnKeptRules writes the kept rules that are in use into the folder, before its state is deleted.
-// The shared rules become former rules, so that a later join does not send them again.
+// restore adds the kept rules that the folder's unsynced ignore files lack, as in an old copy.
+func (k keptRules) restore(t *tree) error {
+	for name, text := range map[string]string{localIgnoreName: k.Local, formerIgnoreName: k.Former} {
+		f, err := readIgnoreFile(t, name, name)
+		stopsSync := err != nil && !isGone(err)
+		if stopsSync || !lacksExclusion(f.text, text) {
+			continue
+		}
+
+		if !isBlank(f.text) {
+			text = f.text + "\n" + restoredComment + "\n" + text
+		}
+		if err := replaceFile(t, name, []byte(text)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// returnKeptRules writes the kept rules into the folder, before its state is deleted. The rules of a
+// vanished shared file become former rules, so that a later join does not send them.
 func returnKeptRules(state, dir string) error {
 	t, err := openTree(dir, 0, nil)
 	if err != nil {
@@ -87,19 +108,9 @@ func returnKeptRules(state, dir string) error {
 	}
 	defer t.root.Close()
 
-	var rules ignoreRules
-	_, _ = rules.load(t, state) // an unreadable file stops a later sync too
-
-	if shared := rules.file(ignoreName); shared.kept {
-		text := shared.text + "\n" + rules.file(formerIgnoreName).text
-		if err := replaceFile(t, formerIgnoreName, []byte(text)); err != nil {
-			return err
-		}
+	k, _ := readKeptRules(state) // a damaged state must not prevent its deletion
+	if shared, _ := readIgnoreFile(t, ignoreName, ignoreName); isBlank(shared.text) {
+		k.Former += "\n" + k.Shared
 	}
-
-	local := rules.localFile()
-	if _, err := readIgnoreFile(t, localIgnoreName, localIgnoreName); !local.kept || errors.Is(err, errDanglingLink) {
-		return nil // such a link stops a later sync
-	}
-	return replaceFile(t, localIgnoreName, []byte(local.text))
+	return k.restore(t)
 }

@@ -83,6 +83,34 @@ func TestForgetLeavesKeptRulesInTheFolder(t *testing.T) {
 	}
 }
 
+func TestOldCopyLiftsNoRule(t *testing.T) {
+	t.Parallel()
+	for _, forget := range []bool{false, true} {
+		_, a, b := pair(t, files{localIgnoreName: "*.log\n"})
+		needIdentity(a)
+		old := a.copyFolder()
+
+		secrets := files{"Local/diary": "private", "Former/diary": "private"}
+		a.apply(files{localIgnoreName: "*.log\n/Local/\n", ignoreName: "/Former/\n"})
+		a.apply(secrets)
+		syncAll(a, b)
+		b.apply(files{ignoreName: gone})
+		b.mustSync()
+		a.mustSync()
+
+		a.close()
+		check(t, os.RemoveAll(a.o.Dir))
+		check(t, os.Rename(old, a.o.Dir))
+		a.apply(secrets)
+		if forget {
+			check(t, Forget(a.o.Data, a.o.Dir))
+		}
+		a.reopen()
+		a.mustSync()
+		b.wantPrivate()
+	}
+}
+
 func TestIgnoreFileThatIsADanglingLink(t *testing.T) {
 	t.Parallel()
 	needLinux(t)

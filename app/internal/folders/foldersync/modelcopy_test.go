@@ -24,7 +24,7 @@ func (m *model) copyOrReplace() {
 
 	c := m.copied
 	m.copied = nil
-	m.needFingerprint(c)
+	needIdentity(c)
 
 	// No other change may be under way, but c can be behind.
 	m.converge()
@@ -86,9 +86,9 @@ func mayLoseName(c *computer, name, content string) (mayLose bool) {
 	return mayLose || strings.Contains(name, conflictTag)
 }
 
-func (m *model) needFingerprint(c *computer) {
+func needIdentity(c *computer) {
 	if c.fingerprint.inode == 0 && c.fingerprint.born == 0 {
-		needtest.Missing(m.t, "needs a file system that tells a copy")
+		needtest.Missing(c.t, "needs a file system that tells a copy")
 	}
 }
 
@@ -109,7 +109,7 @@ func (m *model) moveSlowly() {
 	if c == m.copied {
 		return
 	}
-	m.needFingerprint(c)
+	needIdentity(c)
 
 	twin := fmt.Sprint("twin ", len(m.contents))
 	m.contents = append(m.contents, twin)
