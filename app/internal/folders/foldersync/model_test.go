@@ -33,11 +33,12 @@ type faults struct {
 	restores, cleanups, lostBlobs bool
 	transfers                     bool // they move all content, and last across other operations
 	copies                        bool // a folder is replaced by an older, damaged copy, or is moved slowly
+	ignores                       bool // an ignore file vanishes, and returns
 }
 
 // TestModel applies random operations to three folders. In the end they must be equal, hold
 // all content that no user replaced or deleted, and have every kept version in the history.
-// Purged content must not return to the relay.
+// Purged content must not return to the relay, and excluded content must never reach it.
 func TestModel(t *testing.T) {
 	t.Parallel()
 	operations := *runOperations
@@ -55,6 +56,8 @@ func TestModel(t *testing.T) {
 			{format: 2, copies: true, cleanups: true},
 			{format: 2, copies: true, restores: true, transfers: true},
 			{format: 2, copies: true, lostBlobs: true},
+			{format: 2, ignores: true, restores: true, cleanups: true},
+			{format: 2, ignores: true, copies: true, restores: true, transfers: true},
 		} {
 			t.Run(fmt.Sprintf("seed=%d,%+v", seed, f), func(t *testing.T) {
 				t.Parallel()
@@ -73,6 +76,9 @@ func TestModel(t *testing.T) {
 					if f.transfers {
 						c.newBrake()
 					}
+				}
+				if f.ignores {
+					m.writeRules()
 				}
 				for i := range operations {
 					m.fault()
@@ -103,6 +109,7 @@ type model struct {
 	repaired  bool            // no blob of a current file is lost
 	unnoticed bool            // a blob may be damaged, although the relay lists it
 	contents  []string        // all that were written
+	secrets   []string        // the same for excluded files
 
 	copied  *computer // see copyOrReplace
 	copyDir string
@@ -122,6 +129,8 @@ func (m *model) fault() {
 		m.rewind()
 	case n == 9 && m.faults.lostBlobs:
 		m.loseBlob()
+	case n > 100 && n < 108 && m.faults.ignores:
+		m.disturbRules()
 	case n == 112 && m.faults.copies:
 		m.moveSlowly()
 	case n > 112 && m.faults.copies:
@@ -354,9 +363,9 @@ func (m *model) newPath() (name string) {
 	return name
 }
 
-// userFiles returns a folder without the temporary files of an unfinished sync.
+// userFiles returns a folder without its private paths, and the temporary files of an unfinished sync.
 func userFiles(c *computer) files {
-	found := c.files()
+	found := withoutPrivate(c.files())
 	maps.DeleteFunc(found, func(name, _ string) bool { return slices.ContainsFunc(strings.Split(name, "/"), isReserved) })
 	return found
 }
@@ -398,7 +407,7 @@ func (m *model) rename(c *computer, from, to string) {
 func (m *model) sync(c *computer) {
 	for _, p := range c.mustSync().Problems {
 		lost := m.faults.lostBlobs && isAny(c.queue.problems[p.Path], errLost, errRenaming)
-		if !p.Purged && !lost {
+		if !p.Purged && !lost && !isRulesNotice(c, p) {
 			m.t.Fatalf("%s has the problem %v", c.o.Computer(), p)
 		}
 	}
@@ -446,7 +455,7 @@ func (m *model) converge() {
 		for _, c := range m.computers {
 			c.repaired = time.Time{} // a day has passed
 			m.sync(c)
-			busy = busy || c.status.Sent > 0 || slices.ContainsFunc(c.status.Problems, func(p Problem) bool { return !p.Purged })
+			busy = busy || c.status.Sent > 0 || slices.ContainsFunc(c.status.Problems, func(p Problem) bool { return !p.Purged && !isRulesNotice(c, p) })
 		}
 	}
 	m.repaired = true
@@ -460,6 +469,7 @@ func (m *model) converge() {
 			m.t.Fatalf("a and %s differ:\n%s", c.o.Computer(), diff)
 		}
 	}
+	m.checkSecrets(a)
 	for content := range m.live {
 		switch {
 		case slices.Contains(present, content):
@@ -489,7 +499,7 @@ func (m *model) converge() {
 // shared returns the paths in a folder, without the files that are reported as purged or deleted,
 // and the directories that only they keep.
 func (m *model) shared(c *computer) files {
-	found := c.files()
+	found := withoutPrivate(c.files())
 	for name := range maps.Clone(found) {
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 			found[dir] = emptyDir

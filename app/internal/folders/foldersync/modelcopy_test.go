@@ -128,6 +128,7 @@ func (m *model) moveSlowly() {
 	target := m.t.TempDir()
 	names := moveOrder(c)
 	names = slices.Insert(names, m.random.IntN(len(names)+1), markerName)
+	names = moveFormerRulesLast(names)
 	syncs := true
 	for _, name := range names {
 		c.movePath(name, target)
