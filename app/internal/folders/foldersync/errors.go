@@ -51,6 +51,7 @@ var (
 	errWindows   = errors.New("the name is not allowed on Windows; rename it on another computer")
 	errName      = errors.New("this disk does not allow the name; rename it on another computer")
 	errOpen      = errors.New("another program may have the file open")
+	errWriting   = errors.New("a program has the file open for writing, so it is neither replaced nor deleted; close it in that program")
 	errGrowing   = errors.New("the file is still being written")
 	errLost      = errors.New(`the relay has lost the content; run "hearth verify --repair" on the relay, restart the sync on a computer that has the file, get it with "hearth restore BACKUP --to DIR", or run "hearth cleanup DIR --give-up"`)
 	errLastCopy  = errors.New("it stays as it is, because the relay lacks this content and does not take it")

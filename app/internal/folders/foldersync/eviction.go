@@ -106,12 +106,16 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 
 	for _, name := range names {
 		f, err := e.log.index.file(name)
-		_, unreadable := e.rules.tree.stat(name)
+		l, unusable := e.rules.tree.stat(name)
+		if unusable == nil {
+			unusable = e.rules.tree.checkClosed(l) // an open file keeps its base
+		}
+
 		switch at := found[name]; {
 		case err != nil:
 			return nil, nil, err
-		case unreadable != nil:
-			e.fail(name, unreadable)
+		case unusable != nil:
+			e.fail(name, unusable)
 		case at.info.IsDir() && f.head.Kind == kindDir:
 			subdirs = append(subdirs, name)
 		case at.info.IsDir():

@@ -29,6 +29,10 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 		return m.merge(ctx, l.Path)
 	}
 
+	if m.tree.checkClosed(l) != nil { // saves a download that could not be installed
+		return m.queue.postpone(m.log.index, l, errWriting)
+	}
+
 	if err := m.secure(ctx, l, f); err != nil {
 		return err
 	}

@@ -87,6 +87,10 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 	if err != nil {
 		return "", err
 	}
+	if err := t.checkClosed(l); err != nil {
+		return "", err
+	}
+
 	restorable, err := isRestorable(ctx, r.log, l, version)
 	if err != nil {
 		return "", err

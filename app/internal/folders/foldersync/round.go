@@ -194,7 +194,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 	}
 
 	// A directory that holds only such files must not return on the other computers.
-	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy, errCaches) {
+	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy, errWriting, errCaches) {
 		for dir := path.Dir(name); r.queue.work[dir].deletion; dir = path.Dir(dir) {
 			r.queue.report(dir, errOccupied)
 		}

@@ -17,3 +17,5 @@ func syncFileSystem(*os.Root) bool { return false }
 func startWriteback(*os.File, int64, int64) {}
 
 func newFlusher() *flusher { return nil }
+
+func isOpenForWriting(*os.Root, string) bool { return false }

@@ -193,7 +193,7 @@ func (t *tree) explainName(err error, needed string) error {
 func (t *tree) remove(l local) error {
 	defer t.lock()()
 
-	if err := t.checkUnchanged(l); err != nil {
+	if err := t.checkReplaceable(l); err != nil {
 		return err
 	}
 
@@ -242,6 +242,10 @@ func (t *tree) moveAside(l local) (string, error) {
 
 	to, err := t.conflictCopy(t.widen(l))
 	if err != nil {
+		return "", err
+	}
+
+	if err := t.checkClosed(to); err != nil { // an earlier copy is replaced
 		return "", err
 	}
 

@@ -151,6 +151,27 @@ func (t *tree) checkUnchanged(l local) error {
 	return t.checkStamp(l)
 }
 
+// checkReplaceable fails unless l is unchanged and closed. A move needs only checkUnchanged, because
+// a program's writes follow the file to its new name.
+func (t *tree) checkReplaceable(l local) error {
+	if err := t.checkUnchanged(l); err != nil {
+		return err
+	}
+	if err := t.checkClosed(l); err != nil {
+		return err
+	}
+	return t.checkStamp(l) // a program may have written and closed the file between the checks
+}
+
+// checkClosed fails with errWriting if a program has l open for writing. Once the file is replaced or
+// deleted, that program's writes would be lost. Scans must not call it; see isOpenForWriting.
+func (t *tree) checkClosed(l local) error {
+	if l.isFile() && isOpenForWriting(t.root, l.disk) {
+		return failFile(l.Path, errWriting)
+	}
+	return nil
+}
+
 // checkStamp is like checkUnchanged, but compares only the metadata.
 func (t *tree) checkStamp(l local) error {
 	info, err := t.root.Lstat(l.disk)

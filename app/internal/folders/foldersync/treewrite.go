@@ -180,7 +180,7 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 		return nil, failFile(s.target.Path, err)
 	}
 
-	if err := t.checkUnchanged(s.target); err != nil {
+	if err := t.checkReplaceable(s.target); err != nil {
 		return nil, err
 	}
 

@@ -1,0 +1,156 @@
+package foldersync
+
+import (
+	"io"
+	"maps"
+	"os"
+	"testing"
+
+	"hearth/internal/testutil/mounttest"
+)
+
+const openForWriting = "open for writing"
+
+// openToAppend opens a file as a program with a log does. finish appends text and closes the file.
+func (c *computer) openToAppend(name string) (finish func(text string)) {
+	file, err := os.OpenFile(c.path(name), os.O_WRONLY|os.O_APPEND, 0)
+	check(c.t, err)
+	c.t.Cleanup(func() { file.Close() })
+
+	return func(text string) {
+		_, err := io.WriteString(file, text)
+		check(c.t, err)
+		check(c.t, file.Close())
+	}
+}
+
+func TestOpenFileKeepsLaterWrites(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"edited": "1", "deleted": "2", "renamed": "3", "conflict": "4", "read": "5"})
+	b.apply(files{"conflict": "b"})
+
+	var writers []func(string)
+	for _, name := range []string{"edited", "deleted", "renamed", "conflict"} {
+		writers = append(writers, b.openToAppend(name))
+	}
+	reader, err := os.Open(b.path("read"))
+	check(t, err)
+	defer reader.Close()
+
+	a.apply(files{"edited": "a", "deleted": gone, "renamed": gone, "moved": "3", "conflict": "a", "read": "new"})
+	syncAll(a)
+	b.wantProblems(map[string]string{"edited": openForWriting, "deleted": openForWriting})
+	for _, p := range b.status.Problems {
+		if !p.Skipped {
+			t.Errorf("%s counts as a failure", p.Path)
+		}
+	}
+
+	for _, finish := range writers {
+		finish("+")
+	}
+	syncAll(b, a)
+	wantFiles(files{"edited": "a", "edited(b)": "1+", "deleted": "2+", "moved": "3+", "conflict": "a", "conflict(b)": "b+", "read": "new"}, a, b)
+}
+
+func TestOpenFileOnFUSE(t *testing.T) {
+	dir, _ := mounttest.ExFAT(t)
+	_, a, b := pair(t, files{"open": "1", "closed": "2"})
+	b.o.Dir = dir
+	b.reopen()
+	syncAll(b)
+
+	finish := b.openToAppend("open")
+	a.apply(files{"open": "a", "closed": "a"})
+	syncAll(a)
+	b.wantProblems(map[string]string{"open": openForWriting})
+
+	finish("")
+	syncAll(b)
+	wantFiles(files{"open": "a", "closed": "a"}, b)
+}
+
+func TestOpenFileIsNotDownloaded(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"f": "0"})
+	finish := b.openToAppend("f")
+	want := files{"f": randomText(200_000)}
+	a.apply(want)
+	syncAll(a)
+
+	b.wantProblems(map[string]string{"f": openForWriting})
+	wantTraffic(t, "while the file is open", &b.downloaded, 50_000)
+
+	finish("")
+	syncAll(b)
+	wantFiles(want, b)
+}
+
+func TestFileOpenedDuringSyncKeepsLaterWrites(t *testing.T) {
+	t.Parallel()
+	for n := 1; ; n++ {
+		_, a, b := pair(t, files{"f": "0"})
+		a.apply(files{"f": "a"})
+		syncAll(a)
+
+		var finish func(string)
+		if !b.syncWith(n, func() { finish = b.openToAppend("f") }) {
+			break
+		}
+		finish("+")
+		syncAll(b, a)
+
+		if !maps.Equal(a.files(), files{"f": "a+"}) { // opened after the rename
+			wantFiles(files{"f": "a", "f(b)": "0+"}, a, b)
+		}
+	}
+}
+
+func TestOpenFileDelaysDeletionOfParents(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"d/e/log": "1", "d/other": "2"})
+	finish := b.openToAppend("d/e/log")
+	a.apply(files{"d": gone})
+	syncAll(a)
+
+	b.wantProblems(map[string]string{"d/e/log": openForWriting})
+	check(t, b.sync(t.Context(), nil, func(string) {})) // a pass that scans nothing
+	syncAll(a)
+	wantFiles(files{}, a)
+	wantFiles(files{"d/e/log": "1"}, b)
+
+	finish("")
+	syncAll(b, a)
+	wantFiles(files{}, a, b)
+}
+
+func TestOpenFileIsNotRestored(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, files{"f": "1"})
+	a.apply(files{"f": "2"})
+	syncAll(a)
+
+	finish := a.openToAppend("f")
+	_, err := Restore(t.Context(), a.o, "f", 1)
+	wantError(t, err, errWriting)
+	finish("+")
+	wantFiles(files{"f": "2+"}, a)
+}
+
+func TestOpenFileIsNotEvicted(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"d/log": "1", "d/other": "2"})
+	finish := a.openToAppend("d/log")
+
+	freed, err := a.LeaveOff(t.Context(), []string{"d"}, nil)
+	check(t, err)
+	if freed.Files != 1 || len(freed.Kept) != 1 || freed.Kept[0] != (Problem{Path: "d/log", Message: errWriting.Error()}) {
+		t.Fatalf("got %+v, want only the open file kept", freed)
+	}
+
+	finish("+")
+	_, err = a.LeaveOff(t.Context(), []string{"d"}, nil)
+	check(t, err)
+	syncAll(b)
+	wantFiles(files{"d/log": "1+", "d/other": "2"}, b)
+}
