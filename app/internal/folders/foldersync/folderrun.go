@@ -167,7 +167,7 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 	var closed <-chan time.Time
 	open := make(map[string]bool)
 	for name, err := range q.problems {
-		if errors.Is(err, errOpen) {
+		if isAny(err, errOpen, errWriting) {
 			open[name] = true
 			closed = time.After(minRetry)
 		}

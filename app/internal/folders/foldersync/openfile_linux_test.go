@@ -154,3 +154,19 @@ func TestOpenFileIsNotEvicted(t *testing.T) {
 	syncAll(b)
 	wantFiles(files{"d/log": "1+", "d/other": "2"}, b)
 }
+
+func TestOpenFileIsUnavailableToPhones(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, files{"d/log": "1", "d/1": "2", "d/2": "3", "other": "4"})
+	finish := a.openToAppend("d/log")
+
+	p := a.phone()
+	wantError(t, p.put("d/log", "phone", nil), ErrUnavailable)
+	wantError(t, p.move("other", "d/log"), ErrUnavailable)
+	wantError(t, p.remove("d/log"), ErrUnavailable)
+	wantError(t, p.remove("d"), ErrUnavailable)
+	check(t, p.move("d/log", "d/moved"))
+
+	finish("+")
+	wantFiles(files{"d/moved": "1+", "d/1": "2", "d/2": "3", "other": "4"}, a)
+}

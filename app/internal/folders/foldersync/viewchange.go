@@ -188,6 +188,12 @@ func (v *view) change(ctx context.Context, files []local, do func() error) error
 // remove deletes files in their order. The files from findKept become or stay conflict copies, and
 // keep their directories.
 func (v *view) remove(ctx context.Context, files []local, seen *Seen) error {
+	for _, l := range files { // before the first deletion, so that a directory stays whole
+		if err := v.tree.checkClosed(l); err != nil {
+			return err
+		}
+	}
+
 	kept, err := v.findKept(ctx, seen, files...)
 	if err != nil {
 		return err
