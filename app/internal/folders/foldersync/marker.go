@@ -89,13 +89,16 @@ type savedMarker struct {
 	Stream   string `json:"stream"`
 	Device   uint64 `json:"device,string"`
 	Checksum uint32 `json:"stream_crc32,omitzero"` // 0.6 and earlier write none
+
+	Mounts []string `json:"mounts,omitempty"` // see [tree.loadMounts]; 0.11 and earlier write none
 }
 
 func (m marker) checksum() uint32 { return crc32.ChecksumIEEE([]byte(m.Stream)) }
 
-// save puts the copy of m in a state directory.
+// save puts the copy of m in a state directory. It keeps the mount points.
 func (m marker) save(state string) error {
-	return appstate.WriteJSON(state, markerCopy, savedMarker{Stream: m.Stream, Device: m.Device, Checksum: m.checksum()})
+	old := appstate.ReadOptional[savedMarker](state, markerCopy, nil)
+	return appstate.WriteJSON(state, markerCopy, savedMarker{Stream: m.Stream, Device: m.Device, Checksum: m.checksum(), Mounts: old.Mounts})
 }
 
 // readState returns the marker that a state directory expects, or [ErrNotSynced].
