@@ -44,6 +44,7 @@ var (
 	errChanged   = errors.New("the file keeps changing")
 	errSymlink   = errors.New("symbolic links are not synced")
 	errMount     = errors.New("other file systems within the folder are not synced")
+	errUnmounted = errors.New("the directory is no longer mounted, so nothing in it is synced or deleted; mount it again, or move its files into it. Removing the directory deletes its files on the other computers")
 	errTooLarge  = errors.New("larger than the limit")
 	errSpecial   = errors.New("not a regular file")
 	errCollision = errors.New("another name here differs only in case; rename one of them")

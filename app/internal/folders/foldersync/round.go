@@ -28,6 +28,11 @@ type round struct {
 }
 
 func (r *round) run(ctx context.Context) error {
+	t := r.scanner.tree
+	if err := t.loadMounts(t.state); err != nil {
+		return err
+	}
+
 	if err := r.updateIgnoreRules(ctx); err != nil {
 		return err
 	}
@@ -194,8 +199,12 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 	}
 
 	// A directory that holds only such files must not return on the other computers.
-	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy, errWriting, errCaches) {
-		for dir := path.Dir(name); r.queue.work[dir].deletion; dir = path.Dir(dir) {
+	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy, errWriting, errUnmounted, errCaches) {
+		waiting := name
+		if e, ok := errors.AsType[*fileError](err); ok {
+			waiting = e.path // a mount point waits for all paths within it
+		}
+		for dir := path.Dir(waiting); r.queue.work[dir].deletion; dir = path.Dir(dir) {
 			r.queue.report(dir, errOccupied)
 		}
 	}

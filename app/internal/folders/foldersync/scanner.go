@@ -119,6 +119,7 @@ func (s *scanner) addMissing(ctx context.Context, known map[string]stamp) error 
 		}
 
 		switch at, err := s.tree.lookup(name); {
+		case errors.Is(err, errUnmounted): // the mount point has the notice
 		case excluded == nil && stamp != stampHidden && !errors.Is(err, errPlaceholder):
 			s.queue.addWork(name, task{deletion: true, late: true, dir: stamp.isDir()})
 			if stamp.isDir() && !s.disk.modes {

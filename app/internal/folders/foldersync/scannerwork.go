@@ -26,6 +26,10 @@ func (s *scanner) findWork(ctx context.Context, dirty map[string]bool) (wanted m
 		return nil, err
 	}
 
+	if err := s.updateMounts(dirty); err != nil {
+		return nil, err
+	}
+
 	if dirty["."] {
 		s.queue.noteFullScan(start)
 	}

@@ -57,7 +57,7 @@ type Problem struct {
 
 // skipReasons are the errors of paths that are left out on purpose.
 var skipReasons = []error{
-	errSymlink, errMount, errSpecial, errTooLarge, errGrowing, errWriting, errPurged, errDeleted, errRenaming, errDoubtful,
+	errSymlink, errMount, errUnmounted, errSpecial, errTooLarge, errGrowing, errWriting, errPurged, errDeleted, errRenaming, errDoubtful,
 	errRepository, errPlaceholder, errLibrary, errRemoteLibrary, errJournal, errStrayJournal, errDatabaseUse, errUnsent, errBackup,
 }
 

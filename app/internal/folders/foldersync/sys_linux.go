@@ -76,3 +76,10 @@ func hasLocalLeases(file *os.File) bool {
 	}
 	return false
 }
+
+// isMountRoot reports whether something is mounted on a path. Before Linux 5.8, it reports false.
+func isMountRoot(name string) bool {
+	var stat unix.Statx_t
+	err := unix.Statx(unix.AT_FDCWD, name, unix.AT_SYMLINK_NOFOLLOW|unix.AT_STATX_DONT_SYNC, 0, &stat)
+	return err == nil && stat.Attributes&unix.STATX_ATTR_MOUNT_ROOT != 0
+}

@@ -19,3 +19,5 @@ func startWriteback(*os.File, int64, int64) {}
 func newFlusher() *flusher { return nil }
 
 func isOpenForWriting(*os.Root, string) bool { return false }
+
+func isMountRoot(string) bool { return false }

@@ -24,6 +24,8 @@ type tree struct {
 	dirs        map[string]*directory
 	changed     map[string]bool     // directories on disk whose entries are not yet durable
 	former      map[string]location // by path: a file under another name whose metadata a new file takes
+	mounts      map[string]bool     // the remembered mount points on disk; true once found unmounted
+	newMounts   map[string]bool     // the other mount points that have been listed
 	hashed      int64               // bytes that split has read
 	splitter    splitter
 	flusher     *flusher // nil except on macOS
@@ -56,15 +58,16 @@ func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, 
 	return &tree{
 		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking, flusher: newFlusher(),
 		dirs: make(map[string]*directory), changed: make(map[string]bool), former: make(map[string]location),
+		mounts: make(map[string]bool), newMounts: make(map[string]bool),
 	}, nil
 }
 
 // lookup finds a path on disk. It alone decides that a path is missing.
 //
 // A merge takes a missing path for a deletion, which every other computer then applies. So lookup
-// fails whenever it cannot be sure: if a parent is unreadable, if a name exists in two Unicode forms
-// or is invalid on this system, or if iCloud has left a stub in the file's place. Such a failure
-// only delays the path, and the user sees it as a problem.
+// fails whenever it cannot be sure: if a parent is unreadable or unmounted, if a name exists in two
+// Unicode forms or is invalid on this system, or if iCloud has left a stub in the file's place. Such
+// a failure only delays the path, and the user sees it as a problem.
 func (t *tree) lookup(name string) (location, error) {
 	if name == "." {
 		info, err := t.root.Lstat(name)
@@ -99,7 +102,12 @@ func (t *tree) lookup(name string) (location, error) {
 
 		listed := parent.names[base]
 		disk := path.Join(parent.disk, cmp.Or(listed, base))
-		switch info, err := t.root.Lstat(disk); {
+		info, err := t.root.Lstat(disk)
+		if err := t.checkMounted(disk); err != nil {
+			return location{}, err
+		}
+
+		switch {
 		case errors.Is(err, fs.ErrNotExist) && listed == "":
 			return location{disk: disk}, t.checkStub(parent, name)
 		case errors.Is(err, fs.ErrNotExist) && !fresh: // it may have another Unicode form now
@@ -148,6 +156,11 @@ func (t *tree) list(disk string) (names map[string]string, duplicates map[string
 	if err != nil {
 		return nil, nil, err
 	}
+
+	if t.checkMounted(disk) != nil {
+		return nil, nil, errUnmounted // the caller adds the path
+	}
+	t.noteMount(disk)
 
 	names = make(map[string]string, len(all))
 	duplicates = make(map[string]bool)

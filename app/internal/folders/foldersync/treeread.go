@@ -151,13 +151,16 @@ func (t *tree) checkUnchanged(l local) error {
 	return t.checkStamp(l)
 }
 
-// checkReplaceable fails unless l is unchanged and closed. A move needs only checkUnchanged, because
-// a program's writes follow the file to its new name.
+// checkReplaceable fails unless l is unchanged, closed and still mounted. A move needs only checkUnchanged,
+// because a program's writes follow the file to its new name.
 func (t *tree) checkReplaceable(l local) error {
 	if err := t.checkUnchanged(l); err != nil {
 		return err
 	}
 	if err := t.checkClosed(l); err != nil {
+		return err
+	}
+	if err := t.checkMounted(l.disk); err != nil {
 		return err
 	}
 	return t.checkStamp(l) // a program may have written and closed the file between the checks
