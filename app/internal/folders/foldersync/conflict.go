@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -212,6 +213,10 @@ func openSynced(data, dir string, x *index) (*tree, error) {
 		return nil, err
 	}
 	t.state = state
+
+	if err := t.loadMounts(state); err != nil {
+		return nil, errors.Join(err, t.root.Close())
+	}
 	return t, nil
 }
 

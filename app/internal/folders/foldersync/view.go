@@ -60,6 +60,9 @@ func openView(s *Served) (*view, error) {
 		err = errJoining
 	}
 	if err == nil {
+		err = t.loadMounts(state)
+	}
+	if err == nil {
 		_, err = v.rules.load(t, state)
 	}
 	if err != nil {
