@@ -120,3 +120,32 @@ func TestWindowsRun(t *testing.T) {
 	apptest.Eventually(t, "the file is retried", func() bool { return problems.Load() == 0 })
 	wantFiles(files{"d/e/f": "1"}, b)
 }
+
+func TestWindowsWriterKeepsLaterWrites(t *testing.T) {
+	t.Parallel()
+	const shared = windows.FILE_SHARE_READ | windows.FILE_SHARE_WRITE
+	for name, share := range map[string]uint32{"without FILE_SHARE_DELETE": shared, "with FILE_SHARE_DELETE": shared | windows.FILE_SHARE_DELETE} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, a, b := pair(t, files{"edited": "1", "deleted": "2"})
+			var writers []*os.File
+			for _, name := range []string{"edited", "deleted"} {
+				handle, err := windows.CreateFile(windows.StringToUTF16Ptr(b.path(name)), windows.GENERIC_WRITE, share, nil, windows.OPEN_EXISTING, 0, 0)
+				check(t, err)
+				writers = append(writers, os.NewFile(uintptr(handle), name))
+			}
+
+			a.apply(files{"edited": "a", "deleted": gone})
+			syncAll(a)
+			b.wantProblems(map[string]string{"edited": "open for writing", "deleted": "open for writing"})
+
+			for _, file := range writers {
+				_, err := file.WriteAt([]byte("+"), 1)
+				check(t, err)
+				check(t, file.Close())
+			}
+			syncAll(b, a)
+			wantFiles(files{"edited": "a", "edited(b)": "1+", "deleted": "2+"}, a, b)
+		})
+	}
+}

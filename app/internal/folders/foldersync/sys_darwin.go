@@ -17,8 +17,6 @@ func syncFileSystem(*os.Root) bool { return false }
 
 func startWriteback(*os.File, int64, int64) {}
 
-func isOpenForWriting(*os.Root, string) bool { return false }
-
 func isMountRoot(string) bool { return false }
 
 // newFlusher relies on F_FULLFSYNC, which also flushes what earlier calls of fsync have sent to the drive.

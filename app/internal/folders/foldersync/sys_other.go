@@ -18,6 +18,4 @@ func startWriteback(*os.File, int64, int64) {}
 
 func newFlusher() *flusher { return nil }
 
-func isOpenForWriting(*os.Root, string) bool { return false }
-
 func isMountRoot(string) bool { return false }
