@@ -367,7 +367,7 @@ func (q *queue) retryProblems() {
 			delete(q.problems, name)
 			q.addWork(name, task{deletion: true, late: true})
 		}
-		if errors.Is(err, errInTheWay) { // each round of the join tries again
+		if isAny(err, errInTheWay, errReplacing) { // each round tries again, and not as a deletion
 			delete(q.problems, name)
 			q.addWork(name, task{})
 		}
