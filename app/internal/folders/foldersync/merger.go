@@ -53,6 +53,9 @@ func (m *merger) merge(ctx context.Context, name string) error {
 	if err := m.checkInTheWay(name); err != nil {
 		return err
 	}
+	if err := m.renames.checkReplacing(name); err != nil {
+		return err
+	}
 
 	f, err := m.log.index.file(name)
 	if err != nil {

@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -33,12 +34,15 @@ type renames struct {
 	sizes     map[int64]bool    // of the files that were deleted here
 	sent      map[hash]int64    // the sync times of the content that the round has sent with such a size
 	deletions []record          // the bases of the received deletions
+	displaced []record          // the bases of the files that received directories replace
+	contents  map[hash]bool     // of the files that the round receives
 	ends      map[int64]bool    // see ends; of the files to receive
 	dirs      map[string]bool   // the directories to receive, in lowercase
 	created   map[string]bool   // the directories that the round has received, until they inherit metadata
 	similar   map[int64]string  // the deleted files that wait, by their ends
 	sources   map[hash][]string // the deleted files that can be moved, by their content
 	oldNames  map[string]string // the deleted paths that wait, by their lowercase form
+	replacing map[string]error  // see holdReplacements
 }
 
 func newRenames(x *index, t *tree, q *queue) *renames {
@@ -46,6 +50,7 @@ func newRenames(x *index, t *tree, q *queue) *renames {
 		index: x, tree: t, queue: q, sizes: make(map[int64]bool), sent: make(map[hash]int64),
 		ends: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
+		replacing: make(map[string]error), contents: make(map[hash]bool),
 	}
 }
 
@@ -58,6 +63,9 @@ func (n *renames) add(f fileState) {
 		}
 	case kindDir:
 		n.dirs[strings.ToLower(f.head.Path)] = true
+		if f.base.Kind == kindFile {
+			n.displaced = append(n.displaced, f.base)
+		}
 	case kindFile:
 		n.expect(ends(f.head))
 	}
@@ -133,6 +141,27 @@ func (n *renames) delay() error {
 	}
 	return nil
 }
+
+// advanceDisplaced marks a renamed file whose old name becomes a directory as an early deletion. The
+// file then steps aside before its new name is merged, and can be moved there.
+func (n *renames) advanceDisplaced() {
+	for _, t := range n.queue.work {
+		if t.incoming && t.size > 0 {
+			n.contents[t.content] = true
+		}
+	}
+
+	for _, base := range n.displaced {
+		t, ok := n.queue.work[base.Path]
+		if ok && n.receives(base) {
+			t.deletion = true
+			n.queue.addWork(base.Path, t)
+		}
+	}
+}
+
+// receives reports whether the round receives a file with the content of r.
+func (n *renames) receives(r record) bool { return len(r.Chunks) > 0 && n.contents[r.contentID()] }
 
 // takeSource returns a deleted file with the content of head, if this computer still has one.
 func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
@@ -260,15 +289,22 @@ type stuck struct {
 	local    map[int64]string // by their size; their content may be unknown
 }
 
+func (s stuck) isEmpty() bool { return len(s.received)+len(s.local) == 0 }
+
+// add notes a path that waits.
+func (s stuck) add(name string, t task) {
+	for _, end := range t.ends {
+		s.received[end] = name
+	}
+	if !t.incoming && t.size > 0 {
+		s.local[t.size] = name
+	}
+}
+
 func (n *renames) findStuck() (stuck, error) {
 	s := stuck{received: make(map[int64]string), local: make(map[int64]string)}
 	for name, t := range n.queue.waiting {
-		for _, end := range t.ends {
-			s.received[end] = name
-		}
-		if !t.incoming && t.size > 0 {
-			s.local[t.size] = name
-		}
+		s.add(name, t)
 	}
 
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(n.queue.problems)), n.queue.failed) {
@@ -290,12 +326,69 @@ func (n *renames) findStuck() (stuck, error) {
 			s.local[at.info.Size()] = name
 		}
 	}
-	return s, nil
+	return s, n.holdReplacements(s)
 }
+
+// holdReplacements finds the files that replace a directory in which a deletion has to wait. Such a
+// file waits too, because a directory that is not empty would win and make the file a conflict copy.
+// The file is then stuck itself, so further deletions may have to wait for it.
+func (n *renames) holdReplacements(s stuck) error {
+	if s.isEmpty() {
+		return nil
+	}
+
+	for again := true; again; {
+		again = false
+		for name, t := range n.queue.work {
+			if !t.deletion || !t.late {
+				continue
+			}
+
+			file, replacement := n.replacementAbove(name)
+			if file == "" || n.replacing[file] != nil {
+				continue
+			}
+
+			err := n.checkRenamed(name, s)
+			wait, ok := errors.AsType[*fileError](err)
+			if ok {
+				n.replacing[file] = fmt.Errorf("%w, and %w", errReplacing, wait.err)
+				s.add(file, replacement)
+				again = true
+			} else if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// replacementAbove returns the parent of name that the round turns into a file, or "".
+func (n *renames) replacementAbove(name string) (string, task) {
+	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+		t, ok := n.queue.work[dir]
+		if !ok || t.deletion {
+			continue
+		}
+
+		if t.incoming && !t.dir {
+			return dir, t
+		}
+
+		at, _ := n.tree.lookup(dir) // its merge reports a failure
+		if at.isFile() {
+			return dir, task{size: at.info.Size()}
+		}
+	}
+	return "", task{}
+}
+
+// checkReplacing fails if a file has to wait for a deletion in the directory that it replaces.
+func (n *renames) checkReplacing(name string) error { return failFile(name, n.replacing[name]) }
 
 // checkRenamed fails if a deletion has to wait for a stuck path.
 func (n *renames) checkRenamed(name string, s stuck) error {
-	if len(s.received)+len(s.local) == 0 {
+	if s.isEmpty() {
 		return nil
 	}
 

@@ -88,6 +88,7 @@ func (s *scheduler) plan(dirty map[string]bool, wanted map[hash]bool) (early, la
 		return nil, nil, err
 	}
 	names = append(names, s.takeRenamed()...)
+	s.renames.advanceDisplaced()
 
 	var others []string
 	for _, name := range names {
