@@ -153,7 +153,7 @@ func (m *merger) remove(l local, head record) error {
 	if l.Kind == kindDir {
 		return m.removeDirectory(l, head)
 	}
-	if e := ends(l.record); len(e) == 0 || !m.renames.ends[e[0]] || !m.renames.ends[e[1]] {
+	if !m.renames.receives(l.record) {
 		return m.tree.remove(l)
 	}
 

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -83,6 +84,83 @@ func TestRenameBelowAndAboveTheOldName(t *testing.T) {
 			wantFiles(files{name: content}, a, b)
 		}
 		wantTraffic(t, "the receiver", &b.downloaded, len(content)/10)
+	})
+}
+
+// TestNameOfRenamedPathIsReused renames a path, and gives its old name to a path of the other kind.
+func TestNameOfRenamedPathIsReused(t *testing.T) {
+	t.Parallel()
+	photo := seededText(1, 3<<20)
+	other := seededText(2, 300_000)
+	longer := photo + "more"
+	retouched := photo[:len(photo)/2] + "retouched" + photo[len(photo)/2+len("retouched"):]
+
+	for _, test := range []struct {
+		name          string
+		before, after files
+	}{
+		{"file", files{"d/1": photo, "d/2": other}, files{"old/1": longer, "old/2": other, "d": "text"}},
+		{"empty file", files{"d/e/1": photo}, files{"old/e/1": longer, "d": ""}},
+		{"large file", files{"d/1": photo}, files{"a/1": longer, "d": other}},
+		{"same size", files{"d/1": photo}, files{"old/1": retouched, "d": "text"}},
+		{"file from within", files{"d/1": photo, "d/2": other}, files{"old": retouched, "d": other}},
+		{"file from another directory", files{"d/1": photo, "e/2": other}, files{"old": retouched, "d": other, "e": "text"}},
+		{"directory, earlier name", files{"d": other}, files{"a": other, "d/1": "text"}},
+		{"directory, later name", files{"d": other}, files{"old": other, "d/1": "text"}},
+		{"directory, edited file", files{"d": photo}, files{"old": retouched, "d/1": "text"}},
+		{"directory, edited file within", files{"d": photo}, files{"d/1": retouched}},
+		{"file from within, and a copy", files{"d/1": other}, files{"a": other, "d": other}},
+	} {
+		for _, eager := range []bool{false, true} {
+			t.Run(fmt.Sprint(test.name, ",eager=", eager), func(t *testing.T) {
+				t.Parallel()
+				if eager {
+					needtest.Long(t, "repeats the test with a receiver that syncs after each step of the sender")
+				}
+
+				_, a, b := pair(t, test.before)
+				if eager {
+					a.crashPoint = func() { b.mustSync() }
+				}
+
+				a.apply(files{"d": gone, "e": gone})
+				a.apply(test.after)
+				syncAll(a, b, a)
+				wantFiles(test.after, a, b)
+			})
+		}
+	}
+}
+
+func TestFileWaitsForTheDirectoryThatItReplaces(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		needLinux(t)
+		a, b := w.pair(files{"d/f": "12345"})
+		check(t, os.Rename(a.path("d"), a.path("x")))
+		a.apply(files{"d": "1"})
+		waits := `it replaces a directory, and the deletion waits until the new name "x/f"`
+
+		a.o.MaxFileSize = 4 // the sender cannot send the new name
+		a.reopen()
+		a.wantProblems(map[string]string{"x/f": "limit", "d/f": "new name", "d": waits})
+		a.pass()
+		if err := a.queue.problems["d"]; !errors.Is(err, errReplacing) {
+			t.Errorf("a pass without a scan reports %v", err)
+		}
+
+		check(t, os.Symlink("elsewhere", b.path("x"))) // the receiver cannot use the new name
+		b.wantProblems(map[string]string{"x": "links"})
+		wantFiles(files{"d/f": "12345"}, b)
+
+		a.o.MaxFileSize = 5
+		a.reopen()
+		syncAll(a)
+		b.wantProblems(map[string]string{"x": "links", "d/f": "new name", "d": waits})
+		wantFiles(files{"d/f": "12345"}, b)
+
+		check(t, os.Remove(b.path("x")))
+		syncAll(b, a)
+		wantFiles(files{"x/f": "12345", "d": "1"}, a, b)
 	})
 }
 
