@@ -35,6 +35,7 @@ type packer struct {
 	results   chan packedBlob
 	stored    []announcement // not yet announced
 	announced time.Time
+	firstPut  time.Time // when the first blob was stored
 }
 
 type packedBlob struct {
@@ -43,6 +44,7 @@ type packedBlob struct {
 	buffer       *flow.Buffer // holds data, unless that is small
 	size         int64        // at which it is full
 	content      int64        // bytes before compression
+	stored       time.Time
 	err          error
 }
 
@@ -129,7 +131,7 @@ func (p *packer) put(ctx context.Context) {
 		if b.err == nil {
 			p.onStored(b.content)
 		}
-		p.results <- packedBlob{announcement: b.announcement, err: b.err}
+		p.results <- packedBlob{announcement: b.announcement, stored: time.Now(), err: b.err}
 	}()
 }
 
@@ -151,6 +153,7 @@ func (p *packer) collect() {
 	p.running--
 	if b.err == nil {
 		p.stored = append(p.stored, b.announcement)
+		p.firstPut = cmp.Or(p.firstPut, b.stored)
 		return
 	}
 

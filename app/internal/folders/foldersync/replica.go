@@ -31,6 +31,10 @@ type replica struct {
 	lost    map[client.BlobID]bool // not read at all
 	corrupt map[place]bool         // pieces that are not read again
 
+	// See confirmUploads.
+	unconfirmed map[client.BlobID]bool // this computer's blobs whose announcements have been pulled
+	prompt      map[client.BlobID]bool // blobs that were announced within promptAnnouncement of their put
+
 	// Set in the background: requests wait for their window, and for the end of a short outage.
 	queued   bool
 	patience time.Duration
@@ -46,6 +50,7 @@ func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
 		index: x, stream: stream, line: newLine(flow.MinWindow), invalid: make(map[string]error), evidence: newEvidence(),
 		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
+		unconfirmed: make(map[client.BlobID]bool), prompt: make(map[client.BlobID]bool),
 		onPull: func() {}, onVersion: func(string) {}, onForeign: func() {},
 	}
 }
@@ -145,6 +150,7 @@ func (r *replica) listBlobs(ctx context.Context) (map[client.BlobID]client.Blob,
 	live, err := r.index.liveBlobs()
 	clear(r.damaged)
 	clear(r.lost)
+	clear(r.unconfirmed)
 	for _, id := range live {
 		if _, ok := listed[id]; !ok {
 			r.damaged[id] = true

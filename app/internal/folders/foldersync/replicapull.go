@@ -182,6 +182,10 @@ func (r *replica) indexContent(e client.Entry, decoded entry) (map[hash]bool, er
 	}
 
 	for _, a := range decoded.Blobs {
+		if e.Own && !r.prompt[a.ID] {
+			r.unconfirmed[a.ID] = true
+		}
+
 		added, err := r.index.announce(a)
 		if err != nil {
 			return nil, err

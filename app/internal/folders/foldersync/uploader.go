@@ -200,6 +200,7 @@ func (u *uploader) restrict(refusal error) {
 
 // push sends the entries, followed by versions. The next round learns whether these won.
 func (u *uploader) push(ctx context.Context, versions ...fileState) error {
+	blobs := u.entries.entry.Blobs
 	for _, f := range versions {
 		u.entries.addRecord(f.base)
 	}
@@ -216,7 +217,14 @@ func (u *uploader) push(ctx context.Context, versions ...fileState) error {
 
 	u.pushed = true
 	u.crashPoint()
-	return u.sendQueue(ctx, u.log.stream)
+	if err := u.sendQueue(ctx, u.log.stream); err != nil {
+		return err
+	}
+
+	if u.paused == nil {
+		u.log.noteAnnounced(blobs, u.packer.firstPut)
+	}
+	return nil
 }
 
 // sendQueue sends the client's queue. A refusal, such as of a full relay or for a read-only
