@@ -63,6 +63,7 @@ type Folder struct {
 	foreign  time.Time // when a foreign entry was last skipped
 
 	damagedBlobs map[client.BlobID]bool // see [replica.damaged]
+	unconfirmed  map[client.BlobID]bool // see [replica.confirmUploads]
 
 	// crashPoint is called between the steps that change files, the index or the stream.
 	// Tests abort there.
@@ -138,6 +139,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 	f := &Folder{
 		options: o, state: StateDir(o.Data, o.Dir), owner: ownerPath(o.Data), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
 		damagedBlobs: make(map[client.BlobID]bool),
+		unconfirmed:  make(map[client.BlobID]bool),
 		runID:        newRun(), crashPoint: func() {},
 	}
 	f.transfers = newTransferPool(filepath.Join(f.state, indexFile))
@@ -352,6 +354,7 @@ func (f *Folder) newReplica() *replica {
 	f.previewed = nil
 	r.line = lineTo(f.relay.URL)
 	r.damaged = f.damagedBlobs
+	r.unconfirmed = f.unconfirmed
 	r.onPull = func() { f.progress.report(Syncing) }
 	r.onVersion = f.queue.noteVersion
 	r.onForeign = func() { f.foreign = time.Now() }

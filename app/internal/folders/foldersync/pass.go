@@ -43,6 +43,9 @@ func (p *pass) run(ctx context.Context) error {
 	f := p.folder
 	for rounds := 1; ; rounds++ {
 		again, err := p.runRound(ctx)
+		if err == nil && !again && !f.isBusy() { // so that no change waits for it
+			again, err = p.confirmUploads(ctx)
+		}
 		if isDataLoss(err) && rounds < maxRounds { // a pass that ends with a reset has not synced
 			err = p.resetStream(ctx)
 			again = true
@@ -230,6 +233,18 @@ func (p *pass) prepare(ctx context.Context, s *scanner) error {
 
 	f.disk.probe(s.tree)
 	return s.rehash(f.state)
+}
+
+// confirmUploads reports whether another round must repair what the relay may have lost of the uploads.
+func (p *pass) confirmUploads(ctx context.Context) (again bool, err error) {
+	confirmed, err := p.log.confirmUploads(ctx)
+	if err != nil || confirmed {
+		return false, err
+	}
+
+	p.checked = false
+	p.folder.repaired = time.Time{}
+	return true, nil
 }
 
 // repair finds what the relay has lost. It sends lost purges again, and adds the files with
