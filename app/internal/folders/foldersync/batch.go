@@ -25,15 +25,18 @@ type batch struct {
 	status         *Status
 	windows        *windowsNames
 	checkDirectory func() error
+	noteChange     func() error // see [Folder.noteBatch]
 	crashPoint     func()
 
-	bases []fileState
-	early bool // the first versions are sent early
+	bases   []fileState
+	changed bool // one of these bases is another version than before
+	early   bool // the first versions are sent early
 }
 
 // received records that a head has been applied.
 func (b *batch) received(f fileState) {
 	b.bases = append(b.bases, f)
+	b.changed = true
 	b.status.Received++
 	b.dates.receive(f.base)
 	if isIgnoreLike(f.base.Path) {
@@ -87,11 +90,18 @@ func (b *batch) commit(ctx context.Context) error {
 
 	versions := b.uploads.complete
 	b.uploads.complete = nil
+	if b.changed || len(versions) > 0 {
+		if err := b.noteChange(); err != nil {
+			return err
+		}
+	}
+
 	b.crashPoint()
 	if err := b.log.index.saveBases(append(b.bases, versions...)); err != nil {
 		return err
 	}
 	b.bases = nil
+	b.changed = false
 
 	for _, f := range versions {
 		if !b.dates.sent[f.base.Path] {

@@ -64,7 +64,7 @@
 //
 // # The other parts
 //
-//   - Opening: options, folder, folderjoin, foldercopy, owndeletions, fingerprint, location and state.
+//   - Opening: options, folder, folderjoin, foldercopy, folderrestore, owndeletions, fingerprint, location and state.
 //   - Leaving directories off: folderleaveoff, folderfollow, leftoff, eviction and listing.
 //   - History: timeline, step, burst, selection, rewind, retiredcontent and conflict.
 //   - Clean-up and move: cleanup, decision, foldermove and mover.

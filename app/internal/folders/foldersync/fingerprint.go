@@ -10,6 +10,7 @@ type fingerprint struct {
 	changed int64  // the marker's change time, in Unix nanoseconds
 	inode   uint64 // of the directory
 	born    int64  // the directory's birth time, in Unix nanoseconds
+	dated   int64  // the marker's modification time, in Unix nanoseconds; see [Folder.dateMarker]
 }
 
 func readFingerprint(dir string) (fingerprint, error) {
@@ -18,7 +19,10 @@ func readFingerprint(dir string) (fingerprint, error) {
 		return fingerprint{}, err
 	}
 	defer root.Close()
+	return fingerprintOf(root)
+}
 
+func fingerprintOf(root *os.Root) (fingerprint, error) {
 	info, err := root.Lstat(markerName)
 	if err != nil {
 		return fingerprint{}, err
@@ -31,7 +35,7 @@ func readFingerprint(dir string) (fingerprint, error) {
 	defer file.Close()
 
 	inode, born := identifyDir(file)
-	return fingerprint{changed: changeTime(info), inode: inode, born: born}, nil
+	return fingerprint{changed: changeTime(info), inode: inode, born: born, dated: info.ModTime().UnixNano()}, nil
 }
 
 // isSame reports whether p has the marker or the directory of old.
@@ -39,6 +43,15 @@ func (p fingerprint) isSame(old fingerprint) bool {
 	sameMarker := p.changed != 0 && p.changed == old.changed
 	sameBirth := p.born != 0 && p.born == old.born
 	return sameMarker || sameBirth && p.inode == old.inode
+}
+
+// hasStableDates reports whether the marker keeps its date. On FAT, dates follow the time zone.
+func (p fingerprint) hasStableDates() bool { return p.inode != 0 || p.born != 0 }
+
+// isRestored reports whether p describes the directory of old, with a marker from an earlier time.
+// A newer marker means nothing, because many programs date the files that they write.
+func (p fingerprint) isRestored(old fingerprint) bool {
+	return p.hasStableDates() && old.dated != 0 && p.dated < old.dated && !p.isCopy(old)
 }
 
 // isCopy reports whether p certainly describes another directory than old.

@@ -3,7 +3,9 @@ package foldersync
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/dustin/go-humanize/english"
 )
@@ -21,7 +23,10 @@ const restoreWarning = "Do not repeat or continue a restore now: its files would
 // No date or size tells an edit from an outdated or half-restored file, so a path keeps its base only
 // if it has the base's content. That base saves a conflict copy if the head is newer, and is sent
 // if the relay lacks it. Every other path merges as in a join, where the head keeps the name.
-func (f *Folder) adoptCopy(ctx context.Context) error {
+//
+// After a restore in place, backup is the date of the restored marker, and edits keep their bases too;
+// see isEditOfBackup. Otherwise it is zero.
+func (f *Folder) adoptCopy(ctx context.Context, backup time.Time) error {
 	f.stopTransfers()
 	f.forgetWork()
 	f.queue.clearPostponed()
@@ -56,14 +61,16 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 
 	differing := 0
 	for part := range slices.Chunk(names, roundFiles) {
-		files, err := compareBases(ctx, f.db, t, part, f.marker.Device)
+		files, err := compareBases(ctx, f.db, t, part, f.marker.Device, backup)
 		if err != nil {
 			return err
 		}
 		differing += files
 	}
 
-	if differing > 0 || size > longComparison {
+	if !backup.IsZero() {
+		f.options.OnCopy(restoreNotice(differing))
+	} else if differing > 0 || size > longComparison {
 		f.options.OnCopy(copyNotice(differing))
 	}
 	return nil
@@ -71,7 +78,7 @@ func (f *Folder) adoptCopy(ctx context.Context) error {
 
 // compareBases drops the bases whose content the paths do not have, and counts the files among them.
 // A base that the log lacks becomes a former head, because another computer or the queue may have it.
-func compareBases(ctx context.Context, x *index, t *tree, names []string, device uint64) (files int, err error) {
+func compareBases(ctx context.Context, x *index, t *tree, names []string, device uint64, backup time.Time) (files int, err error) {
 	var kept []fileState
 	var dropped []string
 	var unsent []formerHead
@@ -86,9 +93,17 @@ func compareBases(ctx context.Context, x *index, t *tree, names []string, device
 			l, unreadable = t.readContext(ctx, name)
 		}
 
+		edited := false
+		if unreadable == nil && !backup.IsZero() {
+			if edited, err = isEditOfBackup(x, l, f, backup); err != nil {
+				return 0, err
+			}
+		}
+
 		switch {
 		case ctx.Err() != nil:
 			return 0, ctx.Err()
+		case edited: // the next scan finds it
 		case unreadable != nil || !l.sameContent(f.base):
 			dropped = append(dropped, name)
 			if f.isUnsent() {
@@ -106,6 +121,20 @@ func compareBases(ctx context.Context, x *index, t *tree, names []string, device
 		return 0, err
 	}
 	return files, errors.Join(x.saveBases(kept), x.dropBases(dropped))
+}
+
+// isEditOfBackup reports whether l is an edit of its base, although an older marker has come back with
+// it. That happens if the user works on a USB stick, and copies the stick back. The path must never have had
+// the content. If the base is newer than the backup or the file, the editor has not seen it.
+func isEditOfBackup(x *index, l local, f fileState, backup time.Time) (edited bool, err error) {
+	differs := l.Kind == kindFile && f.base.Kind == kindFile && !l.sameContent(f.base)
+	hasSeenBase := f.base.Synced <= backup.Unix() && f.base.Modified <= l.Modified
+	if !differs || !hasSeenBase {
+		return false, nil
+	}
+
+	had, err := hadContent(x, l.Path, l.record, math.MaxUint64)
+	return !had, err
 }
 
 // isDifferentFile reports whether [copyNotice] counts a path that differs from its base. A file
@@ -135,6 +164,15 @@ func copyNotice(files int) string {
 	}
 	return "the folder was replaced by a copy with " + english.Plural(files, "missing or different file", "") +
 		". Hearth downloads the current versions, and keeps the different files as conflict copies. " + restoreWarning
+}
+
+func restoreNotice(files int) string {
+	if files == 0 {
+		return "an older backup was put back into the folder. Hearth has read it, and no synced file is missing or outdated"
+	}
+	return "an older backup was put back into the folder, with " + english.Plural(files, "missing or outdated file", "") +
+		". Hearth downloads the current versions, and keeps the outdated files as conflict copies. " +
+		`To take all computers back instead, undo the later changes in History, or with "hearth history --undo"`
 }
 
 // reportReturned reports the files that a copy has brought back, once all are sent.

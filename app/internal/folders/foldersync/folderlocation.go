@@ -4,9 +4,10 @@ import (
 	"context"
 	"errors"
 	"os"
+	"time"
 )
 
-// errReplaced ends a pass whose directory has been replaced by a copy.
+// errReplaced ends a pass whose directory has been replaced by a copy, or restored in place.
 var errReplaced = errors.New("the folder has been replaced by a copy")
 
 // relocate records the folder's path and fingerprint in the state.
@@ -27,17 +28,28 @@ func (f *Folder) relocate(ctx context.Context) error {
 	}
 
 	moved := r.Dir != "" && r.Dir != dir
-	if current.isCopy(r.fingerprint) || moved && !current.isSame(r.fingerprint) {
-		if err := f.adoptCopy(ctx); err != nil {
-			return err
-		}
+	copied := current.isCopy(r.fingerprint) || moved && !current.isSame(r.fingerprint)
+	switch {
+	case copied:
+		err = f.adoptCopy(ctx, time.Time{})
+	case current.isRestored(r.fingerprint):
+		err = f.adoptRestore(ctx, time.Unix(0, current.dated))
+	default:
+		f.fingerprint = current
+		return r.record(dir, current)
 	}
-
-	if err := r.record(dir, current); err != nil {
+	if err != nil {
 		return err
 	}
-	f.fingerprint = current
-	return nil
+
+	// With a new date, a repeated restore is noticed too.
+	if f.fingerprint, err = readFingerprint(dir); err != nil {
+		return err
+	}
+	if err := r.record(dir, f.fingerprint); err != nil {
+		return err
+	}
+	return f.dateMarker()
 }
 
 // isStateReplaced reports whether the state directory no longer holds the open files. A fingerprint
@@ -58,7 +70,7 @@ func (f *Folder) checkDirectory() error {
 	}
 
 	current, err := readFingerprint(f.options.Dir)
-	if err == nil && current.isCopy(f.fingerprint) {
+	if err == nil && (current.isCopy(f.fingerprint) || current.isRestored(f.fingerprint)) {
 		return errReplaced
 	}
 	return err

@@ -135,10 +135,21 @@ func (f *Folder) Run(ctx context.Context) error {
 
 // pathToScan returns the path to scan after name has changed, if any.
 func pathToScan(name string) (string, bool) {
-	if name == markerName {
-		return ".", true
+	return name, name == markerName || !isReserved(path.Base(name))
+}
+
+// expandMarker replaces the marker among the watcher's paths by the whole folder. It drops the
+// marker if only the sync itself has dated it.
+func (f *Folder) expandMarker(dirty map[string]bool) map[string]bool {
+	if !dirty[markerName] {
+		return dirty
 	}
-	return name, !isReserved(path.Base(name))
+
+	if current, err := readFingerprint(f.options.Dir); err != nil || current != f.fingerprint {
+		return everything()
+	}
+	delete(dirty, markerName)
+	return dirty
 }
 
 // wait blocks until a pass is due, and returns the paths to scan.
@@ -191,7 +202,11 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 			return q.retries(), nil
 		case <-time.After(time.Until(nextScan)):
 			return everything(), nil
-		case dirty := <-w.Changes():
+		case changed := <-w.Changes():
+			dirty := f.expandMarker(changed)
+			if len(dirty) == 0 {
+				continue
+			}
 			maps.Copy(dirty, q.takeGrowing())
 			return dirty, nil
 		case <-settled:
@@ -221,7 +236,7 @@ func (f *Folder) changesSoFar(w *folderwatch.Watcher) map[string]bool {
 
 	select {
 	case changed := <-w.Changes():
-		maps.Copy(dirty, changed)
+		maps.Copy(dirty, f.expandMarker(changed))
 	default:
 	}
 	return dirty

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/datafolder"
@@ -117,15 +118,24 @@ func readState(state string) (marker, error) {
 	return m, nil
 }
 
-// write puts m in a folder. It does not follow a link in the marker's place.
+// write puts m in a folder. It does not follow a link in the marker's place. It keeps the date
+// of the earlier marker, which may show a restore.
 func (m marker) write(dir, owner string) error {
 	name := filepath.Join(dir, markerName)
-	if info, err := os.Lstat(name); err == nil && !info.Mode().IsRegular() {
+	old, missing := os.Lstat(name)
+	if missing == nil && !old.Mode().IsRegular() {
 		if err := appstate.Remove(name); err != nil {
 			return err
 		}
 	}
-	return appstate.WriteJSON(dir, markerName, markerFile{Stream: m.Stream, Device: m.Device, Owner: []byte(owner)})
+
+	if err := appstate.WriteJSON(dir, markerName, markerFile{Stream: m.Stream, Device: m.Device, Owner: []byte(owner)}); err != nil {
+		return err
+	}
+	if missing == nil {
+		_ = os.Chtimes(name, time.Time{}, old.ModTime()) // some shares refuse that
+	}
+	return nil
 }
 
 // SavedStream returns the stream that a state directory names, or "" if it has none.

@@ -63,6 +63,7 @@ func (m *merger) adopt(l local, f fileState) {
 		}
 	}
 	m.batch.bases = append(m.batch.bases, state)
+	m.batch.changed = m.batch.changed || !f.isSynced()
 }
 
 // dateDirectories sends and sets the times of directories, once their files are in place.

@@ -32,7 +32,7 @@ type faults struct {
 	format                        int
 	restores, cleanups, lostBlobs bool
 	transfers                     bool // they move all content, and last across other operations
-	copies                        bool // a folder is replaced by an older, damaged copy, or is moved slowly
+	copies                        bool // a folder is replaced by an older, damaged copy, restored in place, or moved slowly
 	ignores                       bool // an ignore file vanishes, and returns
 }
 
@@ -113,6 +113,7 @@ type model struct {
 
 	copied  *computer // see copyOrReplace
 	copyDir string
+	inPlace bool // the copy keeps its dates, and returns into the folder's own directory
 }
 
 func (m *model) fault() {

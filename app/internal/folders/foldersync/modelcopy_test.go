@@ -26,6 +26,10 @@ func (m *model) copyOrReplace() {
 	m.copied = nil
 	needIdentity(c)
 
+	if m.inPlace { // without a change since the backup, the files that it lacks would be deletions
+		m.edit(c, "since the backup", fmt.Sprint("since ", len(m.contents)))
+	}
+
 	// No other change may be under way, but c can be behind.
 	m.converge()
 	other := m.computers[(slices.Index(m.computers, c)+1)%3]
@@ -205,7 +209,12 @@ func (c *computer) movePath(name, target string) {
 func (m *model) copy(c *computer) {
 	m.sync(c)
 	m.copied = c
-	m.copyDir = c.copyFolder()
+	m.inPlace = m.random.IntN(2) == 0
+	if m.inPlace {
+		m.copyDir = c.backUp()
+	} else {
+		m.copyDir = c.copyFolder()
+	}
 
 	found := userFiles(c)
 	for _, name := range slices.Sorted(maps.Keys(found)) {
@@ -216,7 +225,7 @@ func (m *model) copy(c *computer) {
 		case m.random.IntN(3) == 0:
 			check(m.t, os.Remove(target))
 			continue
-		case content == emptyDir:
+		case content == emptyDir, m.inPlace: // in place, new content would be an edit
 			continue
 		case n == 0:
 			content += " edited"
@@ -250,8 +259,12 @@ func (m *model) putBack(c *computer) (recognized bool) {
 			delete(m.live, content)
 		}
 	}
-	check(m.t, os.RemoveAll(c.o.Dir))
-	check(m.t, os.Rename(m.copyDir, c.o.Dir))
+	if m.inPlace {
+		c.restoreInPlace(m.copyDir)
+	} else {
+		check(m.t, os.RemoveAll(c.o.Dir))
+		check(m.t, os.Rename(m.copyDir, c.o.Dir))
+	}
 
 	switch m.random.IntN(3) {
 	case 0:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"strings"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -63,19 +64,21 @@ type Options struct {
 	// OnMoveRepeated is called on that goroutine after a sync has repeated a move that a restore had undone.
 	OnMoveRepeated func(context.Context, *Folder)
 
-	// OnCopy receives a notice for the user if the folder turns out to be a copy that differs, or
-	// that takes long to read. [Open] can call it too. Another notice follows if deleted files have returned.
+	// OnCopy receives a notice for the user if the folder turns out to be restored, or a copy that differs or
+	// takes long to read. [Open] can call it too. Another notice follows if deleted files have returned.
 	OnCopy func(notice string)
 
 	Space string // on the relay, if the access key is the owner's token
 
-	leaving []string // see [ignoreRules.leaving]
+	leaving   []string      // see [ignoreRules.leaving]
+	quietTime time.Duration // replaces the constant in tests
 }
 
 func (o Options) withDefaults() Options {
 	if o.OnCopy == nil {
 		o.OnCopy = func(string) {}
 	}
+	o.quietTime = cmp.Or(o.quietTime, quietTime)
 	o.Dir = Resolve(o.Dir)
 	o.Passphrase = normalizePassphrase(o.Passphrase)
 	o.MaxFileSize = min(o.MaxFileSize, MaxFileSizeLimit)

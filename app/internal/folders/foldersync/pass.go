@@ -195,7 +195,8 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	}
 	b := &batch{
 		log: p.log, tree: t, queue: q, uploads: p.uploads, downloads: downloads,
-		dates: newDirDates(), status: &f.status, windows: &f.windows, checkDirectory: f.checkDirectory, crashPoint: f.crashPoint,
+		dates: newDirDates(), status: &f.status, windows: &f.windows,
+		checkDirectory: f.checkDirectory, noteChange: f.noteBatch, crashPoint: f.crashPoint,
 	}
 	s := &scanner{
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, temps: &f.temps,

@@ -21,7 +21,7 @@ import (
 // fingerprint counts only while both agree.
 const (
 	pathsFile         = "paths"
-	fingerprintFormat = "fingerprint %d %d %d"
+	fingerprintFormat = "fingerprint %d %d %d %d"
 )
 
 // Remembered describes a folder that has a state in a data folder.
@@ -69,8 +69,8 @@ func readRemembered(state string) Remembered {
 	r.Dir = fields[1]
 	for _, field := range fields[2:] {
 		var saved fingerprint
-		_, err := fmt.Sscanf(field, fingerprintFormat, &saved.changed, &saved.inode, &saved.born)
-		if err != nil {
+		n, _ := fmt.Sscanf(field, fingerprintFormat, &saved.changed, &saved.inode, &saved.born, &saved.dated)
+		if n < 3 { // 0.11 and earlier write no date
 			r.former = append(r.former, field)
 		} else if saved.changed == r.fingerprint.changed {
 			r.fingerprint = saved
@@ -86,7 +86,7 @@ func (r Remembered) record(dir string, current fingerprint) error {
 	}
 
 	former := slices.DeleteFunc(append(r.former, r.Dir), func(old string) bool { return old == "" || old == dir })
-	encoded := fmt.Sprintf(fingerprintFormat, current.changed, current.inode, current.born)
+	encoded := fmt.Sprintf(fingerprintFormat, current.changed, current.inode, current.born, current.dated)
 	fields := append([]string{strconv.FormatInt(current.changed, 10), dir, encoded}, former...)
 	return durable.WriteFile(filepath.Join(r.state, pathsFile), []byte(strings.Join(fields, "\x00")))
 }

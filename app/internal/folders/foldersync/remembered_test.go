@@ -16,7 +16,7 @@ func FuzzPathsFile(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		check(t, os.WriteFile(filepath.Join(state, pathsFile), data, 0o600))
 		before := readRemembered(state)
-		want := fingerprint{changed: 1 << 60, inode: 1 << 63, born: -1}
+		want := fingerprint{changed: 1 << 60, inode: 1 << 63, born: -1, dated: 1 << 61}
 		check(t, before.record("/moved", want))
 
 		after := readRemembered(state)

@@ -1,0 +1,125 @@
+package foldersync
+
+import (
+	"context"
+	"fmt"
+	"hash/fnv"
+	"io/fs"
+	"time"
+
+	"hearth/internal/base/wake"
+)
+
+// A backup that is put back into the folder's own directory looks like edits and deletions, which
+// would revert all computers. Only the marker's date tells: each change advances it, and a restore
+// sets it back. The marker's content cannot hold a counter instead, because a repository in the
+// folder would see each sync as an edit.
+
+const (
+	// quietTime is how long no file may change before a restore counts as finished.
+	quietTime = 10 * time.Second
+
+	// maxRestoreWait limits the wait for that, because a program may never stop writing to the folder.
+	maxRestoreWait = time.Hour
+)
+
+const waitNotice = "an older backup was put back into the folder. Let the restore finish: " +
+	"the sync continues once no file has changed for ten seconds, or else in an hour"
+
+// noteBatch dates the marker before the index records a change, so that each earlier backup has an older marker.
+func (f *Folder) noteBatch() error {
+	if err := f.checkDirectory(); err != nil { // or the new date would hide a restore
+		return err
+	}
+	return f.dateMarker()
+}
+
+// dateMarker sets the marker's date to now, and records the fingerprint.
+func (f *Folder) dateMarker() error {
+	if !f.fingerprint.hasStableDates() {
+		return nil
+	}
+
+	t, err := openTree(f.options.Dir, 0, nil)
+	if err != nil {
+		return err
+	}
+	defer t.root.Close()
+
+	if chtimes(t.root, markerName, time.Time{}, time.Now()) != nil {
+		return nil //nolint:nilerr // a read-only folder can still send its files
+	}
+
+	current, err := fingerprintOf(t.root) // as the disk has rounded the date
+	if err != nil {
+		return err
+	}
+	_ = t.syncFile(markerName) // if a crash undoes the date, the folder only joins again
+
+	if f.isStateReplaced() {
+		return ErrStateReplaced
+	}
+	if err := readRemembered(f.state).record(f.options.Dir, current); err != nil {
+		return fmt.Errorf("%w: %w", ErrState, err)
+	}
+	f.fingerprint = current
+	return nil
+}
+
+// adoptRestore makes the folder join again after a restore in place. backup is the date of the restored marker.
+func (f *Folder) adoptRestore(ctx context.Context, backup time.Time) error {
+	if err := f.awaitRestore(ctx); err != nil {
+		return err
+	}
+	return f.adoptCopy(ctx, backup)
+}
+
+// awaitRestore returns when a restore in place seems to have finished. The files that it writes
+// after the folder has joined again would count as edits.
+func (f *Folder) awaitRestore(ctx context.Context) error {
+	f.stopTransfers()
+	f.options.OnCopy(waitNotice)
+	if f.queue.running {
+		f.progress.restart()
+		f.progress.report(Syncing)
+	}
+
+	var last uint64
+	for start := time.Now(); time.Since(start) < maxRestoreWait; {
+		current, err := digestStamps(ctx, f.options.Dir)
+		if err != nil || current == last {
+			return err
+		}
+		last = current
+		wake.Sleep(ctx, f.options.quietTime)
+	}
+	return nil
+}
+
+// digestStamps summarizes the names and stamps within dir. Unlike a scan or the watcher, it also
+// covers ignored paths, since a restore can spend minutes there.
+func digestStamps(ctx context.Context, dir string) (uint64, error) {
+	t, err := openTree(dir, MaxFileSizeLimit, nil)
+	if err != nil {
+		return 0, err
+	}
+	defer t.root.Close()
+
+	digest := fnv.New64a()
+	err = fs.WalkDir(t.root.FS(), ".", func(name string, entry fs.DirEntry, unreadable error) error {
+		if unreadable != nil {
+			return ctx.Err()
+		}
+		info, gone := entry.Info()
+		if gone != nil {
+			return ctx.Err()
+		}
+		if info.IsDir() && fileSystemID(info) != t.fileSystem {
+			return fs.SkipDir
+		}
+
+		fmt.Fprintln(digest, name, stampOf(info))
+		return ctx.Err()
+	})
+	return digest.Sum64(), err
+}
