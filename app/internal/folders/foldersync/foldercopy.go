@@ -125,11 +125,11 @@ func compareBases(ctx context.Context, x *index, t *tree, names []string, device
 
 // isEditOfBackup reports whether l is an edit of its base, although an older marker has come back with
 // it. That happens if the user works on a USB stick, and copies the stick back. The path must never have had
-// the content. If the base is newer than the backup or the file, the editor has not seen it.
+// the content. A wiped relay forgets that, so the dates must agree too: first the base, then the backup, then the edit.
 func isEditOfBackup(x *index, l local, f fileState, backup time.Time) (edited bool, err error) {
 	differs := l.Kind == kindFile && f.base.Kind == kindFile && !l.sameContent(f.base)
-	hasSeenBase := f.base.Synced <= backup.Unix() && f.base.Modified <= l.Modified
-	if !differs || !hasSeenBase {
+	isInOrder := f.base.Synced <= backup.Unix() && max(f.base.Modified, backup.UnixNano()) <= l.Modified
+	if !differs || !isInOrder {
 		return false, nil
 	}
 

@@ -125,6 +125,22 @@ func TestEditOnAStickKeepsItsName(t *testing.T) {
 	}, a, b)
 }
 
+// The old content is in no log, and has a later date than the version that has replaced it.
+func TestRestoreInPlaceAfterAWipedRelay(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"f": "0"})
+	backup := a.backUp()
+	a.apply(files{"f": "1"})
+	check(t, os.Chtimes(a.path("f"), time.Time{}, time.Now().Add(-time.Hour)))
+	syncAll(a, b)
+	w.restore(t.TempDir())
+	syncAll(a, b)
+
+	a.restoreInPlace(backup)
+	syncAll(a, b)
+	wantFiles(files{"f": "1", "f(a)": "0"}, a, b)
+}
+
 func TestNewerMarkerIsNoRestore(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"deleted": "0"})
