@@ -107,6 +107,8 @@ type model struct {
 	removed   map[string]bool // those of them that have left the relay, and must stay away
 	removedAt map[string]bool // the same as of the backup
 	repaired  bool            // no blob of a current file is lost
+	cutOff    bool            // a restore has interrupted a transfer since the folders last converged
+	cutOffAt  bool            // the same as of the backup
 	unnoticed bool            // a blob may be damaged, although the relay lists it
 	contents  []string        // all that were written
 	secrets   []string        // the same for excluded files
@@ -407,7 +409,7 @@ func (m *model) rename(c *computer, from, to string) {
 
 func (m *model) sync(c *computer) {
 	for _, p := range c.mustSync().Problems {
-		lost := m.faults.lostBlobs && isAny(c.queue.problems[p.Path], errLost, errRenaming)
+		lost := (m.faults.lostBlobs || m.cutOff) && isAny(c.queue.problems[p.Path], errLost, errRenaming)
 		if !p.Purged && !lost && !isRulesNotice(c, p) {
 			m.t.Fatalf("%s has the problem %v", c.o.Computer(), p)
 		}
@@ -425,22 +427,26 @@ func (m *model) backUpOrRestore() {
 	if m.backup == "" {
 		m.backup = m.backUp()
 		m.removedAt = maps.Clone(m.removed)
+		m.cutOffAt = m.cutOff
 		return
 	}
 	if m.random.IntN(4) == 0 {
 		m.backup = m.t.TempDir() // wiped
 	} else {
 		m.removed = m.removedAt // the backup holds the others, and only their purger removes them unasked
+		m.cutOff = m.cutOff || m.cutOffAt
 	}
 	m.restore(m.backup)
 	m.backup = ""
 	clear(m.synced) // the relay has lost history
 
 	// A transfer may have stored a blob that the relay has now lost, although the log is unchanged.
-	// Only the daily comparison finds that.
+	// The model restores within [promptAnnouncement], so only the daily comparison finds that. If the
+	// sender has changed the file meanwhile, the content stays lost until another computer syncs.
 	for _, c := range m.computers {
 		if c.isBusy() {
 			c.repaired = time.Time{}
+			m.cutOff = true
 		}
 	}
 }
@@ -460,6 +466,7 @@ func (m *model) converge() {
 		}
 	}
 	m.repaired = true
+	m.cutOff = false
 
 	a := m.computers[0]
 	var present []string
