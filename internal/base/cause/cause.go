@@ -27,6 +27,13 @@ const (
 	UncheckedBlobs = "Some blobs cannot be checked: "
 )
 
+// Causes for which a loopback client without a key is refused.
+const (
+	OtherUser   = "of this computer needs an access key, or an entry in local_users"
+	UnknownUser = "an unknown user of this computer needs an access key"
+	NoSocket    = "its socket is closed, or in another system"
+)
+
 // Codes of the refusals that precede a request. No client receives them.
 const (
 	TLSFailed         = "tls_failed"
