@@ -20,7 +20,7 @@ func (r *Relay) newConsole() *consoleservice.Service {
 		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
 		Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
 		IsOpen: r.open.Load, RequiresKeys: r.requireKeys.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,
-		OnBlobsVerified: r.recordBlobVerification, OwnMassChanges: r.ownMassChanges,
+		OnBlobsVerified: r.recordBlobVerification, OwnMassChanges: r.ownMassChanges, AdmitsEveryAccount: r.admitsEveryAccount,
 	})
 }
 

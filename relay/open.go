@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/guard"
@@ -54,6 +55,11 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		Hosts: o.Hosts, HostNames: r.hostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
 		OnNetwork: r.onNetwork, AnyHost: r.hasHookToken, Forwarded: r.onForwarded, AdmitForeign: true,
 	})
+	if err != nil {
+		return nil, err
+	}
+
+	r.localUsers, err = localuser.New(o.LocalUsers)
 	if err != nil {
 		return nil, err
 	}

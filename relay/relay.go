@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -61,6 +62,10 @@ type Options struct {
 	// RequireKeys refuses clients without a key, even on loopback and after SetOpen.
 	RequireKeys bool
 
+	// LocalUsers lists the accounts that need no key on loopback, besides this process's and root:
+	// up to 64 names, IDs, "@group" or "*". Only Linux and Windows can refuse other accounts.
+	LocalUsers []string
+
 	// Quotas limits the bytes of entries and blobs in the spaces that it names.
 	Quotas map[string]uint64
 
@@ -95,6 +100,7 @@ type Relay struct {
 	liveBlobs      *transfer.LiveBlobs
 	blobs          *blobstore.Service
 	keys           *keyring.Keyring
+	localUsers     *localuser.Policy
 	keyAddresses   *keyring.Addresses
 	hooks          *hooks.Registry
 	hub            *notify.Hub
@@ -134,7 +140,8 @@ type Relay struct {
 	servers   map[net.Listener]*http.Server
 }
 
-// ServeHTTP implements [http.Handler].
+// ServeHTTP implements [http.Handler]. It looks up the account of each loopback request without a
+// key, whereas [Relay.Serve] does so once per connection.
 func (r *Relay) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if !isAdmin(req) { // or showing a backup's progress would slow it
 		r.activity.note()

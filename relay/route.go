@@ -37,7 +37,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	r.requireKeys.Store(r.options.RequireKeys)
 	auth := access.Authenticator{
 		Open: r.open.Load, OpenGrant: r.openGrant.Load, Shared: r.shared.Load, KeysRequired: r.requireKeys.Load,
-		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport, Foreign: guard.IsForeign,
+		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport, Foreign: guard.IsForeign, LocalUser: r.checkLocalUser,
 	}
 	showKey := func(c access.Client, key string) (access.Client, error) {
 		c, err := auth.Show(c, key)

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/connect/localuser"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
@@ -38,7 +39,7 @@ const (
 func (r *Relay) Serve(l net.Listener) error {
 	server := &http.Server{
 		Handler:                      r,
-		ConnContext:                  httpkit.ConnContext,
+		ConnContext:                  connContext,
 		ConnState:                    httpkit.WatchHandshakes(r.onUnusedConnection),
 		DisableGeneralOptionsHandler: true, // it would answer OPTIONS * with an empty response
 		ReadHeaderTimeout:            headerTimeout,
@@ -55,6 +56,10 @@ func (r *Relay) Serve(l net.Listener) error {
 		return nil
 	}
 	return fmt.Errorf("serving at %s: %w", l.Addr(), err)
+}
+
+func connContext(ctx context.Context, conn net.Conn) context.Context {
+	return httpkit.ConnContext(localuser.ConnContext(ctx), conn)
 }
 
 // trackServer registers a server for Shutdown. It returns false if Shutdown has begun.

@@ -39,6 +39,10 @@ type Door struct {
 	// KeysRequired is like RequireKeys, for a setting that can change.
 	KeysRequired func() bool
 
+	// LocalUser returns why the account behind a loopback request needs a key, or nil. An open
+	// relay treats such a request as a network client's.
+	LocalUser func(*http.Request) error
+
 	// OwnerToken grants owner rights to a loopback client. If it is empty, only
 	// administrators have them.
 	OwnerToken string
@@ -143,13 +147,41 @@ func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
 		return v, &HTTPSRequiredError{}
 	case v.Foreign:
 		return v, errForeignNoKey
-	case v.Loopback && !d.requiresKeys(), r.URL.Path == "/health":
+	case r.URL.Path == "/health":
 		return v, nil
+	case v.Loopback && !d.requiresKeys():
+		return d.admitLocal(v, r)
 	case !d.isOpen() && hasMisplacedKey(r):
 		return v, errMisplacedKey
 	case !d.isOpen():
 		return v, errNoKey
-	case d.OpenGrant != nil:
+	}
+	return d.admitOpen(v)
+}
+
+// admitLocal admits a loopback client without a key by its account. Every account gets the
+// metrics, because a monitor runs under its own.
+func (d *Door) admitLocal(v Client, r *http.Request) (Client, error) {
+	if d.LocalUser == nil || r.URL.Path == "/metrics" {
+		return v, nil
+	}
+
+	err := d.LocalUser(r)
+	switch {
+	case err == nil:
+		return v, nil
+	case d.isOpen():
+		v.Loopback = false
+		return d.admitOpen(v)
+	case hasMisplacedKey(r):
+		return v, errMisplacedKey
+	}
+	return v, &UnauthorizedError{err.Error()}
+}
+
+// admitOpen admits a network client of an open relay.
+func (d *Door) admitOpen(v Client) (Client, error) {
+	if d.OpenGrant != nil {
 		v.Grant = d.OpenGrant()
 	}
 	return v, v.Grant.Err()

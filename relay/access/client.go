@@ -19,7 +19,7 @@ type Visitor struct {
 	Space    string     // space that the client works in
 	Key      string     // ID of the client's key; empty if none
 	Remote   netip.Addr // client address
-	Loopback bool       // Remote is a loopback address
+	Loopback bool       // Remote is a loopback address, and the client does not count as a network client
 	Owner    bool       // the client sent the owner token or a valid administrator key
 	Secure   bool       // the client uses TLS
 	Proxied  bool       // the request came through a trusted proxy

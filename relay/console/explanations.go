@@ -274,6 +274,28 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "unauthorized",
+		when:  saying(cause.OtherUser),
+		title: "Another account of this computer was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "Give its app a key from “hearth keys add”. Or, to let the account read and write every space, add it to local_users in settings.json and restart Hearth.",
+	},
+	{
+		code:    "unauthorized",
+		when:    saying(cause.NoSocket),
+		title:   "Hearth could not tell a local app's account.",
+		cause:   "The app tried to {action} without a key. It has disconnected at once, or runs in a virtual machine.",
+		hint:    "If the app does not work, make it wait for the response, or give it a key from “hearth keys add”.",
+		routine: true,
+	},
+	{
+		code:  "unauthorized",
+		when:  saying(cause.UnknownUser),
+		title: "An unknown account of this computer was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "Give its app a key from “hearth keys add”. Or, to let all accounts read and write every space, add \"*\" to local_users in settings.json and restart Hearth.",
+	},
+	{
+		code:  "unauthorized",
 		when:  func(r Refusal) bool { return r.Key != "" },
 		title: "A device's key was refused.",
 		cause: "It tried to {action}.{reason}",

@@ -29,6 +29,7 @@ const (
 	HookBroken      = "hook_broken"
 	HeldRuns        = "held_runs"
 	ChannelBroken   = "channel_broken"
+	EveryAccount    = "every_account"
 	NoLANAddress    = "no_lan_address"
 	NotAnnounced    = "not_announced"
 	Open            = "open"
@@ -153,6 +154,7 @@ var Catalog = []Kind{
 	{BackupDiskAway, Notice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup."},
 	{NoLANAddress, Notice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens."},
 	{NotAnnounced, Notice, 0, "not announced", "The relay is not announced, so devices cannot find it.", ""},
+	{EveryAccount, Notice, 0, "open to every account", "Every account of the relay's computer can read and write without a key.", `The system does not tell Hearth who connects. If other people use that computer, set "require_keys": true in settings.json. Otherwise "local_users": ["*"] hides this notice.`},
 	{Open, Notice, 0, "open to this network", "Anyone on this network can read and write.", "No key is required. Use this only if you trust every device."},
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/admin/problem"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -60,6 +61,8 @@ type Relay struct {
 	IsOpen func() bool
 	// RequiresKeys reports whether every client needs a key.
 	RequiresKeys func() bool
+	// AdmitsEveryAccount reports whether no account of this computer needs a key, for lack of a lookup.
+	AdmitsEveryAccount func() bool
 	// Failure returns the error of background work on the database, or nil.
 	Failure func() error
 	// OwnMassChanges returns the IDs of the mass changes of the folders that use the relay's data folder.
@@ -136,6 +139,9 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
 	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {
 		o.Warnings = append(o.Warnings, forwarderWarning)
+	}
+	if svc.relay.AdmitsEveryAccount() {
+		o.Notices = append(o.Notices, problem.New(problem.EveryAccount, "", "").Warning())
 	}
 	o.Warnings = append(o.Warnings, svc.storageWarnings(o, err)...)
 	return o, nil
