@@ -157,6 +157,10 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 		own = append(own, down)
 	}
 
+	if s.EveryAccount {
+		own = append(own, problem.New(problem.EveryAccount, "Every account of this computer can use the link without a key.", ""))
+	}
+
 	var relay *statusJSON
 	if s.Report.Admin && connected {
 		relay, _ = c.read(ctx, folder) // the relay's report is enough

@@ -50,6 +50,7 @@ func warnIgnoredVariables(command *kong.Context, folder string) {
 	for key := range new(File).fields() {
 		cures[variableName(key)] = settingCure(key, folder)
 	}
+	delete(cures, localUsersVariable) // it has no flag
 	for _, flag := range command.Flags() {
 		for _, name := range flag.Envs {
 			cures[variableName(flag.Name)] = "use " + name
@@ -59,7 +60,7 @@ func warnIgnoredVariables(command *kong.Context, folder string) {
 	warnOfVariables(command.Stderr, cures)
 }
 
-// WarnOfLinkVariables warns of each variable that is named after a setting of a link. A link reads none of them.
+// WarnOfLinkVariables warns of each variable that is named after a setting of a link, but that a link does not read.
 func WarnOfLinkVariables(w io.Writer, folder string) {
 	cures := map[string]string{portVariable: "use --listen", listenVariable: "use --listen"}
 	for _, key := range []string{"allowed_origins", "hosts", "log_level", "require_keys"} {

@@ -64,6 +64,7 @@ type File struct {
 	AllowedOrigins []string
 	TrustedProxies []netip.Prefix
 	RequireKeys    *bool
+	LocalUsers     []string
 	Quotas         map[string]uint64 // bytes by space
 	Automations    *Automations
 
@@ -124,7 +125,7 @@ func readError(err error) error {
 // fields maps each known key to a pointer to its field.
 func (f *File) fields() map[string]any {
 	fields := map[string]any{
-		"hosts": &f.Hosts, "allowed_origins": &f.AllowedOrigins, "trusted_proxies": &f.TrustedProxies,
+		"hosts": &f.Hosts, "allowed_origins": &f.AllowedOrigins, "trusted_proxies": &f.TrustedProxies, "local_users": &f.LocalUsers,
 		"tls_cert": &f.TLSCert, "tls_key": &f.TLSKey, "quotas": &f.Quotas, "automations": &f.Automations,
 		"offsite_bucket": &f.OffsiteBucket, "offsite_endpoint": &f.OffsiteEndpoint, "offsite_region": &f.OffsiteRegion,
 		"offsite_every": &f.OffsiteEvery, "offsite_keep": &f.OffsiteKeep, "offsite_limit": &f.OffsiteLimit,

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hearth/internal/base/input"
+	"hearth/internal/connect/localuser"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
@@ -139,6 +140,9 @@ func (f *File) decode(key string) (warnings []string, err error) {
 	case "allowed_origins":
 		f.AllowedOrigins = cleanList(f.AllowedOrigins)
 		return unmatchable(f.AllowedOrigins), checkOrigins(f.AllowedOrigins)
+	case "local_users":
+		f.LocalUsers = cleanUsers(f.LocalUsers)
+		return nil, localuser.Validate(f.LocalUsers)
 	case "automations":
 		return nil, f.Automations.Validate()
 	case "offsite_keep":

@@ -12,6 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"hearth/internal/connect/localuser"
 	"hearth/relay/console"
 )
 
@@ -78,6 +79,9 @@ func Load(o Overrides) (Settings, error) {
 	}
 	if err := checkHosts(s.Hosts()); err != nil {
 		return Settings{}, s.invalidSetting("hosts", "hosts", o.hosts.Origin, err)
+	}
+	if err := localuser.Validate(s.LocalUsers()); err != nil { // the file's own list is valid
+		return Settings{}, fmt.Errorf("%s: %w", localUsersVariable, err)
 	}
 	if err := checkTLSFiles(s.TLSFiles()); err != nil {
 		return Settings{}, err

@@ -24,6 +24,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/connect/localuser"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 	"hearth/relay/guard"
@@ -41,7 +42,7 @@ const drainTimeout = time.Second
 
 // Options configures [Open].
 type Options struct {
-	Settings config.Settings   // only the folder, hosts, allowed_origins and require_keys apply
+	Settings config.Settings   // only the folder, hosts, allowed_origins, local_users and require_keys apply
 	Listen   config.ListenAddr // must be a loopback address
 	Logger   *slog.Logger
 	Window   bool // whether this process shows a window
@@ -51,6 +52,7 @@ type Options struct {
 type Link struct {
 	folder      string
 	requireKeys bool
+	localUsers  *localuser.Policy
 	window      bool
 	log         *slog.Logger
 	lock        *flock.Flock
@@ -96,8 +98,12 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 	if err != nil {
 		return nil, err
 	}
+	localUsers, err := localuser.New(o.Settings.LocalUsers())
+	if err != nil {
+		return nil, err
+	}
 	l := &Link{
-		folder: o.Settings.Folder.Value, requireKeys: o.Settings.RequireKeys(),
+		folder: o.Settings.Folder.Value, requireKeys: o.Settings.RequireKeys(), localUsers: localUsers,
 		window: o.Window, log: o.Logger, token: rand.Text(), adminToken: rand.Text(), stopMonitor: func() {},
 		checked: make(chan struct{}), recheck: make(chan struct{}, 1), failed: make(chan error, 1),
 	}

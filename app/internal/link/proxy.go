@@ -53,7 +53,8 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case command && r.URL.Path == remote.LinkStatePath:
 		l.recheckIfUnreachable()
-		sendJSON(w, http.StatusOK, remote.LinkState{LinkState: l.State(), Report: l.DeviceStatus()})
+		everyAccount := l.localUsers.Unenforced() && !l.requireKeys
+		sendJSON(w, http.StatusOK, remote.LinkState{LinkState: l.State(), Report: l.DeviceStatus(), EveryAccount: everyAccount})
 		return
 	case adminPath && !asAdmin:
 		refuse(w, r, protocol.Forbidden, "the link's owner token is required: find it in run.json in the data folder")
@@ -74,7 +75,14 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	case asAdmin:
 		authorization = []string{"Bearer " + c.AdminKey}
-	case keyless, command:
+	case command:
+		authorization = []string{"Bearer " + c.Key}
+	case keyless:
+		if err := l.checkLocalUser(r); err != nil {
+			l.log.Info("refusal", "code", protocol.Unauthorized, "error", err)
+			refuse(w, r, protocol.Unauthorized, err.Error())
+			return
+		}
 		authorization = []string{"Bearer " + c.Key}
 	}
 	if command && r.Header.Get(access.SpaceHeader) == access.DefaultSpace {
@@ -94,6 +102,15 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 		l.recheckIfUnreachable()
 		refuse(w, r, protocol.Busy, cmp.Or(s.Message, "the link is stopping"))
 	}
+}
+
+// checkLocalUser returns why the account behind r may not borrow the link's key, or nil. Every
+// account may monitor the relay.
+func (l *Link) checkLocalUser(r *http.Request) error {
+	if r.URL.Path == "/health" || r.URL.Path == "/metrics" {
+		return nil
+	}
+	return l.localUsers.Check(r)
 }
 
 func hasToken(r *http.Request, token string) bool {

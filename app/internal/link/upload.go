@@ -6,6 +6,7 @@ import (
 	"net/http/httptrace"
 
 	"hearth/internal/base/wake"
+	"hearth/internal/connect/localuser"
 	"hearth/internal/connect/locate"
 )
 
@@ -13,7 +14,7 @@ import (
 type connKey struct{}
 
 func withConn(ctx context.Context, conn net.Conn) context.Context {
-	return context.WithValue(ctx, connKey{}, conn)
+	return context.WithValue(localuser.ConnContext(ctx), connKey{}, conn)
 }
 
 // watchUpload returns a context for forwarding a large body. It ends as soon as the app resets its

@@ -24,6 +24,9 @@ const UpstreamHeader = "Hearth-Upstream"
 type LinkState struct {
 	console.LinkState
 	Report admin.DeviceStatus `json:"report,omitzero"`
+
+	// EveryAccount means that the link lends its key to all accounts, because its system cannot tell them apart.
+	EveryAccount bool `json:"every_account,omitempty"`
 }
 
 // LinkedError reports that a link runs on the data folder instead of a relay.

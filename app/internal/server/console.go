@@ -32,7 +32,7 @@ func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
 	defer srv.mu.Unlock()
 	o.Name, o.Open, o.Shared = srv.run.Name, srv.run.Open, srv.run.Shared
 	o.URLs = slices.Clone(srv.run.URLs)
-	o.Notices = srv.notices()
+	o.Notices = append(o.Notices, srv.notices()...)
 	return o, err
 }
 

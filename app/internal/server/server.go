@@ -88,7 +88,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		Name: values.Name.Value, Version: o.Version, Logger: o.Logger, TLSCert: cert, TLSKey: key,
 		HostNames: func() []string { return n.Hosts() },
 		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
-		RequireKeys: s.RequireKeys(), Quotas: s.Saved.Quotas,
+		RequireKeys: s.RequireKeys(), LocalUsers: s.LocalUsers(), Quotas: s.Saved.Quotas,
 		Backups: s.BackupPlan(), Offsite: s.OffsitePlan(), Happenings: s.SystemEvents(), Automations: automations,
 	})
 	if err != nil {
