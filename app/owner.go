@@ -31,7 +31,10 @@ func runAsOwner(ctx context.Context, command *kong.Context) error {
 		if os.Geteuid() != caller && flag.Target.String() != "" {
 			flag.Target.SetString(folder) // the owner has another "~/", and may lack access to "."
 		}
-		noteFolder(ctx, folder)
+		noteFolder(folder)
+		if err := checkUnlocked(ctx, folder); err != nil {
+			return err
+		}
 		data = folder
 	}
 

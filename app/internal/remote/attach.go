@@ -79,6 +79,12 @@ func FindUnlocked(ctx context.Context, folder string) *RunFile {
 	} else if !cause.Has[*LinkedError](err) {
 		return nil
 	}
+
+	// A process that is stopping still answers, but has removed the file.
+	now := appstate.ReadOptional[*RunFile](folder, RunFileName, nil)
+	if now == nil || now.Token != run.Token {
+		return nil
+	}
 	return run
 }
 

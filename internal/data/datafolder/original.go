@@ -30,6 +30,9 @@ func RecordPath(dir string) error {
 	return durable.WriteFile(filepath.Join(dir, pathFile), []byte(path))
 }
 
+// HasRecordedPath reports whether dir has the path that [Original] needs to recognize a copy.
+func HasRecordedPath(dir string) bool { return recordedPath(dir) != "" }
+
 func recordedPath(dir string) string {
 	path, _ := os.ReadFile(filepath.Join(dir, pathFile)) // releases up to 0.7 record none
 	return string(path)
