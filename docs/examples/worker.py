@@ -6,14 +6,19 @@
 The worker claims a run, sends heartbeats while it works, and reports the result.
 If it dies, another worker resumes from the last checkpoint. Start any number of
 workers: only one holds a run at a time.
+
+Under another account than the relay's, set HEARTH_KEY to an access key.
 """
 
 import http.client
 import json
+import os
+import re
 import sys
 import threading
 import time
 import urllib.error
+import urllib.parse
 import urllib.request
 from collections.abc import Callable
 
@@ -35,6 +40,21 @@ def process(work: dict, save: Callable[[str, object], None]) -> dict:
     return {"notes": notes}
 
 
+def request_headers(url: str) -> dict[str, str]:
+    """Return the headers for the relay at url, with the key in HEARTH_KEY, if any."""
+    headers = {"Content-Type": "application/json"}
+    key = os.environ.get("HEARTH_KEY", "").strip()
+    if not key:
+        return headers
+    if not re.fullmatch(r"efema_[0-9a-f]{64}", key):
+        sys.exit('HEARTH_KEY is not an access key: create one with "hearth keys add"')
+    relay = urllib.parse.urlsplit(url)
+    local = relay.hostname in ("127.0.0.1", "::1", "localhost")
+    if relay.scheme != "https" and not local:
+        sys.exit("an access key needs https://, except on this computer")
+    return headers | {"Authorization": f"Bearer {key}"}
+
+
 class Refused(Exception):
     """A permanent refusal, usually because the lease was lost."""
 
@@ -42,13 +62,14 @@ class Refused(Exception):
 class Relay:
     def __init__(self, url: str, stream: str) -> None:
         self.stream = f"{url}/reflex/v1/streams/{stream}"
+        self.headers = request_headers(url)
 
     def post(self, path: str, **body: object) -> dict | None:
         """Send a request, with retries, and return the response."""
         request = urllib.request.Request(
             f"{self.stream}/{path}",
             json.dumps(body).encode(),
-            {"Content-Type": "application/json"},
+            self.headers,
         )
         pause = 0.1
         while True:
