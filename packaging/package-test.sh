@@ -287,6 +287,21 @@ run_probe() {
 	ok "an exec action uses D-Bus and executable memory, with the data in $1"
 }
 
+# accounts checks that the running system unit admits the person only as a member of its group.
+accounts() {
+	local sync=(env HEARTH_KEYRING=off HEARTH_DATA=/home/person/beside/data hearth sync /home/person/beside/Letters
+		--stream letters --passphrase-file /home/person/beside/passphrase --relay "$hearth" --once --yes)
+	as_person sh -ec 'cd; mkdir -p beside/Letters; echo "a passphrase for letters" >beside/passphrase'
+	! as_person "${sync[@]}" >"$folder/accounts.log" 2>&1 || fail "another account syncs without a key"
+	[[ $(sudo_hearth refusals) == *"user person of this computer"* ]] || fail "the refusal does not name the account"
+
+	inside usermod --append --groups hearth person
+	as_person "${sync[@]}" >"$folder/accounts.log" 2>&1 || fail "$(<"$folder/accounts.log")"
+	inside gpasswd --delete person hearth >/dev/null
+	as_person rm -r /home/person/beside
+	ok "the system unit refuses another account until it joins the group hearth"
+}
+
 # system tests the system unit.
 system() {
 	local before
@@ -301,6 +316,7 @@ system() {
 	eventually holds machine
 	ok "the system unit keeps its data across an upgrade"
 
+	accounts
 	restore "the user hearth"
 	share
 	allow_probe /var/lib/hearth

@@ -60,6 +60,7 @@ setup() {
 	export HOME=$scratch TMPDIR=$scratch USER='Test User' LC_ALL=C.UTF-8 WINEPREFIX=$scratch/wine WINEDEBUG=-all
 	export WINEDLLOVERRIDES='mscoree,mshtml,winemenubuilder.exe=;bcryptprimitives,powershell.exe=n'
 	unset "${!XDG_@}" "${!HEARTH_@}" WAYLAND_DISPLAY
+	export HEARTH_LOCAL_USERS='*' # curl is a Linux program, so Wine knows no account for it
 	mkdir "$WINEPREFIX"
 	wineserver --persistent
 	limit=600 win wineboot --init >"$folder/wine.log" 2>&1

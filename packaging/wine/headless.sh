@@ -48,12 +48,25 @@ test_commands() {
 	ok "the data folder is private"
 }
 
+# test_accounts restarts the relay with the default local_users.
+test_accounts() {
+	kill_relay
+	HEARTH_LOCAL_USERS='' start_relay
+	prints 'needs an access key' curl --silent --noproxy '*' --max-time "$limit" "$url/v1/limits"
+
+	mkdir Own
+	echo 'a passphrase for the test' >own-passphrase
+	hearth sync Own --stream own --passphrase-file own-passphrase --once --yes --relay "$url" --data 'C:\own-data' >/dev/null
+	ok "only a program of the relay's account needs no key"
+}
+
 unset DISPLAY
 setup
 start_relay
 test_recovery
 test_commands
 test_pairing --relay 192.0.2.2:2451
+test_accounts
 for program in "$folder"/*.test.exe; do
 	prints '--- PASS' win "$program" -test.v -test.run '^TestWindows|^TestExec$'
 	ok "${program##*/}"
