@@ -197,7 +197,7 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 		return "View phones", shell.Link{To: shell.ToPhones}
 	case console.WarningDeviceSilent:
 		return "View devices", shell.Link{To: shell.ToDevices}
-	case console.WarningForwarded, problem.Open:
+	case console.WarningForwarded, problem.EveryAccount, problem.Open:
 		return "Settings", toTab(settings.AdvancedTab)
 	case console.WarningDuplicateID, problem.Exposed, problem.NoLANAddress, problem.NotAnnounced:
 		return "View network", shell.Link{To: shell.ToNetwork}
