@@ -162,6 +162,7 @@ func (w *world) verify() {
 }
 
 func (w *world) start(dir string) {
+	w.options.LocalUsers = []string{"*"} // hooks pass requests on after their client has gone, and a lookup is slow under Wine
 	r, err := relay.Open(w.t.Context(), dir, w.options)
 	check(w.t, err)
 	w.dir = dir
