@@ -11,4 +11,4 @@ import (
 const superuserID = "0"
 
 // processID returns the ID of this process's account.
-func processID() (string, error) { return strconv.Itoa(os.Geteuid()), nil } //nolint:unparam // it can fail on Windows
+func processID() (string, error) { return strconv.Itoa(os.Geteuid()), nil }

@@ -34,7 +34,7 @@ type Policy struct {
 }
 
 // New returns the policy for a list of account names, IDs, "@group" and "*". An entry that names
-// nobody is no error, because a list may name the groups of several systems.
+// no account is not an error, because a list may name the groups of several systems.
 func New(entries []string) (*Policy, error) {
 	if err := Validate(entries); err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func (p *Policy) AdmitsAll() bool { return p.blind || slices.Contains(p.entries,
 // Unenforced reports whether p admits accounts that its list excludes, because this system has no lookup.
 func (p *Policy) Unenforced() bool { return p.blind && !slices.Contains(p.entries, everyone) }
 
-// admits reads the user database anew, so that a new member of a group needs no restart.
+// admits reads the user database on each call, so that a new member of a group needs no restart.
 func (p *Policy) admits(id string) bool {
 	if id == p.self || id == superuserID || slices.Contains(p.entries, id) {
 		return true
