@@ -29,6 +29,7 @@ type Store interface {
 
 	// Page reads entries after a cursor. It returns *NotFoundError, *ReplacedError,
 	// *AheadError, *DivergedError, *CorruptError, ErrClosed or the context's error.
+	// It checks the links of events, and leaves those of opaque entries to the client.
 	Page(ctx context.Context, r Read) (Page, error)
 
 	// Heads returns the state of each named stream from one snapshot, in the order of
@@ -43,14 +44,14 @@ type Store interface {
 
 	// Back reads entries before a position, newest first. If before is 0, it starts at
 	// the head. It stops at limit entries or at the byte limit of a page, but returns at
-	// least one entry if any exists. It returns the same errors as Page.
+	// least one entry if any exists. It checks their links, and returns the same errors as Page.
 	Back(ctx context.Context, ref Ref, before uint64, limit int) ([]Record, error)
 
 	// Epochs lists the starts of at most limit epochs, newest first. It returns the same
 	// errors as Page.
 	Epochs(ctx context.Context, ref Ref, limit int) ([]EpochStart, error)
 
-	// Record returns one entry, or a *NotFoundError.
+	// Record returns one entry, or a *NotFoundError. It checks the entry's link.
 	Record(ctx context.Context, ref Ref, seq uint64) (Record, error)
 
 	// Runs reads about 1 MiB of segments in the range (after, head], in order. after must

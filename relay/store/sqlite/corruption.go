@@ -13,6 +13,9 @@ import (
 	"zombiezen.com/go/sqlite"
 )
 
+// wrongLink is the reason given for an entry that was altered after it was written.
+const wrongLink = "link does not match the hash chain"
+
 // corruptionSet holds the streams found corrupt since the store was opened. Operations on
 // them fail; other streams are unaffected.
 type corruptionSet struct {

@@ -30,11 +30,12 @@ func (r *Reader) Page(ctx context.Context, req store.Read) (page store.Page, err
 		if err := checkCursor(s, req); err != nil {
 			return err
 		}
-		known := req.After == nil || r.tails.isPageEnd(cached, req.After)
 		if page = emptyPage(s, req); page.Last > 0 && req.After == nil && req.Entries <= 0 {
 			page.Link, err = r.linkAt(conn, s, page.Last)
 			return err
 		}
+		linkUnused := req.After == nil && s.Kind != store.Events
+		known := linkUnused || r.tails.isPageEnd(cached, req.After)
 		if err := r.fill(conn, s, req, &page, known); err != nil {
 			return err
 		}
@@ -111,8 +112,8 @@ func checkCursor(s streamRow, req store.Read) error {
 	return nil
 }
 
-// fill reads the entries after the cursor into page. It verifies the cursor's link unless
-// the cursor is at the head or checked is set.
+// fill reads the entries after the cursor into page. Unless checked is set, it starts with
+// the entry at the cursor, whose link must match the cursor and precedes the page.
 func (r *Reader) fill(conn *connection, s streamRow, req store.Read, page *store.Page, checked bool) (err error) {
 	if page.Last == s.Head || req.Entries <= 0 {
 		return nil
@@ -135,11 +136,13 @@ func (r *Reader) fill(conn *connection, s streamRow, req store.Read, page *store
 	return err
 }
 
-// collect adds the segments that stmt selects to page until it is full.
+// collect adds the segments that stmt selects to page until it is full. It checks the links
+// of events, because their readers get no links. Clients check opaque entries themselves.
 func (r *Reader) collect(stmt *sqlite.Stmt, s streamRow, req store.Read, page *store.Page) error {
 	corrupt := func(seq uint64, reason string) error {
 		return r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: seq, Reason: reason})
 	}
+	start := page.Cursor()
 	b := newPageBuilder(page, req)
 	for next := uint64(0); !b.full; {
 		more, err := stmt.Step()
@@ -166,10 +169,29 @@ func (r *Reader) collect(stmt *sqlite.Stmt, s streamRow, req store.Read, page *s
 			if req.After != nil && at.Link != req.After.Link {
 				return &store.DivergedError{Ref: s.Ref, Seq: page.Last}
 			}
+			start.Link = at.Link
 			body = rest
 		}
 		if err := b.add(seg, body, seg.last() == s.Head); err != nil {
 			return corrupt(page.Last+1, err.Error())
+		}
+	}
+
+	if s.Kind != store.Events {
+		return nil
+	}
+	return r.checkPage(s.Ref, start, page)
+}
+
+// checkPage checks that the entries of page continue the hash chain from start.
+func (r *Reader) checkPage(ref store.Ref, start protocol.Cursor, page *store.Page) error {
+	chain := protocol.NewChain(start.Seq, start.Link)
+	for e, err := range page.All() {
+		if err != nil {
+			return r.corruption.record(&store.CorruptError{Ref: ref, Seq: chain.Seq() + 1, Reason: err.Error()})
+		}
+		if chain.Next(e.Epoch, e.Data) != e.Link {
+			return r.corruption.record(&store.CorruptError{Ref: ref, Seq: e.Seq, Reason: wrongLink})
 		}
 	}
 	return nil

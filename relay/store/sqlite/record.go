@@ -94,7 +94,7 @@ func (r *Reader) epochAt(conn *connection, s streamRow, seq uint64) (uint32, err
 }
 
 // readBackward reads entries from last downwards, up to limit entries or the byte limit
-// of a page.
+// of a page. It checks their links.
 func (r *Reader) readBackward(conn *connection, s streamRow, last uint64, limit int) (list []store.Record, err error) {
 	if last == 0 || limit <= 0 {
 		return nil, nil
@@ -103,6 +103,7 @@ func (r *Reader) readBackward(conn *connection, s streamRow, last uint64, limit 
 	stmt.BindInt64(1, segmentID(s.key, 1))
 	stmt.BindInt64(2, segmentID(s.key, last))
 	defer func() { err = errors.Join(err, stmt.Reset()) }()
+	var seg segmentRow
 	for budget := protocol.MaxPageData; last > 0 && len(list) < limit && budget > 0; {
 		more, err := stmt.Step()
 		if err != nil {
@@ -111,7 +112,8 @@ func (r *Reader) readBackward(conn *connection, s streamRow, last uint64, limit 
 		if !more {
 			return nil, r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: last, Reason: "entries are missing"})
 		}
-		records, err := entriesUpTo(scanSegment(stmt), last, limit-len(list))
+		seg = scanSegment(stmt)
+		records, err := entriesUpTo(seg, last, limit-len(list))
 		if err != nil {
 			return nil, r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: last, Reason: err.Error()})
 		}
@@ -122,6 +124,10 @@ func (r *Reader) readBackward(conn *connection, s streamRow, last uint64, limit 
 			budget -= len(e.Data)
 		}
 		last = records[0].Seq - 1
+	}
+
+	if err := r.newLinkChecker(conn, s).checkRecords(list, seg); err != nil {
+		return nil, err
 	}
 	return list, nil
 }

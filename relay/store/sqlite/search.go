@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -98,6 +99,25 @@ func (c *linkChecker) search(from, to uint64, skip func(store.Segment) (skipped,
 	return cmp.Or(linkErr, err)
 }
 
+// checkRecords checks consecutive records, which are given newest first. oldest is the segment
+// of the last record. If it also holds the link before the records, it saves a query.
+func (c *linkChecker) checkRecords(records []store.Record, oldest segmentRow) error {
+	if before := records[len(records)-1].Seq - 1; before >= oldest.first {
+		e, _, err := oldest.skipTo(oldest.body, before)
+		if err != nil {
+			return c.corrupt(before, err.Error())
+		}
+		c.chain.Move(before, e.Link)
+	}
+
+	for _, record := range slices.Backward(records) {
+		if err := c.check(record.Entry); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (c *linkChecker) check(e protocol.Entry) error {
 	if before := e.Seq - 1; c.chain.Seq() != before {
 		link, err := c.linkAt(before)
@@ -108,7 +128,7 @@ func (c *linkChecker) check(e protocol.Entry) error {
 	}
 
 	if c.chain.Next(e.Epoch, e.Data) != e.Link {
-		return c.corrupt(e.Seq, "link does not match the hash chain")
+		return c.corrupt(e.Seq, wrongLink)
 	}
 	return nil
 }
