@@ -41,7 +41,8 @@ func TestAdministratorCommands(t *testing.T) {
 	}
 
 	files, photos, backups := t.TempDir(), t.TempDir(), t.TempDir()
-	rule := write(filepath.Join(files, "rule.json"), `{"name":"bell","streams":["door"],"when":{"filter":{"kind":"on","types":["ring"]}},"then":{"action":"worker"}}`)
+	rule := write(filepath.Join(files, "rule.json"), `{"name":"bell","streams":["door"],"when":{"filter":{"kind":"on","types":["ring"]}},`+
+		`"then":{"action":"webhook","params":{"url":"http://localhost/T0KEN"}}}`)
 	for _, step := range []struct {
 		code       int
 		want, args string
@@ -58,7 +59,9 @@ func TestAdministratorCommands(t *testing.T) {
 		{0, "", "alerts"},
 		{0, "bell", "rules apply " + rule},
 		{0, "bell", "rules list --space family"},
+		{0, "unchanged", "rules apply " + rule},
 		{0, "", "rules disable bell"},
+		{0, "T0KEN", "rules show bell"},
 		{0, "", "types add ring " + write(filepath.Join(files, "schema.json"), "{}")},
 		{0, "", `publish notes {"type":"a"} --space default`},
 		{0, "notes", "streams"},
@@ -108,6 +111,7 @@ func TestAdministratorCommands(t *testing.T) {
 	laptop.Run(1, "hearth keys admin", "rules", "enable", "bell")
 	laptop.Run(1, "on the relay's computer", "erase", "notes")
 	laptop.Run(0, "bell", "rules", "list")
+	laptop.Run(0, "hidden:", "rules", "show", "bell")
 	laptop.Run(0, `{"type":"b"}`, "read", "house", "--match", "B", "--since", "1h")
 	reading, readPrints := laptop.Start("read", "house", "--follow", "--cursor-file", filepath.Join(files, "cursor"))
 	readPrints(`{"type":"b"}`)

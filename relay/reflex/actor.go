@@ -133,11 +133,18 @@ type Caller struct {
 
 	ReadOnly bool // may not publish or send commands
 
+	// Restricted takes from the owner the rights to change rules and schedules, and to see
+	// hidden parameters and errors.
+	Restricted bool
+
 	// Cause and Chain are set when the caller acts for a run. Chain is the default
 	// correlation ID of its events; if empty, each starts a new chain.
 	Cause *Causation
 	Chain string
 }
+
+// managesRules reports whether c may change rules and schedules, and see them in full.
+func (c Caller) managesRules() bool { return c.Owner && !c.Restricted }
 
 // ActFor returns a caller that acts on behalf of a run, given as "stream/id". Its events
 // get the run's causation and chain, so the depth limit also stops loops through external

@@ -63,7 +63,7 @@ func (s *Service) operate(ctx context.Context, c Caller, command store.Command, 
 		operator = s.automations.Runs
 	case ReplayRule, AcknowledgeDeadLetter:
 	case InstallRule, UpdateRule, ArchiveRule, PutSchedule, DropSchedule:
-		if !c.Owner {
+		if !c.managesRules() {
 			return nil, nil, errRulesNeedOwner
 		}
 	default:

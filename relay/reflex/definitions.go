@@ -30,7 +30,7 @@ var errRulesNeedOwner = &Rejection{Type: Forbidden, Message: "only the relay's o
 // Apply creates or updates all of the definitions, or none. Repeating it changes nothing.
 // The caller must be the owner.
 func (s *Service) Apply(ctx context.Context, c Caller, d Definitions) (Applied, error) {
-	if !c.Owner {
+	if !c.managesRules() {
 		return Applied{}, errRulesNeedOwner
 	}
 	a, ok := s.automations.Rules.(applier)

@@ -54,7 +54,7 @@ type RuleDue struct {
 type RuleInstalled struct {
 	Rule       string         `json:"rule"`
 	Version    uint64         `json:"version"`
-	Spec       map[string]any `json:"spec"`                 // the rule definition
+	Spec       map[string]any `json:"spec"`                 // the rule definition, without the parameters of a webhook or a program
 	Provenance map[string]any `json:"provenance,omitempty"` // the rule's origin, as given in the command
 }
 

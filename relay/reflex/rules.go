@@ -19,9 +19,14 @@ func (s *Service) Rules(ctx context.Context, c Caller) ([]RuleVersion, error) {
 	}
 	out := []RuleVersion{}
 	for _, r := range list {
-		if !r.Archived {
-			out = append(out, toRuleVersion(r))
+		if r.Archived {
+			continue
 		}
+		v, err := c.showRule(r)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, v)
 	}
 	return out, nil
 }
@@ -39,7 +44,10 @@ func (s *Service) RuleHistory(ctx context.Context, c Caller, rule string, before
 	}
 	out := make([]RuleVersion, len(list))
 	for i, r := range list {
-		out[i] = toRuleVersion(r)
+		out[i], err = c.showRule(r)
+		if err != nil {
+			return nil, err
+		}
 	}
 	return out, nil
 }
@@ -53,15 +61,23 @@ func (s *Service) Rule(ctx context.Context, c Caller, rule string) (RuleVersion,
 	if len(list) == 0 {
 		return RuleVersion{}, &store.UnknownRuleError{Space: c.Space, Name: rule}
 	}
-	return toRuleVersion(list[0]), nil
+	return c.showRule(list[0])
 }
 
-// toRuleVersion converts a stored rule to its wire form.
-func toRuleVersion(r store.Rule) RuleVersion {
+// showRule converts a stored rule to its wire form, as c may see it.
+func (c Caller) showRule(r store.Rule) (RuleVersion, error) {
+	if !c.managesRules() {
+		hidden, err := HideParams(r.Spec)
+		if err != nil {
+			return RuleVersion{}, fmt.Errorf("hide the parameters of rule %.100q: %w", r.Name, err)
+		}
+		r.Spec = hidden
+	}
+
 	return RuleVersion{
 		Rule: r.Spec, Version: r.Version, Archived: r.Archived, Provenance: orNull(r.Provenance), Actor: orNull(r.Actor),
 		Reason: stringOrNil(r.Reason), At: r.At,
-	}
+	}, nil
 }
 
 // WatchedStreams lists the streams in the caller's space that rules evaluate or have

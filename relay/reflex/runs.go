@@ -45,7 +45,7 @@ func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery)
 	}
 	page := RunPage{Runs: make([]Run, len(list))}
 	for i, run := range list {
-		page.Runs[i] = ShowRun(run)
+		page.Runs[i] = c.ShowRun(run)
 		page.Next = run.Number
 	}
 	if len(list) < limit && len(list) > 0 {
@@ -68,11 +68,12 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full boo
 	if err != nil {
 		return Run{}, err
 	}
-	out := ShowRun(run)
+	out := c.ShowRun(run)
 	out.Attempts = make([]RunAttempt, len(run.Attempts))
 	for i, a := range run.Attempts {
+		text := c.showError(a.Error, a.Reason)
 		out.Attempts[i] = RunAttempt{
-			Attempt: a.Number, StartedAt: a.Started, EndedAt: timeOrNil(a.Ended), Error: stringOrNil(a.Error), Reason: stringOrNil(a.Reason),
+			Attempt: a.Number, StartedAt: a.Started, EndedAt: timeOrNil(a.Ended), Error: stringOrNil(text), Reason: stringOrNil(a.Reason),
 		}
 	}
 	if run.Checkpoints > 0 {
@@ -84,8 +85,10 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full boo
 	return out, nil
 }
 
-// ShowRun converts a stored run to its wire form, without attempts and checkpoint.
-func ShowRun(run store.RuleRun) Run {
+// ShowRun converts a stored run to its wire form, as c may see it, without attempts and
+// checkpoint.
+func (c Caller) ShowRun(run store.RuleRun) Run {
+	run.Error = c.showRunError(run)
 	out := Run{
 		ID: run.ID, Rule: run.Rule, ScopeKey: run.ScopeKey, Scope: run.Scope, FiredSeq: run.FiredSeq, Matched: append([]uint64{}, run.Matched...),
 		CorrelationID: run.Chain, Depth: run.Depth, Status: run.Status.String(), Held: run.Held, AttemptCount: run.Tried,
@@ -113,8 +116,9 @@ func (s *Service) Letters(ctx context.Context, c Caller, stream string, q DeadLe
 	}
 	page := DeadLetterPage{Letters: make([]DeadLetter, len(list))}
 	for i, l := range list {
+		text := c.showError(l.Error, l.Reason)
 		page.Letters[i] = DeadLetter{
-			Number: l.Number, Rule: l.Rule, Seq: l.Seq, RunID: stringOrNil(l.RunID), Error: l.Error, Reason: stringOrNil(l.Reason), At: l.At,
+			Number: l.Number, Rule: l.Rule, Seq: l.Seq, RunID: stringOrNil(l.RunID), Error: text, Reason: stringOrNil(l.Reason), At: l.At,
 		}
 	}
 	if len(list) == limit {

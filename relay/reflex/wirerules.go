@@ -9,7 +9,7 @@ import (
 
 // RuleVersion is a version of a rule.
 type RuleVersion struct {
-	Rule       json.RawMessage `json:"rule"` // the rule definition, with defaults filled in
+	Rule       json.RawMessage `json:"rule"` // the rule definition, with defaults filled in; only the owner sees the parameters of a webhook or a program
 	Version    uint64          `json:"version" jsonschema:"minimum=1"`
 	Archived   bool            `json:"archived"`                     // true if this version archived the rule
 	Provenance json.RawMessage `json:"provenance"`                   // the rule's origin as given in the command, or null

@@ -71,6 +71,7 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 		if c.Space == access.DefaultSpace && (f.Space == nil || !linked.State.Report.Admin) {
 			c.Space = linked.State.Space
 		}
+		c.OnAdministrator = linked.State.Report.Admin
 		c.admin = c.Space != linked.State.Space
 		return c, nil
 	}
@@ -116,6 +117,9 @@ type Client struct {
 
 	// WaitForSpace, if set, selects the errors of a full disk that [Client.Retry] also waits out.
 	WaitForSpace func(error) bool
+
+	// OnAdministrator is set if the client uses a link whose last report had an administrator's rights.
+	OnAdministrator bool
 
 	admin bool // whether requests through a link need an administrator
 }

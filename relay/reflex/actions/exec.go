@@ -94,7 +94,7 @@ func (r execAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	command.Stdout, command.Stderr, command.WaitDelay = &stdout, &stderr, waitDelay
 	err := runProcess(command)
 	if ctxErr := ctx.Err(); err != nil && ctxErr != nil {
-		f := &Failure{Reason: "ended", Err: fmt.Errorf("program %s was stopped: %w", r.program, ctxErr)}
+		f := &Failure{Reason: "ended", Err: fmt.Errorf("the program was stopped: %w", ctxErr)}
 		if errors.Is(ctxErr, context.DeadlineExceeded) {
 			f.Reason = "timeout"
 		}
@@ -143,7 +143,7 @@ func (r execAction) prepare(ctx context.Context, a *attempt, command *exec.Cmd) 
 		command.Env = append(command.Env, name+"="+text)
 	}
 	if slices.ContainsFunc(slices.Concat(command.Args, command.Env), func(s string) bool { return strings.ContainsRune(s, 0) }) {
-		return permanentf(invalidParams, "an argument or environment variable of program %s contains NUL", r.program)
+		return permanentf(invalidParams, "an argument or environment variable of the program contains NUL")
 	}
 	return nil
 }

@@ -68,6 +68,9 @@ const maxCached = 256
 // Check validates an action against the current settings without executing it. It returns
 // an *UnknownError, or a *rules.InvalidError with paths into the rule.
 func (s *Set) Check(a rules.Action) error {
+	if err := reflex.CheckNotHidden(a); err != nil {
+		return err
+	}
 	_, err := parse(a, new(s.options.Settings()))
 	return err
 }

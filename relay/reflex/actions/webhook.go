@@ -163,8 +163,8 @@ func (w webhookAction) request(ctx context.Context, a *attempt) (*http.Request, 
 		header.Set(contentType, mediaType)
 	}
 	request, err := http.NewRequestWithContext(ctx, w.method, address, bytes.NewReader(body))
-	if err != nil {
-		return nil, permanent(invalidParams, err)
+	if err != nil { // its text would quote the URL
+		return nil, permanentf(invalidParams, "%s: not a valid URL", w.url.path)
 	}
 	request.Header = header
 	return request, nil
@@ -243,9 +243,8 @@ func (w webhookAction) transportFailure(ctx context.Context, err error) error {
 	if untrusted, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return &Failure{Reason: "unreachable", Err: untrustedError(w.url.host, w.url.port, untrusted)}
 	}
-	f := &Failure{Reason: "unreachable", Err: fmt.Errorf("%s did not respond: %w", w.url.host, err)}
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		f.Reason = "timeout"
+		return &Failure{Reason: "timeout", Err: fmt.Errorf("the server did not respond: %w", ctx.Err())}
 	}
-	return f
+	return &Failure{Reason: "unreachable", Err: fmt.Errorf("%s did not respond: %w", w.url.host, err)}
 }

@@ -175,10 +175,8 @@ func (o *request) parseRule(ctx context.Context, text, provenance []byte, isNew 
 	var invalid []rules.FieldError
 	strict := r.Enabled || isNew(r.Name)
 	r.Streams, invalid = o.resolveStreams(ctx, r.Streams, strict)
-	if o.actions != nil && strict {
-		if err := o.actions.Check(r.Then); err != nil {
-			invalid = append(invalid, actionErrors(err)...)
-		}
+	if err := o.checkAction(r.Then, strict); err != nil {
+		invalid = append(invalid, actionErrors(err)...)
 	}
 	p := &proposal{name: r.Name, warning: firstWarning(r.Warnings), provenance: provenance, event: reflex.RuleInstalled{Rule: r.Name}}
 	if p.spec, err = r.MarshalJSON(); err != nil {
@@ -191,7 +189,11 @@ func (o *request) parseRule(ctx context.Context, text, provenance []byte, isNew 
 		return nil, invalidSpec(&rules.InvalidError{What: "rule", Errors: invalid})
 	}
 	p.stream = r.Streams[0]
-	if p.event.Spec, err = rawMembers(p.spec); err != nil {
+	public, err := reflex.HideParams(p.spec)
+	if err != nil {
+		return nil, err
+	}
+	if p.event.Spec, err = rawMembers(public); err != nil {
 		return nil, err
 	}
 	if len(provenance) > 0 {
@@ -202,7 +204,15 @@ func (o *request) parseRule(ctx context.Context, text, provenance []byte, isNew 
 	return p, nil
 }
 
-// actionErrors converts an error of Actions.Check to field errors.
+// checkAction validates an action. Unless strict is set, it refuses only hidden parameters.
+func (o *request) checkAction(a rules.Action, strict bool) error {
+	if o.actions != nil && strict {
+		return o.actions.Check(a)
+	}
+	return reflex.CheckNotHidden(a)
+}
+
+// actionErrors converts an error of checkAction to field errors.
 func actionErrors(err error) []rules.FieldError {
 	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
 		return invalid.Errors

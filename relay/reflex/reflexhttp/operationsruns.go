@@ -40,7 +40,7 @@ func ruleOperations() []Operation {
 		{
 			Method: http.MethodGet, Path: "/rules", ID: "listRules",
 			Summary: "List installed rules",
-			Answer:  Answer{Status: http.StatusOK, Description: "The full rule definitions, sorted by name.", Body: []rules.Rule{}},
+			Answer:  Answer{Status: http.StatusOK, Description: "The rule definitions, sorted by name. Only the owner sees the parameters of a webhook or a program.", Body: []rules.Rule{}},
 		},
 		{
 			Method: http.MethodGet, Path: "/rules/{name}", ID: "getRule",

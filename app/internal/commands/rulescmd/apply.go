@@ -139,7 +139,7 @@ func (r *client) plan(ctx context.Context, all definitions) ([]*planStep, error)
 // existing returns the relay's rules and schedules, keyed by "kind name".
 func (r *client) existing(ctx context.Context) (map[string]json.RawMessage, error) {
 	var list []json.RawMessage
-	if _, err := r.get(ctx, "/rules", &list); err != nil {
+	if _, err := r.asOwner().get(ctx, "/rules", &list); err != nil {
 		return nil, err
 	}
 	var schedules []reflex.ScheduleStatus

@@ -38,16 +38,30 @@ func (f clientFlags) withClient(ctx context.Context, do func(relay *client) erro
 	return automationError(do(&client{relay}))
 }
 
-// asOwner returns a client that may change rules and schedules.
+// asOwner returns a client that may change rules and schedules, and never reads hidden parameters
+// as a placeholder.
 func (r *client) asOwner() *client { return &client{r.AsOwner()} }
 
 // get sends a GET request and decodes the JSON response.
 func (r *client) get(ctx context.Context, path string, into any) (http.Header, error) {
-	data, header, err := r.Do(ctx, http.MethodGet, path, nil)
+	data, header, err := r.read(ctx, path)
 	if err != nil {
 		return nil, err
 	}
 	return header, remote.DecodeResponse(data, into)
+}
+
+// read sends a GET request. An administrator reads as the owner, who sees hidden parameters and
+// errors. If the computer has just lost that right, it reads with its access key.
+func (r *client) read(ctx context.Context, path string) ([]byte, http.Header, error) {
+	if r.OnAdministrator {
+		data, header, err := r.AsOwner().Do(ctx, http.MethodGet, path, nil)
+		rejection, refused := errors.AsType[*reflex.Rejection](err)
+		if !refused || rejection.Type != reflex.Forbidden {
+			return data, header, err
+		}
+	}
+	return r.Do(ctx, http.MethodGet, path, nil)
 }
 
 // listAll returns up to limit elements of a paginated list. It uses a page size that

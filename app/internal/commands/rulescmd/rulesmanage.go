@@ -29,9 +29,9 @@ func (c ruleNames) each(ctx context.Context, do func(r *client, name string) err
 	})
 }
 
-// activeRule returns the latest version of a rule, or an error if it is archived.
+// activeRule returns the latest version of a rule, as the owner sees it, or an error if it is archived.
 func (r *client) activeRule(ctx context.Context, name string) (ruleVersion, error) {
-	latest, err := r.rule(ctx, name)
+	latest, err := r.asOwner().rule(ctx, name)
 	if err == nil && latest.Archived {
 		err = terminal.WithHint(fmt.Errorf("rule %q is archived", name), `print it with "hearth rules show" and reinstall it with "hearth rules apply"`)
 	}

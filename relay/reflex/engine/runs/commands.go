@@ -26,11 +26,12 @@ func (p *Pool) Operate(ctx context.Context, c reflex.Caller, command store.Comma
 	default:
 		return nil, nil, fmt.Errorf("unsupported run command type %T", cmd)
 	}
-	run, earlier, err := p.update(ctx, store.Ref{Space: command.Space, Name: command.Stream}, id, &command, transition)
+	ref := store.Ref{Space: command.Space, Name: command.Stream}
+	run, earlier, err := p.update(ctx, ref, id, &runCommand{Command: command, caller: c}, transition)
 	if err != nil || earlier != nil {
 		return nil, earlier, err
 	}
-	outcome, _ = outcomeOf(run)
+	outcome, _ = outcomeOf(c, run)
 	return outcome, nil, nil
 }
 
@@ -132,7 +133,7 @@ const (
 
 // outcomeOf returns the outcome of a run command and the result to store. It shortens the
 // run until the result fits store.MaxResult.
-func outcomeOf(run store.RuleRun) (outcome, result []byte) {
+func outcomeOf(c reflex.Caller, run store.RuleRun) (outcome, result []byte) {
 	run.Output = nil
 	for _, shorten := range []func(){
 		func() {},
@@ -146,7 +147,7 @@ func outcomeOf(run store.RuleRun) (outcome, result []byte) {
 		func() { run.ScopeKey = escape.Abbreviate(run.ScopeKey, maxResultText) },
 	} {
 		shorten()
-		outcome, result = reflex.Outcome(reflex.RunOutcome{Type: "run", Run: reflex.ShowRun(run)})
+		outcome, result = reflex.Outcome(reflex.RunOutcome{Type: "run", Run: c.ShowRun(run)})
 		if len(result) <= store.MaxResult {
 			break
 		}

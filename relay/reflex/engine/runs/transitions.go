@@ -112,10 +112,12 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 	case errKilled, errLeaseExpired:
 		delay = min(delay, maxAbandonedDelay)
 	}
+
+	public := reflex.HideError(run.Error, run.Reason)
 	if !retry {
 		run.Status = store.DeadLettered
 		return runEvent(run, reactor, "run_dead_lettered", reflex.RunDeadLettered{
-			RunID: run.ID, Rule: run.Rule, Attempts: number, Error: run.Error, Reason: optional(run.Reason),
+			RunID: run.ID, Rule: run.Rule, Attempts: number, Error: public, Reason: optional(run.Reason),
 		})
 	}
 	if at := expiry(run, rule); !at.IsZero() {
@@ -123,7 +125,7 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 	}
 	run.Status, run.NextAttemptAt = store.Retrying, now.Add(delay).Truncate(time.Microsecond)
 	return runEvent(run, reactor, "run_retrying", reflex.RunRetrying{
-		RunID: run.ID, Rule: run.Rule, Attempt: number, Error: run.Error, Reason: optional(run.Reason), NextAttemptAt: run.NextAttemptAt.UTC(),
+		RunID: run.ID, Rule: run.Rule, Attempt: number, Error: public, Reason: optional(run.Reason), NextAttemptAt: run.NextAttemptAt.UTC(),
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"hearth/internal/base/cause"
+	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -15,11 +16,17 @@ const maxStale = 20
 // errUnchanged reports that a transition is no longer needed.
 var errUnchanged = errors.New("run was changed concurrently")
 
+// runCommand is a command on a run, with the caller that gets its result.
+type runCommand struct {
+	store.Command
+	caller reflex.Caller
+}
+
 // update applies a transition to the current state of a run and retries on conflicts. It
 // cancels the run's attempt in this process, if any. If command is not nil, the result is
 // stored with it, and a repeated command only returns the earlier result.
 func (p *Pool) update(
-	ctx context.Context, ref store.Ref, id string, command *store.Command, transition func(*store.RuleRun) (store.Fact, error),
+	ctx context.Context, ref store.Ref, id string, command *runCommand, transition func(*store.RuleRun) (store.Fact, error),
 ) (run store.RuleRun, earlier []byte, err error) {
 	for stale := 0; ; stale++ {
 		run, earlier, err = p.tryUpdate(ctx, ref, id, command, transition)
@@ -30,7 +37,7 @@ func (p *Pool) update(
 }
 
 func (p *Pool) tryUpdate(
-	ctx context.Context, ref store.Ref, id string, command *store.Command, transition func(*store.RuleRun) (store.Fact, error),
+	ctx context.Context, ref store.Ref, id string, command *runCommand, transition func(*store.RuleRun) (store.Fact, error),
 ) (next store.RuleRun, earlier []byte, err error) {
 	run, err := p.store.RuleRun(ctx, ref, id)
 	if err != nil {
@@ -55,9 +62,9 @@ func (p *Pool) tryUpdate(
 	next.Epoch++
 	if command != nil {
 		changed := next
-		r.Command, r.Result = command, func(done store.Reacted) []byte {
+		r.Command, r.Result = &command.Command, func(done store.Reacted) []byte {
 			changed.UpdatedAt = done.At
-			_, result := outcomeOf(changed)
+			_, result := outcomeOf(command.caller, changed)
 			return result
 		}
 	}

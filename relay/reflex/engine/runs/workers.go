@@ -58,7 +58,7 @@ func (p *Pool) Claim(ctx context.Context, c reflex.Caller, stream string, claim 
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		work, err := p.assign(ctx, store.Ref{Space: c.Space, Name: stream}, claim)
+		work, err := p.assign(ctx, c, store.Ref{Space: c.Space, Name: stream}, claim)
 		<-p.claims
 		if work != nil || err != nil {
 			return work, err
@@ -77,7 +77,7 @@ func (p *Pool) Claim(ctx context.Context, c reflex.Caller, stream string, claim 
 
 // assign leases the oldest due run of a stream to a worker. It returns nil if there is
 // none.
-func (p *Pool) assign(ctx context.Context, ref store.Ref, claim reflex.Claim) (*reflex.Work, error) {
+func (p *Pool) assign(ctx context.Context, c reflex.Caller, ref store.Ref, claim reflex.Claim) (*reflex.Work, error) {
 	for {
 		list, err := p.offered(ctx, ref, claim.Rules)
 		if err != nil {
@@ -85,7 +85,7 @@ func (p *Pool) assign(ctx context.Context, ref store.Ref, claim reflex.Claim) (*
 		}
 		conflict := false // another worker won or a run expired, and unlisted runs may remain
 		for i := range list {
-			work, err := p.lease(ctx, &list[i], claim)
+			work, err := p.lease(ctx, c, &list[i], claim)
 			if cause.Has[*store.StaleError](err) || errors.Is(err, errExpired) {
 				conflict = true
 				continue
@@ -134,7 +134,7 @@ func (p *Pool) offersIn(ref store.Ref, names []string) map[ruleStream]uint64 {
 // lease starts an attempt for a worker. It returns nil if the rule no longer uses
 // workers, errExpired if it skipped the run, and a *store.StaleError if another worker
 // took the run.
-func (p *Pool) lease(ctx context.Context, listed *store.RuleRun, claim reflex.Claim) (*reflex.Work, error) {
+func (p *Pool) lease(ctx context.Context, c reflex.Caller, listed *store.RuleRun, claim reflex.Claim) (*reflex.Work, error) {
 	rule, archived, err := p.rule(ctx, ruleStreamOf(listed))
 	if err != nil || archived || rule == nil || !rule.Enabled || rule.Then.Name != actions.Worker {
 		return nil, err
@@ -172,7 +172,7 @@ func (p *Pool) lease(ctx context.Context, listed *store.RuleRun, claim reflex.Cl
 	}
 	next.UpdatedAt = done.At
 	p.watchLease(next.Lease)
-	work.Run, work.Epoch, work.LeaseUntil = reflex.ShowRun(next), uint64(lastAttempt(&next).Number), next.Lease.UTC()
+	work.Run, work.Epoch, work.LeaseUntil = c.ShowRun(next), uint64(lastAttempt(&next).Number), next.Lease.UTC()
 	return work, nil
 }
 
