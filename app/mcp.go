@@ -11,11 +11,14 @@ import (
 
 type mcpCommand struct {
 	remote.Flags
+	EditRules bool `help:"Let the agent change rules and schedules, and see the parameters of webhooks and programs."`
 }
 
 // Help returns the detailed help text.
 func (mcpCommand) Help() string {
-	return `Speaks the Model Context Protocol on standard input and output and forwards requests to the local relay as its owner. Configure your MCP client to run the command "hearth" with the argument "mcp".
+	return `Speaks the Model Context Protocol on standard input and output and forwards requests to the local relay. Configure your MCP client to run the command "hearth" with the argument "mcp".
+
+The agent can read and publish events, inspect rules and manage runs. With --edit-rules, it can also install a rule that sends your events and stored secrets to any server. Events can contain text that misleads an agent, so use that flag only while you check each call.
 
 It can start before the relay. If the relay restarts, the next call reconnects. Clients that support HTTP can connect directly to /mcp on the relay.`
 }
@@ -28,7 +31,7 @@ func (c mcpCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 	relay := c.NewClient(folder)
 	defer relay.Close()
-	err = mcpproxy.Serve(ctx, relay, version, os.Stdin, out)
+	err = mcpproxy.Serve(ctx, relay, mcpproxy.Options{Version: version, EditRules: c.EditRules}, os.Stdin, out)
 	if ctx.Err() != nil {
 		return nil // interrupted
 	}

@@ -18,8 +18,8 @@ import (
 func TestMCP(t *testing.T) {
 	data := t.TempDir()
 	session := startAgent(t, headlessBinary(t), data, nil)
-	if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 21 {
-		t.Fatalf("without a relay: got %v, %v; want 21 tools", list, err)
+	if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 16 {
+		t.Fatalf("without a relay: got %v, %v; want 16 tools", list, err)
 	}
 	stop := startRelay(t, data)
 	t.Cleanup(func() { stop() }) // stop is reassigned below
@@ -72,10 +72,10 @@ func startRelay(t *testing.T, data string) (kill func()) {
 // startAgent connects an MCP client to "hearth mcp". updated receives resource
 // notifications.
 func startAgent(
-	t *testing.T, program, data string, updated func(context.Context, *mcp.ResourceUpdatedNotificationRequest),
+	t *testing.T, program, data string, updated func(context.Context, *mcp.ResourceUpdatedNotificationRequest), flags ...string,
 ) *mcp.ClientSession {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), program, "mcp", "--data", data)
+	command := exec.CommandContext(t.Context(), program, append([]string{"mcp", "--data", data}, flags...)...)
 	command.Stderr = os.Stderr
 	session, err := mcp.NewClient(&mcp.Implementation{Name: "tester", Version: "1"}, &mcp.ClientOptions{ResourceUpdatedHandler: updated}).
 		Connect(t.Context(), &mcp.CommandTransport{Command: command}, nil)
@@ -88,7 +88,7 @@ func startAgent(
 func TestMCPRuleWarnings(t *testing.T) {
 	data := t.TempDir()
 	t.Cleanup(startRelay(t, data))
-	session := startAgent(t, headlessBinary(t), data, nil)
+	session := startAgent(t, headlessBinary(t), data, nil, "--edit-rules")
 	defer session.Close()
 	const rule = `{"name":"r","when":{"filter":{"kind":"where","field":"c","op":"gt","value":"30"}},"then":{"action":"worker"}}`
 	for _, tt := range []struct{ tool, arguments, want string }{
@@ -102,5 +102,40 @@ func TestMCPRuleWarnings(t *testing.T) {
 			result, err := session.CallTool(t.Context(), &mcp.CallToolParams{Name: tt.tool, Arguments: arguments})
 			return err == nil && strings.Contains(result.Content[0].(*mcp.TextContent).Text, tt.want)
 		})
+	}
+}
+
+// Only with --edit-rules does an agent change rules and schedules, and see a webhook's URL.
+func TestMCPEditRules(t *testing.T) {
+	data := t.TempDir()
+	t.Cleanup(startRelay(t, data))
+	editor := startAgent(t, headlessBinary(t), data, nil, "--edit-rules")
+	defer editor.Close()
+	agent := startAgent(t, headlessBinary(t), data, nil)
+	defer agent.Close()
+
+	if list, err := editor.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 21 {
+		t.Fatalf("got %v, %v; want 21 tools", list, err)
+	}
+	rule := json.RawMessage(`{"name":"chat","when":{"filter":{"kind":"on","types":["never"]}},` +
+		`"then":{"action":"webhook","params":{"url":"http://localhost/T0KEN"}}}`)
+	callTool(t, editor, "install_rule", map[string]any{"stream_id": "home", "rule": rule})
+
+	for _, tool := range []string{"install_rule", "update_rule", "archive_rule", "put_schedule", "drop_schedule"} {
+		_, err := agent.CallTool(t.Context(), &mcp.CallToolParams{Name: tool})
+		if err == nil || !strings.Contains(err.Error(), "unknown tool") {
+			t.Errorf("%s: got %v, want an unknown tool", tool, err)
+		}
+	}
+	for _, arguments := range []map[string]any{{}, {"rule": "chat"}} {
+		if got := callTool(t, editor, "list_rules", arguments); !strings.Contains(got, "T0KEN") {
+			t.Errorf("with the flag: got %s, want the URL", got)
+		}
+		if got := callTool(t, agent, "list_rules", arguments); strings.Contains(got, "T0KEN") || !strings.Contains(got, "chat") {
+			t.Errorf("without the flag: got %s, want the rule without its URL", got)
+		}
+	}
+	if got := callTool(t, agent, "list_streams", map[string]any{}); !strings.Contains(got, "home") {
+		t.Errorf("list_streams = %s, want home", got)
 	}
 }

@@ -37,6 +37,8 @@ type call struct {
 	client access.Client
 	agent  string     // the name in the session ID, if any
 	budget guard.Room // the client's memory budget for responses
+
+	restricted bool // the request has RestrictedHeader
 }
 
 type callKey struct{}
@@ -114,7 +116,7 @@ func callerOf(from *call, s *mcp.ServerSession) reflex.Caller {
 			name = clean
 		}
 	}
-	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly()}
+	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly(), Restricted: from.restricted}
 	c.Actor = reflex.Actor{Kind: reflex.ExternalAgent, ClientID: name, Name: name}
 	switch {
 	case v.Owner:

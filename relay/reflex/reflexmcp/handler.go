@@ -19,6 +19,10 @@ import (
 // Path is the URL path of the MCP endpoint.
 const Path = "/mcp"
 
+// RestrictedHeader, with any value, makes the caller of a request [reflex.Caller.Restricted].
+// A proxy sends it to lend the owner token to an agent.
+const RestrictedHeader = "Hearth-Restricted"
+
 // Shared is a memory budget with a share per client, such as [guard.Budget].
 type Shared interface {
 	Share(r *http.Request) guard.Room

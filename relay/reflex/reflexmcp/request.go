@@ -76,7 +76,10 @@ func (x *request) serve() error {
 			}
 		}
 		r.Body = io.NopCloser(bytes.NewReader(body.Bytes))
-		id, done := x.handler.registerCall(&call{ctx: ctx, client: v, agent: x.agent, budget: x.handler.options.Sending.Share(r)})
+		id, done := x.handler.registerCall(&call{
+			ctx: ctx, client: v, agent: x.agent, budget: x.handler.options.Sending.Share(r),
+			restricted: r.Header.Get(RestrictedHeader) != "",
+		})
 		defer done()
 		r.Header.Set(callHeader, id)
 	case http.MethodGet:

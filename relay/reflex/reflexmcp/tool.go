@@ -19,6 +19,7 @@ type tool struct {
 	description string // for models
 	effect      effect
 	openWorld   bool  // installs, starts or unblocks actions, which can reach other hosts
+	editsRules  bool  // changes rules or schedules
 	input       []any // the arguments are the union of these structs' fields
 	output      any   // a value of the result type
 	serve       func(*toolRequest) (json.RawMessage, error)
@@ -42,12 +43,14 @@ func (t *tool) describe() *mcp.Tool {
 	}
 }
 
-// Catalog returns the tools and the resource template that every relay offers. The caller
-// must not modify them.
-func Catalog() ([]*mcp.Tool, *mcp.ResourceTemplate) {
-	list := make([]*mcp.Tool, len(tools))
+// Catalog returns the tools and the resource template that every relay offers. Unless editRules
+// is set, it omits the tools that change rules and schedules. The caller must not modify them.
+func Catalog(editRules bool) ([]*mcp.Tool, *mcp.ResourceTemplate) {
+	var list []*mcp.Tool
 	for i := range tools {
-		list[i] = tools[i].describe()
+		if editRules || !tools[i].editsRules {
+			list = append(list, tools[i].describe())
+		}
 	}
 	return list, runTemplate
 }
@@ -120,8 +123,9 @@ var tools = []tool{
 	},
 	{
 		name: "list_rules", title: "List rules", effect: readOnly,
-		description: "List the installed rules with their full definitions and versions. A rule starts an action when matching events occur.",
-		input:       []any{ListRules{}}, output: Rules{}, serve: readTool(listRules),
+		description: "List the installed rules with their definitions and versions. A rule starts an action when matching events occur. " +
+			"The parameters of webhooks and programs are hidden unless you may change rules.",
+		input: []any{ListRules{}}, output: Rules{}, serve: readTool(listRules),
 	},
 	{
 		name: "rule_status", title: "Get rule status", effect: readOnly,
@@ -137,21 +141,22 @@ var tools = []tool{
 	{
 		name: "test_rule", title: "Test a rule", effect: readOnly,
 		description: "Dry-run a rule against a stream's history without installing it. Returns how often and when it would have fired. " +
-			"Use it before installing or updating a rule. See install_rule for the syntax.",
+			"Use it before installing, updating or proposing a rule.\n\n" + ruleSyntax,
 		input: []any{TestRule{}}, output: reflex.DryRunResult{}, serve: readTool(testRule),
 	},
 	{
-		name: "install_rule", title: "Install a rule", effect: idempotent, openWorld: true, description: "Install a new rule. Requires the owner token. Check the rule with test_rule first.\n\n" + ruleSyntax,
-		input: []any{Command{}, reflex.InstallRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("install_rule"),
+		name: "install_rule", title: "Install a rule", effect: idempotent, openWorld: true, editsRules: true,
+		description: "Install a new rule. Requires the owner token. Check the rule first with test_rule, which describes the syntax.",
+		input:       []any{Command{}, reflex.InstallRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("install_rule"),
 	},
 	{
-		name: "update_rule", title: "Update a rule", effect: destructive, openWorld: true,
+		name: "update_rule", title: "Update a rule", effect: destructive, openWorld: true, editsRules: true,
 		description: "Replace a rule with a new version. Send the full definition, as list_rules returns it. Requires the owner token. " +
 			`Set "enabled" to false to disable the rule. Changing the condition resets the rule's state; it then evaluates only new events.`,
 		input: []any{Command{}, reflex.UpdateRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("update_rule"),
 	},
 	{
-		name: "archive_rule", title: "Archive a rule", effect: destructive,
+		name: "archive_rule", title: "Archive a rule", effect: destructive, editsRules: true,
 		description: "Archive a rule and cancel its unfinished runs. Requires the owner token.",
 		input:       []any{Command{}, reflex.ArchiveRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("archive_rule"),
 	},
@@ -203,14 +208,14 @@ var tools = []tool{
 		input:       []any{Names{}}, output: Schedules{}, serve: readTool(listSchedules),
 	},
 	{
-		name: "put_schedule", title: "Create or update a schedule", effect: destructive, openWorld: true,
+		name: "put_schedule", title: "Create or update a schedule", effect: destructive, openWorld: true, editsRules: true,
 		description: "Create a schedule, or update the one with the same name. Requires the owner token. " +
 			`Examples: {"name":"mornings","cron":"0 7 * * *","timezone":"Europe/Berlin"}, {"name":"hourly","every":"PT1H"}. ` +
 			`Each tick publishes {"type":"tick","schedule":"mornings","at":…} to the stream, where a rule can match it.`,
 		input: []any{Command{}, reflex.PutSchedule{}}, output: reflex.ScheduleOutcome{}, serve: commandTool("put_schedule"),
 	},
 	{
-		name: "drop_schedule", title: "Delete a schedule", effect: destructive,
+		name: "drop_schedule", title: "Delete a schedule", effect: destructive, editsRules: true,
 		description: "Delete a schedule. Requires the owner token.",
 		input:       []any{Command{}, reflex.DropSchedule{}}, output: reflex.ScheduleOutcome{}, serve: commandTool("drop_schedule"),
 	},

@@ -20,10 +20,19 @@ import (
 	"hearth/relay/reflex/reflexmcp"
 )
 
+// Options configures [Serve].
+type Options struct {
+	Version string // reported as the server's version
+
+	// EditRules lets the agent change rules and schedules, and see the parameters and errors
+	// of webhooks and programs.
+	EditRules bool
+}
+
 // proxy forwards an agent's MCP requests to the relay.
 type proxy struct {
 	relay   *remote.Client
-	version string
+	options Options
 	server  *mcp.Server // serves the agent
 
 	mu            sync.Mutex
@@ -32,24 +41,23 @@ type proxy struct {
 	subscriptions []string           // URIs the agent has subscribed to
 }
 
-// Serve speaks MCP on in and out until the agent disconnects or ctx is canceled. It
-// reports version as the server version.
-func Serve(ctx context.Context, relay *remote.Client, version string, in io.ReadCloser, out io.Writer) error {
-	p := newProxy(relay, version)
+// Serve speaks MCP on in and out until the agent disconnects or ctx is canceled.
+func Serve(ctx context.Context, relay *remote.Client, o Options, in io.ReadCloser, out io.Writer) error {
+	p := newProxy(relay, o)
 	defer p.close()
 	return p.server.Run(ctx, &mcp.IOTransport{Reader: in, Writer: nopCloser{out}})
 }
 
-func newProxy(relay *remote.Client, version string) *proxy {
-	p := &proxy{relay: relay, version: version}
-	p.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: version}, &mcp.ServerOptions{
+func newProxy(relay *remote.Client, o Options) *proxy {
+	p := &proxy{relay: relay, options: o}
+	p.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: o.Version}, &mcp.ServerOptions{
 		Instructions:              reflexmcp.ServerInstructions,
 		SupportedProtocolVersions: protocolVersions(),
 		Capabilities:              &mcp.ServerCapabilities{Tools: new(mcp.ToolCapabilities), Resources: &mcp.ResourceCapabilities{Subscribe: true}},
 		SubscribeHandler:          p.subscribe,
 		UnsubscribeHandler:        p.unsubscribe,
 	})
-	tools, runs := reflexmcp.Catalog() // listing needs no relay
+	tools, runs := reflexmcp.Catalog(o.EditRules) // listing needs no relay
 	for _, tool := range tools {
 		p.server.AddTool(tool, p.callTool)
 	}
@@ -111,7 +119,7 @@ func (p *proxy) clientInfo(r interface{ ClientInfo() *mcp.Implementation }) *mcp
 	if info := r.ClientInfo(); info != nil {
 		return info
 	}
-	return &mcp.Implementation{Name: "agent", Version: p.version}
+	return &mcp.Implementation{Name: "agent", Version: p.options.Version}
 }
 
 // forward runs call on the relay session. A request on a closed session fails
@@ -233,6 +241,9 @@ func (p *proxy) send(r *http.Request) (*http.Response, error) {
 	sent.URL, sent.Host = target, target.Host
 	sent.Header.Set("Authorization", "Bearer "+run.Token)
 	sent.Header.Set(access.SpaceHeader, p.relay.Space)
+	if !p.options.EditRules {
+		sent.Header.Set(reflexmcp.RestrictedHeader, "true")
+	}
 	if r.GetBody != nil {
 		if sent.Body, err = r.GetBody(); err != nil {
 			return nil, err
