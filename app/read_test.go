@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -193,8 +194,10 @@ func (c countingConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// An altered entry or event is not printed, although no verification has found it yet.
-func TestReadAltered(t *testing.T) {
+// startAltered starts a relay on whose disk the second of three entries has changed, in the
+// streams "notes" and "house". It returns the data folder.
+func startAltered(t *testing.T) string {
+	t.Helper()
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -220,26 +223,68 @@ func TestReadAltered(t *testing.T) {
 
 	srv, err = server.Start(t.Context(), settings, options)
 	check(err)
-	defer srv.Close()
-	linked, _ := withoutScan(t, folder)
+	t.Cleanup(func() { srv.Close() })
+	return folder
+}
 
-	for _, stream := range []string{"notes", "house"} {
-		for _, test := range []struct {
-			folder, args string
-			code         int
-			want         string
-		}{
-			{linked, "read --after 2", exitOK, "last"},
-			{linked, "read", exitError, "corrupt: positions 1 to 3"},
-			{linked, "read --after 1 --last 2 --csv", exitError, "corrupt: positions 2 to 3"},
-			{folder, "read --match last", exitOK, "last"},
-			{folder, "read --match pay", exitError, "corrupt at position 2"},
-			{folder, "follow --once", exitError, "corrupt"},
-		} {
-			got, code := runInFolder(test.folder, test.args+" "+stream)
+// An altered entry or event is not printed, although no verification has found it yet.
+func TestReadAltered(t *testing.T) {
+	for _, test := range []struct {
+		linked bool
+		args   string
+		code   int
+		want   string
+	}{
+		{true, "read --after 2", exitOK, "last"},
+		{true, "read", exitError, "corrupt"},
+		{true, "read --after 1 --last 2 --csv", exitError, "corrupt"},
+		{false, "read --match last", exitOK, "last"},
+		{false, "read --match pay", exitError, "corrupt at position 2"},
+		{false, "follow --once", exitError, "corrupt"},
+	} {
+		folder := startAltered(t) // a relay remembers the damage that it has found
+		if test.linked {
+			folder, _ = withoutScan(t, folder)
+		}
+
+		for _, stream := range []string{"notes", "house"} {
+			got, code := runInFolder(folder, test.args+" "+stream)
 			if code != test.code || !strings.Contains(got, test.want) || strings.Contains(got, "pay_900") {
 				t.Errorf("%s %s: exit code %d, output %q; want %d and %q", test.args, stream, code, got, test.code, test.want)
 			}
+		}
+	}
+}
+
+// An event that changes on its way from the relay is not printed either.
+func TestReadAlteredInTransit(t *testing.T) {
+	folder := t.TempDir()
+	settings := apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))})
+	srv, err := server.Start(t.Context(), settings, server.Options{Logger: apptest.DiscardLogger()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer srv.Close()
+	for _, text := range []string{"first", "pay_100", "last"} {
+		runInFolder(folder, `publish house {"type":"`+text+`"}`)
+	}
+
+	linked, _ := behindProxy(t, folder, func(relay http.Handler) http.Handler {
+		return hideScan(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			response := httptest.NewRecorder()
+			relay.ServeHTTP(response, r)
+			maps.Copy(w.Header(), response.Header())
+			w.WriteHeader(response.Code)
+			w.Write(bytes.ReplaceAll(response.Body.Bytes(), []byte("pay_100"), []byte("pay_900")))
+		}))
+	})
+	for args, want := range map[string]string{
+		"read house":                          "corrupt: positions 1 to 3",
+		"read house --after 1 --last 2 --csv": "corrupt: positions 2 to 3",
+	} {
+		got, code := runInFolder(linked, args)
+		if code != exitError || !strings.Contains(got, want) || strings.Contains(got, "pay_900") {
+			t.Errorf("%s: exit code %d, output %q; want %q", args, code, got, want)
 		}
 	}
 }

@@ -182,19 +182,30 @@ func TestFacetsAreBounded(t *testing.T) {
 	}
 }
 
-// An entry with undetected corruption is listed as broken and does not hide its
-// neighbours.
+// An event that has changed on the disk is not listed.
 func TestCorruptEvent(t *testing.T) {
 	dir := t.TempDir()
-	storeEvents(t, dir, rawEvent{event: `{"type":"a"}`}, rawEvent{event: `{"type":"a"}`}, rawEvent{event: `{"type":"b"}`})
+	storeEvents(t, dir, rawEvent{event: `{"type":"a"}`}, rawEvent{event: `{"type":"pay_100"}`}, rawEvent{event: `{"type":"b"}`})
 	file := filepath.Join(dir, "hearth.db")
 	data, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(file, bytes.Replace(data, []byte(`{"seq":2,`), []byte(`{"seX":2,`), 1), 0o600); err != nil {
+	if err := os.WriteFile(file, bytes.Replace(data, []byte("pay_100"), []byte("pay_900"), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
+	_, err = openReadOnly(t, dir).Events(t.Context(), houseStream, console.EventQuery{Limit: 10})
+	if err == nil || !strings.Contains(err.Error(), "corrupt at position 2") {
+		t.Errorf("got %v, want a corrupt stream", err)
+	}
+}
+
+// An entry with a valid link but no valid envelope is listed as broken and does not hide its
+// neighbours.
+func TestBrokenEvent(t *testing.T) {
+	dir := t.TempDir()
+	storeEvents(t, dir, rawEvent{event: `{"type":"a"}`}, rawEvent{event: `{"type":"a}`}, rawEvent{event: `{"type":"b"}`})
 	c := openReadOnly(t, dir)
 	list, err := c.Events(t.Context(), houseStream, console.EventQuery{Limit: 10})
 	if diff := cmp.Diff([]uint64{3, 2, 1}, positions(list.Events)); diff != "" || err != nil {

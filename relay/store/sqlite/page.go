@@ -62,19 +62,12 @@ func emptyPage(s streamRow, req store.Read) store.Page {
 	return page
 }
 
-// linkAt returns the link at a position of a stream.
+// linkAt returns the stored link at a position of a stream, without checking that entry.
 func (r *Reader) linkAt(conn *connection, s streamRow, seq uint64) (protocol.Link, error) {
-	switch seq {
-	case 0:
-		return protocol.Genesis(s.Identity), nil
-	case s.Head:
+	if seq == s.Head {
 		return s.Link, nil
 	}
-	list, err := r.readBackward(conn, s, seq, 1)
-	if err != nil {
-		return protocol.Link{}, err
-	}
-	return list[0].Link, nil
+	return r.newLinkChecker(conn, s).linkAt(seq)
 }
 
 // cachePage updates the tail cache from a page.

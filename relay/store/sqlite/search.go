@@ -133,7 +133,7 @@ func (c *linkChecker) check(e protocol.Entry) error {
 	return nil
 }
 
-// linkAt is like [Reader.linkAt], whose statement is busy during a backward search.
+// linkAt returns the stored link at a position. It has a statement of its own, so it works during a scan.
 func (c *linkChecker) linkAt(seq uint64) (protocol.Link, error) {
 	if seq == 0 {
 		return protocol.Genesis(c.stream.Identity), nil
