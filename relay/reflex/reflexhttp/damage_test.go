@@ -7,9 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/coder/websocket"
 
+	"hearth/internal/testutil/waittest"
 	"hearth/relay"
 )
 
@@ -56,6 +58,23 @@ func TestDamagedEvent(t *testing.T) {
 		t.Parallel()
 		rule := strings.NewReader(`{"rule":` + countRule + `}`)
 		wantCorrupt(t, startDamaged(t).do(t, http.MethodPost, "/reflex/v1/streams/meter/rules/test", jsonHeader, rule))
+	})
+	t.Run("rule", func(t *testing.T) {
+		t.Parallel()
+		h := startDamaged(t)
+		const install = `{"command_id":"c","command":{"type":"install_rule","rule":{"name":"r","start":"beginning",` +
+			`"when":{"filter":{"kind":"where","field":"kwh","op":"gt","value":2000000}},"then":{"action":"worker"}}}}`
+		owner := jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
+		if a := h.do(t, http.MethodPost, commandsOf("meter"), owner, strings.NewReader(install)); a.status != http.StatusOK {
+			t.Fatalf("installing: %s", a.body)
+		}
+
+		waittest.Eventually(t, 10*time.Millisecond, "the rule has found the damage", func() bool {
+			return h.post(t, "meter", `{"events":[{"event":{"type":"probe"}}]}`).status == http.StatusInternalServerError
+		})
+		if a := h.do(t, http.MethodGet, "/reflex/v1/streams/meter/runs", nil, nil); bytes.Contains(a.body, []byte("fired_seq")) {
+			t.Errorf("the damaged event has fired the rule: %s", a.body)
+		}
 	})
 	t.Run("follow", func(t *testing.T) {
 		t.Parallel()
