@@ -16,11 +16,9 @@ type mcpCommand struct {
 
 // Help returns the detailed help text.
 func (mcpCommand) Help() string {
-	return `Speaks the Model Context Protocol on standard input and output and forwards requests to the local relay. Configure your MCP client to run the command "hearth" with the argument "mcp".
+	return `Speaks the Model Context Protocol on standard input and output and forwards requests to the local relay. Configure your MCP client to run the command "hearth" with the argument "mcp". It can start before the relay, and reconnects after a restart.
 
-The agent can read and publish events, inspect rules and manage runs. With --edit-rules, it can also install a rule that sends your events and stored secrets to any server. Events can contain text that misleads an agent, so use that flag only while you check each call.
-
-It can start before the relay. If the relay restarts, the next call reconnects. Clients that support HTTP can connect directly to /mcp on the relay.`
+The agent can read and publish events, inspect rules and manage runs. With --edit-rules, it can also install a rule that sends your events and stored secrets to any server. Events can contain text that misleads an agent, so check each such call.`
 }
 
 // Run serves the agent until it disconnects or ctx is canceled.
