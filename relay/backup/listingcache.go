@@ -12,12 +12,18 @@ import (
 	"hearth/internal/data/appstate"
 )
 
-// listingCacheName returns the file in the data folder that holds the listingCache of a destination.
+// The files in the data folder that hold a listingCache.
+const (
+	folderCacheName = "backup-listing.json"
+	bucketCacheName = "offsite-listing.json"
+)
+
+// listingCacheName returns the file that holds the listingCache of a destination.
 func listingCacheName(place string) string {
 	if bucket.IsURL(place) {
-		return "offsite-listing.json"
+		return bucketCacheName
 	}
-	return "backup-listing.json"
+	return folderCacheName
 }
 
 // listingCache is the last listing of the plan's destination. After a restart, it says when the next

@@ -80,6 +80,8 @@ type Maker struct {
 	reread   bool              // see Manager.Reread
 	suspects []protocol.BlobID // see Manager.ReportDamage
 	interim  bool              // see Manager.BackUpInterim
+
+	elsewhere bool // the destination is not that of the manager's plan
 }
 
 // Progress receives the completed and total bytes. It may be nil.
@@ -126,6 +128,10 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	marker, err := d.readMarker(ctx)
 	guest := mayVisit && errors.Is(err, bucket.ErrOtherCopy)
 	if err != nil && !guest {
+		return Kept{}, err
+	}
+
+	if err := m.checkDowngrade(p, marker); err != nil {
 		return Kept{}, err
 	}
 

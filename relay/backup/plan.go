@@ -33,6 +33,9 @@ type Plan struct {
 	Keep      int           // number of backups to keep
 	Recipient string        // an age recipient (age1…) to encrypt to; empty for none
 
+	// Unencrypted means that the owner has turned encryption off; see [ErrNoRecipient].
+	Unencrypted bool
+
 	// At is the local time of day of scheduled backups, such as "03:00". It needs an interval of
 	// whole days. If it is empty, the interval counts from the last backup.
 	At string

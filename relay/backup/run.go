@@ -36,7 +36,7 @@ type run struct {
 // prunes old backups. Any other path is marked as a backup folder and not pruned. In a folder
 // that another data folder owns, it deletes nothing; see [Kept.Guest].
 //
-// The error is [ErrRunning], a [*MissingError], [*NoFolderError], [*AccessError],
+// The error is [ErrRunning], [ErrNoRecipient], a [*MissingError], [*NoFolderError], [*AccessError],
 // [*ForeignFolderError], [*NoSpaceError] or [*UnreadableError], an I/O error, or the
 // context's error. A folder that does not answer for a minute has failed.
 func (mgr *Manager) BackUp(ctx context.Context, path string, progress Progress) (Kept, error) {
@@ -223,6 +223,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	startedAt := time.Now()
 	maker := mgr.maker
 	maker.reread = r.reread
+	maker.elsewhere = r.chosen
 	maker.interim = r.interim || r.scheduled && r.requests > 0
 	if r.damage != nil {
 		maker.suspects = r.damage.Blobs

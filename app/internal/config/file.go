@@ -103,11 +103,14 @@ func ReadFile(folder string) (File, error) {
 	if err != nil {
 		return saved, terminal.WithHint(
 			fmt.Errorf("invalid settings file %s: %w", path, err),
-			"fix the file, or move it away to start with the defaults",
+			"fix the file, or "+resetHint,
 		)
 	}
 	return saved, nil
 }
+
+// resetHint is the last resort for an unusable settings file.
+const resetHint = "move it away to start with the defaults, which have no scheduled backups, no recovery key and no require_keys"
 
 // readError adds a hint to an error from reading the settings file.
 func readError(err error) error {
@@ -115,7 +118,7 @@ func readError(err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err // the error for a dangling link has its own advice
 	}
-	hint := "move it away to start with the defaults"
+	hint := resetHint
 	if errors.Is(err, fs.ErrPermission) {
 		hint = "run Hearth as the user who owns the data, fix the permissions, or choose another data folder with --data"
 	}

@@ -87,6 +87,7 @@ func (f *form) show(v console.Values, state console.Backups) {
 	f.state = state
 	f.inDataFolder = v.BackupFolder.Value == relayPath(v.Folder.Value, filepath.Base(v.BackupFolder.Value))
 	f.showSchedule()
+	f.showEncryption()
 	if !changed {
 		return
 	}
@@ -95,12 +96,27 @@ func (f *form) show(v console.Values, state console.Backups) {
 	f.sameDisk.Hidden = !f.inDataFolder
 	f.fullCopies.Hidden = v.BackupIncremental.Value || !f.hasPlan() && len(state.Kept) == 0
 	f.plan.Refresh()
+}
 
-	f.encryption.Set("Off")
-	if key := v.BackupRecipient.Value; key != "" {
-		f.encryption.Set("On, key " + recovery.KeyID(key))
+// showEncryption also offers to turn encryption off while the relay refuses to back up without a key.
+func (f *form) showEncryption() {
+	recipient := f.values.BackupRecipient
+	backups := slices.Concat(f.state.Kept, f.state.Others, f.state.Uncounted)
+	wasEncrypted := slices.ContainsFunc(backups, func(b console.Backup) bool { return b.Encrypted })
+
+	status := "Off"
+	switch {
+	case recipient.Value != "":
+		status = "On, key " + recovery.KeyID(recipient.Value)
+	case wasEncrypted && recipient.Origin == console.OriginDefault:
+		status = "Key missing"
 	}
-	f.turnOff.Hidden = v.BackupRecipient.Value == ""
+	if status == f.encryption.Text {
+		return
+	}
+
+	f.encryption.Set(status)
+	f.turnOff.Hidden = status == "Off"
 	f.encryptionCard.Refresh()
 }
 

@@ -155,6 +155,18 @@ func TestTurnOffEncryption(t *testing.T) {
 	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new("")})
 }
 
+func TestTurnOffEncryptionWithoutKey(t *testing.T) {
+	s, v := openSettings(t)
+	uitest.WantNoText(t, v.content, "Turn off…")
+
+	s.Values.BackupRecipient.Origin = console.OriginDefault
+	v.form.show(s.Values, console.Backups{Kept: []console.Backup{{Encrypted: true}}})
+	uitest.WantText(t, v.content, "Key missing")
+	uitest.TapText(t, v.content, "Turn off…")
+	s.TapDialog("Turn off")
+	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new("")})
+}
+
 func TestNewFolderNeedsConfirmation(t *testing.T) {
 	s, v := openSettings(t)
 	folder := filepath.Join(t.TempDir(), "new")
