@@ -85,7 +85,7 @@ type Backup struct {
 	Incomplete bool
 
 	// Interim means that Hearth made it between two backups of the schedule, without the owner's
-	// order. It gives way before older backups do, so that a series of them cannot displace those.
+	// order. It does not count toward Keep, so it displaces no regular backup.
 	Interim bool
 }
 
@@ -122,8 +122,8 @@ func (p Policy) Select(backups []Backup) []Reason {
 	return reasons
 }
 
-// recent returns the indexes of the backups that Keep selects. An interim backup that is not the
-// newest gets only a place that the others leave.
+// recent returns the indexes of the backups that Keep selects. An interim backup takes no place of a
+// regular backup: the newest gets an extra place, and the others get only the places that are left.
 func (p Policy) recent(backups []Backup) []int {
 	var regular, interim []int
 	for i, b := range backups {
@@ -134,8 +134,11 @@ func (p Policy) recent(backups []Backup) []int {
 		}
 	}
 
-	count := min(max(p.Keep, 1), len(backups))
-	return slices.Concat(regular, interim)[:count]
+	count := max(p.Keep, 1)
+	if len(backups) > 0 && backups[0].Interim {
+		count++
+	}
+	return slices.Concat(regular, interim)[:min(count, len(backups))]
 }
 
 // tier is the part of a policy for one length of period.

@@ -39,7 +39,7 @@
 //
 // A backup is damaged if its file has changed since it was written. It is unrecorded if the
 // marker lacks it. It is lacking if it omits a corrupt stream. An interim backup is one that
-// Hearth adds between two scheduled backups; pruning deletes it before older backups.
+// Hearth adds between two scheduled backups; it displaces no regular backup.
 //
 // To prune is to delete the backups that the plan no longer keeps, and then the copies that no
 // blob list names.

@@ -163,9 +163,6 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	defer release()
 	context.AfterFunc(ctx, release) // the work may hang on a share
 
-	// Each backup can postpone the schedule, so one backup in each interval must count as regular.
-	m.interim = m.interim && marker.hasRegularWithin(p.Every)
-
 	reread := m.reread || len(m.suspects) == MaxDamagedBlobs
 	recheck := slices.Concat(marker.last().DamagedCopies, m.suspects)
 	for {

@@ -128,8 +128,8 @@ type Kept struct {
 	// in seconds. They do not count toward the age of a daily, weekly or monthly backup.
 	Skew int64 `json:"skew,omitzero"`
 
-	// Interim means that Hearth made it between two backups of the schedule, for a directory that is
-	// left off or a folder that has moved. Pruning deletes it before older backups.
+	// Interim means that Hearth made it between two backups of the schedule, such as after a
+	// revocation. It does not count toward the number of backups to keep.
 	Interim bool `json:"interim,omitzero"`
 
 	// Guest means that another data folder owns the backup folder. Such a backup is not

@@ -30,6 +30,10 @@ type pruner struct {
 	deleted int // backups and copies so far
 
 	identity string // the accepted relay ID if the relay has another ID, or ""
+
+	// crowded means that a regular backup needs room. The newest backup then counts toward the plan
+	// even if it is an interim backup. Otherwise its extra place could block the schedule for ever.
+	crowded bool
 }
 
 func (mgr *Manager) newPruner(d destination) *pruner {
@@ -101,6 +105,10 @@ func (p *pruner) isRemnant(ctx context.Context, e entry) bool {
 // result keeps it. So a faulty backup takes no place of a better backup, and expires with its period.
 func (p *pruner) superseded(m marker, plan Plan) (names []string) {
 	all := m.own()
+	if p.crowded && len(all.Backups) > 0 {
+		all.Backups[len(all.Backups)-1].Interim = false
+	}
+
 	intact := all.filter(func(e entry) bool { return !e.Damaged })
 	readable := intact.filter(func(e entry) bool { return !e.Unreadable })
 

@@ -128,12 +128,38 @@ func TestInterimBackupsReplaceEachOther(t *testing.T) {
 		first := regular()
 		want(first, interim(time.Minute), interim(time.Minute)) // there is room
 		second := regular()
+		third := regular()
 		for range 4 {
-			want(first, second, interim(time.Minute))
+			want(first, second, third, interim(time.Minute))
 		}
-		want(first, second, regular())
+		want(second, third, regular())
 
 		// These take the place of the scheduled backups.
 		want(interim(day), interim(day), interim(day))
+	})
+}
+
+// On a full disk, only a regular backup takes the extra place of an interim backup back.
+func TestInterimBackupOnFullDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLibrary(t, backup.Plan{Every: time.Hour, Keep: 1, Incremental: true})
+		l.put(100)
+		l.backUp()
+		interim, err := l.mgr.BackUpInterim(t.Context())
+		l.must(err)
+
+		l.free = 1
+		l.put(100)
+		_, err = l.mgr.BackUpInterim(t.Context())
+		wantError[*backup.NoSpaceError](t, err)
+		if kept := l.mgr.State().Kept; len(kept) != 2 {
+			t.Errorf("got %+v, want both backups", kept)
+		}
+
+		_, err = l.mgr.BackUp(t.Context(), "", nil)
+		wantError[*backup.NoSpaceError](t, err)
+		if kept := l.mgr.State().Kept; len(kept) != 1 || kept[0].Name != interim.Name {
+			t.Errorf("got %+v, want only the newest backup", kept)
+		}
 	})
 }

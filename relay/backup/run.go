@@ -177,6 +177,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	mgr.mu.Unlock()
 
 	r.reread = mgr.reread.Swap(false)
+	r.interim = r.isInterim(ctx)
 	created, err := mgr.create(ctx, r, progress)
 	if d.isFull(err) && mgr.makeRoom(ctx, r) {
 		created, err = mgr.create(ctx, r, progress)
@@ -203,6 +204,18 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	return created, mgr.explainFull(ctx, r, err)
 }
 
+// isInterim reports whether r makes an interim backup. Each backup can postpone the schedule, so one
+// backup in each interval must count as regular.
+func (r *run) isInterim(ctx context.Context) bool {
+	requested := r.scheduled && r.requests > 0
+	if !r.interim && !requested {
+		return false
+	}
+
+	m, err := r.dest.readMarker(ctx)
+	return err != nil || m.hasRegularWithin(r.plan.Every) // in doubt, it displaces no backup
+}
+
 // create prepares the destination if needed and writes one backup.
 func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept, error) {
 	p := r.plan
@@ -224,7 +237,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	maker := mgr.maker
 	maker.reread = r.reread
 	maker.elsewhere = r.chosen
-	maker.interim = r.interim || r.scheduled && r.requests > 0
+	maker.interim = r.interim
 	if r.damage != nil {
 		maker.suspects = r.damage.Blobs
 	}
@@ -282,6 +295,8 @@ func (mgr *Manager) logFindings(r *run, findings []string) {
 // some data stays, as a sentence.
 func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobstore.Inventory) (deleted int, note string) {
 	p := mgr.newPruner(r.dest)
+	p.crowded = made == "" && !r.interim
+
 	var backupsErr error
 	if !r.chosen && !r.reread {
 		backupsErr = p.pruneBackups(ctx, mgr.prunePlan(r))

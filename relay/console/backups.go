@@ -69,8 +69,8 @@ type Backup struct {
 	// in seconds. They do not count toward the age of a backup.
 	Skew int64
 
-	// Interim means that Hearth made it between two backups of the schedule, for a directory that is
-	// left off or a folder that has moved. Pruning deletes it before older backups.
+	// Interim means that Hearth made it between two backups of the schedule, such as after a
+	// revocation. It does not count toward the number of backups to keep.
 	Interim bool
 
 	// Guest means that another copy of the relay owns the folder. Such a backup is not listed,
