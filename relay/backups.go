@@ -26,8 +26,8 @@ func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 // newBackupManagers returns the managers of a data folder's backups in a folder and in a bucket.
 // Only a running relay has changed and idle. Unless it is idle, its backups are throttled like
 // background verification.
-func newBackupManagers(dir string, source *sqlite.Reader, readHooks transfer.HookReader, blobs *blobstore.Service,
-	id string, o Options, changed func(), idle func() bool,
+func newBackupManagers(dir string, source *sqlite.Reader, readKeys transfer.KeyReader, readHooks transfer.HookReader,
+	blobs *blobstore.Service, id string, o Options, changed func(), idle func() bool,
 ) (local, offsite *backup.Manager) {
 	ownFiles := datadir.BackupFiles(dir)
 	m := backup.Maker{
@@ -40,7 +40,7 @@ func newBackupManagers(dir string, source *sqlite.Reader, readHooks transfer.Hoo
 			if err != nil {
 				return nil, err
 			}
-			keys, err := transfer.BackUpKeys(context.Background(), source)
+			keys, err := transfer.BackUpKeys(context.Background(), readKeys)
 			if err != nil {
 				return nil, err
 			}
@@ -58,6 +58,13 @@ func newBackupManagers(dir string, source *sqlite.Reader, readHooks transfer.Hoo
 	local = backup.NewManager(m, withDefaults(dir, o.Backups), o.Logger, changed)
 	offsite = backup.NewManager(m, offsiteDefaults(o.Offsite), o.Logger, changed)
 	return local, offsite
+}
+
+// backUpWithdrawal makes the scheduled backups due after a key or a hook has lost rights.
+// Otherwise a restore of the newest backup would give them back.
+func (r *Relay) backUpWithdrawal() {
+	r.backups.Request()
+	r.offsite.Request()
 }
 
 // availableBytes returns the disk space that backups may use in folder, or 0 if it is

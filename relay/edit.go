@@ -3,9 +3,11 @@ package relay
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 
 	"hearth/internal/admin"
+	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
@@ -56,19 +58,34 @@ func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor)
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
 
-	keys, err := keyring.Open(ctx, s, keyring.LoadAddresses(dir, nil), func(keyring.Change, console.Key) {})
+	var withdrawn bool // see Relay.backUpWithdrawal
+	keys, err := keyring.Open(ctx, s, keyring.LoadAddresses(dir, nil), func(change keyring.Change, _ console.Key) {
+		withdrawn = withdrawn || change.Withdraws()
+	})
 	if err != nil {
 		return err
 	}
-	registry, err := hooks.Open(ctx, s, func(string, console.HookSpec) {})
+	registry, err := hooks.Open(ctx, s, func(change string, _ console.HookSpec) {
+		withdrawn = withdrawn || change == hooks.Deleted
+	})
 	if err != nil {
 		return err
 	}
-	return edit(stoppedEditor{
+
+	editErr := edit(stoppedEditor{
 		Editor: consoleservice.Editor{Keyring: keys, Registry: registry, Store: s},
 		Inbox:  systemevents.NewInbox(s, filepath.Join(dir, datadir.AlertsFile), func() {}),
 		dir:    dir,
 	})
+	if !withdrawn {
+		return editErr
+	}
+
+	err = backup.RequestStopped(dir)
+	if err != nil && editErr == nil {
+		return fmt.Errorf(`the change is saved, but Hearth cannot make a backup due, so run "hearth backup": %w`, err)
+	}
+	return editErr
 }
 
 // stoppedEditor implements [admin.StoppedEditor].

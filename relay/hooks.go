@@ -25,6 +25,9 @@ func (r *Relay) hasHookToken(req *http.Request) bool { return r.hooks.Accepts(re
 
 func (r *Relay) onHookChange(change string, hook console.HookSpec) {
 	r.options.Logger.Info("hook", "change", change, "name", hook.Name, "space", hook.Space, "stream", hook.Stream, "allow_http", hook.AllowHTTP)
+	if change == hooks.Deleted {
+		r.backUpWithdrawal()
+	}
 	r.hub.Nudge()
 }
 

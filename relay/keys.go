@@ -54,6 +54,10 @@ func (r *Relay) onKeyChange(change keyring.Change, key console.Key) {
 	case keyring.Revoked:
 		r.systemEvents.ReportKey(key.Space, reflex.KeyRevoked{Key: key.ID, Name: key.Name})
 	}
+
+	if change.Withdraws() {
+		r.backUpWithdrawal()
+	}
 	r.hub.Nudge()
 }
 

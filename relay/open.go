@@ -172,7 +172,7 @@ func (r *Relay) openServices(ctx context.Context, requestGuard *guard.Guard) (er
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
 
-	r.backups, r.offsite = newBackupManagers(r.dir, r.store.Reader, r.hooks.Records, r.blobs, r.ID(), o, r.hub.Nudge, r.activity.idle)
+	r.backups, r.offsite = newBackupManagers(r.dir, r.store.Reader, r.keys.Records, r.hooks.Records, r.blobs, r.ID(), o, r.hub.Nudge, r.activity.idle)
 	for _, mgr := range []*backup.Manager{r.backups, r.offsite} {
 		mgr.Ended = func(made backup.Kept, err error) {
 			r.systemEvents.ReportBackup(made, mgr == r.offsite, err)

@@ -65,7 +65,7 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 		return nil, errors.Join(err, r.Close())
 	}
 	blobs := transfer.OpenBlobs(dir, r)
-	backups, offsite := newBackupManagers(dir, r, r.Hooks, &blobstore.Service{Store: blobs.Store}, id, Options{}, nil, nil)
+	backups, offsite := newBackupManagers(dir, r, r.AccessKeys, r.Hooks, &blobstore.Service{Store: blobs.Store}, id, Options{}, nil, nil)
 	return &ReadOnlyRelay{
 		storeView: consoleservice.NewStoreView(id, dir, r, blobs, backups, offsite),
 		dir:       dir, reader: r, lock: lock, blobs: blobs, backups: backups, offsite: offsite,

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -8,6 +9,20 @@ import (
 
 	"hearth/relay/durable"
 )
+
+// These files in the data folder exist while a request is open.
+const (
+	folderRequestName = "backup-due"
+	bucketRequestName = "offsite-due"
+)
+
+// RequestStopped is like [Manager.Request] for both destinations of the stopped relay in dir. It
+// does not know the plans. A request for a destination without a schedule has no effect.
+func RequestStopped(dir string) error {
+	folderErr := durable.WriteFile(filepath.Join(dir, folderRequestName), nil)
+	bucketErr := durable.WriteFile(filepath.Join(dir, bucketRequestName), nil)
+	return cmp.Or(folderErr, bucketErr)
+}
 
 // Request makes the next scheduled backup due at once, also after a restart. A backup that is
 // already running does not count. Without a schedule, it does nothing.
@@ -31,9 +46,9 @@ func (mgr *Manager) Request() {
 // requestPath returns the file that exists while a request is open. mgr.mu must be held.
 func (mgr *Manager) requestPath() string {
 	if mgr.plan.remote() {
-		return filepath.Join(mgr.maker.Dir, "offsite-due")
+		return filepath.Join(mgr.maker.Dir, bucketRequestName)
 	}
-	return filepath.Join(mgr.maker.Dir, "backup-due")
+	return filepath.Join(mgr.maker.Dir, folderRequestName)
 }
 
 // loadRequest looks for a saved request once the plan has a destination. mgr.mu must be held.

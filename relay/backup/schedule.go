@@ -11,7 +11,7 @@ import (
 
 const (
 	// startupDelay postpones backups after startup, while clients reconnect and shares
-	// are mounted.
+	// are mounted. A requested backup does not wait for it.
 	startupDelay = 2 * time.Minute
 
 	// retryDelay is the wait after a failed backup or a missing share.
@@ -87,6 +87,10 @@ func (mgr *Manager) schedule(earliest time.Time) time.Duration {
 	mgr.next = time.Time{}
 	if mgr.plan.Every == 0 || mgr.plan.Folder == "" {
 		return -1
+	}
+
+	if mgr.requests > 0 {
+		earliest = earliest.Add(-startupDelay)
 	}
 
 	now := clock.Now()

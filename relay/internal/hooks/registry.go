@@ -35,6 +35,12 @@ const (
 	saveInterval = time.Minute
 )
 
+// The changes that a [Registry] reports.
+const (
+	Added   = "added"
+	Deleted = "deleted"
+)
+
 // Store persists hooks and reads their streams.
 type Store interface {
 	Hooks(ctx context.Context) ([]store.Hook, error)
@@ -170,7 +176,7 @@ func (r *Registry) AddHook(ctx context.Context, spec console.HookSpec) (console.
 		return console.NewHook{}, err
 	}
 	r.insert(h)
-	r.changed("added", spec)
+	r.changed(Added, spec)
 	return console.NewHook{Hook: state, URL: console.HookPrefix + token}, nil
 }
 
@@ -190,7 +196,7 @@ func (r *Registry) DeleteHook(ctx context.Context, name string) error {
 		return fmt.Errorf("the hook is disabled only until the relay restarts, so delete it again: %w", err)
 	}
 	r.hooks = slices.Delete(r.hooks, i, i+1)
-	r.changed("deleted", h.spec)
+	r.changed(Deleted, h.spec)
 	return nil
 }
 

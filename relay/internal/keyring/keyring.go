@@ -43,6 +43,9 @@ const (
 	AlertChanged Change = "sync alert"
 )
 
+// Withdraws reports whether the change takes rights away.
+func (c Change) Withdraws() bool { return c == Revoked || c == Demoted }
+
 // Keyring implements [console.Devices]. It is safe for concurrent use.
 type Keyring struct {
 	store     Store
@@ -122,6 +125,17 @@ func (k *Keyring) Keys(context.Context) ([]console.Key, error) {
 		list[i].Address = k.addresses.Of(e.id)
 	}
 	return list, nil
+}
+
+// Records returns all keys as they will be stored. It includes a revocation that is not saved yet.
+func (k *Keyring) Records(context.Context) ([]store.AccessKey, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	keys := make([]store.AccessKey, len(k.entries))
+	for i, e := range k.entries {
+		keys[i] = e.key
+	}
+	return keys, nil
 }
 
 // updateUsage copies the grant's usage to the key and returns its open connections.

@@ -10,15 +10,17 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/store"
-	"hearth/relay/store/sqlite"
 )
 
 // keysFile is the file record that holds a backup's access keys. Older versions skip it.
 const keysFile = "keys.json"
 
-// BackUpKeys returns the access keys of a store as a file record.
-func BackUpKeys(ctx context.Context, r *sqlite.Reader) (archive.File, error) {
-	keys, err := r.AccessKeys(ctx)
+// KeyReader returns all access keys, including the revoked keys.
+type KeyReader func(context.Context) ([]store.AccessKey, error)
+
+// BackUpKeys returns the access keys as a file record.
+func BackUpKeys(ctx context.Context, read KeyReader) (archive.File, error) {
+	keys, err := read(ctx)
 	if err != nil {
 		return archive.File{}, err
 	}
