@@ -21,6 +21,15 @@ func RetentionOf(b console.Backups) retention.Policy {
 	return retention.Policy{Keep: b.Keep, Weekly: b.KeepWeekly, Monthly: b.KeepMonthly}
 }
 
+// AtLeastRecommended returns the policy of a plan, raised to the recommended numbers.
+func AtLeastRecommended(plan console.Backups) retention.Policy {
+	return retention.Policy{
+		Keep:    max(plan.Keep, retention.Recommended.Keep),
+		Weekly:  max(plan.KeepWeekly, retention.Recommended.Weekly),
+		Monthly: max(plan.KeepMonthly, retention.Recommended.Monthly),
+	}
+}
+
 // SelectBackups applies a policy to [console.Backups.Kept]. Pruning deletes the backups without
 // a reason, unless the newest is incomplete.
 func SelectBackups(p retention.Policy, kept []console.Backup) []retention.Reason {

@@ -36,7 +36,7 @@ type Policy struct {
 	Monthly int // months, including the current one
 }
 
-// Recommended is the policy of the plans that the window creates.
+// Recommended is the policy of a new incremental plan.
 var Recommended = Policy{Keep: 7, Weekly: 4, Monthly: 12}
 
 // Check validates the policy. The error is suitable for display.

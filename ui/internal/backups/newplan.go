@@ -5,21 +5,11 @@ import (
 	"errors"
 
 	"hearth/internal/admin"
-	"hearth/internal/retention"
 	"hearth/relay/console"
 )
 
 // A new plan gets its retention after its destination is saved. The destination may hold the
 // backups of an earlier plan, and remember to keep them longer.
-
-// atLeastRecommended returns the policy of a plan, raised to the recommended numbers.
-func atLeastRecommended(plan console.Backups) retention.Policy {
-	return retention.Policy{
-		Keep:    max(plan.Keep, retention.Recommended.Keep),
-		Weekly:  max(plan.KeepWeekly, retention.Recommended.Weekly),
-		Monthly: max(plan.KeepMonthly, retention.Recommended.Monthly),
-	}
-}
 
 // readDestinations makes the relay read what its destinations remember. An earlier relay returns
 // [console.ErrNotFound].
@@ -35,7 +25,7 @@ func folderRetention(ctx context.Context, relay admin.Owner) (console.BackupChan
 	}
 
 	plan, err := relay.Backups(ctx)
-	p := atLeastRecommended(plan)
+	p := admin.AtLeastRecommended(plan)
 	return console.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}, err
 }
 
@@ -58,6 +48,6 @@ func saveBucket(ctx context.Context, relay admin.Owner, change admin.OffsiteChan
 		return err
 	}
 
-	p := atLeastRecommended(offsite.Backups)
+	p := admin.AtLeastRecommended(offsite.Backups)
 	return relay.ChangeOffsite(ctx, admin.OffsiteChange{Keep: &p.Keep, KeepWeekly: &p.Weekly, KeepMonthly: &p.Monthly})
 }

@@ -50,7 +50,7 @@ type Backup struct {
 func (Backup) Help() string {
 	return `Writes a backup to one file, which is read back and verified before older backups are deleted. The relay may be running or stopped. The destination is a folder that exists on the relay's computer, or a bucket. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 
---every, --at, the --keep flags, --recipient and --incremental are saved as settings, together with the destination. Run "hearth recovery create FILE" first, which encrypts all later backups.
+--every, --at, the --keep flags, --recipient and --incremental are saved as settings, together with the destination. A new incremental schedule without --keep flags keeps 7 days, 4 weeks and 12 months. Run "hearth recovery create FILE" first, which encrypts all later backups.
 
 Warning: an unencrypted backup omits the relay's identity key and secrets. An incremental backup needs the folder backup-blobs beside it, so copy or move the backup folder as a whole.
 
@@ -172,6 +172,9 @@ func (c Backup) backUp(ctx context.Context, o admin.Owner, out io.Writer) error 
 			return err
 		}
 		if err := a.reportChange(ctx); err != nil {
+			return err
+		}
+		if err := completeFolderPlan(ctx, o, a.before, a.after); err != nil {
 			return err
 		}
 		if c.Every != nil && *c.Every == 0 {

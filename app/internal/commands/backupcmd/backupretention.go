@@ -14,10 +14,14 @@ import (
 	"hearth/relay/console"
 )
 
+func (c Backup) setsRetention() bool {
+	return c.Keep != nil || c.KeepWeekly != nil || c.KeepMonthly != nil
+}
+
 // confirmRetention warns if the flags delete backups that the saved plan keeps, and asks in a
 // terminal. to is the destination, or empty for the saved folder.
 func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) error {
-	if c.Keep == nil && c.KeepWeekly == nil && c.KeepMonthly == nil {
+	if !c.setsRetention() {
 		return nil
 	}
 

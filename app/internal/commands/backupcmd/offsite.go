@@ -105,6 +105,12 @@ func (c Backup) backUpOffsite(ctx context.Context, o admin.Owner, out io.Writer)
 		if err := a.reportChange(ctx); err != nil {
 			return err
 		}
+
+		if scheduled && before.Bucket.URL == "" && !c.setsRetention() {
+			if err := completeBucketPlan(ctx, o); err != nil {
+				return err
+			}
+		}
 	}
 	adjusted := before.Backups.Running && change.Bucket != nil && c.Recipient == nil && b.URL == before.Bucket.URL // it continues
 	if turnOff || adjusted {

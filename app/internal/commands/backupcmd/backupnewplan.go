@@ -1,0 +1,49 @@
+package backupcmd
+
+import (
+	"context"
+	"slices"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+)
+
+// A new incremental schedule without numbers of its own gets the recommended retention, as in the
+// window. Under "the last 7", seven backups by hand would displace a week of scheduled backups.
+// A full schedule does not get it, because each of about 21 backups would hold all files.
+//
+// The retention follows in a second change, because the saved destination may remember higher numbers.
+
+// completeFolderPlan sets the retention if a change of the settings has started such a schedule.
+func completeFolderPlan(ctx context.Context, o admin.Owner, before, after console.Values) error {
+	origins := []console.Origin{after.BackupKeep.Origin, after.BackupKeepWeekly.Origin, after.BackupKeepMonthly.Origin}
+	hasNumbers := slices.ContainsFunc(origins, func(origin console.Origin) bool { return origin != console.OriginDefault })
+	if hasNumbers || hasIncrementalSchedule(before) || !hasIncrementalSchedule(after) {
+		return nil
+	}
+
+	plan, err := currentPlan(ctx, o, false)
+	if err != nil {
+		return err
+	}
+
+	p := admin.AtLeastRecommended(plan)
+	change := console.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}
+	_, err = o.Change(ctx, console.Change{BackupChange: change})
+	return err
+}
+
+func hasIncrementalSchedule(v console.Values) bool {
+	return v.BackupEvery.Value > 0 && v.BackupIncremental.Value
+}
+
+// completeBucketPlan sets the retention of a new bucket's schedule.
+func completeBucketPlan(ctx context.Context, o admin.Owner) error {
+	plan, err := currentPlan(ctx, o, true)
+	if err != nil {
+		return err
+	}
+
+	p := admin.AtLeastRecommended(plan)
+	return o.ChangeOffsite(ctx, admin.OffsiteChange{Keep: &p.Keep, KeepWeekly: &p.Weekly, KeepMonthly: &p.Monthly})
+}
