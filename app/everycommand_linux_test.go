@@ -34,7 +34,7 @@ type trial struct {
 const (
 	addsBackup    = `^added backups/(copy-|backup-blobs/)`
 	claimsBackups = `^changed backups/hearth-(owner|backups)\.json$`
-	revokesKey    = `^changed table access_key$`
+	revokesKey    = `^changed table access_key$|^added relay/backup-due$`
 )
 
 // trials runs in this order on the started copy, so a deletion follows the commands that need its object.

@@ -156,6 +156,7 @@ func TestProtectionWaitsForKeys(t *testing.T) {
 	backUp()
 
 	for _, plan.Recipient = range []string{r.newKey(), ""} {
+		plan.Unencrypted = plan.Recipient == ""
 		r.check(r.PlanBackups(plan, false))
 		want("needs the earlier recovery file")
 		backUp()

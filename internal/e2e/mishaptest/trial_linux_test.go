@@ -269,7 +269,7 @@ func (tr *trial) restoreTo(source string) (r result, data string) {
 // auditGoodCopy checks that some backup still has all that was backed up before the damage, and
 // that a restore which gives less names that backup.
 func (tr *trial) auditGoodCopy() {
-	encrypted := tr.identity != nil && tr.String() != "delete relay/settings.json"
+	encrypted := tr.identity != nil
 	hasKey := func(data string) bool { return !encrypted || tr.isIntact(data, relayData, "identity.pem") }
 
 	chosen, data := tr.restoreTo(backupDisk)
