@@ -41,6 +41,7 @@
 // connections. The backoff of Sync grows to 30 s. The client ignores proxy variables and follows
 // no redirects.
 //
-// A batch can be stored twice in two cases: its response was lost, and a size limit was lowered
-// before the retry; or two copies of a state file both converted it with [Options.Upgrade].
+// A batch can be stored twice in three cases: its response was lost, and a size limit was lowered
+// before the retry; its response was lost, and an app resent its items after a restore; or two copies
+// of a state file both converted it with [Options.Upgrade].
 package client

@@ -17,7 +17,7 @@ import (
 // Options.Epoch, so the relay either refuses a batch up to that epoch, or confirms that it has the
 // batch already. But it could accept a batch that a newer version has queued before a downgrade.
 func (s *Stream) reportOutdated(ctx context.Context, pullErr error) {
-	if s.options.CheckFirst && errors.Is(pullErr, ErrNewerEpoch) {
+	if errors.Is(pullErr, ErrNewerEpoch) {
 		_ = s.flush(ctx, s.options.Epoch) // pullErr is the result
 	}
 }
@@ -67,8 +67,9 @@ func (s *Stream) upgrade(e Entry) ([]byte, error) {
 // reseal replaces a queued batch with its converted items in the current epoch. After an error,
 // the queue is unchanged.
 func (s *Stream) reseal(b state.Batch, convert func(Entry) ([]byte, error)) error {
+	k, _ := s.snapshot()
 	var items [][]byte
-	for e, err := range s.queuedItems(b) {
+	for e, err := range openBatch(k.key, b.Batch) {
 		if err != nil {
 			return err
 		}

@@ -14,9 +14,8 @@ import (
 // This recipe survives a restore of the relay. It loses nothing and keeps the order, even if the
 // app is killed at any step.
 //
-// Open the stream with CheckFirst, call Load, and then call Run. After ErrNotFound or ErrReplaced,
-// ask the user whether this is the right relay, and then call Recover and Run. Add waits while
-// Recover runs.
+// Open the stream, call Load, and then call Run. After ErrNotFound or ErrReplaced, ask the user
+// whether this is the right relay, and then call Recover and Run. Add waits while Recover runs.
 //
 // The recipe searches and saves whole lists. An app with many thousands of changes should keep
 // them in a database, indexed by ID.
@@ -34,7 +33,7 @@ type Data struct {
 }
 
 type App struct {
-	stream *client.Stream   // opened with CheckFirst
+	stream *client.Stream
 	save   func(Data) error // stores all of Data durably, or nothing
 
 	mu   sync.Mutex
@@ -110,8 +109,8 @@ func (a *App) Recover(ctx context.Context) error {
 		return err
 	}
 
-	// 2. Discard the queue, and apply what the relay still has.
-	if err := a.stream.Reset(ctx); err != nil {
+	// 2. Discard the queue, whose changes are all in Pending, and apply what the relay still has.
+	if err := a.stream.ResetAndDiscard(ctx); err != nil {
 		return err
 	}
 	var entries []client.Entry

@@ -48,8 +48,7 @@ func ExampleOptions_upgrade() {
 	ctx := context.Background()
 	stream, err := client.Open(ctx, client.Options{
 		Stream: "notes", State: "notes.db", Passphrase: os.Getenv("PASSPHRASE"),
-		CheckFirst: true,
-		Epoch:      2,
+		Epoch: 2,
 		Upgrade: func(_ uint32, item []byte) ([]byte, error) {
 			return json.Marshal(map[string]string{"text": string(item)})
 		},

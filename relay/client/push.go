@@ -91,6 +91,8 @@ func (s *Stream) AppendAfter(ctx context.Context, after Cursor, item []byte) err
 
 // Flush sends the queue. After an error or a crash, the unconfirmed items remain queued, and
 // the relay stores each exactly once. Do not push them again.
+//
+// Flush does not notice a restored relay, so pull first, as [Stream.Sync] does.
 func (s *Stream) Flush(ctx context.Context) error { return s.flush(ctx, math.MaxUint32) }
 
 // flush sends the queue, and stops before the first batch whose epoch is above maxEpoch.
@@ -99,6 +101,10 @@ func (s *Stream) flush(ctx context.Context, maxEpoch uint32) error {
 		return err
 	}
 	defer s.writing.Release(1)
+
+	if err := s.state.Requeue(); err != nil {
+		return err
+	}
 
 	for {
 		b, found, err := s.state.Next(state.Batch{})
@@ -129,17 +135,19 @@ func (s *Stream) send(ctx context.Context, b state.Batch) error {
 	}
 }
 
-// Queued returns the number of unconfirmed items and their encrypted size.
+// Queued returns the number and the encrypted size of the items that [Stream.Unsent] yields.
 func (s *Stream) Queued() (items int, bytes int64, err error) { return s.state.Queued() }
 
-// Unsent iterates over the queue, oldest first. Each entry has Data, Epoch and Own, but no
-// cursors. The relay may already have an item whose confirmation was lost. Stop Sync first, and
-// do not call Flush or Reset while iterating, or items can be skipped. An error ends the iteration.
+// Unsent iterates over the queue in the order of sending, so the items that [Stream.Reset] has set
+// aside come last. Each entry has Data, Epoch and Own, but no cursors. The relay may already have an
+// item whose confirmation was lost. Stop Sync first, and do not call Flush or Reset while iterating,
+// or items can be skipped. An error ends the iteration.
 func (s *Stream) Unsent() iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
+		k, _ := s.snapshot()
 		b, found, err := s.state.Next(state.Batch{})
 		for ; found && err == nil; b, found, err = s.state.Next(b) {
-			for e, err := range s.queuedItems(b) {
+			for e, err := range openBatch(k.key, b.Batch) {
 				if !yield(e, err) || err != nil {
 					return
 				}
@@ -152,12 +160,11 @@ func (s *Stream) Unsent() iter.Seq2[Entry, error] {
 	}
 }
 
-// queuedItems decrypts a queued batch, one item at a time.
-func (s *Stream) queuedItems(b state.Batch) iter.Seq2[Entry, error] {
+// openBatch decrypts a queued batch, one item at a time.
+func openBatch(key *seal.Key, b protocol.Batch) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
-		k, _ := s.snapshot()
 		for entry := range b.Entries.All() {
-			item, _, err := k.key.OpenItem(slices.Clone(entry), b.Epoch)
+			item, _, err := key.OpenItem(slices.Clone(entry), b.Epoch)
 			if err != nil {
 				yield(Entry{}, fmt.Errorf("a queued item is corrupt: %w", err))
 				return

@@ -38,18 +38,11 @@ func (f *fixture) forbidAppends() {
 	})
 }
 
-// openChecking opens a new device with CheckFirst.
-func (f *fixture) openChecking() *Stream {
-	o := f.options("p")
-	o.CheckFirst = true
-	return open(f.t, o)
-}
-
 func TestRowsAfterRestoreAndWipe(t *testing.T) {
 	const lost = "the relay does not have it"
 	f := newFixture(t)
 	restoreEmpty := f.backUp()
-	s := f.openChecking()
+	s := open(t, f.options("p"))
 	restore := f.backUp()
 	send(t, s, "milk")
 	receive(t, s, "milk")
@@ -90,31 +83,27 @@ func TestRowsAfterRestoreAndWipe(t *testing.T) {
 }
 
 func TestOutdatedAppLeavesRow(t *testing.T) {
-	for _, checkFirst := range []bool{true, false} {
-		f := newFixture(t)
-		o := f.options("p")
-		o.CheckFirst = checkFirst
-		s := open(t, o)
-		check(t, s.Push([]byte("stored")))
-		f.inject(loseResponse)
-		wantError(t, s.Flush(t.Context()), ErrUnavailable)
-		f.heal()
-		check(t, s.Push([]byte("queued")))
-		f.raise(s, 1)
+	f := newFixture(t)
+	s := open(t, f.options("p"))
+	check(t, s.Push([]byte("stored")))
+	f.inject(loseResponse)
+	wantError(t, s.Flush(t.Context()), ErrUnavailable)
+	f.heal()
+	check(t, s.Push([]byte("queued")))
+	f.raise(s, 1)
 
-		wantError(t, s.Sync(t.Context(), ignoreEntries), ErrNewerEpoch)
-		f.wantRow(protocol.EpochBehind, "Update the app")
-		expect(t, s.Unsent(), nil, "queued")
+	wantError(t, s.Sync(t.Context(), ignoreEntries), ErrNewerEpoch)
+	f.wantRow(protocol.EpochBehind, "Update the app")
+	expect(t, s.Unsent(), nil, "queued")
 
-		s = update(t, s, 1, markUpgraded)
-		check(t, s.Flush(t.Context()))
-		receive(t, s, "new", "queued from 0")
-	}
+	s = update(t, s, 1, markUpgraded)
+	check(t, s.Flush(t.Context()))
+	receive(t, s, "new", "queued from 0")
 }
 
 func TestOutdatedAppIgnoresFailedFlush(t *testing.T) {
 	f := newFixture(t)
-	s := f.openChecking()
+	s := open(t, f.options("p"))
 	f.raise(s, 1)
 	check(t, s.Push([]byte("queued")))
 
@@ -127,7 +116,7 @@ func TestOutdatedAppIgnoresFailedFlush(t *testing.T) {
 func TestOutdatedAppAppendsNothing(t *testing.T) {
 	t.Run("downgrade", func(t *testing.T) {
 		f := newFixture(t)
-		s := update(t, f.openChecking(), 1, nil)
+		s := update(t, open(t, f.options("p")), 1, nil)
 		check(t, s.Push([]byte("queued")))
 		f.raise(s, 1)
 		s = update(t, s, 0, nil)
@@ -138,7 +127,7 @@ func TestOutdatedAppAppendsNothing(t *testing.T) {
 
 	t.Run("error of apply", func(t *testing.T) {
 		f := newFixture(t)
-		s := f.openChecking()
+		s := open(t, f.options("p"))
 		send(t, s, "unreadable")
 		check(t, s.Push([]byte("queued")))
 

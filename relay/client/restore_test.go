@@ -68,7 +68,6 @@ func TestRestoreRecipeSurvivesKills(t *testing.T) {
 	for killAt := 1; killAt <= 8; killAt++ { // three saves in Recover, and one in Sync
 		t.Run(fmt.Sprint(killAt), func(t *testing.T) {
 			options, backUp := client.StartRelay(t)
-			options.CheckFirst = true
 			d := &recipeDevice{options: options, disk: []byte("{}")}
 
 			a := d.start(t, 0)

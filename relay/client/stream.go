@@ -67,12 +67,6 @@ type Options struct {
 	// to one that the app ignores. Each queued Push of the old version costs one refused request.
 	Upgrade func(epoch uint32, item []byte) ([]byte, error)
 
-	// CheckFirst makes [Stream.Sync] pull before it sends, which costs one more request. It then
-	// reports a restored relay while the new items are still queued, instead of appending them
-	// ahead of the lost items. Save [Stream.Unsent] before calling [Stream.Reset].
-	// It does not affect [Stream.Flush], so pull before calling that.
-	CheckFirst bool
-
 	// SkipForeign keeps a writer without the key from ending the stream. Entries that fail
 	// authentication are delivered with [Entry.Foreign] set, and items are written in the
 	// stream's epoch if that is higher than Epoch. [ErrNewerEpoch] then never occurs, so the
@@ -187,7 +181,7 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 		if err != nil {
 			return err
 		}
-		return s.startOver(k, cursor)
+		return s.startOver(k, cursor, discardQueue)
 	}
 
 	k, err := s.unlock(ctx, given, given.repair(s.record.KeyEntry), s.record.Cursor)
@@ -199,52 +193,6 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 	default: // the stored key entry did not match, and the relay offered no other
 		return ErrWrongPassphrase
 	}
-}
-
-// Reset starts over after [ErrNotFound], [ErrReplaced], [ErrAhead] or [ErrDiverged]. It
-// discards the queue and moves the cursor to the start. The app should first save
-// [Stream.Unsent] and clear its copy of the cursor. Afterwards it should pull, and push
-// whatever the stream lacks. Stop Sync and Pull before calling Reset.
-//
-// Reset recreates a missing stream with the same key and passphrase. A stream with another
-// key must match Options.Passphrase, and changes [Stream.Key]. If Reset fails, the queue
-// and the cursor are unchanged.
-func (s *Stream) Reset(ctx context.Context) error {
-	if err := s.writing.Acquire(ctx, 1); err != nil {
-		return err
-	}
-	defer s.writing.Release(1)
-
-	known, _ := s.snapshot()
-	k, cursor, err := s.join(ctx, known, true, false)
-	if err != nil {
-		return err
-	}
-
-	if k.generation > 0 {
-		// A restore may have undone a passphrase change. Repeating it is harmless, and
-		// a device that may not write can continue without it.
-		if err := s.writeKeyEntry(ctx, k.entry, cursor.Stream); errors.Is(err, ErrUnavailable) || ctx.Err() != nil {
-			return cmp.Or(err, ctx.Err())
-		}
-	}
-
-	return s.startOver(k, cursor)
-}
-
-func (s *Stream) startOver(k streamKey, cursor Cursor) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	r := s.record
-	r.KeyEntry = k.entry
-	r.Cursor = cursor
-	if err := s.state.Reset(r); err != nil {
-		return err
-	}
-	s.key = k
-	s.record = r
-	s.epoch.Store(s.options.Epoch) // a restore may have lowered the stream's
-	return nil
 }
 
 // save stores r. The caller must hold s.mu.

@@ -84,7 +84,7 @@ func TestResetAfterRestore(t *testing.T) {
 			expect(t, a.Pull(t.Context()), ErrDiverged)
 
 			check(t, a.Push([]byte("dropped")))
-			check(t, a.Reset(t.Context()))
+			check(t, a.ResetAndDiscard(t.Context()))
 			wantQueued(t, a, 0)
 			receive(t, a, "kept", "other")
 			check(t, tryOpen(t, f.options("new")))
@@ -100,7 +100,7 @@ func TestResetAfterWipe(t *testing.T) {
 	stale := receive(t, b, "lost")[0].Cursor
 
 	f.wipe()
-	check(t, b.Push(nil))
+	check(t, b.Push([]byte("queued")))
 	wantError(t, b.Flush(t.Context()), ErrNotFound)
 	expect(t, b.Pull(t.Context()), ErrNotFound)
 	check(t, b.Reset(t.Context()))
@@ -108,7 +108,7 @@ func TestResetAfterWipe(t *testing.T) {
 	send(t, b, "again")
 	expect(t, a.Pull(t.Context()), ErrReplaced)
 	check(t, a.Reset(t.Context()))
-	receive(t, a, "again")
+	receive(t, a, "again", "queued")
 
 	// The key alone recreates the stream with its passphrase.
 	f.wipe()

@@ -16,12 +16,14 @@ const (
 	maxBackoff = 30 * time.Second
 )
 
-// Sync sends the queue and passes new entries to apply, in groups, until ctx is done. It
+// Sync passes new entries to apply, in groups, and sends the queue, until ctx is done. It
 // acknowledges a group when apply returns nil. A crash in between delivers the group again.
 //
+// Sync pulls before each send. It therefore reports a restored relay while the new items are still
+// queued, instead of appending them ahead of the lost items. See [Stream.Reset].
+//
 // Sync retries [ErrUnavailable] with exponential backoff, and returns any other error,
-// including that of apply. Run at most one Sync per Stream. New apps should set
-// [Options.CheckFirst].
+// including that of apply. Run at most one Sync per Stream.
 //
 // Before Sync returns [ErrNewerEpoch], it tries once to send the queue. The relay refuses that and
 // shows its owner that the app is out of date. Items that the relay lacks stay queued.
@@ -31,15 +33,15 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 		onRetry = func(error) {}
 	}
 
+	// The first flush may be hours away, and newer items must not overtake those that Reset has set aside.
+	if err := s.state.Requeue(); err != nil {
+		return err
+	}
+
 	backoff := minBackoff
 	retrying := false
 	for {
 		err := s.checkAndFlush(ctx, apply)
-		if !s.options.CheckFirst && !errors.Is(err, ErrUnavailable) {
-			// A device that cannot write still receives what it can read.
-			readErr := s.catchUp(ctx, apply)
-			err = cmp.Or(readErr, err)
-		}
 		if err == nil {
 			if retrying {
 				retrying = false
@@ -66,19 +68,16 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 	}
 }
 
-// checkAndFlush sends the queue. With CheckFirst, it first catches up, which verifies the cursor
-// and the receipts. It does so every time, because a device that slept through an outage has
-// seen no error.
+// checkAndFlush sends the queue. It first catches up, which verifies the cursor and the receipts.
+// It does so every time, because a device that slept through an outage has seen no error.
 func (s *Stream) checkAndFlush(ctx context.Context, apply func([]Entry) error) error {
 	select {
 	case <-s.pushed: // this flush sends those items, so idle need not
 	default:
 	}
 
-	if s.options.CheckFirst {
-		if err := s.catchUp(ctx, apply); err != nil {
-			return err
-		}
+	if err := s.catchUp(ctx, apply); err != nil {
+		return err
 	}
 	return s.Flush(ctx)
 }

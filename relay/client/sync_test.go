@@ -138,13 +138,11 @@ func TestExactlyOnceModel(t *testing.T) {
 	}
 }
 
-func TestCheckFirstSendsNothingToRestoredRelay(t *testing.T) {
+func TestSyncSendsNothingToRestoredRelay(t *testing.T) {
 	for _, when := range []string{"start", "unread write", "outage", "sleep"} {
 		t.Run(when, func(t *testing.T) {
 			f := newFixture(t)
-			o := f.options("p")
-			o.CheckFirst = true
-			s := open(t, o)
+			s := open(t, f.options("p"))
 			restore := f.backUp()
 			send(t, s, "add:milk")
 			if when != "unread write" {
@@ -184,18 +182,4 @@ func TestCheckFirstSendsNothingToRestoredRelay(t *testing.T) {
 			receive(t, open(t, f.withKey(s)))
 		})
 	}
-}
-
-// A released app calls Reset without saving the queue, so its items must reach the relay first.
-func TestSyncSendsFirstByDefault(t *testing.T) {
-	f := newFixture(t)
-	s := open(t, f.options("p"))
-	restore := f.backUp()
-	send(t, s, "lost")
-	receive(t, s, "lost")
-	restore()
-
-	check(t, s.Push([]byte("queued")))
-	wantError(t, s.Sync(t.Context(), func([]Entry) error { return nil }), ErrDiverged)
-	receive(t, open(t, f.withKey(s)), "queued")
 }

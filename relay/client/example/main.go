@@ -15,7 +15,7 @@ import (
 )
 
 func main() {
-	o := client.Options{Stream: "chat", Passphrase: os.Getenv("PASSPHRASE"), Create: true, CheckFirst: true}
+	o := client.Options{Stream: "chat", Passphrase: os.Getenv("PASSPHRASE"), Create: true}
 	flag.StringVar(&o.Relay.URL, "relay", "", "relay URL (default: the relay or link on this computer)")
 	flag.StringVar(&o.State, "state", "chat.db", "this device's state file")
 	flag.Parse()

@@ -326,7 +326,7 @@ func (p *pass) resetStream(ctx context.Context) error {
 	}
 	p.log = f.newReplica()
 
-	err := p.log.stream.Reset(ctx)
+	err := p.log.stream.ResetAndDiscard(ctx) // the queue may name lost blobs, and the rescan finds its changes again
 	if errors.Is(err, client.ErrForbidden) { // an erased stream is not recovered
 		return err
 	}

@@ -105,7 +105,7 @@ func runTodo(args []string) error {
 		pending := slices.Concat(withIDs(tasks), queued)
 		tasks = nil
 
-		if err := stream.Reset(ctx); err != nil {
+		if err := stream.ResetAndDiscard(ctx); err != nil {
 			return err
 		}
 		if err := pull(); err != nil {

@@ -17,13 +17,17 @@ const (
 
 	// maxFreePages is the unused space, 32 MiB, that the file keeps for the next batches.
 	maxFreePages = 2048
+
+	// firstAside divides the numbers of the queued entries. The batches that Reset has set aside
+	// are numbered from here, so they follow the batches that are enqueued later.
+	firstAside int64 = 1 << 48
 )
 
 // Batch is a queued batch. Every attempt must send the same entries, because the relay
 // recognizes a retry by its content.
 type Batch struct {
 	protocol.Batch
-	first int
+	first int64
 }
 
 // Receipt identifies the last entry of a batch that the relay has confirmed. It reveals the
@@ -33,14 +37,10 @@ type Receipt struct {
 	Tag []byte // the end of the entry
 }
 
-// Enqueue appends batches to the queue.
+// Enqueue appends batches to the queue, in front of the batches that are set aside.
 func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
 	return f.transact(func() error {
-		var next int
-		err := f.query("SELECT first + entries FROM queue ORDER BY first DESC LIMIT 1", func(row *sqlite.Stmt) error {
-			next = row.ColumnInt(0)
-			return nil
-		})
+		next, err := f.nextNumber()
 		if err != nil {
 			return err
 		}
@@ -49,13 +49,42 @@ func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
 	})
 }
 
+// nextNumber returns the number of the next entry that is enqueued.
+func (f *File) nextNumber() (next int64, err error) {
+	err = f.query("SELECT first + entries FROM queue WHERE first < ? ORDER BY first DESC LIMIT 1", func(row *sqlite.Stmt) error {
+		next = row.ColumnInt64(0)
+		return nil
+	}, firstAside)
+	return next, err
+}
+
+// setAside sets the whole queue aside, in its order.
+func (f *File) setAside() error {
+	if err := f.requeue(); err != nil {
+		return err
+	}
+	return f.exec("UPDATE queue SET first = first + ?", firstAside)
+}
+
+// Requeue returns the batches that are set aside to the end of the queue, so that later batches
+// follow them. It writes nothing if there are none.
+func (f *File) Requeue() error { return f.transact(f.requeue) }
+
+func (f *File) requeue() error {
+	next, err := f.nextNumber()
+	if err != nil {
+		return err
+	}
+	return f.exec("UPDATE queue SET first = first - ?1 + ?2 WHERE first >= ?1", firstAside, next)
+}
+
 // putAll stores batches whose entries are numbered from first.
-func (f *File) putAll(first int, batches iter.Seq[protocol.Batch]) error {
+func (f *File) putAll(first int64, batches iter.Seq[protocol.Batch]) error {
 	for b := range batches {
 		if err := f.put(Batch{b, first}); err != nil {
 			return err
 		}
-		first += b.Entries.Len()
+		first += int64(b.Entries.Len())
 	}
 	return nil
 }
@@ -67,20 +96,41 @@ func (f *File) put(b Batch) error {
 
 // Next returns the batch that follows after, if there is one. The oldest batch follows the zero Batch.
 func (f *File) Next(after Batch) (b Batch, found bool, err error) {
-	err = f.transact(func() error {
-		return f.query("SELECT first, checksum, batch FROM queue WHERE first >= ? ORDER BY first LIMIT 1", func(row *sqlite.Stmt) (err error) {
-			body := blob(row, 2)
-			// Once sent, a corrupt entry would stop every reader permanently.
-			if int64(crc32.ChecksumIEEE(body)) != row.ColumnInt64(1) {
-				return errors.New("a queued batch is corrupt")
-			}
-			b.first = row.ColumnInt(0)
-			found = true
-			b.Batch, err = protocol.DecodeBatch(body)
-			return err
-		}, after.first+after.Entries.Len())
+	err = f.transact(func() (err error) {
+		b, found, err = f.next(after)
+		return err
 	})
 	return b, found, err
+}
+
+func (f *File) next(after Batch) (b Batch, found bool, err error) {
+	err = f.query("SELECT first, checksum, batch FROM queue WHERE first >= ? ORDER BY first LIMIT 1", func(row *sqlite.Stmt) (err error) {
+		body := blob(row, 2)
+		// Once sent, a corrupt entry would stop every reader permanently.
+		if int64(crc32.ChecksumIEEE(body)) != row.ColumnInt64(1) {
+			return errors.New("a queued batch is corrupt")
+		}
+		b.first = row.ColumnInt64(0)
+		found = true
+		b.Batch, err = protocol.DecodeBatch(body)
+		return err
+	}, after.first+int64(after.Entries.Len()))
+	return b, found, err
+}
+
+// convertAll replaces each queued batch with its conversion, which must have as many entries.
+func (f *File) convertAll(convert func(protocol.Batch) (protocol.Batch, error)) error {
+	b, found, err := f.next(Batch{})
+	for ; found && err == nil; b, found, err = f.next(b) {
+		converted, err := convert(b.Batch)
+		if err != nil {
+			return err
+		}
+		if err := f.put(Batch{converted, b.first}); err != nil {
+			return err
+		}
+	}
+	return err
 }
 
 // Replace replaces a batch with batches that have the same number of entries in total.

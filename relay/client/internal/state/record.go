@@ -45,17 +45,35 @@ func (f *File) Save(r Record) error {
 	return f.transact(func() error { return f.save(r) })
 }
 
-// Reset stores r and deletes the queue and all receipts.
-func (f *File) Reset(r Record) error {
+// Reset stores r, deletes all receipts, and sets the queue aside until [File.Requeue]. convert adapts
+// a batch to r. It must keep the number of entries, and must not use f.
+func (f *File) Reset(r Record, convert func(protocol.Batch) (protocol.Batch, error)) error {
+	return f.transact(func() error {
+		if err := f.convertAll(convert); err != nil {
+			return err
+		}
+		if err := f.setAside(); err != nil {
+			return err
+		}
+		return f.startOver(r)
+	})
+}
+
+// ResetAndDiscard stores r, and deletes the queue and all receipts.
+func (f *File) ResetAndDiscard(r Record) error {
 	return f.transact(func() error {
 		if err := f.exec("DELETE FROM queue"); err != nil {
 			return err
 		}
-		if err := f.exec("DELETE FROM receipts"); err != nil {
-			return err
-		}
-		return f.save(r)
+		return f.startOver(r)
 	})
+}
+
+func (f *File) startOver(r Record) error {
+	if err := f.exec("DELETE FROM receipts"); err != nil {
+		return err
+	}
+	return f.save(r)
 }
 
 func (f *File) save(r Record) error {

@@ -89,6 +89,32 @@ func TestCorruptBatchIsNotReturned(t *testing.T) {
 	}
 }
 
+func TestFailedResetChangesNothing(t *testing.T) {
+	f := create(t)
+	queued := batches(2, 100)
+	check(t, f.Enqueue(slices.Values(queued)))
+
+	errConvert := errors.New("cannot convert")
+	err := f.Reset(Record{Name: "notes"}, func(b protocol.Batch) (protocol.Batch, error) {
+		queued = queued[1:]
+		if len(queued) == 0 {
+			return b, errConvert
+		}
+		b.Epoch++
+		return b, nil
+	})
+	if !errors.Is(err, errConvert) {
+		t.Fatalf("Reset = %v, want %v", err, errConvert)
+	}
+
+	if b, found, err := f.Next(Batch{}); !found || b.Epoch != 0 || b.first != 0 {
+		t.Errorf("Next = %+v, %t, %v; want the first batch unchanged", b, found, err)
+	}
+	if _, found, err := f.Load("notes"); found || err != nil {
+		t.Errorf("Load = %t, %v; want no record", found, err)
+	}
+}
+
 func TestFileShrinks(t *testing.T) {
 	f := create(t)
 	check(t, f.Enqueue(slices.Values(batches(1, 100))))
