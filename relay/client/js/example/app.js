@@ -33,9 +33,6 @@ async function start({ url, accessKey, passphrase, key }) {
   // Closing first stores the last edits.
   $('#reload').onclick = () => stream.close().then(() => location.reload(), showError)
 
-  // Edits that the store has refused exist only in this tab.
-  window.onbeforeunload = () => (stream.status.unsaved ? true : undefined)
-
   localStorage.shopping = JSON.stringify({ url, accessKey, key: [...stream.key] })
   showStatus(stream.status)
   $('#join').hidden = true

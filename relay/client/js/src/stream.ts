@@ -59,6 +59,7 @@ export class OpenStream implements Stream {
     for (const event of ['online', 'offline']) {
       globalThis.addEventListener?.(event, () => this.retry(), { signal: this.#lifetime.signal })
     }
+    globalThis.addEventListener?.('beforeunload', this.#onBeforeUnload)
     this.#publish()
   }
 
@@ -139,8 +140,19 @@ export class OpenStream implements Stream {
     this.#lifetime.abort(new HearthError('closed', 'the stream is closed'))
     this.#stop()
 
-    this.#closing ??= storePending(this.#replica).finally(() => this.#replica.close())
+    this.#closing ??= storePending(this.#replica).finally(() => {
+      globalThis.removeEventListener?.('beforeunload', this.#onBeforeUnload) // not earlier, because the last items were still unsaved
+      this.#replica.close()
+    })
     return this.#closing
+  }
+
+  /** Makes the browser ask before it leaves the page, because it would not wait for the store. */
+  readonly #onBeforeUnload = (event: BeforeUnloadEvent): void => {
+    if (this.status.unsaved) {
+      event.preventDefault()
+      event.returnValue = true // for Chromium before 119
+    }
   }
 
   #stop(): void {

@@ -83,7 +83,10 @@ export interface Status {
   readonly online: boolean
   /** The number of items, of all tabs, that have not been read back from the relay. */
   readonly queued: number
-  /** Closing the page now would lose changes, because they wait for the store or `push` has refused them. */
+  /**
+   * Closing the page now would lose changes, because they wait for the store or `push` has refused them.
+   * Until the stream is closed, the browser then asks the user before it leaves the page.
+   */
   readonly unsaved: boolean
   /** The current failure. */
   readonly error: HearthError | undefined

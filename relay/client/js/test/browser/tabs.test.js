@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { MAX_ITEM } from 'hearth-client'
 import { until } from '../relay.js'
 import { defer } from './defer.js'
 import { converge, openTab, relayWithKey, servePage, startProfile } from './harness.js'
@@ -107,6 +108,38 @@ test('tabs of one profile', async (t) => {
     await first.page.evaluate(() => makeRoom())
     await converge([await another()], ['kept'])
     await until(async () => (await first.status()).error === undefined)
+  })
+
+  await t.test('a tab that leaves right after an edit asks first', async (t) => {
+    const { first, another } = await setUp(t, 'leaving')
+    await first.page.mouse.click(1, 1) // a browser asks only after the user has used the page
+
+    const dialogs = []
+    first.page.on('dialog', (dialog) => dialogs.push(dialog.type()) && dialog.dismiss())
+    await first.page.evaluate(() => {
+      app.add('last')
+      location.href = 'about:blank'
+    })
+    await until(() => dialogs.length > 0 || first.page.url() === 'about:blank')
+
+    assert.deepEqual(dialogs, ['beforeunload'])
+    await converge([await another()], ['last'])
+  })
+
+  await t.test('a tab leaves without a question once its edits are stored, or its stream is closed', async (t) => {
+    const { line, first, another } = await setUp(t, 'left')
+    const isAsking = (tab) => tab.page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
+
+    line.cut()
+    await first.add('only queued')
+    await first.stored()
+    assert.equal(await isAsking(first), false)
+
+    const refused = await another()
+    await refused.add('x'.repeat(MAX_ITEM))
+    assert.equal(await isAsking(refused), true)
+    await refused.close()
+    assert.equal(await isAsking(refused), false)
   })
 
   await t.test('an open tab goes on after the user clears the site data', async (t) => {
