@@ -15,6 +15,7 @@ export type ErrorCode =
   | 'refused' // any other refusal by the relay or a proxy
   | 'store' // the local store cannot be read or written
   | 'handler' // a function of the app's handler threw, or a required one is absent
+  | 'subdocument' // a Yjs subdocument has edits, but no provider
   | 'invalid' // an invalid option or call
   | 'closed' // the stream is closed
 

@@ -124,6 +124,7 @@ function bind(stream: Stream): Stream {
     },
     sync: (handler, signal) => stream.sync(handler, signal),
     push: (item) => stream.push(item),
+    reportUnsaved: (unsaved, error) => stream.reportUnsaved(unsaved, error),
     flush: () => stream.flush(),
     retry: () => stream.retry(),
     reset: (options) => stream.reset(options),

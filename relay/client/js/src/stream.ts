@@ -43,6 +43,8 @@ export class OpenStream implements Stream {
   #online = false
   #failures = 0
   #errors: { session?: HearthError; write?: HearthError; item?: HearthError; store?: HearthError; discard?: HearthError } = {}
+  /** The arguments of the last `reportUnsaved`. */
+  #reported: { unsaved: boolean; error?: HearthError | undefined } = { unsaved: false }
   #storeTimer: ReturnType<typeof setTimeout> | undefined
   #closing: Promise<void> | undefined
 
@@ -101,6 +103,11 @@ export class OpenStream implements Stream {
     this.#replica.pending.push({ epoch: this.#replica.epoch, data: new Uint8Array(item) })
     this.#publish()
     await this.#store()
+  }
+
+  reportUnsaved(unsaved: boolean, error?: HearthError): void {
+    this.#reported = { unsaved, error }
+    this.#publish()
   }
 
   async flush(): Promise<void> {
@@ -293,8 +300,9 @@ export class OpenStream implements Stream {
 
   #publish(): void {
     const queued = this.#replica.state.queue.length + this.#replica.pending.length
-    const unsaved = this.#replica.pending.length > 0 || this.#errors.item !== undefined
-    const error = this.#errors.discard ?? this.#errors.item ?? this.#errors.store ?? this.#errors.session ?? this.#errors.write
+    const unsaved = this.#replica.pending.length > 0 || this.#errors.item !== undefined || this.#reported.unsaved
+    const failure = this.#errors.discard ?? this.#errors.item ?? this.#errors.store ?? this.#errors.session ?? this.#errors.write
+    const error = failure ?? this.#reported.error
 
     const { status } = this
     const unchanged = status.online === this.#online && status.queued === queued && status.unsaved === unsaved && status.error === error

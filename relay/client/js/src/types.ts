@@ -84,7 +84,7 @@ export interface Status {
   /** The number of items, of all tabs, that have not been read back from the relay. */
   readonly queued: number
   /**
-   * Closing the page now would lose changes, because they wait for the store or `push` has refused them.
+   * Closing the page now would lose changes, because they wait for the store, `push` has refused them, or `reportUnsaved` says so.
    * Until the stream is closed, the browser then asks the user before it leaves the page.
    */
   readonly unsaved: boolean
@@ -119,6 +119,12 @@ export interface Stream {
    * After the error `store`, the item stays in memory and is retried, so do not push it again.
    */
   push(item: Uint8Array): Promise<void>
+
+  /**
+   * Tells the status whether the app has changes that it cannot push. Each call replaces the last. The status shows
+   * error while the stream has no failure of its own, and syncing goes on. The Yjs provider calls it for subdocuments.
+   */
+  reportUnsaved(unsaved: boolean, error?: HearthError): void
 
   /**
    * Resolves once the relay has the stream, its queue and a snapshot that is due. It requires `sync`. It rejects

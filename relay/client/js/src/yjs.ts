@@ -1,6 +1,7 @@
 import * as Y from 'yjs'
 import { HearthError, hasCode } from './errors.js'
 import { MAX_ITEM } from './queue.js'
+import { SubdocWatcher } from './subdocs.js'
 import type { Handler, Stream } from './types.js'
 
 /** An update that is too large for an item. */
@@ -62,6 +63,9 @@ export class HearthProvider {
     for (const update of earlier) {
       this.#onUpdate(update, undefined)
     }
+
+    const subdocs = new SubdocWatcher(stream, doc)
+    this.#lifetime.signal.addEventListener('abort', () => subdocs.stop())
   }
 
   /** Stops syncing, as destroying the document does. The stream keeps its queue and stays open. */

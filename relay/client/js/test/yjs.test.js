@@ -370,3 +370,88 @@ test("the manual's index syncs a note that was added offline", async (t) => {
   const second = await start()
   await until(() => second.get('trip')?.getText().toString() === 'written offline')
 })
+
+/** Returns a synced device whose `changeAndWait` runs a change, and then lets the grace period of subdocuments pass. */
+async function parentDevice(t, name, options) {
+  const parent = await device(t, name, options)
+  await parent.provider.synced
+  await parent.stream.flush()
+
+  // The stream's own timers must not end early, so each change gets the fake clock only while it runs.
+  parent.changeAndWait = (change) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] })
+    try {
+      change()
+      t.mock.timers.tick(5000)
+    } finally {
+      t.mock.timers.reset()
+    }
+  }
+  return parent
+}
+
+test('an edited subdocument is reported until it has a provider', async (t) => {
+  const { stream, doc, changeAndWait } = await parentDevice(t, 'parent')
+  const note = new Y.Doc({ guid: 'trip' })
+  changeAndWait(() => doc.getMap('notes').set('note', note))
+  await stream.flush()
+  assert.deepEqual([stream.status.unsaved, stream.status.error], [false, undefined])
+
+  changeAndWait(() => {
+    note.getText().insert(0, 'edited')
+    assert.deepEqual([stream.status.unsaved, stream.status.error], [true, undefined])
+  })
+  assert.equal(stream.status.error.code, 'subdocument')
+  assert.match(stream.status.error.message, /trip/)
+
+  doc.getText().insert(0, 'the parent goes on')
+  await stream.flush()
+  assert.equal(await relayText(t, 'parent'), 'the parent goes on')
+
+  const child = await device(t, 'child', { doc: note })
+  assert.deepEqual([stream.status.unsaved, stream.status.error], [false, undefined])
+  changeAndWait(() => note.getText().insert(0, 'twice '))
+  assert.deepEqual([stream.status.unsaved, stream.status.error], [false, undefined])
+  await child.stream.flush()
+  assert.equal(await relayText(t, 'child'), 'twice edited')
+
+  child.provider.destroy()
+  changeAndWait(() => note.getText().insert(0, 'late '))
+  assert.equal(stream.status.error.code, 'subdocument')
+})
+
+test('a subdocument that is added with content is reported until it is deleted', async (t) => {
+  const { stream, doc, changeAndWait } = await parentDevice(t, 'filled')
+  const note = new Y.Doc()
+  note.getText().insert(0, 'earlier')
+
+  changeAndWait(() => doc.getMap('notes').set('note', note))
+  assert.equal(stream.status.error.code, 'subdocument')
+
+  doc.getMap('notes').delete('note')
+  await stream.flush()
+  assert.deepEqual([stream.status.unsaved, stream.status.error], [false, undefined])
+})
+
+test('a subdocument that is older than the provider is reported until the provider is destroyed', async (t) => {
+  const doc = new Y.Doc()
+  doc.getMap('notes').set('note', new Y.Doc()).getText().insert(0, 'earlier')
+  const { stream, provider } = await parentDevice(t, 'older', { doc })
+  assert.equal(stream.status.unsaved, true)
+
+  provider.destroy()
+  assert.deepEqual([stream.status.unsaved, stream.status.error], [false, undefined])
+})
+
+test('a subdocument that is connected in time causes no error', async (t) => {
+  const { stream, doc, changeAndWait } = await parentDevice(t, 'in-time')
+  const noteStream = await openStream('in-time-note')
+  t.after(() => noteStream.close())
+
+  const note = doc.getMap('notes').set('note', new Y.Doc())
+  changeAndWait(() => {
+    note.getText().insert(0, 'edited')
+    new HearthProvider(noteStream, note)
+  })
+  assert.equal(stream.status.error, undefined)
+})
