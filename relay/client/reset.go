@@ -22,7 +22,7 @@ const (
 // calling Reset, and clear the app's copy of the cursor.
 //
 // The app should then pull, and push the items that the stream has lost. The next [Stream.Flush] or
-// [Stream.Sync] sends the unsent items behind those items. It omits none, because equal bytes can be
+// [Stream.Sync] sends the unsent items behind those items. It omits no item, because equal bytes can be
 // another change. An app that pushes its unsent items again calls [Stream.ResetAndDiscard] instead.
 //
 // Reset recreates a missing stream with the same key and passphrase. A stream with another

@@ -67,7 +67,7 @@ func (f *File) setAside() error {
 }
 
 // Requeue returns the batches that are set aside to the end of the queue, so that later batches
-// follow them. It writes nothing if there are none.
+// follow them. Without such batches, it writes nothing.
 func (f *File) Requeue() error { return f.transact(f.requeue) }
 
 func (f *File) requeue() error {
