@@ -2,11 +2,13 @@ package relay
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
 
 	"hearth/internal/admin"
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/guard"
@@ -35,6 +37,10 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 
 	switch req.Method {
 	case http.MethodGet:
+		if name := req.URL.Query().Get(admin.RefusedUserParam); name != "" {
+			r.streams.Record(req, &access.UnauthorizedError{Reason: fmt.Sprintf("user %.64q %s", name, cause.LinkedUser)})
+		}
+
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")
 		_ = json.NewEncoder(w).Encode(r.deviceStatus(keys[i])) // fails only if the client is gone

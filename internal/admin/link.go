@@ -31,6 +31,10 @@ type Link interface {
 // key with DELETE.
 const DevicePath = "/device"
 
+// RefusedUserParam, in a GET of [DevicePath], names an account that the device's link has refused
+// since its last request. The relay lists that among its refusals.
+const RefusedUserParam = "refused_user"
+
 // DeviceHeader is set in the response to /v1/limits by a relay that serves [DevicePath]. An older
 // relay would record a request for that route as a refusal.
 const DeviceHeader = "Hearth-Device"

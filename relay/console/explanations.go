@@ -280,6 +280,13 @@ var requestTemplates = []template{
 		hint:  "Give its app a key from “hearth keys add”. Or, to let the account read and write every space, add it to local_users in settings.json and restart Hearth.",
 	},
 	{
+		code:  "unauthorized",
+		when:  saying(cause.LinkedUser),
+		title: "A linked computer refused another of its accounts.",
+		cause: "The account's app sent no key.{reason}",
+		hint:  "Give its app a key from “hearth keys add”. Or, to let the account use that computer's key, add it to local_users in settings.json there, and restart Hearth there.",
+	},
+	{
 		code:    "unauthorized",
 		when:    saying(cause.NoSocket),
 		title:   "Hearth could not tell a local app's account.",

@@ -3,10 +3,13 @@ package link
 import (
 	"io"
 	"net/http"
+	"strings"
 	"testing"
 
+	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/testutil/porttest"
+	"hearth/relay/console"
 )
 
 func TestLinkLendsKeyToListedUsersOnly(t *testing.T) {
@@ -33,4 +36,33 @@ func TestLinkLendsKeyToListedUsersOnly(t *testing.T) {
 
 	l = startLink(t, startServer(t, echo), config.File{LocalUsers: []string{"4242"}})
 	get(l, "/v1/limits").want(t, http.StatusOK, "device-key")
+}
+
+func TestRelayListsTheUserThatALinkRefuses(t *testing.T) {
+	t.Parallel()
+	client := &http.Client{Transport: &http.Transport{DialContext: porttest.DialerOf(t, 4242).DialContext}}
+	defer client.CloseIdleConnections()
+	srv := startRelay(t, t.TempDir(), 0)
+	l := startLink(t, pairWith(t, srv), config.File{})
+	waitFor(t, l, console.LinkConnected)
+
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, l.State().URL+"/v1/limits", http.NoBody)
+	check(t, err)
+	resp, err := client.Do(req)
+	check(t, err)
+	resp.Body.Close()
+
+	var refusals []console.Refusal
+	apptest.Eventually(t, "the relay lists a refusal", func() bool {
+		refusals, err = srv.Refusals(t.Context())
+		check(t, err)
+		return len(refusals) > 0
+	})
+	e := console.Explain(refusals[0])
+	if !strings.Contains(e.What, `user "4242" of the linked computer`) || !strings.Contains(e.Todo, "local_users") || refusals[0].Key == "" {
+		t.Errorf("%+v is explained as %+v", refusals[0], e)
+	}
+	if status := l.State().Status; status != console.LinkConnected {
+		t.Errorf("the link is %s", status)
+	}
 }

@@ -19,6 +19,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
+	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
@@ -79,7 +80,7 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 		authorization = []string{"Bearer " + c.Key}
 	case keyless:
 		if err := l.checkLocalUser(r); err != nil {
-			l.log.Info("refusal", "code", protocol.Unauthorized, "error", err)
+			l.reportLocalUser(err)
 			refuse(w, r, protocol.Unauthorized, err.Error())
 			return
 		}
@@ -111,6 +112,16 @@ func (l *Link) checkLocalUser(r *http.Request) error {
 		return nil
 	}
 	return l.localUsers.Check(r)
+}
+
+// reportLocalUser logs an error of checkLocalUser, and lets the next probe name the account to the relay.
+func (l *Link) reportLocalUser(err error) {
+	l.log.Info("refusal", "code", protocol.Unauthorized, "error", err)
+
+	refused, isNamed := errors.AsType[*localuser.RefusedError](err)
+	if u := l.status.Load().upstream; isNamed && u != nil {
+		u.refusedUser.Store(&refused.Name)
+	}
 }
 
 func hasToken(r *http.Request, token string) bool {

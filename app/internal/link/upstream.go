@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"sync/atomic"
 	"time"
 
@@ -52,6 +53,8 @@ type upstream struct {
 
 	reports bool               // whether the relay serves [admin.DevicePath]
 	report  admin.DeviceStatus // from the last probe that got one
+
+	refusedUser atomic.Pointer[string] // for the next probe; see [admin.RefusedUserParam]
 
 	// probes keeps a connection of its own, which is at least as old as the others. When
 	// sleep or an address change breaks them silently, it breaks too.
@@ -117,7 +120,12 @@ func (u *upstream) probe(ctx context.Context, key string) error {
 		}
 	}
 
-	r, err := u.send(ctx, http.MethodGet, admin.DevicePath, key)
+	path := admin.DevicePath
+	if name := u.refusedUser.Swap(nil); name != nil {
+		path += "?" + url.Values{admin.RefusedUserParam: {*name}}.Encode()
+	}
+
+	r, err := u.send(ctx, http.MethodGet, path, key)
 	if err != nil {
 		return err
 	}

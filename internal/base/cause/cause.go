@@ -30,6 +30,7 @@ const (
 // Causes for which a loopback client without a key is refused.
 const (
 	OtherUser   = "of this computer needs an access key, or an entry in local_users"
+	LinkedUser  = "of the linked computer needs an access key, or an entry in local_users there"
 	UnknownUser = "an unknown user of this computer needs an access key"
 	NoSocket    = "its socket is closed, or in another system"
 )

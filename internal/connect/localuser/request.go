@@ -21,6 +21,13 @@ const refusalLifetime = 2 * time.Second
 // is in another system, such as a virtual machine.
 var errNoSocket = errors.New(cause.NoSocket)
 
+// RefusedError reports an account that a [Policy] does not admit.
+type RefusedError struct {
+	Name string // of the account, or else its ID
+}
+
+func (e *RefusedError) Error() string { return "user " + e.Name + " " + cause.OtherUser }
+
 // A verdict caches the result of [Policy.Check] for one connection.
 type verdict struct {
 	mu      sync.Mutex
@@ -72,7 +79,7 @@ func (p *Policy) check(r *http.Request) error {
 		return unknownUser(err)
 	}
 	if !p.admits(id) {
-		return fmt.Errorf("user %s %s", nameOf(id), cause.OtherUser)
+		return &RefusedError{Name: nameOf(id)}
 	}
 	return nil
 }
