@@ -12,18 +12,12 @@ import (
 	"hearth/internal/data/appstate"
 )
 
-// The files in the data folder that hold a listingCache.
-const (
-	folderCacheName = "backup-listing.json"
-	bucketCacheName = "offsite-listing.json"
-)
-
-// listingCacheName returns the file that holds the listingCache of a destination.
+// listingCacheName returns the file in the data folder that holds the listingCache of a destination.
 func listingCacheName(place string) string {
 	if bucket.IsURL(place) {
-		return bucketCacheName
+		return "offsite-listing.json"
 	}
-	return folderCacheName
+	return "backup-listing.json"
 }
 
 // listingCache is the last listing of the plan's destination. After a restart, it says when the next

@@ -19,7 +19,7 @@ import (
 // Path is the URL path of the MCP endpoint.
 const Path = "/mcp"
 
-// RestrictedHeader, with any value, makes the caller of a request [reflex.Caller.Restricted].
+// RestrictedHeader makes the caller of a request [reflex.Caller.Restricted], whatever its value.
 // A proxy sends it to lend the owner token to an agent.
 const RestrictedHeader = "Hearth-Restricted"
 

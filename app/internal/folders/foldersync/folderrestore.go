@@ -47,7 +47,7 @@ func (f *Folder) dateMarker() error {
 	defer t.root.Close()
 
 	if chtimes(t.root, markerName, time.Time{}, time.Now()) != nil {
-		return nil //nolint:nilerr // a read-only folder can still send its files
+		return nil // a read-only folder can still send its files
 	}
 
 	current, err := fingerprintOf(t.root) // as the disk has rounded the date

@@ -20,7 +20,7 @@ func copyDated(t *testing.T, from, to string) {
 	t.Helper()
 	info, err := os.Stat(from)
 	check(t, err)
-	if old, err := os.Lstat(to); err == nil && !(old.IsDir() && info.IsDir()) {
+	if old, err := os.Lstat(to); err == nil && (!old.IsDir() || !info.IsDir()) {
 		check(t, removeAll(to))
 	}
 	if info.IsDir() {

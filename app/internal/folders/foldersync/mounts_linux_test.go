@@ -65,7 +65,7 @@ func TestUnmountDeletesNothing(t *testing.T) {
 	a.wantProblems(unmountedPhotos)
 	wantFiles(files{"d/photos": emptyDir, "other": "b"}, a)
 
-	check(t, os.Remove(filepath.Join(m.source, "trip/3")))
+	check(t, os.Remove(filepath.Join(m.source, "trip", "3")))
 	m.mount()
 	syncAll(a, b)
 	wantFiles(files{"d/photos/1": "b", "d/photos/new": "b", "d/photos/trip": emptyDir, "other": "b"}, a, b)

@@ -144,7 +144,7 @@ func (v *view) walk(ctx context.Context, dir local, visit func(osPath string, in
 			_ = v.walk(ctx, l, visit) // see Walk
 		default:
 			top := strings.TrimSuffix(v.tree.root.Name(), string(os.PathSeparator))
-			visit(top+string(os.PathSeparator)+l.disk, v.describe(l, l.info))
+			visit(top+string(os.PathSeparator)+l.disk, v.describe(l, l.info)) //nolint:gocritic // like os.Root, it must not clean the path
 		}
 	}
 	return err

@@ -85,7 +85,7 @@ func (s *sweeper) sweep(ctx context.Context, now time.Time) error {
 	}
 
 	if ctx.Err() != nil {
-		return nil
+		return nil //nolint:nilerr // a stop is no failure
 	}
 	if anyUnavailable && !anyAvailable {
 		delete(unclaimed, "")
