@@ -80,7 +80,8 @@ func TestNothingDeletedReturnsAfterRemount(t *testing.T) {
 			wantOfflineChangesSynced(a, b, func() {
 				remount()
 				check(t, os.Mkdir(filepath.Join(disk, "other"), 0o755)) // on FAT, it takes the folder's inode
-				b.shell(`touch -d yesterday "$1/.hearth-sync"`)
+				date := map[string]string{"exFAT": "yesterday", "ext4": "tomorrow"} // on ext4, an older marker shows a restore
+				b.shell(`touch -d ` + date[name] + ` "$1/.hearth-sync"`)
 			})
 		})
 	}
