@@ -26,10 +26,25 @@ func (f *Folder) loadRules(ctx context.Context, t *tree) (changed bool, err erro
 			return changed, err
 		}
 	}
-	if err := rules.keep(); err != nil {
+	if err := f.keepRules(rules); err != nil {
 		return changed, err
 	}
 	return changed, f.followRenames(rules)
+}
+
+// keepRules saves the loaded rules. A new rule dates the marker like any change, or a backup
+// from before it would lift that rule unnoticed.
+func (f *Folder) keepRules(rules *ignoreRules) error {
+	if err := rules.returnForgotten(); err != nil {
+		return err
+	}
+
+	if rules.extendsKept() {
+		if err := f.noteBatch(); err != nil {
+			return err
+		}
+	}
+	return rules.keep()
 }
 
 // keepNewRules keeps the rules after a pass that may have failed before it loaded them, as without
@@ -39,7 +54,7 @@ func (f *Folder) keepNewRules() {
 		if rules.liftsKept() {
 			return nil
 		}
-		return rules.keep()
+		return f.keepRules(rules)
 	})
 }
 

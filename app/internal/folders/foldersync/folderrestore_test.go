@@ -141,6 +141,19 @@ func TestRestoreInPlaceAfterAWipedRelay(t *testing.T) {
 	wantFiles(files{"f": "1", "f(a)": "0"}, a, b)
 }
 
+func TestRestoreInPlaceKeepsANewLocalRule(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{localIgnoreName: "*.log\n"})
+	backup := a.backUp()
+	time.Sleep(20 * time.Millisecond) // the clock of Windows is coarse
+	a.apply(files{localIgnoreName: "*.log\nsecret\n", "secret": "private"})
+	syncAll(a, b)
+
+	copyInto(t, backup, a.o.Dir)
+	syncAll(a)
+	b.wantPrivate()
+}
+
 func TestNewerMarkerIsNoRestore(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"deleted": "0"})

@@ -25,7 +25,10 @@ func (r *ignoreRules) current() keptRules {
 		}
 		return ""
 	}
-	return keptRules{Shared: text(ignoreName), Local: text(localIgnoreName), Former: text(formerIgnoreName)}
+	return keptRules{
+		Shared: text(ignoreName), Local: text(localIgnoreName), Former: text(formerIgnoreName),
+		SharedVanished: r.file(ignoreName).kept, LocalVanished: r.localFile().kept,
+	}
 }
 
 // keep saves the rules of the last load, which must have succeeded. The caller holds the folder's lock.
@@ -45,6 +48,30 @@ func (r *ignoreRules) keep() error {
 // liftsKept reports whether the last load has lifted a kept rule.
 func (r *ignoreRules) liftsKept() bool {
 	return lacksExclusion(r.file(ignoreName).text, r.kept.Shared) || lacksExclusion(r.localFile().text, r.kept.Local)
+}
+
+// extendsKept reports whether the last load has found a rule that is not kept yet.
+func (r *ignoreRules) extendsKept() bool {
+	return lacksExclusion(r.kept.Shared, r.file(ignoreName).text) || lacksExclusion(r.kept.Local, r.localFile().text)
+}
+
+// returnForgotten adds the kept rules to a vanished file that has come back with other rules only,
+// as when the user appends a line to the missing file. It then loads the rules again.
+func (r *ignoreRules) returnForgotten() error {
+	for name, vanished := range map[string]bool{ignoreName: r.kept.SharedVanished, localIgnoreName: r.kept.LocalVanished} {
+		text := r.file(name).text
+		if !vanished || !isUnrelated(text, r.kept.text(name)) {
+			continue
+		}
+
+		if err := replaceFile(r.tree, name, []byte(withRestored(text, r.kept.text(name)))); err != nil {
+			return err
+		}
+		if _, err := r.load(r.tree, r.state); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // awaitComplete loads the rules again until they lift no kept rule, or have stayed the same for liftDelay.

@@ -22,6 +22,10 @@ type keptRules struct {
 	Shared string `json:"shared,omitempty"`
 	Local  string `json:"local,omitempty"`
 	Former string `json:"former,omitempty"` // only for restore, because deleting that file lifts its rules
+
+	// The file was missing or blank at the last sync.
+	SharedVanished bool `json:"shared_vanished,omitempty"`
+	LocalVanished  bool `json:"local_vanished,omitempty"`
 }
 
 // readKeptRules returns no rules if state is empty, as for a folder that is not synced yet.
@@ -78,6 +82,26 @@ func lacksExclusion(text, old string) bool {
 	})
 }
 
+// isUnrelated reports whether text and old both have excluding lines, but none in common.
+func isUnrelated(text, old string) bool {
+	lines := exclusions(text)
+	oldLines := exclusions(old)
+	slices.Sort(oldLines)
+	isShared := func(line string) bool {
+		_, found := slices.BinarySearch(oldLines, line)
+		return found
+	}
+	return len(lines) > 0 && len(oldLines) > 0 && !slices.ContainsFunc(lines, isShared)
+}
+
+// withRestored returns the text of an ignore file, followed by kept rules.
+func withRestored(text, kept string) string {
+	if isBlank(text) {
+		return kept
+	}
+	return text + "\n" + restoredComment + "\n" + kept
+}
+
 func isBlank(text string) bool { return strings.TrimSpace(text) == "" }
 
 // restore adds the kept rules that the folder's unsynced ignore files lack, as in an old copy.
@@ -89,10 +113,7 @@ func (k keptRules) restore(t *tree) error {
 			continue
 		}
 
-		if !isBlank(f.text) {
-			text = f.text + "\n" + restoredComment + "\n" + text
-		}
-		if err := replaceFile(t, name, []byte(text)); err != nil {
+		if err := replaceFile(t, name, []byte(withRestored(f.text, text))); err != nil {
 			return err
 		}
 	}

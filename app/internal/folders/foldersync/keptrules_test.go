@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -50,6 +51,32 @@ func TestVanishedIgnoreFileLiftsNoRule(t *testing.T) {
 		a.apply(files{name: gone, "public": gone})
 		syncAll(a, b)
 		wantFiles(files{"Private/diary": "private"}, a, b)
+	}
+}
+
+func TestAppendingToAVanishedIgnoreFileLiftsNoRule(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{ignoreName, localIgnoreName} {
+		_, a, b := pair(t, files{name: "/Private/\n", "Private/diary": "private"})
+		a.apply(files{name: gone})
+		a.mustSync()
+		a.apply(files{name: "*.log\n"})
+		syncAll(a, b)
+		b.wantPrivate()
+
+		text := a.files()[name]
+		if !strings.HasPrefix(text, "*.log\n") || !strings.HasSuffix(text, "\n/Private/\n") {
+			t.Errorf("%s is %q", name, text)
+		}
+		if name == ignoreName && b.files()[name] != text {
+			t.Errorf("the other computer has %q", b.files()[name])
+		}
+
+		a.apply(files{name: "*.log\n"})
+		syncAll(a, b)
+		if b.files()["Private/diary"] != "private" {
+			t.Errorf("deleting the line from %s does not lift its rule", name)
+		}
 	}
 }
 

@@ -71,6 +71,18 @@ func TestUnmountDeletesNothing(t *testing.T) {
 	wantFiles(files{"d/photos/1": "b", "d/photos/new": "b", "d/photos/trip": emptyDir, "other": "b"}, a, b)
 }
 
+func TestRenamingTheParentOfAnUnmountedDirectory(t *testing.T) {
+	a, b, m := mountedPair(t)
+	m.unmount()
+	a.wantProblems(unmountedPhotos)
+	check(t, os.Rename(a.path("d"), a.path("e")))
+	syncAll(a, b)
+
+	want := mountedFiles()
+	want["e/photos"] = emptyDir
+	wantFiles(want, a, b)
+}
+
 func TestUnmountDuringSyncDeletesNothing(t *testing.T) {
 	for n := 1; ; n++ {
 		a, b, m := mountedPair(t)

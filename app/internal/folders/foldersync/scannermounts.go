@@ -3,6 +3,7 @@ package foldersync
 import (
 	"errors"
 	"io/fs"
+	"path"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -35,7 +36,7 @@ func (s *scanner) updateMounts(dirty map[string]bool) error {
 			delete(t.mounts, disk)
 			changed = true
 		}
-		if isRefilled {
+		if isRefilled || isRemoved && s.mayHaveMoved(name) {
 			switched = append(switched, name)
 		}
 	}
@@ -64,6 +65,13 @@ func (s *scanner) updateMounts(dirty map[string]bool) error {
 		return nil
 	}
 	return t.saveMounts()
+}
+
+// mayHaveMoved reports whether a missing mount point may have moved with its parent, while nothing
+// was mounted. A mount that moves shows as a new mount point instead.
+func (s *scanner) mayHaveMoved(name string) bool {
+	parent, _ := s.tree.lookup(path.Dir(name))
+	return parent.info == nil && len(s.tree.newMounts) == 0
 }
 
 // holdsSyncedFile reports whether a directory on disk has a file at a path where the log has a file.
