@@ -2,9 +2,11 @@ package backup
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 
-	"hearth/internal/data/appstate"
+	"hearth/relay/durable"
 )
 
 // A plan has no recipient if the owner has never chosen one, but also if the settings are lost. Only
@@ -17,29 +19,37 @@ var ErrNoRecipient = errors.New("earlier backups are encrypted, but the settings
 	`choose "Recovery file…" on the Backups screen, or run "hearth recovery add FILE". ` +
 	`To back up without encryption, choose "Turn off…" there, or run hearth backup --recipient=""`)
 
-// checkDowngrade returns [ErrNoRecipient] if a backup with p would end the encryption by accident.
-// listed is the marker of the destination. A single backup to another folder also follows the
-// last known backups of the saved destinations.
-func (m Maker) checkDowngrade(p Plan, listed marker) error {
-	if p.Recipient != "" || p.Unencrypted {
-		return nil
-	}
-	if listed.hasEncrypted() || m.elsewhere && m.cachesEncrypted() {
-		return ErrNoRecipient
-	}
-	return nil
-}
+// encryptedName is an empty file in the data folder. It exists if the last backup that was started
+// is encrypted, so that a destination without earlier backups is covered too.
+const encryptedName = "backups-encrypted"
 
-// cachesEncrypted reports whether the listing cache of either destination has an encrypted backup.
-func (m Maker) cachesEncrypted() bool {
-	if m.Dir == "" {
+// lacksKey reports whether a backup with p would end the encryption by accident. listed is the
+// marker of the destination, or nil.
+func (m Maker) lacksKey(p Plan, listed *marker) bool {
+	if p.Recipient != "" || p.Unencrypted {
 		return false
 	}
+	return m.wasEncrypted() || listed != nil && listed.hasEncrypted()
+}
 
-	return slices.ContainsFunc([]string{folderCacheName, bucketCacheName}, func(name string) bool {
-		cache := appstate.ReadOptional[listingCache](m.Dir, name, nil)
-		return decodeMarker(cache.Marker).hasEncrypted()
-	})
+func (m Maker) wasEncrypted() bool {
+	_, err := os.Lstat(filepath.Join(m.Dir, encryptedName))
+	return m.Dir != "" && err == nil
+}
+
+// noteEncryption records whether p encrypts. A failure, as on a full disk, must not prevent the backup.
+func (m Maker) noteEncryption(p Plan) {
+	encrypts := p.Recipient != ""
+	if m.Dir == "" || encrypts == m.wasEncrypted() {
+		return
+	}
+
+	name := filepath.Join(m.Dir, encryptedName)
+	if encrypts {
+		_ = durable.WriteFile(name, nil)
+	} else {
+		_ = os.Remove(name)
+	}
 }
 
 // hasEncrypted reports whether the marker lists an encrypted backup. An unrecorded file may be another

@@ -80,8 +80,6 @@ type Maker struct {
 	reread   bool              // see Manager.Reread
 	suspects []protocol.BlobID // see Manager.ReportDamage
 	interim  bool              // see Manager.BackUpInterim
-
-	elsewhere bool // the destination is not that of the manager's plan
 }
 
 // Progress receives the completed and total bytes. It may be nil.
@@ -131,9 +129,10 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 		return Kept{}, err
 	}
 
-	if err := m.checkDowngrade(p, marker); err != nil {
-		return Kept{}, err
+	if m.lacksKey(p, &marker) {
+		return Kept{}, ErrNoRecipient
 	}
+	m.noteEncryption(p)
 
 	if !guest {
 		if err := d.removeTempFiles(ctx); err != nil {

@@ -75,6 +75,7 @@ type State struct {
 	Done, Total uint64    // progress of the running backup, in bytes
 	ProgressAt  time.Time // when it last made progress, on the monotonic clock
 	Kept        []Kept    // newest first, without the damaged backups
+	KeyMissing  bool      // a backup would fail with [ErrNoRecipient]
 	Note        string    // why the destination does not give space back, in sentences
 
 	// Loss is what a recheck or a check has found the newest backup to have lost. Comparing means that the
@@ -114,6 +115,7 @@ func (mgr *Manager) State() State {
 		Listing: mgr.listing, ProgressAt: mgr.notifiedAt,
 		Loss: mgr.loss(), Comparing: mgr.comparing != nil && mgr.compared.backup == "" && mgr.listing.newest.Incremental,
 	}
+	s.KeyMissing = mgr.maker.lacksKey(mgr.plan, mgr.listing.marker)
 	if mgr.plan.Every > 0 {
 		now := clock.Now()
 		s.Due = now.Add(mgr.untilDue(now))

@@ -405,6 +405,7 @@ func TestForeignContent(t *testing.T) {
 	m := s.maker(relayID, "original")
 	m.Blobs = foreignStore{m.Blobs}
 	for _, p := range []backup.Plan{s.plan, s.local.State().Plan} {
+		p.Unencrypted = p.Recipient == ""
 		mgr := backup.NewManager(m, p, discard(), nil)
 		s.wantFailure(mgr, "another copy")
 		mgr.Look()

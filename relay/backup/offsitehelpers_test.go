@@ -213,7 +213,7 @@ func (s *site) wantFailure(mgr *backup.Manager, text string) {
 	}
 }
 
-// hasOnlyListing reports whether the data folder has the copy of the list of backups, and no other file.
+// hasOnlyListing reports whether the data folder has the copy of the list of backups and the note of their encryption, and no other file.
 func (s *site) hasOnlyListing() bool {
-	return slices.Equal(names(s, s.dir), []string{"offsite-listing.json"})
+	return slices.Equal(names(s, s.dir), []string{"backups-encrypted", "offsite-listing.json"})
 }

@@ -236,7 +236,6 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	startedAt := time.Now()
 	maker := mgr.maker
 	maker.reread = r.reread
-	maker.elsewhere = r.chosen
 	maker.interim = r.interim
 	if r.damage != nil {
 		maker.suspects = r.damage.Blobs

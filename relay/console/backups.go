@@ -36,6 +36,9 @@ type Backups struct {
 
 	// Uncounted lists the backups there that are damaged or unrecorded, and in neither of the other lists.
 	Uncounted []Backup
+
+	// KeyMissing means that backups are refused, because earlier backups are encrypted but Recipient is empty.
+	KeyMissing bool
 }
 
 // Backup is a backup that was read back and verified after it was written.

@@ -29,13 +29,15 @@ type Backups struct {
 	KeepMonthly int    `json:"keep_monthly,omitzero"`
 
 	Uncounted []Backup `json:"uncounted,omitempty"`
+
+	KeyMissing bool `json:"key_missing,omitempty"`
 }
 
 // BackupsOf converts b to its JSON form.
 func BackupsOf(b console.Backups) Backups {
 	return Backups{
 		b.Folder, b.Every, b.Keep, b.Recipient, b.Next, b.Last, b.Failed, b.Running, b.Done, b.Total, mapSlice(b.Kept, BackupOf),
-		mapSliceOrNil(b.Others, BackupOf), b.At, b.KeepWeekly, b.KeepMonthly, mapSliceOrNil(b.Uncounted, BackupOf),
+		mapSliceOrNil(b.Others, BackupOf), b.At, b.KeepWeekly, b.KeepMonthly, mapSliceOrNil(b.Uncounted, BackupOf), b.KeyMissing,
 	}
 }
 
@@ -45,7 +47,7 @@ func (b Backups) Console() console.Backups {
 		Folder: b.Folder, Every: b.Every, Keep: b.Keep, Recipient: b.Recipient, Next: b.Next, Last: b.Last, Failed: b.Failed,
 		Running: b.Running, Done: b.Done, Total: b.Total, Kept: mapSliceOrNil(b.Kept, Backup.Console),
 		Others: mapSliceOrNil(b.Others, Backup.Console), At: b.At, KeepWeekly: b.KeepWeekly, KeepMonthly: b.KeepMonthly,
-		Uncounted: mapSliceOrNil(b.Uncounted, Backup.Console),
+		Uncounted: mapSliceOrNil(b.Uncounted, Backup.Console), KeyMissing: b.KeyMissing,
 	}
 }
 

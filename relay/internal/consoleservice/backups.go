@@ -33,6 +33,7 @@ func toBackups(s backup.State) console.Backups {
 		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupProblem(s),
 		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
 		At: s.At, KeepWeekly: s.KeepWeekly, KeepMonthly: s.KeepMonthly, Uncounted: toBackupList(slices.Concat(s.Damaged, s.Unrecorded)),
+		KeyMissing: s.KeyMissing,
 	}
 	for i, reason := range admin.SelectBackups(admin.RetentionOf(b), b.Kept) {
 		b.Kept[i].Reason = string(reason)

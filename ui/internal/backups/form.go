@@ -101,14 +101,11 @@ func (f *form) show(v console.Values, state console.Backups) {
 // showEncryption also offers to turn encryption off while the relay refuses to back up without a key.
 func (f *form) showEncryption() {
 	recipient := f.values.BackupRecipient
-	backups := slices.Concat(f.state.Kept, f.state.Others, f.state.Uncounted)
-	wasEncrypted := slices.ContainsFunc(backups, func(b console.Backup) bool { return b.Encrypted })
-
 	status := "Off"
 	switch {
 	case recipient.Value != "":
 		status = "On, key " + recovery.KeyID(recipient.Value)
-	case wasEncrypted && recipient.Origin == console.OriginDefault:
+	case f.state.KeyMissing:
 		status = "Key missing"
 	}
 	if status == f.encryption.Text {

@@ -159,8 +159,7 @@ func TestTurnOffEncryptionWithoutKey(t *testing.T) {
 	s, v := openSettings(t)
 	uitest.WantNoText(t, v.content, "Turn off…")
 
-	s.Values.BackupRecipient.Origin = console.OriginDefault
-	v.form.show(s.Values, console.Backups{Kept: []console.Backup{{Encrypted: true}}})
+	v.form.show(s.Values, console.Backups{KeyMissing: true})
 	uitest.WantText(t, v.content, "Key missing")
 	uitest.TapText(t, v.content, "Turn off…")
 	s.TapDialog("Turn off")

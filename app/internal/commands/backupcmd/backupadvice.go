@@ -19,6 +19,7 @@ type adviser struct {
 	out   io.Writer
 
 	before, after console.Values
+	keyMissing    bool // see [console.Backups.KeyMissing]
 }
 
 // newAdviser reads the settings. Call it before they change. With --json, it prints to standard error.
@@ -42,6 +43,12 @@ func (a *adviser) reportChange(ctx context.Context) (err error) {
 		return err
 	}
 
+	state, err := a.owner.Backups(ctx)
+	if err != nil {
+		return err
+	}
+	a.keyMissing = state.KeyMissing
+
 	previous := recipientOf(a.before)
 	recipient := recipientOf(a.after)
 	if previous == "" || previous == recipient {
@@ -61,7 +68,7 @@ func (a *adviser) reportChange(ctx context.Context) (err error) {
 
 // advise ends a set-up. For a backup folder, both buckets are zero. It does nothing if a is nil.
 func (a *adviser) advise(bucketBefore, bucketAfter console.Bucket) {
-	if a == nil {
+	if a == nil || a.keyMissing { // the backup's error has the remedy
 		return
 	}
 
