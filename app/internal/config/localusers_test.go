@@ -19,7 +19,21 @@ func TestVariableAddsLocalUsers(t *testing.T) {
 	}
 }
 
+func TestUnknownLocalUsers(t *testing.T) {
+	saved, err := ParseFile([]byte(`{"local_users": ["no-such-user", "@no-such-group", "4242", "*"]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if w := saved.warnings; len(w) != 2 || !strings.Contains(w[0], "no-such-user") || !strings.Contains(w[1], "@no-such-group") {
+		t.Errorf("the warnings are %q", w)
+	}
+}
+
 func TestInvalidLocalUsers(t *testing.T) {
+	if _, err := ParseFile([]byte(`{"local_users": [1001]}`)); err == nil || !strings.Contains(err.Error(), "each entry must be text") {
+		t.Errorf("a number: got %v", err)
+	}
+
 	_, err := ParseFile([]byte(`{"local_users": ["pi,guest"]}`))
 	if err == nil || !strings.Contains(err.Error(), `key "local_users": invalid local user`) {
 		t.Errorf("the file: got %v", err)

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"hearth/internal/base/input"
-	"hearth/internal/connect/localuser"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/console"
 )
@@ -142,7 +141,7 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return unmatchable(f.AllowedOrigins), checkOrigins(f.AllowedOrigins)
 	case "local_users":
 		f.LocalUsers = cleanUsers(f.LocalUsers)
-		return nil, localuser.Validate(f.LocalUsers)
+		return checkUsers(f.LocalUsers)
 	case "automations":
 		return nil, f.Automations.Validate()
 	case "offsite_keep":
@@ -203,6 +202,9 @@ func unmarshal(value []byte, into any) error {
 		want = `a list, such as ["a", "b"]`
 	case kind == reflect.Map || kind == reflect.Struct:
 		want = `an object, such as {"name": …}`
+	}
+	if _, isList := into.(*[]string); isList && mismatch.Type.Kind() == reflect.String {
+		return errors.New(`each entry must be text in double quotes, such as ["a", "1"]`)
 	}
 	field := strings.TrimPrefix(mismatch.Field, "Settings.") // embedded in automationValues
 	return errors.New(strings.TrimSpace(field + " must be " + want))

@@ -66,6 +66,25 @@ func Validate(entries []string) error {
 	return nil
 }
 
+// Unknown returns the names and groups in a list that the user database lacks. An ID needs no such entry.
+func Unknown(entries []string) (unknown []string) {
+	for _, entry := range entries {
+		var err error
+		group, isGroup := strings.CutPrefix(entry, "@")
+		isID := strings.Trim(entry, "0123456789") == "" || strings.HasPrefix(entry, "S-1-")
+		switch {
+		case isGroup:
+			_, err = user.LookupGroup(group)
+		case entry != everyone && !isID:
+			_, err = user.Lookup(entry)
+		}
+		if err != nil {
+			unknown = append(unknown, entry)
+		}
+	}
+	return unknown
+}
+
 // AdmitsAll reports whether the list has "*", or this system has no lookup.
 func (p *Policy) AdmitsAll() bool { return p.blind || slices.Contains(p.entries, everyone) }
 

@@ -124,7 +124,7 @@ var hints = []struct {
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder or if an app uses this one. If the stream was created again, " +
 		startOver + ".\n        " + forgotten},
 	{foldersync.ErrNotFolder, `to keep an app out of the list of folders, give it its own space and access key: "hearth keys add APP --space APP"`},
-	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},
+	{client.ErrRevoked, `pass a key from the owner's "hearth keys add NAME" with --access-key-file, or pair this computer with "hearth link"`},
 	{client.ErrUnavailable, `check the relay with "hearth status"; start the relay or "hearth link", or choose a relay with --relay`},
 	{client.ErrQuota, `on the relay's computer, free up disk space, raise the quota, or run "hearth cleanup DIR", which needs about 30 MB of free disk space.` +
 		"\n        A refused file keeps the space of its uploaded part: move it out of the folder, and add --unfinished"},
