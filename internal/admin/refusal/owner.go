@@ -18,6 +18,8 @@ var ownerPhrases = strings.NewReplacer(
 	" and the relay's owner must ", ": ",
 	" until the relay's owner releases it", " until you release it",
 	"only the relay's owner can ", "the client needs the owner token to ",
+	"only the relay's owner sees ", "a client needs the owner token to see ",
+	"read the rule as the relay's owner", "read the rule with the owner token",
 	": ask the user for the stream's name", "",
 )
 
