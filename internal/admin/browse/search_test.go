@@ -15,6 +15,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/relay/console/render"
+	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
 
@@ -261,6 +262,33 @@ func TestDecimalAgreesWithRat(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A search shows the events for which a rule with the same comparison fires.
+func TestSearchOrdersTextLikeRules(t *testing.T) {
+	texts := []string{
+		"4", "5", "5.0", "-4.5", " 7\n", "007", ".5", "6.", "-.5", "1e1", "1E-1", "6e+0", "1e400",
+		"+7", "", "-", ".", "e", "1e", "--7", "7-", "7,5", "7 °C", "0x7", "1_0", "inf", "NaN", "1.2.3", "2026-01-01",
+	}
+	for op, symbol := range map[string]string{"lt": "<", "le": "<=", "gt": ">", "ge": ">="} {
+		const spec = `{"name":"r","when":{"filter":{"kind":"where","field":"c","op":%q,"value":5}},"then":{"action":"a"}}`
+		rule, err := rules.Parse(fmt.Appendf(nil, spec, op))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, text := range texts {
+			body := fmt.Sprintf(`{"type":"t","c":%q}`, text)
+			e, err := rules.ReadEvent([]byte(body))
+			if err != nil {
+				t.Fatal(err)
+			}
+			fires := rule.Refusal(&rules.Envelope{Type: "t", Event: e}) == ""
+			if found := searchFinds(t, event(body), "c"+symbol+"5"); found != fires {
+				t.Errorf("%q %s 5: the search says %t, and the rule %t", text, symbol, found, fires)
+			}
+		}
+	}
 }
 
 // A decimal has the syntax of a chart's number, and the order of an exact fraction.

@@ -45,7 +45,7 @@ func TestWarningsOfIncomparableValues(t *testing.T) {
 		celJSON("event.channel == 3"):                                              `^$`,
 		groupJSON("any", whereJSON("t", "eq", "true"), whereJSON("t", "eq", "99")): `^$`,
 
-		whereJSON("level", "gt", "9"): `^event 1: gt compares text with a number`,
+		whereJSON("level", "eq", "9"): `^event 1: eq compares text with a number`,
 		battery:                       `^event 1: field "battery" is "low", which lt cannot compare with 20$`,
 		groupJSON("any", battery, whereJSON("low", "eq", "true")): `field "battery" is "low"`,
 		celJSON("event.t > 9 && event.battery < 20"):              `^event 1: .* compares text with a number`,

@@ -12,7 +12,7 @@ func TestDryRunWarnings(t *testing.T) {
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a","c":"9","n":1}}`, nil)
 	for filter, want := range map[string]string{
 		`{"kind":"where","field":"c","op":"gt","value":"30°C"}`: "when.filter.value",
-		`{"kind":"where","field":"c","op":"gt","value":5}`:      "event 1",
+		`{"kind":"where","field":"c","op":"eq","value":5}`:      "event 1",
 		`{"kind":"cel","expression":"event.n / 0 > 1"}`:         "division by zero",
 	} {
 		var got struct{ Warnings json.RawMessage }

@@ -38,8 +38,9 @@ type (
 	}
 )
 
-// ops lists the operators of Where. Ordering applies to two numbers or two strings,
-// contains to lists and strings, and matches searches a string with an RE2 expression.
+// ops lists the operators of Where. Ordering applies to two numbers or two strings, and
+// reads a field's decimal text as a number; see [Where.operand]. contains applies to lists
+// and strings, and matches searches a string with an RE2 expression.
 var ops = []string{"eq", "ne", "lt", "le", "gt", "ge", "in", "contains", "matches", "exists"}
 
 // Ops returns the operators of [Where].
@@ -80,10 +81,28 @@ func (f Where) matches(e *Envelope) (bool, error) {
 	case !found:
 		return false, nil
 	}
-	return f.matchesValue(e, v)
+	return f.matchesValue(e, f.operand(v))
 }
 
-// matchesValue compares the value v of the envelope's field.
+// operand returns the field value v as f compares it. Forms and queries carry only text, so
+// decimal text becomes a number if f orders it against a number. Equality stays exact, because
+// "007" can be a name.
+func (f Where) operand(v any) any {
+	text, isText := v.(string)
+	if !isText || !f.orders() || kindOf(f.Value) != kindNumber {
+		return v
+	}
+
+	if n, ok := parseDecimalText(text); ok {
+		return n
+	}
+	return v
+}
+
+// orders reports whether the operator is lt, le, gt or ge.
+func (f Where) orders() bool { return f.Op == "lt" || f.Op == "le" || f.Op == "gt" || f.Op == "ge" }
+
+// matchesValue compares v, the operand from the envelope's field.
 func (f Where) matchesValue(e *Envelope, v any) (bool, error) {
 	f.diagnose(e, v)
 	if f.Op == "matches" {

@@ -3,6 +3,7 @@ package rules
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"math"
 	"math/big"
 	"strconv"
@@ -24,7 +25,7 @@ func Int(n int64) Number { return Number{integer: n} }
 // quadratic time. Longer ones are parsed as floats and overflow.
 const maxDigits = 1000
 
-// parseNumber parses a valid JSON number. It is an integer if it has no fraction or
+// parseNumber parses a valid decimal number. It is an integer if it has no fraction or
 // exponent.
 func parseNumber(text string) Number {
 	if !strings.ContainsAny(text, ".eE") {
@@ -39,6 +40,27 @@ func parseNumber(text string) Number {
 	// Overflow yields an infinity, which compares correctly.
 	float, _ := strconv.ParseFloat(text, 64)
 	return Number{isFloat: true, float: float}
+}
+
+// maxDecimalText is the length in bytes of the longest text that counts as a number. It bounds
+// the cost of a comparison.
+const maxDecimalText = 100
+
+// parseDecimalText parses text such as "-4.5", " 007" or "1e3". Like the search in a stream's log,
+// it ignores surrounding white space, and takes a leading plus sign for that of a phone number.
+func parseDecimalText(text string) (n Number, ok bool) {
+	if len(text) > maxDecimalText {
+		return Number{}, false
+	}
+
+	text = strings.TrimSpace(text)
+	if text == "" || text[0] == '+' || strings.Trim(text, "+-.0123456789eE") != "" {
+		return Number{}, false
+	}
+	if _, err := strconv.ParseFloat(text, 64); errors.Is(err, strconv.ErrSyntax) {
+		return Number{}, false
+	}
+	return parseNumber(text), true
 }
 
 // maxSafeInt bounds the range in which float64 represents every integer.

@@ -115,11 +115,11 @@ func TestSuggestedConversionWorks(t *testing.T) {
 	t.Parallel()
 	for _, field := range []string{"gust", "wind:0", "in"} {
 		var events []string
-		for _, gust := range []string{"4.5", "31", "9.2"} {
+		for _, gust := range []string{"+4.5", "+31", "+9.2"} {
 			events = append(events, fmt.Sprintf(`w "data":{%q:%q}`, field, gust))
 		}
 
-		for _, test := range [][2]string{{"gt", "25"}, {"gt", `"25"`}, {"eq", "31"}} {
+		for _, test := range [][2]string{{"gt", "25"}, {"eq", "31"}} {
 			_, warning := dryRun(t, parseWithFilter(t, where("data."+field, test[0], test[1])), events...)
 			_, cure, _ := strings.Cut(warning, "replace this test with ")
 			cure, _, _ = strings.Cut(cure, "\n")
@@ -127,6 +127,17 @@ func TestSuggestedConversionWorks(t *testing.T) {
 				t.Errorf("%s fired %d times: %s", cure, tally.fired, warning)
 			}
 		}
+	}
+}
+
+// A reading that arrives as text starts and ends a state, and causes no warning.
+func TestDryRunOfDecimalText(t *testing.T) {
+	t.Parallel()
+	state := "{kind: state, is: " + where("c", "gt", "-12") + ", until: " + where("c", "lt", "-15") + ", fire: both}"
+	rule := parseYAML(t, "{name: r, then: {action: a}, when: {filter: {kind: on, types: [w]}, pattern: "+state+"}}")
+	tally, warnings := dryRun(t, rule, `w "c":"-18"`, `w "c":"-4.5"`, `w "c":"unavailable"`, `w "c":"-13"`, `w "c":" -16.0"`)
+	if tally.fired != 2 || warnings != "" {
+		t.Errorf("fired %d times with the warnings %q, want a start and an end", tally.fired, warnings)
 	}
 }
 

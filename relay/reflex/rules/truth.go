@@ -69,6 +69,7 @@ func (f Where) test(e *Envelope) (truth, error) {
 		return isUnknown, nil
 	}
 
+	v = f.operand(v)
 	ok, err := f.matchesValue(e, v)
 	if !f.accepts(v) {
 		e.noteWrongType(f.bit, f.describeWrongType(v))

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -87,10 +86,8 @@ func numericValue(v any) (n float64, ok bool) {
 	case Number:
 		return v.Float64(), true
 	case string:
-		if strings.Trim(v, "+-.0123456789") == "" {
-			n, err := strconv.ParseFloat(v, 64)
-			return n, err == nil
-		}
+		number, ok := parseDecimalText(v)
+		return number.Float64(), ok && !number.infinite()
 	}
 	return 0, false
 }

@@ -106,6 +106,9 @@ var deviations = []string{
 	"operators/eq-list-1", "operators/eq-dict-a-1", "operators/in-list-1", "operators/in-list-0", "operators/in-list-1x",
 	"operators/in-list-true-a-true", "operators/contains-int-1", "operators/contains-bool-true", "operators/contains-float-1-0",
 
+	// Ordering against a number reads decimal text as a number.
+	"operators/le-int-1", "operators/gt-float-0-5", "operators/ge-int-1", "logic/12", "logic/14", "logic/17", "logic/23",
+
 	// Regular expressions are RE2: $ is the end of the input, and \Z and backtracking
 	// features are unsupported.
 	"regex/08-line", "regex/09-line-Z", "regex/15-foo-1",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"hearth/internal/automation"
 )
@@ -85,7 +86,7 @@ func (f Where) diagnose(e *Envelope, v any) {
 	case kind == "" && f.accepts(v):
 		e.diagnostics.Compared |= f.bit
 		if f.ordersDigits(v) {
-			e.warn("%s compares text letter by letter: field %s is %s%s", f.Op, formatValue(f.Field), formatValue(v), f.conversionCure())
+			e.warn("%s compares text letter by letter: field %s is %s; to compare numbers, remove the quotes", f.Op, formatValue(f.Field), formatValue(v))
 		}
 	case asksIfOffline(f.Value): // the sensor may never have failed
 	case kind != "" && !isOffline(v), v != nil && f.Op != "ne":
@@ -97,7 +98,7 @@ func (f Where) diagnose(e *Envelope, v any) {
 // read as numbers.
 func (f Where) ordersDigits(v any) bool {
 	text, isText := v.(string)
-	return isText && f.Op != "eq" && f.Op != "ne" && f.isQuotedLiteral() && decimal().MatchString(text)
+	return isText && f.orders() && f.isQuotedLiteral() && decimal().MatchString(text)
 }
 
 // warnOfMixed warns that f compares text with a value of the given kind. The field's value is v.
@@ -107,7 +108,8 @@ func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
 	}
 
 	var cure string
-	if _, isNumeric := numericValue(v); isNumeric && kindOf(v) == kindText {
+	text, _ := v.(string)
+	if _, isDecimal := parseDecimalText(strings.TrimPrefix(text, "+")); isDecimal { // double() accepts the sign
 		cure = f.conversionCure()
 	} else if f.isQuotedLiteral() {
 		cure = "; remove the quotes"
