@@ -4,6 +4,7 @@
 // alerts still reach the desktop and other channels, and joins the queue of its rule and
 // channel. Only the first alert of a queue is retried, so an outage costs the same for
 // one alert as for thousands, and a storm competes with another rule as one sender.
+// After a 429, the channel pauses for all rules; see [Outbox.Send].
 //
 // The runs are the durable state. An [Outbox] is an index of them in memory.
 package outbox
@@ -51,8 +52,9 @@ type Outbox struct {
 	logger  *slog.Logger
 	changed func()
 
-	mu    sync.Mutex
-	rules map[ruleStream]map[string]*queue // by channel
+	mu     sync.Mutex
+	rules  map[ruleStream]map[string]*queue // by channel
+	pauses map[string]*pause                // by channel
 }
 
 // ruleStream identifies a rule in a stream.
@@ -83,7 +85,7 @@ type alert struct {
 
 // New returns an empty outbox. It calls changed when the result of Backlogs may differ.
 func New(logger *slog.Logger, changed func()) *Outbox {
-	return &Outbox{logger: logger, changed: changed, rules: make(map[ruleStream]map[string]*queue)}
+	return &Outbox{logger: logger, changed: changed, rules: make(map[ruleStream]map[string]*queue), pauses: make(map[string]*pause)}
 }
 
 // Track records the committed state of a run.
@@ -235,9 +237,13 @@ func (o *Outbox) Probe(ref store.Ref, rule string) {
 }
 
 // ProbeAll asks for an immediate retry in all queues, after a start or a change of settings.
+// It ends all pauses.
 func (o *Outbox) ProbeAll() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	for _, p := range o.pauses {
+		p.until = time.Now()
+	}
 	for _, queues := range o.rules {
 		for _, q := range queues {
 			q.probe = true

@@ -40,6 +40,9 @@ type Task struct {
 	// concurrently.
 	Ahead func(channel string) int
 
+	// Send is [outbox.Outbox.Send], through which all requests to channels pass.
+	Send func(channel string, send func() outbox.Status) outbox.Status
+
 	// Slow is called with the progress so far while a channel is slow to respond.
 	Slow func(outbox.Delivery)
 }

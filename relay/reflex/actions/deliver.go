@@ -83,7 +83,8 @@ func (a *attempt) deliver(ctx context.Context, notice Notice, m message, channel
 	return mergeFailures(storeErr, channels, errs)
 }
 
-// send makes one attempt on a channel, unless that would overtake an earlier alert.
+// send makes one attempt on a channel, unless the channel is paused, or the attempt would
+// overtake an earlier alert.
 func (a *attempt) send(ctx context.Context, name string, m message) error {
 	channel, ok := a.settings.Channels[name]
 	if !ok {
@@ -97,7 +98,19 @@ func (a *attempt) send(ctx context.Context, name string, m message) error {
 			return errQueued
 		}
 	}
-	return a.push(ctx, channel, m)
+	if a.Send == nil {
+		return a.push(ctx, channel, m)
+	}
+
+	var err error
+	status := a.Send(name, func() outbox.Status {
+		err = a.push(ctx, channel, m)
+		return statusOf(err)
+	})
+	if err == nil && status.State == outbox.Limited { // the channel is paused
+		return &Failure{Reason: "http_429", After: time.Duration(status.RetryAfter) * time.Second, Err: errors.New(status.Error)}
+	}
+	return err
 }
 
 // statusOf classifies the result of send.

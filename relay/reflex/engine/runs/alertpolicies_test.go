@@ -221,3 +221,63 @@ func TestProbesAreLimited(t *testing.T) {
 		}
 	})
 }
+
+// After a 429, many rules send no more requests than one rule, and all alerts arrive afterwards.
+func TestRateLimitPausesAllRules(t *testing.T) {
+	phone := newPushServer(t, http.StatusTooManyRequests)
+	synctest.Test(t, func(t *testing.T) {
+		do, _ := alertActions(map[string]*pushServer{"phone": phone})
+		p := newTestPool(t, do)
+		var ids []string
+		for name, members := range map[string]string{"a": "", "b": "", "c": "", "d": "", "e": "", "f": `,"retry":{"max_attempts":50}`} {
+			p.putAlert(name, members, "phone")
+			ids = append(ids, p.fire(name, "cellar", 1, true)...)
+			sleep(0)
+		}
+		if n := phone.requests.Load(); n != 1 {
+			t.Errorf("got %d requests within the first pause, want 1", n)
+		}
+		sleep(2 * time.Minute)
+		if n := phone.requests.Load(); n < 10 || n > 20 {
+			t.Errorf("got %d requests in two minutes, want those of one rule", n)
+		}
+
+		// A delivery does not release the other rules at once.
+		phone.requests.Store(0)
+		phone.tokens.Store(1)
+		sleep(15 * time.Second)
+		if n := phone.requests.Load(); n > 4 || len(phone.received()) != 1 {
+			t.Errorf("got %d requests and the alerts %v for one token", n, phone.received())
+		}
+
+		phone.status.Store(0)
+		sleep(5 * time.Minute)
+		p.wantStatus(store.Succeeded, ids...)
+	})
+}
+
+func TestRetryAfterPausesAllRules(t *testing.T) {
+	var requests atomic.Int32
+	limited := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		requests.Add(1)
+		w.Header().Set("Retry-After", "7200")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}))
+	defer limited.Close()
+	synctest.Test(t, func(t *testing.T) {
+		do, _ := alertActions(map[string]*pushServer{"phone": {url: limited.URL}})
+		p := newTestPool(t, do)
+		for _, name := range []string{"leak", "door"} {
+			p.putAlert(name, "", "phone")
+			p.fire(name, "cellar", 1, true)
+			sleep(59 * time.Minute)
+		}
+		if n := requests.Load(); n != 1 {
+			t.Errorf("got %d requests within the pause, want 1", n)
+		}
+		sleep(time.Hour)
+		if n := requests.Load(); n != 2 {
+			t.Errorf("got %d requests after the pause, want 2", n)
+		}
+	})
+}

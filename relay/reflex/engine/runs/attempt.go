@@ -167,7 +167,7 @@ func (a *attempt) runAction(ctx context.Context) result {
 	a.mu.Lock()
 	task := &actions.Task{
 		Run: a.run, Action: a.rule.Then, Attempt: lastAttempt(&a.run).Number, Key: actions.Key(&a.run, a.rule), Save: a.save,
-		Rule: a.rule, Earlier: outbox.DeliveryOf(&a.run),
+		Rule: a.rule, Earlier: outbox.DeliveryOf(&a.run), Send: a.pool.outbox.Send,
 	}
 	if usesQueues(a.rule) {
 		task.Ahead = func(channel string) int { return a.pool.outbox.Ahead(&task.Run, channel) }
