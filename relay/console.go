@@ -18,7 +18,7 @@ func (r *Relay) newConsole() *consoleservice.Service {
 		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Delivered: r.automation.retryChannels},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},
 		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
-		Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
+		Runs: r.automation.runs, Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
 		IsOpen: r.open.Load, RequiresKeys: r.requireKeys.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,
 		OnBlobsVerified: r.recordBlobVerification, OwnMassChanges: r.ownMassChanges, AdmitsEveryAccount: r.admitsEveryAccount,
 	})

@@ -143,6 +143,40 @@ func TestEachRuleIsAnIncident(t *testing.T) {
 	})
 }
 
+// The owner hears of each rule whose end fails, and the problem lasts until the device answers.
+func TestWaitingEndIsReported(t *testing.T) {
+	var answers atomic.Bool
+	device := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Connection", "close")
+		if !answers.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	}))
+	defer device.Close()
+
+	withPhone(t, func(c *clockTest, p *phone) {
+		c.options.Automations.Actions.Webhooks = []string{device.Listener.Addr().String()}
+		c.reopen()
+		for _, name := range []string{"heater", "pump"} {
+			const rule = `{"name":%q,"when":{"filter":{"kind":"on","types":["%[1]s.on","%[1]s.off"]},
+				"pattern":{"kind":"state","is":{"kind":"on","types":["%[1]s.on"]},"fire":"end"}},"then":{"action":"webhook","params":{"url":%q}}}`
+			_, err := c.console.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(rule, name, device.URL))
+			c.must(err)
+			c.sleep(time.Second)
+			c.publish(name + ".on")
+			c.publish(name + ".off")
+			p.want(c, "“"+name+"” keeps failing at the end of a state")
+		}
+
+		c.reopen()
+		c.wantCode(console.WarningEndWaiting, true)
+		answers.Store(true)
+		c.sleep(6 * time.Minute)
+		c.wantCode(console.WarningEndWaiting, false)
+		c.wantCode(problem.DeadLetters, false)
+	})
+}
+
 func TestEachMassChangeIsAnIncident(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
 		c.reportMassChange(1)

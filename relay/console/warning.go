@@ -19,6 +19,7 @@ const (
 	WarningClock             = "clock"              // streams hold events dated in the future
 	WarningDatabaseLost      = "database_lost"      // an empty database has replaced a missing one
 	WarningDeviceSilent      = "device_silent"      // a device has stopped syncing folders
+	WarningEndWaiting        = "end_waiting"        // the action for the end of a state keeps failing
 	WarningForwarded         = "forwarded"          // a forwarder makes network clients look local
 	WarningOffsiteFailed     = "offsite_failed"     // the last off-site backup failed or is incomplete
 	WarningOtherBackups      = "other_backups"      // some backups hold data that the relay lacks

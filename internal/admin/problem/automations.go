@@ -23,8 +23,11 @@ func readJobs(ctx context.Context, r jobs.Relay, hooks []console.Hook) []jobs.Jo
 
 func (l *List) addAutomations(f Facts) {
 	for i, p := range *l {
-		if p.Code == console.WarningAlertsWaiting {
+		switch p.Code {
+		case console.WarningAlertsWaiting:
 			(*l)[i].Hint = "Correct the channel with hearth channels add, or try it again with hearth channels test NAME."
+		case console.WarningEndWaiting:
+			(*l)[i].Hint = "If you have switched it off yourself, use hearth runs cancel --all --rule NAME."
 		}
 	}
 
@@ -93,6 +96,12 @@ func (l *List) addDeadLetters(letters []console.DeadLetter) {
 		p := l.add(DeadLetters, title, "Correct the rule or the sender. Such events are kept as dead letters until you acknowledge them.")
 		p.Hint = "See hearth rules dead-letters, then use hearth rules acknowledge --all."
 	}
+}
+
+// OfOverdueEnds returns the problem of the rules whose ends keep failing. It does not name the
+// errors, which can quote parameters.
+func OfOverdueEnds(rules []string) Problem {
+	return New(console.WarningEndWaiting, "The action of "+ruleNames(rules)+" keeps failing at the end of a state, so a device may still be on.", "")
 }
 
 // ruleNames quotes the first distinct names.

@@ -140,6 +140,7 @@ var Catalog = []Kind{
 	{console.WarningAlertsUndelivered, Warning, Devices | Channels, "alerts not delivered", "Some alerts were not delivered.", ""},
 	{console.WarningAlertsWaiting, Warning, Devices, "alerts waiting", "Some alerts cannot be delivered yet.", ""},
 	{ChannelBroken, Warning, Devices, "channel incomplete", "A channel cannot send alerts.", ""},
+	{console.WarningEndWaiting, Warning, Devices | Channels, "device may still be on", "An automation may have left a device on.", "Check the device. Hearth keeps trying while the rule is enabled."},
 	{DeadLetters, Warning, Devices | Channels, "automation failed", "Some automations failed.", "Failed actions are kept as dead letters until you retry or skip them."},
 	{JobFailed, Warning, Devices, "job failed", "A watched job has failed or is late.", "Check the job. This problem ends when the job reports a success."},
 	{HookBroken, Warning, Devices | Channels, "hook cannot publish", "A hook cannot publish its events.", "Delete the hook. If you still need it, add it with another stream, and give its sender the new URL."},

@@ -72,6 +72,10 @@ func (svc *Service) incidents(ctx context.Context, code string) (list []systemev
 				add(runs[i].Space+"/"+runs[i].Rule, runs[i].Rule)
 			}
 		}
+	case console.WarningEndWaiting:
+		for _, end := range svc.relay.Runs.OverdueEnds(ctx) {
+			add(end.Space+"/"+end.Rule, end.Rule)
+		}
 	case problem.QuotaFull, problem.QuotaLow:
 		for _, space := range svc.relay.QuotaSpaces {
 			if p, _ := svc.quotaProblem(space); p.Code == code {

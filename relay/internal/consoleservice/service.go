@@ -25,6 +25,7 @@ import (
 	"hearth/relay/notify"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/engine"
+	"hearth/relay/reflex/engine/runs"
 	"hearth/relay/store"
 )
 
@@ -48,6 +49,7 @@ type Relay struct {
 	Reporter *systemevents.ProblemReporter
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
+	Runs     *runs.Pool
 	Outbox   *outbox.Outbox
 	Clock    *ClockMonitor
 	Syncs    *SyncMonitor
@@ -123,6 +125,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	o.Warnings = append(LossWarnings(ctx, svc.dir, svc.Store.Reader), o.Warnings...)
 	o.Warnings = append(o.Warnings, svc.undeliveredWarnings(ctx)...)
 	o.Warnings = append(o.Warnings, svc.waitingWarnings(ctx)...)
+	o.Warnings = append(o.Warnings, svc.endWarnings(ctx)...)
 	o.Warnings = append(o.Warnings, svc.quotaWarnings()...)
 	o.Warnings = append(o.Warnings, svc.reported.warnings()...)
 	o.Name = svc.relay.Name

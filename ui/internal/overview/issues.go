@@ -178,7 +178,7 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 		return "Set up backups", shell.Link{To: shell.ToBackups}
 	case problem.RecoveryOnRelay:
 		return "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile}
-	case problem.JobFailed, problem.HookBroken:
+	case problem.JobFailed, problem.HookBroken, console.WarningEndWaiting:
 		return "View automations", shell.Link{To: shell.ToAutomations}
 	case problem.HeldRuns:
 		return "View runs", shell.Link{To: shell.ToHeldRuns}

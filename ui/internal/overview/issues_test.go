@@ -140,6 +140,7 @@ func TestWarningIssues(t *testing.T) {
 		console.WarningAlertsWaiting:     {Button: "Channels", Link: shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}},
 		console.WarningAlertsUndelivered: {Button: "View dead letters", Link: shell.Link{To: shell.ToDeadLetters}},
 		console.WarningClock:             {Button: "Details", Link: shell.Link{To: shell.ToStreams}},
+		console.WarningEndWaiting:        {Button: "View automations", Link: shell.Link{To: shell.ToAutomations}},
 		console.WarningForwarded:         {Button: "Settings", Link: shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab}},
 		console.WarningDuplicateID:       {Button: "View network", Link: shell.Link{To: shell.ToNetwork}},
 		"unknown":                        {Button: "View log", Link: shell.Link{To: shell.ToLog}},

@@ -123,13 +123,7 @@ func (p *Pool) wakeAlerts(ctx context.Context) error {
 			continue // a probe would use up one of its attempts
 		}
 
-		run, _, err := p.update(ctx, w.Ref, w.ID, nil, func(run *store.RuleRun) (store.Fact, error) {
-			if run.Status != store.Retrying || !run.NextAttemptAt.After(w.At) {
-				return store.Fact{}, errUnchanged
-			}
-			run.NextAttemptAt = w.At.Truncate(time.Microsecond)
-			return store.Fact{}, nil
-		})
+		run, err := p.retryAt(ctx, w.Ref, w.ID, w.At)
 		switch {
 		case errors.Is(err, errUnchanged):
 			p.outbox.Track(&run, p.now())

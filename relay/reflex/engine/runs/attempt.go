@@ -245,7 +245,7 @@ func (a *attempt) finish(ctx context.Context, r result) {
 		if r.delivery.Notice != "" || !errors.Is(r.err, errStopped) {
 			setDelivery(run, a.rule, r.delivery)
 		}
-		return a.pool.fail(run, a.rule, at, r.err)
+		return a.pool.fail(ctx, run, a.rule, at, r.err)
 	})
 	if err != nil && !errors.Is(err, errSuperseded) {
 		a.logger().Warn("run result was not saved; the run will be retried", slog.Any("error", err))

@@ -22,7 +22,8 @@
 // running run ends its attempt immediately and cancels the action.
 //
 // Unless its rule sets a retry policy, package outbox orders and retries a run whose alert
-// waits for a channel.
+// waits for a channel. The end of a state then gets about a day of attempts, while it is the
+// newest run of its scope.
 //
 // # Crash recovery
 //

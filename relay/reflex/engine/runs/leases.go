@@ -116,7 +116,7 @@ func (p *Pool) abandon(ctx context.Context, lost *store.RuleRun) error {
 		if run.Epoch != lost.Epoch || !run.Lease.Equal(lost.Lease) {
 			return store.Fact{}, errUnchanged
 		}
-		return p.fail(run, rule, p.now(), cause)
+		return p.fail(ctx, run, rule, p.now(), cause)
 	})
 	if isPermanent(err) && !errors.Is(err, store.ErrClosed) {
 		p.logger.Warn("updating abandoned run failed", slog.String("space", lost.Space), slog.String("stream", lost.Name),

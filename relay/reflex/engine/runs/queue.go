@@ -81,7 +81,7 @@ func (p *Pool) scan(ctx context.Context, now time.Time) error {
 	for i := range list {
 		first := &list[i] // the rule's earliest run
 		key := ruleStreamOf(first)
-		_, archived, err := p.rule(ctx, key)
+		rule, archived, err := p.rule(ctx, key)
 		if err != nil {
 			return err
 		}
@@ -89,6 +89,13 @@ func (p *Pool) scan(ctx context.Context, now time.Time) error {
 			p.cancelArchived(ctx, key)
 			continue
 		}
+		if prolongsEnds(rule) {
+			err := p.wakeEnds(ctx, key)
+			if err != nil && !isPermanent(err) { // a corrupt stream must not stall the others
+				return err
+			}
+		}
+
 		p.mu.Lock()
 		if first.NextAttemptAt.After(now) && !clockSetBack(first, now) {
 			p.wakeAt(first.NextAttemptAt)

@@ -105,7 +105,7 @@ func (p *Pool) applyFailure(ctx context.Context, run *store.RuleRun, b reflex.Br
 		return store.Fact{}, err
 	}
 	setDelivery(run, rule, outbox.Delivery{})
-	return p.fail(run, rule, p.now(), &actions.Failure{Reason: b.Reason, Permanent: b.Permanent, Err: errors.New(b.Error)})
+	return p.fail(ctx, run, rule, p.now(), &actions.Failure{Reason: b.Reason, Permanent: b.Permanent, Err: errors.New(b.Error)})
 }
 
 // checkLease returns a rejection unless epoch names the run's current leased attempt.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -73,4 +75,133 @@ func TestStateAlertsKeepOrder(t *testing.T) {
 		wantAlerts(t, "the phone", phone, want)
 		wantAlerts(t, "the desktop", desktop, want)
 	})
+}
+
+// testSwitch is a device that can be unreachable.
+type testSwitch struct {
+	mu       sync.Mutex
+	failure  error
+	commands []bool
+}
+
+func (s *testSwitch) do(_ context.Context, task *actions.Task) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.failure == nil {
+		s.commands = append(s.commands, *task.Run.Active)
+	}
+	return nil, s.failure
+}
+
+func (s *testSwitch) setFailure(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failure = err
+}
+
+func (s *testSwitch) want(t *testing.T, commands ...bool) {
+	t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !slices.Equal(s.commands, commands) {
+		t.Errorf("the switch got %v, want %v", s.commands, commands)
+	}
+}
+
+// newSwitchPool returns a pool whose rule "light" controls an unreachable switch.
+func newSwitchPool(t *testing.T) (*testPool, *testSwitch) {
+	s := &testSwitch{failure: errors.New("no answer")}
+	p := newTestPool(t, testActions{"switch": s.do})
+	p.putState("both", `"action":"switch"`)
+	return p, s
+}
+
+func (p *testPool) fireEdge(active bool) (id string) {
+	p.t.Helper()
+	return p.fireRun(store.RuleRun{Rule: "light", Active: &active})
+}
+
+func (p *testPool) wantOverdue(want ...string) {
+	p.t.Helper()
+	var got []string
+	for _, run := range p.OverdueEnds(p.t.Context()) {
+		got = append(got, run.ID)
+	}
+	if !slices.Equal(got, want) {
+		p.t.Errorf("the overdue ends are %v, want %v", got, want)
+	}
+}
+
+// A switch that returns gets only the newest end, also after a crash of the relay.
+func TestEndOutlastsOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, s := newSwitchPool(t)
+		first := p.fireEdge(false)
+		sleep(14 * time.Second)
+		p.wantOverdue()
+		sleep(time.Second)
+		p.wantOverdue(first)
+
+		sleep(20 * time.Minute)
+		start := p.fireEdge(true)
+		last := p.fireEdge(false)
+		sleep(time.Minute)
+		p.wantStatus(store.DeadLettered, first, start)
+		path := p.crashCopy(t)
+		p.stop()
+
+		p = openTestPool(t, path, testActions{"switch": s.do})
+		sleep(time.Hour)
+		p.wantOverdue(last)
+		s.setFailure(nil)
+		sleep(5 * time.Minute)
+		s.want(t, false)
+		p.wantOverdue()
+	})
+}
+
+// The backoff of an end delays no newer run, and another scope's run does not end its retries.
+func TestNewerRunWakesEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, s := newSwitchPool(t)
+		end := p.fireEdge(false)
+		sleep(10 * time.Minute)
+		other := store.RuleRun{ID: "other", Rule: "light", ScopeKey: `["attic"]`, Scope: []byte("{}"), FiredSeq: 1, Chain: "c", Active: new(true)}
+		if _, err := p.store.React(t.Context(), store.Reaction{Ref: home, NewRuns: []store.RuleRun{other}}); err != nil {
+			t.Fatal(err)
+		}
+		p.Wake()
+		sleep(10 * time.Minute)
+		p.wantOverdue(end)
+
+		s.setFailure(nil)
+		p.fireEdge(true)
+		sleep(0)
+		s.want(t, false, true)
+	})
+}
+
+func TestEndGivesUp(t *testing.T) {
+	const ownRetry = `"action":"switch"},"retry":{"max_attempts":7`
+	for name, test := range map[string]struct {
+		action   string
+		failure  error
+		attempts int
+	}{
+		"default":   {`"action":"switch"`, errors.New("no answer"), 400},
+		"permanent": {`"action":"switch"`, &actions.Failure{Permanent: true, Err: errors.New("refused")}, 1},
+		"own retry": {ownRetry, errors.New("no answer"), 7},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p, s := newSwitchPool(t)
+			s.setFailure(test.failure)
+			p.putState("both", test.action)
+			id := p.fireEdge(false)
+			sleep(36 * time.Hour)
+			if run := p.run(id); run.Status != store.DeadLettered || run.Tried != test.attempts {
+				t.Errorf("%s: got %v after %d attempts, want a dead letter after %d", name, run.Status, run.Tried, test.attempts)
+			}
+			p.wantOverdue()
+		})
+	}
 }

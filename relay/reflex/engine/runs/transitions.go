@@ -1,6 +1,7 @@
 package runs
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -83,7 +84,7 @@ func succeed(run *store.RuleRun, now time.Time, output []byte) (store.Fact, erro
 
 // fail ends the attempt and schedules a retry or dead-letters the run. rule is nil if it
 // is missing or invalid.
-func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause error) (store.Fact, error) {
+func (p *Pool) fail(ctx context.Context, run *store.RuleRun, rule *rules.Rule, now time.Time, cause error) (store.Fact, error) {
 	failure, ok := errors.AsType[*actions.Failure](cause)
 	if !ok {
 		failure = &actions.Failure{Err: cause}
@@ -110,7 +111,12 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 		run.Tried-- // an interruption does not count
 		retry, delay = true, 0
 	case errKilled, errLeaseExpired:
-		delay = min(delay, maxAbandonedDelay)
+		if retry {
+			delay = min(delay, maxAbandonedDelay)
+		}
+	}
+	if !retry && !failure.Permanent {
+		retry = p.retriesEnd(ctx, run, rule)
 	}
 
 	public := reflex.HideError(run.Error, run.Reason)

@@ -3,6 +3,7 @@ package runs
 import (
 	"context"
 	"errors"
+	"time"
 
 	"hearth/internal/base/cause"
 	"hearth/relay/reflex"
@@ -84,4 +85,17 @@ func (p *Pool) tryUpdate(
 	p.mu.Unlock()
 	p.signal()
 	return next, nil, nil
+}
+
+// retryAt moves up the next attempt of a retrying run. It returns the run with errUnchanged if the
+// run has another status, or starts early enough.
+func (p *Pool) retryAt(ctx context.Context, ref store.Ref, id string, at time.Time) (store.RuleRun, error) {
+	run, _, err := p.update(ctx, ref, id, nil, func(run *store.RuleRun) (store.Fact, error) {
+		if run.Status != store.Retrying || !run.NextAttemptAt.After(at) {
+			return store.Fact{}, errUnchanged
+		}
+		run.NextAttemptAt = at.Truncate(time.Microsecond)
+		return store.Fact{}, nil
+	})
+	return run, err
 }
