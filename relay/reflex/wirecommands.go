@@ -112,7 +112,7 @@ type RuleVersionOutcome struct {
 	Version   uint64 `json:"version"`
 	Seq       uint64 `json:"seq"`               // the position of the event that records the change; 0 for a duplicate
 	Duplicate bool   `json:"duplicate"`         // true if the command changed nothing
-	Warning   string `json:"warning,omitempty"` // the first probable mistake in the definition
+	Warning   string `json:"warning,omitempty"` // an end that the change suppresses, or else the first probable mistake in the definition
 }
 
 // ScheduleOutcome is the outcome of put_schedule and drop_schedule.

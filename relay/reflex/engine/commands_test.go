@@ -54,6 +54,43 @@ func onType(name, eventType, more string) string {
 	return fmt.Sprintf(`{"name":%q,"when":{"filter":{"kind":"on","types":[%q]}},"then":{"action":"note"}%s}`, name, eventType, more)
 }
 
+// A command that keeps an active state from firing its end says so.
+func TestWarningOfLostEnds(t *testing.T) {
+	rule := func(fire, more string) string {
+		return fmt.Sprintf(`{"name":"a","when":{"filter":{"kind":"on","types":["on","off"]},`+
+			`"pattern":{"kind":"state","is":{"kind":"on","types":["on"]},"fire":%q}},"then":{"action":"note"}%s}`, fire, more)
+	}
+	update := func(rule string) string { return `{"type":"update_rule","rule":` + rule + `}` }
+	const archive = `{"type":"archive_rule","rule":"a"}`
+	const lost = "switch it off yourself"
+
+	for _, test := range []struct{ fire, event, command, want string }{
+		{"both", "on", archive, lost},
+		{"end", "on", archive, lost},
+		{"start", "on", archive, ""},
+		{"both", "off", archive, ""},
+		{"both", "on", update(rule("start", "")), lost},
+		{"both", "on", update(onType("a", "on", "")), lost},
+		{"both", "on", update(rule("both", `,"scope":{"fields":["room"]}`)), lost},
+		{"both", "on", update(rule("both", `,"streams":["other"]`)), lost},
+		{"both", "on", update(rule("both", `,"enabled":false`)), "while the rule is disabled"},
+		{"both", "on", update(rule("end", `,"description":"new"`)), ""},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newTestEngine(t, 0)
+			p.play(rule(test.fire, ""), fmt.Sprintf(`{"type":%q}`, test.event))
+
+			var got reflex.RuleVersionOutcome
+			if err := json.Unmarshal([]byte(do(t, p.service(), "1", test.command)), &got); err != nil {
+				t.Fatal(err)
+			}
+			if !strings.Contains(got.Warning, test.want) || (got.Warning == "") != (test.want == "") {
+				t.Errorf("%+v: warning = %q", test, got.Warning)
+			}
+		})
+	}
+}
+
 // Rule versions are consecutive, conflicting changes are rejected, and a repeated command
 // returns its original result.
 func TestOperate(t *testing.T) {

@@ -118,6 +118,9 @@ func (o *request) tryPutVersion(ctx context.Context, name, warning string, decid
 			return nil, nil, err
 		}
 		r.Rule, r.Facts = rule, []store.Fact{fact}
+		if lostEnds := o.warnOfLostEnds(ctx, &newest, rule); lostEnds != "" {
+			result.Warning = lostEnds
+		}
 	}
 	outcome, earlier, err = o.commit(ctx, r, func(done store.Reacted) any {
 		withSeq := result
