@@ -16,16 +16,13 @@ func (r *Rule) describeShared(senders, field string) string {
 	}
 
 	effect := "state" + each + ", so one sensor can end it while another still reports the condition; to track each sensor"
-	absence, isAbsence := r.When.Pattern.(Absence)
+	_, isAbsence := r.When.Pattern.(Absence)
 	if isAbsence {
 		effect = "deadline" + each + ", so one sensor can hide the silence of another; if each sensor must report"
 	}
 
 	text := fmt.Sprintf("a report of %s sets one shared %s, add %s to the scope", senders, effect, field)
-	switch {
-	case absence.FromSave:
-		text += ", and replace from_save with grace"
-	case !isAbsence && r.Then.Name != "notify":
+	if !isAbsence && r.Then.Name != "notify" {
 		text += ", but to switch one device, combine the sensors before they report"
 	}
 	return text

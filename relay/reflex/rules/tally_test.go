@@ -157,7 +157,7 @@ func TestAbsenceWarnsOfSenders(t *testing.T) {
 	on := func(types string) string { return "{kind: on, types: [" + types + "]}" }
 	for _, test := range []struct{ filter, pattern, rest, want string }{
 		{on("fridge, freezer"), "", "", `"freezer" or "fridge" sets one shared deadline`},
-		{on("fridge, freezer"), ", from_save: true", "", byType + ", and replace from_save with grace"},
+		{on("fridge, freezer"), ", from_save: true", "", byType},
 		{on("door1.open, door2.open"), "", "", byType},
 		{where("type", "matches", "^fr"), "", "", "any type that passes the filter"},
 		{on("climate"), "", "", byDevice},

@@ -21,7 +21,7 @@ var formWords = []struct {
 	{lazyregexp.New(`the filter dropped a report`), "“Only if” dropped a report"},
 	{lazyregexp.New(`(one shared|(?:start|end) the) state`), "$1 condition"},
 	{lazyregexp.New(`still reports the condition`), "still reports it"},
-	{lazyregexp.New(`(each sensor[ a-z]*, add .*) to the scope(?:, and replace from_save with grace)?`), "$1 to Group by"},
+	{lazyregexp.New(`(each sensor[ a-z]*, add .*) to the scope`), "$1 to Group by"},
 	{lazyregexp.New(`the rule's scope requires`), "Group by needs"},
 	{lazyregexp.New(`list each type, or use a where filter.*`), "tick each type in the list"},
 	{lazyregexp.New(`\b(eq|ne|[lg][te]|in) (compares text|cannot compare|never matches with)`), "the test $2"},

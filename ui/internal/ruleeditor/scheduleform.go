@@ -1,8 +1,10 @@
 package ruleeditor
 
 import (
+	"cmp"
 	"slices"
 
+	"hearth/internal/automation"
 	"hearth/ui/internal/widgets"
 )
 
@@ -26,7 +28,8 @@ func (f *form) addSchedule(s *simpleSchedule, applies func() bool) *widgets.Sugg
 	f.add("Days", "weekdays", is(ticksDaily)).weekdays(&s.weekdays)
 	f.add("Every", "every", is(ticksEvery)).duration(&s.every, "")
 	f.add("Expression", "cron", is(ticksCron)).entry(&s.cron, "minute hour day month weekday")
-	f.add("Time zone", "timezone", is(ticksDaily, ticksCron)).suggestEntry(&s.zone, "UTC", slices.Compact([]string{localZone(), "UTC"})...)
+	zones := slices.Compact([]string{cmp.Or(automation.LocalZone(), "UTC"), "UTC"})
+	f.add("Time zone", "timezone", is(ticksDaily, ticksCron)).suggestEntry(&s.zone, "Such as Europe/Berlin", zones...)
 	addChoice(f.add("If missed", "catch_up", applies), &s.catchUp, catchUpNames)
 	return f.add("Stream", "streams", applies).suggestEntry(&s.streams, "Receives the tick events")
 }

@@ -1,0 +1,27 @@
+package automation
+
+import (
+	"os"
+	"strings"
+	"time"
+
+	"github.com/thlib/go-timezone-local/tzlocal"
+)
+
+// LocalZone returns the name of this computer's time zone, such as Europe/Berlin. It returns ""
+// if the zone has no known name and is not UTC.
+func LocalZone() string {
+	name := strings.TrimPrefix(os.Getenv("TZ"), ":")
+	if name != "" && !strings.HasPrefix(name, "/") {
+		return name
+	}
+
+	name, err := tzlocal.LocalTZ()
+	if err == nil && name != "" {
+		return name
+	}
+	if abbreviation, _ := time.Now().Zone(); abbreviation == "UTC" {
+		return "UTC"
+	}
+	return ""
+}

@@ -1,0 +1,123 @@
+package rules
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const (
+	beats  = `{"kind":"on","types":["beat"]}`
+	alerts = `"then":{"action":"notify"}`
+	calls  = `"then":{"action":"webhook"}`
+	byRoom = `"scope":{"fields":["room"]},`
+)
+
+// absenceText returns an absence with more members in its pattern, and with the given last members.
+func absenceText(filter, flags, rest string) string {
+	return fmt.Sprintf(`{"name":"a","when":{"filter":%s,"pattern":{"kind":"absence","within":"1h"%s}},%s}`, filter, flags, rest)
+}
+
+// storedForm returns a rule as the relay stores it if it has no default from Complete.
+func storedForm(t *testing.T, text string) string {
+	t.Helper()
+	r, err := Parse([]byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec, _ := r.MarshalJSON()
+	return string(spec)
+}
+
+func TestComplete(t *testing.T) {
+	plain := absenceText(beats, "", alerts)
+	flagless := storedForm(t, plain)
+	fromSave := storedForm(t, absenceText(beats, `,"from_save":true`, alerts))
+	grace := storedForm(t, absenceText(beats, `,"grace":true`, alerts))
+	each := `{"name":"a","when":{"filter":` + beats + `},` + alerts + `}`
+	disabled := strings.Replace(storedForm(t, each), `"enabled":true`, `"enabled":false`, 1)
+	withText := func(text string) string {
+		return absenceText(beats, "", `"then":{"action":"notify","params":{"text":"`+text+`"}}`)
+	}
+
+	for name, test := range map[string]struct{ text, stored, want string }{
+		"watchdog":             {plain, "", "from_save"},
+		"scope":                {absenceText(beats, "", byRoom+alerts), "", "grace"},
+		"condition":            {absenceText(`{"kind":"where","field":"watts","op":"gt","value":50}`, "", alerts), "", "grace"},
+		"reads event":          {withText("{{ event.room }}"), "", "grace"},
+		"reads type":           {withText("{{ type }}"), "", "grace"},
+		"mentions event":       {withText("no event for {{ rule }}"), "", "from_save"},
+		"timer":                {absenceText(beats, "", calls), "", ""},
+		"expires":              {absenceText(beats, "", `"expires":"1m",`+alerts), "", ""},
+		"from_save false":      {absenceText(beats, `,"from_save":false`, alerts), "", "grace"},
+		"grace false":          {absenceText(beats, `,"grace":false`, alerts), "", ""},
+		"from_save with text":  {strings.Replace(withText("{{ type }}"), `"1h"`, `"1h","from_save":true`, 1), "", ""},
+		"stored form":          {flagless, fromSave, ""},
+		"keeps no flags":       {plain, flagless, ""},
+		"keeps from_save":      {plain, fromSave, "from_save"},
+		"keeps grace":          {plain, grace, "grace"},
+		"gains a scope":        {absenceText(beats, "", byRoom+alerts), fromSave, "grace"},
+		"becomes an absence":   {plain, storedForm(t, each), "from_save"},
+		"stays disabled":       {each, disabled, "enabled"},
+		"is enabled":           {strings.Replace(each, "{", `{"enabled":true,`, 1), disabled, ""},
+		"invalid stored rule":  {plain, `{"name":"a"}`, "from_save"},
+		"no longer an absence": {each, fromSave, ""},
+	} {
+		r, err := Parse([]byte(test.text))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+
+		var fields []string
+		chosen := r.Complete([]byte(test.text), []byte(test.stored))
+		spec, _ := r.MarshalJSON()
+		for _, d := range chosen {
+			fields = append(fields, d.Field)
+			if !strings.Contains(string(spec), fmt.Sprintf("%q:%v", d.Field, d.Value)) {
+				t.Errorf("%s: %s lacks %v", name, spec, d)
+			}
+		}
+		if got := strings.Join(fields, " "); got != test.want {
+			t.Errorf("%s: defaults = %q, want %q", name, got, test.want)
+		}
+
+		again, _ := Parse([]byte(test.text))
+		again.Complete([]byte(test.text), spec)
+		if second, _ := again.MarshalJSON(); string(second) != string(spec) {
+			t.Errorf("%s: the same text changes %s to %s", name, spec, second)
+		}
+	}
+}
+
+func TestCompleteSchedule(t *testing.T) {
+	const cron, every = `{"name":"s","cron":"0 6 * * *"}`, `{"name":"s","every":"1h"}`
+	inZone := func(text, zone string) string { return strings.Replace(text, "{", `{"timezone":"`+zone+`",`, 1) }
+
+	for _, test := range []struct{ local, text, stored, want string }{
+		{"America/Chicago", cron, "", "America/Chicago"},
+		{":America/Chicago", cron, "", "America/Chicago"},
+		{"America/Chicago", every, "", "UTC"},
+		{"America/Chicago", inZone(cron, "UTC"), "", "UTC"},
+		{"America/Chicago", cron, inZone(cron, "UTC"), "UTC"},
+		{"America/Chicago", cron, inZone(cron, "Asia/Tokyo"), "Asia/Tokyo"},
+		{"America/Chicago", cron, inZone(every, "UTC"), "America/Chicago"},
+		{"CET-1CEST", cron, inZone(cron, "UTC"), "UTC"},
+		{"CET-1CEST", cron, "", "invalid"},
+	} {
+		t.Setenv("TZ", test.local)
+		s, err := ParseSchedule([]byte(test.text))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		_, err = s.Complete([]byte(test.text), []byte(test.stored))
+		got := s.Zone.String()
+		if _, invalid := errors.AsType[*InvalidError](err); invalid {
+			got = "invalid"
+		}
+		if got != test.want {
+			t.Errorf("%+v: zone = %s", test, got)
+		}
+	}
+}
