@@ -14,7 +14,8 @@ type backlogCounter interface {
 }
 
 // Backlog counts the events that can fire a disabled rule once it is enabled. If next is not nil,
-// it is the JSON of the version that enables the rule. An enabled or archived rule has no backlog.
+// it is the JSON of the version that is about to be saved. An enabled or archived rule has no backlog,
+// and neither has a rule that next leaves disabled.
 func (s *Service) Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error) {
 	counter, ok := s.automations.Analyst.(backlogCounter)
 	if !ok {

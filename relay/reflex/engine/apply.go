@@ -21,9 +21,12 @@ type batchStore interface {
 type applyPlan struct {
 	request
 	stored  map[string]store.Rule // newest versions by name
+	specs   map[string][]byte     // stored schedules by name
 	seen    map[[2]string]bool    // by kind and name
 	updates []store.Reaction      // changed rules, then schedules
 	result  reflex.Applied
+
+	editsSchedule bool
 }
 
 // Apply creates or updates rules and schedules in one transaction. It stops at the first
@@ -38,6 +41,12 @@ func (e *Engine) Apply(ctx context.Context, c reflex.Caller, d reflex.Definition
 		return reflex.Applied{}, err
 	}
 	e.Resume(ctx)
+	if plan.editsSchedule {
+		if err := e.ticker.flush(ctx); err != nil {
+			return reflex.Applied{}, err
+		}
+	}
+
 	done, err := batcher.ReactAll(ctx, plan.updates)
 	if err != nil {
 		return reflex.Applied{}, err
@@ -62,9 +71,15 @@ func (e *Engine) planApply(ctx context.Context, c reflex.Caller, d reflex.Defini
 	if err != nil {
 		return nil, fmt.Errorf("reading rules: %w", err)
 	}
+	specs, err := e.scheduleSpecs(ctx, c.Space)
+	if err != nil {
+		return nil, err
+	}
+
 	plan := &applyPlan{
 		request: request{Engine: e, Ref: store.Ref{Space: c.Space}, actor: c.Actor},
 		stored:  make(map[string]store.Rule, len(stored)),
+		specs:   specs,
 		seen:    make(map[[2]string]bool),
 		result:  reflex.Applied{Rules: []reflex.RuleVersionOutcome{}, Schedules: []reflex.ScheduleOutcome{}},
 	}
@@ -84,19 +99,19 @@ func (e *Engine) planApply(ctx context.Context, c reflex.Caller, d reflex.Defini
 	return plan, nil
 }
 
-func (plan *applyPlan) isNew(rule string) bool {
-	newest, ok := plan.stored[rule]
-	return !ok || newest.Archived
-}
-
 func (plan *applyPlan) addRule(ctx context.Context, text []byte) error {
-	p, err := plan.parseRule(ctx, text, nil, plan.isNew)
+	s, err := parseRule(text, nil)
 	if err != nil {
 		return err
 	}
-	newest := plan.stored[p.name]
+	newest := plan.stored[s.rule.Name]
+	p, err := plan.propose(ctx, s, newest, installedSpec(newest) == nil)
+	if err != nil {
+		return err
+	}
+
 	outcome := reflex.RuleVersionOutcome{
-		Type: "rule_version", Rule: p.name, Version: newest.Version, Warning: p.warning,
+		Type: "rule_version", Rule: p.name, Version: newest.Version, Warning: firstWarning(s.rule.Warnings),
 		Duplicate: !newest.Archived && bytes.Equal(newest.Spec, p.spec),
 	}
 	if !outcome.Duplicate {
@@ -118,10 +133,14 @@ func (plan *applyPlan) addRule(ctx context.Context, text []byte) error {
 }
 
 func (plan *applyPlan) addSchedule(ctx context.Context, text []byte) error {
-	s, spec, err := plan.parseSchedule(ctx, text)
+	s, spec, err := plan.parseSchedule(ctx, text, plan.specs)
 	if err != nil {
 		return err
 	}
+	if isEdit(plan.specs[s.Name], spec) {
+		plan.editsSchedule = true
+	}
+
 	plan.updates = append(plan.updates, store.Reaction{
 		Ref: store.Ref{Space: plan.Space, Name: s.Streams[0]}, Schedule: &store.ScheduleChange{Name: s.Name, Spec: spec},
 	})

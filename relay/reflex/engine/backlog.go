@@ -35,6 +35,10 @@ func (a *Analyst) Backlog(ctx context.Context, c reflex.Caller, rule string, nex
 	if count.rule.err != nil {
 		return reflex.Backlog{}, count.rule.err
 	}
+	count.rule.spec.Complete(row.Spec, stored.Spec)
+	if next != nil && !count.rule.spec.Enabled {
+		return reflex.Backlog{}, nil
+	}
 
 	release, err := a.acquire(ctx, c)
 	if err != nil {

@@ -49,7 +49,8 @@
 // A schedule ticks in each of its streams; the default is the stream it was installed
 // through. The first tick creates a missing stream. Opaque streams get no ticks. A
 // schedule starts when the ticker first loads it, and the last tick time is committed
-// with each tick. Ticks missed during downtime or a forward clock change follow the
+// with each tick. An edit publishes the ticks that are due, and then restarts the schedule.
+// Ticks missed during downtime or a forward clock change follow the
 // catch-up policy. After a restore, the runs for such ticks are held; see [Options.Restored].
 //
 // A tick's ID derives from the schedule and the time, so setting the clock back never

@@ -24,6 +24,12 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 	if rule.err != nil {
 		return reflex.DryRunResult{}, rule.err
 	}
+	newest, err := newestVersion(ctx, a.store, c.Space, rule.spec.Name)
+	if err != nil {
+		return reflex.DryRunResult{}, err
+	}
+	rule.spec.Complete(r.Rule, installedSpec(newest))
+
 	release, err := a.acquire(ctx, c)
 	if err != nil {
 		return reflex.DryRunResult{}, err

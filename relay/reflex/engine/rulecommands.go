@@ -18,11 +18,17 @@ const (
 	ruleArchived  = "rule_archived"
 )
 
+// submission is a rule as a client has sent it.
+type submission struct {
+	rule       rules.Rule
+	text       []byte
+	provenance []byte
+}
+
 // proposal is a validated rule that is ready to be stored.
 type proposal struct {
 	name       string
 	stream     string // the first of its streams
-	warning    string
 	spec       []byte
 	provenance []byte
 	event      reflex.RuleInstalled // without the version
@@ -30,12 +36,15 @@ type proposal struct {
 
 // install adds a new rule or reinstalls an archived one.
 func (o *request) install(ctx context.Context, cmd reflex.InstallRule) (outcome, earlier []byte, err error) {
-	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, func(string) bool { return true })
+	s, err := parseRule(cmd.Rule, cmd.Provenance)
 	if err != nil {
 		return nil, nil, err
 	}
-	return o.putVersion(ctx, p.name, p.warning, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, s.rule.Name, firstWarning(s.rule.Warnings), func(newest store.Rule) (*store.Rule, store.Fact, error) {
+		p, err := o.propose(ctx, s, newest, true)
 		switch {
+		case err != nil:
+			return nil, store.Fact{}, err
 		case newest.Version == 0 || newest.Archived:
 			return o.nextVersion(p, newest)
 		case bytes.Equal(newest.Spec, p.spec):
@@ -47,11 +56,15 @@ func (o *request) install(ctx context.Context, cmd reflex.InstallRule) (outcome,
 
 // update adds a version to an installed rule.
 func (o *request) update(ctx context.Context, cmd reflex.UpdateRule) (outcome, earlier []byte, err error) {
-	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, func(string) bool { return false })
+	s, err := parseRule(cmd.Rule, cmd.Provenance)
 	if err != nil {
 		return nil, nil, err
 	}
-	return o.putVersion(ctx, p.name, p.warning, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, s.rule.Name, firstWarning(s.rule.Warnings), func(newest store.Rule) (*store.Rule, store.Fact, error) {
+		p, err := o.propose(ctx, s, newest, false)
+		if err != nil {
+			return nil, store.Fact{}, err
+		}
 		if err := o.checkVersion(p.name, newest, cmd.ExpectedVersion); err != nil {
 			return nil, store.Fact{}, err
 		}
@@ -97,13 +110,9 @@ func (o *request) putVersion(ctx context.Context, name, warning string, decide f
 }
 
 func (o *request) tryPutVersion(ctx context.Context, name, warning string, decide func(store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
-	var newest store.Rule
-	list, err := o.store.RuleHistory(ctx, o.Space, name, 0, 1)
-	if _, none := errors.AsType[*store.UnknownRuleError](err); err != nil && !none {
-		return nil, nil, fmt.Errorf("reading rule %.100q: %w", name, err)
-	}
-	if len(list) > 0 {
-		newest = list[0]
+	newest, err := newestVersion(ctx, o.store, o.Space, name)
+	if err != nil {
+		return nil, nil, err
 	}
 	rule, fact, err := decide(newest)
 	if err != nil {
@@ -131,6 +140,26 @@ func (o *request) tryPutVersion(ctx context.Context, name, warning string, decid
 		o.RulesChanged(o.Space)
 	}
 	return outcome, earlier, err
+}
+
+// newestVersion returns the newest version of a rule, or the zero Rule if there is none.
+func newestVersion(ctx context.Context, s historyStore, space, name string) (store.Rule, error) {
+	list, err := s.RuleHistory(ctx, space, name, 0, 1)
+	if _, none := errors.AsType[*store.UnknownRuleError](err); err != nil && !none {
+		return store.Rule{}, fmt.Errorf("reading rule %.100q: %w", name, err)
+	}
+	if len(list) == 0 {
+		return store.Rule{}, nil
+	}
+	return list[0], nil
+}
+
+// installedSpec returns the JSON of a rule's newest version, or nil if the rule is not installed.
+func installedSpec(newest store.Rule) []byte {
+	if newest.Archived {
+		return nil
+	}
+	return newest.Spec
 }
 
 // nextVersion returns the successor of newest and its rule_installed event.
@@ -167,21 +196,30 @@ func (o *request) countUnfinished(ctx context.Context, rule string) (runs uint64
 	return runs, nil
 }
 
-// parseRule validates a submitted rule. The error is a *reflex.Rejection that lists all
-// problems. An update that disables the rule skips the action and stream kind checks, so
-// that disabling always works.
-func (o *request) parseRule(ctx context.Context, text, provenance []byte, isNew func(name string) bool) (*proposal, error) {
+// parseRule parses a submitted rule. The error is a *reflex.Rejection.
+func parseRule(text, provenance []byte) (submission, error) {
 	r, err := rules.Parse(text)
 	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
-		return nil, invalidSpec(invalid)
+		return submission{}, invalidSpec(invalid)
 	}
+	return submission{r, text, provenance}, err
+}
+
+// propose completes a submitted rule from its newest version, and validates it. The error is a
+// *reflex.Rejection that lists all problems. An update that disables the rule skips the action and
+// stream kind checks, so that disabling always works.
+func (o *request) propose(ctx context.Context, s submission, newest store.Rule, isNew bool) (*proposal, error) {
+	r := s.rule
+	r.Complete(s.text, installedSpec(newest))
+
 	var invalid []rules.FieldError
-	strict := r.Enabled || isNew(r.Name)
+	strict := r.Enabled || isNew
 	r.Streams, invalid = o.resolveStreams(ctx, r.Streams, strict)
 	if err := o.checkAction(r.Then, strict); err != nil {
 		invalid = append(invalid, actionErrors(err)...)
 	}
-	p := &proposal{name: r.Name, warning: firstWarning(r.Warnings), provenance: provenance, event: reflex.RuleInstalled{Rule: r.Name}}
+	p := &proposal{name: r.Name, provenance: s.provenance, event: reflex.RuleInstalled{Rule: r.Name}}
+	var err error
 	if p.spec, err = r.MarshalJSON(); err != nil {
 		return nil, err
 	}
@@ -199,8 +237,8 @@ func (o *request) parseRule(ctx context.Context, text, provenance []byte, isNew 
 	if p.event.Spec, err = rawMembers(public); err != nil {
 		return nil, err
 	}
-	if len(provenance) > 0 {
-		if p.event.Provenance, err = rawMembers(provenance); err != nil {
+	if len(s.provenance) > 0 {
+		if p.event.Provenance, err = rawMembers(s.provenance); err != nil {
 			return nil, invalidField("provenance", "model_type", "must be an object")
 		}
 	}

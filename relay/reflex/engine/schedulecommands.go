@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,16 +14,46 @@ import (
 
 // putSchedule creates or updates a schedule.
 func (o *request) putSchedule(ctx context.Context, cmd reflex.PutSchedule) (outcome, earlier []byte, err error) {
-	s, spec, err := o.parseSchedule(ctx, cmd.Schedule)
+	stored, err := o.scheduleSpecs(ctx, o.Space)
 	if err != nil {
 		return nil, nil, err
+	}
+	s, spec, err := o.parseSchedule(ctx, cmd.Schedule, stored)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	if isEdit(stored[s.Name], spec) {
+		if err := o.ticker.flush(ctx); err != nil {
+			return nil, nil, err
+		}
 	}
 	return o.changeSchedule(ctx, store.ScheduleChange{Name: s.Name, Spec: spec}, firstWarning(s.Warnings))
 }
 
-// parseSchedule validates a submitted schedule and returns it with its stored form.
-func (o *request) parseSchedule(ctx context.Context, text []byte) (rules.Schedule, []byte, error) {
+// isEdit reports whether spec changes a stored schedule.
+func isEdit(stored, spec []byte) bool { return stored != nil && !bytes.Equal(stored, spec) }
+
+// scheduleSpecs returns the JSON of a space's schedules, by name.
+func (e *Engine) scheduleSpecs(ctx context.Context, space string) (map[string][]byte, error) {
+	list, err := e.store.Schedules(ctx, space)
+	if err != nil {
+		return nil, fmt.Errorf("reading schedules: %w", err)
+	}
+
+	specs := make(map[string][]byte, len(list))
+	for _, s := range list {
+		specs[s.Name] = s.Spec
+	}
+	return specs, nil
+}
+
+// parseSchedule completes and validates a submitted schedule, and returns it with its stored form.
+func (o *request) parseSchedule(ctx context.Context, text []byte, stored map[string][]byte) (rules.Schedule, []byte, error) {
 	s, err := rules.ParseSchedule(text)
+	if err == nil {
+		_, err = s.Complete(text, stored[s.Name])
+	}
 	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
 		return s, nil, invalidSpec(invalid)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
 	"hearth/relay/reflex/rules"
@@ -16,9 +17,11 @@ import (
 
 // ticker publishes the schedule ticks of all spaces.
 type ticker struct {
-	engine  *Engine
-	wakeup  chan struct{} // signals a schedule change
-	loaded  bool          // streams is up to date
+	engine *Engine
+	wakeup chan struct{} // signals a schedule change
+
+	mu      sync.Mutex // guards the fields below
+	loaded  bool       // streams is up to date
 	streams map[store.Ref]*streamTicker
 }
 
@@ -30,8 +33,9 @@ func (t *ticker) wake() { wake.Signal(t.wakeup) }
 // run ticks until the context ends or the store is closed.
 func (t *ticker) run(ctx context.Context) {
 	backoff := minBackoff
+	reload := false
 	for {
-		wait, err := t.work(ctx)
+		wait, err := t.pass(ctx, reload)
 		switch {
 		case ctx.Err() != nil || errors.Is(err, store.ErrClosed):
 			return
@@ -41,16 +45,37 @@ func (t *ticker) run(ctx context.Context) {
 		default:
 			backoff = minBackoff
 		}
-		t.report(err)
+		reload = false
 		timer := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
 		case <-t.wakeup:
-			t.loaded = false
+			reload = true
 		case <-timer.C:
 		}
 		timer.Stop()
 	}
+}
+
+// flush publishes the ticks that are due. Call it before a schedule changes: the change restarts the
+// schedule, and would drop a tick that the ticker has not reached yet, as after a sleep.
+func (t *ticker) flush(ctx context.Context) error {
+	defer t.wake() // the next tick may have moved
+	_, err := t.pass(ctx, true)
+	return err
+}
+
+// pass calls work and reports its errors. If reload is set, it reads the schedules again.
+func (t *ticker) pass(ctx context.Context, reload bool) (wait time.Duration, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if reload {
+		t.loaded = false
+	}
+	wait, err = t.work(ctx)
+	t.report(err)
+	return wait, err
 }
 
 // work publishes all due ticks and returns how long to sleep. It fails if the schedules

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/relay/protocol"
+	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -158,4 +159,37 @@ func TestMissedTicks(t *testing.T) {
 		equal(t, "last tick is stored", true, last.At.Equal(list[0].Ticks[home.Name]))
 		equal(t, "errors", 0, len(p.Troubles()))
 	})
+}
+
+// An edit restarts a schedule, but not before the tick that was due.
+func TestEditKeepsDueTick(t *testing.T) {
+	const edited = `{"name":"off","cron":"0 9 * * *","streams":["home"]}`
+	for name, edit := range map[string]func(*testing.T, *reflex.Service){
+		"command": func(t *testing.T, s *reflex.Service) { do(t, s, "2", `{"type":"put_schedule","schedule":`+edited+`}`) },
+		"apply": func(t *testing.T, s *reflex.Service) {
+			if _, err := s.Apply(t.Context(), owner, reflex.Definitions{Schedules: []json.RawMessage{[]byte(edited)}}); err != nil {
+				t.Fatal(err)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				sleepUntil(t, "2026-05-01T07:00:00Z")
+				p := newTestEngine(t, 0)
+				do(t, p.service(), "1", `{"type":"put_schedule","schedule":{"name":"off","cron":"0 17 * * *","timezone":"Asia/Tokyo"}}`)
+				stop := p.start()
+				synctest.Wait()
+				stop()
+
+				sleepUntil(t, "2026-05-01T08:10:00Z")
+				p.Engine = New(Options{Store: p.store, Hub: p.hub, Now: time.Now, Logger: p.logger})
+				edit(t, p.service())
+				stop = p.start()
+				defer stop()
+
+				sleepUntil(t, "2026-05-02T00:10:00Z")
+				equal(t, "ticks, in the stored zone", []string{"01T08:00", "02T00:00"}, p.ticks("off"))
+			})
+		})
+	}
 }

@@ -16,7 +16,7 @@ const ruleSyntax = `A rule is an object, for example:
 when.filter selects events: {"kind":"on","types":[…]}; {"kind":"where","field":"a.b","op":"eq|ne|lt|le|gt|ge|in|contains|matches|exists","value":…}; ` +
 	`{"kind":"all|any","of":[…]}; {"kind":"not","filter":…}; {"kind":"cel","expression":"event.n > 3 && type == 'x'"}.
 when.pattern decides when to fire: omit it to fire on every match; {"kind":"count","at_least":3,"within":"PT5M"}; {"kind":"sequence","steps":[filter,…],"within":"PT1H"}; ` +
-	`{"kind":"absence","within":"P1D"} fires when no further match follows within the duration; add "from_save":true to fire even if no event ever matches, and "grace":true to allow for the relay's sleep; ` +
+	`{"kind":"absence","within":"P1D"} fires when no further match follows within the duration; "from_save" fires even if no event ever matches, "grace" allows for the relay's sleep, and a new notify rule gets the one that fits; ` +
 	`{"kind":"state","is":filter,"for":"10m","until":filter,"until_for":"1m","fire":"start|end|both"} fires once when a condition starts or ends, however often a sensor repeats it; ` +
 	`only "is" is required, when.filter must pass all reports, and {{active}} is true at the start.
 when.dedupe {"key":["field"],"within":"PT1M"} drops duplicates; when.throttle limits the firing rate; scope.fields keeps separate state per combination of field values.

@@ -45,7 +45,7 @@ func ruleSchema() *jsonschema.Schema {
 		property{"start", choice("Where evaluation starts in an existing stream.", rules.StartNow, rules.StartBeginning)},
 		property{"timeout", orNull(durationSchema("The time limit for one attempt."))},
 		property{"expires", orNull(durationSchema("Skips a run that has not succeeded this long after its event, tick or deadline."))},
-		property{"enabled", withDefault(true, &jsonschema.Schema{Type: "boolean"})},
+		property{"enabled", &jsonschema.Schema{Type: "boolean", Description: "If omitted, a new rule is enabled, and an installed rule keeps its value."}},
 	)
 	schema.Title = "Rule"
 	schema.Definitions = jsonschema.Definitions{
@@ -120,9 +120,11 @@ func patternSchema() *jsonschema.Schema {
 				property{"steps", listOf("", refer("Filter"), 2, rules.MaxSteps)}, within,
 			),
 			variant("absence", "Fires when no further event arrives within the time window.", "within")(within, property{"from_save", &jsonschema.Schema{
-				Type: "boolean", Description: "If no event has matched yet, count from when the rule is saved. Not allowed with a scope.",
+				Type: "boolean", Description: "If no event has matched yet, count from when the rule is saved. Not allowed with a scope. " +
+					"If omitted, an installed absence keeps its value, and a new alert gets it if it selects only by type and reads no event.",
 			}}, property{"grace", &jsonschema.Schema{
-				Type: "boolean", Description: "After the relay was off or asleep, allow time for the next event.",
+				Type: "boolean", Description: "After the relay was off or asleep, allow time for the next event. " +
+					"If omitted, an installed absence keeps its value, and a new alert without expires gets it.",
 			}}),
 			variant("state", "Fires once when a condition starts or ends, however often it is reported. Not allowed with dedupe, throttle, expires or ordering none.", "is")(
 				property{"is", refer("Filter")},
@@ -141,7 +143,8 @@ func scheduleSchema() *jsonschema.Schema {
 		property{"name", nameSchema("The schedule name.")},
 		property{"every", orNull(every)},
 		property{"cron", orNull(textSchema("Five fields: minute, hour, day, month, weekday. Or a macro such as @daily.", 0, rules.MaxExpression))},
-		property{"timezone", withDefault("UTC", textSchema("The time zone for cron, such as Europe/Berlin.", 1, rules.MaxZone))},
+		property{"timezone", textSchema("The time zone for cron, such as Europe/Berlin. "+
+			"If omitted, a new schedule gets the relay's zone, and an installed schedule keeps its zone.", 1, rules.MaxZone)},
 		property{"catch_up", choice("Whether to publish only the latest missed tick, or all of them.", rules.CatchUpSkip, rules.CatchUpAll)},
 		property{"max_catch_up", integer("The maximum number of missed ticks to publish.", rules.MaxCatchUp)},
 		property{"streams", streamsSchema("The streams that receive the ticks; null means the command's stream.")},
