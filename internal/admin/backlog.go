@@ -37,6 +37,9 @@ type Backlog struct {
 	RuleName
 	Events  uint64 `json:"events"`
 	Partial bool   `json:"partial"` // not all events could be read, so there may be more
+
+	// CatchUp is set if the rule should fire for these events, unless the user chooses otherwise.
+	CatchUp bool `json:"catch_up,omitzero"`
 }
 
 var ruleBacklog = declare(Route{Pattern: "POST /rules/backlog", ReadOnly: true, MaxBody: maxText}, Owner.RuleBacklog)

@@ -102,7 +102,7 @@ func (unsupported) PutSchedule(context.Context, console.StreamRef, string) (cons
 	return console.Schedule{}, ErrUnsupported
 }
 
-func (unsupported) TrySchedule(context.Context, string) ([]time.Time, error) {
+func (unsupported) TrySchedule(context.Context, string, string) ([]time.Time, error) {
 	return nil, ErrUnsupported
 }
 

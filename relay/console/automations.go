@@ -61,7 +61,7 @@ type Automations interface {
 
 	// TrySchedule returns a schedule's next ticks, at most TriedTicks, without saving it.
 	// Invalid text yields a *TextError.
-	TrySchedule(ctx context.Context, text string) ([]time.Time, error)
+	TrySchedule(ctx context.Context, space, text string) ([]time.Time, error)
 
 	// DropSchedule deletes a schedule.
 	DropSchedule(ctx context.Context, space, name string) error

@@ -101,8 +101,8 @@ func (c *Client) PutSchedule(ctx context.Context, in console.StreamRef, text str
 }
 
 // TrySchedule implements [console.Automations].
-func (c *Client) TrySchedule(ctx context.Context, text string) ([]time.Time, error) {
-	ticks, err := post[[]time.Time](ctx, c, "tryschedule", Text{text})
+func (c *Client) TrySchedule(ctx context.Context, space, text string) ([]time.Time, error) {
+	ticks, err := post[[]time.Time](ctx, c, "tryschedule?"+url.Values{"space": {space}}.Encode(), Text{text})
 	return ticks, restoreTextError(err)
 }
 

@@ -84,12 +84,12 @@ func automationRoutes(c console.Automations) map[string]route {
 			schedule, err := c.PutSchedule(r.Context(), r.ref, text.Text)
 			return ScheduleOf(schedule), toRefusal(err)
 		}},
-		"POST /tryschedule": {serve: func(r *request) (any, error) {
+		"POST /tryschedule": {params: "space", serve: func(r *request) (any, error) {
 			text, err := readBody[Text](r, "schedule", maxText)
 			if err != nil {
 				return nil, err
 			}
-			ticks, err := c.TrySchedule(r.Context(), text.Text)
+			ticks, err := c.TrySchedule(r.Context(), r.query.Get("space"), text.Text)
 			return ticks, toRefusal(err)
 		}},
 		"POST /dropschedule": {params: "space name", serve: func(r *request) (any, error) {

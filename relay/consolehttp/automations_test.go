@@ -74,7 +74,7 @@ func TestAutomationsRoundTrip(t *testing.T) {
 	schedule, err := c.PutSchedule(ctx, in, text)
 	wantSame(t, filled[console.Schedule](), schedule, err)
 	wantArgs(in, text)
-	ticks, err := c.TrySchedule(ctx, text)
+	ticks, err := c.TrySchedule(ctx, "default", text)
 	wantSame(t, filled[[]time.Time](), ticks, err)
 	wantArgs(text)
 	wantSame(t, nil, nil, c.DropSchedule(ctx, "s", "n"))
@@ -128,7 +128,7 @@ func TestAutomationsRefused(t *testing.T) {
 		"PutRule":     second(c.PutRule(ctx, console.StreamRef{}, "")),
 		"TryRule":     second(c.TryRule(ctx, console.StreamRef{}, "")),
 		"PutSchedule": second(c.PutSchedule(ctx, console.StreamRef{}, "")),
-		"TrySchedule": second(c.TrySchedule(ctx, "")),
+		"TrySchedule": second(c.TrySchedule(ctx, "default", "")),
 	} {
 		got, ok := errors.AsType[*console.TextError](err)
 		if !ok {

@@ -221,7 +221,7 @@ func (f *fakeConsole) PutSchedule(_ context.Context, in console.StreamRef, text 
 	return sample[console.Schedule](f.sampler), f.record(in, text)
 }
 
-func (f *fakeConsole) TrySchedule(_ context.Context, text string) ([]time.Time, error) {
+func (f *fakeConsole) TrySchedule(_ context.Context, _, text string) ([]time.Time, error) {
 	return sample[[]time.Time](f.sampler), f.record(text)
 }
 

@@ -173,7 +173,7 @@ func TestDefinitionErrors(t *testing.T) {
 	rule := func(when string) string { return "name: r\nwhen:\n  filter: " + when + "\nthen:\n  action: notify\n" }
 	putRule := func(text string) error { _, err := a.PutRule(ctx, home, text); return err }
 	tryRule := func(text string) error { _, err := a.TryRule(ctx, home, text); return err }
-	trySchedule := func(text string) error { _, err := a.TrySchedule(ctx, text); return err }
+	trySchedule := func(text string) error { _, err := a.TrySchedule(ctx, "default", text); return err }
 	putSchedule := func(text string) error { _, err := a.PutSchedule(ctx, home, text); return err }
 	for _, test := range []struct {
 		put  func(string) error
@@ -227,7 +227,7 @@ func TestSchedules(t *testing.T) {
 		return list[0].Last.After(s.Last)
 	})
 	leap := `{"name": "pulse", "cron": "0 4 29 2 *", "timezone": "Europe/Berlin"}`
-	ticks, err := a.TrySchedule(ctx, leap)
+	ticks, err := a.TrySchedule(ctx, "default", leap)
 	if err != nil || len(ticks) != console.TriedTicks || ticks[0].Before(time.Now()) || ticks[2].Year() != ticks[0].Year()+8 {
 		t.Errorf("TrySchedule = %v, %v; want the next leap days", ticks, err)
 	}

@@ -20,7 +20,7 @@ func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admi
 		if cause.Has[*console.TextError](err) { // saving reports it
 			return admin.Backlog{}, nil
 		}
-		if err != nil || !rule.Enabled {
+		if err != nil {
 			return admin.Backlog{}, err
 		}
 		q.Name = rule.Name
@@ -31,7 +31,27 @@ func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admi
 	if cause.Has[*store.UnknownRuleError](err) || cause.Has[*rules.InvalidError](err) {
 		return admin.Backlog{}, nil
 	}
-	return admin.Backlog{RuleName: q.RuleName, Events: backlog.Events, Partial: backlog.Partial}, err
+	result := admin.Backlog{RuleName: q.RuleName, Events: backlog.Events, Partial: backlog.Partial}
+	if err != nil || backlog == (reflex.Backlog{}) {
+		return result, err
+	}
+
+	result.CatchUp, err = svc.catchesUp(ctx, q.RuleName, next)
+	return result, err
+}
+
+// catchesUp applies [rules.Rule.CatchesUp] to spec or, if that is nil, to the stored rule.
+func (svc *Service) catchesUp(ctx context.Context, name admin.RuleName, spec []byte) (bool, error) {
+	if spec == nil {
+		stored, err := svc.activeRule(ctx, console.RuleRef(name))
+		if err != nil {
+			return false, err
+		}
+		spec = stored.Spec
+	}
+
+	rule, err := rules.Parse(spec)
+	return err == nil && rule.CatchesUp(), err
 }
 
 // SkipBacklog implements [admin.Backlogs].

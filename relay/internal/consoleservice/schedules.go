@@ -2,6 +2,7 @@ package consoleservice
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"hearth/relay/console"
@@ -84,11 +85,19 @@ func parseSchedule(text string) (d draft, schedule rules.Schedule, err error) {
 }
 
 // TrySchedule implements [console.Automations].
-func (svc *Service) TrySchedule(_ context.Context, text string) ([]time.Time, error) {
-	_, schedule, err := parseSchedule(text)
+func (svc *Service) TrySchedule(ctx context.Context, space, text string) ([]time.Time, error) {
+	d, schedule, err := parseSchedule(text)
 	if err != nil {
 		return nil, err
 	}
+	stored, err := svc.findSchedule(ctx, space, schedule.Name)
+	if err != nil && !errors.Is(err, console.ErrNotFound) {
+		return nil, err
+	}
+	if _, err := schedule.Complete(d.spec, []byte(stored.Text)); err != nil {
+		return nil, d.toTextError(err)
+	}
+
 	var ticks []time.Time
 	for at := schedule.Next(time.Now()); !at.IsZero() && len(ticks) < console.TriedTicks; at = schedule.Next(at) {
 		ticks = append(ticks, at)

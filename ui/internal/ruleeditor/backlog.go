@@ -34,11 +34,16 @@ func askAboutBacklog(env *shell.Env, w fyne.Window, backlog admin.Backlog, enabl
 		"and run its action for each match. Or it can skip the waiting events and start from now."
 
 	cancel := widgets.NewButton("Cancel", func() { abort(nil) })
-	skip := widgets.NewButton("Start from now", func() {
+	skip := func() {
 		env.RunAsync(func(ctx context.Context) (func(), error) {
 			return enable, env.Console.SkipBacklog(ctx, backlog.RuleName)
 		}, abort)
-	})
-	d := widgets.ShowMessage(w, title, text, cancel, skip, widgets.PrimaryButton("Catch up", enable))
+	}
+
+	other, preferred := widgets.NewButton("Catch up", enable), widgets.PrimaryButton("Start from now", skip)
+	if backlog.CatchUp {
+		other, preferred = widgets.NewButton("Start from now", skip), widgets.PrimaryButton("Catch up", enable)
+	}
+	d := widgets.ShowMessage(w, title, text, cancel, other, preferred)
 	d.OnEscape = cancel.OnTapped
 }

@@ -109,8 +109,8 @@ func (v *Rule) onSamples() {
 func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 	trial, err := v.env.Console.TryRule(ctx, console.StreamRef{Space: space}, text)
 	if r, timed := parseTimedRule(space, text); timed && err == nil {
-		ticks, err := v.env.Console.TrySchedule(ctx, r.schedule.marshal())
-		return "Next runs " + formatTicks(ticks) + alertAndWarnings(trial), err
+		ticks, warning, err := previewTicks(ctx, v.env, r.schedule.ref(), r.schedule.marshal())
+		return "Next runs " + ticks + alertAndWarnings(trial) + warning, err
 	}
 	return dryRunSummary(trial, v.env.Now()), err
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/automation/sender"
 	"hearth/relay/console"
@@ -46,6 +47,7 @@ type ruleForm struct {
 	conditions                           []conditionRow
 	onlyIf                               *row // the conditions follow it
 	cooldown, groupByRow                 *row
+	fromSave                             *widget.Check
 	groupOffer                           *groupOffer
 	state                                *stateForm
 	action                               *actionForm
@@ -73,12 +75,12 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, onSamples, sendTest func
 	f.add("How many", "when.pattern.at_least", is(triggerCount)).entry(&r.times, "").shorten()
 	f.add("Within", "when.pattern.within", is(triggerCount)).duration(&r.within, "")
 	f.add("For", "when.pattern.within", is(triggerAbsence)).duration(&r.silence, "")
-	fromSave := widgets.NewCheck("Even if the event has never arrived", func(on bool) {
+	f.fromSave = widgets.NewCheck("Even if the event has never arrived", func(on bool) {
 		r.fromSave = on
+		r.hasChosen = true
 		f.onEdit()
 	})
-	fromSave.Checked = r.fromSave
-	f.add("", "", r.canCountFromSave).control.Add(fromSave)
+	f.add("", "", r.canCountFromSave).control.Add(f.fromSave)
 
 	f.onlyIf = f.section("Only if", "", f.usesEvents)
 	f.onlyIf.control.Add(widgets.HBoxLeft(widgets.NewButton("Add condition", func() {
@@ -152,6 +154,12 @@ func (f *ruleForm) placeGroupBy() {
 
 // update adapts the form to an edit.
 func (f *ruleForm) update() {
+	f.rule.suggestFromSave()
+	if f.fromSave.Checked != f.rule.fromSave {
+		f.fromSave.Checked = f.rule.fromSave // SetChecked would count as the user's choice
+		f.fromSave.Refresh()
+	}
+
 	for _, s := range f.sources {
 		if s.eventType != "" && s.label == f.rule.streams { // the user chose a hook
 			f.streams.SetText(streamText(s.stream))

@@ -22,9 +22,13 @@ func NewSchedule(env *shell.Env, list Callbacks) *Schedule {
 		backLabel: "Schedules",
 		parse:     parseSchedule,
 		newForm:   v.newForm,
-		dryRun: func(ctx context.Context, _, text string) (string, error) {
-			ticks, err := env.Console.TrySchedule(ctx, text)
-			return "Next ticks " + formatTicks(ticks), err
+		dryRun: func(ctx context.Context, space, text string) (string, error) {
+			ref := console.RuleRef{Space: space}
+			if s, ok := parseSchedule(space, text); ok {
+				ref.Name = s.ref().Name
+			}
+			ticks, warning, err := previewTicks(ctx, env, ref, text)
+			return "Next ticks " + ticks + warning, err
 		},
 		save: func(ref console.RuleRef, text string) {
 			v.put(text, func(ctx context.Context) (console.RuleRef, error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/automation"
 	"hearth/relay/console"
 )
 
@@ -21,7 +22,7 @@ type simpleRule struct {
 	within     string         // for triggerCount
 	silence    string         // for triggerAbsence
 	fromSave   bool           // for triggerAbsence without groupBy
-	grace      bool           // for triggerAbsence; has no control
+	hasChosen  bool           // the user or the saved rule has set fromSave
 	state      simpleState    // for triggerState, which ignores cooldown and expires
 	schedule   simpleSchedule // for triggerTime, which ignores the fields about events
 	conditions []*condition
@@ -82,10 +83,12 @@ type patternJSON struct {
 	Kind     trigger        `json:"kind"`
 	AtLeast  jsontext.Value `json:"at_least,omitzero"`
 	Within   string         `json:"within,omitempty"`
-	FromSave bool           `json:"from_save,omitzero"`
-	Grace    bool           `json:"grace,omitzero"`
+	FromSave *bool          `json:"from_save,omitzero"` // if nil, the relay chooses
+	Grace    *bool          `json:"grace,omitzero"`     // likewise
 	stateJSON
 }
+
+func (p patternJSON) countsFromSave() bool { return p.FromSave != nil && *p.FromSave }
 
 type throttleJSON struct {
 	AtMost int    `json:"at_most"`
@@ -102,7 +105,7 @@ const dailySilence = "25 hours"
 // newRule returns a blank rule with defaults for every trigger.
 func newRule(space string) *simpleRule {
 	return &simpleRule{
-		trigger: triggerEach, times: "3", within: "5 minutes", silence: dailySilence, fromSave: true, grace: true,
+		trigger: triggerEach, times: "3", within: "5 minutes", silence: dailySilence, fromSave: true,
 		state: newState(), schedule: *newSchedule(space), action: action{kind: actionNotify},
 	}
 }
@@ -174,14 +177,14 @@ func parseTypes(filter jsontext.Value) (types string, ok bool) {
 
 func (r *simpleRule) parsePattern(p patternJSON) bool {
 	r.trigger = cmp.Or(p.Kind, triggerEach)
-	if p.Grace && r.trigger != triggerAbsence {
+	if p.Grace != nil && r.trigger != triggerAbsence {
 		return false
 	}
 	if !r.isState() && string(encode(p.stateJSON)) != "{}" {
 		return false
 	}
 
-	noWindow := p.AtLeast == nil && p.Within == "" && !p.FromSave
+	noWindow := p.AtLeast == nil && p.Within == "" && p.FromSave == nil
 	switch r.trigger {
 	case triggerEach:
 		return noWindow
@@ -194,11 +197,11 @@ func (r *simpleRule) parsePattern(p patternJSON) bool {
 		return ok && noWindow && !dropsFirings
 	case triggerCount:
 		r.times, r.within = formatValue(p.AtLeast), formatDuration(p.Within)
-		return !p.FromSave
+		return p.FromSave == nil
 	case triggerAbsence:
-		r.silence, r.fromSave = formatDuration(p.Within), p.FromSave
-		r.grace = p.Grace || p.FromSave
-		return p.AtLeast == nil && (!p.FromSave || r.canCountFromSave())
+		r.silence, r.fromSave = formatDuration(p.Within), p.countsFromSave()
+		r.hasChosen = true
+		return p.AtLeast == nil && (!r.fromSave || r.canCountFromSave())
 	default:
 		return false
 	}
@@ -208,6 +211,22 @@ func (r *simpleRule) parsePattern(p patternJSON) bool {
 // event.
 func (r *simpleRule) canCountFromSave() bool {
 	return r.trigger == triggerAbsence && len(splitNames(r.groupBy)) == 0
+}
+
+// suggestFromSave sets fromSave to its default, unless it was chosen.
+func (r *simpleRule) suggestFromSave() {
+	if r.hasChosen {
+		return
+	}
+
+	alert := r.action.notify.Title + r.action.notify.Text
+	traits := automation.NewAbsence{
+		Notifies:   r.action.kind == actionNotify,
+		Expires:    strings.TrimSpace(r.expires) != "",
+		ByType:     len(r.conditions) == 0,
+		ReadsEvent: strings.Contains(alert, automation.ExpressionStart),
+	}
+	r.fromSave, _ = traits.Defaults()
 }
 
 func (r *simpleRule) isState() bool { return r.trigger == triggerState }
@@ -270,14 +289,26 @@ func (r *simpleRule) marshalPattern() patternJSON {
 	case triggerCount:
 		return patternJSON{Kind: r.trigger, AtLeast: parseValue(r.times), Within: r.within}
 	case triggerAbsence:
-		p := patternJSON{Kind: r.trigger, Within: r.silence, FromSave: r.fromSave && r.canCountFromSave()}
-		p.Grace = r.base.When.Pattern.Grace || r.grace && !p.FromSave // from_save includes the grace period
-		return p
+		return r.marshalAbsence()
 	case triggerState:
 		return patternJSON{Kind: r.trigger, stateJSON: r.state.marshal()}
 	default:
 		return patternJSON{}
 	}
+}
+
+// marshalAbsence returns the pattern of an absence. The form has no control for grace, so the relay
+// chooses it for a new rule.
+func (r *simpleRule) marshalAbsence() patternJSON {
+	base := r.base.When.Pattern
+	p := patternJSON{Kind: triggerAbsence, Within: r.silence, Grace: base.Grace}
+	if r.canCountFromSave() {
+		p.FromSave = new(r.fromSave)
+	}
+	if base.countsFromSave() && !p.countsFromSave() { // from_save included the grace period
+		p.Grace = new(true)
+	}
+	return p
 }
 
 // filterTests returns the parts of the filter that follow the event types.

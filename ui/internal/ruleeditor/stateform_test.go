@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/relay/reflex/rules"
 	"hearth/ui/internal/uitest"
 )
 
@@ -147,12 +148,50 @@ func TestGraceAndExpiry(t *testing.T) {
 	v.CreateFor(house, "reading")
 	s.set("When", "No event for a time")
 	s.set("Group by", "sensor")
+	if rule := completed(t, v.text); !strings.Contains(rule, `"grace": true`) {
+		t.Errorf("the rule lacks grace:\n%s", rule)
+	}
+
 	s.set("Expires after", "soon")
 	uitest.WantText(t, s.row("Expires after"), "Enter a duration")
 	s.set("Expires after", "5 minutes")
-	if rule := stored(t, v.text)[0]; !strings.Contains(rule, `"grace": true`) || !strings.Contains(rule, `"expires": "PT5M"`) {
-		t.Errorf("the rule lacks grace or expires:\n%s", rule)
+	if rule := completed(t, v.text); strings.Contains(rule, "grace") || !strings.Contains(rule, `"expires": "PT5M"`) {
+		t.Errorf("the rule has grace, or lacks expires:\n%s", rule)
 	}
+}
+
+// The box follows the default until the user changes it.
+func TestFromSaveIsSuggested(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.CreateFor(house, "reading")
+	want := func(on bool) {
+		t.Helper()
+		rule := completed(t, v.text)
+		if v.ruleForm.fromSave.Checked != on || strings.Contains(rule, "from_save") != on {
+			t.Errorf("the box is %t, want %t for:\n%s", v.ruleForm.fromSave.Checked, on, rule)
+		}
+	}
+
+	s.set("When", "No event for a time")
+	want(true)
+	s.set("Expires after", "5 minutes")
+	want(false)
+	v.ruleForm.fromSave.SetChecked(true)
+	want(true)
+	v.ruleForm.fromSave.SetChecked(false)
+	s.set("Expires after", "")
+	want(false)
+}
+
+// completed returns a new rule as the relay stores it.
+func completed(t *testing.T, text string) string {
+	t.Helper()
+	r, err := rules.Parse([]byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Complete([]byte(text), nil)
+	return indent(r)
 }
 
 func TestTextPairsRoundTrip(t *testing.T) {

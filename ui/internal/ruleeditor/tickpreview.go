@@ -1,0 +1,44 @@
+package ruleeditor
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/go-json-experiment/json"
+
+	"hearth/internal/automation"
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+)
+
+// previewTicks lists the next ticks of the schedule in text. It adds a warning if saving the text
+// drops a near tick of the saved schedule.
+func previewTicks(ctx context.Context, env *shell.Env, ref console.RuleRef, text string) (list, warning string, err error) {
+	ticks, err := env.Console.TrySchedule(ctx, ref.Space, text)
+	if err != nil || len(ticks) == 0 {
+		return formatTicks(ticks), "", err
+	}
+	saved, err := env.Console.Schedules(ctx)
+	if err != nil {
+		return "", "", err
+	}
+
+	i := slices.IndexFunc(saved, func(s console.Schedule) bool { return s.Space == ref.Space && s.Name == ref.Name })
+	if i >= 0 {
+		warning = droppedTickWarning(saved[i], ticks[0], env.Now())
+	}
+	return formatTicks(ticks), warning, nil
+}
+
+// droppedTickWarning returns a line for the preview if moving the next tick of a schedule drops it.
+func droppedTickWarning(saved console.Schedule, next, now time.Time) string {
+	var doc scheduleJSON
+	err := json.Unmarshal([]byte(saved.Text), &doc)
+	hasTimeOfDay := err == nil && doc.Cron != "" && !saved.Next.IsZero()
+	if !hasTimeOfDay || !automation.DropsTick(now, saved.Next, next) {
+		return ""
+	}
+	return warningLine + "This change drops the tick on " + saved.Next.Local().Format("Mon 15:04") +
+		". If a rule switches a device off at that tick, switch it off yourself."
+}
