@@ -32,7 +32,7 @@ type rulesApplyCommand struct{ applyFlags }
 
 // Help returns the detailed help text.
 func (rulesApplyCommand) Help() string {
-	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete". A dry run of each new or changed rule then shows a misspelled stream, type or device.
+	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete". A dry run of each new or changed rule then shows a misspelled stream, type or device. The output lists the defaults for an omitted enabled, from_save, grace or timezone; an installed definition keeps its values.
 
 If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed.
 
@@ -62,8 +62,11 @@ type planStep struct {
 	Version uint64   `json:"version,omitempty"` // rules only
 	Summary string   `json:"summary"`           // the definition in words
 
-	NextTick time.Time       `json:"next_tick,omitzero"` // of a changed schedule
-	Backlog  *reflex.Backlog `json:"waiting,omitempty"`  // of a rule that the change enables
+	Defaults []rules.Default `json:"defaults,omitempty"` // chosen for omitted fields
+
+	NextTick time.Time       `json:"next_tick,omitzero"`      // of a changed schedule
+	Backlog  *reflex.Backlog `json:"waiting,omitempty"`       // of a rule that the change enables
+	Skips    bool            `json:"skips_waiting,omitempty"` // the rule does not fire for Backlog
 
 	resetNote string   // what the reset means
 	notes     []string // what else the change does
@@ -92,6 +95,9 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 		}
 
 		if !c.DryRun {
+			if err := relay.skipBacklogs(ctx, plan); err != nil {
+				return err
+			}
 			if err := relay.commit(ctx, plan); err != nil {
 				inEffect := slices.DeleteFunc(plan, func(s *planStep) bool { return s.Action != unchanged })
 				return errors.Join(c.printPlan(out, inEffect), err)
@@ -126,9 +132,16 @@ func (r *client) plan(ctx context.Context, all definitions) ([]*planStep, error)
 			errs = append(errs, def.errorAt([]string{"streams"}, err))
 			continue
 		}
+		chosen, err := def.complete(before)
+		if err != nil {
+			errs = append(errs, def.validationErrors(err)...)
+			continue
+		}
+
 		if plan[i], err = def.compare(before); err != nil {
 			return nil, err
 		}
+		plan[i].Defaults = chosen
 	}
 	if len(errs) > 0 {
 		return nil, terminal.WithHint(errs, "nothing was changed")
@@ -182,6 +195,14 @@ func (def *definition) resolveStreams(before json.RawMessage) error {
 	err := json.Unmarshal(before, &head)
 	*streams = head.Streams
 	return err
+}
+
+// complete sets the omitted fields that depend on the existing definition or on this computer.
+func (def *definition) complete(before json.RawMessage) ([]rules.Default, error) {
+	if def.Schedule {
+		return def.schedule.Complete(def.JSON, before)
+	}
+	return def.rule.Complete(def.JSON, before), nil
 }
 
 // compare returns the step that replaces before, which is nil for a new definition.
@@ -277,8 +298,14 @@ func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 		fmt.Fprintln(t, strings.TrimSuffix(line, "\t"))
 	}
 	for _, a := range plan {
-		if a.Action != unchanged {
-			fmt.Fprintln(t, terminal.Printable(a.Name+": "+a.Summary))
+		staysOff := len(a.Defaults) > 0 && !a.def.Schedule && !a.def.rule.Enabled
+		if a.Action == unchanged && !staysOff {
+			continue
+		}
+
+		fmt.Fprintln(t, terminal.Printable(a.Name+": "+a.Summary))
+		for _, d := range a.Defaults {
+			fmt.Fprintf(t, "  default %s: %v, so %s\n", d.Field, d.Value, d.Effect)
 		}
 		for _, note := range a.notes {
 			fmt.Fprintln(t, " ", terminal.Printable(note))

@@ -11,6 +11,25 @@ import (
 	"hearth/relay/reflex"
 )
 
+// skipBacklogs skips the waiting events of the rules that a plan enables from now. Call it before
+// commit, because an enabled rule fires at once.
+func (r *client) skipBacklogs(ctx context.Context, plan []*planStep) error {
+	for _, step := range plan {
+		if !step.Skips {
+			continue
+		}
+
+		var installed ruleHead
+		if err := remote.DecodeResponse(step.before, &installed); err != nil {
+			return err
+		}
+		if err := r.skipBacklog(ctx, installed); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // commit applies the changes of a plan atomically and records the new rule versions.
 func (r *client) commit(ctx context.Context, plan []*planStep) error {
 	var request reflex.Definitions

@@ -2,7 +2,6 @@ package rulescmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
+	"hearth/internal/automation"
 	"hearth/internal/base/clock"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
@@ -45,7 +45,7 @@ func (s *planStep) addNextTick(warnings io.Writer, now time.Time) {
 	if err != nil || old.Cron == nil { // a new schedule, or an interval, which has no time of day
 		return
 	}
-	if tick := old.Next(now); dropsTick(now.In(old.Zone), tick, s.NextTick) {
+	if tick := old.Next(now); automation.DropsTick(now.In(old.Zone), tick, s.NextTick) {
 		const format = "this change drops the tick at %s, and the next tick is at %s; if a rule switches a device off at that tick, switch it off yourself"
 		warning := fmt.Errorf(format, formatTick(old, tick), formatTick(s.def.schedule, s.NextTick))
 		terminal.PrintWarning(warnings, s.def.errorAt(nil, warning).Error())
@@ -58,17 +58,6 @@ func formatTick(s rules.Schedule, tick time.Time) string {
 		return terminal.FormatTime(tick)
 	}
 	return tick.In(s.Zone).Format("2006-01-02 15:04 MST")
-}
-
-// dropsTick reports whether moving a schedule's next tick from old to next drops it, rather than
-// shifting it. That holds if it leaves today by hours, or if it is near and moves by over half a day.
-func dropsTick(now, old, next time.Time) bool {
-	const shift, halfDay = 3 * time.Hour, 12 * time.Hour
-
-	year, month, day := now.Date()
-	midnight := time.Date(year, month, day+1, 0, 0, 0, 0, now.Location())
-	leavesToday := old.Before(midnight) && !next.Before(midnight) && next.Sub(old) > shift
-	return leavesToday || old.Sub(now) < halfDay && next.Sub(old) > halfDay
 }
 
 // addRuleEffects adds the active scopes of an updated rule, and the events that wait for it.
@@ -90,11 +79,18 @@ func (r *client) addRuleEffects(ctx context.Context, step *planStep, cache statu
 	}
 
 	backlog, err := r.backlogOf(ctx, step)
-	if backlog != (reflex.Backlog{}) {
-		step.Backlog = &backlog
-		step.notes = append(step.notes, "enabling it catches up on "+formatBacklog(backlog)+`; to skip waiting events, use "hearth rules enable --from-now" instead`)
+	if err != nil || backlog == (reflex.Backlog{}) {
+		return err
 	}
-	return err
+
+	step.Backlog = &backlog
+	step.Skips = !next.CatchesUp()
+	note := "enabling it catches up on " + formatBacklog(backlog) + `; to skip waiting events, use "hearth rules enable --from-now" instead`
+	if step.Skips {
+		note = "enabling it skips " + formatBacklog(backlog) + `; to fire for waiting events, use "hearth rules enable --catch-up" instead`
+	}
+	step.notes = append(step.notes, note)
+	return nil
 }
 
 // editAdvice says what an edit means for the devices of active scopes, as a clause to append.
@@ -110,8 +106,8 @@ func editAdvice(old, next rules.Rule, changed []string) string {
 	return ""
 }
 
-// backlogOf counts the events that the new version of a rule catches up on. The count is zero if
-// the relay is too old to tell, or if this computer may not change rules.
+// backlogOf counts the events that wait for the new version of a rule. The count is zero if
+// this computer may not change rules.
 func (r *client) backlogOf(ctx context.Context, step *planStep) (reflex.Backlog, error) {
 	attached, _ := remote.AttachIfOwner(ctx, r.Folder)
 	if attached == nil {
@@ -121,8 +117,5 @@ func (r *client) backlogOf(ctx context.Context, step *planStep) (reflex.Backlog,
 
 	owner, _ := admin.Adapt(attached)
 	backlog, err := owner.RuleBacklog(ctx, admin.BacklogQuery{RuleName: admin.RuleName{Space: r.Space}, Text: string(step.text)})
-	if errors.Is(err, admin.ErrUnsupported) {
-		return reflex.Backlog{}, nil
-	}
 	return reflex.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
 }

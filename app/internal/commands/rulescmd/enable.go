@@ -13,17 +13,20 @@ import (
 
 type rulesEnableCommand struct {
 	ruleNames
-	FromNow bool `help:"Skip the events that arrived while the rule was off."`
+	CatchUp bool `xor:"backlog" help:"Fire for the events that arrived while the rule was off."`
+	FromNow bool `xor:"backlog" help:"Skip those events, even if the rule would catch up."`
 }
 
 // Help returns the detailed help text.
 func (rulesEnableCommand) Help() string {
-	return `A rule catches up on the events that arrived while it was off, and runs its action for each match. With --from-now, it passes them without firing. A state that has ended meanwhile still fires its end, and paused runs resume.
+	return `A rule starts from now: it does not fire for the events that arrived while it was off. A state that has ended meanwhile still fires its end, and paused runs resume.
+
+Some rules catch up instead, because skipping would lose an alarm, an "off" or work: absences, rules for ticks, and rules with the action worker or publish.
 
 Examples:
 
   hearth rules enable "restless door"
-  hearth rules enable "motion alarm" --from-now`
+  hearth rules enable "new order" --catch-up`
 }
 
 // Run enables the rules.
@@ -48,32 +51,37 @@ func (c rulesEnableCommand) enable(ctx context.Context, r *client, name string) 
 		return "  it was already on, so no events were skipped\n", nil
 	}
 
+	rule, err := rules.Parse(latest.Rule)
+	if err != nil {
+		return "", err
+	}
 	var backlog reflex.Backlog
-	_, err = r.get(ctx, rulePath(name)+"/backlog", &backlog)
-	olderRelay := isNotFound(err, "path")
-	if err != nil && !olderRelay {
+	if _, err := r.get(ctx, rulePath(name)+"/backlog", &backlog); err != nil {
 		return "", err
 	}
 
-	if c.FromNow {
-		if olderRelay {
-			return "", errors.New("the running relay is too old for --from-now: update and restart it")
-		}
+	waits := backlog != reflex.Backlog{}
+	catchesUp := c.CatchUp || rule.CatchesUp()
+	skips := c.FromNow || waits && !catchesUp // skipping also restarts a count or a sequence
+	if skips {
 		if err := r.skipBacklog(ctx, latest.head); err != nil {
 			return "", err
 		}
 	}
-	return c.describe(backlog), r.setEnabled(ctx, latest, true)
+
+	if waits {
+		note = c.describe(backlog, skips)
+	}
+	return note, r.setEnabled(ctx, latest, true)
 }
 
-func (c rulesEnableCommand) describe(backlog reflex.Backlog) string {
-	if backlog == (reflex.Backlog{}) {
-		return ""
-	}
-
+func (c rulesEnableCommand) describe(backlog reflex.Backlog, skipped bool) string {
 	count := formatBacklog(backlog)
-	if c.FromNow {
+	switch {
+	case skipped:
 		return "  skipped " + count + "\n"
+	case c.CatchUp:
+		return "  catching up on " + count + "\n"
 	}
 	return "  catching up on " + count + "; to skip waiting events, enable with --from-now\n"
 }

@@ -24,11 +24,11 @@ type Schedules struct {
 
 // Help returns the detailed help text.
 func (Schedules) Help() string {
-	return `A schedule publishes a "tick" event to its streams, at a fixed interval or by a cron expression in a time zone. To act on it, write a rule for "tick" events whose "schedule" field is the schedule's name.
+	return `A schedule publishes a "tick" event to its streams, at a fixed interval or by a cron expression, in local time unless it names a timezone. To act on it, write a rule for "tick" events whose "schedule" field is the schedule's name.
 
 Examples:
 
-  echo '{"name": "nightly", "cron": "30 2 * * *", "timezone": "Europe/Berlin"}' | hearth schedules apply - --stream house
+  echo '{"name": "nightly", "cron": "30 2 * * *"}' | hearth schedules apply - --stream house
   hearth schedules list`
 }
 
