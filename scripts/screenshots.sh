@@ -95,7 +95,7 @@ install_rules() {
 			--data '{"command_id":"rule-'"$((number += 1))"'","command":{"type":"install_rule","rule":'"$rule"'}}' \
 			"$url/reflex/v1/streams/workshop/commands"
 	done <<-'RULES'
-		{"name":"door-left-open","when":{"filter":{"kind":"on","types":["door.opened"]},"pattern":{"kind":"absence","within":"PT4H"}},"then":{"action":"notify","params":{"title":"The workshop is open"}}}
+		{"name":"door-left-open","when":{"filter":{"kind":"on","types":["door.opened"]},"pattern":{"kind":"absence","within":"PT4H","from_save":false}},"then":{"action":"notify","params":{"title":"The workshop is open"}}}
 		{"name":"no-backup-for-a-day","streams":["_relay"],"when":{"filter":{"kind":"on","types":["backup_done"]},"pattern":{"kind":"absence","within":"P1D"}},"then":{"action":"notify","params":{"title":"No backup for a day"}}}
 		{"name":"printer-is-done","when":{"filter":{"kind":"on","types":["print.finished"]}},"then":{"action":"publish","params":{"event":{"type":"reminder.sent","text":"{{event.part}} is ready"}}}}
 		{"name":"saw-runs-hot","when":{"filter":{"kind":"on","types":["motor.hot"]},"pattern":{"kind":"count","at_least":2,"within":"PT10M"}},"scope":{"fields":["machine"]},"then":{"action":"notify","params":{"title":"{{event.machine}} runs hot","text":"{{event.celsius}} degrees"}},"retry":{"max_attempts":2}}
