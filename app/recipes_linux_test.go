@@ -127,7 +127,7 @@ func TestRecipesWithoutHooks(t *testing.T) {
 		"until_for: 2m", "",
 		"for: 2m", "",
 		"until_for: 5m", "",
-		`cron: "0 6 * * *", timezone: Europe/Berlin`, "every: 1s",
+		`cron: "0 6 * * *"`, "every: 1s",
 		"10s", "10m",
 	}
 	for _, title := range []string{"A washer has finished", "Motion light", "A sensor is silent", "On and off at set times", "MQTT"} {

@@ -307,6 +307,7 @@ func TestRecipeSilentSensorIgnoresRetainedReports(t *testing.T) {
 }
 
 func TestRecipeSetTimes(t *testing.T) {
+	t.Setenv("TZ", "Europe/Berlin") // the zone of new schedules
 	withDowntimes(t, func(r *recipeTest) {
 		r.apply("On and off at set times")
 		r.downtime(17*time.Hour + 57*time.Minute) // until 05:57
