@@ -222,7 +222,7 @@ func TestRecipeMotionLight(t *testing.T) {
 		r.night(empty)
 		r.hold(empty, 4)
 		r.device.down.Store(false)
-		r.wait(6, switchOn, switchOff)
+		r.wait(6, switchOff) // yesterday's "on" has given up
 	})
 }
 
