@@ -80,6 +80,24 @@ func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string
 	return note
 }
 
+// checkSwitchedOff fails if a rule has an active state whose end may have to switch a device off.
+func (r *client) checkSwitchedOff(ctx context.Context, text []byte) error {
+	rule, _ := rules.Parse(text) // an invalid rule does not run
+	if !firesEnds(rule) || rule.Then.Name == "notify" {
+		return nil
+	}
+
+	statuses, _ := r.statuses(ctx, rule, statusCache{}) // stopNote reports a failure
+	active := describeActive(statuses)
+	if active == "" {
+		return nil
+	}
+	return terminal.WithHint(
+		fmt.Errorf("rule %q is %s, and an archived rule fires no end, so a device could stay on", rule.Name, active),
+		"wait until the state has ended, or switch the device off yourself and add --force",
+	)
+}
+
 func isState(rule rules.Rule) bool {
 	_, ok := rule.When.Pattern.(rules.Holds)
 	return ok

@@ -51,6 +51,7 @@ func (r *client) update(ctx context.Context, rule rules.Rule, version uint64) (r
 type rulesArchiveCommand struct {
 	ruleNames
 	Reason string `help:"Reason to record in the rule's history." placeholder:"TEXT"`
+	Force  bool   `help:"Archive the rule even if a device may stay on, because its state is active."`
 }
 
 // Run archives rules.
@@ -59,6 +60,12 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 		result, err := r.activeRule(ctx, name)
 		if err != nil {
 			return err
+		}
+
+		if !c.Force {
+			if err := r.checkSwitchedOff(ctx, result.Rule); err != nil {
+				return err
+			}
 		}
 
 		active := r.stopNote(ctx, result.Rule, "cancels", "")
