@@ -28,8 +28,20 @@ func TestWindowsLookup(t *testing.T) {
 		t.Errorf("got %q, %v; want %q", id, err, self.Uid)
 	}
 
-	t.Run("own account", TestOwnAccount)
+	check(t, newPolicy(t).Check(requestFrom(conn)))
 	t.Run("closed socket", TestFailedLookupRefuses)
+}
+
+func TestWindowsLookupOverIPv6(t *testing.T) {
+	conn := connect(t, new(net.Dialer), "[::1]:0")
+	s, err := findSocket(conn.LocalAddr().(*net.TCPAddr).AddrPort(), conn.RemoteAddr().(*net.TCPAddr).AddrPort())
+	check(t, err)
+
+	// Wine reads the wrong column of /proc/net/tcp6, and so finds no process.
+	isWine := windows.NewLazySystemDLL("ntdll.dll").NewProc("wine_get_version").Find() == nil
+	if !isWine || s.pid != 0 {
+		check(t, newPolicy(t).Check(requestFrom(conn)))
+	}
 }
 
 func TestWindowsOtherAccount(t *testing.T) {

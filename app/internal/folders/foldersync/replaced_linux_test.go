@@ -79,7 +79,7 @@ func TestNothingDeletedReturnsAfterRemount(t *testing.T) {
 
 			wantOfflineChangesSynced(a, b, func() {
 				remount()
-				check(t, os.Mkdir(filepath.Join(disk, "other"), 0o755)) // on FAT, it takes the folder's inode
+				check(t, os.Mkdir(filepath.Join(disk, "other"), 0o755))             // on FAT, it takes the folder's inode
 				date := map[string]string{"exFAT": "yesterday", "ext4": "tomorrow"} // on ext4, an older marker shows a restore
 				b.shell(`touch -d ` + date[name] + ` "$1/.hearth-sync"`)
 			})
