@@ -134,22 +134,6 @@ func (s *Served) Walk(ctx context.Context, visit func(osPath string, info Info))
 	return s.withView(".", func(*view, string) error { return ctx.Err() }) // the disk may have gone meanwhile
 }
 
-func (v *view) walk(ctx context.Context, dir local, visit func(osPath string, info Info)) error {
-	children, _, err := v.list(dir)
-	for _, l := range children {
-		switch {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case l.Kind == kindDir:
-			_ = v.walk(ctx, l, visit) // see Walk
-		default:
-			top := strings.TrimSuffix(v.tree.root.Name(), string(os.PathSeparator))
-			visit(top+string(os.PathSeparator)+l.disk, v.describe(l, l.info)) //nolint:gocritic // like os.Root, it must not clean the path
-		}
-	}
-	return err
-}
-
 // Open opens a file for reading. The caller must close it.
 func (s *Served) Open(name string) (file *os.File, info Info, err error) {
 	err = s.withRecentView(name, func(v *view, name string) error {

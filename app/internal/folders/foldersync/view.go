@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -272,4 +273,21 @@ func newLocal(name string, at location) local {
 		l.Kind = kindDir
 	}
 	return l
+}
+
+// walk implements [Served.Walk] for a directory.
+func (v *view) walk(ctx context.Context, dir local, visit func(osPath string, info Info)) error {
+	children, _, err := v.list(dir)
+	for _, l := range children {
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case l.Kind == kindDir:
+			_ = v.walk(ctx, l, visit) // see Walk
+		default:
+			top := strings.TrimSuffix(v.tree.root.Name(), string(os.PathSeparator))
+			visit(top+string(os.PathSeparator)+l.disk, v.describe(l, l.info)) //nolint:gocritic // like os.Root, it must not clean the path
+		}
+	}
+	return err
 }
