@@ -83,13 +83,13 @@ func TestFrostOnOneRadioSensor(t *testing.T) {
 	s.mustSave()
 }
 
-func TestFormConvertsGusts(t *testing.T) {
+func TestFormComparesGustsAsNumbers(t *testing.T) {
 	s, v := newHouseFixture(t)
-	for _, limit := range []string{`25`, `"25"`} {
+	for limit, preview := range map[string]string{`25`: "; 4 passed the filter, in 1 group; 4 firings", `"25"`: "remove the quotes"} {
 		v.Edit(console.Rule{RuleRef: console.RuleRef{Space: house.Space, Name: "gust"}, Text: `{"name":"gust","streams":["weather"],
 			"when":{"filter":{"kind":"all","of":[{"kind":"on","types":["weather"]},{"kind":"where","field":"data.windgustmph","op":"gt","value":` + limit + `}]}},
 			"then":{"action":"notify","params":{"text":"a gust"}}}`})
-		s.wantPreview("enter the number again")
+		s.wantPreview(preview)
 
 		v.ruleForm.conditions[0].value.SetText("")
 		v.ruleForm.conditions[0].value.SetText("25")
