@@ -175,6 +175,7 @@ func (h *home) backUp(p backup.Plan) console.RestoreRequest {
 	if p.Folder == "" {
 		p.Folder = h.TempDir()
 	}
+	p.Unencrypted = p.Recipient == ""
 	h.must(h.relay.PlanBackups(p, true))
 	_, err := h.relay.Console().BackUp(h.Context(), "", nil)
 	h.must(err)

@@ -76,6 +76,7 @@ func (r blobRelay) backUp(p backup.Plan) (file string) {
 	defer data.Close()
 
 	p.Folder = r.TempDir()
+	p.Unencrypted = p.Recipient == ""
 	r.must(data.PlanBackups(p, true))
 	b, err := data.BackUp(r.Context(), "", nil)
 	r.must(err)

@@ -56,12 +56,12 @@ func (f *fixture) backUp() {
 	check(f.t, err)
 }
 
-// wantBackups can see a due backup, because a relay that has just started postpones it.
-func (f *fixture) wantBackups(count int, due bool) {
+// wantBackups waits until there are count backups, and no other backup is due.
+func (f *fixture) wantBackups(count int) {
 	f.t.Helper()
 	apptest.Eventually(f.t, "the backups and their schedule match", func() bool {
 		b, err := f.server.Backups(f.t.Context())
-		return err == nil && len(b.Kept) == count && (time.Until(b.Next) < time.Hour) == due
+		return err == nil && len(b.Kept) == count && time.Until(b.Next) > time.Hour
 	})
 }
 
@@ -123,12 +123,10 @@ func TestLeaveOffBacksUpFirst(t *testing.T) {
 			if exists(file) {
 				t.Error("the film is still here")
 			}
-			f.wantBackups(2, false)
+			f.wantBackups(2)
 
 			f.moveTo("", "battery staple")
-			f.wantBackups(2, true)
-			f.backUp()
-			f.wantBackups(3, false)
+			f.wantBackups(3)
 		})
 	}
 }
@@ -205,24 +203,23 @@ func TestLeaveOffWaitsForRunningBackup(t *testing.T) {
 		}
 	})
 	check(t, err)
-	f.wantBackups(3, false)
+	f.wantBackups(3)
 }
 
 func TestBackupStaysDueAfterRestart(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.schedule()
+	folder := f.schedule()
+	check(t, os.Rename(folder, folder+".unplugged"))
 	f.moveTo("", "battery staple")
-	restart := func() {
-		check(t, f.server.Close())
-		f.server = startRelayOn(t, f.data)
-	}
+	check(t, f.server.Close())
+	check(t, os.Rename(folder+".unplugged", folder))
 
-	restart()
-	f.wantBackups(1, true)
-	f.backUp()
-	restart()
-	f.wantBackups(2, false)
+	for range 2 { // only the first start makes a backup
+		f.server = startRelayOn(t, f.data)
+		f.wantBackups(2)
+		check(t, f.server.Close())
+	}
 }
 
 func TestMoveSealsTheKeyBeforeItsBackup(t *testing.T) {
