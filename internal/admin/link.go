@@ -31,8 +31,8 @@ type Link interface {
 // key with DELETE.
 const DevicePath = "/device"
 
-// RefusedUserParam, in a GET of [DevicePath], names an account that the device's link has refused
-// since its last request. The relay lists that among its refusals.
+// RefusedUserParam is a parameter of a GET of [DevicePath]. It names an account that the device's link
+// has refused since its last request. The relay lists that among its refusals.
 const RefusedUserParam = "refused_user"
 
 // DeviceHeader is set in the response to /v1/limits by a relay that serves [DevicePath]. An older

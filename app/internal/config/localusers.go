@@ -26,7 +26,7 @@ func checkUsers(entries []string) (warnings []string, err error) {
 	}
 
 	for _, entry := range localuser.Unknown(entries) {
-		warnings = append(warnings, fmt.Sprintf("%q is no account or group that Hearth can find: correct it, or give the user ID", entry))
+		warnings = append(warnings, fmt.Sprintf("cannot find the account or group %q: correct it, or give the user ID", entry))
 	}
 	return warnings, nil
 }
