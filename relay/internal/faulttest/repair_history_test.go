@@ -37,7 +37,7 @@ type history struct {
 
 // historyRules watch the stream "rooms". Both fire after the last backup.
 var historyRules = []string{
-	"name: quiet\nwhen: {filter: {kind: on, types: [alive]}, pattern: {kind: absence, within: PT1S}}",
+	"name: quiet\nwhen: {filter: {kind: on, types: [alive]}, pattern: {kind: absence, within: PT1S, grace: false}}",
 	"name: heater\nscope: {fields: [room]}\nwhen: {filter: {kind: on, types: [air]}," +
 		" pattern: {kind: state, is: {kind: where, field: degrees, op: lt, value: 5}, fire: both}}",
 }
