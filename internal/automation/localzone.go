@@ -12,7 +12,11 @@ import (
 // if the zone has no known name and is not UTC.
 func LocalZone() string {
 	name := strings.TrimPrefix(os.Getenv("TZ"), ":")
-	if name != "" && !strings.HasPrefix(name, "/") {
+	if strings.HasPrefix(name, "/") && name != "/etc/localtime" {
+		_, name, _ = strings.Cut(name, "/zoneinfo/")
+		return name
+	}
+	if name != "" && name != "/etc/localtime" {
 		return name
 	}
 

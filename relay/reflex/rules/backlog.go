@@ -4,10 +4,12 @@ import "slices"
 
 // CatchesUp reports whether the rule should, by default, fire for the events that arrived while it
 // was disabled. Most rules should not, because a late action surprises. But skipping would lose the
-// alarm of an absence, the "off" of a schedule, or the work of a worker or of another rule.
+// alarm of an absence or a state, the "off" of a schedule, or the work of a worker or of another rule.
 func (r *Rule) CatchesUp() bool {
 	_, isAbsence := r.When.Pattern.(Absence)
-	return isAbsence || r.selectsTicks() || passesWorkOn(r.Then.Name, r.Then.Params)
+	_, isState := r.When.Pattern.(Holds)
+	isAlarm := isAbsence || isState && r.Then.Name == "notify" // a leak sensor may not report again
+	return isAlarm || r.selectsTicks() || passesWorkOn(r.Then.Name, r.Then.Params)
 }
 
 // selectsTicks reports whether the filter names the type tick or, without any type, a tick's field schedule.

@@ -8,8 +8,12 @@ func TestCatchesUp(t *testing.T) {
 		return `"then":{"action":"steps","params":{"steps":[{"name":"a","action":"publish"},{"name":"b","action":"` + last + `"}]}}`
 	}
 
+	state := beats + `,"pattern":{"kind":"state","is":{"kind":"where","field":"wet","op":"eq","value":true}}`
+
 	for text, want := range map[string]bool{
 		rule(beats, calls):            false,
+		rule(state, calls):            false,
+		rule(state, alerts):           true,
 		rule(beats, alerts):           false,
 		rule(beats, steps("webhook")): false,
 		rule(`{"kind":"where","field":"car","op":"eq","value":1}`, calls):        false,

@@ -44,9 +44,10 @@ func (r *Rule) Complete(text, stored []byte) (chosen []Default) {
 	if !isAbsence {
 		return chosen
 	}
-	model, wasAbsence := old.When.Pattern.(Absence)
-	if !wasAbsence {
-		model = r.newAbsence()
+	model := r.newAbsence()
+	previous, wasAbsence := old.When.Pattern.(Absence)
+	if wasAbsence {
+		model = inherit(previous, old.newAbsence(), model)
 	}
 
 	pattern := given.object("when").object("pattern")
@@ -64,6 +65,18 @@ func (r *Rule) Complete(text, stored []byte) (chosen []Default) {
 
 	r.When.Pattern = absence
 	return chosen
+}
+
+// inherit returns the flags that an edit keeps. before and after are the defaults without and with
+// the edit. A flag ends if the edit makes it unfit, as when a tried alert starts to open a gate.
+func inherit(stored, before, after Absence) Absence {
+	wasAlert := before.FromSave || before.Grace
+	isAlert := after.FromSave || after.Grace
+	losesFromSave := stored.FromSave && before.FromSave && !after.FromSave
+	if wasAlert && !isAlert || losesFromSave {
+		return after
+	}
+	return stored
 }
 
 // refusesGrace reports whether a pattern turns off the grace period, which from_save includes.
@@ -113,10 +126,12 @@ func (s *Schedule) Complete(text, stored []byte) ([]Default, error) {
 	hadZone := err == nil && (old.Cron != nil || old.Zone != time.UTC) // an interval stores UTC, but has no use for it
 	if hadZone {
 		s.Zone = old.Zone
-		return []Default{{"timezone", s.Zone.String(), "the schedule keeps its time zone"}}, nil
 	}
-	if s.Cron == nil {
+	switch {
+	case s.Cron == nil:
 		return nil, nil
+	case hadZone:
+		return []Default{{"timezone", s.Zone.String(), "the schedule keeps its time zone"}}, nil
 	}
 
 	zone, err := loadZone(automation.LocalZone())

@@ -80,7 +80,7 @@ func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string
 	return note
 }
 
-// checkSwitchedOff fails if a rule has an active state whose end may have to switch a device off.
+// checkSwitchedOff fails if a rule has an active state or a waiting run, and its ends may have to switch a device off.
 func (r *client) checkSwitchedOff(ctx context.Context, text []byte) error {
 	rule, _ := rules.Parse(text) // an invalid rule does not run
 	if !firesEnds(rule) || rule.Then.Name == "notify" {
@@ -88,13 +88,15 @@ func (r *client) checkSwitchedOff(ctx context.Context, text []byte) error {
 	}
 
 	statuses, _ := r.statuses(ctx, rule, statusCache{}) // stopNote reports a failure
-	active := describeActive(statuses)
-	if active == "" {
+	reason := "has a waiting run, which archiving cancels"
+	if active := describeActive(statuses); active != "" {
+		reason = "is " + active + ", and an archived rule fires no end"
+	} else if !slices.ContainsFunc(statuses, func(s streamRuleStatus) bool { return s.Waiting > 0 }) {
 		return nil
 	}
 	return terminal.WithHint(
-		fmt.Errorf("rule %q is %s, and an archived rule fires no end, so a device could stay on", rule.Name, active),
-		"wait until the state has ended, or switch the device off yourself and add --force",
+		fmt.Errorf("rule %q %s, so a device could stay on", rule.Name, reason),
+		"wait until the rule has switched the device off, or do that yourself and add --force",
 	)
 }
 

@@ -21,7 +21,7 @@ type rulesEnableCommand struct {
 func (rulesEnableCommand) Help() string {
 	return `A rule starts from now: it does not fire for the events that arrived while it was off. A state that has ended meanwhile still fires its end, and paused runs resume.
 
-Some rules catch up instead, because skipping would lose an alarm, an "off" or work: absences, rules for ticks, and rules with the action worker or publish.
+Some rules catch up instead, because skipping would lose an alarm, an "off" or work: absences, alerts for states, rules for ticks, and rules with the action worker or publish.
 
 Examples:
 

@@ -51,7 +51,7 @@ func (r *client) update(ctx context.Context, rule rules.Rule, version uint64) (r
 type rulesArchiveCommand struct {
 	ruleNames
 	Reason string `help:"Reason to record in the rule's history." placeholder:"TEXT"`
-	Force  bool   `help:"Archive the rule even if a device may stay on, because its state is active."`
+	Force  bool   `help:"Archive the rule even if a device may stay on, because a state is active or its end waits."`
 }
 
 // Run archives rules.
