@@ -38,7 +38,9 @@ type Folder struct {
 	keysSaved    bool       // see saveEarlierKeys
 	startKeys    streamKeys // for the start entry, if a reset recreates the stream
 
-	fingerprint fingerprint // of the directory that the index describes
+	fingerprint  fingerprint // of the directory that the index describes
+	restingDate  int64       // the marker's date after the previous pass, in Unix nanoseconds
+	isDateShared bool        // the marker has a newer date in the same second; see nextDate
 
 	previewed *replica // has read the log for Confirm; the first pass takes it
 
@@ -159,6 +161,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		err = f.join(ctx)
 	}
 	if err == nil {
+		f.restingDate = readRemembered(f.state).fingerprint.dated
 		err = f.relocate(ctx)
 	}
 	if err == nil {
@@ -337,8 +340,10 @@ func (f *Folder) Key() []byte {
 // Stream returns the name of the folder's stream.
 func (f *Folder) Stream() string { return f.options.Stream }
 
-// Close releases the folder.
+// Close releases the folder. It can take a second after two syncs in quick succession.
 func (f *Folder) Close() error {
+	f.settleDate()
+
 	err := f.disconnect()
 	if f.db != nil {
 		err = errors.Join(err, f.db.Close())

@@ -63,7 +63,28 @@ func (f *Folder) dateMarker() error {
 		return fmt.Errorf("%w: %w", ErrState, err)
 	}
 	f.fingerprint = current
+	f.isDateShared = time.Unix(0, current.dated).Unix() == time.Unix(0, f.restingDate).Unix()
 	return nil
+}
+
+// nextDate returns a channel that receives when the marker is due for a date in a second of its
+// own, or nil if it has one. rsync compares whole seconds, so it would not put back the marker of a backup
+// that was made between two passes within one second. A date in the future would hide edits from isEditOfBackup.
+func (f *Folder) nextDate() <-chan time.Time {
+	if !f.isDateShared {
+		return nil
+	}
+
+	end := time.Unix(0, f.fingerprint.dated).Truncate(time.Second).Add(time.Second)
+	return time.After(min(time.Until(end), time.Second))
+}
+
+// settleDate waits for the date that nextDate announces, and sets it.
+func (f *Folder) settleDate() {
+	if due := f.nextDate(); due != nil && !f.options.closeAtOnce {
+		<-due
+		_ = f.noteBatch() // the next pass reports a folder that is missing or replaced
+	}
 }
 
 // adoptRestore makes the folder join again after a restore in place. backup is the date of the restored marker.

@@ -107,6 +107,41 @@ func TestEachKindOfChangeDatesTheMarker(t *testing.T) {
 	}
 }
 
+// rsync skips a marker whose date differs from the backup's by a fraction of a second.
+func TestMarkerGetsASecondOfItsOwn(t *testing.T) {
+	t.Parallel()
+	needLinux(t)
+	for name, finish := range map[string]func(*computer){
+		"running": func(c *computer) { c.run() },
+		"closed":  func(c *computer) { c.options.closeAtOnce = false; c.close() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, a, _ := pair(t, files{"f": "0"})
+			needIdentity(a)
+			second := func() int64 {
+				info, err := os.Stat(a.path(markerName))
+				check(t, err)
+				if info.ModTime().After(time.Now()) {
+					t.Errorf("the marker's date %v is in the future", info.ModTime())
+				}
+				return info.ModTime().Unix()
+			}
+
+			var backup int64
+			for content := "1"; backup != second(); content += "1" {
+				backup = second()
+				a.reopen()
+				a.apply(files{"f": content})
+				syncAll(a)
+			}
+
+			finish(a)
+			apptest.Eventually(t, "the marker is newer by a whole second", func() bool { return second() > backup })
+		})
+	}
+}
+
 func TestEditOnAStickKeepsItsName(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"edited": "0", "both": "0", "unsynced": "0"})

@@ -35,6 +35,8 @@ func (f *Folder) Sync(ctx context.Context) (Status, error) {
 
 // sync runs a pass that looks for local changes within the dirty paths.
 func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
+	defer func() { f.restingDate = f.fingerprint.dated }()
+
 	if !f.isBusy() {
 		f.status.Sent = 0
 		f.status.Received = 0
@@ -190,8 +192,13 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 	}
 
 	progress := f.nextProgress()
+	redate := f.nextDate()
 	for {
 		select {
+		case <-redate:
+			if f.noteBatch() != nil {
+				return everything(), nil //nolint:nilerr // the pass handles a folder that is missing or replaced
+			}
 		case <-requests:
 			if takeScanRequest(f.state) {
 				return everything(), nil

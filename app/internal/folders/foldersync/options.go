@@ -70,8 +70,9 @@ type Options struct {
 
 	Space string // on the relay, if the access key is the owner's token
 
-	leaving   []string      // see [ignoreRules.leaving]
-	quietTime time.Duration // replaces the constant in tests
+	leaving     []string      // see [ignoreRules.leaving]
+	quietTime   time.Duration // replaces the constant in tests
+	closeAtOnce bool          // spares tests the wait in settleDate
 }
 
 func (o Options) withDefaults() Options {
