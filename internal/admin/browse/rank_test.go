@@ -35,6 +35,28 @@ func TestSeverity(t *testing.T) {
 		`{"checks":[{"level":"error"}]}`:         Routine,
 		`{"loglevel":"error"}`:                   Routine,
 		"error":                                  Routine,
+
+		`{"level":50,"time":1,"pid":7,"hostname":"a","msg":"failed"}`:      Failure,
+		`{"level":60,"time":1,"pid":7,"hostname":"a"}`:                     Failure,
+		`{"name":"bunyan","hostname":"a","pid":7,"level":40}`:              Warning,
+		`{"data":{"level":50,"pid":7,"hostname":"a"}}`:                     Failure,
+		`{"level":30,"time":1,"pid":7,"hostname":"a","level":50}`:          Routine,
+		`{"level":30,"time":1,"pid":7,"hostname":"a","tank":{"level":50}}`: Routine,
+		`{"level":50,"time":1,"hostname":"dimmer","msg":"set"}`:            Routine,
+		`{"level":50,"pid":{"p":1,"i":2},"hostname":"tank"}`:               Routine,
+
+		`time=2027-01-06T05:00:00Z level=ERROR msg="backup failed"`:  Failure,
+		`time="2027-01-06 05:00" level="warning" msg=slow`:           Warning,
+		`Jan 06 05:00:00 study hearth[7]: level=ERROR+4 msg=stopped`: Failure,
+		"\x1b[2mlevel=\x1b[0merror":                                  Failure,
+		`{"MESSAGE":"level=WARN msg=slow","PRIORITY":"6"}`:           Warning,
+		`{"level":"info","msg":"level=error a=1"}`:                   Routine,
+		`{"filter":"level=error"}`:                                   Routine,
+		`level=INFO msg=set level=error`:                             Routine,
+		`msg="a=\" level=error b=1" level=INFO`:                      Routine,
+		`changed to level=error today`:                               Routine,
+		`loglevel=error a=1`:                                         Routine,
+		`tank=1 level=50 pid=7`:                                      Routine,
 	} {
 		if got := entry(content).Severity(); got != want {
 			t.Errorf("%s: got %d, want %d", content, got, want)
