@@ -11,6 +11,7 @@ import (
 )
 
 // Widths of the toolbar from which it has one line, and two lines. A narrower toolbar has three.
+// A stream without fields needs one line less.
 const (
 	oneLineWidth = 1140
 	twoLineWidth = 550
@@ -34,8 +35,8 @@ type control struct {
 	text  float32 // may be cut
 }
 
-// toolbarLayout arranges the fields and the menus. Only its width decides the lines, so that no
-// choice moves a control to another line, or the rows of the log.
+// toolbarLayout arranges the fields and the menus. Only its width and the stream decide the lines,
+// so that no choice moves a control to another line, or the rows of the log.
 type toolbarLayout struct {
 	v      *View
 	height float32 // of the latest layout
@@ -65,7 +66,7 @@ func (l *toolbarLayout) lines(width float32) [][]control {
 	shape := []control{menu(v.chart.menu.pickerButton), menu(v.groupBy.pickerButton), menu(v.columnMenu.pickerButton)}
 
 	switch {
-	case width >= oneLineWidth:
+	case width >= oneLineWidth || width >= twoLineWidth && v.columnMenu.Hidden:
 		return [][]control{slices.Concat(fields, period, facets, shape)}
 	case width >= twoLineWidth:
 		return [][]control{slices.Concat(fields, period), slices.Concat(facets, shape)}
@@ -80,8 +81,11 @@ func (l *toolbarLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	height := l.v.filter.text.MinSize().Height
 	for i, line := range l.lines(size.Width) {
 		line = slices.DeleteFunc(line, func(c control) bool { return !c.Visible() })
-		spare := cutTexts(line, size.Width-2*style.Gap)
+		if len(line) == 0 {
+			continue
+		}
 
+		spare := cutTexts(line, size.Width-2*style.Gap)
 		at := fyne.NewPos(style.Gap, float32(i)*(style.SmallGap/2+height))
 		for _, c := range line {
 			extra := spare / float32(len(line))

@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
 )
 
 func TestOnlyTheWidthDecidesTheToolbarsLines(t *testing.T) {
 	s, _ := openClimate(t)
-	s.Write("notes", "milk")
+	s.Write("notes", `{"item":"milk"}`)
 	long := strings.Repeat("Wide_", 30)
 	lines := func() []float32 {
 		return []float32{s.toolbar.Size().Height, s.filter.period.content.Position().Y, s.chart.menu.Position().Y, s.columnMenu.Position().Y}
@@ -42,4 +43,43 @@ func TestOnlyTheWidthDecidesTheToolbarsLines(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestFieldMenusNeedFields(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("notes", "milk")
+	h.Write("tank", "21.5")
+	s := openLog(h)
+	s.resize(defaultWidth)
+	wantMenus := func(want bool) {
+		t.Helper()
+		text := uitest.VisibleText(s.toolbar)
+		for _, title := range []string{"Chart", "Group by", "Columns"} {
+			if strings.Contains(text, title) != want {
+				t.Errorf("the toolbar has %q; want %s: %v", text, title, want)
+			}
+		}
+		if oneLine := s.toolbar.Size().Height == s.filter.text.Size().Height; oneLine == want {
+			t.Errorf("the toolbar %q has the height %v", text, s.toolbar.Size().Height)
+		}
+	}
+	wantMenus(false)
+
+	s.switchTo("tank")
+	wantMenus(true)
+	s.search("zzz")
+	wantMenus(true)
+
+	s.switchTo("notes")
+	wantMenus(false)
+	s.columnMenu.toggleFixedColumn(positionKey) // as in a view that an earlier release has kept
+	s.switchTo("notes")
+	wantMenus(true)
+	s.ResetView()
+	s.switchTo("notes")
+	wantMenus(false)
+
+	h.Write("notes", `{"item":"bread"}`)
+	h.Reload()
+	wantMenus(true)
 }

@@ -53,6 +53,7 @@ type View struct {
 	held      bool         // the user chose Pause
 	motion    motion
 	offScreen bool
+	submitted string // the search for which Enter waits; see focusMatches
 
 	filter     *filter
 	goTo       *goToField
@@ -83,7 +84,7 @@ func New(env *shell.Env, onChange func()) *View {
 	v.footer = newFooter(v)
 
 	v.filter = newFilter(env, v.state)
-	v.filter.text.OnSubmitted = widgets.GuardArg(func(string) { v.focus(v.list) })
+	v.filter.text.OnSubmitted = widgets.GuardArg(v.focusMatches)
 	v.goTo = newGoToField(env, v.state, v.banner)
 	v.groupBy = newFieldSelect("Group by", noGroups, "By ", v.state.chooseGroup)
 	v.chart = newChart(v.state, v.openPoint, v.keepLines)
@@ -142,6 +143,7 @@ func (v *View) Close() {
 	v.dropNext()
 	v.reader = nil
 	v.held = false
+	v.submitted = ""
 	v.parked = parkedGroups{}
 	v.kindJob.Cancel()
 	v.kindJob = nil
@@ -250,6 +252,19 @@ func (v *View) Escape() {
 
 func (v *View) focus(o fyne.Focusable) { widgets.WindowOf(v.Content).Canvas().Focus(o) }
 
+// focusMatches moves the keyboard from a submitted search to its rows. While there are no rows, the
+// keyboard stays in the search, and render tries again until the search ends or changes.
+func (v *View) focusMatches(search string) {
+	v.submitted = ""
+	switch {
+	case search != v.state.Search:
+	case (*logRows)(v).Count() > 0:
+		v.focus(v.list)
+	case v.listing.search != nil && !v.listing.search.complete():
+		v.submitted = search
+	}
+}
+
 // onRows sizes the columns for loaded rows, and offers their fields in the menus.
 func (v *View) onRows(rows []row) {
 	v.columns.measure(v.listing, rows, v.list.GetScrollOffset() > 0)
@@ -260,6 +275,23 @@ func (v *View) onRows(rows []row) {
 	if changed {
 		v.columnMenu.Update()
 	}
+	v.showFieldMenus(v.needsFieldMenus())
+}
+
+// needsFieldMenus reports whether Chart, Group by and Columns have something to offer or to undo.
+func (v *View) needsFieldMenus() bool {
+	s := v.state
+	hasFields := v.kind == Events || len(v.columnMenu.fields) > 0
+	hasColumns := len(s.Columns) > 0 || len(s.Hidden) > 0
+	return hasFields || hasColumns || s.Chart != "" || s.hasGrouping()
+}
+
+// showFieldMenus shows or hides Chart, Group by and Columns. Only loaded rows hide them, so the
+// toolbar does not jump between two streams that have fields.
+func (v *View) showFieldMenus(shown bool) {
+	v.chart.menu.Hidden = !shown
+	v.groupBy.Hidden = !shown
+	v.columnMenu.Hidden = !shown
 }
 
 // renderControls shows the state in the toolbar.
@@ -268,6 +300,9 @@ func (v *View) renderControls() {
 	v.chart.menu.set(v.state.Chart)
 	v.groupBy.set(v.state.Group)
 	v.columnMenu.Update()
+	if v.needsFieldMenus() {
+		v.showFieldMenus(true)
+	}
 
 	label := v.state.backLabel()
 	v.backButton.Hidden = label == ""
@@ -280,6 +315,9 @@ func (v *View) render() {
 	v.movePeriod()
 	if !v.paused() {
 		v.listing.follow()
+	}
+	if v.submitted != "" && widgets.WindowOf(v.Content).Canvas().Focused() == v.filter.text {
+		v.focusMatches(v.submitted)
 	}
 
 	v.columns.fit(v.listing, v.Content.Size().Width)
