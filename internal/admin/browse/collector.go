@@ -145,7 +145,9 @@ func (c *Collector) match(r *store.Record) bool {
 		return stateOf(r.Data) == StreamKey
 	case c.events:
 		return c.matchEvent(r)
-	case c.filtersEnvelopes() || !c.inPeriod(r.WrittenAt):
+	case len(c.query.Types) > 0 || !c.inPeriod(r.WrittenAt):
+		return false
+	case c.query.Actor != "" && c.query.Actor != EntryActor(r.Writer).Participant():
 		return false
 	default:
 		return c.matcher == nil || stateOf(r.Data) == Plain && c.matcher.matchEntry(r.Data)

@@ -50,7 +50,7 @@ type Query struct {
 	Search        string    // terms that must all hold, as in `room=attic celsius>30`; at most 1,000 characters
 	Text          string    // words that must all occur; at most 1,000 characters
 	Types         []string  // of events
-	Actor         string    // a console.Actor.Participant value
+	Actor         string    // a console.Actor.Participant value; see [EntryActor] for entries
 	Since, Until  time.Time // inclusive
 	After, Before uint64    // exclusive positions
 	Backward      bool      // newest first

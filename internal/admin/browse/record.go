@@ -142,6 +142,15 @@ func (c actorCache) parse(data []byte) console.Actor {
 	return actor
 }
 
+// EntryActor returns the actor by which [Query.Actor] selects the entries of an access key. The ID
+// is empty for the entries that were written without a key.
+func EntryActor(keyID string) console.Actor {
+	if keyID == "" {
+		return console.Actor{Kind: "user", ID: "local"}
+	}
+	return console.Actor{Kind: "source", ID: keyID}
+}
+
 // ParseActor decodes the actor of an envelope. All runs of one rule map to the same actor.
 func ParseActor(data []byte) console.Actor {
 	var a struct {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/admin/browse"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
@@ -93,10 +94,26 @@ func (f *filter) writerLabels() map[string]string {
 		kind, id, _ := strings.Cut(f.state.Writer, ":")
 		labels[f.state.Writer] = actorLabel(f.env, console.Actor{Kind: kind, ID: id})
 	}
-	for actor := range f.facets.Actors {
+	for _, actor := range f.writers() {
 		labels[actor.Participant()] = actorLabel(f.env, actor)
 	}
 	return labels
+}
+
+// writers returns the actors of the events. For entries it needs no scan, because each writer has
+// an access key of the stream's space, or no key.
+func (f *filter) writers() []console.Actor {
+	if f.events {
+		return slices.Collect(maps.Keys(f.facets.Actors))
+	}
+
+	actors := []console.Actor{browse.EntryActor("")}
+	for _, key := range f.env.Keys {
+		if key.Space == f.facets.Ref.Space {
+			actors = append(actors, browse.EntryActor(key.ID))
+		}
+	}
+	return actors
 }
 
 func (f *filter) writerItems() ([]widgets.Choice, string) {

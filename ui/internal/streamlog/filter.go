@@ -8,11 +8,12 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// filter holds the controls that select entries by terms and period, and events also by type and writer.
+// filter holds the controls that select entries by terms, period and writer, and events also by type.
 type filter struct {
 	env    *shell.Env
 	state  *state
-	facets *shell.Facets
+	facets *shell.Facets // empty for a stream of entries
+	events bool          // the stream holds events
 
 	text                 *widgets.Entry
 	typeMenu, writerMenu *pickerButton
@@ -28,7 +29,11 @@ func newFilter(env *shell.Env, s *state) *filter {
 		}
 	})
 
-	onOpen := func() { f.facets.Update() }
+	onOpen := func() {
+		if f.events {
+			f.facets.Update()
+		}
+	}
 	f.typeMenu = newPickerButton(widgets.Picker{Choices: f.typeItems, Multiple: true}, onOpen)
 	f.writerMenu = newPickerButton(widgets.Picker{Choices: f.writerItems}, onOpen)
 	f.period = newPeriodSelect(s)
@@ -49,11 +54,10 @@ func (f *filter) render() {
 func (f *filter) reset(s console.Stream) {
 	f.facets.Cancel()
 	f.facets = shell.NewFacets(f.env, s, f.showFacets)
+	f.events = s.Kind == console.KindEvents
+	f.typeMenu.Hidden = !f.events
 	f.closeMenus()
 	f.render()
-
-	f.typeMenu.Hidden = s.Kind != console.KindEvents
-	f.writerMenu.Hidden = s.Kind != console.KindEvents
 }
 
 func (f *filter) closeMenus() {

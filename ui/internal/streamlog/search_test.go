@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -54,6 +56,69 @@ func TestEventsAreFiltered(t *testing.T) {
 	uitest.WantText(t, s.Content, "Nothing matches", "state!=ok")
 	s.tap("Clear")
 	s.wantRows(4, 3, 2, 1)
+}
+
+func TestEntriesAreFilteredByWriter(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("notes", `{"n":1}`)
+	for _, name := range []string{"laptop", "phone"} {
+		key := h.AddKey(name)
+		h.Key = key.Secret
+		h.Env.Keys = append(h.Env.Keys, key.Key)
+		h.Write("notes", `{"n":1}`, `{"n":2}`)
+	}
+	h.Env.Keys = append(h.Env.Keys, console.Key{ID: "k", Name: "guest", Space: "other"})
+	s := openLog(h)
+
+	s.tap("All writers")
+	uitest.WantNoText(t, h.Dialog(), "guest")
+	uitest.WantNoText(t, h.Dialog(), "Incomplete")
+	s.Escape()
+
+	laptop := "laptop (" + h.Env.Keys[0].ID + ")"
+	s.choose("All writers", laptop)
+	s.wantRows(3, 2)
+	s.search("n=2")
+	s.wantRows(3)
+
+	s.tap("Clear")
+	s.choose("All writers", "this computer (apps)")
+	s.wantRows(1)
+}
+
+func TestEnterLeavesTheSearchOnlyForRows(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("notes", "milk")
+	s := openLog(h)
+	for _, c := range []struct {
+		search, typedOn string
+		want            fyne.Focusable
+	}{
+		{"zzz", "", s.filter.text},
+		{"milk", "", s.list},
+		{"mi", "lk", s.filter.text},
+	} {
+		for _, waits := range []bool{false, true} {
+			if waits && c.typedOn != "" {
+				continue
+			}
+			s.search("")
+			s.Canvas.Focus(s.filter.text)
+			test.Type(s.filter.text, c.search)
+			if waits {
+				s.Drain()
+			}
+			s.filter.text.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+			test.Type(s.filter.text, c.typedOn)
+			s.Drain()
+
+			h.Write("notes", "milk")
+			h.Reload()
+			if got := s.Canvas.Focused(); got != c.want {
+				t.Errorf("after %q (waits: %v), the keyboard is at %T", c.search, waits, got)
+			}
+		}
+	}
 }
 
 func TestSearchByField(t *testing.T) {
