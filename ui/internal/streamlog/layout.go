@@ -83,6 +83,7 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 
 		pitch := v.list.Height + 1
 		wholeRows := int((height - max(minPane, wanted)) / pitch)
+		wholeRows = min(wholeRows, v.list.Length()) // the entry gets the room that a short log leaves
 		height = float32(max(1, wholeRows)) * pitch
 	}
 	y = widgets.PlaceRow(v.body, y, width, height)

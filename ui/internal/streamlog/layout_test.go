@@ -58,6 +58,23 @@ func TestChartKeepsItsDivider(t *testing.T) {
 	}
 }
 
+func TestEntryGetsTheRoomOfAShortLog(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("notes", numbered(100)...)
+	s := openLog(h)
+	s.click(0)
+	besideLongLog := s.pane.content.Size().Height
+
+	s.search("note-10")
+	s.click(0)
+	if got := s.body.Size().Height; got != 2*(rowHeight+1) {
+		t.Errorf("two rows have the height %v", got)
+	}
+	if got := s.pane.content.Size().Height; got <= besideLongLog {
+		t.Errorf("the entry has %v, and %v below a long log", got, besideLongLog)
+	}
+}
+
 func TestSeverityIsMarked(t *testing.T) {
 	h := screentest.New(t)
 	h.Write("log", `{"level":"error"}`, `{"level":"warn"}`, `{"level":"info"}`)

@@ -36,6 +36,8 @@ type pane struct {
 	search    string // whose matches the entry marks
 
 	name, size, info *widgets.Label
+	link             *widgets.Label
+	linkLine         *fyne.Container
 	message          *widgets.Paragraph
 	titles           []string // of tabs
 	tabs             []*widgets.Tab
@@ -55,6 +57,7 @@ func newPane(env *shell.Env, goTo func(console.Event), onMenu textMenuFunc, onCl
 		name:    widgets.Bold(""),
 		size:    widgets.Caption(""),
 		info:    widgets.Caption(""),
+		link:    widgets.Caption(""),
 		message: widgets.NewMessage(theme.ColorNameError),
 		tabLine: widgets.HBox(2),
 		text:    newTextView(onMenu),
@@ -62,14 +65,17 @@ func newPane(env *shell.Env, goTo func(console.Event), onMenu textMenuFunc, onCl
 	p.matchCount = widgets.Caption("")
 	p.matchCount.Color = theme.ColorNamePrimary
 	p.nextMatch = widgets.NewClickable(widgets.Padded(p.matchCount, 4, 0), func() { p.stepMatch(1) })
-	p.info.Truncate = true
 	p.chain = newChainView(env, goTo, p.setChainTitle)
 	p.save = shell.NewSaveButton(env, p.saveTarget, p.showMessage)
 	closeButton := widgets.NewIconButton("", theme.CancelIcon(), onClose)
 	closeButton.Importance = widget.LowImportance
 
+	p.link.Truncate = true
+	copyLink := widgets.NewCopyButton("", func() string { return p.entry.Link })
+	p.linkLine = widgets.NewContainer(widgets.FixedHeight(lineHeight), widgets.HBoxGrow(0, 1, p.size, p.link, copyLink.Button))
+
 	tools := widgets.HBox(0, p.tabLine, widgets.NewCopyButton("", p.clipboardText).Button, p.save.Button, closeButton)
-	lines := widgets.VBox(0, widgets.Bar(tools, p.name), widgets.HBoxGrow(0, 1, p.size, p.info, p.nextMatch), p.message)
+	lines := widgets.VBox(0, widgets.Bar(tools, p.name, p.info), widgets.HBoxGrow(0, 0, p.linkLine, p.nextMatch), p.message)
 	p.top = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(lines, style.Gap, 3))
 	body := container.NewStack(p.text.content(), widgets.Padded(p.chain.content, style.SmallGap, 0))
 	p.content = widgets.HeaderBody(p.top, body)
@@ -151,6 +157,8 @@ func (p *pane) show(e entry, failure string) {
 		noun = "Event "
 	}
 	p.name.Set(noun + format.Number(e.Position))
+	p.link.Set(" · chain link " + e.Link)
+	p.linkLine.Hidden = len(e.views) == 0
 
 	var titles []string
 	var selected entryView
@@ -204,7 +212,6 @@ func (p *pane) showView(view entryView) {
 		tab.SetSelected(p.titles[i] == view.title)
 	}
 	p.size.Set(view.sizeLabel())
-	p.size.Hidden = view.title == ""
 
 	p.text.Hidden = view.title == chainTab
 	p.text.show(view)
@@ -264,10 +271,10 @@ func (p *pane) describe(l *listing) {
 			parts = append(parts, batchLabel(first, last))
 		}
 	}
-	if e.Link != "" {
-		parts = append(parts, "chain link "+format.Shorten(e.Link, 8))
+	if text := strings.Join(parts, " · "); text != p.info.Text {
+		p.info.Set(text)
+		p.top.Refresh()
 	}
-	p.info.Set(" · " + strings.Join(parts, " · "))
 }
 
 func (p *pane) clipboardText() string { return p.view.copiedText() }

@@ -51,7 +51,7 @@ func TestEntryFormats(t *testing.T) {
 	d := openLog(s)
 	for i, want := range []string{"Hex empty", "Hex 9 bytes", "Text Hex 10 bytes", "CBOR Hex 5 bytes", "JSON Hex 25 bytes"} {
 		d.click(i)
-		uitest.WantText(t, d.pane.content, fmt.Sprint("Entry ", 5-i, " ", want))
+		uitest.WantText(t, d.pane.content, fmt.Sprint("Entry ", 5-i, " this computer"), "batch 1–5 "+want)
 		if !strings.HasPrefix(want, d.pane.view.title) {
 			t.Errorf("row %d is shown as %s", i, d.pane.view.title)
 		}
@@ -66,6 +66,21 @@ func TestEntryFormats(t *testing.T) {
 	d.list.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
 	if d.pane.content.Visible() || d.rows().SelectedRow() != -1 {
 		t.Error("the entry is still open")
+	}
+}
+
+func TestWholeLinkIsShownAndCopied(t *testing.T) {
+	h := screentest.New(t)
+	h.Write("notes", "milk")
+	s := openLog(h)
+	s.resize(defaultWidth)
+	s.click(0)
+
+	want := s.latest().Link
+	uitest.WantText(t, s.pane.content, "chain link "+want)
+	test.Tap(uitest.FindAll[*widgets.Button](s.pane.linkLine)[0])
+	if got := fyne.CurrentApp().Clipboard().Content(); got != want || len(got) != 64 {
+		t.Errorf("copied %q, want %q", got, want)
 	}
 }
 

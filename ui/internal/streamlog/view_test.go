@@ -209,9 +209,9 @@ func TestGoTo(t *testing.T) {
 
 	for _, c := range [][]string{
 		{"1,234", "Entry 1,234", "note-1233-odd", "note-1235-odd"},
-		{"0", "Entry 1 Text"},
+		{"0", "Entry 1 this computer"},
 		{"9999", "Entry 2,000", "The stream ends at position 2,000"},
-		{"yesterday 15:00", "Entry 1 Text"},
+		{"yesterday 15:00", "Entry 1 this computer"},
 		{later.Format(time.RFC3339Nano), "Entry 1,501"},
 		{"2200-01-01", "Entry 2,000", "The stream ends before 2200-01-01"},
 		{fmt.Sprintf("1500.%s.%s", older.Identity, older.Link), "Entry 1,500"},

@@ -3,6 +3,7 @@ package streams
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -221,7 +222,7 @@ func TestShortWindow(t *testing.T) {
 // The title bar and a panel leave a window about 700 of a screen's 768 pixels.
 func TestRowsFitALaptop(t *testing.T) {
 	s := newFixture(t)
-	s.Publish(`{"type":"temperature","celsius":20}`)
+	s.Publish(slices.Repeat([]string{`{"type":"temperature","celsius":20}`}, 20)...)
 	list := logOf(openDetail(s))
 	s.Frame.Resize(fyne.NewSize(1366, 700))
 	for _, want := range []float32{15, 8} {

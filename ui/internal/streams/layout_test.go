@@ -12,7 +12,7 @@ import (
 
 func TestDividersMove(t *testing.T) {
 	s := newFixture(t)
-	s.Write("notes", "milk")
+	s.Write("notes", make([]string, 20)...)
 	list := logOf(openDetail(s))
 	s.Frame.Resize(fyne.NewSize(1366, 700))
 	list.Select(0)

@@ -52,7 +52,7 @@ func TestStreamInDetail(t *testing.T) {
 	}
 	logOf(v.detail).Select(2)
 	s.Drain()
-	uitest.WantText(t, v.detail.content, "Entry 1", "5 bytes · this computer", "batch 1–3")
+	uitest.WantText(t, v.detail.content, "Entry 1", "this computer", "5 bytes", "batch 1–3")
 	uitest.TapText(t, v.detail.content, "Hex")
 	uitest.WantText(t, v.detail.content, "0000 66 69 72 73 74 first")
 }
