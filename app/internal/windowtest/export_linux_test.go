@@ -27,8 +27,6 @@ func TestExportAndImport(t *testing.T) {
 	source.press("Escape") // while a button has the focus
 	source.press("ctrl+f", "shift+Tab", "space")
 	source.click("Hide")
-	source.waitForText("Hiding deletes nothing")
-	source.press("Tab", "Tab", "Return")
 	source.waitForText("Show hidden")
 	want := source.Run(0, "garden", "follow", "test", "--once")
 	source.stop()

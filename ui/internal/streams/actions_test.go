@@ -185,9 +185,7 @@ func TestHideAndUnhide(t *testing.T) {
 	s, dir := newFixture(t), t.TempDir()
 	s.Env.State = shell.LoadState(dir)
 	s.Write("typo", "one")
-	choose(s, openDetail(s).content, "Hide…")
-	uitest.WantText(t, s.Dialog(), "Hiding deletes nothing")
-	s.TapDialog("Hide stream")
+	choose(s, openDetail(s).content, "Hide")
 
 	s.Env.State = shell.LoadState(dir)
 	s.Write("typo", "two")

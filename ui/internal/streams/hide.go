@@ -5,7 +5,6 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
@@ -19,28 +18,22 @@ func (v *Screen) Listed() []console.Stream {
 	return slices.DeleteFunc(slices.Clone(v.All), func(s console.Stream) bool { return v.isHidden(&s) && s.Damage == "" })
 }
 
-// toggleHidden lists a hidden stream again, or hides a stream after an explanation.
+// toggleHidden hides a stream, or lists it again.
 func (v *Screen) toggleHidden(s console.Stream) {
-	w, state := widgets.WindowOf(v.body), v.env.State
-	apply := func() {
-		v.applyFilter()
-		v.selectFirst()
-		v.env.SaveState(func(err error) { widgets.ShowError(w, "Cannot save the hidden streams", err) })
-	}
+	state := v.env.State
 	if v.isHidden(&s) {
 		delete(state.HiddenStreams, s.Identity)
-		apply()
-		return
-	}
-	const text = "Hiding deletes nothing. It removes the stream from the list; its data stays and apps can still use it. “Show hidden” brings it back."
-	shell.Confirm(w, "Hide “"+format.ShortenMiddle(format.StreamName(s.StreamRef), format.MaxTitleLen)+"”?", text, "Hide stream", func() {
+	} else {
 		if state.HiddenStreams == nil {
 			state.HiddenStreams = map[string]bool{}
 		}
 		state.HiddenStreams[s.Identity] = true
 		v.selected = console.StreamRef{}
-		apply()
-	})
+	}
+
+	v.applyFilter()
+	v.selectFirst()
+	v.env.SaveState(func(err error) { widgets.ShowError(widgets.WindowOf(v.body), "Cannot save the hidden streams", err) })
 }
 
 // applyHiding updates the "Show hidden" checkbox and returns the streams that it selects.

@@ -103,7 +103,9 @@ func New(env *shell.Env) *Screen {
 		return widgets.Padded(widgets.HBox(4, v.listTab.Clickable, v.activityTab.Clickable), style.SmallGap+border, 10+border)
 	}
 
-	filterRow := widgets.HBoxGrow(style.SmallGap, 0, v.filter, widgets.NewMenuButton(v.listActions))
+	more := widgets.NewMenuButton(v.listActions)
+	more.Hidden = env.Missing.Publisher && env.Missing.Archives
+	filterRow := widgets.HBoxGrow(style.SmallGap, 0, v.filter, more)
 	controls := widgets.Padded(widgets.VBox(4, filterRow, v.showHidden, v.summary), style.SmallGap, 0)
 	v.listPane = widgets.HeaderBody(widgets.VBox(0, tabs(0), controls), v.list.WithHeader(v.header))
 	v.listCard = widgets.Card(v.listPane)
@@ -162,7 +164,7 @@ func (v *Screen) newButtons() fyne.CanvasObject {
 	return widgets.HBox(style.SmallGap, guide, send, load)
 }
 
-// listActions returns the menu of the list. It can sort by the columns that a narrow list hides.
+// listActions returns the menu of the list.
 func (v *Screen) listActions() []*fyne.MenuItem {
 	var items []*fyne.MenuItem
 	if !v.env.Missing.Publisher {
@@ -170,9 +172,6 @@ func (v *Screen) listActions() []*fyne.MenuItem {
 	}
 	if !v.env.Missing.Archives {
 		items = append(items, widgets.NewMenuItem("Import…", v.importStreams))
-	}
-	for i, column := range streamColumns.List {
-		items = append(items, widgets.NewMenuItem("Sort by "+strings.ToLower(column.Title), func() { v.header.SortBy(i) }))
 	}
 	return append(items, v.releaseActions()...)
 }

@@ -78,8 +78,7 @@ func TestOpensWithAStreamSelected(t *testing.T) {
 	s.Frame.Resize(fyne.NewSize(800, 600))
 	uitest.WantText(t, v.body, "Name ↑ Head", "notes 2")
 
-	choose(s, v.detail.content, "Hide…")
-	s.TapDialog("Hide stream")
+	choose(s, v.detail.content, "Hide")
 	uitest.WantText(t, v.detail.content, "notes", "head 2")
 }
 
@@ -263,7 +262,7 @@ func TestSortByHiddenColumn(t *testing.T) {
 	s.Write("a", "x")
 	s.Write("b", "longer")
 	s.Reload()
-	choose(s, s.View.listPane, "Sort by size")
+	s.View.header.SortBy(bySize)
 	uitest.WantText(t, s.View.listPane, "b 6 B a 1 B", "Size ↓")
 }
 
