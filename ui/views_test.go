@@ -91,7 +91,7 @@ func TestWindowReturnsToItsStream(t *testing.T) {
 	test.TapSecondary(uitest.FindAll[fyne.SecondaryTappable](uitest.FindAll[*widgets.RowList](s.window.slot)[0])[0])
 	s.Drain()
 	uitest.WantText(t, s.window.slot, "dentist")
-	uitest.WantText(t, s.Dialog(), "Copy cursor", "Hide…")
+	uitest.WantText(t, s.Dialog(), "Copy cursor", "Hide")
 }
 
 type scanCounter struct {

@@ -75,7 +75,7 @@ func newDetail(v *Screen) *detail {
 // actions returns the rare actions on the displayed stream.
 func (d *detail) actions(v *Screen) []*fyne.MenuItem {
 	s := d.stream
-	hide := "Hide…"
+	hide := "Hide"
 	if v.isHidden(&s) {
 		hide = "Unhide"
 	}
