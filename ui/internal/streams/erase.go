@@ -10,7 +10,6 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
-	"hearth/internal/base/cause"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -26,6 +25,10 @@ type EraseDialog struct {
 
 	// OnStart is called before the relay stops, and OnFinish after every attempt.
 	OnStart, OnFinish func()
+
+	// Restarted returns the environment of the relay after OnFinish. If it is set, the result of an
+	// erasure offers to release the name.
+	Restarted func() *shell.Env
 }
 
 func text(s string) fyne.CanvasObject { return widgets.NewParagraph(s, theme.ColorNameForeground) }
@@ -56,7 +59,7 @@ func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, comma
 		return
 	}
 
-	erase := widgets.NewButton("Erase and restart", func() { e.erase(d, ref) })
+	erase := widgets.NewButton("Erase and restart", func() { e.erase(d, ref, erasure) })
 	erase.Importance = widget.DangerImportance
 	erase.Disable()
 	name := widgets.NewEntry()
@@ -79,9 +82,9 @@ func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, comma
 }
 
 // erase waits for the outcome after Cancel, because the erasure may already be committed.
-func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
+func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef, erasure admin.Erasure) {
 	finish := func(err error) {
-		result := "The stream is erased. Its name stays blocked until you release it in Streams, or run “" + cause.ReleaseCommand(ref.Space, ref.Name) + "”."
+		result := "The stream is erased. Its name stays blocked until you release it. The menu above the list of streams can do that later."
 		if errors.Is(err, context.Canceled) {
 			result = "Cancelled. Nothing was erased."
 		} else if err != nil {
@@ -89,8 +92,13 @@ func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
 		}
 
 		e.OnFinish()
+		release := widgets.NewButton("Release the name…", func() {
+			d.Close()
+			confirmRelease(e.Restarted(), e.Window, admin.ErasedStream{StreamName: admin.StreamName(ref), StateRules: erasure.StateRules})
+		})
+		release.Hidden = err != nil || e.Restarted == nil
 		closeButton := widgets.PrimaryButton("Close", d.Close)
-		d.Show(widgets.Page(text(result), widgets.ButtonRow(closeButton)), closeButton)
+		d.Show(widgets.Page(text(result), widgets.ButtonRow(release, closeButton)), closeButton)
 	}
 
 	e.OnStart()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -28,8 +29,9 @@ func (e *recordingEraser) EraseCommand(console.StreamRef) (string, error) { retu
 func (e *recordingEraser) open(s *fixture, stream string) {
 	EraseDialog{
 		Env: s.Env, Window: widgets.WindowOf(s.View.body), Eraser: e,
-		OnStart:  func() { e.steps = append(e.steps, "start") },
-		OnFinish: func() { e.steps = append(e.steps, "finish") },
+		OnStart:   func() { e.steps = append(e.steps, "start") },
+		OnFinish:  func() { e.steps = append(e.steps, "finish") },
+		Restarted: func() *shell.Env { return s.Env },
 	}.Open(s.Env.Console, console.StreamRef{Space: "default", Name: stream})
 	s.Drain()
 }
@@ -56,6 +58,7 @@ func TestEraseDialog(t *testing.T) {
 		}
 		if failure != nil {
 			uitest.WantText(t, s.Dialog(), "disk is full")
+			uitest.WantNoText(t, s.Dialog(), "Release")
 		} else {
 			uitest.WantText(t, s.Dialog(), "is erased")
 		}

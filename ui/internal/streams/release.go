@@ -8,6 +8,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
@@ -23,26 +24,29 @@ func (v *Screen) showErased(erased []admin.ErasedStream) {
 // releaseActions returns a menu item for each blocked name.
 func (v *Screen) releaseActions() (items []*fyne.MenuItem) {
 	for _, s := range v.erased {
-		label := "Release the name “" + format.ShortenMiddle(format.FullName(console.StreamRef(s.StreamName)), format.MaxTitleLen) + "”"
-		items = append(items, widgets.NewMenuItem(label+"…", func() { v.confirmRelease(label+"?", s) }))
+		items = append(items, widgets.NewMenuItem(releaseLabel(s)+"…", func() { confirmRelease(v.env, widgets.WindowOf(v.content), s) }))
 	}
 	return items
 }
 
-func (v *Screen) confirmRelease(title string, s admin.ErasedStream) {
-	window := widgets.WindowOf(v.content)
+func releaseLabel(s admin.ErasedStream) string {
+	return "Release the name “" + format.ShortenMiddle(format.FullName(console.StreamRef(s.StreamName)), format.MaxTitleLen) + "”"
+}
+
+// confirmRelease asks before it releases the name of an erased stream.
+func confirmRelease(env *shell.Env, window fyne.Window, s admin.ErasedStream) {
 	text := "Devices and apps can then write to this name again. Apps that still use it will upload their data again."
 	if len(s.StateRules) > 0 {
 		text += " " + admin.LostStatesAdvice(s.StateRules)
 	}
 
-	widgets.Confirm(window, title, text, "Release name", func(yes bool) {
+	widgets.Confirm(window, releaseLabel(s)+"?", text, "Release name", func(yes bool) {
 		if !yes {
 			return
 		}
-		v.env.RunAsync(
+		env.RunAsync(
 			func(ctx context.Context) (func(), error) {
-				return v.env.Reload, v.env.Console.ReleaseStream(ctx, s.StreamName)
+				return env.Reload, env.Console.ReleaseStream(ctx, s.StreamName)
 			},
 			func(err error) { widgets.ShowError(window, "Cannot release the name", err) },
 		)

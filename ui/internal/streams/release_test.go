@@ -1,6 +1,7 @@
 package streams
 
 import (
+	"context"
 	"testing"
 
 	"fyne.io/fyne/v2/test"
@@ -40,5 +41,33 @@ func TestReleaseErasedNames(t *testing.T) {
 	s.Reload()
 	if len(s.View.releaseActions()) > 0 {
 		t.Errorf("still blocked: %v", s.View.erased)
+	}
+}
+
+// releaseSpy records the released names.
+type releaseSpy struct {
+	admin.Owner
+	names []string
+}
+
+func (r *releaseSpy) ReleaseStream(_ context.Context, name admin.StreamName) error {
+	r.names = append(r.names, name.Name)
+	return nil
+}
+
+func TestReleaseAfterErasing(t *testing.T) {
+	s := newFixture(t)
+	s.Write("diary", "one")
+	new(recordingEraser).open(s, "diary")
+	uitest.FindAll[*widgets.Entry](s.Dialog())[0].SetText("diary")
+	s.TapDialog("Erase and restart")
+
+	restarted := &releaseSpy{Owner: s.Env.Console}
+	s.Env.Console = restarted
+	s.TapDialog("Release the name…")
+	uitest.WantText(t, s.Dialog(), "will upload their data again")
+	s.TapDialog("Release name")
+	if len(restarted.names) != 1 || restarted.names[0] != "diary" {
+		t.Errorf("released %q", restarted.names)
 	}
 }
