@@ -87,13 +87,22 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 	add("Backups in "+e.BackupFolder+" that still hold it", e.Backups)
 	add("Off-site backups that still hold it", e.OffsiteBackups)
 	if e.BackupExpiry != "" {
-		lines = append(lines, e.BackupExpiry)
+		lines = append(lines, e.expiry())
 	}
 	add("Data from before a restore that still holds it", e.BeforeRestore)
 	if len(e.BeforeRestore) > 0 {
 		lines = append(lines, "That data keeps the entries, but loses the stored files.")
 	}
 	return append(lines, "Exports, backups elsewhere and the files that are stored on your computers are not touched. Nothing can write to this name until you release it.")
+}
+
+// expiry says how long backups keep the stream. Empty lists do not prove that no backup holds it:
+// a backup may be running or unlisted, and an older backup may hold the entries of an imported stream.
+func (e Erasure) expiry() string {
+	if len(e.Backups)+len(e.OffsiteBackups) > 0 || e.BackupExpiry == noBackupListed {
+		return e.BackupExpiry
+	}
+	return "No backup is known to hold this stream, so do not count on one. In case a backup does hold it: " + e.BackupExpiry
 }
 
 // LostStatesAdvice names the state rules of an erased stream in a sentence.

@@ -13,6 +13,9 @@ import (
 	"hearth/relay/console"
 )
 
+// noBackupListed is the result of [DescribeExpiry] for a relay without backups.
+const noBackupListed = "The relay lists no backup that keeps the data."
+
 // UnknownExpiry replaces the result of [DescribeExpiry] on a computer that cannot read the plans.
 const UnknownExpiry = "Backups keep the data until they expire, which can take years. This computer cannot read the relay's backup plans."
 
@@ -104,7 +107,7 @@ func DescribeExpiry(folder, offsite console.Backups) string {
 		sentences = append(sentences, "Unrecorded backups stay until you delete their files.")
 	}
 	if len(sentences) == 0 {
-		return "The relay lists no backup that keeps the data."
+		return noBackupListed
 	}
 	return strings.Join(sentences, " ")
 }

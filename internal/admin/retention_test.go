@@ -52,3 +52,21 @@ func TestDescribeLossOfBackupsInOneSecond(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestErasureClaimsOnlyKnownBackups(t *testing.T) {
+	const expiry = "Backups keep the data for up to 7 days."
+	for _, test := range []struct {
+		erasure Erasure
+		want    string
+	}{
+		{Erasure{BackupExpiry: expiry, Backups: []string{"a"}}, expiry},
+		{Erasure{BackupExpiry: expiry, OffsiteBackups: []string{"a"}}, expiry},
+		{Erasure{BackupExpiry: noBackupListed}, noBackupListed},
+		{Erasure{BackupExpiry: expiry}, "No backup is known to hold this stream, so do not count on one. In case a backup does hold it: " + expiry},
+	} {
+		lines := test.erasure.Consequences(func(uint64) string { return "0 B" })
+		if got := lines[len(lines)-2]; got != test.want {
+			t.Errorf("got %q, want %q", got, test.want)
+		}
+	}
+}
