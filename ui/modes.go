@@ -65,7 +65,10 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 		})
 	}
 	if eraser, ok := o.Restorer.(admin.Eraser); ok {
-		m.erase = streams.EraseDialog{Env: env, Window: w, Eraser: eraser, OnStart: m.suspend, OnFinish: resume}.Open
+		m.erase = streams.EraseDialog{
+			Env: env, Window: w, Eraser: eraser, OnStart: m.suspend, OnFinish: resume,
+			Restarted: func() *shell.Env { return m.main.env },
+		}.Open
 	}
 	if repairer, ok := o.Restorer.(admin.DatabaseRepairer); ok {
 		m.repair = backups.RepairDialog{
