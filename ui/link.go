@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"time"
@@ -23,6 +24,8 @@ const maxOffline = format.Day
 // start of an outage, so that a restart does not hide its length.
 func (v *mainWindow) linkState() console.LinkState {
 	s := v.env.Link.State()
+	s.Device = cmp.Or(v.env.Link.DeviceStatus().Device, s.Device) // the report follows a renaming
+
 	since := v.env.State.OfflineSince
 	switch {
 	case s.Status == console.LinkConnected:

@@ -67,7 +67,7 @@ func TestModeSwitch(t *testing.T) {
 	l.Local = h.Env.Console
 	m.followLink()
 	reload()
-	uitest.WantText(t, h.Frame.Content(), "This computer only")
+	uitest.WantText(t, h.Frame.Content(), "Not shared")
 
 	l.Local = nil
 	m.followLink()

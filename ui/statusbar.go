@@ -18,7 +18,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// statusBar shows the relay's name and health, how it is reached, and the screen's main button.
+// statusBar shows this computer's name, the health, how the relay is reached, and the screen's main button.
 type statusBar struct {
 	navigate    func(shell.Link)
 	serviceHint string
@@ -26,14 +26,13 @@ type statusBar struct {
 
 	keysRequired bool // even of apps on this computer
 
-	name, lanAddress       *widgets.Label
-	copyLAN                *widgets.CopyButton
+	name                   *widgets.Label
 	dot                    *widgets.Panel
 	state, access, address *widgets.Label
 	issuesLink             *widgets.Clickable // opens the overview
 	overviewVisible        bool               // the issues are already on screen
 	copy                   *widgets.CopyButton
-	action                 *fyne.Container // holds the screen's main button, or else addDevice
+	action                 *fyne.Container // holds the screen's main button
 	addDevice              *widgets.Button
 	problem                *widgets.Paragraph
 	fixButton              *widgets.Button // follows fixLink
@@ -49,7 +48,6 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 		navigate:    navigate,
 		serviceHint: serviceHint,
 		name:        widgets.Bold(""),
-		lanAddress:  widgets.Mono(""),
 		dot:         widgets.NewDot(),
 		state:       widgets.Bold("Starting"),
 		access:      widgets.NewLabel("", style.ColorMuted),
@@ -59,7 +57,6 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	}
 	b.name.SizeName = theme.SizeNameSubHeadingText
 	b.name.TruncateMiddle = true
-	b.lanAddress.SizeName = theme.SizeNameText
 	b.address.Color = style.ColorMuted
 	b.addDevice.Hidden = addDevice == nil
 	b.action = container.NewStack(b.addDevice)
@@ -71,15 +68,14 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	b.issuesLink.Hide()
 	b.copy = widgets.NewCopyButton("", func() string { return b.address.Text })
 	b.copy.Hide()
-	b.copyLAN = widgets.NewCopyButton("", func() string { return b.lanAddress.Text })
-	b.showRelay("", "")
+	b.name.Hide()
 
 	health := widgets.HBox(6, b.dot, b.state, b.issuesLink)
-	relayLabels := []*widgets.Label{b.lanAddress, b.name}
-	relay := newShrinkingRow(headlineGap, relayLabels, b.name, b.lanAddress, b.copyLAN.Button)
+	nameLabels := []*widgets.Label{b.name}
+	name := newShrinkingRow(headlineGap, nameLabels, b.name)
 	access := newShrinkingRow(6, []*widgets.Label{b.address, b.access}, b.access, b.address, b.copy.Button)
 	lines := widgets.VBox(0,
-		widgets.NewContainer(&headlineLayout{labels: relayLabels}, relay, health),
+		widgets.NewContainer(&headlineLayout{labels: nameLabels}, name, health),
 		widgets.NewContainer(widgets.FixedHeight(statusLineHeight), access),
 	)
 	b.bar = widgets.Padded(widgets.HBoxGrow(12, 0, lines, b.action), style.Gap, 8)
@@ -98,13 +94,12 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 	b.showIssues(list)
 
-	lan := netkit.LANAddress(o.URLs)
 	notAnnounced := problem.Facts{Overview: o}.Problems().Has(problem.NotAnnounced)
-	access, color := "This computer only", style.ColorMuted
+	access, color := "Not shared", style.ColorMuted
 	switch {
 	case o.Open:
 		access, color = "Open to this network", theme.ColorNameError
-	case o.Shared && lan == "":
+	case o.Shared && netkit.LANAddress(o.URLs) == "":
 		access, color = "Shared, but without a LAN address", theme.ColorNameWarning
 	case o.Shared && notAnnounced:
 		access, color = "Shared, but not announced", theme.ColorNameWarning
@@ -118,11 +113,10 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 		access += " · Key required"
 	}
 
-	b.showRelay(o.Name, lan)
-	b.showAddress(access, color, format.LocalURL(o.URLs))
+	b.showComputer(o.Name, access, color, format.LocalURL(o.URLs))
 }
 
-// showLink displays a relay on another computer.
+// showLink displays this computer and its link to a relay.
 func (b *statusBar) showLink(s console.LinkState, list []shell.Issue) {
 	b.showIssues(list)
 
@@ -144,28 +138,18 @@ func (b *statusBar) showLink(s console.LinkState, list []shell.Issue) {
 	case console.LinkConnecting, console.LinkOff:
 		b.setState("Connecting", style.ColorMuted, "")
 	}
-	b.showRelay(s.Relay, "")
-	b.showAddress(access, style.ColorMuted, s.URL)
+	b.showComputer(s.Device, access, style.ColorMuted, s.URL)
 }
 
-// showRelay displays the relay's name and its address for other devices. Either may be empty.
-func (b *statusBar) showRelay(name, lan string) {
+// showComputer displays this computer's name, who can reach the relay, and the URL for apps on this
+// computer. Other devices also need a key and the CA, so no address would work for them as it is shown.
+func (b *statusBar) showComputer(name, access string, color fyne.ThemeColorName, url string) {
+	if url != "" {
+		access += " · Apps on this computer use"
+	}
+
 	b.name.Set(name)
 	b.name.Hidden = name == ""
-	b.lanAddress.Set(lan)
-	b.lanAddress.Hidden = lan == ""
-	b.copyLAN.Hidden = lan == ""
-}
-
-// showAddress displays who can reach the relay, and the URL for apps on this computer.
-func (b *statusBar) showAddress(access string, color fyne.ThemeColorName, url string) {
-	switch {
-	case url == "":
-	case b.lanAddress.Visible():
-		access += " · Apps on this computer use"
-	default:
-		access += " · Address for apps"
-	}
 	b.copy.Hidden = url == ""
 	b.access.SetColored(access, color)
 	b.address.Set(url)

@@ -14,7 +14,7 @@ import (
 	"hearth/relay/console"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"
-	"hearth/ui/internal/widgets"
+	"hearth/ui/internal/uitest/screentest"
 )
 
 // The status is shown as text, not only as color, and a problem links to its fix.
@@ -23,7 +23,7 @@ func TestStatusBar(t *testing.T) {
 	h := s.window.statusBar
 	show := func(o console.Overview) { h.show(o, overview.Health{Facts: problem.Facts{Overview: o}}.Issues()) }
 	show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}})
-	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "This computer only")
+	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "Not shared")
 	uitest.WantNoText(t, h.content, "View issues")
 	test.Tap(h.copy.Button)
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
@@ -51,7 +51,7 @@ func TestStatusBar(t *testing.T) {
 	many := []string{"http://192.168.1.5:2451", "http://[2001:db8::5]:2451", "http://127.0.0.1:2451"}
 	show(console.Overview{Open: true, URLs: many})
 	s.window.showOverview(console.Overview{Open: true, URLs: many})
-	uitest.WantText(t, h.content, "192.168.1.5:2451", "Apps on this computer use http://127.0.0.1:2451")
+	uitest.WantText(t, h.content, "Apps on this computer use http://127.0.0.1:2451")
 	s.window.showNetwork()
 	uitest.WantText(t, s.window.content, many...)
 }
@@ -64,22 +64,29 @@ func TestStatusBarOfSharedRelay(t *testing.T) {
 		URLs: []string{"https://hearth-0123abcd.local:2451", "https://192.168.1.5:2451", "http://127.0.0.1:2451"},
 	}
 	b.show(o, nil)
-	uitest.WantText(t, b.content, "Shelf 192.168.1.5:2451 Running normally", "Shared on this network · Apps on this computer use http://127.0.0.1:2451")
-	for button, want := range map[*widgets.CopyButton]string{b.copyLAN: "192.168.1.5:2451", b.copy: "http://127.0.0.1:2451"} {
-		test.Tap(button.Button)
-		if got := fyne.CurrentApp().Clipboard().Content(); got != want {
-			t.Errorf("copied %q, want %q", got, want)
-		}
-	}
+	uitest.WantText(t, b.content, "Shelf Running normally", "Shared on this network · Apps on this computer use http://127.0.0.1:2451")
+	uitest.WantNoText(t, b.content, "192.168.1.5") // an app gets https_required or the wrong certificate there
 
-	// A long name gives way to the addresses.
+	// A long name leaves room for the address.
 	o.Name = strings.Repeat("Shelf", 12)
 	b.show(o, nil)
 	s.Frame.Resize(fyne.NewSize(800, 600))
-	uitest.WantText(t, b.content, "…", "192.168.1.5:2451 Running normally", "http://127.0.0.1:2451")
+	uitest.WantText(t, b.content, "Running normally", "http://127.0.0.1:2451")
 
 	b.show(console.Overview{Name: "Shelf", URLs: o.URLs[2:]}, nil)
-	uitest.WantText(t, b.content, "Shelf Running normally This computer only · Address for apps http://127.0.0.1:2451")
+	uitest.WantText(t, b.content, "Shelf Running normally Not shared · Apps on this computer use http://127.0.0.1:2451")
+}
+
+func TestStatusBarNamesLinkedComputer(t *testing.T) {
+	h := screentest.New(t)
+	link := h.Link(false)
+	s := openWindow(t, h, Options{})
+	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "Laptop Running normally Connected to shelf")
+
+	link.Report.Device = "Work laptop"
+	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "Work laptop Running normally")
 }
 
 func TestStatusBarCountsIssues(t *testing.T) {

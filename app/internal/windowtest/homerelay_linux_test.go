@@ -32,9 +32,9 @@ func TestHomeRelay(t *testing.T) {
 	}
 	home.runRelay()
 	waitForAvahi(t, guestNet, "Shelf")
-	home.waitForText(apptest.HomeAddr + ":2451")
 
 	home.click("Add device")
+	home.waitForText(apptest.HomeAddr + ":2451")
 	code := home.readCode()
 	if !regexp.MustCompile(`^\d{4}-\d{4}$`).MatchString(code) {
 		t.Fatalf("the dialog shows %q, want eight digits", code)

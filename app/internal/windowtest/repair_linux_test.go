@@ -58,7 +58,7 @@ func TestRepairDatabase(t *testing.T) {
 	startRepair()
 	d.waitForText("nothing is lost")
 	d.clickLast("Close")
-	d.waitForText("Address for apps")
+	d.waitForText("Apps on this computer use")
 	d.Run(0, "2 entries", "verify", "diary")
 	syncSecond()
 	check(os.WriteFile(filepath.Join(first, "letter"), []byte("in no backup"), 0o600))
@@ -114,7 +114,7 @@ func TestRepairIdentity(t *testing.T) {
 	d.giveRecoveryFile("because it was stolen")
 	d.waitForText("is back from")
 	d.clickLast("Close")
-	d.waitForText("Address for apps")
+	d.waitForText("Apps on this computer use")
 }
 
 // giveRecoveryFile chooses recovery.txt on the page that shows text.

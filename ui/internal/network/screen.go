@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -76,19 +77,25 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	return func() { v.show(n) }, nil
 }
 
-// SetURLs displays the relay's addresses.
+// SetURLs displays the relay's addresses, and what each is for.
 func (v *Screen) SetURLs(urls []string) {
 	if v.urlsKnown && slices.Equal(v.urls, urls) {
 		return
 	}
 	v.urlsKnown, v.urls = true, slices.Clone(urls)
 	v.addresses.Objects = nil
-	for _, url := range urls {
-		note := ""
-		if isLocal(url) {
-			note = v.env.AboutRelay("this computer only")
+	for i, url := range urls {
+		hostPort, secure := strings.CutPrefix(url, "https://")
+		switch {
+		case isLocal(url):
+			v.addresses.Add(addressRow(url, v.env.AboutRelay("for apps on this computer")))
+		case !secure:
+			v.addresses.Add(addressRow(url, "for apps on other devices"))
+		case i == 0: // the certificate is valid only for the first
+			v.addresses.Add(addressRow(url, "for apps with a key and the CA"))
+		default:
+			v.addresses.Add(addressRow(hostPort, "for pairing a computer"))
 		}
-		v.addresses.Add(addressRow(url, note))
 	}
 	if len(urls) == 0 {
 		v.addresses.Add(widgets.Padded(widgets.NewParagraph(

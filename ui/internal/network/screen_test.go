@@ -51,6 +51,17 @@ func TestNetwork(t *testing.T) {
 	uitest.WantText(t, v.body, "seen 1 h ago")
 }
 
+func TestAddressesSayWhatTheyAreFor(t *testing.T) {
+	v := newFixture(t).View
+	v.SetURLs([]string{"https://hearth-0123abcd.local:2451", "https://192.0.2.20:2451", "http://127.0.0.1:2451"})
+	uitest.WantText(t, v.addresses, "https://hearth-0123abcd.local:2451 for apps with a key and the CA",
+		"192.0.2.20:2451 for pairing a computer", "http://127.0.0.1:2451 for apps on this computer")
+	uitest.WantNoText(t, v.addresses, "https://192.0.2.20")
+
+	v.SetURLs([]string{"http://192.0.2.20:2451"})
+	uitest.WantText(t, v.addresses, "http://192.0.2.20:2451 for apps on other devices")
+}
+
 // Interfaces skipped for the same reason share a row.
 func TestUnusedInterfaces(t *testing.T) {
 	s := newFixture(t)
@@ -75,9 +86,9 @@ func TestAddresses(t *testing.T) {
 	v.SetURLs(nil)
 	uitest.WantText(t, v.body, "The relay is not listening")
 	v.SetURLs([]string{"http://192.0.2.20:2451"})
-	uitest.WantNoText(t, v.body, "this computer only")
+	uitest.WantNoText(t, v.body, "on this computer")
 	v.SetURLs([]string{"http://192.0.2.20:2451", "http://127.0.0.1:2451"})
-	uitest.WantText(t, v.body, "http://127.0.0.1:2451 this computer only")
+	uitest.WantText(t, v.body, "http://127.0.0.1:2451 for apps on this computer")
 }
 
 // This relay sorts first and stale relays last.
