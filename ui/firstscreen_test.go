@@ -20,8 +20,8 @@ func TestFirstScreenOfLinkedWindow(t *testing.T) {
 			m.followLink()
 		}, foldersTitle},
 		"after the user's choice": {func(m *modeSwitcher, _ *fakeLink, _ *screentest.Harness) {
-			m.main.showTitle(streamsTitle)
-		}, streamsTitle},
+			m.main.showTitle(settingsTitle)
+		}, settingsTitle},
 		"late": {func(m *modeSwitcher, _ *fakeLink, _ *screentest.Harness) {
 			m.main.env.Now = func() time.Time { return time.Now().Add(2 * folderListWait) }
 		}, overviewTitle},

@@ -97,13 +97,16 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 			t.Errorf("got the shortcuts %s, want %s", got, want)
 		}
 	}
-	wantKeys("1234RQF1")
-	if n := len(m.main.sidebar.items); n != 4 {
-		t.Errorf("got %d screens, want Overview, Streams, Folders and Settings", n)
+	wantKeys("123RQF1")
+	if n := len(m.main.sidebar.items); n != 3 {
+		t.Errorf("got %d screens, want Overview, Folders and Settings", n)
 	}
-	m.main.navigate(shell.Link{To: shell.ToDevices})
-	reload()
-	uitest.WantText(t, h.Frame.Content(), "turn on Administrator")
+	for _, to := range []shell.Destination{shell.ToStreams, shell.ToRefusals, shell.ToDevices} {
+		m.main.showTitle(overviewTitle)
+		m.main.navigate(shell.Link{To: to})
+		reload()
+		uitest.WantText(t, h.Frame.Content(), "turn on Administrator")
+	}
 
 	l.remote = h.Env.Console
 	m.followLink()
@@ -134,7 +137,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	l.remote = nil
 	m.followLink()
 	reload()
-	wantKeys("1234RQF1")
+	wantKeys("123RQF1")
 	if got := m.main.currentScreen().Title(); got != overviewTitle {
 		t.Errorf("got %s in place of Devices, want Overview", got)
 	}

@@ -23,9 +23,9 @@ func (v *mainWindow) navigate(l shell.Link) {
 	case shell.ToAppGuide:
 		v.openManual(manual.FindPage("apps/go"))
 	case shell.ToStreams:
-		v.showTitle(streamsTitle)
+		v.showOwnerScreen(streamsTitle)
 	case shell.ToRefusals:
-		v.showTitle(refusalsTitle)
+		v.showOwnerScreen(refusalsTitle)
 	case shell.ToAutomations:
 		v.showScreen(v.automations)
 	case shell.ToDeadLetters:

@@ -40,8 +40,6 @@ func (v *mainWindow) addScreens(o Options) {
 	env := v.env
 	if env.Console != nil {
 		v.addStreamScreens()
-	} else if env.Link != nil {
-		v.screens = append(v.screens, newStreamsAdvice(env))
 	}
 	if env.Folders != nil {
 		v.folders = folders.New(env, v.window)

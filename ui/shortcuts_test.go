@@ -122,7 +122,7 @@ func TestShortcutsScrollInShortWindow(t *testing.T) {
 func TestNumberKeys(t *testing.T) {
 	for linked, want := range map[bool]string{
 		false: "1Overview 2Streams 3Refusals 4Folders 5Devices 6Automations 7Backups 8Settings",
-		true:  "1Overview 2Streams 3Folders 4Settings",
+		true:  "1Overview 2Folders 3Settings",
 	} {
 		h := screentest.New(t)
 		h.Env.Folders = &screentest.FakeFolders{}

@@ -36,7 +36,7 @@ func TestSyncFolderBetweenWindows(t *testing.T) {
 	guest.connect("Shelf", pairing.Code)
 	guest.waitForTray("Shelf: connected")
 	guest.waitForText("Connected to Shelf")
-	guest.press("ctrl+3") // Folders
+	guest.press("ctrl+2") // Folders
 
 	home.click("Folders")
 	home.click("Add folder")

@@ -40,9 +40,8 @@ func TestPairTwoWindows(t *testing.T) {
 	guest.press("Return")
 	guest.waitForText("Connected to Shelf")
 	guest.waitForTray("Shelf: connected")
-	guest.press("ctrl+2")
+	guest.press("ctrl+4") // Settings, below Overview, Folders and Devices
 	guest.waitForText("To browse streams and refusals")
-	guest.press("ctrl+5") // Settings, below Overview, Streams, Folders and Devices
 	home.waitForText("is connected")
 	home.press("Escape", "ctrl+5")
 

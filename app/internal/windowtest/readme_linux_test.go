@@ -54,7 +54,7 @@ func TestReadme(t *testing.T) {
 	home.waitForText("Up to date")
 	home.waitForDialogToClose()
 
-	guest.press("ctrl+3") // Folders
+	guest.press("ctrl+2") // Folders
 	guest.waitForText("Not on this computer")
 	guest.click("Join…")
 	guest.waitForText("The files are downloaded")

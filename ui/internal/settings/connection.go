@@ -65,8 +65,11 @@ func (p *connectionPage) show() {
 	s, status := p.link.State(), p.link.DeviceStatus()
 	relay := "“" + format.ShortenMiddle(s.Relay, format.MaxTitleLen) + "”"
 	access := escape.Sentence(format.Access(s.Access)) + " Not an administrator. " + administratorAdvice
-	if p.link.Remote() != nil {
+	switch {
+	case p.link.Remote() != nil:
 		access = escape.Sentence(format.Access(s.Access)) + " Administrator."
+	case s.Access == console.AccessRead: // such a key cannot be promoted
+		access = "Read only. To browse streams and refusals here, pair again with a code for an administrator."
 	}
 
 	title, color := "Connecting to "+relay, style.ColorMuted

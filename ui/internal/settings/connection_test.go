@@ -37,6 +37,10 @@ func TestConnection(t *testing.T) {
 		"Read and write. Not an administrator.", "None yet", "The relay's settings need an administrator.")
 	uitest.WantNoText(t, v.body, AdvancedTab)
 
+	l.Current.Access = console.AccessRead
+	v.RefreshTimes()
+	uitest.WantText(t, v.body, "Read only.", "pair again with a code for an administrator")
+
 	l.Report = admin.DeviceStatus{Device: "Work laptop", Addresses: []string{"192.0.2.20:2451", "198.51.100.7:2451"}}
 	l.Current.Status, l.Current.Message = console.LinkRevoked, "pair again"
 	v.RefreshTimes()
