@@ -88,9 +88,9 @@ func TestAddDeviceNamesBothPaths(t *testing.T) {
 	s := openWindow(t, h, Options{})
 
 	s.window.addDevice()
-	uitest.WantText(t, s.Dialog(), "A phone or a tablet Add phone… A computer Other devices can connect")
+	uitest.WantText(t, s.Dialog(), "Other computers can connect", "Add phone… Key for a local app…")
 
 	s.window.addDialog.Update(console.Overview{Shared: true})
 	s.Drain()
-	uitest.WantText(t, s.Dialog(), "A phone or a tablet Add phone… A computer", "An administrator can browse streams and refusals")
+	uitest.WantText(t, s.Dialog(), "On the other computer", "Add phone… Other apps…", "An administrator can browse streams and refusals")
 }

@@ -186,11 +186,13 @@ func (b *statusBar) setScreen(s shell.Screen, usable bool) {
 	b.overviewVisible = s.Title() == overviewTitle
 	b.issuesLink.Hidden = b.issues == 0 || b.overviewVisible
 
-	b.action.Hidden = !usable
-	b.action.Objects[0] = b.addDevice
+	b.action.Objects = nil
 	if actioner, ok := s.(shell.MainActioner); ok {
-		b.action.Objects[0] = actioner.MainAction()
+		b.action.Add(actioner.MainAction())
+	} else if b.overviewVisible || s.Title() == devicesTitle {
+		b.action.Add(b.addDevice)
 	}
+	b.action.Hidden = !usable || len(b.action.Objects) == 0
 	b.refresh()
 }
 

@@ -89,6 +89,17 @@ func TestStatusBarNamesLinkedComputer(t *testing.T) {
 	uitest.WantText(t, s.window.statusBar.content, "Work laptop Running normally")
 }
 
+func TestAddDeviceIsMainButtonOfTwoScreens(t *testing.T) {
+	s := newFixture(t)
+	for _, screen := range s.window.screens {
+		s.window.showScreen(screen)
+		got := strings.Contains(uitest.VisibleText(s.window.statusBar.content), "Add device…")
+		if want := screen.Title() == overviewTitle || screen.Title() == devicesTitle; got != want {
+			t.Errorf("%s offers Add device: %t, want %t", screen.Title(), got, want)
+		}
+	}
+}
+
 func TestStatusBarCountsIssues(t *testing.T) {
 	s := newFixture(t)
 	s.Post("notes", []byte("no CBOR"))

@@ -5,7 +5,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -102,10 +101,11 @@ func (d *AddDialog) start() {
 		return
 	}
 	d.step = stepCode
-	d.codePage = newCodePage(d.pathHeadings(), d.permissions.content, d.obstacles.content, d.renewCode, d.showPairing)
+	d.codePage = newCodePage(d.permissions.content, d.obstacles.content, d.renewCode, d.showPairing)
 	height := d.window.Canvas().Size().Height - codeFrameHeight
 	d.codeFrame = widgets.Page(widgets.ScrolledUpTo(height, d.codePage.content), widgets.ButtonRow(
 		widgets.NewButton("Test the network", d.testNetwork),
+		d.phoneButton(),
 		widgets.NewButton("Other apps…", d.showKeyForm),
 		widgets.NewButton("Close", d.Close),
 	))
@@ -114,27 +114,22 @@ func (d *AddDialog) start() {
 	d.obstacles.startTest()
 }
 
-// pathHeadings names the two paths. The first leads to the dialog for phones, which need neither
-// sharing nor this code. The second is the rest of the page.
-func (d *AddDialog) pathHeadings() fyne.CanvasObject {
+// phoneButton leads to the dialog for phones, which need neither sharing nor a pairing code.
+func (d *AddDialog) phoneButton() fyne.CanvasObject {
 	add := widgets.NewButton(addPhoneLabel, func() {
 		d.Close()
 		d.env.Navigate(shell.Link{To: shell.ToDevices})
 		d.phone.add()
 	})
-	row := widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("A phone or a tablet"), add)
-
-	headings := widgets.VBox(style.SmallGap, row, widget.NewSeparator(), widgets.Bold("A computer"))
-	headings.Hidden = d.phone == nil
-	return headings
+	add.Hidden = d.phone == nil
+	return add
 }
 
 func (d *AddDialog) askToShare() {
 	d.setStep(stepShare)
 	failure := widgets.NewMessage(theme.ColorNameError)
 	page := widgets.Page(
-		d.pathHeadings(),
-		paragraph("Other devices can connect once you share this relay on your network. Each device needs its own access key, and its traffic is encrypted. "+
+		paragraph("Other computers can connect once you share this relay on your network. Each needs its own access key, and its traffic is encrypted. "+
 			shell.NameVisibleNote),
 		failure,
 	)
@@ -147,7 +142,7 @@ func (d *AddDialog) askToShare() {
 			}
 		})
 	})
-	page.Add(widgets.ButtonRow(widgets.NewButton("Key for a local app…", d.showKeyForm), widgets.NewButton("Cancel", d.Close), share))
+	page.Add(widgets.ButtonRow(d.phoneButton(), widgets.NewButton("Key for a local app…", d.showKeyForm), widgets.NewButton("Cancel", d.Close), share))
 	d.dialog.Show(page, nil)
 }
 

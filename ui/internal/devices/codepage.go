@@ -38,7 +38,7 @@ type codePage struct {
 }
 
 // newCodePage returns a page that calls renew for a new code, and redraw for the same code in its other form.
-func newCodePage(headings, permissions, obstacles fyne.CanvasObject, renew, redraw func()) *codePage {
+func newCodePage(permissions, obstacles fyne.CanvasObject, renew, redraw func()) *codePage {
 	p := &codePage{
 		code:     widgets.Mono(""),
 		validity: widgets.NewLabel("", style.ColorMuted),
@@ -59,7 +59,6 @@ func newCodePage(headings, permissions, obstacles fyne.CanvasObject, renew, redr
 	})
 
 	p.content = widgets.Page(
-		headings,
 		p.steps,
 		widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(p.panel, 0, 12)),
 		p.note,

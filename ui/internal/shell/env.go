@@ -37,7 +37,7 @@ type HeadLoader interface {
 	LoadHeads(ctx context.Context) (show func(), err error)
 }
 
-// MainActioner is a [Screen] whose main button stands in the window's header, in place of "Add device…".
+// MainActioner is a [Screen] whose main button stands in the window's header.
 type MainActioner interface {
 	MainAction() fyne.CanvasObject
 }
