@@ -101,7 +101,7 @@ func (srv *Server) skippedNotice() []console.Warning {
 	}
 
 	advice := "Hearth skips " + strings.Join(skipped, ", ") + ". If your LAN is on a skipped interface, enter its name under " +
-		"“Discovery interfaces” in Settings, or start the relay with --interface NAME. Otherwise connect the relay to your network."
+		"“Discovery interfaces” in Settings > Advanced, or start the relay with --interface NAME. Otherwise connect the relay to your network."
 	return []console.Warning{problem.New(problem.NoLANAddress, "", advice).Warning()}
 }
 

@@ -41,7 +41,7 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	if !reachable(addrs) {
 		return []console.Check{{
 			Title: "Open to the network", Outcome: console.OutcomeBad, Detail: state.Status.Quiet,
-			Todo: "Turn on sharing in the settings, or start the relay with --share.",
+			Todo: "Turn on sharing under Devices, or start the relay with --share.",
 		}}, nil
 	}
 	port := addrs[0].Port

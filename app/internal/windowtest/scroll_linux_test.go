@@ -10,7 +10,7 @@ import (
 // The keyboard reaches both ends of a page that is higher than a laptop's window.
 func TestScrollByKeyboard(t *testing.T) {
 	t.Parallel()
-	const top, bottom = "Who can connect", "Check address"
+	const top, bottom = "picks a free port", "Check address"
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
 	d.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,0,0,1366,768")
@@ -27,7 +27,7 @@ func TestScrollByKeyboard(t *testing.T) {
 	d.press("Page_Up", "Page_Up")
 	d.waitForText(top)
 
-	field := d.screen.findText(t, "Announced addresses")[0]
+	field := d.screen.findText(t, "Addresses away from home")[0]
 	d.clickAt(field.Add(image.Pt(400, 0)))
 	d.typeText("0.2.")
 	d.press("Home")

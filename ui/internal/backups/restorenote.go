@@ -45,7 +45,7 @@ func (n *RestoreNote) Load() (show func()) {
 		note += " The relay has the backup's CA again, which your devices may not trust. To undo that, quit Hearth and copy ca-key.pem back from the replaced data."
 	}
 	if s.NotShared {
-		note += " The restored settings admit no devices; if yours cannot connect, turn on “Share on this network”."
+		note += " The restored settings admit no devices; if yours cannot connect, turn on “Share on this network” under Devices."
 	}
 	if s.Aside != "" {
 		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."

@@ -244,4 +244,11 @@ func TestShareSwitch(t *testing.T) {
 	s.Values.Open.Value = true
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Keys are not required")
+
+	s.Values.RequireKeys = true
+	s.Reload()
+	uitest.WantText(t, s.View.content, "Only devices that you add can connect")
+	s.Values.Share.Value = false
+	s.Reload()
+	uitest.WantText(t, s.View.content, "Devices that you add can still connect")
 }

@@ -34,7 +34,7 @@ type Screen struct {
 	extra        *textField
 	runDays      *textField // retention of finished runs
 	maxRuns      *textField
-	share, open  *shell.AccessSwitch
+	open         *shell.AccessSwitch
 	requireKeys  *shell.AccessSwitch
 	folder       *widget.Label
 	systemEvents *systemEventSettings
@@ -66,7 +66,7 @@ const addressesPlaceholder = "Such as a VPN address or a public name"
 func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *network.Screen) *Screen {
 	v := &Screen{
 		env: env, network: n, ReopenHint: func() string { return "" }, HidesByDefault: func() bool { return false },
-		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window), requireKeys: shell.NewRequireKeysSwitch(env, window),
+		open: shell.NewOpenSwitch(env, window), requireKeys: shell.NewRequireKeysSwitch(env, window),
 		folder: widget.NewLabel(folder), log: newLogPane(),
 		tabBar: widgets.HBox(4), notice: widgets.NewMessage(style.ColorMuted),
 		status: widgets.NewParagraph(savingHint, style.ColorMuted),
@@ -106,15 +106,11 @@ func (v *Screen) addOwnPages() {
 		general = append(general, shell.FormRow("Other relay", "Use it instead of this one", widgets.HBoxLeft(connect)))
 	}
 	v.addPage(GeneralTab, formPage(general...))
-	v.addRelayPages(
-		shell.FormRow("Network access", "Who can connect", v.share.Content),
-		v.port.numberRow("Port", "0 picks a free port"),
-		v.desktop.levelRow,
-	)
+	v.addRelayPages(v.port.numberRow("Port", "0 picks a free port"), v.desktop.levelRow)
 }
 
 // addLinkedPages adds the tabs of a linked computer. An administrator gets no control over
-// sharing and the port, because a change would end the connection.
+// the port, because a change would end the connection.
 func (v *Screen) addLinkedPages() {
 	v.connection = v.newConnectionPage()
 	v.addPage(ConnectionTab, v.connection.content)
@@ -128,31 +124,26 @@ func (v *Screen) addLinkedPages() {
 
 	heading.Set("On the relay:")
 	v.unavailable = "Loading…"
-	const fixed = "Change sharing and the port on the relay itself. A change from here would disconnect this computer."
 	v.addRelayPages(
 		v.name.row("Name", "Shown to other devices"),
-		shell.FormRow("Network access", "Who can connect", widgets.NewParagraph(fixed, style.ColorMuted)),
 		shell.FormRow("Data folder", "On the relay's computer", widgets.Unindented(v.folder)),
 	)
 }
 
 // addRelayPages adds the relay's tabs. The arguments are the rows that depend on the computer.
-func (v *Screen) addRelayPages(firstNetwork, secondNetwork, advanced fyne.CanvasObject) {
-	v.addPage(NetworkTab, v.network.Page(formCard(
-		firstNetwork, secondNetwork,
-		v.extra.row("Addresses away from home", "Told to paired computers"),
-		v.interfaces.row("Discovery interfaces", "Such as eth0, or !eth1 to exclude"),
-		v.advertise.row("Announced addresses", "Sent to devices on the network"),
-	)))
+func (v *Screen) addRelayPages(networkRow, advancedRow fyne.CanvasObject) {
+	v.addPage(NetworkTab, v.network.Page(formCard(networkRow, v.extra.row("Addresses away from home", "Told to paired computers"))))
 	if v.alerts != nil {
 		v.addPage(AlertsTab, scrollingPage(v.alerts.content))
 	}
 	v.addPage(AdvancedTab, formPage(
-		shell.FormRow("Local access", "The require_keys setting", v.requireKeys.Content),
-		shell.FormRow("Open access", "For apps without keys or TLS", v.open.Content),
+		shell.FormRow("Local access", "Whether local apps need a key", v.requireKeys.Content),
+		shell.FormRow("Open access", "For apps that cannot use a key", v.open.Content),
+		v.interfaces.row("Discovery interfaces", "Such as eth0, or !eth1 to exclude"),
+		v.advertise.row("Announced addresses", "Sent to devices on the network"),
 		v.runDays.numberRow("Keep rule history for", "Days; 0 keeps it forever"),
 		v.maxRuns.numberRow("Rule history limit", "Number of runs; 0 keeps all"),
-		advanced, v.systemEvents.content,
+		advancedRow, v.systemEvents.content,
 	))
 	v.addPage(LogTab, v.log.content)
 }
@@ -309,7 +300,6 @@ func (v *Screen) render() {
 	v.runDays.showNumber(values.RunsKeepDays)
 	v.maxRuns.showNumber(values.RunsKeep)
 	v.folder.SetText(values.Folder.Value)
-	v.share.Show(values)
 	v.open.Show(values)
 	v.requireKeys.Show(values)
 	v.systemEvents.show(values.Untold)

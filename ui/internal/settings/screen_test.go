@@ -109,7 +109,7 @@ func TestFixedSettings(t *testing.T) {
 	}
 	uitest.WantText(t, v.body, "shelf", "Set by an environment variable")
 	v.ShowTab(NetworkTab)
-	uitest.WantText(t, v.body, "2451", "Set on the command line", "Keys are not required")
+	uitest.WantText(t, v.body, "2451", "Set on the command line")
 	v.ShowTab(AdvancedTab)
 	uitest.WantText(t, v.body, shell.OpenWarning)
 }
@@ -117,14 +117,20 @@ func TestFixedSettings(t *testing.T) {
 func TestOpenRelayThatRequiresKeys(t *testing.T) {
 	values := screentest.DefaultSettings
 	values.Open.Value, values.RequireKeys = true, true
-	s, v := openSettings(t, values)
+	_, v := openSettings(t, values)
 	v.ShowTab(AdvancedTab)
 	uitest.WantText(t, v.body, "Every client needs an access key")
-	v.ShowTab(NetworkTab)
-	uitest.WantText(t, v.body, "Devices that you add can still connect")
-	s.Values.Share.Value = true
-	s.Reload()
-	uitest.WantText(t, v.body, "Only devices that you add can connect")
+}
+
+func TestRareSettingsAreAdvanced(t *testing.T) {
+	_, v := openSettings(t, screentest.DefaultSettings)
+	for _, title := range []string{"Events to record", "Discovery interfaces", "Announced addresses"} {
+		v.ShowTab(AdvancedTab)
+		uitest.WantText(t, v.body, title)
+		v.ShowTab(NetworkTab)
+		uitest.WantNoText(t, v.body, title)
+	}
+	uitest.WantNoText(t, v.body, "Share on this network") // Devices has it
 }
 
 func TestRequireKeys(t *testing.T) {
@@ -171,7 +177,7 @@ func TestListSettings(t *testing.T) {
 	values.Interfaces = console.Value[[]string]{Value: []string{"eth0", "!eth1"}, Origin: console.OriginFile}
 	values.Advertise = console.Value[[]string]{Value: []string{"192.0.2.1"}, Origin: console.OriginFlag}
 	s, v := openSettings(t, values)
-	v.ShowTab(NetworkTab)
+	v.ShowTab(AdvancedTab)
 	uitest.WantText(t, v.body, "eth0, !eth1", "192.0.2.1")
 	for _, test := range []struct {
 		typed string
