@@ -39,6 +39,7 @@ func TestOffsiteBackup(t *testing.T) {
 
 	d.Run(0, "", "publish", "diary", `{"type":"precious"}`)
 	d.press("ctrl+7")
+	d.click("Backup settings")
 	d.click("Set up")
 	d.waitForText("Endpoint")
 	d.fill(b.URL, b.Endpoint, "", b.KeyID, b.Secret)
@@ -57,6 +58,7 @@ func TestOffsiteBackup(t *testing.T) {
 		t.Fatalf("the recovery file does not name the bucket: %v", err)
 	}
 
+	d.click("Saved backups")
 	d.click("Back up now")
 	d.waitForText("just now")
 

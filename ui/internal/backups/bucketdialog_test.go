@@ -17,6 +17,8 @@ import (
 
 func TestBucketDialog(t *testing.T) {
 	s := openOffsite(t)
+	uitest.WantNoText(t, s.View.content, offsiteName)
+	uitest.TapText(t, s.View.content, "Backup settings")
 	uitest.TapText(t, s.View.content, "Set up…")
 	for want, spoil := range map[string]func(*console.Bucket){
 		"Enter the bucket's address": func(b *console.Bucket) { b.URL = " " },

@@ -23,10 +23,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const (
-	dataFolderWarning = "Backups inside the data folder are lost with it."
-	incrementalLabel  = "Save space…"
-)
+const incrementalLabel = "Save space…"
 
 // form edits the plan of the backups at home, and the encryption of all backups. Each change is
 // saved at once, and the folder and key on screen are always the ones in effect.
@@ -38,7 +35,6 @@ type form struct {
 	inDataFolder bool
 
 	folder, encryption *widgets.Label
-	sameDisk           *widgets.Paragraph
 	fullCopies         *fyne.Container
 	schedule           *scheduleForm
 	turnOff            *widgets.Button
@@ -51,7 +47,6 @@ func newForm(env *shell.Env, w fyne.Window) *form {
 		env: env, window: w,
 		folder:     widgets.NewLabel("", theme.ColorNameForeground),
 		encryption: widgets.NewLabel("", theme.ColorNameForeground),
-		sameDisk:   widgets.SmallPrint(dataFolderWarning),
 	}
 	f.folder.Truncate, f.folder.TruncateMiddle, f.encryption.Truncate = true, true, true
 	f.fullCopies = widgets.HBoxGrow(style.SmallGap, 0,
@@ -61,7 +56,7 @@ func newForm(env *shell.Env, w fyne.Window) *form {
 	})
 	f.plan = formCard(
 		shell.FormRow(homeName, "Use another disk or a network share",
-			widgets.HBoxGrow(style.SmallGap, 0, f.folder, widgets.NewButton("Change folder…", f.chooseFolder)), f.sameDisk, f.fullCopies),
+			widgets.HBoxGrow(style.SmallGap, 0, f.folder, widgets.NewButton("Change folder…", f.chooseFolder)), f.fullCopies),
 		f.schedule.content,
 	)
 
@@ -93,7 +88,6 @@ func (f *form) show(v console.Values, state console.Backups) {
 	}
 
 	f.folder.Set(v.BackupFolder.Value)
-	f.sameDisk.Hidden = !f.inDataFolder
 	f.fullCopies.Hidden = v.BackupIncremental.Value || !f.hasPlan() && len(state.Kept) == 0
 	f.plan.Refresh()
 }

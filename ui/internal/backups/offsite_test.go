@@ -94,7 +94,7 @@ func fillBucket(dialog fyne.CanvasObject, b console.Bucket) {
 
 func (s offsiteFixture) setUp() {
 	s.T.Helper()
-	uitest.TapText(s.T, s.View.content, "Set up…")
+	uitest.TapText(s.T, s.View.offsiteForm.offer, "Set up…")
 	fillBucket(s.Dialog(), s.bucket)
 	s.TapDialog("Save")
 	s.TapDialog("Later")
@@ -116,7 +116,7 @@ func TestOffsitePlan(t *testing.T) {
 	s.setUp()
 	uitest.WantText(t, s.View.offsite.content, "Last backup: never.")
 	uitest.WantText(t, c.plan, s.bucket.URL, "Every day", "Keep 7 days, 4 weeks and 12 months", "No limit")
-	uitest.WantNoText(t, s.View.content, "Set up…")
+	uitest.WantNoText(t, c.offer, "Set up…")
 
 	c.schedule.every.SetSelected("Every week")
 	c.schedule.at.SetSelected("At 03:00")
@@ -146,7 +146,7 @@ func TestOffsitePlan(t *testing.T) {
 	uitest.TapText(t, c.plan, "Remove…")
 	s.TapDialog("Remove")
 	s.Reload()
-	uitest.WantText(t, s.View.content, "Set up…")
+	uitest.WantText(t, c.offer, "Set up…")
 	uitest.WantNoText(t, s.View.list.content, offsiteName)
 	if !maps.EqualFunc(before, s.server.Objects(""), func(a, b []byte) bool { return string(a) == string(b) }) {
 		t.Error("removing the plan changed the bucket")
@@ -290,7 +290,7 @@ func TestTakeOverWithoutPlan(t *testing.T) {
 	uitest.TapText(t, v.content, "Take over…")
 	s.TapDialog("Take over")
 	uitest.WantText(t, s.Dialog(), "The bucket lacks blobs.")
-	uitest.WantText(t, v.content, "s3://home/content", "Take over…", "Set up…")
+	uitest.WantText(t, v.content, "s3://home/content", "Take over…")
 }
 
 // olderRelay asks a server that lacks the route.

@@ -42,7 +42,7 @@ type Screen struct {
 
 	// The next step for each destination.
 	changeFolder, schedule, incremental *widgets.Button
-	setUp, cancelUpload                 *widgets.Button
+	cancelUpload                        *widgets.Button
 
 	tabs    [2]*widgets.Tab
 	pages   *fyne.Container // hidden until loaded
@@ -106,12 +106,11 @@ func (v *Screen) newStatusCard() fyne.CanvasObject {
 	v.home = newStatusRow(homeName, v.changeFolder, v.schedule, v.incremental)
 	v.home.lines.Add(v.task.ProgressRow)
 
-	v.setUp = widgets.NewButton("Set up…", v.offsiteForm.editBucket)
 	v.cancelUpload = widgets.NewButton("Cancel", func() {
 		v.offsite.setFailure(context.Canceled)
 		v.upload.Cancel()
 	})
-	v.offsite = newStatusRow(offsiteName, v.setUp, v.cancelUpload)
+	v.offsite = newStatusRow(offsiteName, v.cancelUpload)
 	v.offsiteNote = widgets.NewMessage(style.ColorMuted)
 	v.offsite.lines.Add(v.offsiteNote)
 
@@ -272,16 +271,13 @@ func (v *Screen) RefreshTimes() {
 
 	home := backupTimes(v.state.home, v.env.Now())
 	if v.form.inDataFolder {
-		home += " " + dataFolderWarning
+		home += " Backups inside the data folder are lost with it."
 	}
 	v.home.times.Set(home)
 
 	b := v.state.offsite.Backups
 	offsite := backupTimes(b, v.env.Now())
-	switch {
-	case !v.hasBucket():
-		offsite = offsiteOffer
-	case b.Running && b.Total > 0:
+	if b.Running && b.Total > 0 {
 		offsite += " Uploading… " + format.ByteSize(b.Done) + " of " + format.ByteSize(b.Total)
 	}
 	v.offsite.times.Set(offsite)
@@ -299,9 +295,8 @@ func (v *Screen) refresh() {
 	v.changeFolder.Hidden = writing || !v.form.inDataFolder || !v.incremental.Hidden
 	v.schedule.Hidden = writing || v.form.inDataFolder || v.state.values.BackupEvery.Value > 0 || !v.incremental.Hidden
 
-	v.offsiteSection.Hidden = !v.state.hasOffsite
+	v.offsiteSection.Hidden = !v.hasBucket()
 	v.offsiteNote.SetOrHide(v.state.offsite.Note)
-	v.setUp.Hidden = v.hasBucket()
 	v.cancelUpload.Hidden = !v.upload.Running()
 
 	if writing || !v.usesFolder() && v.uploading() {
