@@ -11,13 +11,13 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-var changeColumns = &widgets.Columns{List: []widgets.Column{
+var changeColumns = []widgets.Column{
 	{Title: "Folder or app", Color: theme.ColorNameForeground, TruncateMiddle: true},
 	{Title: "In backup", Width: 75, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
 	{Title: "Entries now", Width: 85, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
 	{Title: "After", Width: 70, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
 	{Title: "Result", Width: 110, Color: theme.ColorNameForeground},
-}}
+}
 
 var restoredFolderColumns = &widgets.Columns{List: []widgets.Column{
 	{Title: "Folder", Color: theme.ColorNameForeground, TruncateMiddle: true},
@@ -46,7 +46,16 @@ func newChangeTable(p preview) fyne.CanvasObject {
 		}
 		rows = append(rows, row)
 	}
-	return newPreviewTable(changeColumns, rows)
+
+	columns := slices.Clone(changeColumns)
+	if len(p.folders) == 0 { // only folders have a size
+		columns = slices.Delete(columns, 1, 2)
+		for i, row := range rows {
+			rows[i].Cells = slices.Delete(row.Cells, 1, 2)
+			rows[i].Colors = row.Colors[min(1, len(row.Colors)):]
+		}
+	}
+	return newPreviewTable(&widgets.Columns{List: columns}, rows)
 }
 
 // newFolderTable lists the folders of a backup.
