@@ -113,7 +113,7 @@ func createJobAlert(d *desktop) {
 	d.waitForText("Latest refusals")
 	d.clicks = 0
 	d.click("Automations")
-	d.click("A job did not report")
+	d.click("Watch a job")
 	d.waitForText("Runs every")
 	d.fill("nightly job")
 	d.click("Also alert my phone")

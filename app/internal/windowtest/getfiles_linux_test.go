@@ -54,7 +54,7 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 
 	home.press("ctrl+7")
 	home.click("Change folder")
-	home.waitForText("Backup folder")
+	home.waitForText("Change the backup folder")
 	home.submitText(t.TempDir())
 	home.click("Save recovery file")
 	home.waitForText("Save the recovery file")

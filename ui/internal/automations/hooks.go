@@ -42,7 +42,7 @@ func newHookList(env *shell.Env, onLoad func(error), createRule func(stream cons
 	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No hooks yet",
 		widgets.NewParagraph("A hook is an incoming webhook: a URL that you paste into a script, a sensor or an app such as Grafana. "+
 			"Each request to it becomes an event for your rules.", style.ColorMuted),
-		widgets.HBoxLeft(widgets.PrimaryButton("Create a hook…", v.create)),
+		widgets.HBoxLeft(widgets.PrimaryButton("New hook…", v.create)),
 	)))
 	v.empty.Hidden, v.more.Hidden = true, true
 	v.loading = widgets.Loading("hooks")

@@ -31,7 +31,7 @@ func openHooks(t *testing.T, rules *[]string) (*screentest.Harness, *hookList) {
 func TestCreateUseAndDeleteHook(t *testing.T) {
 	var rules []string
 	h, v := openHooks(t, &rules)
-	uitest.TapText(t, v.body, "Create a hook…")
+	uitest.TapText(t, v.body, "New hook…")
 	h.Submit("")
 	uitest.WantText(t, h.Dialog(), "must not be empty")
 	h.Submit("git")

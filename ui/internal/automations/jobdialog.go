@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	jobTitle       = "A job did not report"
+	jobTitle       = "Watch a job"
 	jobDialogWidth = 700
 )
 

@@ -196,7 +196,7 @@ func (v *Screen) showTab(i int) {
 	case tabHooks:
 		v.add.SetText("New hook…")
 	default:
-		v.add.SetText("Watch a job…")
+		v.add.SetText(jobTitle + "…")
 	}
 	clear(v.failures) // they belong to the previous tab
 	v.showErrors()

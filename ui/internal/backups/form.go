@@ -171,7 +171,7 @@ func (f *form) showError(err error) {
 
 // askRelayFolder asks for a folder on the relay's computer, which a file dialog cannot list.
 func (f *form) askRelayFolder() {
-	d := widgets.NewPagedDialog(f.window, "Backup folder", dialogWidth, func() {})
+	d := widgets.NewPagedDialog(f.window, "Change the backup folder", dialogWidth, func() {})
 	if !d.Open() {
 		return
 	}
@@ -202,7 +202,7 @@ func (f *form) chooseFolder() {
 		f.askRelayFolder()
 		return
 	}
-	widgets.FileDialog{Title: "Backup folder"}.ChooseFolder(f.window, func(path string) {
+	widgets.FileDialog{Title: "Change the backup folder"}.ChooseFolder(f.window, func(path string) {
 		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 			f.saveFolder(path)
 			return
@@ -227,7 +227,7 @@ func (f *form) confirmIncremental() {
 	const text = "New backups share one copy of your files, in backup-blobs beside them, so copy or move the backup folder only as a whole. " +
 		"The first needs room for all files once more. Existing backups stay until the plan replaces them."
 	enable := widgets.PrimaryButton("Copy only new files", func() { f.save(console.BackupChange{BackupIncremental: new(true)}) })
-	widgets.ShowMessage(f.window, "Make backups incremental?", text, widgets.NewButton("Cancel", func() {}), enable)
+	widgets.ShowMessage(f.window, "Save space?", text, widgets.NewButton("Cancel", func() {}), enable)
 }
 
 func (f *form) confirmTurnOff() {

@@ -101,7 +101,7 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 	}
 	if v.manager != nil {
 		items = append(items,
-			widgets.NewMenuItem(freeUpSpace, func() { v.openDirectoryDialog(f) }),
+			widgets.NewMenuItem(freeUpSpace, func() { v.openDirectoryDialog(f, freeUpSpace) }),
 			widgets.NewMenuItem("Delete earlier versions…", func() { v.openCleanupDialog(f) }),
 			widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(f) }),
 			widgets.NewMenuItem("Use the recovery file…", v.coverage.choose),
@@ -265,7 +265,7 @@ func (c *card) spaceRows() []fyne.CanvasObject {
 		return nil
 	}
 
-	choose := widgets.NewButton(chooseDirectories, func() { c.screen.openDirectoryDialog(c.folder) })
+	choose := widgets.NewButton(chooseDirectories, func() { c.screen.openDirectoryDialog(c.folder, chooseDirectories) })
 	choose.Hidden = c.screen.manager == nil
 
 	var leftOff string

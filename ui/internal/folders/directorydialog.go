@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 
 	"fyne.io/fyne/v2/theme"
@@ -26,15 +27,17 @@ type directoryDialog struct {
 	*taskDialog
 	screen *Screen
 	dir    string
+	name   string // quoted
 
 	list    *directoryList
 	spare   int64                 // bytes of room after the pending downloads
 	leaving admin.LeaveOffRequest // as the question shows it
 }
 
-func (v *Screen) openDirectoryDialog(f console.Folder) {
-	d := &directoryDialog{screen: v, dir: f.Dir}
-	d.taskDialog = newTaskDialog(v, "Directories of "+quotedName(f), "", d.leaveOff)
+// openDirectoryDialog opens the dialog under the label of the button that leads to it.
+func (v *Screen) openDirectoryDialog(f console.Folder, label string) {
+	d := &directoryDialog{screen: v, dir: f.Dir, name: quotedName(f)}
+	d.taskDialog = newTaskDialog(v, strings.TrimSuffix(label, "…"), "", d.leaveOff)
 	if !d.dialog.Open() {
 		return
 	}
@@ -66,7 +69,7 @@ func (d *directoryDialog) showList(listing admin.Listing) {
 	d.spare = listing.Room - due
 	d.list.set(listing.Directories)
 	d.dialog.Show(widgets.Page(
-		widgets.NewParagraph("A directory that you leave off this computer stays on the relay and on the other computers.", style.ColorMuted),
+		widgets.NewParagraph("A directory of "+d.name+" that you leave off this computer stays on the relay and on the other computers.", style.ColorMuted),
 		d.list.content,
 		widgets.NewParagraph(describeRoom(due, listing.Room)),
 		widgets.ButtonRow(widgets.NewButton("Close", d.dialog.Close)),

@@ -204,7 +204,7 @@ func (v *Screen) pause(f console.Folder) {
 }
 
 func (v *Screen) askPassphrase(f console.Folder) {
-	d := widgets.NewPagedDialog(v.window, "Unlock "+quotedName(f), 440, func() {})
+	d := widgets.NewPagedDialog(v.window, "Enter the passphrase of "+quotedName(f), 440, func() {})
 	if !d.Open() {
 		return
 	}

@@ -14,7 +14,7 @@ func ShowTest(env *shell.Env, w fyne.Window) {
 	body = widgets.Scrolled(widgets.Unpadded(test.content))
 
 	back := widgets.NewButton("Back", test.abort)
-	dialog := widgets.ShowDialog(w, "Network test", widgets.DialogSize(w.Content()), body, back)
+	dialog := widgets.ShowDialog(w, "Test the network", widgets.DialogSize(w.Content()), body, back)
 	dialog.OnEscape = back.OnTapped
 	test.start()
 }

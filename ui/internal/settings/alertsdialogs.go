@@ -13,7 +13,12 @@ var channelOptions = []widgets.Option[string]{{Name: "ntfy", Value: console.Chan
 
 // editChannel opens the dialog for a channel, which is new if it has no name.
 func (t *alertsPage) editChannel(c console.Channel) {
-	f := t.newForm("Channel")
+	title := "Edit channel"
+	if c.Name == "" {
+		title = "Other channel"
+	}
+
+	f := t.newForm(title)
 	readName := f.addName(c.Name, "Such as phone", func(name string) bool {
 		return slices.ContainsFunc(t.resources.Channels, func(other console.Channel) bool { return other.Name == name })
 	})
@@ -58,7 +63,7 @@ func (t *alertsPage) editChannel(c console.Channel) {
 }
 
 func (t *alertsPage) addAddress() {
-	f := t.newForm("Allowed address")
+	f := t.newForm("Add address")
 	address, _ := f.addEntry("Address", "Such as 192.168.1.5:8123, or a URL")
 	f.change = func() (console.ResourceChange, error) {
 		return console.ResourceChange{Allow: []string{address.Text}}, nil
@@ -68,7 +73,12 @@ func (t *alertsPage) addAddress() {
 
 // editSecret opens the dialog for a secret, which is new if current is empty.
 func (t *alertsPage) editSecret(current string) {
-	f := t.newForm("Secret")
+	title := "Replace secret"
+	if current == "" {
+		title = "Add secret"
+	}
+
+	f := t.newForm(title)
 	readName := f.addName(current, "Such as home_assistant", func(name string) bool { return slices.Contains(t.resources.Secrets, name) })
 	value, _ := f.addEntry("Value", "")
 	value.Password = true
