@@ -10,7 +10,7 @@ import (
 const (
 	hintReplaced = "If you recreated the stream on purpose, reset the app's sync. Otherwise find the relay or backup that has the original stream."
 	hintAhead    = "Restore a newer backup if you have one. Otherwise the app decides what to resend."
-	hintDiverged = "Make the app read the stream again from the start. Data that only its device has is still on that device."
+	hintDiverged = "Make the app read the stream again from the start. If the app has entries that the relay lacks, it must send them again."
 	hintCopy     = "Stop any app that writes to the stream, then start the copy again. It resumes where it stopped."
 	hintMissing  = "No action needed if it was removed on purpose. Otherwise check the app's settings."
 	hintUnknown  = "Update Hearth for an explanation."

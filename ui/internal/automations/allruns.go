@@ -70,7 +70,7 @@ func newAllRuns(env *shell.Env, onDone func(error)) *allRuns {
 	})
 	detail = container.NewStack(empty, v.pane.Content)
 	v.runs = newRunList(env, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
-		state, color := runState(r, env.Now())
+		state, color := runStatus(r, env.Now())
 		return []string{
 			format.WithSpace(r.Space, r.Rule),
 			scopeName(r), attemptCount(r), state,

@@ -109,15 +109,6 @@ func shortTime(t, now time.Time) string {
 	}
 }
 
-// runState is like runStatus, but begins with "start" or "end" for the run of a state rule.
-func runState(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
-	label, color := runStatus(r, now)
-	if r.Active != nil {
-		label = format.StartOrEnd(*r.Active) + " " + label
-	}
-	return label, color
-}
-
 // runStatus returns a short status label and its color.
 func runStatus(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
 	if r.Held {

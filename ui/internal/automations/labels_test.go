@@ -41,7 +41,7 @@ func TestRunState(t *testing.T) {
 		{console.Run{Status: console.RunDeadLettered, Tried: 5, MaxAttempts: 3}, "dead letter", "5 of 5"},
 		{console.Run{Status: console.RunSucceeded, Tried: 1, MaxAttempts: 5}, "succeeded", "1"},
 	} {
-		if got, _ := runState(test.run, now); got != test.state || attemptCount(test.run) != test.tries {
+		if got, _ := runStatus(test.run, now); got != test.state || attemptCount(test.run) != test.tries {
 			t.Errorf("got %q, %q; want %q, %q", got, attemptCount(test.run), test.state, test.tries)
 		}
 	}

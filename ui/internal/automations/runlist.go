@@ -178,7 +178,7 @@ var runColumns = widgets.Columns{MinFlexWidth: 108, List: []widgets.Column{
 
 func runCells(env *shell.Env) func(console.Run) ([]string, []fyne.ThemeColorName) {
 	return func(r console.Run) ([]string, []fyne.ThemeColorName) {
-		state, color := runState(r, env.Now())
+		state, color := runStatus(r, env.Now())
 		return []string{
 			format.DateTime(r.CreatedAt),
 			scopeName(r), attemptCount(r), state,

@@ -183,7 +183,7 @@ func (p *runPane) refreshTimes() {
 		return
 	}
 	now := p.env.Now()
-	p.state.SetColored(runState(p.run, now))
+	p.state.SetColored(runStatus(p.run, now))
 	p.info.Set(runInfo(p.run, now))
 	p.showAttempts(now)
 }

@@ -139,7 +139,7 @@ func TestStateRuleShowsItsStartAndPendingEnd(t *testing.T) {
 	s.WaitFor("the run and the wait", func() bool { return len(d.runs.all) == 1 && d.rule.Streams[0].Pending })
 	uitest.WantText(t, v.rules.list, "pending")
 	uitest.WantText(t, d.content, "is pending until")
-	uitest.WantText(t, d.runs.body, "start waiting")
+	uitest.WantText(t, d.runs.body, "waiting")
 	d.pane.open(d.runs.all[0].RunRef)
 	s.Drain()
 	uitest.WantText(t, d.pane.Content, "the start of the condition")

@@ -224,7 +224,7 @@ func (f *form) saveFolder(path string) {
 }
 
 func (f *form) confirmIncremental() {
-	const text = "New backups share one copy of your files, in backup-blobs beside them, so copy or move the backup folder only as a whole. " +
+	const text = "New backups share one copy of your files, so copy or move the backup folder only as a whole. " +
 		"The first needs room for all files once more. Existing backups stay until the plan replaces them."
 	enable := widgets.PrimaryButton("Copy only new files", func() { f.save(console.BackupChange{BackupIncremental: new(true)}) })
 	widgets.ShowMessage(f.window, "Save space?", text, widgets.NewButton("Cancel", func() {}), enable)

@@ -115,7 +115,7 @@ func (p preview) verdict() string {
 		verdict = "Stored files in the backup from " + made + " are damaged. A restore keeps what is left of them, " +
 			"and everything else. Check the settings, devices and rules afterwards."
 	case len(p.LackingBlobs) > 0:
-		verdict = "The backup from " + made + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
+		verdict = "The backup from " + made + " is incomplete. If you copied it, copy its whole backup folder instead."
 	case len(p.Lacking) > 0:
 		verdict = "The backup from " + made + " is incomplete: it lacks " + nameList(p.Lacking) + "."
 	case p.UnreadBlobs:

@@ -71,7 +71,7 @@ func newShareTick(values console.Values) *tick {
 	if values.Share.Fixed() && !values.Share.Value {
 		note = format.OriginNote(values.Share.Origin)
 	}
-	return newTick("Let devices find it, and connect with keys and TLS", values.Share, note)
+	return newTick("Let the devices that I add connect", values.Share, note)
 }
 
 func newLoginTick(login console.Value[bool]) *tick {
