@@ -60,6 +60,8 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 		{console.Refusal{Code: "cursor_ahead", Position: 1<<64 - 1}, []string{"its data", "18,446,744,073,709,551,615", "at 0"}},
 		{console.Refusal{Code: "cursor_diverged", Stream: "notes", Position: 1_204}, []string{"notes", "1,204"}},
 		{console.Refusal{Code: "epoch_behind", Stream: "recipes", Epoch: 3}, []string{"recipes", "epoch 3"}},
+		{console.Refusal{Code: "epoch_behind", Message: "the batch is in epoch 1"}, []string{"epoch 1"}},
+		{console.Refusal{Code: "stream_replaced", Message: "now has identity 0123"}, []string{"identity 0123"}},
 		{console.Refusal{Code: "too_large", Limit: 16 << 20}, []string{"16 MiB"}},
 		{console.Refusal{Code: "quota_exceeded", Space: "notes", Limit: 5_000_000_000}, []string{"5.0 GB", "“notes”"}},
 		{console.Refusal{Code: "forbidden", Key: "a1b2c3d4", Message: "this key is read-only"}, []string{"write access"}},

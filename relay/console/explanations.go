@@ -163,7 +163,7 @@ var requestTemplates = []template{
 	{
 		code:  "stream_replaced",
 		title: "An app asked for {stream}, which was replaced.",
-		cause: "The stream was recreated under the same name since the app last synced. The refusal keeps the app from mixing the two.",
+		cause: "The stream was recreated under the same name since the app last synced. The refusal keeps the app from mixing the two.{reason}",
 		hint:  hintReplaced,
 	},
 	{
@@ -181,7 +181,7 @@ var requestTemplates = []template{
 	{
 		code:  "epoch_behind",
 		title: "An app is out of date.",
-		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. This app writes an older version, which they could misread. Nothing was stored.",
+		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. They could misread what this app writes, so nothing was stored.{reason}",
 		hint:  "Update the app on that device.",
 	},
 	{

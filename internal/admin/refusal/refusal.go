@@ -22,6 +22,9 @@ func Details(r console.Refusal, keys []console.Key, now time.Time) string {
 	if r.Path != "" {
 		parts = append(parts, r.Method+" "+r.Path)
 	}
+	if r.Space != "" && r.Space != "default" {
+		parts = append(parts, "space "+r.Space)
+	}
 	if r.Times > 1 {
 		parts = append(parts, humanize.Comma(int64(r.Times))+" times since "+formatStart(r.First.Local(), now.Local()))
 	}

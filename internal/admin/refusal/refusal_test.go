@@ -22,6 +22,7 @@ func TestDetails(t *testing.T) {
 		"192.0.2.8 · write to notes · PUT /x · 2 times since 2026-04-30 12:00": {
 			Client: "192.0.2.8", Action: console.ActionWrite, Stream: "notes", Method: "PUT", Path: "/x", Times: 2, First: now.AddDate(0, 0, -1),
 		},
+		"192.0.2.8 · GET /x · space work":                 {Client: "192.0.2.8", Space: "work", Method: "GET", Path: "/x"},
 		"192.0.2.7 (last used by laptop) · TLS handshake": {Client: "192.0.2.7", Code: "tls_failed"},
 		"127.0.0.1 · pairing":                             {Client: "127.0.0.1", Code: "pairing_unfinished"},
 		"key e (::1) · use the relay":                     {Client: "::1", Key: "e"},

@@ -112,6 +112,13 @@ func plainText(r console.Refusal, env *shell.Env) string {
 
 	e := explain(r)
 	lines := []string{heading + "  " + e.Title, refusal.Details(r, env.Keys, env.Now()), e.What, adviceLabel + e.Todo}
+	if message := refusal.ForOwner(r.Message); !strings.Contains(e.What, strings.TrimRight(message, ".")) {
+		lines = append(lines, "Message: "+message)
+	}
+	if r.Key != "" {
+		lines = append(lines, "Key ID: "+r.Key)
+	}
+
 	for i, line := range lines {
 		lines[i] = escape.TerminalLine(line)
 	}

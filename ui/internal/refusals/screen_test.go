@@ -22,6 +22,7 @@ import (
 	"hearth/internal/connect/pairing"
 	"hearth/relay/client"
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -169,6 +170,41 @@ The request did not follow the protocol. Nothing was stored. Reason: one\ntwo\u0
 What to do: Update the app. If it is up to date, report this to its developer.`
 	if diff := cmp.Diff(want, fyne.CurrentApp().Clipboard().Content()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestRefusalShowsWhatTheAppSent(t *testing.T) {
+	s := newFixture(t)
+	key := s.AddKey("laptop")
+	s.Key = key.Secret
+	refuse := func(b protocol.Batch) (copied string) {
+		b.Entries = protocol.NewEntries([]byte("milk"))
+		s.Post("notes", b.Append(nil))
+		s.Reload()
+		uitest.TapText(t, s.View.rows[0].content, "Copy")
+		return fyne.CurrentApp().Clipboard().Content()
+	}
+	want := func(copied string, parts ...string) {
+		t.Helper()
+		uitest.WantText(t, s.View.rows[0].content, parts...)
+		for _, part := range append(parts, "Key ID: "+key.ID) {
+			if !strings.Contains(copied, part) {
+				t.Errorf("copied %q, want %q in it", copied, part)
+			}
+		}
+	}
+	s.Post("notes", protocol.Batch{Epoch: 7, Entries: protocol.NewEntries([]byte("tea"))}.Append(nil))
+	stream, err := s.Env.Console.Stream(t.Context(), console.StreamRef{Space: format.DefaultSpace, Name: "notes"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	want(refuse(protocol.Batch{Epoch: 5}), "epoch 5", "epoch 7")
+	other := protocol.Identity{1, 2, 3}
+	want(refuse(protocol.Batch{Epoch: 7, Stream: &other}), stream.Identity)
+
+	if got := refuse(protocol.Batch{Epoch: 7, First: new(uint64(40))}); !strings.Contains(got, "Message: "+s.View.All[0].Message) {
+		t.Errorf("copied %q, want the message %q in it", got, s.View.All[0].Message)
 	}
 }
 
