@@ -38,7 +38,7 @@ started+=($!)
 display -size 1x1 -window root 'xc:#dfe3e8' || true # it paints the background, and exits with 1
 sleep 3
 
-echo '{"name": "Hearth on Desktop", "share": true}' >"$HOME/settings.json"
+echo '{"name": "Desktop", "share": true}' >"$HOME/settings.json"
 "$hearth" --minimized --data "$HOME" 2>/dev/null &
 started+=($!)
 sleep 5

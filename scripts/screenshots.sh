@@ -129,7 +129,7 @@ shot() {
 
 # open_window starts the program on $data and waits for its window and its relay.
 open_window() {
-	FYNE_THEME=$theme "$hearth" --data "$data" --share --name "Hearth on Desktop" 2>"$scratch/log" &
+	FYNE_THEME=$theme "$hearth" --data "$data" --share --name "Desktop" 2>"$scratch/log" &
 	program=$!
 	started+=("$program")
 	window=$(xdotool search --sync --onlyvisible --name '^Hearth$' | head -1)

@@ -207,16 +207,12 @@ func checkTheme(theme console.Theme) error {
 	}
 }
 
-// NamePrefix precedes the host name in the default name of a relay.
-const NamePrefix = "Hearth on "
-
-// defaultName derives the relay name from the host name.
+// defaultName returns the host name without its domain.
 func defaultName() string {
 	host, err := os.Hostname()
 	host, _, _ = strings.Cut(host, ".")
-	name := NamePrefix + host
-	if err != nil || host == "" || checkName(name) != nil {
+	if err != nil || host == "" || checkName(host) != nil {
 		return "Hearth"
 	}
-	return name
+	return host
 }

@@ -66,7 +66,7 @@ func TestBrowsingGuide(t *testing.T) {
 	r := newReader(t, network, "relay/browsing.md")
 	house := housetest.House{Seed: 1, End: time.Now(), Span: 7 * housetest.Day, Rules: true}
 	r.check(house.Store(t.Context(), r.Folder))
-	r.open("--name", "Hearth on Desktop")
+	r.open("--name", "Desktop")
 	r.waitForText("Last backup")
 	r.Run(0, "", "backup", "--every", "1d", apptest.OtherDisk(t))
 
@@ -83,7 +83,7 @@ func TestBrowsingGuide(t *testing.T) {
 	r.press("Escape")
 
 	r.stop()
-	r.open("--name", "Hearth on Desktop")
+	r.open("--name", "Desktop")
 	r.waitForText("26 types")
 	r.waitForNoText("searching")
 	r.waitForNoText("chart at")

@@ -8,13 +8,11 @@ import (
 	"hearth/app/internal/remote"
 )
 
-func TestRelayComputerUsesItsHostName(t *testing.T) {
+func TestRelayComputerUsesTheRelaysName(t *testing.T) {
 	data := t.TempDir()
 	apptest.LockFolder(t, data)
-	for relay, want := range map[string]string{"Hearth on desktop": "desktop", "Shelf": "Shelf"} {
-		check(t, remote.RunFile{Name: relay}.Write(data))
-		if got := folderrelay.DeviceName(data)(); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
+	check(t, remote.RunFile{Name: "Shelf"}.Write(data))
+	if got := folderrelay.DeviceName(data)(); got != "Shelf" {
+		t.Errorf("got %q, want Shelf", got)
 	}
 }

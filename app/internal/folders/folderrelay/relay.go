@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
@@ -134,12 +133,12 @@ func (f finder) ForFolder(state string) (client.Relay, error) {
 }
 
 // DeviceName returns an [foldersync.Options.Computer] for the name that the relay on a data folder has in
-// its settings, without [config.NamePrefix], or that the linked relay has for this device.
+// its settings, or that the linked relay has for this device.
 func DeviceName(data string) func() string {
 	return func() string {
 		run, _ := remote.ReadRunFile(data) // only a label
 		if run != nil && !run.Link {
-			return strings.TrimPrefix(run.Name, config.NamePrefix)
+			return run.Name
 		}
 		credentials, _ := link.Load(data)
 		return credentials.Name
