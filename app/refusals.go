@@ -66,7 +66,7 @@ type refusalJSON struct {
 	Details string    `json:"details"`
 }
 
-func newRefusalJSON(r console.Refusal, keys []console.Key) refusalJSON {
+func newRefusalJSON(r console.Refusal, keys []console.Key, relay string) refusalJSON {
 	e := console.Explain(r)
 	return refusalJSON{
 		Code: r.Code, Status: r.Status, Message: r.Message,
@@ -74,7 +74,7 @@ func newRefusalJSON(r console.Refusal, keys []console.Key) refusalJSON {
 		Address: r.Client, Device: refusal.Name(r.Key, keys), Key: r.Key, Hook: r.Hook,
 		Method: r.Method, Path: r.Path, Space: r.Space, Stream: r.Stream,
 		First: r.First, Last: r.Last, Times: r.Times,
-		Details: refusal.Details(r, keys, time.Now()),
+		Details: refusal.Details(r, keys, relay, time.Now()),
 	}
 }
 
@@ -98,11 +98,12 @@ func listRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
 	if err != nil {
 		return nil, err
 	}
-	keys, _ := o.Keys(ctx) // a failing database costs only the names
+	keys, _ := o.Keys(ctx)       // a failing database costs only the names
+	values, _ := o.Settings(ctx) // a stopped relay has none
 
 	list := make([]refusalJSON, len(refusals))
 	for i, r := range refusals {
-		list[i] = newRefusalJSON(r, keys)
+		list[i] = newRefusalJSON(r, keys, values.Name.Value)
 	}
 	return list, nil
 }

@@ -203,6 +203,7 @@ func (v *mainWindow) showOverview(o console.Overview) {
 	}
 	v.facts.Overview = o
 	v.reachable = true
+	v.env.RelayName = o.Name
 	v.env.Started = o.Started
 	v.env.Open = o.Open
 	v.overview.SampleDisk(o)

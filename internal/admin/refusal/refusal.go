@@ -14,8 +14,8 @@ import (
 )
 
 // Details returns a line with the device, the request and the repeats of r.
-func Details(r console.Refusal, keys []console.Key, now time.Time) string {
-	parts := []string{Device(r, keys)}
+func Details(r console.Refusal, keys []console.Key, relay string, now time.Time) string {
+	parts := []string{Device(r, keys, relay)}
 	if r.Path == "" || r.Stream != "" && r.Action != console.ActionOther {
 		parts = append(parts, doing(r))
 	}
@@ -32,10 +32,16 @@ func Details(r console.Refusal, keys []console.Key, now time.Time) string {
 }
 
 // Device returns the name and the address of the client. A client without a key may be any app
-// at its address, so Device then names the device that was last seen there.
-func Device(r console.Refusal, keys []console.Key) string {
+// at its address, so Device then names the device that was last seen there. A client on loopback
+// gets the name of the relay, which may be empty.
+func Device(r console.Refusal, keys []console.Key, relay string) string {
 	if r.Key != "" {
 		return Name(r.Key, keys) + " (" + r.Client + ")"
+	}
+
+	addr, err := netip.ParseAddr(r.Client)
+	if addr.IsLoopback() && relay != "" {
+		return relay + " (" + r.Client + ")"
 	}
 
 	var last console.Key
@@ -45,7 +51,6 @@ func Device(r console.Refusal, keys []console.Key) string {
 		}
 	}
 
-	addr, err := netip.ParseAddr(r.Client)
 	if last.ID == "" || err != nil || addr.IsLoopback() {
 		return r.Client
 	}

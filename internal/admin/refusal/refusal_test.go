@@ -24,11 +24,11 @@ func TestDetails(t *testing.T) {
 		},
 		"192.0.2.8 · GET /x · space work":                 {Client: "192.0.2.8", Space: "work", Method: "GET", Path: "/x"},
 		"192.0.2.7 (last used by laptop) · TLS handshake": {Client: "192.0.2.7", Code: "tls_failed"},
-		"127.0.0.1 · pairing":                             {Client: "127.0.0.1", Code: "pairing_unfinished"},
+		"study (127.0.0.1) · pairing":                     {Client: "127.0.0.1", Code: "pairing_unfinished"},
 		"key e (::1) · use the relay":                     {Client: "::1", Key: "e"},
 		" · use the relay":                                {},
 	} {
-		if got := Details(r, keys, now); got != want {
+		if got := Details(r, keys, "study", now); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -111,7 +111,7 @@ func plainText(r console.Refusal, env *shell.Env) string {
 	}
 
 	e := explain(r)
-	lines := []string{heading + "  " + e.Title, refusal.Details(r, env.Keys, env.Now()), e.What, adviceLabel + e.Todo}
+	lines := []string{heading + "  " + e.Title, refusal.Details(r, env.Keys, env.RelayName, env.Now()), e.What, adviceLabel + e.Todo}
 	if message := refusal.ForOwner(r.Message); !strings.Contains(e.What, strings.TrimRight(message, ".")) {
 		lines = append(lines, "Message: "+message)
 	}
@@ -127,7 +127,7 @@ func plainText(r console.Refusal, env *shell.Env) string {
 
 // requestSummary formats the time and the details of a refusal.
 func requestSummary(r console.Refusal, env *shell.Env) string {
-	return format.Ago(r.Last, env.Now()) + " · " + refusal.Details(r, env.Keys, env.Now())
+	return format.Ago(r.Last, env.Now()) + " · " + refusal.Details(r, env.Keys, env.RelayName, env.Now())
 }
 
 // remedy returns a label and link if the window has a place to resolve the refusal.

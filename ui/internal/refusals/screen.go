@@ -143,7 +143,7 @@ func (v *Screen) markSeen() {
 func (v *Screen) applyFilter() {
 	v.shown = v.shown[:0]
 	for _, r := range v.All {
-		if v.filter.matches(r, refusal.Device(r, v.env.Keys)) {
+		if v.filter.matches(r, refusal.Device(r, v.env.Keys, v.env.RelayName)) {
 			v.shown = append(v.shown, r)
 		}
 	}

@@ -102,6 +102,9 @@ type Env struct {
 	// State is saved with SaveState.
 	State *State
 
+	// RelayName names the relay and its computer, as of the last reload. UI thread only.
+	RelayName string
+
 	// Started is when the relay started, as of the last reload. UI thread only.
 	Started time.Time
 
