@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
+	"hearth/internal/admin"
 	"hearth/internal/admin/problem"
 	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
@@ -34,6 +35,20 @@ func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
 	o.URLs = slices.Clone(srv.run.URLs)
 	o.Notices = append(o.Notices, srv.notices()...)
 	return o, err
+}
+
+// Fetches gives the clients without a key the name of this computer, unless open access admits others too.
+func (srv *Server) Fetches(ctx context.Context, stream admin.StreamName) ([]admin.Fetch, error) {
+	list, err := srv.Service.Fetches(ctx, stream)
+
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	for i, f := range list {
+		if f.KeyID == "" && !srv.run.Open {
+			list[i].Device = srv.run.Name
+		}
+	}
+	return list, err
 }
 
 var _ problem.MassChangeLister = (*Server)(nil)

@@ -20,9 +20,11 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/discovery"
+	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 )
 
 // A port change moves the listener and updates the settings and the run file.
@@ -168,6 +170,32 @@ func TestChangeName(t *testing.T) {
 			t.Errorf("%q: got %q, want an error", name, summary)
 		}
 		wantUnchanged(t, srv, before)
+	}
+}
+
+func TestLocalReaderHasTheRelaysName(t *testing.T) {
+	t.Parallel()
+	srv := startServer(t, config.File{Name: new("study")})
+	url := readRun(t, srv).URL + "/v1/streams/notes/entries"
+	batch := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte("milk"))}
+	response, err := http.Post(url, protocol.MediaType, bytes.NewReader(batch.Append(nil)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	response.Body.Close()
+	response, err = http.Get(url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	response.Body.Close()
+
+	var fetches []admin.Fetch
+	apptest.Eventually(t, "the relay has noted the fetch", func() bool {
+		fetches, err = srv.Fetches(t.Context(), admin.StreamName{})
+		return err == nil && len(fetches) == 1
+	})
+	if got := fetches[0].Reader(); got != "study" {
+		t.Errorf("the reader is %q, want study", got)
 	}
 }
 
