@@ -31,11 +31,12 @@ func (e *NotFoundError) Error() string {
 // ReplacedError reports that the name now belongs to a stream with another identity.
 type ReplacedError struct {
 	Ref
-	Now protocol.Identity
+	Sent protocol.Identity // the identity in the request
+	Now  protocol.Identity
 }
 
 func (e *ReplacedError) Error() string {
-	return fmt.Sprintf("stream %q was replaced and now has identity %s: read it from the start", e.Name, e.Now)
+	return fmt.Sprintf("stream %q was replaced and now has identity %s instead of %s: read it from the start", e.Name, e.Now, e.Sent)
 }
 
 // AheadError reports that a cursor is past the stream's head.

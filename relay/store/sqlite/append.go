@@ -148,7 +148,7 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 	case s.kind != store.Entries:
 		return nil, dedupNew, &store.WrongKindError{Ref: a.Ref, Kind: s.kind}
 	case b.Stream != nil && *b.Stream != s.id:
-		return nil, dedupNew, &store.ReplacedError{Ref: a.Ref, Now: s.id}
+		return nil, dedupNew, &store.ReplacedError{Ref: a.Ref, Sent: *b.Stream, Now: s.id}
 	}
 
 	if a.keyed {

@@ -80,7 +80,7 @@ func (r *Reader) selectBlobs(ctx context.Context, s blobstore.Stream, condition 
 func checkBlobStream(s blobstore.Stream, identity protocol.Identity, kind store.Kind) error {
 	switch {
 	case identity != s.Identity:
-		return &store.ReplacedError{Ref: s.Ref, Now: identity}
+		return &store.ReplacedError{Ref: s.Ref, Sent: s.Identity, Now: identity}
 	case kind != store.Entries:
 		return &store.WrongKindError{Ref: s.Ref, Kind: kind}
 	}

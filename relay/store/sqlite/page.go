@@ -95,7 +95,7 @@ func checkCursor(s streamRow, req store.Read) error {
 	case after == nil:
 		return nil
 	case after.Stream != s.Identity:
-		return &store.ReplacedError{Ref: s.Ref, Now: s.Identity}
+		return &store.ReplacedError{Ref: s.Ref, Sent: after.Stream, Now: s.Identity}
 	case after.Seq > s.Head:
 		return &store.AheadError{Ref: s.Ref, Seq: after.Seq, Head: s.Head}
 	case after.Seq == s.Head && after.Link != s.Link,

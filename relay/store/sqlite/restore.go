@@ -179,7 +179,7 @@ func (r *restoreOp) checkHead(s *txStream) error {
 	case s.kind != r.Kind:
 		return &store.WrongKindError{Ref: r.Ref, Kind: s.kind}
 	case s.id != r.Identity:
-		return &store.ReplacedError{Ref: r.Ref, Now: s.id}
+		return &store.ReplacedError{Ref: r.Ref, Sent: r.Identity, Now: s.id}
 	case r.After == nil:
 		return &store.OutOfPlaceError{Ref: r.Ref, First: 1, Head: s.head}
 	case s.head != r.After.Seq || s.link != r.After.Link:

@@ -49,7 +49,7 @@ func testIdentity(t *testing.T, open Open) {
 
 	id := s.write(t, ref, batch(1, "a")).Stream
 	_, err = s.tryWrite(t, ref, withID)
-	wantError(t, err, &store.ReplacedError{Ref: ref, Now: id})
+	wantError(t, err, &store.ReplacedError{Ref: ref, Sent: *withID.Stream, Now: id})
 	withID.Stream = &id
 	s.write(t, ref, withID)
 	equal(t, "entries", []string{"a", "a"}, texts(s.readAll(t, ref, noLimit)))

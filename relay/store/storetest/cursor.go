@@ -41,7 +41,7 @@ func testCursor(t *testing.T, open Open) {
 		return entries[seq-1].Link
 	}
 	other := protocol.Identity{1}
-	replaced := func(t *testing.T, err error) { wantError(t, err, &store.ReplacedError{Ref: ref, Now: id}) }
+	replaced := func(t *testing.T, err error) { wantError(t, err, &store.ReplacedError{Ref: ref, Sent: other, Now: id}) }
 	diverged := func(seq uint64) func(*testing.T, error) {
 		return func(t *testing.T, err error) { wantError(t, err, &store.DivergedError{Ref: ref, Seq: seq}) }
 	}

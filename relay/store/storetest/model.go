@@ -79,7 +79,7 @@ func (m model) append(a store.Append, generated protocol.Identity) (store.Writte
 	case s.kind != store.Entries:
 		return store.Written{}, &store.WrongKindError{Ref: a.Ref, Kind: s.kind}
 	case b.Stream != nil && *b.Stream != s.id:
-		return store.Written{}, &store.ReplacedError{Ref: a.Ref, Now: s.id}
+		return store.Written{}, &store.ReplacedError{Ref: a.Ref, Sent: *b.Stream, Now: s.id}
 	case repeat >= 0:
 		first := s.batches[repeat].first
 		return store.Written{
@@ -167,7 +167,7 @@ func (m model) page(r store.Read) ([]protocol.Entry, error) {
 	if c := r.After; c != nil {
 		switch {
 		case c.Stream != s.id:
-			return nil, &store.ReplacedError{Ref: r.Ref, Now: s.id}
+			return nil, &store.ReplacedError{Ref: r.Ref, Sent: c.Stream, Now: s.id}
 		case c.Seq > s.head():
 			return nil, &store.AheadError{Ref: r.Ref, Seq: c.Seq, Head: s.head()}
 		case c.Link != s.link(c.Seq):

@@ -144,7 +144,7 @@ func testRestoreRefused(t *testing.T, open Open) {
 	restore.After = nil
 	other := to.write(t, want.Ref, batch(0, "another one"))
 	before := to.stream(t, want.Ref)
-	wantError(t, to.Restore(t.Context(), restore), &store.ReplacedError{Ref: want.Ref, Now: other.Stream})
+	wantError(t, to.Restore(t.Context(), restore), &store.ReplacedError{Ref: want.Ref, Sent: want.Identity, Now: other.Stream})
 
 	restore.Kind = store.Events
 	wantError(t, to.Restore(t.Context(), restore), &store.WrongKindError{Ref: want.Ref, Kind: store.Entries})

@@ -201,7 +201,7 @@ func TestRefusalShowsWhatTheAppSent(t *testing.T) {
 
 	want(refuse(protocol.Batch{Epoch: 5}), "epoch 5", "epoch 7")
 	other := protocol.Identity{1, 2, 3}
-	want(refuse(protocol.Batch{Epoch: 7, Stream: &other}), stream.Identity)
+	want(refuse(protocol.Batch{Epoch: 7, Stream: &other}), stream.Identity, other.String())
 
 	if got := refuse(protocol.Batch{Epoch: 7, First: new(uint64(40))}); !strings.Contains(got, "Message: "+s.View.All[0].Message) {
 		t.Errorf("copied %q, want the message %q in it", got, s.View.All[0].Message)
