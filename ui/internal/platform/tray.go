@@ -81,6 +81,7 @@ func ReserveTray(a fyne.App, w fyne.Window, quit func()) {
 		item.IsQuit = true
 		desk.SetSystemTrayIcon(statusError.icon())
 		desk.SetSystemTrayMenu(fyne.NewMenu("Hearth", item))
+		keepTrayIcon()
 		setTrayTooltip(trayState{status: statusError}.tooltip())
 		if TrayClickShowsWindow {
 			desk.SetSystemTrayWindow(w)
@@ -94,6 +95,7 @@ func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 	desk.SetSystemTrayIcon(t.state.iconStatus().icon())
 	t.menu = fyne.NewMenu("Hearth", t.items()...)
 	desk.SetSystemTrayMenu(t.menu)
+	keepTrayIcon()
 	t.setTooltip(t.state.tooltip())
 	return t
 }
