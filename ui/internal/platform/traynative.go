@@ -2,7 +2,11 @@
 
 package platform
 
-import "fyne.io/systray"
+import (
+	"runtime"
+
+	"fyne.io/systray"
+)
 
 // setTrayTooltip sets the icon's tooltip. Call it after the first menu, which creates the icon on Windows.
-func setTrayTooltip(text string) { systray.SetTooltip(text) }
+func setTrayTooltip(text string) { systray.SetTooltip(keepAmpersands(runtime.GOOS, text)) }

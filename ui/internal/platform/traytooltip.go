@@ -32,3 +32,12 @@ func (s trayState) tooltip() string {
 	}
 	return "Hearth" + status
 }
+
+// keepAmpersands returns a tooltip of the same length whose ampersands stay visible. Windows 10 drops
+// a plain ampersand, and Windows 11 shows the escape that Windows 10 needs.
+func keepAmpersands(goos, text string) string {
+	if goos != "windows" {
+		return text
+	}
+	return strings.ReplaceAll(text, "&", "＆")
+}

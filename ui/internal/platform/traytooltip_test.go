@@ -48,3 +48,11 @@ func TestTooltipWithUntrustedName(t *testing.T) {
 		}
 	}
 }
+
+func TestTooltipKeepsAmpersands(t *testing.T) {
+	for goos, want := range map[string]string{"windows": "R＆D ＆＆", "linux": "R&D &&"} {
+		if got := keepAmpersands(goos, "R&D &&"); got != want {
+			t.Errorf("%s: got %q, want %q", goos, got, want)
+		}
+	}
+}
