@@ -17,6 +17,7 @@ var (
 	setWindowLongPtr = user32.NewProc("SetWindowLongPtrW")
 	defWindowProc    = user32.NewProc("DefWindowProcW")
 	getMessage       = user32.NewProc("GetMessageW")
+	setDPIAwareness  = user32.NewProc("SetProcessDpiAwarenessContext")
 )
 
 // replaceProcess starts program as the successor of this process, which should then exit.
@@ -34,6 +35,12 @@ func replaceProcess(program string, env []string) error {
 // Only a window gets these messages. It has a thread of its own, so that it works without the toolkit.
 func closeAtLogoff(quit func()) (closed func()) {
 	const endSession, windowProcIndex = 0x0016, ^uintptr(3) // WM_ENDSESSION, GWLP_WNDPROC
+
+	// A process must choose its DPI awareness before its first window. GLFW makes the same choice later.
+	const perMonitorV2 = ^uintptr(3)   // DPI_AWARENESS_CONTEXT_PER_MONITOR_AWARE_V2
+	if setDPIAwareness.Find() == nil { // since Windows 10, version 1703
+		_, _, _ = setDPIAwareness.Call(perMonitorV2) // fails if the user has overridden the choice
+	}
 
 	done := make(chan struct{})
 	handle := windows.NewCallback(func(window, message, confirmed, reason uintptr) uintptr {
