@@ -116,6 +116,7 @@ func (p *program) run(ctx context.Context, cancel func(), mayHide bool, fill fun
 	w.SetOnClosed(widgets.Guard(cancel))
 	p.window = w
 	p.viewport = newViewport(w)
+	p.viewport.do = p.runner.Do
 
 	defer p.runner.Throttle.Start()()
 	widgets.SetErrorWindow(w)
@@ -167,7 +168,6 @@ func (p *program) attach(c console.Console, values console.Values, o Options) *m
 		p.runner.Go(modes.watchFolders)
 	}
 	p.runner.Go(func(ctx context.Context) { modes.desktop.watchTray(ctx, p.runner.Do) })
-	p.runner.Go(func(ctx context.Context) { modes.desktop.watchMonitors(ctx, p.runner.Do) })
 	p.runner.Go(func(ctx context.Context) { p.failure = handleEvents(ctx, o, modes.desktop, p.runner.Do) })
 	return modes
 }
@@ -202,6 +202,7 @@ func newApp(version string, th fyne.Theme) fyne.App {
 	app.SetMetadata(fyne.AppMetadata{ID: appID, Name: "Hearth", Version: version, Icon: style.AppIcon})
 	a := app.NewWithID(appID)
 	a.Settings().SetTheme(th)
+	style.CountChanges(a.Settings())
 	a.SetIcon(style.AppIcon)
 	return a
 }

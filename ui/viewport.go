@@ -1,30 +1,25 @@
 package ui
 
 import (
-	"context"
 	"fmt"
 	"image"
 	"log/slog"
 	"math"
 	"runtime"
 	"slices"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/base/wake"
 	"hearth/ui/internal/platform"
 )
-
-// monitorPoll is the time between two checks of the monitors. GLFW reports no change of a resolution or a panel.
-const monitorPoll = 3 * time.Second
 
 // viewport shows the window, and keeps it within its monitor's work area at the chosen text size.
 // Use it on the UI thread.
 type viewport struct {
 	window   fyne.Window
-	textSize int // in percent
+	do       func(func()) // runs a function on the UI thread while the app runs
+	textSize int          // in percent
 
 	probed  bool
 	failure error // why the window cannot open; it lasts, because Fyne's own window for the tray has failed too
@@ -36,7 +31,7 @@ type viewport struct {
 }
 
 func newViewport(w fyne.Window) *viewport {
-	return &viewport{window: w, textSize: defaultTextSize, onFit: func() {}}
+	return &viewport{window: w, textSize: defaultTextSize, do: func(func()) {}, onFit: func() {}}
 }
 
 // probe returns an error with advice if the window cannot open.
@@ -84,8 +79,9 @@ func (v *viewport) show() error {
 	v.placed = true
 	v.place()
 	v.window.Show()
-	platform.RepaintAfterResize(v.window)
+	platform.Watch(v.window, v.do, v.followMonitor)
 	v.fit()
+	go v.do(v.fit) // before Fyne runs, it cannot change the scale, and the window manager may not have drawn the frame
 	return nil
 }
 
@@ -176,23 +172,5 @@ func (v *viewport) followMonitor() {
 	wasDragged := slices.Contains(monitors, v.monitor) && m.Fit(p).Size() == p.Content.Size()
 	if m != v.monitor && !wasDragged {
 		v.fit()
-	}
-}
-
-// watchMonitors keeps a visible window on its monitor until ctx is done.
-func (di *desktopIntegration) watchMonitors(ctx context.Context, do func(func())) {
-	// Before Fyne runs, it cannot change the scale, and the window manager may not have drawn the frame.
-	check := di.viewport.fit
-	for {
-		if !di.hidden.Load() {
-			do(check)
-		}
-		check = di.viewport.followMonitor
-
-		select {
-		case <-ctx.Done():
-			return
-		case <-wake.Aligned(monitorPoll):
-		}
 	}
 }

@@ -154,3 +154,23 @@ func TestStartWithoutMonitor(t *testing.T) {
 		})
 	}
 }
+
+// The window follows a smaller resolution, and survives a monitor that goes off.
+func TestMonitorChanges(t *testing.T) {
+	needTools(t, "xrandr")
+	p := newGUISession(t, `{"port": 0}`)
+	p.saveState(t, "")
+	p.start(t)
+	p.wantScale(t, 100, screenWidth, screenHeight)
+
+	size := fmt.Sprintf("%dx%d", screenWidth, screenHeight)
+	for range 20 {
+		p.desktop.run(t, "xrandr", "--output", "screen", "--off", "--fb", size)
+		p.desktop.run(t, "xrandr", "--output", "screen", "--mode", size)
+	}
+
+	p.desktop.run(t, "xrandr", "--newmode", "small", "60", "1024", "1030", "1040", "1050", "700", "710", "720", "730")
+	p.desktop.run(t, "xrandr", "--addmode", "screen", "small")
+	p.desktop.run(t, "xrandr", "--output", "screen", "--mode", "small", "--fb", size)
+	p.wantScale(t, 100, 1024, 700)
+}

@@ -85,3 +85,29 @@ func MonitorOf(monitors []Monitor, r image.Rectangle) Monitor {
 	}
 	return best
 }
+
+// withoutPanels removes the panels from whole monitors. X11 has one work area for all monitors, so a panel on
+// a small monitor also cuts a large one. Each side of that area counts only for the monitors that it cuts least.
+func withoutPanels(whole []Monitor, shared image.Rectangle) (monitors []Monitor) {
+	cuts := func(r image.Rectangle) [4]int {
+		return [4]int{shared.Min.X - r.Min.X, shared.Min.Y - r.Min.Y, r.Max.X - shared.Max.X, r.Max.Y - shared.Max.Y}
+	}
+
+	for _, m := range whole {
+		own := cuts(m.WorkArea)
+		for _, other := range whole {
+			for side, cut := range cuts(other.WorkArea) {
+				if own[side] < 0 || 0 <= cut && cut < own[side] {
+					own[side] = 0
+				}
+			}
+		}
+
+		area := image.Rectangle{Min: m.WorkArea.Min.Add(image.Pt(own[0], own[1])), Max: m.WorkArea.Max.Sub(image.Pt(own[2], own[3]))}
+		if !area.Empty() { // otherwise shared is missing or outdated
+			m.WorkArea = area
+		}
+		monitors = append(monitors, m)
+	}
+	return monitors
+}

@@ -4,8 +4,10 @@ package platform
 
 import (
 	"image"
+	"math"
 	"runtime"
 	"strings"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"github.com/go-gl/glfw/v3.4/glfw"
@@ -13,26 +15,77 @@ import (
 
 // Monitors returns the active monitors, the primary one first. A laptop with a closed lid has none.
 func Monitors() (monitors []Monitor) {
+	isX11 := glfw.GetPlatform() == glfw.PlatformX11
 	for _, native := range glfw.GetMonitors() {
-		x, y, width, height := native.GetWorkarea()
 		mode := native.GetVideoMode()
-		if mode == nil || width <= 0 || height <= 0 { // it has just been disconnected
+		if mode == nil { // it has just been disconnected
 			continue
 		}
 
-		m := Monitor{WorkArea: image.Rect(x, y, x+width, y+height), Scale: 1}
+		m := Monitor{Scale: 1} // on macOS and Wayland, the compositor scales the window
 		contentScale, _ := native.GetContentScale()
-		switch glfw.GetPlatform() {
-		case glfw.PlatformWin32:
+		if runtime.GOOS == "windows" {
 			m.Scale = contentScale
-		case glfw.PlatformX11:
+		}
+
+		if isX11 { // GetWorkarea would crash if the monitor has been switched off meanwhile
+			m.WorkArea = image.Rect(0, 0, mode.Width, mode.Height).Add(image.Pt(native.GetPos()))
 			m.Scale = physicalScale(native, mode.Width)
 			m.Desktop = contentScale
-		default: // the compositor scales the window
+		} else {
+			x, y, width, height := native.GetWorkarea()
+			m.WorkArea = image.Rect(x, y, x+width, y+height)
 		}
-		monitors = append(monitors, m)
+		if !m.WorkArea.Empty() {
+			monitors = append(monitors, m)
+		}
+	}
+
+	if isX11 {
+		return withoutPanels(monitors, sharedWorkArea())
 	}
 	return monitors
+}
+
+// Watch calls changed through do whenever the visible w has come to rest after a move, a resize or a change
+// of the monitors. GLFW does not report a new resolution, but that moves or exposes the window.
+//
+// Watch also repaints w after a resize. Fyne paints before the window manager has applied the size, and not again.
+func Watch(w fyne.Window, do func(func()), changed func()) {
+	const restDelay, repaintDelay = 500 * time.Millisecond, 100 * time.Millisecond
+
+	newTimer := func(f func()) *time.Timer {
+		return time.AfterFunc(math.MaxInt64, func() { do(f) })
+	}
+
+	withView(w, func(view *glfw.Window) {
+		repaint := newTimer(func() { w.Canvas().Refresh(w.Content()) })
+		rest := newTimer(func() {
+			if view.GetAttrib(glfw.Visible) == glfw.True {
+				changed()
+			}
+		})
+		glfw.SetMonitorCallback(func(*glfw.Monitor, glfw.PeripheralEvent) { rest.Reset(restDelay) })
+
+		var resized glfw.SizeCallback
+		resized = view.SetSizeCallback(func(view *glfw.Window, width, height int) {
+			resized(view, width, height)
+			repaint.Reset(repaintDelay)
+			rest.Reset(restDelay)
+		})
+
+		var moved glfw.PosCallback
+		moved = view.SetPosCallback(func(view *glfw.Window, x, y int) {
+			moved(view, x, y)
+			rest.Reset(restDelay)
+		})
+
+		var exposed glfw.RefreshCallback
+		exposed = view.SetRefreshCallback(func(view *glfw.Window) {
+			exposed(view)
+			rest.Reset(restDelay)
+		})
+	})
 }
 
 // physicalScale returns the scale that Fyne derives from a monitor's pixel density on X11.

@@ -51,6 +51,24 @@ func TestMonitorOf(t *testing.T) {
 	}
 }
 
+func TestPanelCutsOnlyItsMonitor(t *testing.T) {
+	small, large := image.Rect(0, 0, 1366, 768), image.Rect(1366, 0, 3926, 1440)
+	for name, test := range map[string]struct{ shared, small, large image.Rectangle }{
+		"no window manager":    {image.Rectangle{}, small, large},
+		"no panel":             {image.Rect(0, 0, 3926, 1440), small, large},
+		"only the common rows": {image.Rect(0, 0, 3926, 768), small, large},
+		"below the small one":  {image.Rect(0, 0, 3926, 738), image.Rect(0, 0, 1366, 738), large},
+		"below the large one":  {image.Rect(0, 0, 3926, 1400), small, image.Rect(1366, 0, 3926, 1400)},
+		"between the two":      {image.Rect(1416, 0, 3926, 1440), small, image.Rect(1416, 0, 3926, 1440)},
+		"above both":           {image.Rect(0, 30, 3926, 1440), image.Rect(0, 30, 1366, 768), image.Rect(1366, 30, 3926, 1440)},
+	} {
+		got := withoutPanels([]Monitor{{WorkArea: small}, {WorkArea: large}}, test.shared)
+		if got[0].WorkArea != test.small || got[1].WorkArea != test.large {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
 // startWith pretends that the process has started with a value of FYNE_SCALE.
 func startWith(t *testing.T, scale string) {
 	before := userVariables

@@ -28,5 +28,5 @@ func ProbeOpenGL() error { return nil }
 // CreateHidden does nothing, because Fyne's test driver has no native window.
 func CreateHidden(fyne.Window) {}
 
-// RepaintAfterResize does nothing, because Fyne's test driver has no native window.
-func RepaintAfterResize(fyne.Window) {}
+// Watch does nothing, because Fyne's test driver has no native window.
+func Watch(fyne.Window, func(func()), func()) {}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
@@ -53,23 +52,4 @@ func CreateHidden(w fyne.Window) {
 	}
 	w.Show()
 	w.Hide()
-}
-
-// RepaintAfterResize makes w paint once more after each change of its size. After a Resize, Fyne paints
-// before the window manager has applied the size, and not again.
-func RepaintAfterResize(w fyne.Window) {
-	const delay = 100 * time.Millisecond
-
-	repaint := time.AfterFunc(delay, func() {
-		fyne.Do(func() { w.Canvas().Refresh(w.Content()) })
-	})
-	repaint.Stop()
-
-	withView(w, func(view *glfw.Window) {
-		var next glfw.SizeCallback
-		next = view.SetSizeCallback(func(view *glfw.Window, width, height int) {
-			next(view, width, height)
-			repaint.Reset(delay)
-		})
-	})
 }
