@@ -88,6 +88,7 @@ func MonitorOf(monitors []Monitor, r image.Rectangle) Monitor {
 
 // withoutPanels removes the panels from whole monitors. X11 has one work area for all monitors, so a panel on
 // a small monitor also cuts a large one. Each side of that area counts only for the monitors that it cuts least.
+// A cut of more than a third is no panel, but belongs to a monitor that GLFW does not list.
 func withoutPanels(whole []Monitor, shared image.Rectangle) (monitors []Monitor) {
 	cuts := func(r image.Rectangle) [4]int {
 		return [4]int{shared.Min.X - r.Min.X, shared.Min.Y - r.Min.Y, r.Max.X - shared.Max.X, r.Max.Y - shared.Max.Y}
@@ -95,18 +96,18 @@ func withoutPanels(whole []Monitor, shared image.Rectangle) (monitors []Monitor)
 
 	for _, m := range whole {
 		own := cuts(m.WorkArea)
+		limits := [2]int{m.WorkArea.Dx() / 3, m.WorkArea.Dy() / 3}
 		for _, other := range whole {
 			for side, cut := range cuts(other.WorkArea) {
-				if own[side] < 0 || 0 <= cut && cut < own[side] {
+				isPanel := 0 < own[side] && own[side] <= limits[side%2]
+				if !isPanel || 0 <= cut && cut < own[side] {
 					own[side] = 0
 				}
 			}
 		}
 
-		area := image.Rectangle{Min: m.WorkArea.Min.Add(image.Pt(own[0], own[1])), Max: m.WorkArea.Max.Sub(image.Pt(own[2], own[3]))}
-		if !area.Empty() { // otherwise shared is missing or outdated
-			m.WorkArea = area
-		}
+		m.WorkArea.Min = m.WorkArea.Min.Add(image.Pt(own[0], own[1]))
+		m.WorkArea.Max = m.WorkArea.Max.Sub(image.Pt(own[2], own[3]))
 		monitors = append(monitors, m)
 	}
 	return monitors

@@ -67,6 +67,10 @@ func TestPanelCutsOnlyItsMonitor(t *testing.T) {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
+
+	if got := withoutPanels([]Monitor{{WorkArea: large}}, image.Rect(0, 0, 3926, 738)); got[0].WorkArea != large {
+		t.Errorf("beside an unlisted monitor: got %v", got)
+	}
 }
 
 // startWith pretends that the process has started with a value of FYNE_SCALE.
