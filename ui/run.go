@@ -202,7 +202,7 @@ func newApp(version string, th fyne.Theme) fyne.App {
 	app.SetMetadata(fyne.AppMetadata{ID: appID, Name: "Hearth", Version: version, Icon: style.AppIcon})
 	a := app.NewWithID(appID)
 	a.Settings().SetTheme(th)
-	style.CountChanges(a.Settings())
+	a.Settings().AddListener(widgets.GuardArg(style.OutdateStamps))
 	a.SetIcon(style.AppIcon)
 	return a
 }

@@ -8,8 +8,8 @@ import (
 
 var themeChanges atomic.Uint32
 
-// CountChanges makes each change of theme outdate all stamps. Call it once for an app.
-func CountChanges(s fyne.Settings) { s.AddListener(func(fyne.Settings) { themeChanges.Add(1) }) }
+// OutdateStamps records a change of theme. It is a listener for the app's settings.
+func OutdateStamps(fyne.Settings) { themeChanges.Add(1) }
 
 // Stamp records the theme that an object was last drawn in. Fyne applies a new theme only to the
 // objects that are on the canvas at that moment.
