@@ -59,14 +59,13 @@ type desktopIntegration struct {
 
 	question *widgets.Dialog // the last one about closing; may be nil
 
-	quit          func()
-	onThemeChange func()
-	onHide        func()
-	onShowIssue   func(shell.Link)
+	quit        func()
+	onHide      func()
+	onShowIssue func(shell.Link)
 }
 
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
-	di := &desktopIntegration{app: a, window: w, viewport: newViewport(w), env: env, isService: isService, values: values, onThemeChange: func() {}, onHide: func() {}}
+	di := &desktopIntegration{app: a, window: w, viewport: newViewport(w), env: env, isService: isService, values: values, onHide: func() {}}
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
 		di.tray = platform.NewTray(platform.SurviveBusLoss(desk), platform.TrayActions{
@@ -79,7 +78,6 @@ func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values con
 	}
 	di.sendNotification = platform.Notify
 	w.SetCloseIntercept(widgets.Guard(di.onCloseRequest))
-	a.Settings().AddListener(widgets.GuardArg(func(fyne.Settings) { di.onThemeChange() }))
 	return di
 }
 
@@ -327,7 +325,7 @@ func (di *desktopIntegration) notifyOfIssue(issue, title, text string) {
 	}, func(error) {})
 }
 
-// attachDesktop connects the window to the tray, notifications and theme changes.
+// attachDesktop connects the window to the tray and notifications.
 func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	v.desktop = l
 	l.env = v.env
@@ -337,7 +335,6 @@ func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	v.settings.OnTextSize = l.setTextSize
 	l.viewport.onFit = v.showTextSize
 	v.showTextSize()
-	l.onThemeChange = func() { v.staleThemes.mark(v.screens, int(v.current.Load())) }
 	l.onShowIssue = func(link shell.Link) {
 		// A dialog belongs to its screen, and the welcome would never return.
 		if v.window.Canvas().Overlays().Top() == nil && v.welcome == nil {

@@ -245,12 +245,9 @@ func TestRelayFailure(t *testing.T) {
 	uitest.WantText(t, s.Canvas.Overlays().Top(), "The relay has stopped", "The port has gone.", "Saved data is safe.", "Quit")
 }
 
-// The selected theme overrides the system's and reaches every screen.
+// The selected theme overrides the system's.
 func TestThemeSetting(t *testing.T) {
-	s, l := newDesktopFixture(t, screentest.DefaultSettings)
-	s.window.showScreen(s.window.streams) // drawn before the change
-	s.window.showScreen(s.window.settings)
-	s.Reload()
+	_, l := newDesktopFixture(t, screentest.DefaultSettings)
 	for _, choice := range []console.Theme{console.ThemeDark, console.ThemeLight} {
 		values := screentest.DefaultSettings
 		values.Theme = console.Value[console.Theme]{Value: choice, Origin: console.OriginFile}
@@ -262,13 +259,38 @@ func TestThemeSetting(t *testing.T) {
 		if got := (style.ListTheme{}).Color(theme.ColorNameForeground, fyne.CurrentApp().Settings().ThemeVariant()); got != want {
 			t.Errorf("%s: list text color = %v, want %v", choice, got, want)
 		}
-		if !s.window.staleThemes.screens[s.window.streams] || s.window.staleThemes.screens[s.window.settings] {
-			t.Errorf("%s: want only background screens marked stale", choice)
-		}
 	}
-	s.window.showScreen(s.window.streams)
-	if s.window.staleThemes.screens[s.window.streams] {
-		t.Error("the screen is still stale after being shown")
+}
+
+// A screen that is away during a change of theme follows it.
+func TestHiddenScreensFollowTheme(t *testing.T) {
+	s, _ := newDesktopFixture(t, screentest.DefaultSettings)
+	settings := fyne.CurrentApp().Settings()
+	settings.AddListener(style.OutdateStamps)
+	settings.SetTheme(style.Theme{Variant: console.ThemeDark})
+	s.Write("notes", "one")
+	for _, screen := range s.window.screens {
+		s.window.showScreen(screen)
+		s.Reload()
+		test.LaidOutObjects(s.window.content) // creates the renderers
+	}
+
+	s.window.showWelcome(nil, nil)
+	stale := theme.Color(theme.ColorNameForeground)
+	settings.SetTheme(style.Theme{Variant: console.ThemeLight})
+
+	for _, screen := range s.window.screens {
+		s.window.showScreen(screen)
+		for _, o := range test.LaidOutObjects(s.window.content) {
+			if o.Visible() {
+				o.MinSize() // as the real driver does before it paints
+			}
+		}
+		for _, o := range test.LaidOutObjects(s.window.content) {
+			if line, ok := o.(*canvas.Text); ok && line.Text != "" && line.Color == stale {
+				t.Errorf("%s: %q has the earlier color", screen.Title(), line.Text)
+			}
+		}
 	}
 }
 

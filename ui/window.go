@@ -71,7 +71,6 @@ type mainWindow struct {
 	chooseUntil    time.Time // see chooseFirstScreen
 
 	desktop     *desktopIntegration // nil until attachDesktop
-	staleThemes staleThemes
 	slot        *fyne.Container
 	offline     fyne.CanvasObject // see fillSlot
 	connecting  fyne.CanvasObject
@@ -165,7 +164,6 @@ func (v *mainWindow) displayScreen(s shell.Screen) {
 	v.loadErrors.rest = nil
 	v.showError("")
 	v.fillSlot()
-	v.staleThemes.reapply(s)
 	s.RefreshTimes()
 	v.updateIssues()
 	v.reload()
