@@ -55,6 +55,7 @@ var trials = []trial{
 	{effect: changes, line: "keys add tablet"},
 	{effect: changes, line: "keys alert $device --off"},
 	{effect: changes, line: "keys admin $device --off"},
+	{effect: changes, line: "keys dismiss $device"},
 	{effect: changes, line: "keys revoke phone"},
 
 	{effect: reads, line: "streams"},

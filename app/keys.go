@@ -21,11 +21,12 @@ import (
 )
 
 type keysCommand struct {
-	List   keysListCommand   `cmd:"" default:"withargs" help:"List access keys (default)."`
-	Add    keysAddCommand    `cmd:"" help:"Create an access key and print it once."`
-	Admin  keysAdminCommand  `cmd:"" help:"Let a linked computer manage the relay, or stop that with --off."`
-	Alert  keysAlertCommand  `cmd:"" help:"Alert when a computer has not synced for 14 days, or stop that with --off."`
-	Revoke keysRevokeCommand `cmd:"" help:"Revoke an access key and disconnect its device."`
+	List    keysListCommand    `cmd:"" default:"withargs" help:"List access keys (default)."`
+	Add     keysAddCommand     `cmd:"" help:"Create an access key and print it once."`
+	Admin   keysAdminCommand   `cmd:"" help:"Let a linked computer manage the relay, or stop that with --off."`
+	Alert   keysAlertCommand   `cmd:"" help:"Alert when a computer has not synced for 14 days, or stop that with --off."`
+	Dismiss keysDismissCommand `cmd:"" help:"Dismiss the refused state of a device until the relay refuses it again."`
+	Revoke  keysRevokeCommand  `cmd:"" help:"Revoke an access key and disconnect its device."`
 }
 
 // Help returns the detailed help text.
@@ -82,13 +83,13 @@ type keysListCommand struct {
 
 // Run lists the keys.
 func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
-	keys, err := listKeys(ctx, c.FolderFlag, server.Read)
+	keys, err := c.read(ctx)
 	if err != nil {
 		return err
 	}
-	keys = slices.DeleteFunc(keys, func(k console.Key) bool { return !c.All && !k.Revoked.IsZero() })
+	keys = slices.DeleteFunc(keys, func(k listedKey) bool { return !c.All && !k.Revoked.IsZero() })
 	const header = "ID\tLABEL\tSPACE\tACCESS\tRATE\tLAST SEEN\tTRAFFIC\tADDRESS\tSTATUS"
-	return terminal.PrintList(out, c.JSON, keys, `No keys. Create one with "hearth keys add LABEL".`, header, func(t io.Writer, k console.Key) {
+	return terminal.PrintList(out, c.JSON, keys, `No keys. Create one with "hearth keys add LABEL".`, header, func(t io.Writer, k listedKey) {
 		rate := "-"
 		if k.Rate > 0 {
 			rate = fmt.Sprintf("%d/min", k.Rate)
@@ -97,9 +98,42 @@ func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
 		if k.Admin {
 			level = "admin"
 		}
+		status := keyStatus(k.Key)
+		if len(k.Fetches) > 0 {
+			status += ", " + terminal.Printable(admin.DeviceState(k.Fetches))
+		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", k.ID, terminal.Printable(k.Name), k.Space, level, rate,
-			terminal.FormatTime(k.LastSeen), terminal.FormatSize(k.Traffic), terminal.Printable(cmp.Or(k.Address, "-")), keyStatus(k))
+			terminal.FormatTime(k.LastSeen), terminal.FormatSize(k.Traffic), terminal.Printable(cmp.Or(k.Address, "-")), status)
 	})
+}
+
+// listedKey is a key with its state in each stream.
+type listedKey struct {
+	console.Key
+	Fetches []admin.Fetch `json:"fetches,omitempty"`
+}
+
+func (c keysListCommand) read(ctx context.Context) ([]listedKey, error) {
+	list := []listedKey{} // encodes as [], not null
+	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+		keys, err := o.Keys(ctx)
+		if err != nil {
+			return err
+		}
+
+		// A corrupt stream must not keep the owner from finding the key to revoke.
+		fetches, err := o.Fetches(ctx, admin.StreamName{})
+		if err != nil && !errors.Is(err, admin.ErrUnsupported) {
+			terminal.PrintWarning(os.Stderr, "cannot show which device is up to date: "+err.Error())
+		}
+
+		byKey := admin.FetchesByKey(fetches)
+		for _, k := range keys {
+			list = append(list, listedKey{Key: k, Fetches: byKey[k.ID]})
+		}
+		return nil
+	})
+	return list, err
 }
 
 var syncNotes = map[string]string{console.SyncAlertRaised: ", not syncing", console.SyncAlertOff: ", alert off"}
@@ -156,6 +190,33 @@ func (c keysAlertCommand) Run(ctx context.Context, out io.Writer) error {
 	return err
 }
 
+type keysDismissCommand struct {
+	config.FolderFlag
+	Key string `arg:"" name:"id-or-label" help:"ID or label of the access key."`
+}
+
+// Run dismisses the lasting refusals of a key. The relay must be running.
+func (c keysDismissCommand) Run(ctx context.Context, out io.Writer) error {
+	var ids []admin.FetchID
+	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Owner, id string) error {
+		fetches, err := o.Fetches(ctx, admin.StreamName{})
+		for _, f := range fetches {
+			if f.KeyID == id && f.Refusal != nil {
+				ids = append(ids, f.ID())
+			}
+		}
+		if err != nil || len(ids) == 0 {
+			return err
+		}
+		return o.DismissRefusals(ctx, ids)
+	})
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "Dismissed %s of %s.\n", terminal.Plural(uint64(len(ids)), "refusal", "refusals"), terminal.DescribeKey(key))
+	return err
+}
+
 type keysRevokeCommand struct {
 	config.FolderFlag
 	Key string `arg:"" name:"id-or-label" help:"ID or label of the access key."`
@@ -175,7 +236,7 @@ func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
 // editKey calls edit for the key with the given ID or label, and returns that key as it was.
 func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o admin.Owner, id string) error) (console.Key, error) {
 	// Editing migrates the database of a stopped relay, so a mistyped key fails before that.
-	keys, err := listKeys(ctx, f, server.Configure)
+	keys, err := listKeys(ctx, f)
 	if err != nil {
 		return console.Key{}, err
 	}
@@ -200,8 +261,8 @@ func findKey(keys []console.Key, text string) (found console.Key, ok bool) {
 	return found, ok
 }
 
-func listKeys(ctx context.Context, f config.FolderFlag, mode server.Mode) (keys []console.Key, err error) {
-	err = server.WithOwner(ctx, f, mode, func(o admin.Owner) error {
+func listKeys(ctx context.Context, f config.FolderFlag) (keys []console.Key, err error) {
+	err = server.WithOwner(ctx, f, server.Configure, func(o admin.Owner) error {
 		keys, err = o.Keys(ctx)
 		return err
 	})

@@ -31,7 +31,7 @@ type streamsCommand struct {
 
 // Help returns the detailed help text.
 func (streamsCommand) Help() string {
-	return `Lists streams, or shows the identity, head, cursor and newest entries of one, and how far each device has fetched it. The relay may be running or stopped; its data is not modified.
+	return `Lists streams, or shows the identity, head, cursor and newest entries of one, and whether each device is up to date, behind or refused. The relay may be running or stopped; its data is not modified.
 
 Examples:
 
@@ -194,11 +194,14 @@ func describeFetches(fetches []admin.Fetch, oldRelay bool) (lines []string) {
 	}
 
 	for _, f := range fetches {
-		progress := "everything"
-		if f.Behind() > 0 {
-			progress = fmt.Sprintf("up to %d, %d behind", f.Position, f.Behind())
+		line := f.Reader() + ": " + f.State()
+		if !f.Time.IsZero() {
+			line += ", last fetch " + terminal.FormatTime(f.Time)
 		}
-		lines = append(lines, fmt.Sprintf("%s: %s, last fetch %s", terminal.Printable(f.Reader()), progress, terminal.FormatTime(f.Time)))
+		if f.KeyID == "" {
+			line += ". " + admin.KeylessReaders
+		}
+		lines = append(lines, terminal.Printable(line))
 	}
 	return lines
 }

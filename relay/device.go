@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -43,7 +44,7 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")
-		_ = json.NewEncoder(w).Encode(r.deviceStatus(keys[i])) // fails only if the client is gone
+		_ = json.NewEncoder(w).Encode(r.deviceStatus(req.Context(), keys[i])) // fails only if the client is gone
 	case http.MethodDelete:
 		if keys[i].Admin && !c.Owner { // apps hold the access key, not the administrator key
 			return errFirstKey
@@ -59,7 +60,7 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 	return nil
 }
 
-func (r *Relay) deviceStatus(key console.Key) admin.DeviceStatus {
+func (r *Relay) deviceStatus(ctx context.Context, key console.Key) admin.DeviceStatus {
 	s := admin.DeviceStatus{
 		Time: time.Now(), KeyID: key.ID, Device: key.Name, Admin: key.Admin, Relay: r.sharing.RelayName(),
 		Addresses: []string{}, ServesPages: true,
@@ -69,5 +70,6 @@ func (r *Relay) deviceStatus(key console.Key) admin.DeviceStatus {
 		s.Addresses = append(s.Addresses, *addresses...)
 	}
 	s.BackedUp = r.console.LastBackup()
+	r.console.AddWindowHealth(ctx, &s)
 	return s
 }

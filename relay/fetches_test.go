@@ -14,9 +14,11 @@ import (
 	"github.com/coder/websocket"
 
 	"hearth/internal/admin"
+	"hearth/internal/admin/problem"
 	"hearth/relay"
 	"hearth/relay/client"
 	"hearth/relay/console"
+	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex"
@@ -70,6 +72,9 @@ func (f *fetchTest) list(r console.Relay) string {
 
 	var lines []string
 	for _, fetch := range list {
+		if fetch.Time.IsZero() { // only refused; see wantState
+			continue
+		}
 		lines = append(lines, fmt.Sprintf("%s:%s %d/%d", fetch.Device, fetch.Name, fetch.Position, fetch.Head))
 	}
 	return strings.Join(lines, ", ")
@@ -226,5 +231,93 @@ func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
 
 		f.Server = relaytest.Start(t, f.dir)
 		f.want("changing "+old, "")
+	}
+}
+
+func (f *fetchTest) wantState(after, want string) {
+	f.t.Helper()
+	list, err := f.Console().(admin.Service).Fetches(f.t.Context(), admin.StreamName{})
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	got := ""
+	if len(list) > 0 {
+		got = admin.DeviceState(list)
+	}
+	if got != want {
+		f.t.Fatalf("after %s: got %q, want %q", after, got, want)
+	}
+}
+
+func TestRefusedCursorLastsUntilARead(t *testing.T) {
+	f := newFetchTest(t)
+	const entries, refused = "/v1/streams/notes/entries", "refused at position 4 (cursor_diverged) in notes"
+	diverged := "4." + f.Stream(t, "notes").Identity + "." + strings.Repeat("0", 64)
+
+	folderSync := f.header()
+	folderSync.Set("User-Agent", console.SyncUserAgent)
+	f.get(folderSync, entries+"?after="+diverged)
+	f.get(f.header(), "/v1/streams/missing/entries")
+	f.get(f.header(), "/reflex/v1/streams/missing/events?resume_cursor="+diverged)
+	f.get(http.Header{"Authorization": {"Bearer " + f.OwnerToken()}}, entries+"?after="+diverged)
+	f.wantState("routine refusals", "")
+
+	f.get(f.header(), entries+"?after="+diverged)
+	f.get(f.header(), "/v1/wait?timeout=0&watch=notes:"+diverged)
+	f.get(f.header(), entries+"?limit=1")
+	f.wantState("a long poll and a lookup", refused)
+
+	f.Stop(t)
+	f.Server = relaytest.Start(t, f.dir)
+	f.wantState("a restart", refused)
+
+	f.get(f.header(), entries)
+	f.wantState("a read", "up to date in 1 stream")
+}
+
+func TestRefusalsEndWithTheirStreamOrKey(t *testing.T) {
+	f := newFetchTest(t)
+	foreign := "/entries?after=9." + strings.Repeat("1", 32) + "." + strings.Repeat("0", 64)
+	const missing = "refused at position 9 (stream_not_found) in log-20270101"
+	f.get(f.header(), "/v1/streams/log-20270101"+foreign)
+	f.get(f.header(), "/v1/streams/notes"+foreign)
+	f.wantState("two refusals", missing+", refused at position 9 (stream_replaced) in notes")
+
+	f.Stop(t)
+	err := relay.EditKeys(t.Context(), f.dir, func(keys console.Devices) error {
+		return keys.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("notes"))
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.Server = relaytest.Start(t, f.dir)
+	f.get(f.header(), "/v1/streams/notes"+foreign)
+	f.wantState("an erasure", missing)
+
+	if err := f.Devices().RevokeKey(t.Context(), f.key.ID); err != nil {
+		t.Fatal(err)
+	}
+	f.wantState("revoking", "")
+}
+
+func TestRefusedEpochLastsUntilAnAppend(t *testing.T) {
+	f := newFetchTest(t)
+	f.Append(t, "notes", 2, []byte("new"))
+	f.Append(t, "notes", 1, []byte("old"))
+	f.get(nil, "/v1/streams/notes/entries")
+	f.wantState("a read", "refused at position 5 (epoch_behind) in notes")
+
+	f.Append(t, "notes", 2, []byte("updated"))
+	f.wantState("an append", "1 behind in notes")
+}
+
+func TestDeviceLearnsTheWindowsHealth(t *testing.T) {
+	f := newFetchTest(t)
+	f.get(f.header(), "/v1/streams/notes/entries?after=9."+strings.Repeat("1", 32)+"."+strings.Repeat("0", 64))
+
+	status := admin.DeviceStatus{Problems: []string{problem.Summary(problem.NoBackup).Title}}
+	f.Console().(*consoleservice.Service).AddWindowHealth(t.Context(), &status)
+	if !status.OnTrial || !status.RefusesDevice {
+		t.Errorf("got %+v", status)
 	}
 }

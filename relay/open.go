@@ -166,8 +166,8 @@ func (r *Relay) openServices(ctx context.Context, requestGuard *guard.Guard) (er
 	r.clockMonitor.Logger = o.Logger
 	r.clockMonitor.Now() // the first reading
 
-	r.observer = telemetry.New(r.dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
-	r.fetches = fetches.Load(ctx, r.dir, r.store, o.Logger)
+	r.fetches = fetches.Load(ctx, r.dir, r.store, o.Logger, r.hub.Nudge)
+	r.observer = telemetry.New(r.dir, r.store, r.fetches, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.syncMonitor = consoleservice.NewSyncMonitor(r.keys, r.store)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)

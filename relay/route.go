@@ -51,7 +51,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		Store: r.store, Hub: r.hub, Observer: r.observer, Bodies: bodies, Pages: reading, Sending: sending,
 		Metrics: r.observer.MetricsHandler(), Closing: r.closing.Load, Trouble: r.automation.healthError, Quota: r.store.Quota,
 		Blobs: r.blobs, BlobTransferred: r.observer.BlobTransferred, Synced: r.syncMonitor.NoteRequest, Fetched: r.fetches.Note,
-		HasHook: r.hooks.PublishesTo,
+		Polled: r.fetches.NotePoll, HasHook: r.hooks.PublishesTo,
 	})
 	r.events = reflexhttp.New(reflexhttp.Options{
 		Service:  r.automation.service,

@@ -60,12 +60,12 @@ func TestSystemEventsAreNotUserData(t *testing.T) {
 	s.window.showScreen(s.window.overview)
 	s.Write("system", "paired")
 	s.Reload()
-	uitest.WantText(t, s.window.content, "No streams yet")
+	uitest.WantNoText(t, s.window.content, "Last write")
 	uitest.WantNoText(t, s.window.content, "Your data has no backup.")
 
 	s.Write("tasks", "one")
 	s.Reload()
-	uitest.WantNoText(t, s.window.content, "No streams yet")
+	uitest.WantText(t, s.window.content, "Last write")
 	uitest.WantText(t, s.window.content, "Set up backups")
 
 	s.Now = time.Now().Add(25 * time.Hour)

@@ -9,7 +9,6 @@ import (
 	"hearth/internal/admin/problem"
 	"hearth/internal/base/wake"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/overview"
 	"hearth/ui/internal/widgets"
 )
 
@@ -143,8 +142,12 @@ func (v *mainWindow) loadRelay(ctx context.Context) func() {
 		return func() { v.env.Keys, v.unused = keys, unused }, err
 	})
 	add(func(ctx context.Context) (func(), error) {
-		end := overview.TrialEnd(ctx, v.env.Console, facts, v.env.Now())
+		end := problem.TrialEnd(ctx, v.env.Console, facts, v.env.Now())
 		return func() { v.trialEnd = end }, nil
+	})
+	add(func(ctx context.Context) (func(), error) {
+		fetches, err := v.env.Console.Fetches(ctx, admin.StreamName{})
+		return func() { v.fetches = fetches }, err
 	})
 	add(func(ctx context.Context) (func(), error) { return v.pollAutomations(ctx, facts) })
 	add(v.loadInbox)

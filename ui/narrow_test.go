@@ -277,7 +277,7 @@ func TestAutomationsFitSmallWindow(t *testing.T) {
 func TestSmallWindowNamesTheRelay(t *testing.T) {
 	s := openWindow(t, newBusyHarness(t), Options{})
 	s.fits("Streams")
-	uitest.WantText(t, s.window.statusBar.content, relayName, "issues need attention")
+	uitest.WantText(t, s.window.statusBar.content, relayName, "1 issue needs attention")
 	uitest.WantText(t, s.window.sidebar.content, "Overview", "Automations", "Settings")
 }
 

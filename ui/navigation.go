@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"hearth/internal/manual"
+	"hearth/ui/internal/refusals"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
 )
@@ -26,6 +27,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showOwnerScreen(streamsTitle)
 	case shell.ToRefusals:
 		v.showOwnerScreen(refusalsTitle)
+	case shell.ToLastingRefusals:
+		refusals.ShowLasting(v.env, v.window, l)
 	case shell.ToAutomations:
 		v.showScreen(v.automations)
 	case shell.ToDeadLetters:

@@ -1,8 +1,15 @@
 package ui
 
 import (
+	"net/http"
+	"path/filepath"
 	"testing"
 
+	"hearth/internal/admin"
+	"hearth/internal/admin/problem"
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -49,4 +56,89 @@ func TestNextSteps(t *testing.T) {
 
 	take("Sync a folder")
 	uitest.WantText(t, s.Dialog(), "Add folder")
+}
+
+// The backup has 9 entries. The laptop has read 12, so the restored relay refuses it.
+func TestStuckDeviceAfterRestore(t *testing.T) {
+	dir := t.TempDir()
+	h := screentest.NewIn(t, dir)
+	laptop, tablet, desktop := h.AddKey("Laptop"), h.AddKey("Tablet"), h.AddKey("Desktop")
+	write := func(entries int) (cursor string) {
+		h.Write("notes", make([]string, entries)...)
+		notes, err := h.Env.Console.Stream(t.Context(), console.StreamRef{Space: "default", Name: "notes"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return admin.HeadCursor(notes)
+	}
+
+	atBackup := write(9)
+	folder := t.TempDir()
+	backup, err := h.Env.Console.BackUp(t.Context(), folder, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	afterBackup := write(3)
+	if err := h.Relay.Shutdown(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := (relay.Restore{File: filepath.Join(folder, backup.Name), Force: true}).Run(t.Context(), dir); err != nil {
+		t.Fatal(err)
+	}
+
+	h = screentest.NewIn(t, dir)
+	s := openWindow(t, h, Options{})
+	read := func(key console.NewKey, cursor string, want int) {
+		t.Helper()
+		h.Key = key.Secret
+		if status := h.ReadAfter("notes", cursor); status != want {
+			t.Fatalf("%s got status %d, want %d", key.Name, status, want)
+		}
+	}
+	read(tablet, atBackup, http.StatusOK)
+	read(desktop, write(1), http.StatusOK)
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	before := s.window.statusBar.issues
+
+	read(laptop, afterBackup, http.StatusConflict)
+	read(console.NewKey{}, afterBackup, http.StatusConflict)
+	s.Reload()
+	if got := s.window.statusBar.issues - before; got != 1 {
+		t.Errorf("the refusals add %d issues, want 1", got)
+	}
+	uitest.WantText(t, s.window.content, "Laptop cannot sync “notes”.", "Laptop Refused in notes", "Tablet 1 behind", "Desktop up to date")
+
+	uitest.TapText(t, s.window.content, "View refusal")
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "Laptop is refused at position 12 (cursor_ahead)", "Restore a newer backup")
+	s.TapDialog("Close")
+
+	s.window.showTitle(devicesTitle)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "refused at position 12 (cursor_ahead) in notes")
+
+	s.window.navigate(shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: "default", Name: "notes"}})
+	s.Reload()
+	uitest.TapText(t, s.window.content, "2 devices are refused")
+	s.Drain()
+	s.TapDialog("Dismiss")
+	s.Reload()
+	uitest.WantNoText(t, s.window.content, "refused")
+	if s.window.statusBar.issues != before {
+		t.Error("a dismissed refusal is still an issue")
+	}
+}
+
+func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
+	h := screentest.New(t)
+	l := h.Link(false)
+	l.Report = admin.DeviceStatus{Time: h.Now, Problems: []string{problem.Summary(problem.NoBackup).Title}, OnTrial: true}
+	s := openWindow(t, h, Options{})
+	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "Running normally")
+
+	l.Report.RefusesDevice = true
+	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
 }

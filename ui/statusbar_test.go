@@ -104,16 +104,16 @@ func TestStatusBarCountsIssues(t *testing.T) {
 	s := newFixture(t)
 	s.Post("notes", []byte("no CBOR"))
 	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "Running normally")
+
+	s.Write("notes", make([]string, 101)...) // too many to go without a backup
+	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
 	uitest.WantNoText(t, s.window.statusBar.content, "Details") // a button of Streams
 	uitest.TapText(t, s.window.statusBar.content, "View issues")
 	s.Reload()
 	uitest.WantNoText(t, s.window.statusBar.content, "View issues") // the overview is already shown
-	uitest.WantText(t, s.window.overview.Content(), "1 new refusal.")
-	test.Tap(uitest.FindButton(t, s.window.overview.Content(), "View refusals"))
-	s.Reload()
-	uitest.TapText(t, s.window.content, "Mark all as seen")
-	uitest.WantText(t, s.window.statusBar.content, "Running normally")
+	uitest.WantText(t, s.window.overview.Content(), "Your data has no backup.")
 }
 
 func TestDiskInDrawerNeedsNoAttention(t *testing.T) {

@@ -41,8 +41,9 @@ type mainWindow struct {
 	version        string
 
 	facts     problem.Facts
+	fetches   []admin.Fetch
 	reachable bool          // facts is up to date
-	trialEnd  time.Time     // see [overview.TrialEnd]
+	trialEnd  time.Time     // see [problem.TrialEnd]
 	unused    bool          // the relay is on this computer and holds nothing
 	welcome   *welcome.Page // nil unless it replaces the screens
 	statusBar *statusBar
@@ -267,12 +268,12 @@ func (v *mainWindow) updateIssues() {
 	case v.reachable:
 		health.Facts = v.facts
 		health.OnTrial = !v.trialEnd.IsZero()
-		health.UnseenRefusals = v.refusals.Unseen()
-		health.NewestRefusal = v.refusals.NewestUnseen()
+		health.Fetches = v.fetches
 		health.Inbox = v.inbox
 		health.Network = v.network.Status
 	case v.env.Link != nil:
 		health.Device = new(v.env.Link.DeviceStatus())
+		health.OnTrial = health.Device.OnTrial
 	default:
 		return // the status is stale
 	}

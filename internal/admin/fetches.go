@@ -11,8 +11,8 @@ import (
 
 // FetchLister reports how far the devices have fetched the streams of a running or stopped relay.
 type FetchLister interface {
-	// Fetches lists the readers of a stream, or of all streams for the zero name, furthest behind
-	// first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
+	// Fetches lists the readers of a stream, or of all streams for the zero name: the refused, and
+	// then the furthest behind first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
 	Fetches(ctx context.Context, stream StreamName) ([]Fetch, error)
 }
 
@@ -24,7 +24,9 @@ type Fetch struct {
 	Device   string    `json:"device,omitempty"` // the key's name
 	Position uint64    `json:"position"`         // the furthest that the relay has served or was shown
 	Head     uint64    `json:"head"`
-	Time     time.Time `json:"time"` // of the last fetch
+	Time     time.Time `json:"time"` // of the last fetch; zero if the device was only refused
+
+	Refusal *LastingRefusal `json:"refusal,omitempty"` // nil unless the device is refused
 }
 
 // Behind returns the number of entries after the fetched position.

@@ -63,5 +63,9 @@ type DeviceStatus struct {
 	Problems  []string  `json:"problems"`           // one sentence each; empty if the relay is healthy
 	BackedUp  time.Time `json:"backed_up,omitzero"` // zero for never
 
+	// Only windows use these, so that they agree with the relay's window.
+	OnTrial       bool `json:"on_trial,omitempty"`       // a missing backup is still a next step
+	RefusesDevice bool `json:"refuses_device,omitempty"` // some valid key has a lasting refusal
+
 	ServesPages bool `json:"serves_pages,omitempty"` // the relay confines a foreign origin to its key
 }

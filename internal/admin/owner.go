@@ -48,6 +48,10 @@ type Service interface {
 	console.Publisher
 	console.Sharing
 
+	// DismissRefusals ends lasting refusals, and ignores the other entries of list. A refusal
+	// returns with the device's next refused request.
+	DismissRefusals(ctx context.Context, list []FetchID) error
+
 	// EditJob gives a job today's rules in one transaction, and returns its limit.
 	EditJob(ctx context.Context, edit JobEdit) (time.Duration, error)
 }

@@ -62,6 +62,9 @@ type Options struct {
 	// access key. It must return quickly.
 	Fetched func(key string, ref store.Ref, stream protocol.Identity, position uint64)
 
+	// Polled is like Fetched for the cursor of a long poll, whose link the relay does not verify.
+	Polled func(key string, ref store.Ref, stream protocol.Identity, position uint64)
+
 	// HasHook, if set, reports whether a hook publishes to a stream, which need not exist.
 	HasHook func(ref store.Ref) bool
 

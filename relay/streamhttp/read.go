@@ -57,11 +57,13 @@ func (x *request) read() error {
 	return nil
 }
 
-// noteFetch reports that the client has a stream up to a position. The owner only browses, except
-// that folder sync on the relay's computer also sends the owner token.
+// noteFetch reports that the client has a stream up to a position.
 func (x *request) noteFetch(ref store.Ref, stream protocol.Identity, position uint64) {
-	fetched := x.handler.options.Fetched
-	if fetched != nil && (!x.client.Owner || x.isFolderSync()) {
+	if fetched := x.handler.options.Fetched; fetched != nil && x.isDevice() {
 		fetched(x.client.Key, ref, stream, position)
 	}
 }
+
+// isDevice reports whether the client follows streams. The owner only browses, except that folder
+// sync on the relay's computer also sends the owner token.
+func (x *request) isDevice() bool { return !x.client.Owner || x.isFolderSync() }

@@ -142,9 +142,14 @@ func (x *request) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head,
 // noteCurrent reports the cursors that are at their stream's head. Any other cursor leads to a
 // read, which also verifies its link. This happens before the wait, so that waking costs no more.
 func (x *request) noteCurrent(w *waiter) {
+	polled := x.handler.options.Polled
+	if polled == nil || !x.isDevice() {
+		return
+	}
+
 	for i, state := range w.states {
 		if state.Exists() && !state.Differs(w.watches[i].Cursor) {
-			x.noteFetch(w.refs[i], state.Stream, state.Head)
+			polled(x.client.Key, w.refs[i], state.Stream, state.Head)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func TestAdministerNAS(t *testing.T) {
 	laptop.open()
 	laptop.connect("Shelf", pairing.Code)
 	laptop.waitForText("Connected to Shelf")
-	laptop.waitForText("Latest refusals") // Overview, because there is no folder to join
+	laptop.waitForText("Last backup") // Overview, because there is no folder to join
 	laptop.press("ctrl+4")
 	laptop.waitForText("No synced folders yet")
 	laptop.click("Add folder")
@@ -110,7 +110,7 @@ func TestAdministerNAS(t *testing.T) {
 func createJobAlert(d *desktop) {
 	d.t.Helper()
 	d.press("ctrl+1")
-	d.waitForText("Latest refusals")
+	d.waitForText("Last backup")
 	d.clicks = 0
 	d.click("Automations")
 	d.click("Watch a job")

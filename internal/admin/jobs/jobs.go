@@ -167,6 +167,11 @@ type Job struct {
 	Due        time.Time `json:"due,omitzero"` // when silence raises an alert
 }
 
+// Raised reports whether an alert comes from one of the job's rules, also of the first recipe.
+func (j Job) Raised(a console.Alert) bool {
+	return a.Space == "default" && (jobrule.IsNamed(a.Rule, j.Name) || jobrule.IsNamed(a.Rule, j.Name+" job"))
+}
+
 // List returns the jobs, oldest first.
 func List(ctx context.Context, r Relay) ([]Job, error) {
 	all, err := r.Rules(ctx)

@@ -9,14 +9,17 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/internal/data/appstate"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
-// A crash loses the positions of saveInterval, which a device shows again at its next request.
-// Long polls change the times all day, so times alone are saved less often, to spare the disk.
+// A crash loses the positions and refusals of saveInterval, which a device shows again at its next request.
+// Long polls and repeated refusals change the times all day, so times alone are saved less
+// often, to spare the disk.
 const (
 	saveInterval     = time.Minute
 	timeSaveInterval = datadir.IdleSaveInterval
@@ -30,36 +33,65 @@ type file struct {
 	failing bool
 }
 
-// Store supplies the identities and heads of streams.
-type Store interface {
-	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
+// A record is an element of the file: a [Row], or a [Refused] if it has a refusal.
+type record struct {
+	Row
+	Refusal *admin.LastingRefusal `json:"refusal"`
 }
 
-// Load returns the table of the data folder dir. A damaged file counts as empty. Load drops the
-// rows that do not fit the store, as after an erasure or after the database was replaced by hand.
-func Load(ctx context.Context, dir string, s Store, logger *slog.Logger) *Table {
+// Store supplies the identities and heads of streams, and the names of the erased ones.
+type Store interface {
+	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
+	ErasedNames(ctx context.Context) (map[store.Ref]time.Time, error)
+}
+
+// Load returns the table of the data folder dir, which calls changed when a refusal ends. A damaged
+// file counts as empty. Load drops the rows that do not fit the store, as after an erasure or after
+// the database was replaced by hand, and the refusals of erased streams.
+func Load(ctx context.Context, dir string, s Store, logger *slog.Logger, changed func()) *Table {
 	t := &Table{
-		rows: make(map[rowID]*Row),
-		file: file{path: filepath.Join(dir, datadir.FetchesFile), logger: logger},
+		rows:     make(map[rowID]*Row),
+		refusals: make(map[refusalID]Refused),
+		changed:  changed,
+		file:     file{path: filepath.Join(dir, datadir.FetchesFile), logger: logger},
 	}
 
-	rows := appstate.ReadOptional[[]Row](dir, datadir.FetchesFile, logger)
-	for _, row := range rows[max(0, len(rows)-maxRows):] {
-		states, err := s.Heads(ctx, row.Space, []string{row.Name})
-		if err != nil || states[0].Stream.String() != row.Identity || states[0].Head < row.Position {
-			continue
-		}
+	records := appstate.ReadOptional[[]record](dir, datadir.FetchesFile, logger)
+	var erased map[store.Ref]time.Time
+	if len(records) > 0 {
+		erased, _ = s.ErasedNames(ctx) // a failing database fails Heads too
+	}
 
-		t.counts.fetches++
-		row.used = t.counts.fetches
-		t.rows[rowID{states[0].Stream, row.Key}] = &row
+	for _, r := range records[max(0, len(records)-maxRows-maxRefusals):] {
+		states, err := s.Heads(ctx, r.Space, []string{r.Name})
+		if _, blocked := erased[r.Ref()]; err == nil && !blocked {
+			t.restore(r, states[0])
+		}
 	}
 
 	t.file.saved = t.counts
-	if len(t.rows) < len(rows) { // or the rows would return once the stream has grown
+	if len(t.rows)+len(t.refusals) < len(records) { // or the rows would return once the stream has grown
 		t.counts.advances++
 	}
 	return t
+}
+
+// restore adds a saved record if it fits the state of its stream.
+func (t *Table) restore(r record, stream store.State) {
+	if r.Refusal != nil {
+		// Any other code shows that the stream existed, so it was erased and its name released.
+		if stream.Exists() || r.Refusal.Code == string(protocol.StreamNotFound) {
+			t.putRefusal(Refused{Space: r.Space, Name: r.Name, Key: r.Key, Refusal: *r.Refusal})
+		}
+		return
+	}
+
+	if stream.Stream.String() == r.Identity && stream.Head >= r.Position {
+		t.makeRoom()
+		t.counts.fetches++
+		r.used = t.counts.fetches
+		t.rows[rowID{stream.Stream, r.Key}] = &r.Row
+	}
 }
 
 // Run saves the table periodically until ctx is done.
@@ -89,7 +121,15 @@ func (t *Table) Save() {
 
 	rows := t.Rows(store.Ref{})
 	slices.SortFunc(rows, func(a, b Row) int { return cmp.Compare(a.used, b.used) })
-	data, err := json.Marshal(rows)
+	records := []any{}
+	for _, row := range rows {
+		records = append(records, row)
+	}
+	for _, refused := range t.Refusals(store.Ref{}) {
+		records = append(records, refused)
+	}
+
+	data, err := json.Marshal(records)
 	if err == nil {
 		err = durable.WriteFile(t.file.path, data)
 	}

@@ -1,8 +1,12 @@
-// Package fetches records how far each access key has fetched each stream.
+// Package fetches records how far each access key has fetched each stream, and whether it is refused.
 //
 // Reads, long polls and WebSockets are fetches. The owner's browsing, a read without data and a
 // lookup of the stream's key are not, so a device that only writes gets no row. The apps of a linked
 // computer share its key and so its row, and all clients without a key share one row.
+//
+// A lasting refusal is the refusal of a cursor, an identity or an epoch that no client resolves by
+// itself. It is kept by the stream's name and apart from the row, because after a restore the
+// stream may be shorter than the row says, have another identity, or be missing.
 package fetches
 
 import (
@@ -10,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"hearth/internal/base/clock"
 	"hearth/relay/protocol"
@@ -38,21 +43,34 @@ type rowID struct {
 
 // A Table holds the most recently used rows. It is safe for concurrent use.
 type Table struct {
-	mu     sync.Mutex
-	rows   map[rowID]*Row
-	counts counts
+	mu       sync.Mutex
+	rows     map[rowID]*Row
+	refusals map[refusalID]Refused
+	counts   counts
 
-	file file
+	hasRefusals atomic.Bool // spares most reads and appends the search for one
+	changed     func()      // called when a refusal has ended
+	file        file
 }
 
 // counts tell whether a table has changed.
 type counts struct {
-	fetches  uint64
-	advances uint64 // fetches that added a row or raised its position
+	fetches  uint64 // and refusals
+	advances uint64 // new rows and positions, and refusals that began or ended
 }
 
-// Note records that a key has a stream up to a position. It never lowers a position, and does no I/O.
+// Note records that a key has read a stream up to a position, which ends the refusal of its cursor.
+// It never lowers a position, and does no I/O.
 func (t *Table) Note(key string, ref store.Ref, stream protocol.Identity, position uint64) {
+	t.NotePoll(key, ref, stream, position)
+	if position > 0 && t.hasRefusals.Load() {
+		t.endRefusals(key, ref, endsByRead)
+	}
+}
+
+// NotePoll is like Note for a long poll. It ends no refusal, because a diverged cursor can have
+// the position of the head.
+func (t *Table) NotePoll(key string, ref store.Ref, stream protocol.Identity, position uint64) {
 	if position == 0 {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -15,7 +16,7 @@ import (
 var notes = store.Ref{Space: "default", Name: "notes"}
 
 func emptyTable(t testing.TB) *Table {
-	return Load(t.Context(), t.TempDir(), nil, slog.New(slog.DiscardHandler))
+	return Load(t.Context(), t.TempDir(), nil, slog.New(slog.DiscardHandler), func() {})
 }
 
 func TestFullTableKeepsActiveReaders(t *testing.T) {
@@ -55,10 +56,42 @@ func TestOnlyNewPositionsAreSavedSoon(t *testing.T) {
 			t.Error("a new time must be saved after timeSaveInterval")
 		}
 
+		table.NoteRefusal("notes", ahead("desktop"))
+		if savedWithin(0) || !savedWithin(saveInterval) {
+			t.Error("a new refusal must be saved after saveInterval")
+		}
+
+		table.NoteRefusal("notes", ahead("desktop"))
+		if savedWithin(saveInterval) || !savedWithin(timeSaveInterval) {
+			t.Error("a repeated refusal must be saved after timeSaveInterval")
+		}
+
 		if savedWithin(2 * timeSaveInterval) {
 			t.Error("an unchanged table was saved")
 		}
 	})
+}
+
+func ahead(key string) console.Refusal {
+	return console.Refusal{Code: string(protocol.CursorAhead), Action: console.ActionRead, Space: "default", Key: key, Times: 1}
+}
+
+func TestRefusalsAreLimited(t *testing.T) {
+	table := emptyTable(t)
+	table.NoteRefusal("notes", ahead("desktop"))
+	for i := range maxRefusals {
+		table.NoteRefusal(strconv.Itoa(i), ahead("script"))
+	}
+	if n := len(table.Refusals(store.Ref{})); n != 1+maxRefusalsPerKey || len(table.Refusals(notes)) != 1 {
+		t.Errorf("one key has evicted another, or the table has %d refusals", n)
+	}
+
+	for i := range maxRefusals {
+		table.NoteRefusal("notes", ahead(strconv.Itoa(i)))
+	}
+	if n := len(table.Refusals(store.Ref{})); n != maxRefusals {
+		t.Errorf("the table has %d refusals", n)
+	}
 }
 
 func BenchmarkNote(b *testing.B) {

@@ -13,6 +13,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -21,6 +22,7 @@ import (
 // Observer records the requests of all APIs. It is safe for concurrent use.
 type Observer struct {
 	store        Store
+	fetches      *fetches.Table
 	logger       *slog.Logger
 	metrics      *metrics
 	changed      func()
@@ -46,9 +48,9 @@ type Store interface {
 }
 
 // New returns an Observer for the store s in the data folder dir. It reports
-// refusals to events and calls changed when the console should refresh.
-func New(dir string, s Store, events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
-	o := &Observer{store: s, logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
+// refusals to table and events, and calls changed when the console should refresh.
+func New(dir string, s Store, table *fetches.Table, events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
+	o := &Observer{store: s, fetches: table, logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
 	o.refusalFile = filepath.Join(dir, refusalFileName)
 	o.refusals.load(SavedRefusals(dir, logger))
 	o.registerGauges(dir, s)

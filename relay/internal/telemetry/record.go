@@ -63,7 +63,11 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console
 		detail = err.Error()
 	}
 	detail = maskQuotes(detail, r)
+	stream := r.Stream // unmasked, so that a later read finds the refusal
 	r = o.withoutTokens(ctx, r)
+	if !v.Owner { // the owner only browses
+		o.fetches.NoteRefusal(stream, r)
+	}
 
 	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", r.Client), slog.String("action", string(r.Action)),
 		slog.String("method", r.Method), slog.String("path", r.Path), slog.String("stream", r.Stream),

@@ -18,6 +18,9 @@ func (o *Observer) Wrote(ctx context.Context, v access.Client, ref store.Ref, w 
 	entries := w.Last - w.First + 1
 	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, ref, int(entries), bytes)
 	v.Grant.AddTraffic(bytes)
+	if !v.Owner {
+		o.fetches.NoteAppend(v.Key, ref)
+	}
 	if w.Repeated {
 		o.metrics.repeats.Inc()
 	} else {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
@@ -12,6 +13,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -42,6 +44,9 @@ type deviceRow struct {
 	cells             *widgets.Row
 	admin             *widget.Check
 	address, fetches  *widgets.Label
+	refused           *widgets.Label // replaces fetches
+	refusedLink       *widgets.Clickable
+	navigate          func(shell.Link)
 	details           *fyne.Container
 	controls, content *fyne.Container
 }
@@ -67,8 +72,12 @@ func newDeviceRow(toggleAdmin, edit, revoke func(console.Key)) *deviceRow {
 	r.address = widgets.Caption("")
 	r.fetches = widgets.Caption("")
 	r.fetches.Truncate = true
+	r.refused = widgets.Caption("")
+	r.refused.Truncate = true
+	r.refusedLink = widgets.NewClickable(r.refused, func() { r.navigate(shell.Link{To: shell.ToLastingRefusals, Key: r.key.ID}) })
+	r.refusedLink.Hide()
 	r.details = widgets.NewContainer(layout.NewCustomPaddedLayout(-style.SmallGap, style.SmallGap, style.Gap, style.Gap),
-		widgets.HBoxGrow(style.Gap, 1, r.address, r.fetches))
+		widgets.HBoxGrow(style.Gap, 1, r.address, container.NewStack(r.fetches, r.refusedLink)))
 	r.content = widgets.VBox(0, widget.NewSeparator(), withControls(r.cells, r.controls), r.details)
 	return r
 }
@@ -89,13 +98,21 @@ func (r *deviceRow) set(k console.Key, own bool, now time.Time) {
 	r.cells.Set(state)
 }
 
-// setDetails shows the device's last address, and how far it has fetched its streams, which are sorted furthest behind first.
+// setDetails shows the device's last address, and its states, which are sorted worst first.
 func (r *deviceRow) setDetails(fetches []admin.Fetch, now time.Time) {
 	color := style.ColorMuted
 	if len(fetches) > 0 && fetches[0].Behind() > 0 {
 		color = theme.ColorNamePrimary
 	}
-	r.fetches.SetColored(format.DeviceFetches(fetches, now), color)
+	state := format.DeviceFetches(fetches, now)
+	r.fetches.SetColored(state, color)
+	r.refused.SetColored(state, theme.ColorNameWarning)
+	if refused := len(fetches) > 0 && fetches[0].Refusal != nil; r.refusedLink.Hidden == refused {
+		r.fetches.Hidden = refused
+		r.refusedLink.Hidden = !refused
+		r.details.Refresh()
+	}
+
 	r.address.Set(r.key.Address)
 	r.address.Hidden = r.key.Address == ""
 	r.details.Hidden = len(fetches) == 0 && r.address.Hidden

@@ -64,7 +64,7 @@ func TestDeviceThatIsBehind(t *testing.T) {
 	s.Relay.ServeHTTP(httptest.NewRecorder(), read)
 	s.Reload()
 	uitest.WantNoText(t, s.View.rows[0].content, "fetch")
-	uitest.WantText(t, s.View.rows[1].content, "127.0.0.1", "Fetched everything in 1 stream")
+	uitest.WantText(t, s.View.rows[1].content, "127.0.0.1", "up to date in 1 stream")
 
 	s.Write("notes", "c", "d", "e")
 	s.Reload()

@@ -3,61 +3,67 @@ package format
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/relay/console"
 )
 
 // Behind summarizes the readers of one stream, as in "desktop is 40 behind, last fetch 3 days
-// ago". It returns "" if no reader is behind.
+// ago". It returns "" if no reader is behind. It leaves the refused readers to [Refused].
 func Behind(fetches []admin.Fetch, now time.Time) string {
-	switch behind := onlyBehind(fetches); len(behind) {
+	behind := slices.DeleteFunc(slices.Clone(fetches), func(f admin.Fetch) bool { return f.Refusal != nil || f.UpToDate() })
+	switch len(behind) {
 	case 0:
 		return ""
 	case 1:
-		f := behind[0]
-		return fmt.Sprintf("%s is %s behind, last fetch %s", ShortenMiddle(f.Reader(), MaxTitleLen), Number(f.Behind()), Ago(f.Time, now))
+		return readerIs(behind[0]) + lastFetch(behind[0], now)
 	default:
 		return Number(len(behind)) + " devices are behind"
 	}
 }
 
-// Fetch describes one reader of a stream, as in "desktop: fetched up to 4, 40 behind, last fetch 3 days ago".
-func Fetch(f admin.Fetch, now time.Time) string {
-	progress := "fetched everything"
-	if f.Behind() > 0 {
-		progress = fmt.Sprintf("fetched up to %s, %s behind", Number(f.Position), Number(f.Behind()))
+// Refused summarizes the refused readers, as in "desktop is refused at position 12 (cursor_ahead)".
+// It returns "" if there is none.
+func Refused(fetches []admin.Fetch) string {
+	refused := slices.DeleteFunc(slices.Clone(fetches), func(f admin.Fetch) bool { return f.Refusal == nil })
+	switch {
+	case len(refused) == 0:
+		return ""
+	case len(refused) == 1:
+		return readerIs(refused[0])
+	case refused[0].KeyID == refused[1].KeyID:
+		return fmt.Sprintf("%s is refused in %s streams", ShortenMiddle(refused[0].Reader(), MaxTitleLen), Number(len(refused)))
+	default:
+		return Number(len(refused)) + " devices are refused"
 	}
-	return fmt.Sprintf("%s: %s, last fetch %s", f.Reader(), progress, Ago(f.Time, now))
+}
+
+// Fetch describes one reader of a stream, as in "desktop: 40 behind, last fetch 3 days ago".
+func Fetch(f admin.Fetch, now time.Time) string {
+	text := f.Reader() + ": " + f.State() + lastFetch(f, now)
+	if f.KeyID == "" {
+		text += ". " + admin.KeylessReaders
+	}
+	return text
 }
 
 // DeviceFetches summarizes the streams that one device reads, as in "40 behind in notes, last
 // fetch 3 days ago". It returns "" if the device reads none.
 func DeviceFetches(fetches []admin.Fetch, now time.Time) string {
-	const maxNamed = 2 // streams that fit a line
-
 	if len(fetches) == 0 {
 		return ""
 	}
-	behind := onlyBehind(fetches)
-	if len(behind) == 0 {
-		last := slices.MaxFunc(fetches, func(a, b admin.Fetch) int { return a.Time.Compare(b.Time) })
-		return fmt.Sprintf("Fetched everything in %s, last fetch %s", Plural(len(fetches), "stream", "streams"), Ago(last.Time, now))
-	}
-
-	var parts []string
-	for _, f := range behind[:min(len(behind), maxNamed)] {
-		name := StreamName(console.StreamRef(f.StreamName))
-		parts = append(parts, fmt.Sprintf("%s behind in %s, last fetch %s", Number(f.Behind()), name, Ago(f.Time, now)))
-	}
-	if more := len(behind) - maxNamed; more > 0 {
-		parts = append(parts, "behind in "+Plural(more, "more stream", "more streams"))
-	}
-	return strings.Join(parts, " · ")
+	last := slices.MaxFunc(fetches, func(a, b admin.Fetch) int { return a.Time.Compare(b.Time) })
+	return admin.DeviceState(fetches) + lastFetch(last, now)
 }
 
-func onlyBehind(fetches []admin.Fetch) []admin.Fetch {
-	return slices.DeleteFunc(slices.Clone(fetches), func(f admin.Fetch) bool { return f.Behind() == 0 })
+func readerIs(f admin.Fetch) string {
+	return ShortenMiddle(f.Reader(), MaxTitleLen) + " is " + f.State()
+}
+
+func lastFetch(f admin.Fetch, now time.Time) string {
+	if f.Time.IsZero() {
+		return ""
+	}
+	return ", last fetch " + Ago(f.Time, now)
 }

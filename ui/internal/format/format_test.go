@@ -53,17 +53,17 @@ func TestLogTimeCanBeTyped(t *testing.T) {
 
 func TestFetches(t *testing.T) {
 	now := time.Date(2026, 3, 20, 12, 0, 0, 0, time.Local)
-	behind := admin.Fetch{StreamName: admin.StreamName{Name: "notes"}, Device: "desktop", Position: 4, Head: 44, Time: now.Add(-3 * Day)}
+	behind := admin.Fetch{StreamName: admin.StreamName{Name: "notes"}, KeyID: "1", Device: "desktop", Position: 4, Head: 44, Time: now.Add(-3 * Day)}
 	current := admin.Fetch{Position: 44, Head: 44, Time: now}
-	const inNotes = "40 behind in notes, last fetch 3 days ago · "
+	const inNotes = "40 behind in notes, "
 
 	for _, test := range []struct{ got, want string }{
 		{Behind([]admin.Fetch{current}, now), ""},
 		{Behind([]admin.Fetch{behind, current}, now), "desktop is 40 behind, last fetch 3 days ago"},
 		{Behind([]admin.Fetch{behind, behind, current}, now), "2 devices are behind"},
-		{Fetch(behind, now), "desktop: fetched up to 4, 40 behind, last fetch 3 days ago"},
-		{Fetch(current, now), "a client without a key: fetched everything, last fetch just now"},
-		{DeviceFetches([]admin.Fetch{behind, behind, behind, current}, now), inNotes + inNotes + "behind in 1 more stream"},
+		{Fetch(behind, now), "desktop: 40 behind, last fetch 3 days ago"},
+		{Fetch(current, now), current.Reader() + ": up to date, last fetch just now. " + admin.KeylessReaders},
+		{DeviceFetches([]admin.Fetch{behind, behind, behind, current}, now), inNotes + inNotes + "not up to date in 1 more stream, last fetch just now"},
 	} {
 		if test.got != test.want {
 			t.Errorf("got %q, want %q", test.got, test.want)

@@ -34,8 +34,8 @@ func statusLine(name, detail, status string, color fyne.ThemeColorName, link she
 	return line{cells: []string{name, detail, status}, colors: []fyne.ThemeColorName{2: color}, link: link}
 }
 
-// card is a heading above a few rows. The heading and the rows are links. The card of an unused
-// feature is collapsed to its heading.
+// card is a heading above a few rows. The heading and the rows are links. A card without rows is
+// collapsed to its heading, or hidden if it has nothing to say.
 type card struct {
 	navigate func(shell.Link)
 	columns  *widgets.Columns
@@ -73,6 +73,7 @@ func newCard(navigate func(shell.Link), title string, link shell.Link, columns *
 // show displays the first lines, and a message below them unless it is empty. It redraws
 // only what has changed.
 func (c *card) show(lines []line, message string) {
+	c.content.Hidden = false
 	c.body.Hidden = false
 	c.lines = lines[:min(len(lines), maxRows)]
 	for i := len(c.rows); i < len(c.lines); i++ {
@@ -102,9 +103,12 @@ func (c *card) rowHeight() float32 {
 
 // collapse reduces the card to its title and a note.
 func (c *card) collapse(note string) {
+	c.content.Hidden = false
 	c.body.Hidden = true
 	c.note.Set(note)
 }
+
+func (c *card) hide() { c.content.Hidden = true }
 
 // layOut arranges the card again if its parts changed their size.
 func (c *card) layOut() {

@@ -6,6 +6,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -22,8 +23,12 @@ var toConnection = shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
 func (v *Screen) showDevices() {
 	toDevices := shell.Link{To: shell.ToDevices}
 	lines, self := []line{statusLine(v.health.Overview.Name, "this computer", "Online", theme.ColorNameSuccess, toDevices)}, ""
+	fetches := admin.FetchesByKey(v.health.Fetches)
 	if v.env.Link != nil {
 		lines, self = v.linkLines(), v.env.Link.DeviceStatus().KeyID
+		if self != "" {
+			lines[0] = withState(lines[0], fetches[self])
+		}
 	}
 
 	now, connected := v.env.Now(), v.env.Connected()
@@ -42,7 +47,7 @@ func (v *Screen) showDevices() {
 		case connected && k.LastSeen.Equal(now):
 			status, color = "Online", theme.ColorNameSuccess
 		}
-		lines = append(lines, statusLine(k.Name, "", status, color, toDevices))
+		lines = append(lines, withState(statusLine(k.Name, "", status, color, toDevices), fetches[k.ID]))
 	}
 	for _, p := range v.phones {
 		status := "Last seen " + format.Ago(p.LastRequest, now)
@@ -53,11 +58,26 @@ func (v *Screen) showDevices() {
 	}
 
 	if len(lines) == 1 {
-		v.devices.collapse("No other devices yet")
+		v.devices.hide()
 		return
 	}
 	v.devices.show(lines, "")
 	v.devices.note.Set(moreNote(len(lines)))
+}
+
+// withState adds the worst state of a device to its line. A refusal replaces the status.
+func withState(l line, fetches []admin.Fetch) line {
+	if len(fetches) == 0 {
+		return l
+	}
+
+	worst := fetches[0]
+	if worst.Refusal != nil {
+		status := "Refused in " + format.StreamName(console.StreamRef(worst.StreamName))
+		return statusLine(l.cells[0], l.cells[1], status, theme.ColorNameWarning, shell.Link{To: shell.ToLastingRefusals, Key: worst.KeyID})
+	}
+	l.cells[1] = cmp.Or(l.cells[1], worst.State())
+	return l
 }
 
 // linkLines describes a linked computer and its relay.

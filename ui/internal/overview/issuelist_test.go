@@ -31,11 +31,11 @@ func TestFoldedIssues(t *testing.T) {
 	v := openOverview(t, screentest.New(t)).View
 	for want, severities := range map[string][]shell.Severity{
 		"":                                 nil,
-		"#0 #1 #2":                         {shell.Warning, shell.Warning, shell.Info},
-		"#0 #1 #2 Show 2 more issues":      {shell.Critical, shell.Warning, shell.Warning, shell.Warning, shell.Info},
+		"#0 #1 #2":                         {shell.Warning, shell.Warning, shell.Notice},
+		"#0 #1 #2 Show 2 more issues":      {shell.Critical, shell.Warning, shell.Warning, shell.Warning, shell.Notice},
 		"#0 #1 #2 #3":                      {shell.Critical, shell.Critical, shell.Critical, shell.Critical},
 		"#0 #1 #2 #3 #4 Show 1 more issue": {shell.Critical, shell.Critical, shell.Alert, shell.Alert, shell.Alert, shell.Warning},
-		"#3 #1 #2 Show 1 more issue":       {shell.Expected, shell.Notice, shell.Info, shell.Warning},
+		"#3 #1 #2 Show 1 more issue":       {shell.Expected, shell.Reminder, shell.Notice, shell.Warning},
 	} {
 		v.SetStatus(v.health, numberedIssues(severities...))
 		wantIssues(t, v, want)
@@ -43,8 +43,10 @@ func TestFoldedIssues(t *testing.T) {
 }
 
 func TestUnfoldIssues(t *testing.T) {
-	v := openOverview(t, screentest.New(t)).View
-	list := numberedIssues(shell.Warning, shell.Warning, shell.Warning, shell.Warning, shell.Info)
+	h := screentest.New(t)
+	h.Write("notes", "one")
+	v := openOverview(t, h).View
+	list := numberedIssues(shell.Warning, shell.Warning, shell.Warning, shell.Warning, shell.Notice)
 	v.SetStatus(v.health, list)
 	folded := v.relayRow.Position().Y
 

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"hearth/internal/admin"
+	"hearth/internal/admin/jobs"
 	"hearth/internal/admin/problem"
+	"hearth/internal/automation/jobrule"
 	"hearth/internal/base/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/folders"
@@ -25,15 +27,14 @@ const (
 // Health is the data from which issues are derived.
 type Health struct {
 	problem.Facts
-	Phones         problem.List
-	Refusals       []console.Refusal // newest first
-	UnseenRefusals int
-	NewestRefusal  console.Refusal
-	Inbox          Inbox
-	Folders        console.Folders // may be nil
-	Network        console.Neighbourhood
+	Phones   problem.List
+	Refusals []console.Refusal // newest first
+	Fetches  []admin.Fetch
+	Inbox    Inbox
+	Folders  console.Folders // may be nil
+	Network  console.Neighbourhood
 
-	OnTrial bool // see [TrialEnd]
+	OnTrial bool // see [problem.TrialEnd]
 	Linked  bool // the relay is on another computer
 	Offline bool // the link is down
 
@@ -45,17 +46,19 @@ type Health struct {
 // Inbox holds the alerts from rules.
 type Inbox struct {
 	Alerts        []console.Alert
-	DesktopFailed bool // the last desktop notification was not shown
+	Jobs          []jobs.Job // the alerts of one job share a row
+	DesktopFailed bool       // the last desktop notification was not shown
 }
 
 // Problems returns the problems of the relay and of this computer.
 func (h Health) Problems() problem.List {
+	h.Jobs = slices.DeleteFunc(slices.Clone(h.Jobs), h.Inbox.reportsFault) // the alert says more
 	list := h.Facts.Problems()
-	if h.OnTrial {
-		list = slices.DeleteFunc(list, func(p problem.Problem) bool { return p.Code == problem.NoBackup })
-	}
 	if h.Device != nil {
 		list = problem.OfReport(h.Device.Problems, !h.Offline)
+	}
+	if h.OnTrial {
+		list = slices.DeleteFunc(list, func(p problem.Problem) bool { return p.Code == problem.NoBackup })
 	}
 	if h.Device != nil && h.Device.Admin && !h.Offline { // the report stands in until the facts arrive
 		for i := range list {
@@ -70,8 +73,8 @@ func (h Health) Problems() problem.List {
 	return list.WithDetails(own)
 }
 
-// Issues returns the critical problems, the alerts of rules, the other problems, most severe first,
-// and then the news that only a window has.
+// Issues returns the critical problems, the alerts of rules, the refused devices, the other problems,
+// most severe first, and then the news that only a window has.
 func (h Health) Issues() []shell.Issue {
 	var list issues
 	massChanges := folders.MassChanges(h.Folders, folders.List(h.Folders)...)
@@ -85,19 +88,29 @@ func (h Health) Issues() []shell.Issue {
 		massChanges = nil
 	}
 
+	// A stuck device comes before the other warnings, so that a folded list shows it.
 	critical := 0
 	for critical < len(list) && list[critical].Severity == shell.Critical {
 		critical++
 	}
-	list = slices.Insert(list, critical, h.Inbox.issues()...)
+	list = slices.Insert(list, critical, slices.Concat(h.Inbox.issues(), h.refusedDevices())...)
 
-	if h.UnseenRefusals > 0 {
-		list.add(shell.Info, format.Plural(h.UnseenRefusals, "new refusal.", "new refusals."), console.Explain(h.NewestRefusal).Title,
-			"View refusals", shell.Link{To: shell.ToRefusals})
-	}
 	if h.Network.Trouble != "" {
 		list.add(shell.Warning, "Devices may not find this relay automatically.", escape.Sentence(h.Network.Trouble),
 			"View network", shell.Link{To: shell.ToNetwork})
+	}
+	return list
+}
+
+// refusedDevices returns one issue for each key with a lasting refusal.
+func (h Health) refusedDevices() (list issues) {
+	if h.Device != nil && h.Device.RefusesDevice && !h.Offline {
+		list.add(shell.Warning, "The relay refuses an app on a device.", "An administrator can see the device and the remedy.", "", shell.Link{})
+	}
+	for _, f := range admin.RefusedDevices(h.Fetches) {
+		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(console.StreamRef(f.StreamName)))
+		advice := "It is " + f.State() + ". " + console.Explain(f.LastRefusal()).Todo
+		list.add(shell.Warning, format.Plain(title), advice, "View refusal", shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID})
 	}
 	return list
 }
@@ -206,9 +219,18 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 	}
 }
 
-// ByRule groups the alerts by rule. Groups and their alerts are newest first.
+// ByRule groups the alerts by rule, or by job for the rules of a job. Groups and their alerts are newest first.
 func (s Inbox) ByRule() [][]console.Alert {
-	return groupAlerts(s.Alerts, func(a, b console.Alert) bool { return a.Space == b.Space && a.Rule == b.Rule })
+	return groupAlerts(s.Alerts, func(a, b console.Alert) bool {
+		sameJob := func(job jobs.Job) bool { return job.Raised(a) && job.Raised(b) }
+		return a.Space == b.Space && a.Rule == b.Rule || slices.ContainsFunc(s.Jobs, sameJob)
+	})
+}
+
+// reportsFault reports whether the newest alert of a job says that it has failed or is late.
+func (s Inbox) reportsFault(job jobs.Job) bool {
+	i := slices.IndexFunc(s.Alerts, job.Raised)
+	return i >= 0 && !strings.HasSuffix(s.Alerts[i].Rule, jobrule.Recovered)
 }
 
 // groupAlerts groups the alerts for which same is true, and keeps their order.

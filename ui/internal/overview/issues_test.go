@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/admin/jobs"
 	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -82,12 +83,11 @@ func TestIssues(t *testing.T) {
 		{
 			"warnings and reminders",
 			Health{
-				Facts: problem.Facts{Overview: console.Overview{Open: true}}, UnseenRefusals: 2, NewestRefusal: console.Refusal{Code: "busy"},
+				Facts:   problem.Facts{Overview: console.Overview{Open: true}},
 				Network: console.Neighbourhood{Trouble: "multicast is blocked"},
 			},
 			[]summary{
 				{"Anyone on this network can read and write.", shell.Reminder, shell.ToSettings},
-				{"2 new refusals.", shell.Info, shell.ToRefusals},
 				{"Devices may not find this relay automatically.", shell.Warning, shell.ToNetwork},
 			},
 		},
@@ -193,6 +193,23 @@ func TestNetworkNoticesAreNotRed(t *testing.T) {
 		issue := Health{}.issueOf(problem.New(code, "", ""))
 		if issue.Severity != shell.Notice || issue.Link.To != shell.ToNetwork {
 			t.Errorf("%s: got %+v", code, issue)
+		}
+	}
+}
+
+func TestFailedJobIsOneIssue(t *testing.T) {
+	watched := []jobs.Job{{Name: "nightly", Status: "failed"}}
+	for want, rules := range map[string][]string{
+		"The job “nightly” has failed.": nil,
+		"nightly failed":                {"nightly failed"},
+		"nightly did not report":        {"nightly did not report", "nightly failed", "nightly works again"},
+	} {
+		h := Health{Facts: problem.Facts{Jobs: watched}, Inbox: Inbox{Jobs: watched}}
+		for _, rule := range rules {
+			h.Inbox.Alerts = append(h.Inbox.Alerts, console.Alert{AlertRef: console.AlertRef{Space: "default"}, Rule: rule})
+		}
+		if got := h.Issues(); len(got) != 1 || got[0].Title != want {
+			t.Errorf("got %+v, want only %q", got, want)
 		}
 	}
 }

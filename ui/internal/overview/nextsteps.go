@@ -14,7 +14,8 @@ import (
 
 // nextSteps is the card that a relay shows while it has no streams or is on trial.
 type nextSteps struct {
-	content         *fyne.Container
+	content, steps  *fyne.Container
+	addDevice       *widgets.Clickable
 	last            *fyne.Container // holds connect or backUp
 	connect, backUp fyne.CanvasObject
 }
@@ -27,22 +28,26 @@ func newNextSteps(env *shell.Env) *nextSteps {
 		func() { env.Navigate(shell.Link{To: shell.ToBackups}) })
 	n.last = container.NewStack(n.connect)
 
-	steps := widgets.NewContainer(layout.NewGridLayoutWithRows(1))
-	steps.Add(newStep(theme.ComputerIcon(), "Add a device", "Pair another computer or a phone with this relay.", func() { env.AddDevice() }))
+	n.addDevice = newStep(theme.ComputerIcon(), "Add a device", "Pair another computer or a phone with this relay.", func() { env.AddDevice() })
+	n.steps = widgets.NewContainer(layout.NewGridLayoutWithRows(1), n.addDevice)
 	if env.Folders != nil {
-		steps.Add(newStep(theme.FolderIcon(), "Sync a folder", "Keep its files equal on your computers, encrypted.",
+		n.steps.Add(newStep(theme.FolderIcon(), "Sync a folder", "Keep its files equal on your computers, encrypted.",
 			func() { env.Navigate(shell.Link{To: shell.AddFolder}) }))
 	}
-	steps.Add(n.last)
+	n.steps.Add(n.last)
 
 	heading := widgets.Padded(widgets.Bold("Next steps"), style.Gap, 10)
-	body := widgets.Padded(steps, style.SmallGap, style.SmallGap)
+	body := widgets.Padded(n.steps, style.SmallGap, style.SmallGap)
 	n.content = widgets.VBox(0, widgets.Card(widgets.VBox(0, heading, widget.NewSeparator(), body)))
 	return n
 }
 
-func (n *nextSteps) show(empty, onTrial bool) {
+func (n *nextSteps) show(empty, onTrial, hasDevices bool) {
 	n.content.Hidden = !empty && !onTrial
+	if n.addDevice.Hidden != hasDevices {
+		n.addDevice.Hidden = hasDevices
+		n.steps.Refresh()
+	}
 	if onTrial {
 		widgets.Swap(n.last, n.backUp)
 	} else {
@@ -50,7 +55,7 @@ func (n *nextSteps) show(empty, onTrial bool) {
 	}
 }
 
-func newStep(icon fyne.Resource, title, text string, onTap func()) fyne.CanvasObject {
+func newStep(icon fyne.Resource, title, text string, onTap func()) *widgets.Clickable {
 	tile := widgets.NewPanel(style.ColorTint, style.ColorNone, 8, widgets.Padded(widget.NewIcon(theme.NewPrimaryThemedResource(icon)), 10, 10))
 	name := widgets.Bold(title)
 	name.Color = theme.ColorNamePrimary

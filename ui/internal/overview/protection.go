@@ -17,7 +17,7 @@ func protectionColor(p admin.Protection) fyne.ThemeColorName {
 	switch p.State {
 	case admin.ProtectionOK:
 		return theme.ColorNameSuccess
-	case admin.ProtectionEmpty, admin.ProtectionPending:
+	case admin.ProtectionEmpty, admin.ProtectionPending, admin.ProtectionSameDisk:
 		return style.ColorMuted
 	}
 	return theme.ColorNameWarning

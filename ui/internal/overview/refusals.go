@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
@@ -30,13 +31,9 @@ var refusalColumns = widgets.Columns{
 
 // showRefusals lists the latest refusals, and highlights the codes that the sidebar counts.
 func (v *Screen) showRefusals() {
-	all := slices.DeleteFunc(slices.Clone(v.health.Refusals), v.precededCreation)
-	switch {
-	case len(v.health.Refusals) == 0:
-		v.refusals.collapse("None")
-		return
-	case len(all) == 0:
-		v.refusals.collapse(format.Number(len(v.health.Refusals)) + " routine")
+	all := slices.DeleteFunc(slices.Clone(v.health.Refusals), func(r console.Refusal) bool { return v.precededCreation(r) || v.isIssue(r) })
+	if len(all) == 0 {
+		v.refusals.hide()
 		return
 	}
 
@@ -62,6 +59,14 @@ func (v *Screen) showRefusals() {
 	}
 	v.refusals.show(lines, "")
 	v.refusals.note.Set(moreNote(len(all)))
+}
+
+// isIssue reports whether r is the lasting refusal of a key, which the issues already show.
+func (v *Screen) isIssue(r console.Refusal) bool {
+	id := admin.FetchID{StreamName: admin.StreamName(refusedStream(r)), KeyID: r.Key}
+	return r.Key != "" && slices.ContainsFunc(v.health.Fetches, func(f admin.Fetch) bool {
+		return f.ID() == id && f.Refusal != nil && f.Refusal.Code == r.Code
+	})
 }
 
 // precededCreation reports whether r is a read of a stream that has been created since. Every new

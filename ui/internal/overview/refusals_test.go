@@ -71,5 +71,5 @@ func TestReadBeforeCreationIsNotListed(t *testing.T) {
 	s.Write("notes", "one")
 	s.Reload()
 	s.View.SetStatus(health, nil)
-	uitest.WantText(t, s.View.refusals.content, "Latest refusals 1 routine")
+	uitest.WantNoText(t, s.View.Content(), "Latest refusals")
 }

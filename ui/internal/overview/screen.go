@@ -47,13 +47,14 @@ type Screen struct {
 	restored                          *backups.RestoreNote
 	nextSteps                         *nextSteps
 	heads, refusals                   *card
-	relayRow                          *fyne.Container // holds heads and refusals
+	relayRow, household               *fyne.Container // hold heads and refusals, and folders and devices
 	folders, devices, storage, backup *card
 	bar                               *storageBar
 	protection                        *widgets.Paragraph
 	protectionRow                     *fyne.Container
 	cards                             *fyne.Container
 	lastSize                          fyne.Size // minimum size of the cards at the last layout
+	lastHidden                        [6]bool   // which cards were hidden then
 	body                              fyne.CanvasObject
 }
 
@@ -82,15 +83,8 @@ func New(env *shell.Env, st *streams.Screen) *Screen {
 	v.protectionRow = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(v.protection, style.Gap, 10))
 	v.backup = newCard(env.Navigate, "Last backup", shell.Link{To: shell.ToBackups}, &statusColumns, v.protectionRow)
 
-	var household fyne.CanvasObject = newPair(v.folders, v.devices)
-	if env.Folders == nil {
-		household = v.devices.content
-	}
-	if env.Console == nil {
-		v.storage = newCard(env.Navigate, "Storage and other devices", toConnection, nil)
-		v.storage.show(nil, "These need an administrator. An administrator can make this computer one in Devices.")
-	}
-	v.cards = widgets.VBox(style.Gap, v.restored.Content, v.issues.content, v.nextSteps.content, v.relayRow, household, newPair(v.storage, v.backup))
+	v.household = newPair(v.folders, v.devices)
+	v.cards = widgets.VBox(style.Gap, v.restored.Content, v.issues.content, v.nextSteps.content, v.relayRow, v.household, newPair(v.storage, v.backup))
 	v.body = widgets.Scrolled(v.cards)
 	return v
 }
@@ -180,15 +174,24 @@ func (v *Screen) render() {
 		v.showRefusals()
 	}
 	v.showLoading()
-	v.relayRow.Hidden = !v.headsLoaded && !v.canLoad()
-	current := v.loaded && v.headsLoaded && v.env.Connected()
-	v.nextSteps.show(current && v.listing.Load().count == 0, current && v.health.OnTrial)
+	if v.env.Console == nil {
+		v.storage.hide()
+	}
+	hideIfEmpty(v.household)
+	hideIfEmpty(v.relayRow)
+	v.relayRow.Hidden = v.relayRow.Hidden || !v.headsLoaded && !v.canLoad()
 
-	for _, c := range []*card{v.heads, v.refusals, v.folders, v.devices, v.storage, v.backup} {
+	current := v.loaded && v.headsLoaded && v.env.Connected()
+	v.nextSteps.show(current && v.listing.Load().count == 0, current && v.health.OnTrial, !v.devices.content.Hidden)
+
+	var hidden [6]bool
+	for i, c := range [...]*card{v.heads, v.refusals, v.folders, v.devices, v.storage, v.backup} {
+		hidden[i] = c.content.Hidden
 		c.layOut()
 	}
-	if size := v.cards.MinSize(); v.lastSize != size {
+	if size := v.cards.MinSize(); v.lastSize != size || v.lastHidden != hidden {
 		v.lastSize = size
+		v.lastHidden = hidden
 		v.body.Refresh()
 	}
 }
@@ -227,7 +230,7 @@ func (v *Screen) showFolders() {
 	case folders.AwaitsList(v.env):
 		v.folders.collapse("Loading…")
 	default:
-		v.folders.collapse("No folders yet")
+		v.folders.hide()
 	}
 }
 

@@ -53,33 +53,34 @@ func openOverview(t *testing.T, h *screentest.Harness) *screentest.Fixture[*Scre
 func TestEmptyRelay(t *testing.T) {
 	s := openOverview(t, screentest.New(t))
 	v := s.View
-	uitest.WantText(t, v.Content(), "Streams No streams yet", "Latest refusals None", "Folders No folders yet",
-		"Devices No other devices yet", "Last backup No backup yet")
-	wantOneLine(t, v.heads, v.refusals, v.folders, v.devices, v.storage, v.backup)
+	uitest.WantText(t, v.Content(), "Last backup No backup yet")
+	for _, empty := range []string{"Streams", "Latest refusals", "Folders", "Devices"} {
+		uitest.WantNoText(t, v.Content(), empty)
+	}
+	wantOneLine(t, v.storage, v.backup)
 
 	dialogs := 0
 	s.Env.AddDevice = func() { dialogs++ }
-	for _, label := range []string{"Add a device", "Sync a folder", "Connect an app", "Streams", "Latest refusals", "Folders", "Devices", "Last backup"} {
+	for _, label := range []string{"Add a device", "Sync a folder", "Connect an app", "Last backup"} {
 		uitest.TapText(t, v.Content(), label)
 	}
 	want := []shell.Link{
 		{To: shell.AddFolder},
 		{To: shell.ToStreams},
-		{To: shell.ToStreams},
-		{To: shell.ToRefusals},
-		{To: shell.ToSyncedFolders},
-		{To: shell.ToDevices},
 		{To: shell.ToBackups},
 	}
 	if diff := cmp.Diff(want, s.Links); diff != "" || dialogs != 1 {
 		t.Errorf("Add device opened %d times; links (-want +got):\n%s", dialogs, diff)
 	}
 
-	// A card stays on one line when its neighbour grows.
-	s.Write("notes", "one")
 	s.Env.Keys = []console.Key{{ID: "1", Name: "Tablet"}}
 	s.Reload()
-	wantOneLine(t, v.refusals, v.folders, v.storage, v.backup)
+	uitest.WantText(t, v.Content(), "Next steps")
+	uitest.WantNoText(t, v.Content(), "Add a device")
+
+	s.Write("notes", "one")
+	s.Reload()
+	wantOneLine(t, v.storage, v.backup)
 	uitest.WantText(t, v.Content(), "shelf this computer Online Tablet")
 	uitest.WantNoText(t, v.Content(), "Next steps")
 }
@@ -143,9 +144,9 @@ func TestWithoutAdministrator(t *testing.T) {
 	l := h.Link(false)
 	s := openOverview(t, h)
 	content := s.View.Content()
-	uitest.WantText(t, content, "Laptop this computer Online shelf relay Online", "has not reported", "need an administrator")
+	uitest.WantText(t, content, "Laptop this computer Online shelf relay Online", "has not reported")
 	uitest.WantNoText(t, content, "healthy")
-	for _, unwanted := range []string{"stream", "Streams", "refusals", "Next steps"} {
+	for _, unwanted := range []string{"stream", "Streams", "refusals", "Next steps", "Storage"} {
 		uitest.WantNoText(t, content, unwanted)
 	}
 
@@ -183,7 +184,7 @@ func TestStreamsAndRefusalsAreAboveTheFold(t *testing.T) {
 	alert.Text = "No report since Thursday."
 	health := v.health
 	health.HasData = true
-	health.UnseenRefusals = 9
+	health.Overview.Open = true
 	health.DeadLetters = make([]console.DeadLetter, 1)
 	health.Inbox.Alerts = []console.Alert{alert}
 	list := health.Issues()

@@ -28,8 +28,8 @@ const (
 var streamColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{
 	{Title: "Name", Color: theme.ColorNameForeground, TruncateMiddle: true},
 	{Title: "Head", Width: 64, Grow: 0.1, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
-	{Title: "Chain link", Width: 66, Style: fyne.TextStyle{Monospace: true}, Color: style.ColorMuted, HidePriority: 1},
-	{Title: "Last write", Width: 78, Grow: 0.1, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 2},
+	{Title: "Chain link", Width: 66, Style: fyne.TextStyle{Monospace: true}, Color: style.ColorMuted, HidePriority: 2},
+	{Title: "Last write", Width: 78, Grow: 0.1, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 1},
 }}
 
 // listing is the result of listing all streams. It is immutable.
@@ -131,7 +131,7 @@ func (v *Screen) showStreams() {
 
 	switch {
 	case l.count == 0:
-		v.heads.collapse("No streams yet")
+		v.heads.hide()
 	case len(lines) == 0:
 		v.heads.collapse(format.Number(l.count) + " hidden")
 	default:

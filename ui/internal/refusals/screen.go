@@ -122,14 +122,6 @@ func (v *Screen) Unseen() int {
 	return n
 }
 
-// NewestUnseen returns the latest refusal that Unseen counts, or the zero value.
-func (v *Screen) NewestUnseen() console.Refusal {
-	if i := slices.IndexFunc(v.All, v.env.State.IsUnseen); i >= 0 {
-		return v.All[i]
-	}
-	return console.Refusal{}
-}
-
 func (v *Screen) markSeen() {
 	for _, r := range v.All {
 		if r.Last.After(v.env.State.RefusalsSeen) {

@@ -31,7 +31,7 @@ func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
 		color, icon = theme.ColorNamePrimary, theme.NewPrimaryThemedResource(style.BellIcon)
 	case Warning, Notice:
 		color, icon = theme.ColorNameForeground, theme.NewWarningThemedResource(theme.WarningIcon())
-	case Info, Expected:
+	case Expected:
 		color, icon = theme.ColorNameForeground, theme.NewColoredResource(theme.InfoIcon(), style.ColorMuted)
 	case Critical, Reminder:
 	}
@@ -66,14 +66,14 @@ const (
 	Warning                  // needs attention
 	Reminder                 // a risky setting that the user chose
 	Notice                   // a harmless limit that the user may have chosen
-	Info                     // no data is at risk
 	Expected                 // needs no attention, so only Overview lists it
 )
 
 // Link points to the place where an issue can be fixed.
 type Link struct {
 	To       Destination
-	Stream   console.StreamRef  // for ToStream and ToFolderHistory
+	Stream   console.StreamRef  // for ToStream and ToFolderHistory; optional for ToLastingRefusals
+	Key      string             // ID, for ToLastingRefusals; empty for all
 	Position uint64             // for ToStream; 0 for the head
 	Rule     console.RuleRef    // for ToRule
 	Alerts   []console.AlertRef // for DismissAlerts
@@ -108,11 +108,12 @@ const (
 	ToFolderHistory // Folders, if this computer does not sync the folder
 	UndoMassChange  // opens a dialog
 	DismissMassChanges
-	RepairBlobs      // opens a dialog
-	RepairDatabase   // opens a dialog
-	RepairIdentity   // opens a dialog
-	DeclineRecovery  // opens a dialog
-	CopyRecoveryFile // opens a dialog
-	AcceptIdentity   // opens a dialog
-	AddFolder        // opens a dialog
+	RepairBlobs       // opens a dialog
+	RepairDatabase    // opens a dialog
+	RepairIdentity    // opens a dialog
+	DeclineRecovery   // opens a dialog
+	CopyRecoveryFile  // opens a dialog
+	AcceptIdentity    // opens a dialog
+	AddFolder         // opens a dialog
+	ToLastingRefusals // opens a dialog
 )

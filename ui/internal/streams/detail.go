@@ -27,7 +27,8 @@ type detail struct {
 	restarts restartCheck
 	fetches  shell.Reloader
 
-	name, facts, behind           *widgets.Label
+	refusedLink                   *widgets.Clickable // holds refused
+	name, facts, behind, refused  *widgets.Label
 	reset, lock, history, details *widgets.Button
 	foldList                      *widgets.Button
 	title                         *fyne.Container
@@ -44,6 +45,7 @@ func newDetail(v *Screen) *detail {
 		name:       widgets.Bold(""),
 		facts:      widgets.NewLabel("", style.ColorMuted),
 		behind:     widgets.NewLabel("", theme.ColorNamePrimary),
+		refused:    widgets.NewLabel("", theme.ColorNameWarning),
 		properties: newProperties(v.env),
 	}
 	d.name.TruncateMiddle = true
@@ -63,7 +65,12 @@ func newDetail(v *Screen) *detail {
 	more := widgets.NewMenuButton(func() []*fyne.MenuItem { return d.actions(v) })
 	d.title = widgets.Bar(widgets.HBox(style.SmallGap, d.reset, d.lock, d.history, d.details, d.foldList, more), d.name, d.facts, d.behind)
 
-	top := widgets.Padded(widgets.VBox(4, d.title, d.verify.ProgressRow, d.verify.Message), style.Gap, 4)
+	d.refused.Truncate = true
+	d.refusedLink = widgets.NewClickable(d.refused, func() {
+		d.env.Navigate(shell.Link{To: shell.ToLastingRefusals, Stream: d.stream.StreamRef})
+	})
+
+	top := widgets.Padded(widgets.VBox(4, d.title, d.refusedLink, d.verify.ProgressRow, d.verify.Message), style.Gap, 4)
 	d.view = widgets.NewContainer(detailLayout{}, top, d.properties.content, d.log.Content)
 	d.placeholder = widgets.EmptyState("No stream selected",
 		widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted),
@@ -103,12 +110,15 @@ func (d *detail) show(s console.Stream) {
 	d.shown = true
 	if !same {
 		d.verify.SetStream(s.StreamRef)
-		d.behind.Set("")
+		d.showStates(nil)
 		d.properties.readers.Set("…")
 	}
 
 	if same && wasShown {
 		d.log.Advance(s)
+		if d.refusedLink.Visible() { // the relay signals the end of a refusal
+			d.fetches.Reload()
+		}
 	} else {
 		d.log.Open(s)
 		d.fetches.Reload()
@@ -199,11 +209,18 @@ func (d *detail) prepareFetches() func(context.Context) (func(), error) {
 		fetches, err := d.env.Console.Fetches(ctx, admin.StreamName(ref))
 		return func() {
 			if ref == d.stream.StreamRef {
-				d.behind.Set(format.Behind(fetches, d.env.Now()))
+				d.showStates(fetches)
 				d.properties.showReaders(fetches)
 			}
 		}, err
 	}
+}
+
+// showStates shows the readers that are not up to date.
+func (d *detail) showStates(fetches []admin.Fetch) {
+	d.behind.Set(format.Behind(fetches, d.env.Now()))
+	d.refused.Set(format.Refused(fetches))
+	d.refusedLink.Hidden = d.refused.Text == ""
 }
 
 func (d *detail) onFetchesDone(err error) {
@@ -211,7 +228,7 @@ func (d *detail) onFetchesDone(err error) {
 	case errors.Is(err, admin.ErrUnsupported):
 		d.properties.readers.Set("Listing the readers needs Hearth 0.6 or later on the relay.")
 	case err != nil:
-		d.behind.Set("")
+		d.showStates(nil)
 		d.properties.readers.Set(format.Error(err))
 	}
 	d.render()

@@ -244,7 +244,7 @@ func TestReaderIsBehind(t *testing.T) {
 		d := openDetail(s)
 		uitest.WantText(t, d.title, "desktop is 40 behind")
 		test.Tap(d.details)
-		uitest.WantText(t, d.content, "desktop: fetched up to 4, 40 behind")
+		uitest.WantText(t, d.content, "desktop: 40 behind")
 
 		s.Fetch("notes")
 		s.View.RefreshTimes()

@@ -56,6 +56,11 @@ func (h *Harness) Fetch(stream string) {
 	}
 }
 
+// ReadAfter reads a stream after a cursor as a client, and returns the HTTP status.
+func (h *Harness) ReadAfter(stream, cursor string) (status int) {
+	return h.send(http.MethodGet, "/v1/streams/"+stream+"/entries?after="+cursor, "", nil).Code
+}
+
 // Post sends a raw append request and returns the HTTP status.
 func (h *Harness) Post(stream string, body []byte) (status int) {
 	h.T.Helper()

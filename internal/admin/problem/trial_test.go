@@ -1,4 +1,4 @@
-package overview
+package problem
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/relay/console"
 )
 
@@ -49,7 +48,7 @@ func (c *streamCounter) Streams(_ context.Context, _ console.StreamRef, limit in
 func TestTrialEndReadsNoPartialList(t *testing.T) {
 	for streams, wantLists := range map[int]int{maxTrialStreams: 1, maxTrialStreams + 1: 0, 1000: 0} {
 		owner := &streamCounter{streams: streams}
-		facts := problem.Facts{Overview: console.Overview{Streams: streams}, HasData: true}
+		facts := Facts{Overview: console.Overview{Streams: streams}, HasData: true}
 		onTrial := !TrialEnd(t.Context(), owner, facts, time.Now()).IsZero()
 		if owner.lists != wantLists || onTrial != (wantLists == 1) {
 			t.Errorf("%d streams: read %d lists, want %d; on trial: %t", streams, owner.lists, wantLists, onTrial)

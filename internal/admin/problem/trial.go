@@ -1,11 +1,11 @@
-package overview
+package problem
 
 import (
 	"context"
 	"time"
 
 	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
+	"hearth/internal/data/recovery"
 	"hearth/relay/console"
 )
 
@@ -19,13 +19,17 @@ const (
 
 // TrialEnd returns the time until which a missing backup is a next step instead of an issue. It
 // returns zero for a relay with a backup or with real data, such as a folder, and if in doubt.
-func TrialEnd(ctx context.Context, owner admin.Owner, f problem.Facts, now time.Time) time.Time {
+func TrialEnd(ctx context.Context, owner admin.Owner, f Facts, now time.Time) time.Time {
 	// With more streams, a part of the list would replace the list that a linked window has cached.
-	if f.Overview.Streams > maxTrialStreams || !f.Problems().Has(problem.NoBackup) {
+	if f.Overview.Streams > maxTrialStreams || !f.Problems().Has(NoBackup) {
 		return time.Time{}
 	}
+	return ReadTrialEnd(ctx, owner, now)
+}
 
-	list, err := owner.Streams(ctx, console.StreamRef{}, maxTrialStreams+1)
+// ReadTrialEnd is like [TrialEnd] for a relay that is known to have no backup.
+func ReadTrialEnd(ctx context.Context, relay console.Relay, now time.Time) time.Time {
+	list, err := relay.Streams(ctx, console.StreamRef{}, maxTrialStreams+1)
 	if err != nil {
 		return time.Time{}
 	}
@@ -35,7 +39,7 @@ func TrialEnd(ctx context.Context, owner admin.Owner, f problem.Facts, now time.
 func trialEndOf(list []console.Stream, now time.Time) (end time.Time) {
 	var entries, size uint64
 	for _, s := range list {
-		if isOwn(&s) {
+		if s.Name == console.RelayStream || s.Name == recovery.Stream {
 			continue
 		}
 		if s.Blobs > 0 || now.Sub(s.CreatedAt).Abs() >= trialPeriod { // the clock may have been wrong

@@ -1,0 +1,160 @@
+package fetches
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// Limits of the lasting refusals. The limit for each key keeps a client that invents names from
+// evicting the refusals of the others. A full table adds less than 1 MB to the file.
+const (
+	maxRefusals       = 1024
+	maxRefusalsPerKey = 256
+)
+
+// A Refused is the lasting refusal of one access key in one stream. The stream need not exist.
+type Refused struct {
+	Space   string               `json:"space"`
+	Name    string               `json:"name"`
+	Key     string               `json:"key,omitempty"` // ID; empty for clients without a key
+	Refusal admin.LastingRefusal `json:"refusal"`
+
+	used uint64 // orders the refusals by their last occurrence
+}
+
+// Ref returns the stream.
+func (r Refused) Ref() store.Ref { return store.Ref{Space: r.Space, Name: r.Name} }
+
+// refusalID separates a key's reads from its appends, because each can work while the other fails.
+type refusalID struct {
+	ref   store.Ref
+	key   string
+	write bool
+}
+
+// lasts reports whether r will repeat until a person acts. The events protocol has no such
+// refusal: it restarts a reader whose cursor does not fit. A blob's refusal follows one of its stream.
+func lasts(r console.Refusal) bool {
+	switch protocol.Code(r.Code) {
+	case protocol.CursorAhead, protocol.CursorDiverged, protocol.StreamReplaced, protocol.StreamNotFound, protocol.EpochBehind:
+		return !strings.HasPrefix(r.Path, "/blobs/") && !console.Explain(r).Routine
+	default:
+		return false
+	}
+}
+
+// NoteRefusal records a single refusal of a request for a stream, if the refusal lasts. It does no I/O.
+func (t *Table) NoteRefusal(stream string, r console.Refusal) {
+	if !lasts(r) {
+		return
+	}
+
+	// The name can share memory with a long request.
+	added := Refused{Space: r.Space, Name: strings.Clone(stream), Key: r.Key, Refusal: admin.NewLastingRefusal(r)}
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if old, ok := t.refusals[added.id()]; ok && old.Refusal.Code == r.Code {
+		added.Refusal.First = old.Refusal.First
+		added.Refusal.Times += old.Refusal.Times
+	} else {
+		t.counts.advances++
+	}
+	t.putRefusal(added)
+}
+
+func (r Refused) id() refusalID {
+	return refusalID{ref: r.Ref(), key: r.Key, write: r.Refusal.Action == console.ActionWrite}
+}
+
+// putRefusal makes r the newest refusal. The caller holds t.mu.
+func (t *Table) putRefusal(r Refused) {
+	_, known := t.refusals[r.id()]
+	t.counts.fetches++
+	r.used = t.counts.fetches
+	t.refusals[r.id()] = r
+	t.hasRefusals.Store(true)
+
+	if !known {
+		t.trimRefusals(maxRefusalsPerKey, func(other Refused) bool { return other.Key == r.Key })
+		t.trimRefusals(maxRefusals, func(Refused) bool { return true })
+	}
+}
+
+// trimRefusals evicts the oldest refusal of a group that exceeds limit.
+func (t *Table) trimRefusals(limit int, inGroup func(Refused) bool) {
+	var oldest Refused
+	count := 0
+	for _, r := range t.refusals {
+		if !inGroup(r) {
+			continue
+		}
+		count++
+		if count == 1 || r.used < oldest.used {
+			oldest = r
+		}
+	}
+
+	if count > limit {
+		delete(t.refusals, oldest.id())
+	}
+}
+
+// NoteAppend ends the refusal of a key's appends to a stream.
+func (t *Table) NoteAppend(key string, ref store.Ref) {
+	if t.hasRefusals.Load() {
+		t.endRefusals(key, ref, func(r Refused) bool { return r.id().write })
+	}
+}
+
+// Dismiss ends the refusals of a key in a stream.
+func (t *Table) Dismiss(key string, ref store.Ref) {
+	t.endRefusals(key, ref, func(Refused) bool { return true })
+}
+
+// endsByRead reports whether a read ends r. An outdated app can still read, whereas an app
+// that had appended to a lost stream has started again.
+func endsByRead(r Refused) bool { return r.Refusal.Code != string(protocol.EpochBehind) }
+
+// endRefusals removes those refusals of a key in a stream for which ends is true.
+func (t *Table) endRefusals(key string, ref store.Ref, ends func(Refused) bool) {
+	ended := false
+
+	t.mu.Lock()
+	for _, write := range [...]bool{false, true} {
+		id := refusalID{ref: ref, key: key, write: write}
+		if r, ok := t.refusals[id]; ok && ends(r) {
+			delete(t.refusals, id)
+			t.counts.advances++
+			t.hasRefusals.Store(len(t.refusals) > 0)
+			ended = true
+		}
+	}
+	t.mu.Unlock()
+
+	if ended {
+		t.changed()
+	}
+}
+
+// Refusals returns the lasting refusals in a stream, or all for the zero Ref, oldest first.
+func (t *Table) Refusals(only store.Ref) []Refused {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	var list []Refused
+	for _, r := range t.refusals {
+		if only == (store.Ref{}) || only == r.Ref() {
+			list = append(list, r)
+		}
+	}
+	slices.SortFunc(list, func(a, b Refused) int { return cmp.Compare(a.used, b.used) })
+	return list
+}
