@@ -30,7 +30,7 @@ func TestDemo(t *testing.T) {
 	stderr := startProcess(t, demo)
 
 	d.session.wantVisible(t, true, "the demo opens the window")
-	for _, text := range []string{"weather", "shopping", "2 new refusals"} {
+	for _, text := range []string{"weather", "shopping", "Latest refusals"} {
 		d.waitForText(text)
 	}
 	d.press("ctrl+3")

@@ -37,7 +37,7 @@ func TestReadme(t *testing.T) {
 
 	home.typeCommands(homeNet, strings.Join(home.blocks("console"), ""))
 	guest.Run(0, "buy milk", "read", "groceries")
-	home.waitForText("new refusal") // it moves Overview's cards
+	home.waitForText("Latest refusals") // it moves Overview's cards
 	home.choose("Streams")
 	home.click("groceries")
 	home.waitForText("buy milk")
