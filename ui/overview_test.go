@@ -117,6 +117,9 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	s.window.showTitle(devicesTitle)
 	s.Reload()
 	uitest.WantText(t, s.window.content, "refused at position 12 (cursor_ahead) in notes")
+	uitest.TapText(t, s.window.content, "refused at position 12 (cursor_ahead) in notes")
+	s.Drain()
+	s.TapDialog("Close")
 
 	s.window.navigate(shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: "default", Name: "notes"}})
 	s.Reload()

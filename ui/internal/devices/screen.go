@@ -162,11 +162,7 @@ func (v *Screen) loadFetches(ctx context.Context) (byKey map[string][]admin.Fetc
 		return nil, "Cannot show which device is behind. " + format.Error(err)
 	}
 
-	byKey = make(map[string][]admin.Fetch)
-	for _, f := range fetches {
-		byKey[f.KeyID] = append(byKey[f.KeyID], f)
-	}
-	return byKey, ""
+	return admin.FetchesByKey(fetches), ""
 }
 
 // setRelayNote shows text in place of the relay's devices, unless it is empty, and reloads the phones.
@@ -203,6 +199,7 @@ func (v *Screen) render() {
 	n := min(len(v.keys), v.limit)
 	for len(v.rows) < n {
 		row := newDeviceRow(v.toggleAdmin, v.edit, v.confirmRevoke)
+		row.navigate = v.env.Navigate
 		v.rows = append(v.rows, row)
 		v.lines.Add(row.content)
 	}
