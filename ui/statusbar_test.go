@@ -31,7 +31,7 @@ func TestStatusBar(t *testing.T) {
 	}
 	show(console.Overview{Open: true, Problem: cause.PublicClient + "192.0.2.1 connected."})
 	uitest.WantText(t, h.content, "Something is wrong", "192.0.2.1 connected.", "Open to this network")
-	test.Tap(uitest.FindButton(t, h.content, "View network"))
+	test.Tap(uitest.FindButton(t, h.content, "Settings"))
 	if s.window.currentScreen() != s.window.settings {
 		t.Error("the button did not open Settings")
 	}

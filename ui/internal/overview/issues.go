@@ -210,9 +210,9 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 		return "View phones", shell.Link{To: shell.ToPhones}
 	case console.WarningDeviceSilent:
 		return "View devices", shell.Link{To: shell.ToDevices}
-	case console.WarningForwarded, problem.EveryAccount, problem.Open:
+	case console.WarningForwarded, problem.EveryAccount, problem.Open, problem.Exposed:
 		return "Settings", toTab(settings.AdvancedTab)
-	case console.WarningDuplicateID, problem.Exposed, problem.NoLANAddress, problem.NotAnnounced:
+	case console.WarningDuplicateID, problem.NoLANAddress, problem.NotAnnounced:
 		return "View network", shell.Link{To: shell.ToNetwork}
 	default:
 		return "View log", shell.Link{To: shell.ToLog}

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
+	"hearth/internal/admin/refusal"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/format"
@@ -48,7 +49,7 @@ func (v *Screen) showRefusals() {
 		if r.Stream == "" {
 			stream = "–"
 		}
-		device := cmp.Or(v.env.DeviceName(r.Key), r.Client)
+		device := cmp.Or(v.env.DeviceName(r.Key), refusal.Device(r, v.env.Keys, v.env.RelayName))
 		headline := render.Line(console.Explain(r).Title, 2*format.MaxLineLen)
 
 		lines = append(lines, line{

@@ -3,6 +3,7 @@
 package shell
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -135,6 +136,9 @@ func (e *Env) AboutRelay(text string) string {
 	}
 	return strings.NewReplacer("this computer", "the relay's computer", "This computer", "The relay's computer").Replace(text)
 }
+
+// RelayComputer returns the name of the computer that runs the relay.
+func (e *Env) RelayComputer() string { return cmp.Or(e.RelayName, e.AboutRelay("this computer")) }
 
 // DeviceName returns the name of the key with the given ID. A key of another relay, as in
 // imported entries, is shown by its ID. It returns "" for an empty ID.

@@ -23,7 +23,7 @@ func writerName(env *shell.Env, r browse.Record) string {
 	device := env.DeviceName(r.Writer)
 	switch {
 	case r.Actor.Participant() == ownerActor:
-		return cmp.Or(device, relayComputer(env))
+		return cmp.Or(device, env.RelayComputer())
 	case r.Actor.Kind == "" || r.Actor.Participant() == keylessActor:
 		return cmp.Or(device, keylessWriter(env))
 	default:
@@ -31,20 +31,12 @@ func writerName(env *shell.Env, r browse.Record) string {
 	}
 }
 
-// relayComputer names the computer that runs the relay.
-func relayComputer(env *shell.Env) string {
-	if env.Link != nil {
-		return "the relay"
-	}
-	return "this computer"
-}
-
 // keylessWriter names the writers without an access key. On an open relay, they can be anywhere.
 func keylessWriter(env *shell.Env) string {
 	if env.Open {
 		return "no key"
 	}
-	return relayComputer(env)
+	return env.RelayComputer()
 }
 
 // actorName names an actor in a word or two. A device publishes under the ID of its access key.
@@ -62,9 +54,9 @@ func actorLabel(env *shell.Env, a console.Actor) string {
 		return keylessWriter(env) + " (apps)"
 	case ownerActor:
 		if slices.ContainsFunc(env.Keys, func(k console.Key) bool { return k.Admin }) {
-			return relayComputer(env) + " and administrators (Hearth)"
+			return env.RelayComputer() + " and administrators (Hearth)"
 		}
-		return relayComputer(env) + " (Hearth)"
+		return env.RelayComputer() + " (Hearth)"
 	}
 
 	name := actorName(env, a)

@@ -145,7 +145,7 @@ func (l *clientList) clientName(d console.Device) string {
 	}
 	name := d.Client
 	if a, err := netip.ParseAddr(d.Client); err == nil && a.IsLoopback() {
-		name = l.env.AboutRelay("this computer")
+		name = l.env.RelayComputer()
 	}
 	if name == "" {
 		name = "unknown"
