@@ -116,8 +116,8 @@ type Store interface {
 
 // Ref names a stream.
 type Ref struct {
-	Space string
-	Name  string
+	Space string `json:"Space"` // the keys are stored
+	Name  string `json:"Name"`
 }
 
 // Kind is what a stream holds, decided by its first write.

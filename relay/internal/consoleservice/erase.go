@@ -110,8 +110,12 @@ func namesStream(spec []byte, stream string) bool {
 func stateRules(all []store.Rule, stream store.Ref) (names []string) {
 	for _, r := range all {
 		var spec struct {
-			Streams []string
-			When    struct{ Pattern struct{ Kind string } }
+			Streams []string `json:"streams"`
+			When    struct {
+				Pattern struct {
+					Kind string `json:"kind"`
+				} `json:"pattern"`
+			} `json:"when"`
 		}
 		_ = json.Unmarshal(r.Spec, &spec) // an invalid rule does not run
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
-	"slices"
 	"time"
 
 	"hearth/internal/base/wake"
@@ -21,11 +20,40 @@ const (
 	refusalFileName = "refusals.json"
 )
 
+// savedRefusal is a [console.Refusal] with the keys of the file, which differ from those of the routes.
+type savedRefusal struct {
+	Code      string         `json:"Code"`
+	Status    int            `json:"Status"`
+	Message   string         `json:"Message"`
+	Action    console.Action `json:"Action"`
+	Space     string         `json:"Space"`
+	Stream    string         `json:"Stream"`
+	Client    string         `json:"Client"`
+	Key       string         `json:"Key"`
+	Hook      string         `json:"Hook,omitempty"`
+	Folder    bool           `json:"Folder,omitempty"`
+	Method    string         `json:"Method,omitempty"`
+	Path      string         `json:"Path,omitempty"`
+	HasCursor bool           `json:"HasCursor,omitempty"`
+	Position  uint64         `json:"Position"`
+	Head      uint64         `json:"Head"`
+	Epoch     uint32         `json:"Epoch"`
+	Limit     uint64         `json:"Limit"`
+	Used      uint64         `json:"Used,omitempty"`
+	First     time.Time      `json:"First"`
+	Last      time.Time      `json:"Last"`
+	Times     int            `json:"Times"`
+}
+
 // SavedRefusals returns the list that the relay of the data folder dir has saved. An unreadable file
 // must not stop the relay, so it counts as empty.
 func SavedRefusals(dir string, logger *slog.Logger) []console.Refusal {
-	list := appstate.ReadOptional[[]console.Refusal](dir, refusalFileName, logger)
-	list = slices.DeleteFunc(list, func(r console.Refusal) bool { return r.Code == "" })
+	var list []console.Refusal
+	for _, saved := range appstate.ReadOptional[[]savedRefusal](dir, refusalFileName, logger) {
+		if saved.Code != "" {
+			list = append(list, console.Refusal(saved))
+		}
+	}
 	return list[:min(len(list), maxRefusals)]
 }
 
@@ -48,7 +76,7 @@ func (o *Observer) SaveRefusals() {
 	if count == o.savedRefusals {
 		return
 	}
-	data, err := json.Marshal(o.refusals.recent())
+	data, err := encodeRefusals(o.refusals.recent())
 	if err == nil {
 		err = durable.WriteFile(o.refusalFile, data)
 	}
@@ -58,4 +86,12 @@ func (o *Observer) SaveRefusals() {
 		o.logger.Warn("cannot save the recent refusals", "error", err)
 	}
 	o.saveFailed = err != nil
+}
+
+func encodeRefusals(list []console.Refusal) ([]byte, error) {
+	saved := make([]savedRefusal, len(list))
+	for i, r := range list {
+		saved[i] = savedRefusal(r)
+	}
+	return json.Marshal(saved)
 }

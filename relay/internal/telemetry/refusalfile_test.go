@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -63,5 +64,30 @@ func TestRoutineRefusalHidesNoOther(t *testing.T) {
 	}
 	if list := o.Refusals(); len(list) != 2 {
 		t.Errorf("got %+v, want both refusals", list)
+	}
+}
+
+// Version 0.11 wrote the file.
+func TestStoredRefusalsKeepTheirKeys(t *testing.T) {
+	first := time.Date(2026, time.December, 1, 8, 0, 0, 0, time.UTC)
+	want := []console.Refusal{
+		{
+			Code: "quota_exceeded", Status: 507, Message: "the space is full", Action: console.ActionWrite,
+			Space: "family", Stream: "photos", Client: "192.168.1.20", Key: "key1", Hook: "bell", Folder: true,
+			Method: "POST", Path: "/v1/streams/photos/entries", HasCursor: true,
+			Position: 1, Head: 2, Epoch: 3, Limit: 4, Used: 5, First: first, Last: first.Add(time.Hour), Times: 6,
+		},
+		{Code: "not_found", Status: 404, Action: console.ActionRead, First: first, Last: first, Times: 1},
+	}
+	if diff := cmp.Diff(want, SavedRefusals("testdata", nil)); diff != "" {
+		t.Errorf("refusals (-want +got):\n%s", diff)
+	}
+
+	stored, err := os.ReadFile(filepath.Join("testdata", refusalFileName))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := encodeRefusals(want); err != nil || string(got) != string(stored) {
+		t.Errorf("got %s, %v, want %s", got, err, stored)
 	}
 }

@@ -22,9 +22,9 @@ import (
 // are all blobs of the stream.
 type AdoptedBlobs struct {
 	store.Ref                   // zero if the old data was unreadable and the backup lacks the stream
-	Dir       string            // in the blob store
-	Bytes     uint64            // total size
-	IDs       []protocol.BlobID // in ascending order
+	Dir       string            `json:"Dir"`   // in the blob store
+	Bytes     uint64            `json:"Bytes"` // total size
+	IDs       []protocol.BlobID `json:"IDs"`   // in ascending order
 }
 
 // ReadAdopted returns the blobs that the latest restore into dir adopted. They include the

@@ -102,7 +102,9 @@ func (j *repairJob) addLostHook(hook store.Hook) error {
 }
 
 func hookName(hook store.Hook) string {
-	var state struct{ Name string }
+	var state struct {
+		Name string `json:"name"`
+	}
 	_ = json.Unmarshal(hook.State, &state) // both the backup and the copied rows are validated
 	return state.Name
 }

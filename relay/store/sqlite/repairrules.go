@@ -43,8 +43,10 @@ func definitionIn(record archive.Record) (definition, bool) {
 func firesEnds(spec []byte) bool {
 	var rule struct {
 		When struct {
-			Pattern struct{ Fire string }
-		}
+			Pattern struct {
+				Fire string `json:"fire"`
+			} `json:"pattern"`
+		} `json:"when"`
 	}
 	_ = json.Unmarshal(spec, &rule) // an invalid rule does not run
 	return rule.When.Pattern.Fire == "end" || rule.When.Pattern.Fire == "both"
