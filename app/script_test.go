@@ -58,6 +58,8 @@ import (
 //	send NAME TEXT           write a line to a job's standard input
 //	lines FILE COUNT         wait until a file has COUNT lines
 //	await REGEXP ARG...      repeat a hearth command until its output matches
+//	capture NAME FILE REGEXP set $NAME to the first group of a match in a file or stdout
+//	shape NAME               compare the keys and types of the JSON in stdout with the newest release's
 //	eof NAME                 close a job's standard input; expect success, or 1 after !
 //	interrupt NAME           interrupt a job; expect success, or with ! death by the signal
 func TestScripts(t *testing.T) {
@@ -68,7 +70,7 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if testing.Short() { // the full set starts several hundred processes
-		smoke := []string{"aliases.txtar", "reconnect.txtar", "serve.txtar"}
+		smoke := []string{"aliases.txtar", "jsonempty.txtar", "jsonfilled.txtar", "reconnect.txtar", "serve.txtar"}
 		scripts = slices.DeleteFunc(scripts, func(path string) bool { return !slices.Contains(smoke, filepath.Base(path)) })
 	}
 	testscript.Run(t, testscript.Params{
@@ -95,6 +97,7 @@ func TestScripts(t *testing.T) {
 			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"findblob": cmdFindBlob, "newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt, "rot": cmdRot,
+			"capture": cmdCapture, "shape": cmdShape,
 		},
 	})
 }

@@ -119,6 +119,20 @@ func cmdAwait(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
+func cmdCapture(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: capture NAME FILE REGEXP")
+	}
+	pattern, err := regexp.Compile(args[2])
+	ts.Check(err)
+
+	match := pattern.FindStringSubmatch(ts.ReadFile(args[1]))
+	if len(match) < 2 {
+		ts.Fatalf("no match with a group for %#q", args[2])
+	}
+	ts.Setenv(args[0], match[1])
+}
+
 func cmdEOF(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) != 1 {
 		ts.Fatalf("usage: eof NAME")
