@@ -15,6 +15,18 @@ type Operator interface {
 	Operate(ctx context.Context, c Caller, command store.Command, payload any) (outcome, earlier []byte, err error)
 }
 
+// RuleOperator is the [Operator] of rules and schedules.
+type RuleOperator interface {
+	Operator
+
+	// Apply creates or updates all of the definitions, or none.
+	Apply(ctx context.Context, c Caller, d Definitions) (Applied, error)
+
+	// RuleHealth returns the health of a rule in a stream, given the time of its last
+	// firing there. The result is zero for an unknown rule, and has only Active for a disabled rule.
+	RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (RuleHealth, error)
+}
+
 // WorkQueue hands runs with the "worker" action to external programs. Use [Reject] to
 // convert its errors.
 type WorkQueue interface {
@@ -34,37 +46,15 @@ type RuleInspector interface {
 
 	// Rehearse dry-runs a rule, which need not be installed.
 	Rehearse(ctx context.Context, c Caller, stream string, r DryRunRequest) (DryRunResult, error)
+
+	// Backlog counts the events that wait for a disabled rule; see [Service.Backlog].
+	Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error)
 }
 
 // Automations holds the components that execute rules and schedules.
 type Automations struct {
-	Rules    Operator // rules and schedules
+	Rules    RuleOperator
 	Runs     Operator
 	Workshop WorkQueue
 	Analyst  RuleInspector
-}
-
-// disabledAutomation is the WorkQueue and RuleInspector of a service without automations.
-type disabledAutomation struct{}
-
-var errAutomationDisabled = &Rejection{Type: InvalidState, Message: "automations are disabled on this relay"}
-
-// Claim implements [WorkQueue].
-func (disabledAutomation) Claim(context.Context, Caller, string, Claim) (*Work, error) {
-	return nil, errAutomationDisabled
-}
-
-// Report implements [WorkQueue].
-func (disabledAutomation) Report(context.Context, Caller, string, string, any) (time.Time, error) {
-	return time.Time{}, errAutomationDisabled
-}
-
-// Explain implements [RuleInspector].
-func (disabledAutomation) Explain(context.Context, Caller, string, string, uint64) (Explanation, error) {
-	return Explanation{}, errAutomationDisabled
-}
-
-// Rehearse implements [RuleInspector].
-func (disabledAutomation) Rehearse(context.Context, Caller, string, DryRunRequest) (DryRunResult, error) {
-	return DryRunResult{}, errAutomationDisabled
 }

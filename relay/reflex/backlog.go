@@ -8,18 +8,9 @@ type Backlog struct {
 	Partial bool   `json:"partial"` // whether a scan limit or damage ended the count, so that there may be more
 }
 
-// backlogCounter is an optional interface of Automations.Analyst.
-type backlogCounter interface {
-	Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error)
-}
-
 // Backlog counts the events that can fire a disabled rule once it is enabled. If next is not nil,
 // it is the JSON of the version that is about to be saved. An enabled or archived rule has no backlog,
 // and neither has a rule that next leaves disabled.
 func (s *Service) Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error) {
-	counter, ok := s.automations.Analyst.(backlogCounter)
-	if !ok {
-		return Backlog{}, errAutomationDisabled
-	}
-	return counter.Backlog(ctx, c, rule, next)
+	return s.automations.Analyst.Backlog(ctx, c, rule, next)
 }

@@ -57,7 +57,7 @@ func (s *Service) run(ctx context.Context, c Caller, command store.Command, payl
 
 // operate authorizes a command and dispatches it to its Operator.
 func (s *Service) operate(ctx context.Context, c Caller, command store.Command, payload any) (outcome, earlier []byte, err error) {
-	operator := s.automations.Rules
+	var operator Operator = s.automations.Rules
 	switch payload.(type) {
 	case RetryRun, SkipRun, CancelRun:
 		operator = s.automations.Runs
@@ -68,9 +68,6 @@ func (s *Service) operate(ctx context.Context, c Caller, command store.Command, 
 		}
 	default:
 		return nil, nil, fmt.Errorf("unsupported command type %T", payload)
-	}
-	if operator == nil {
-		return nil, nil, errAutomationDisabled
 	}
 	s.releaseMoves(ctx, payload)
 	return operator.Operate(ctx, c, command, payload)

@@ -81,31 +81,22 @@ func TestBadCommands(t *testing.T) {
 	}
 }
 
-// Without automations, commands fail with invalid_state, but the owner check comes first.
-func TestWithoutAutomations(t *testing.T) {
+func TestOnlyTheOwnerChangesRules(t *testing.T) {
 	p := newService(t)
-	for i, c := range []struct {
-		caller  reflex.Caller
-		command string
-		want    reflex.RejectionType
-	}{
-		{user, `{"type":"retry_run","run_id":"r"}`, reflex.InvalidState},
-		{user, `{"type":"replay_rule","rule":"a"}`, reflex.InvalidState},
-		{user, `{"type":"acknowledge_dead_letter","number":1}`, reflex.InvalidState},
-		{user, `{"type":"install_rule","rule":{}}`, reflex.Forbidden},
-		{user, `{"type":"update_rule","rule":{}}`, reflex.Forbidden},
-		{user, `{"type":"archive_rule","rule":"a"}`, reflex.Forbidden},
-		{user, `{"type":"put_schedule","schedule":{}}`, reflex.Forbidden},
-		{user, `{"type":"drop_schedule","schedule":"s"}`, reflex.Forbidden},
-		{owner, `{"type":"install_rule","rule":{}}`, reflex.InvalidState},
+	for i, command := range []string{
+		`{"type":"install_rule","rule":{}}`,
+		`{"type":"update_rule","rule":{}}`,
+		`{"type":"archive_rule","rule":"a"}`,
+		`{"type":"put_schedule","schedule":{}}`,
+		`{"type":"drop_schedule","schedule":"s"}`,
 	} {
-		frame := fmt.Sprintf(`{"command_id":"%d","command":%s}`, i, c.command)
+		frame := fmt.Sprintf(`{"command_id":"%d","command":%s}`, i, command)
 		var result reflex.CommandResult
-		if err := json.Unmarshal([]byte(p.do(t, c.caller, "notes", frame)), &result); err != nil {
+		if err := json.Unmarshal([]byte(p.do(t, user, "notes", frame)), &result); err != nil {
 			t.Fatal(err)
 		}
-		if result.OK || result.Rejection == nil || result.Rejection.Type != c.want {
-			t.Errorf("%s: unexpected rejection %+v", c.command, result.Rejection)
+		if result.OK || result.Rejection == nil || result.Rejection.Type != reflex.Forbidden {
+			t.Errorf("%s: unexpected rejection %+v", command, result.Rejection)
 		}
 	}
 }

@@ -20,11 +20,6 @@ type Applied struct {
 	Schedules []ScheduleOutcome    `json:"schedules"`
 }
 
-// applier is an [Operator] that can apply many definitions at once.
-type applier interface {
-	Apply(ctx context.Context, c Caller, d Definitions) (Applied, error)
-}
-
 var errRulesNeedOwner = &Rejection{Type: Forbidden, Message: "only the relay's owner can change rules and schedules"}
 
 // Apply creates or updates all of the definitions, or none. Repeating it changes nothing.
@@ -33,11 +28,7 @@ func (s *Service) Apply(ctx context.Context, c Caller, d Definitions) (Applied, 
 	if !c.managesRules() {
 		return Applied{}, errRulesNeedOwner
 	}
-	a, ok := s.automations.Rules.(applier)
-	if !ok {
-		return Applied{}, errAutomationDisabled
-	}
-	return a.Apply(ctx, c, d)
+	return s.automations.Rules.Apply(ctx, c, d)
 }
 
 // DecodeDefinitions decodes Definitions and checks only their number and size. It

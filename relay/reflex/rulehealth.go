@@ -1,10 +1,7 @@
 package reflex
 
 import (
-	"context"
 	"time"
-
-	"hearth/relay/store"
 )
 
 // RuleHealth shows whether an enabled rule can fire in a stream, and which of its states hold.
@@ -37,10 +34,3 @@ const (
 	AbsenceArmed   = "armed"
 	AbsenceOverdue = "overdue"
 )
-
-// HealthReporter is an optional interface of Automations.Rules.
-type HealthReporter interface {
-	// RuleHealth returns the health of a rule in a stream, given the time of its last
-	// firing there. The result is zero for an unknown rule, and has only Active for a disabled rule.
-	RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (RuleHealth, error)
-}

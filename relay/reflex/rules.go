@@ -152,11 +152,9 @@ func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream string) ([]
 		if row.InStep {
 			row.Cursor = status.Cursor
 		}
-		var health RuleHealth
-		if reporter, ok := s.automations.Rules.(HealthReporter); ok {
-			if health, err = reporter.RuleHealth(ctx, ref, r.Name, row.LastRun); err != nil {
-				return nil, err
-			}
+		health, err := s.automations.Rules.RuleHealth(ctx, ref, r.Name, row.LastRun)
+		if err != nil {
+			return nil, err
 		}
 		statuses = append(statuses, RuleStatus{
 			Rule: r.Name, Version: r.Version, Enabled: spec.Enabled, Cursor: row.Cursor, Lag: status.Head - min(status.Head, row.Cursor),

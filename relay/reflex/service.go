@@ -1,7 +1,6 @@
 package reflex
 
 import (
-	"cmp"
 	"context"
 
 	"hearth/relay/guard"
@@ -54,16 +53,11 @@ func New(o Options) *Service {
 // publish through the service. Call it before using the service.
 func (s *Service) Automate(a Automations) { s.automations = a }
 
-// Workshop returns the work queue. Without automations, the queue rejects every call.
-func (s *Service) Workshop() WorkQueue {
-	return cmp.Or[WorkQueue](s.automations.Workshop, disabledAutomation{})
-}
+// Workshop returns the work queue.
+func (s *Service) Workshop() WorkQueue { return s.automations.Workshop }
 
-// Analyst returns the rule inspector. Without automations, the inspector rejects every
-// call.
-func (s *Service) Analyst() RuleInspector {
-	return cmp.Or[RuleInspector](s.automations.Analyst, disabledAutomation{})
-}
+// Analyst returns the rule inspector.
+func (s *Service) Analyst() RuleInspector { return s.automations.Analyst }
 
 // Store is the part of [store.Store] that a Service uses.
 type Store interface {

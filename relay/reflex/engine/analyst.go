@@ -30,6 +30,8 @@ type historyStore interface {
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)
+	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
+	EachState(ctx context.Context, ref store.Ref, rule string, visit func(store.ScopeState) bool) error
 }
 
 // Analyst explains and dry-runs rules by evaluating them against the log without writing

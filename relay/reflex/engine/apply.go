@@ -12,11 +12,6 @@ import (
 	"hearth/relay/store"
 )
 
-// batchStore is a [Store] that can commit several updates atomically.
-type batchStore interface {
-	ReactAll(ctx context.Context, updates []store.Reaction) ([]store.Reacted, error)
-}
-
 // applyPlan collects the updates and outcomes of one Apply call.
 type applyPlan struct {
 	request
@@ -32,10 +27,6 @@ type applyPlan struct {
 // Apply creates or updates rules and schedules in one transaction. It stops at the first
 // invalid definition. The caller must have authorized the change.
 func (e *Engine) Apply(ctx context.Context, c reflex.Caller, d reflex.Definitions) (reflex.Applied, error) {
-	batcher, ok := e.store.(batchStore)
-	if !ok {
-		return reflex.Applied{}, invalidState("the store cannot apply several definitions at once")
-	}
 	plan, err := e.planApply(ctx, c, d)
 	if err != nil {
 		return reflex.Applied{}, err
@@ -47,7 +38,7 @@ func (e *Engine) Apply(ctx context.Context, c reflex.Caller, d reflex.Definition
 		}
 	}
 
-	done, err := batcher.ReactAll(ctx, plan.updates)
+	done, err := e.store.ReactAll(ctx, plan.updates)
 	if err != nil {
 		return reflex.Applied{}, err
 	}

@@ -25,12 +25,11 @@ func (v *evaluator) convertCauses(ctx context.Context, b *batch) error {
 	}
 
 	now := v.engine.now().UTC()
-	records, exact := v.engine.store.(recordStore)
 	for i := range b.runs {
 		run := &b.runs[i]
 		switch {
-		case exact && expires[run.Rule]:
-			lead, err := leadOfCause(ctx, records, run)
+		case expires[run.Rule]:
+			lead, err := leadOfCause(ctx, v.engine.store, run)
 			if err != nil {
 				return fmt.Errorf("reading the cause of a run: %w", err)
 			}
@@ -43,7 +42,7 @@ func (v *evaluator) convertCauses(ctx context.Context, b *batch) error {
 }
 
 // leadOfCause returns how far the time of a run's cause is ahead of the wall clock.
-func leadOfCause(ctx context.Context, s recordStore, run *store.RuleRun) (time.Duration, error) {
+func leadOfCause(ctx context.Context, s Store, run *store.RuleRun) (time.Duration, error) {
 	record, err := s.Record(ctx, run.Ref, run.FiredSeq)
 	if err != nil {
 		return 0, err

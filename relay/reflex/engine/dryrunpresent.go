@@ -95,11 +95,7 @@ func (a *Analyst) deleteKnown(ctx context.Context, stream store.Stream, rule *ve
 	}
 	maps.DeleteFunc(scopes, func(_ string, seq uint64) bool { return seq > start })
 
-	lister, ok := a.store.(stateLister)
-	if !ok {
-		return nil
-	}
-	return lister.EachState(ctx, stream.Ref, rule.spec.Name, func(stored store.ScopeState) bool {
+	return a.store.EachState(ctx, stream.Ref, rule.spec.Name, func(stored store.ScopeState) bool {
 		var s rules.State
 		_ = json.Unmarshal(stored.State, &s) // the evaluator reports corrupt state
 

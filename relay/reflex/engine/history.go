@@ -229,20 +229,14 @@ func (h historyReader) streamTime(ctx context.Context, stream store.Stream, at t
 	return c.Time(at, c.Mono), err
 }
 
-// recordStore is a [Store] that knows when entries were written.
-type recordStore interface {
-	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
-}
-
 // eventClock returns the stream's clock as an event left it, without a monotonic reading.
 func (h historyReader) eventClock(ctx context.Context, ref store.Ref, seq uint64) (clock.Stream, error) {
 	ts, err := h.eventTime(ctx, ref, seq)
-	records, ok := h.store.(recordStore)
-	if err != nil || !ok {
-		return clock.Stream{Last: ts, Wall: ts}, err
+	if err != nil {
+		return clock.Stream{}, err
 	}
 
-	record, err := records.Record(ctx, ref, seq)
+	record, err := h.store.Record(ctx, ref, seq)
 	return clock.Stream{Last: ts, Wall: record.WrittenAt}, err
 }
 

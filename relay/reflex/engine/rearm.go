@@ -21,6 +21,9 @@ func (latestMatches) Load(string) (*rules.State, error) { return nil, nil }
 // Due implements [rules.Memory].
 func (latestMatches) Due(int64) (string, error) { return "", nil }
 
+// AllDue implements [rules.Memory].
+func (latestMatches) AllDue(int64) ([]string, error) { return nil, nil }
+
 // Save implements [rules.Memory].
 func (m latestMatches) Save(scope string, s *rules.State) error {
 	old := m[scope]

@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,11 +22,6 @@ const (
 // maxCarriedSize limits the estimated bytes of the states that survive the resets of one commit.
 // The commit holds them twice: as states and in rule_reset events.
 const maxCarriedSize = maxCommitSize / 3
-
-// stateLister is a [Store] that can list the states of a rule.
-type stateLister interface {
-	EachState(ctx context.Context, ref store.Ref, rule string, visit func(store.ScopeState) bool) error
-}
 
 // reset is the start of a new generation of a rule in a stream.
 type reset struct {
@@ -146,11 +140,7 @@ func (r *reset) carry(ctx context.Context, through uint64) error {
 
 // eachState visits the rule's stored states. It omits corrupt states, because a reset is their repair.
 func (r *reset) eachState(ctx context.Context, visit func(key string, s *rules.State)) error {
-	lister, ok := r.engine.store.(stateLister)
-	if !ok {
-		return errors.New("the store cannot list the states of a rule")
-	}
-	return lister.EachState(ctx, r.stream.Ref, r.rule.Name, func(stored store.ScopeState) bool {
+	return r.engine.store.EachState(ctx, r.stream.Ref, r.rule.Name, func(stored store.ScopeState) bool {
 		s := new(rules.State)
 		if json.Unmarshal(stored.State, s) == nil {
 			visit(stored.Scope, s)

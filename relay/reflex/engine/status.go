@@ -44,9 +44,7 @@ func (e *Engine) Warn(ctx context.Context, ref store.Ref, rule string, seq uint6
 	return nil
 }
 
-var _ reflex.HealthReporter = (*Engine)(nil)
-
-// RuleHealth implements [reflex.HealthReporter].
+// RuleHealth implements [reflex.RuleOperator].
 func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (health reflex.RuleHealth, err error) {
 	set, err := e.current(ctx, ref.Space)
 	if err != nil {
@@ -88,14 +86,13 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 // activeScopes returns the scopes of a state rule that have started and not ended, or nil. It also
 // returns the time of the newest report in any state.
 func (e *Engine) activeScopes(ctx context.Context, ref store.Ref, v *version) (active *reflex.ActiveScopes, lastReport time.Time, err error) {
-	lister, ok := e.store.(stateLister)
-	if !ok || !v.isState() {
+	if !v.isState() {
 		return nil, time.Time{}, nil
 	}
 
 	var scopes reflex.ActiveScopes
 	var newest int64
-	err = lister.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
+	err = e.store.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
 		var s rules.State
 		_ = json.Unmarshal(stored.State, &s) // the evaluator reports corrupt state
 		if len(s.Members) > 0 {
@@ -200,11 +197,9 @@ func (e *Engine) unarmedStatus(ctx context.Context, ref store.Ref, v *version, l
 	}
 
 	var first rules.State
-	if lister, ok := e.store.(stateLister); ok {
-		err = lister.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
-			return json.Unmarshal(stored.State, &first) != nil
-		})
-	}
+	err = e.store.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
+		return json.Unmarshal(stored.State, &first) != nil
+	})
 	if first.Overdue {
 		return reflex.AbsenceOverdue, err
 	}

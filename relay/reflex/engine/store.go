@@ -12,13 +12,16 @@ import (
 type Store interface {
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
+	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
 
 	React(ctx context.Context, r store.Reaction) (store.Reacted, error)
+	ReactAll(ctx context.Context, updates []store.Reaction) ([]store.Reacted, error)
 	Rules(ctx context.Context, space string) (list []store.Rule, revision uint64, err error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)
 	UnfinishedRuns(ctx context.Context) ([]store.Unfinished, error)
 	ScopeState(ctx context.Context, ref store.Ref, rule, scope string) (store.ScopeState, error)
+	EachState(ctx context.Context, ref store.Ref, rule string, visit func(store.ScopeState) bool) error
 	DueStates(ctx context.Context, ref store.Ref, rule string, at time.Time, limit int) ([]store.ScopeState, error)
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
 }

@@ -62,11 +62,7 @@ func (t *streamTicker) tick(ctx context.Context, s Store, now time.Time) error {
 	}
 	slices.SortStableFunc(steps, func(a, b scheduleStep) int { return a.at.Compare(b.at) })
 
-	size := maxTicks
-	if _, ok := s.(batchStore); !ok && len(t.tables) > 1 {
-		size = 1 // each commit can update only one schedule
-	}
-	for batch := range slices.Chunk(steps, size) {
+	for batch := range slices.Chunk(steps, maxTicks) {
 		if err := t.write(ctx, s, batch); err != nil {
 			return fmt.Errorf("writing ticks of schedule %.100q: %w", batch[0].table.spec.Name, err)
 		}
@@ -103,8 +99,8 @@ func (t *streamTicker) write(ctx context.Context, s Store, steps []scheduleStep)
 	}
 	updates[len(updates)-1].Facts = ticks
 
-	if batcher, ok := s.(batchStore); ok && len(updates) > 1 {
-		_, err = batcher.ReactAll(ctx, updates)
+	if len(updates) > 1 {
+		_, err = s.ReactAll(ctx, updates)
 	} else {
 		_, err = s.React(ctx, updates[0])
 	}

@@ -31,9 +31,8 @@ func (s *flakyBatchStore) ReactAll(ctx context.Context, updates []store.Reaction
 // Missed ticks keep the order of their times across schedules, batches and failed commits.
 func TestMissedTicksAreOrdered(t *testing.T) {
 	for name, wrap := range map[string]func(*sqlite.Store) Store{
-		"batches":         func(s *sqlite.Store) Store { return s },
-		"failures":        func(s *sqlite.Store) Store { return &flakyBatchStore{Store: s} },
-		"without batches": func(s *sqlite.Store) Store { return struct{ Store }{s} },
+		"batches":  func(s *sqlite.Store) Store { return s },
+		"failures": func(s *sqlite.Store) Store { return &flakyBatchStore{Store: s} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

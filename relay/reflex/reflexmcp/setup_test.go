@@ -3,6 +3,7 @@ package reflexmcp_test
 import (
 	"context"
 	"encoding/json"
+	"log/slog"
 	"net"
 	"net/http"
 	"path/filepath"
@@ -57,7 +58,8 @@ func start(t testing.TB) *relay {
 	r := &relay{t: t, store: s}
 	budget := guard.NewBudget(1 << 30)
 	r.service = reflex.New(reflex.Options{Store: s, Hub: hub, Pages: budget})
-	r.service.Automate(reflex.Automations{Analyst: engine.NewAnalyst(engine.Options{Store: s, Now: time.Now})})
+	options := engine.Options{Store: s, Hub: hub, Now: time.Now, Logger: slog.New(slog.DiscardHandler)}
+	r.service.Automate(reflex.Automations{Rules: engine.New(options), Analyst: engine.NewAnalyst(options)})
 	refusals := reflexhttp.New(reflexhttp.Options{Observer: nopObserver{}})
 	r.handler = reflexmcp.New(reflexmcp.Options{
 		Service: r.service, Streams: s, Version: "test", Now: time.Now, Refuse: refusals.Refuse, Bodies: budget, Pages: budget, Sending: budget,

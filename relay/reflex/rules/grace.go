@@ -2,8 +2,6 @@ package rules
 
 import (
 	"time"
-
-	"hearth/internal/automation"
 )
 
 // Nothing can report while the relay is off. So a rule_due event that marks the end of a downtime
@@ -24,14 +22,6 @@ const (
 	// forever.
 	maxGraces = 3
 )
-
-// dueLister is a [Memory] that can list deadlines. Other implementations get grace periods only
-// for rules without a scope.
-type dueLister interface {
-	AllDue(at int64) (scopes []string, err error)
-}
-
-var _ dueLister = (*MapMemory)(nil)
 
 // HasGrace reports whether downtime postpones the rule's deadlines.
 func (r *Rule) HasGrace() bool {
@@ -54,18 +44,15 @@ func (e *Envelope) EndsDowntime() bool {
 }
 
 // grantGrace postpones the near deadlines if the envelope ends a downtime.
-func (v *evaluation) grantGrace() (err error) {
+func (v *evaluation) grantGrace() error {
 	e := v.envelope
 	if !e.EndsDowntime() || !v.rule.HasGrace() {
 		return nil
 	}
 
-	scopes := []string{automation.UnscopedKey}
-	if lister, ok := v.memory.(dueLister); ok {
-		scopes, err = lister.AllDue(e.TS + GraceMargin.Microseconds())
-		if err != nil {
-			return err
-		}
+	scopes, err := v.memory.AllDue(e.TS + GraceMargin.Microseconds())
+	if err != nil {
+		return err
 	}
 
 	for _, key := range scopes {

@@ -61,6 +61,10 @@ type Memory interface {
 	// Due returns the scope with the earliest deadline at or before at, or "" if there is
 	// none. Ties are broken by scope key.
 	Due(at int64) (scope string, err error)
+
+	// AllDue returns the scopes with a deadline at or before at, for a grace period. It may
+	// limit them to the earliest.
+	AllDue(at int64) (scopes []string, err error)
 }
 
 // load returns the state of a scope, or nil. It rejects a state that the pattern cannot
