@@ -66,12 +66,11 @@ func visitBlobs(ctx context.Context, inventory blobstore.Inventory, visit func(d
 
 // blobJob is the part of a backup that handles blobs.
 type blobJob struct {
-	inventory blobstore.Inventory // nil if the source has none
-	copies    *blobstore.Listing  // nil unless the backup is incremental
-	runs      uint64              // number of earlier incremental backups
-	reread    bool                // all older copies are due
-	buffer    bytes.Buffer
-	list      []byte // lines of the blob list
+	copies *blobstore.Listing // nil unless the backup is incremental
+	runs   uint64             // number of earlier incremental backups
+	reread bool               // all older copies are due
+	buffer bytes.Buffer
+	list   []byte // lines of the blob list
 
 	count, size  uint64 // of all blobs when the backup starts
 	held, copied uint64 // bytes
@@ -87,12 +86,7 @@ type blobJob struct {
 // its work folder. copies is nil unless the backup is incremental.
 func (j *job) planBlobs(ctx context.Context, copies *blobstore.Listing) (need uint64, err error) {
 	b := &j.blobs
-	b.inventory = j.inventory()
-	if b.inventory == nil {
-		return 0, nil
-	}
-
-	streams, err := b.inventory.BlobStreams(ctx)
+	streams, err := j.Source.BlobStreams(ctx)
 	for _, u := range streams {
 		b.count += u.Count + u.Lost
 		b.size += u.Bytes
@@ -103,7 +97,7 @@ func (j *job) planBlobs(ctx context.Context, copies *blobstore.Listing) (need ui
 	if j.Blobs == nil {
 		return 0, errors.New("the source has blobs, but Maker.Blobs is not set")
 	}
-	if err := blobstore.Check(ctx, j.Blobs, b.inventory); err != nil || copies == nil {
+	if err := blobstore.Check(ctx, j.Blobs, j.Source); err != nil || copies == nil {
 		return b.size, err
 	}
 
@@ -112,7 +106,7 @@ func (j *job) planBlobs(ctx context.Context, copies *blobstore.Listing) (need ui
 		return 0, err
 	}
 
-	_, need, err = missingCopies(ctx, copies, b.inventory)
+	_, need, err = missingCopies(ctx, copies, j.Source)
 	return need, err
 }
 
@@ -128,7 +122,7 @@ func (b *blobJob) due(id protocol.BlobID) bool {
 // startStream writes the record of a stream and its blobs. Read s first: a client stores a
 // blob before it announces it, so the inventory then has every blob that the entries need.
 func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream) error {
-	blobs, enabled, err := blobstore.Snapshot(ctx, j.blobs.inventory, s)
+	blobs, enabled, err := blobstore.Snapshot(ctx, j.Source, s)
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"math"
 	"slices"
 
 	"hearth/relay/archive"
@@ -16,21 +15,10 @@ import (
 // lineageFile is the file record that holds a backup's lineage. Older versions skip it.
 const lineageFile = "lineage.json"
 
-// lineageSource is a [Source] that knows its lineage.
-type lineageSource interface {
-	Lineage(ctx context.Context) (store.Lineage, error)
-	Page(ctx context.Context, req store.Read) (store.Page, error)
-}
-
 // lineage returns the source's lineage. The time before it had one is named after the relay's
 // ID, because a restore can change that ID.
 func (m Maker) lineage(ctx context.Context) (store.Lineage, error) {
-	source, ok := m.Source.(lineageSource)
-	if !ok {
-		return store.Lineage{{ID: m.Relay, End: math.MaxInt64}}, nil
-	}
-
-	lineage, err := source.Lineage(ctx)
+	lineage, err := m.Source.Lineage(ctx)
 	for i, t := range lineage {
 		lineage[i].ID = cmp.Or(t.ID, m.Relay)
 	}
@@ -77,9 +65,8 @@ func (m Maker) classify(ctx context.Context, mark *marker) (related bool, err er
 // lacksEntry reports whether the source is known to lack the entry that a cursor names. It finds
 // the stream by its identity, because a bucket's marker must not show names.
 func (m Maker) lacksEntry(ctx context.Context, text string) (bool, error) {
-	source, ok := m.Source.(lineageSource)
 	cursor, err := protocol.ParseCursor(text)
-	if !ok || err != nil {
+	if err != nil {
 		return false, nil //nolint:nilerr // earlier versions record no cursor
 	}
 
@@ -96,7 +83,7 @@ func (m Maker) lacksEntry(ctx context.Context, text string) (bool, error) {
 			}
 
 			// A corrupt stream must not prevent a backup, which then omits it and replaces none.
-			_, err := source.Page(ctx, store.Read{Ref: s.Ref, After: &cursor, Entries: 1, Bytes: 1})
+			_, err := m.Source.Page(ctx, store.Read{Ref: s.Ref, After: &cursor, Entries: 1, Bytes: 1})
 			if _, diverged := errors.AsType[*store.DivergedError](err); !diverged {
 				return false, ctx.Err()
 			}

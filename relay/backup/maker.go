@@ -22,11 +22,12 @@ import (
 	"hearth/relay/store"
 )
 
-// entryOverhead is the approximate encoding overhead per entry, in bytes.
-const entryOverhead = 48
-
 // Source is the read-only part of a store that a backup needs.
 type Source interface {
+	blobstore.Inventory
+
+	Lineage(ctx context.Context) (store.Lineage, error)
+	Page(ctx context.Context, req store.Read) (store.Page, error)
 	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 	Types(ctx context.Context, space string) ([]store.Type, error)
@@ -103,7 +104,6 @@ type job struct {
 
 	compressed bool
 	entryBytes uint64 // of the entries' data when the backup starts
-	plainSize  uint64 // see entry.PlainSize
 
 	streams int
 	entries uint64
@@ -112,12 +112,6 @@ type job struct {
 	omitted []Lacking
 	heads   map[string]uint64 // see entry.Heads
 	blobs   blobJob
-}
-
-// inventory returns the source's records of blobs, or nil if it has none.
-func (m Maker) inventory() blobstore.Inventory {
-	inventory, _ := m.Source.(blobstore.Inventory)
-	return inventory
 }
 
 // backUp writes, verifies and commits a backup in d. If mayVisit is set, it accepts a
@@ -297,9 +291,6 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 	if k.Encrypted {
 		e.Identity = j.Relay
 	}
-	if j.compressed {
-		e.PlainSize = j.plainSize
-	}
 	if j.latest.Head > 0 {
 		e.Latest = protocol.Cursor{Stream: j.latest.Identity, Seq: j.latest.Head, Link: j.latest.Link}.String()
 	}
@@ -323,7 +314,6 @@ func (j *job) plan(ctx context.Context, copies *blobstore.Listing) (totals store
 
 	j.total = 2 * (totals.Bytes + blobBytes)
 	j.entryBytes = totals.Bytes
-	j.plainSize = totals.Bytes + entryOverhead*totals.Entries
 	j.throttle = j.newThrottle()
 
 	// A file with blobs stays uncompressed, so that a reader can seek to each blob.

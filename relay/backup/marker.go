@@ -76,10 +76,6 @@ type entry struct {
 	// Empty means that the database had no rules or schedules, and no stream but the relay's own events.
 	Empty bool `json:"empty,omitzero"`
 
-	// PlainSize is the estimated size of a compressed backup's entries without compression.
-	// Only earlier releases read it, to predict the size of the next backup.
-	PlainSize uint64 `json:"plain_size,omitzero"`
-
 	// Loss is a digest of the blobs that the backup lacks: their IDs, and the sizes of their remains.
 	Loss uint64 `json:"loss,omitzero,string"`
 

@@ -224,7 +224,7 @@ func (o *offsite) upload(ctx context.Context, copies *blobstore.Listing, progres
 	if o.maker.Blobs == nil {
 		return 0, nil, nil
 	}
-	keys, size, err := missingCopies(ctx, copies, o.maker.inventory())
+	keys, size, err := missingCopies(ctx, copies, o.maker.Source)
 	if err != nil || len(keys) == 0 {
 		return 0, nil, err
 	}

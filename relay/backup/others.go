@@ -76,7 +76,7 @@ func (mgr *Manager) deleteOthers(ctx context.Context, r *run, d destination, nam
 	}
 	mgr.log.Info("deleted backups that the database does not continue", "folder", r.plan.Folder, "files", names)
 
-	if err := p.pruneBlobs(ctx, "", mgr.maker.inventory()); err != nil {
+	if err := p.pruneBlobs(ctx, "", mgr.maker.Source); err != nil {
 		return fmt.Errorf("the backups are deleted, but their blobs stay until the next backup: %w", err)
 	}
 	return nil

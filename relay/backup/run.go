@@ -276,7 +276,7 @@ func (mgr *Manager) makeRoom(ctx context.Context, r *run) bool {
 		return false
 	}
 
-	deleted, _ := mgr.prune(ctx, r, "", mgr.maker.inventory())
+	deleted, _ := mgr.prune(ctx, r, "", mgr.maker.Source)
 	if deleted > 0 {
 		mgr.reload(ctx, r.plan, r.dest)
 	}
@@ -322,7 +322,7 @@ func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobst
 func (mgr *Manager) finish(ctx context.Context, r *run, created Kept, scrubbed bool) {
 	var spare blobstore.Inventory
 	if created.LostBlobs > 0 { // a copy may be the last one, even if no list names it
-		spare = mgr.maker.inventory()
+		spare = mgr.maker.Source
 	}
 
 	// Older backups contain the streams that this one lacks. After a report of damage, the owner may be reading one.
