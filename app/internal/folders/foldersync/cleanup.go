@@ -54,7 +54,7 @@ type Cleanup struct {
 // OpenCleanup prepares a clean-up of a synced folder. The caller must call Close.
 func OpenCleanup(ctx context.Context, o Options, owner Owner) (*Cleanup, error) {
 	o = o.withDefaults()
-	x, m, err := openLiveState(StateDir(o.Data, o.Dir), o.Dir)
+	x, m, err := openState(StateDir(o.Data, o.Dir), o.Dir)
 	if err != nil {
 		return nil, err
 	}

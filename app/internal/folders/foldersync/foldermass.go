@@ -125,7 +125,7 @@ func (f *Folder) restoreUnannounced() error {
 // DismissMassChanges ends the announcement of the mass changes so far. It works during a sync,
 // whose status follows at the next pass.
 func DismissMassChanges(data, dir string) error {
-	x, _, err := openLiveState(StateDir(data, dir), dir)
+	x, _, err := openState(StateDir(data, dir), dir)
 	if err != nil {
 		return err
 	}

@@ -134,8 +134,7 @@ func openHistory(data, dir string) (*index, marker, error) {
 	return openState(StateDir(data, dir), dir)
 }
 
-// openState opens the index in the state directory of dir, without the lock of a sync. While an earlier
-// release syncs the folder, the result may be a copy.
+// openState opens the index in the state directory of dir, without the lock of a sync.
 func openState(state, dir string) (*index, marker, error) {
 	m, err := readState(state)
 	if err != nil {
@@ -148,17 +147,5 @@ func openState(state, dir string) (*index, marker, error) {
 		return nil, m, fmt.Errorf("%w: %s is empty, or the %w", ErrState, name, os.ErrNotExist)
 	}
 	x, err := openSharedIndex(name, func() bool { return IsSyncing(state) })
-	return x, m, err
-}
-
-// errEarlierSync refuses work for which a copy of the index is not enough.
-var errEarlierSync = fmt.Errorf("%w with an earlier release; restart that process with this release", ErrInUse)
-
-// openLiveState is like openState for a caller that writes to the index, or follows its changes.
-func openLiveState(state, dir string) (*index, marker, error) {
-	x, m, err := openState(state, dir)
-	if err == nil && x.converted {
-		return nil, m, errors.Join(errEarlierSync, x.Close())
-	}
 	return x, m, err
 }

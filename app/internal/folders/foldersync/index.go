@@ -50,7 +50,6 @@ type index struct {
 
 	hasPurges bool // if not, each file saves three queries
 	frozen    bool // see freeze
-	converted bool // it is a private copy; see openSharedIndex
 }
 
 // IsDatabaseFull reports whether SQLite has run out of disk space.
@@ -62,8 +61,8 @@ func openIndex(name string) (*index, error) {
 	return openSharedIndex(name, func() bool { return false })
 }
 
-// openSharedIndex opens an index that another process may be using. If the index has an earlier version
-// and is in use, it converts a private copy, because the other process could not read the result.
+// openSharedIndex opens an index that another process may be using. It refuses to migrate an
+// index that is in use, because the other process could not read the result.
 func openSharedIndex(name string, inUse func() bool) (*index, error) {
 	conn, err := sqlite.OpenConn(name, sqlite.OpenReadWrite, sqlite.OpenCreate, sqlite.OpenWAL)
 	if err != nil {
@@ -76,8 +75,7 @@ func openSharedIndex(name string, inUse func() bool) (*index, error) {
 	x := &index{conn: conn}
 	scripts, err := x.migrations()
 	if len(scripts) > 0 && inUse() {
-		x.converted = true
-		err = x.detach()
+		err = fmt.Errorf("%w with an earlier release; restart that process with this release", ErrInUse)
 	}
 	if err == nil {
 		err = x.prepare()
@@ -167,14 +165,14 @@ func (x *index) setMaxFileSize(size int64) error {
 	return x.exec("UPDATE folder SET max_file_size = ?", size)
 }
 
-// setJoined records the end of the first pull. Only earlier releases read the column forgotten.
+// setJoined records the end of the first pull.
 // After a restore of the relay or a move, the changes to files that exist here are still news.
 func (x *index) setJoined() error {
 	if x.hasJoined {
 		return nil
 	}
 
-	err := x.exec(`UPDATE folder SET joined = (SELECT ifnull(max(seq), 0) FROM entries), forgotten = NULL,
+	err := x.exec(`UPDATE folder SET joined = (SELECT ifnull(max(seq), 0) FROM entries),
 		announced = ifnull(
 			(SELECT min(seq) - 1 FROM files INDEXED BY pending JOIN versions USING (path) WHERE head IS NOT base AND stamp IS NOT NULL AND record = head),
 			(SELECT max(seq) FROM entries))`)
@@ -183,7 +181,7 @@ func (x *index) setJoined() error {
 
 // rejoin moves the end of the first pull to the current position.
 func (x *index) rejoin() error {
-	err := x.exec("UPDATE folder SET joined = (SELECT ifnull(max(seq), 0) FROM entries), forgotten = NULL")
+	err := x.exec("UPDATE folder SET joined = (SELECT ifnull(max(seq), 0) FROM entries)")
 	return cmp.Or(err, x.readFolder())
 }
 

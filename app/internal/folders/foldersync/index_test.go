@@ -87,22 +87,13 @@ func TestEarlierIndexOpens(t *testing.T) {
 
 func TestIndexOfEarlierSyncIsNotConverted(t *testing.T) {
 	t.Parallel()
-	w, a, b := pair(t, files{"f": "0"})
-	b.apply(files{"g": "1"})
-	syncAll(b)
+	w, a, _ := pair(t, files{"f": "0"})
 
 	// a holds the lock, like a running sync of release 0.4.
 	check(t, sqlitex.ExecuteScript(a.db.conn, "DROP TABLE former_heads; ALTER TABLE folder DROP restored; PRAGMA user_version = 4;", nil))
 
-	log, err := openSnapshot(t.Context(), a.o.withDefaults())
-	check(t, err)
-	for _, name := range []string{"f", "g"} {
-		if f, err := log.index.file(name); err != nil || f.head.Kind != kindFile {
-			t.Errorf("the listing lacks %s: %v", name, err)
-		}
-	}
-	check(t, log.Close())
-
+	_, err := openSnapshot(t.Context(), a.o.withDefaults())
+	wantError(t, err, ErrInUse)
 	wantError(t, DismissMassChanges(a.o.Data, a.o.Dir), ErrInUse)
 	_, err = OpenCleanup(t.Context(), a.o, w)
 	wantError(t, err, ErrInUse)

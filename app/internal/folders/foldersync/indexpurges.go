@@ -80,7 +80,7 @@ func liftPurge(o Options, version record) error {
 
 // withIndex opens a folder's own index without taking the lock of a sync.
 func withIndex(o Options, do func(*index) error) error {
-	x, _, err := openLiveState(StateDir(o.Data, o.Dir), o.Dir)
+	x, _, err := openState(StateDir(o.Data, o.Dir), o.Dir)
 	if err != nil {
 		return err
 	}

@@ -28,24 +28,18 @@ func withoutChecks(w http.ResponseWriter, req *http.Request) bool {
 func forEachLoss(t *testing.T, test func(t *testing.T, w *world, a, b *computer, lose func(content string))) {
 	t.Parallel()
 	for _, loss := range []struct {
-		name             string
-		damage           damage
-		verify, oldRelay bool
+		name   string
+		damage damage
+		verify bool
 	}{
 		{name: "known missing", damage: removeBlob, verify: true},
 		{name: "known corrupt", damage: flipBit, verify: true},
 		{name: "vanished", damage: removeBlob},
 		{name: "flipped", damage: flipBit},
-		{name: "vanished on an old relay", damage: removeBlob, oldRelay: true},
-		{name: "flipped on an old relay", damage: flipBit, oldRelay: true},
 	} {
 		t.Run(loss.name, func(t *testing.T) {
 			t.Parallel()
 			w, a, b := pair(t, files{"doc": "first"})
-			if loss.oldRelay {
-				a.intercept(withoutChecks)
-				b.intercept(withoutChecks)
-			}
 			a.apply(files{"doc": "second"})
 			syncAll(a, b)
 
@@ -95,6 +89,21 @@ func TestLastCopyIsUploadedBeforeItGoes(t *testing.T) {
 		wantFiles(files{"doc": "third", "renamed over": "2"}, b)
 		wantStored(b, "second", "1", "3")
 	})
+}
+
+func TestLastCopyStaysWithoutChecks(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"doc": "first"})
+	a.apply(files{"doc": "second"})
+	syncAll(a, b, a)
+	check(t, removeBlob(w.piece(a, "second")))
+
+	a.apply(files{"doc": "third"})
+	syncAll(a)
+	b.intercept(withoutChecks)
+	_, err := b.Sync(t.Context())
+	wantError(t, err, client.ErrNoBlobs)
+	wantFiles(files{"doc": "second"}, b)
 }
 
 func TestResolveConflictKeepsALastCopy(t *testing.T) {

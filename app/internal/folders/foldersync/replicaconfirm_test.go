@@ -16,8 +16,6 @@ func isAppend(req *http.Request) bool {
 	return req.Method == http.MethodPost && strings.HasSuffix(req.URL.Path, "/notes/entries")
 }
 
-func isBlobCheck(req *http.Request) bool { return strings.HasPrefix(req.URL.Path, "/blobs/v1/checks/") }
-
 // withFakeClock runs test while c has a clock that only a sleep advances. serve is as for intercept.
 func (c *computer) withFakeClock(serve func(http.ResponseWriter, *http.Request) bool, test func()) {
 	c.close()
@@ -70,10 +68,9 @@ func TestRestoreBeforeFailedAnnouncement(t *testing.T) {
 func TestUnnoticedRestoreDuringTransfer(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
-		name     string
-		photos   int
-		oldRelay bool
-	}{{name: "few blobs", photos: 1}, {name: "many blobs", photos: maxConfirmed + 1}, {name: "relay without checks", photos: 1, oldRelay: true}} {
+		name   string
+		photos int
+	}{{name: "few blobs", photos: 1}, {name: "many blobs", photos: maxConfirmed + 1}} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			w, a, b := pair(t, files{"note": "1"})
@@ -81,16 +78,11 @@ func TestUnnoticedRestoreDuringTransfer(t *testing.T) {
 
 			// Each photo gets a transfer and a blob. Only the first blob is lost.
 			var restored atomic.Bool
-			a.intercept(func(rw http.ResponseWriter, req *http.Request) bool {
+			a.intercept(func(_ http.ResponseWriter, req *http.Request) bool {
 				if isAppend(req) && !restored.Swap(true) {
 					w.restore(backup)
 				}
-
-				refuses := test.oldRelay && isBlobCheck(req)
-				if refuses {
-					http.NotFound(rw, req)
-				}
-				return refuses
+				return false
 			})
 
 			want := files{"note": "1"}

@@ -2,7 +2,6 @@ package foldersync
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -183,9 +182,7 @@ func (r *replica) checkBlobs(ctx context.Context, ids []client.BlobID) error {
 
 	for len(ids) > 0 {
 		conditions, err := r.stream.CheckBlobs(ctx, ids)
-		if errors.Is(err, client.ErrNoBlobs) {
-			conditions = make([]protocol.BlobCondition, len(ids))
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 

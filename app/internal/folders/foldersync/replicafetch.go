@@ -252,9 +252,6 @@ func (r *replica) readSpan(ctx context.Context, s *span) error {
 // isCorrupt makes the relay check the blob of s. It reports false if the relay does not answer.
 func (r *replica) isCorrupt(ctx context.Context, s *span) bool {
 	conditions, err := r.stream.CheckBlobs(ctx, []client.BlobID{s.at.blob})
-	if errors.Is(err, client.ErrNoBlobs) {
-		return s.damaged
-	}
 	return err == nil && conditions[0] == protocol.BlobCorrupt
 }
 

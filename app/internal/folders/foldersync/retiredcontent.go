@@ -15,7 +15,6 @@ import (
 type retiredContent struct {
 	sources []*replica // their indexes hold only the places of chunks
 	unread  error      // why a stream that may hold more is not among the sources
-	shared  bool       // an earlier release is syncing the folder, and may open these indexes too
 }
 
 // openRetiredContent opens the retired content of the folder whose replica is log. listed holds the relay's
@@ -37,7 +36,7 @@ func openRetiredContent(ctx context.Context, o Options, log *replica, listed map
 		streams = append([]earlierStream{own}, streams...)
 	}
 
-	c := &retiredContent{shared: log.index.converted}
+	c := new(retiredContent)
 	for _, s := range streams {
 		if err := c.add(ctx, state, s); err != nil {
 			c.unread = cmp.Or(c.unread, fmt.Errorf("the stream %q may still hold the content: %w", s.name, err))
@@ -56,10 +55,10 @@ func (c *retiredContent) add(ctx context.Context, state string, s earlierStream)
 		return s.err
 	}
 
-	source, err := c.openSource(ctx, state, s)
+	source, err := openRetiredSource(ctx, state, s)
 	if isDataLoss(err) || errors.Is(err, ErrState) {
 		_ = removeDatabases(state, retiredIndexFile(s.name)) // the second attempt fails if this does
-		source, err = c.openSource(ctx, state, s)
+		source, err = openRetiredSource(ctx, state, s)
 	}
 	if err != nil {
 		return errors.Join(err, s.stream.Close())
@@ -69,8 +68,8 @@ func (c *retiredContent) add(ctx context.Context, state string, s earlierStream)
 	return nil
 }
 
-func (c *retiredContent) openSource(ctx context.Context, state string, s earlierStream) (*replica, error) {
-	x, err := openSharedIndex(filepath.Join(state, retiredIndexFile(s.name)), func() bool { return c.shared })
+func openRetiredSource(ctx context.Context, state string, s earlierStream) (*replica, error) {
+	x, err := openIndex(filepath.Join(state, retiredIndexFile(s.name)))
 	if err != nil {
 		return nil, err
 	}

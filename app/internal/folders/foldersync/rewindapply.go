@@ -33,10 +33,6 @@ func Rewind(ctx context.Context, o Options, w admin.Rewind, progress func(done, 
 	}
 	defer r.Close()
 
-	if r.log.index.converted { // await would not see the sync's progress
-		return plan, errEarlierSync
-	}
-
 	steps, err := r.steps()
 	if err != nil {
 		return plan, err

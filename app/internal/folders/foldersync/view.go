@@ -44,7 +44,7 @@ type view struct {
 func openView(s *Served) (*view, error) {
 	dir := s.dir
 	state := StateDir(s.data, dir)
-	x, m, err := openLiveState(state, dir)
+	x, m, err := openState(state, dir)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,0 @@
-package protocol
-
-// Passed is the former name of [EntryInfo].
-//
-// Deprecated: Use EntryInfo.
-type Passed = EntryInfo
