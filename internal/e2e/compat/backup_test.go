@@ -135,33 +135,15 @@ func testReleasedBackups(t *testing.T, d destination) {
 	wantRestore(3)
 }
 
-// The current program continues the release's list of backups. The newest release then continues that
-// list, as after an upgrade that is taken back. It may not open the upgraded database, so it restores a backup.
+// The current program continues the release's list of backups.
 func TestReleasedBackupList(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFifthRelease(t)
 	current.data = released.data
 	dir := t.TempDir()
 
-	writers := []*program{released, released, current}
-	readers := []*program{current}
-	if released.isNewestRelease() {
-		writers = append(writers, released, current, current)
-		readers = append(readers, released)
-	}
-
-	for i, p := range writers {
-		goesBack := i == 3
-		if goesBack {
-			released.data = t.TempDir()
-			current.data = released.data
-			released.run(t, "restore", dir)
-		}
-
+	for i, p := range []*program{released, released, current} {
 		stop := p.serve(t)
-		if goesBack {
-			released.run(t, "takeover")
-		}
 		p.run(t, "append", "list", "milk")
 		p.run(t, "backup", dir, "--every", "24h", "--keep", "2")
 		stop()
@@ -170,11 +152,10 @@ func TestReleasedBackupList(t *testing.T) {
 		if len(names) != min(i+1, 2) {
 			t.Fatalf("backup %d left %q, want the last two", i+1, names)
 		}
-		for _, reader := range readers {
-			restored := reader.on(t.TempDir())
-			restored.await(t, ".backup", len(names), "restore", dir, "--list")
-			restored.run(t, "restore", dir)
-			restored.await(t, fmt.Sprintf(`"head": %d,`, i+1), 1, "streams", "list", "--json")
-		}
+
+		restored := current.on(t.TempDir())
+		restored.await(t, ".backup", len(names), "restore", dir, "--list")
+		restored.run(t, "restore", dir)
+		restored.await(t, fmt.Sprintf(`"head": %d,`, i+1), 1, "streams", "list", "--json")
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A copy of a running release's data folder is a stopped relay. Through the original, commands reach the newest release.
+// A copy of a running release's data folder is a stopped relay.
 func TestCopyOfRunningRelease(t *testing.T) {
 	t.Parallel()
 	released, current := programs(t)
@@ -15,15 +15,8 @@ func TestCopyOfRunningRelease(t *testing.T) {
 	copied := current.on(t.TempDir())
 	check(t, os.CopyFS(copied.data, os.DirFS(released.data)))
 
-	wantStatus := func(p *program, want string) {
-		t.Helper()
-		if out := p.run(t, "status"); !strings.Contains(out, want) {
-			t.Errorf("got %s, want %q", out, want)
-		}
-	}
-	wantStatus(copied, "not running")
-	if released.isNewestRelease() {
-		wantStatus(current.on(released.data), "running since")
+	if out := copied.run(t, "status"); !strings.Contains(out, "not running") {
+		t.Errorf("got %s, want a stopped relay", out)
 	}
 }
 

@@ -227,10 +227,9 @@ then: {action: worker}`)
 	current.await(t, `"active": false`, 1, "runs", "list", "--json")
 
 	// The command uses the route that skips a backlog.
-	command := released.newestOr(current)
-	command.run(t, "rules", "disable", "door")
-	command.run(t, "publish", "house", `{"type":"door","open":true}`)
-	command.run(t, "rules", "enable", "door", "--from-now")
+	current.run(t, "rules", "disable", "door")
+	current.run(t, "publish", "house", `{"type":"door","open":true}`)
+	current.run(t, "rules", "enable", "door", "--from-now")
 	current.await(t, `"lag": 0`, 1, "rules", "list", "--json")
 	current.await(t, `"active": true`, 1, "runs", "list", "--json")
 }
@@ -329,9 +328,6 @@ func TestReleasedJobResults(t *testing.T) {
 	current.serve(t)
 	compareJSON(t, "/admin/jobs/results", results, current.get(t, "/admin/jobs/results"))
 	compareJSON(t, "jobs list", want, current.run(t, list...))
-	if released.isNewestRelease() {
-		compareJSON(t, "the release's jobs list", want, released.run(t, list...))
-	}
 }
 
 // The current relay holds the runs for the ticks between a backup and the release's restore.

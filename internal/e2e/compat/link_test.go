@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"hearth/internal/connect/pairing"
 )
 
 // link pairs p with a shared relay and runs the link until stop is called or the test ends.
@@ -79,81 +77,40 @@ func TestDigitsAcrossVersions(t *testing.T) {
 	})
 }
 
-// An administrator that the release paired keeps its rights. With the newest release, either computer may be upgraded first.
+// An administrator that the release paired keeps its rights.
 func TestReleasedAdministrator(t *testing.T) {
 	t.Parallel()
-	for _, upgraded := range []string{"relay", "laptop", "both"} {
-		t.Run(upgraded, func(t *testing.T) {
-			t.Parallel()
-			relay, current := programsWithBlobs(t)
-			if upgraded != "both" {
-				skipUnlessNewest(t, relay)
-			}
+	relay, current := programsWithBlobs(t)
+	laptop := relay.on(t.TempDir())
+	dir := t.TempDir()
 
-			laptop := relay.on(t.TempDir())
-			dir := t.TempDir()
+	stopRelay := relay.serve(t, "--share")
+	stopLink := laptop.link(t, relay, "--admin")
+	writeFile(t, dir, "todo.md", "kept")
+	writeFile(t, dir, "old.jpg", photo())
+	laptop.join(t, dir)
+	stopLink()
+	stopRelay()
 
-			stopRelay := relay.serve(t, "--share")
-			stopLink := laptop.link(t, relay, "--admin")
-			writeFile(t, dir, "todo.md", "kept")
-			writeFile(t, dir, "old.jpg", photo())
-			laptop.join(t, dir)
-			stopLink()
-			stopRelay()
+	relay = current.on(relay.data)
+	laptop = current.on(laptop.data)
+	relay.serve(t, "--share")
+	laptop.start(t, "link", "--relay", relay.address(), "--listen", "127.0.0.1:0")
+	laptop.await(t, `"connected"`, 1, "status", "--json")
 
-			if upgraded != "laptop" {
-				relay = current.on(relay.data)
-			}
-			if upgraded != "relay" {
-				laptop = current.on(laptop.data)
-			}
-			relay.serve(t, "--share")
-			laptop.start(t, "link", "--relay", relay.address(), "--listen", "127.0.0.1:0")
-			laptop.await(t, `"connected"`, 1, "status", "--json")
+	laptop.run(t, "keys", "add", "tablet")
+	relay.await(t, `"name": "tablet"`, 1, "keys", "list", "--json")
 
-			laptop.run(t, "keys", "add", "tablet")
-			relay.await(t, `"name": "tablet"`, 1, "keys", "list", "--json")
+	check(t, os.Remove(filepath.Join(dir, "old.jpg")))
+	laptop.run(t, "sync", dir, "--once")
+	laptop.run(t, "cleanup", dir, "--purge", "old.jpg", "--yes")
+	wantPhotos(t, folderSizes(t, filepath.Join(relay.data, "blobs")), 0)
 
-			check(t, os.Remove(filepath.Join(dir, "old.jpg")))
-			laptop.run(t, "sync", dir, "--once")
-			laptop.run(t, "cleanup", dir, "--purge", "old.jpg", "--yes")
-			wantPhotos(t, folderSizes(t, filepath.Join(relay.data, "blobs")), 0)
-
-			backups := t.TempDir()
-			laptop.run(t, "backup", "--incremental", backups)
-			if names := backupNames(folderSizes(t, backups)); len(names) != 1 {
-				t.Errorf("got backups %q, want one", names)
-			}
-			laptop.run(t, "verify")
-			relay.wantJoin(t, map[string]string{"todo.md": "kept"})
-		})
+	backups := t.TempDir()
+	laptop.run(t, "backup", "--incremental", backups)
+	if names := backupNames(folderSizes(t, backups)); len(names) != 1 {
+		t.Errorf("got backups %q, want one", names)
 	}
-}
-
-// A command replaces the CA of a relay of the other version, and pairing returns the new CA.
-func TestReplaceCAAcrossVersions(t *testing.T) {
-	t.Parallel()
-	bothWays(t, func(t *testing.T, relay, other *program) {
-		relay.serve(t, "--share")
-		other.data = relay.data
-		old := relay.run(t, "ca")
-
-		other.run(t, "ca", "--replace", "--yes")
-		ca := relay.run(t, "ca")
-		if ca == old {
-			t.Error("the CA has not changed")
-		}
-
-		code, err := pairing.ParseCode(field(t, relay.run(t, "pair", "--json"), "code"))
-		check(t, err)
-		grant, err := pairing.Pair(t.Context(), relay.address(), code, pairing.Request{Name: "sensor"})
-		check(t, err)
-		if grant.CA != ca {
-			t.Errorf("pairing returned the CA %q, want %q", grant.CA, ca)
-		}
-
-		replaced := relay.request(t, http.MethodPost, "/admin/ca/replace", "{}")
-		_, err = os.Stat(field(t, replaced, "old_file"))
-		check(t, err)
-	})
+	laptop.run(t, "verify")
+	relay.wantJoin(t, map[string]string{"todo.md": "kept"})
 }

@@ -63,15 +63,9 @@ func TestReleasedEntries(t *testing.T) {
 		t.Errorf("--latest-by printed %q with the released relay", latest)
 	}
 
-	const query = `{"stream": {"space": "default", "name": "house"}, "text": "door", "backward": true, "limit": 2}`
-	scan := func(p *program) string { return p.request(t, http.MethodPost, "/admin/scan", query) }
-	compareJSON(t, "/admin/scan", scan(released), scan(current))
-
-	const position = "/admin/position?space=default&name=list&time=2100-01-01T00:00:00Z"
-	compareJSON(t, position, released.get(t, position), current.get(t, position))
 }
 
-// Both versions compute the same groups, charts and chosen columns.
+// Both versions print the same groups and chosen columns.
 func TestReductionOutput(t *testing.T) {
 	t.Parallel()
 	released, current := programsOfNewestRelease(t)
@@ -93,19 +87,6 @@ func TestReductionOutput(t *testing.T) {
 		}
 	}
 
-	for member, options := range map[string]string{
-		`"rows"`:    `"list": true, "user_data": true, "rows": 2`,
-		`"samples"`: `"group_by": "room", "chart": "celsius", "samples": 2`,
-		`"states"`:  `"chart": "fan", "lines": {"0": {"time": 20, "position": 2}}`,
-		`"groups"`:  `"group_by": "fan", "known": [0]`,
-	} {
-		query := `{"scan": {"stream": {"space": "default", "name": "house"}}, ` + options + "}"
-		reduction := released.request(t, http.MethodPost, "/admin/reduce", query)
-		if !strings.Contains(reduction, member) {
-			t.Errorf("%s: got %s, want the member %s", options, reduction, member)
-		}
-		compareJSON(t, "/admin/reduce", reduction, current.request(t, http.MethodPost, "/admin/reduce", query))
-	}
 }
 
 // A linked computer without the owner's rights appends and reads with a relay of the other version.

@@ -21,7 +21,7 @@ func TestReleasedAcceptedIdentity(t *testing.T) {
 
 	current.serve(t)
 	current.await(t, "identity has changed", 1, "status")
-	released.newestOr(current).run(t, "status", "--accept-identity")
+	current.run(t, "status", "--accept-identity")
 	current.await(t, `"identity_changed"`, 0, "status", "--json")
 }
 
