@@ -231,14 +231,7 @@ FUZZTIME ?= 20s
 fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) '$(or $(FUZZ),.)' -vet=off -tags $(TEST_TAGS)
 
-# Released names.
-check: test
-test/js: test-js-if-node ;
-test/no-race: test-long ;
-test/race-short: test-race ;
-test/internal/mishaptest: test/internal/e2e/mishaptest ;
-
 .PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test test-macos lint \
-	typecheck-windows typecheck-macos $(FULL) test-race test-all compat compat-quick compat-window release-check fuzz check
+	typecheck-windows typecheck-macos $(FULL) test-race test-all compat compat-quick compat-window release-check fuzz
 
 include relay/client/js/js.mk internal/e2e/e2e.mk packaging/packaging.mk bench/bench.mk

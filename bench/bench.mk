@@ -12,7 +12,6 @@ bench: bench-program ## Benchmark Hearth against efema-server; BENCH=-quick take
 		-data .cache/bench $(BENCH)
 	@go test -run '^$$' -bench 'BenchmarkEvaluate|BenchmarkRuns' ./relay/reflex/rules ./relay/reflex/engine ./relay/reflex/engine/runs
 
-bench-rooms: bench-packages # released name
 bench-packages: ## Run the Go benchmarks of the relay's packages
 	go test -run '^$$' -bench . -benchmem ./relay/...
 
@@ -52,4 +51,4 @@ bench-window: build ## Benchmark the window on a virtual display
 	@go build -o .cache/bench/bin/window ./bench/window
 	@.cache/bench/bin/window bin/hearth
 
-.PHONY: bench-program bench bench-packages bench-rooms bench-client bench-js bench-folders bench-phones bench-page bench-buckets bench-read bench-window
+.PHONY: bench-program bench bench-packages bench-client bench-js bench-folders bench-phones bench-page bench-buckets bench-read bench-window
