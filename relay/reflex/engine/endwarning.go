@@ -16,13 +16,13 @@ import (
 func (o *request) warnOfLostEnds(ctx context.Context, prev, next *store.Rule) string {
 	old := &version{Rule: *prev}
 	old.spec, _ = rules.Parse(prev.Spec) // a missing or invalid rule has no states
-	if prev.Archived || !firesEnds(&old.spec) {
+	if prev.Archived || !old.spec.FiresEnds() {
 		return ""
 	}
 
 	spec, _ := rules.Parse(next.Spec) // it is validated, or the same as that of prev
 	sameScope := slices.Equal(slices.Sorted(slices.Values(old.spec.Scope.Fields)), slices.Sorted(slices.Values(spec.Scope.Fields)))
-	carried := !next.Archived && sameScope && firesEnds(&spec)
+	carried := !next.Archived && sameScope && spec.FiresEnds()
 
 	warning := ""
 	for _, stream := range old.spec.Streams {
@@ -42,10 +42,4 @@ func (o *request) warnOfLostEnds(ctx context.Context, prev, next *store.Rule) st
 		}
 	}
 	return warning
-}
-
-// firesEnds reports whether a rule fires when a state ends.
-func firesEnds(r *rules.Rule) bool {
-	p, isState := r.When.Pattern.(rules.Holds)
-	return isState && p.Fire != rules.FireStart
 }

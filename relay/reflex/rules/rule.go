@@ -130,6 +130,12 @@ type Retry struct {
 	MaxBackoff  Duration
 }
 
+// FiresEnds reports whether r is a state rule that fires when a state ends.
+func (r *Rule) FiresEnds() bool {
+	p, isState := r.When.Pattern.(Holds)
+	return isState && p.Fire != FireStart
+}
+
 // SetsRetry reports whether the rule's retry policy differs from the default. Rules are
 // stored with their defaults, so one that spells them out does not count.
 func (r *Rule) SetsRetry() bool { return r.Retry != defaults().Retry }

@@ -8,6 +8,7 @@ import (
 	"zombiezen.com/go/sqlite"
 
 	"hearth/relay/archive"
+	"hearth/relay/reflex/rules"
 )
 
 // definition is a line in the file of lost rules, schedules and event types.
@@ -37,19 +38,6 @@ func definitionIn(record archive.Record) (definition, bool) {
 	default:
 		return definition{}, false
 	}
-}
-
-// firesEnds reports whether spec is a state rule that fires when its state ends.
-func firesEnds(spec []byte) bool {
-	var rule struct {
-		When struct {
-			Pattern struct {
-				Fire string `json:"fire"`
-			} `json:"pattern"`
-		} `json:"when"`
-	}
-	_ = json.Unmarshal(spec, &rule) // an invalid rule does not run
-	return rule.When.Pattern.Fire == "end" || rule.When.Pattern.Fire == "both"
 }
 
 // specJSON is the definition in a row of the table version, or an empty object if it is altered.
@@ -216,7 +204,7 @@ func (j *repairJob) saveLostDefinitions() error {
 		} else {
 			j.report.LostRules = append(j.report.LostRules, d.Name)
 		}
-		if d.Kind == "rule" && firesEnds(d.Spec) {
+		if rule, err := rules.Parse(d.Spec); d.Kind == "rule" && err == nil && rule.FiresEnds() {
 			j.report.StateRules = append(j.report.StateRules, d.Name)
 		}
 		if !json.Valid(d.Spec) {

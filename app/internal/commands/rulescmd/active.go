@@ -63,7 +63,7 @@ func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string
 		return "  cannot tell what it has switched on: " + terminal.Printable(err.Error()) + "\n"
 	}
 
-	if !firesEnds(rule) {
+	if !rule.FiresEnds() {
 		advice = ""
 	}
 	if active := describeActive(statuses); active != "" {
@@ -83,7 +83,7 @@ func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string
 // checkSwitchedOff fails if a rule has an active state or a waiting run, and its ends may have to switch a device off.
 func (r *client) checkSwitchedOff(ctx context.Context, text []byte) error {
 	rule, _ := rules.Parse(text) // an invalid rule does not run
-	if !firesEnds(rule) || rule.Then.Name == "notify" {
+	if !rule.FiresEnds() || rule.Then.Name == "notify" {
 		return nil
 	}
 
@@ -103,10 +103,4 @@ func (r *client) checkSwitchedOff(ctx context.Context, text []byte) error {
 func isState(rule rules.Rule) bool {
 	_, ok := rule.When.Pattern.(rules.Holds)
 	return ok
-}
-
-// firesEnds reports whether a rule fires when a state ends.
-func firesEnds(rule rules.Rule) bool {
-	p, ok := rule.When.Pattern.(rules.Holds)
-	return ok && p.Fire != rules.FireStart
 }

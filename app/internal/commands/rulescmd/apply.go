@@ -240,9 +240,9 @@ func describeReset(old, next rules.Rule) string {
 	losesStream := slices.ContainsFunc(old.Streams, func(name string) bool { return !slices.Contains(next.Streams, name) })
 
 	switch {
-	case firesEnds(old) && (!carried || !firesEnds(next)):
+	case old.FiresEnds() && (!carried || !next.FiresEnds()):
 		return "states that are active now fire no end"
-	case firesEnds(old) && losesStream:
+	case old.FiresEnds() && losesStream:
 		return "states that are active in a removed stream fire no end"
 	case old.Definition() == next.Definition():
 		return ""

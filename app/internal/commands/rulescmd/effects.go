@@ -96,7 +96,7 @@ func (r *client) addRuleEffects(ctx context.Context, step *planStep, cache statu
 // editAdvice says what an edit means for the devices of active scopes, as a clause to append.
 func editAdvice(old, next rules.Rule, changed []string) string {
 	switch {
-	case !firesEnds(old):
+	case !old.FiresEnds():
 		return ""
 	case !next.Enabled:
 		return staysOn

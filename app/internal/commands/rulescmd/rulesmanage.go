@@ -81,7 +81,7 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 // archiveNote returns a line about the ends that an archived state rule omits, or "".
 func archiveNote(text json.RawMessage) string {
 	rule, _ := rules.Parse(text) // an invalid rule does not run
-	if firesEnds(rule) {
+	if rule.FiresEnds() {
 		return "  states that are active now fire no end; if the rule has switched a device on, switch it off yourself\n"
 	}
 	return ""
