@@ -154,9 +154,7 @@ func (l *partialLine) commandCandidates() []candidate {
 
 	var candidates []candidate
 	for _, child := range l.node.Children {
-		if !child.Hidden {
-			candidates = append(candidates, candidate{child.Name, child.Help})
-		}
+		candidates = append(candidates, candidate{child.Name, child.Help})
 	}
 	if l.node.Parent == nil && !l.isHelp {
 		candidates = append(candidates, candidate{"help", "Show the help of a command."})

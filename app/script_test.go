@@ -70,7 +70,7 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if testing.Short() { // the full set starts several hundred processes
-		smoke := []string{"aliases.txtar", "jsonempty.txtar", "jsonfilled.txtar", "reconnect.txtar", "serve.txtar"}
+		smoke := []string{"jsonempty.txtar", "jsonfilled.txtar", "reconnect.txtar", "serve.txtar"}
 		scripts = slices.DeleteFunc(scripts, func(path string) bool { return !slices.Contains(smoke, filepath.Base(path)) })
 	}
 	testscript.Run(t, testscript.Params{

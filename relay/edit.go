@@ -26,21 +26,6 @@ func EditKeys(ctx context.Context, dir string, edit func(console.Devices) error)
 	return editStopped(ctx, dir, func(e admin.StoppedEditor) error { return edit(e) })
 }
 
-// EditHooks is like [EditKeys] for incoming webhooks.
-func EditHooks(ctx context.Context, dir string, edit func(console.Hooks) error) error {
-	return editStopped(ctx, dir, func(e admin.StoppedEditor) error { return edit(e) })
-}
-
-// ServerName returns [Relay.ServerName] for a stopped relay with the given [Options.TLSCert]
-// and [Options.TLSKey]. Like [Open], it creates the relay's data and identity if needed.
-func ServerName(ctx context.Context, dir, tlsCert, tlsKey string) (name string, err error) {
-	err = editStopped(ctx, dir, func(e admin.StoppedEditor) error {
-		name, err = e.ServerName(tlsCert, tlsKey)
-		return err
-	})
-	return name, err
-}
-
 // editStopped locks and opens the stopped relay in dir, and calls edit.
 func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor) error) (err error) {
 	lock, err := datadir.Lock(ctx, dir)

@@ -52,8 +52,10 @@ func BenchmarkRepair(b *testing.B) {
 
 // publishEvents creates a relay with n events in batches of 100.
 func publishEvents(b *testing.B, dir string, n int) {
-	_, err := relay.ServerName(b.Context(), dir, "", "")
+	r, err := relay.Open(b.Context(), dir, relay.Options{})
 	noError(b, err)
+	noError(b, r.Shutdown(b.Context()))
+
 	db, err := sqlite.Open(b.Context(), filepath.Join(dir, "hearth.db"), sqlite.Options{})
 	noError(b, err)
 

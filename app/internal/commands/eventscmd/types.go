@@ -21,9 +21,6 @@ type Types struct {
 	Show   typesShowCommand   `cmd:"" help:"Print the schema of a type."`
 	Add    typesAddCommand    `cmd:"" help:"Add or replace the schema of a type."`
 	Delete typesDeleteCommand `cmd:"" help:"Delete the schema of a type."`
-
-	// Former name, kept for compatibility.
-	Drop typesDeleteCommand `cmd:"" hidden:"" help:"Alias for delete."`
 }
 
 // Help returns the detailed help text.

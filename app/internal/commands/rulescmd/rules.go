@@ -30,11 +30,6 @@ type Rules struct {
 	Replay      rulesReplayCommand      `cmd:"" help:"Re-evaluate a stream with a rule."`
 	DeadLetters rulesDeadLettersCommand `cmd:"" help:"List failed runs and failed evaluations."`
 	Acknowledge rulesAcknowledgeCommand `cmd:"" help:"Acknowledge failed evaluations."`
-
-	// Former names, kept for compatibility. Kong would list real aliases in the help.
-	On      rulesEnableCommand      `cmd:"" hidden:"" help:"Alias for enable."`
-	Off     rulesDisableCommand     `cmd:"" hidden:"" help:"Alias for disable."`
-	Letters rulesDeadLettersCommand `cmd:"" hidden:"" help:"Alias for dead-letters."`
 }
 
 // Help returns the detailed help text.

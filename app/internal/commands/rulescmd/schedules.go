@@ -17,9 +17,6 @@ type Schedules struct {
 	Apply  schedulesApplyCommand  `cmd:"" help:"Create or update schedules and rules from files."`
 	List   schedulesListCommand   `cmd:"" default:"withargs" help:"List the schedules with their next ticks (default)."`
 	Delete schedulesDeleteCommand `cmd:"" help:"Delete schedules."`
-
-	// Former name, kept for compatibility.
-	Drop schedulesDeleteCommand `cmd:"" hidden:"" help:"Alias for delete."`
 }
 
 // Help returns the detailed help text.
