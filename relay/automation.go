@@ -106,7 +106,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 		Store: r.eventStore(), Rules: a.engine, Actions: a.actions, Now: clock.Now, Logger: r.options.Logger, Retention: r.retention,
 		Outbox: a.outbox,
 	})
-	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})
+	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, WorkQueue: a.runs, Inspector: engine.NewInspector(engineOptions)})
 }
 
 // notify records a notice, which the inbox then lists as an alert.

@@ -113,7 +113,7 @@ func applyPlan(mgr *backup.Manager, p backup.Plan, chosen bool) error {
 	if err := mgr.Change(p, chosen); err != nil || !chosen {
 		return err
 	}
-	mgr.Look()
+	mgr.Refresh()
 	return nil
 }
 

@@ -53,7 +53,7 @@ func TestIdleRelayWritesNothing(t *testing.T) {
 
 		c.options.Logger = slog.New(slog.NewTextHandler(log, nil))
 		c.options.Backups = backup.Plan{Every: day, Keep: 3}
-		c.options.Happenings = reflex.SystemEventKinds()
+		c.options.SystemEvents = reflex.SystemEventKinds()
 		c.reopen()
 		c.rule("leak", `"filter":{"kind":"on","types":["leak"]}`)
 		c.publish("reading")

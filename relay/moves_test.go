@@ -27,7 +27,7 @@ type sensorRelay struct {
 
 func withSensor(t *testing.T, test func(s *sensorRelay)) {
 	synctest.Test(t, func(t *testing.T) {
-		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Happenings: []reflex.SystemEventKind{reflex.StreamsMoved}})
+		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.StreamsMoved}})
 		s := &sensorRelay{T: t, Relay: r}
 		s.must(err)
 		defer func() { s.must(r.Shutdown(context.Background())) }()

@@ -117,7 +117,7 @@ func (r *ReadOnlyRelay) PlanBackups(p backup.Plan, chosen bool) error {
 
 // Backups implements [console.Relay].
 func (r *ReadOnlyRelay) Backups(ctx context.Context) (console.Backups, error) {
-	r.backups.Look()
+	r.backups.Refresh()
 	return r.storeView.Backups(ctx)
 }
 
@@ -133,6 +133,6 @@ func (r *ReadOnlyRelay) PlanOffsite(p backup.Plan, chosen bool) error {
 
 // Offsite returns the plan and status of the backups in a bucket. It lists them the first time.
 func (r *ReadOnlyRelay) Offsite(ctx context.Context) (admin.Offsite, error) {
-	r.listed.Do(r.offsite.Look)
+	r.listed.Do(r.offsite.Refresh)
 	return r.storeView.Offsite(ctx)
 }

@@ -79,9 +79,9 @@ type Options struct {
 	// Offsite is the plan for backups in a bucket. Without a bucket, there are none.
 	Offsite backup.Plan
 
-	// Happenings lists the kinds of system events to publish to the _relay streams. The
+	// SystemEvents lists the kinds of system events to publish to the _relay streams. The
 	// default is none.
-	Happenings []reflex.SystemEventKind
+	SystemEvents []reflex.SystemEventKind
 
 	Automations AutomationOptions
 }

@@ -40,7 +40,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport, Foreign: guard.IsForeign, LocalUser: r.checkLocalUser,
 	}
 	showKey := func(c access.Client, key string) (access.Client, error) {
-		c, err := auth.Show(c, key)
+		c, err := auth.AuthenticateKey(c, key)
 		if err == nil {
 			r.keyAddresses.Note(c)
 		}
@@ -55,7 +55,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	})
 	r.events = reflexhttp.New(reflexhttp.Options{
 		Service:  r.automation.service,
-		Observer: r.observer.Reflex(), Show: showKey, Bodies: bodies, Pages: reading, Sending: sending,
+		Observer: r.observer.Reflex(), AuthenticateKey: showKey, Bodies: bodies, Pages: reading, Sending: sending,
 	})
 	r.mcp = reflexmcp.New(reflexmcp.Options{
 		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.observer.ToolCalled, Refuse: r.events.Refuse,

@@ -60,7 +60,7 @@ func (c *clockTest) pair(name, previous string) computer {
 }
 
 func (c *clockTest) addLaptop() computer {
-	c.options.Happenings = []reflex.SystemEventKind{reflex.Devices}
+	c.options.SystemEvents = []reflex.SystemEventKind{reflex.Devices}
 	c.reopen()
 	laptop := c.pair("laptop", "")
 	laptop.create("photos", true)

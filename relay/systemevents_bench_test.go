@@ -21,7 +21,7 @@ func BenchmarkSystemEvents(b *testing.B) {
 				if enabled {
 					kinds = reflex.SystemEventKinds()
 				}
-				r, err := Open(b.Context(), b.TempDir(), Options{Happenings: kinds})
+				r, err := Open(b.Context(), b.TempDir(), Options{SystemEvents: kinds})
 				if err != nil {
 					b.Fatal(err)
 				}

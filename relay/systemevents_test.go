@@ -34,7 +34,7 @@ func TestSystemEvents(t *testing.T) {
 			if enabled {
 				kinds = reflex.SystemEventKinds()
 			}
-			r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Happenings: kinds})
+			r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: kinds})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -142,7 +142,7 @@ func readSystemEvents(t *testing.T, r *relay.Relay) (events [][]byte) {
 // report waits for a minute.
 func TestStreamMovedLoopEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Happenings: []reflex.SystemEventKind{reflex.StreamsMoved}})
+		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.StreamsMoved}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,12 +16,9 @@ import (
 // SpaceHeader is the header with which a loopback client or an administrator selects a space.
 const SpaceHeader = "Hearth-Space"
 
-// Authenticator authenticates requests.
-type Authenticator = Door
-
-// Door authenticates requests; new code uses the name [Authenticator]. By default it
+// Authenticator authenticates requests. By default it
 // accepts only loopback clients, and they need no key. All fields but Open are optional.
-type Door struct {
+type Authenticator struct {
 	// Open reports whether remote clients are accepted without a key and without TLS.
 	Open func() bool
 
@@ -59,10 +56,10 @@ type Door struct {
 	Foreign func(*http.Request) bool
 }
 
-// Enter authenticates r. The error is an [*UnauthorizedError], a [*ForbiddenError], an
+// Authenticate authenticates r. The error is an [*UnauthorizedError], a [*ForbiddenError], an
 // [*HTTPSRequiredError], a [*RateLimitError], or wraps a [*protocol.NameError] if the
 // space name is invalid.
-func (d *Door) Enter(r *http.Request) (Client, error) {
+func (d *Authenticator) Authenticate(r *http.Request) (Client, error) {
 	v := Anonymous(r)
 	v.Space = DefaultSpace
 	if d.Transport != nil {
@@ -82,7 +79,7 @@ func (d *Door) Enter(r *http.Request) (Client, error) {
 	// key.
 	if credentials := r.Header.Values("Authorization"); len(credentials) > 0 {
 		token := bearerToken(credentials)
-		v, err = d.Show(v, token)
+		v, err = d.AuthenticateKey(v, token)
 		if token == "" && errors.Is(err, errUnknownKey) {
 			err = errNotBearer
 		}
@@ -105,10 +102,10 @@ func bearerToken(headers []string) string {
 	return token
 }
 
-// Show authenticates a key or the owner token. Browser WebSockets, which cannot set
-// headers, send it after the request; the result then replaces that of Enter. The errors
-// are those of Enter.
-func (d *Door) Show(v Client, key string) (Client, error) {
+// AuthenticateKey authenticates a key or the owner token. Browser WebSockets, which cannot set
+// headers, send it after the request; the result then replaces that of Authenticate. The errors
+// are those of Authenticate.
+func (d *Authenticator) AuthenticateKey(v Client, key string) (Client, error) {
 	v.Key, v.Grant = "", nil
 	v.Owner = v.Loopback && !v.Foreign && d.isOwnerToken(key)
 	if v.Owner {
@@ -139,7 +136,7 @@ func (d *Door) Show(v Client, key string) (Client, error) {
 	return v, err
 }
 
-func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
+func (d *Authenticator) admitKeyless(v Client, r *http.Request) (Client, error) {
 	switch {
 	case !d.reachable(v):
 		return v, errLocalOnly
@@ -161,7 +158,7 @@ func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
 
 // admitLocal admits a loopback client without a key by its account. Every account gets the
 // metrics, because a monitor runs under its own.
-func (d *Door) admitLocal(v Client, r *http.Request) (Client, error) {
+func (d *Authenticator) admitLocal(v Client, r *http.Request) (Client, error) {
 	if d.LocalUser == nil || r.URL.Path == "/metrics" {
 		return v, nil
 	}
@@ -180,7 +177,7 @@ func (d *Door) admitLocal(v Client, r *http.Request) (Client, error) {
 }
 
 // admitOpen admits a network client of an open relay.
-func (d *Door) admitOpen(v Client) (Client, error) {
+func (d *Authenticator) admitOpen(v Client) (Client, error) {
 	if d.OpenGrant != nil {
 		v.Grant = d.OpenGrant()
 	}
@@ -202,17 +199,17 @@ func containsKey(text string) bool {
 	return strings.Contains(text, keyPrefix) || strings.Contains(text, ownerPrefix)
 }
 
-func (d *Door) requiresKeys() bool { return d.RequireKeys || isSet(d.KeysRequired) }
+func (d *Authenticator) requiresKeys() bool { return d.RequireKeys || isSet(d.KeysRequired) }
 
-func (d *Door) isOpen() bool { return !d.requiresKeys() && isSet(d.Open) }
+func (d *Authenticator) isOpen() bool { return !d.requiresKeys() && isSet(d.Open) }
 
 // reachable reports whether the relay serves the client's address at all.
-func (d *Door) reachable(v Client) bool {
+func (d *Authenticator) reachable(v Client) bool {
 	return v.Loopback || v.Proxied || isSet(d.Shared) || isSet(d.Open)
 }
 
 // needsTLS reports whether the client must retry over TLS.
-func (d *Door) needsTLS(v Client) bool {
+func (d *Authenticator) needsTLS(v Client) bool {
 	return !v.Loopback && !v.Secure && !d.isOpen() && d.reachable(v)
 }
 
@@ -241,11 +238,11 @@ func selectSpace(v Client, headers []string) (Client, error) {
 
 // Handler passes authenticated requests to next with the [Client] in their context, which
 // is cancelled when the client's grant ends. Otherwise it calls refuse with the error from
-// Enter. Appends are too frequent to watch: next must check [Grant.Err] after the upload.
-func (d *Door) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *http.Request, err error)) http.Handler {
+// Authenticate. Appends are too frequent to watch: next must check [Grant.Err] after the upload.
+func (d *Authenticator) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *http.Request, err error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx := r.Context()
-		v, err := d.Enter(r)
+		v, err := d.Authenticate(r)
 		if err != nil {
 			refuse(w, r.WithContext(withRefused(ctx, v)), err)
 			return

@@ -66,7 +66,7 @@ func TestAuthenticateRequest(t *testing.T) {
 			auth := Authenticator{Open: func() bool { return tt.open }, OwnerToken: token}
 			r := httptest.NewRequest(http.MethodGet, "/", http.NoBody)
 			r.RemoteAddr, r.Header = tt.remote, tt.header
-			got, err := auth.Enter(r)
+			got, err := auth.Authenticate(r)
 			if tt.err != nil {
 				if !errors.As(err, tt.err) {
 					t.Errorf("error %v, want %T", err, tt.err)
@@ -89,12 +89,12 @@ func TestNoOwnerToken(t *testing.T) {
 	r := httptest.NewRequest(http.MethodGet, "/", http.NoBody)
 	r.RemoteAddr = "127.0.0.1:5000"
 	r.Header.Set("Authorization", "Bearer ")
-	if v, err := auth.Enter(r); err == nil {
+	if v, err := auth.Authenticate(r); err == nil {
 		t.Errorf("Enter = %+v, want error", v)
 	}
 }
 
-// Show accepts only the owner token, and only from loopback.
+// AuthenticateKey accepts only the owner token, and only from loopback.
 func TestAuthenticateKey(t *testing.T) {
 	token := NewOwnerToken()
 	local := Client{Space: "family", Remote: netip.MustParseAddr("127.0.0.1"), Loopback: true}
@@ -115,7 +115,7 @@ func TestAuthenticateKey(t *testing.T) {
 		"no owner token":    {Authenticator{}, local, "", Client{}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := tt.auth.Show(tt.client, tt.key)
+			got, err := tt.auth.AuthenticateKey(tt.client, tt.key)
 			if tt.want == (Client{}) {
 				if _, ok := errors.AsType[*UnauthorizedError](err); !ok {
 					t.Errorf("Show = %+v, %v; want an *UnauthorizedError", got, err)

@@ -12,10 +12,7 @@ import (
 const DefaultSpace = "default"
 
 // Client describes the sender of a request.
-type Client = Visitor
-
-// Visitor describes the sender of a request; new code uses the name [Client].
-type Visitor struct {
+type Client struct {
 	Space    string     // space that the client works in
 	Key      string     // ID of the client's key; empty if none
 	Remote   netip.Addr // client address

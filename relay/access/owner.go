@@ -16,6 +16,6 @@ func NewOwnerToken() string {
 	return ownerPrefix + hex.EncodeToString(secret[:])
 }
 
-func (d *Door) isOwnerToken(token string) bool {
+func (d *Authenticator) isOwnerToken(token string) bool {
 	return d.OwnerToken != "" && subtle.ConstantTimeCompare([]byte(token), []byte(d.OwnerToken)) == 1
 }

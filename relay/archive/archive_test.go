@@ -140,14 +140,14 @@ func (m contents) write(t fataler) []byte {
 			err = errors.Join(err, w.Stream(s))
 		}
 		for _, r := range m.Segments[i] {
-			err = errors.Join(err, w.Run(r))
+			err = errors.Join(err, w.Segment(r))
 		}
 		for _, c := range m.Automation[i] {
-			err = errors.Join(err, w.Carried(c))
+			err = errors.Join(err, w.Automation(c))
 		}
 	}
 	for _, c := range m.Spaces {
-		err = errors.Join(err, w.Carried(c))
+		err = errors.Join(err, w.Automation(c))
 	}
 	if err = errors.Join(err, w.Close()); err != nil {
 		t.Fatal(err)
@@ -188,12 +188,12 @@ func read(in io.Reader) (m contents, err error) {
 			record.Blob.Data = bytes.Clone(record.Blob.Data)
 			record.Blob.Damaged = bytes.Clone(record.Blob.Damaged)
 			m.Blobs[name] = append(m.Blobs[name], *record.Blob)
-		case record.Carried != nil && (record.Carried.Rule != nil || record.Carried.Schedule != nil):
-			m.Spaces = append(m.Spaces, *record.Carried)
-		case record.Carried != nil:
-			m.Automation[len(m.Automation)-1] = append(m.Automation[len(m.Automation)-1], *record.Carried)
+		case record.Automation != nil && (record.Automation.Rule != nil || record.Automation.Schedule != nil):
+			m.Spaces = append(m.Spaces, *record.Automation)
+		case record.Automation != nil:
+			m.Automation[len(m.Automation)-1] = append(m.Automation[len(m.Automation)-1], *record.Automation)
 		default:
-			run := *record.Run
+			run := *record.Segment
 			run.Wire = bytes.Clone(run.Wire)
 			last := len(m.Segments) - 1
 			m.Segments[last] = append(m.Segments[last], run)

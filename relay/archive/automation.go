@@ -27,7 +27,7 @@ func (r *Reader) readAutomation(body []byte) (Record, error) {
 	if r.streamsDone = r.streamsDone || perSpace; r.streamsDone != perSpace || !perSpace && r.verifier == nil || !r.validAutomation(c) {
 		return Record{}, r.corrupt(nil, "invalid or misplaced automation record")
 	}
-	return Record{Carried: &c}, nil
+	return Record{Automation: &c}, nil
 }
 
 // validAutomation reports whether exactly one field of c is set and that field is valid.
@@ -45,7 +45,7 @@ func (r *Reader) validAutomation(c store.AutomationRecord) bool {
 		valid(c.Progress != nil, c.Progress != nil && validName(c.Progress.Rule) && c.Progress.Cursor <= r.stream.Head) &&
 		valid(c.State != nil, c.State != nil && validName(c.State.Rule) && validScope(c.State.Scope) && len(c.State.State) > 0 && validOptionalTime(c.State.Deadline)) &&
 		valid(c.Run != nil, c.Run != nil && validRun(*c.Run)) &&
-		valid(c.Letter != nil, c.Letter != nil && c.Letter.Number > 0 && c.Letter.Seq > 0 && validName(c.Letter.Rule) && validTime(c.Letter.At))
+		valid(c.DeadLetter != nil, c.DeadLetter != nil && c.DeadLetter.Number > 0 && c.DeadLetter.Seq > 0 && validName(c.DeadLetter.Rule) && validTime(c.DeadLetter.At))
 	return ok && parts == 1
 }
 

@@ -31,7 +31,7 @@ func drawAutomation(t *rapid.T, s store.Stream) (list []store.AutomationRecord) 
 			Ordered: true, Blocks: true, Status: store.DeadLettered, Epoch: 3, Tried: 1, UpdatedAt: at, Error: "e", Reason: "r", Step: "s", Checkpoints: 1,
 			Checkpoint: []byte("{}"), Output: []byte("1"), Attempts: []store.Attempt{{Number: 1, Started: at, Ended: at, Error: "e", Reason: "r"}},
 		}},
-		{Letter: &store.DeadLetter{Number: 3, Rule: "a", Seq: 1, RunID: "fir_1", Error: "e", Reason: "r", At: at}},
+		{DeadLetter: &store.DeadLetter{Number: 3, Rule: "a", Seq: 1, RunID: "fir_1", Error: "e", Reason: "r", At: at}},
 	} {
 		if rapid.Bool().Draw(t, "has records") {
 			list = append(list, c)
@@ -75,11 +75,11 @@ func TestInvalidAutomationRecords(t *testing.T) {
 	roundTrip := func(parts ...store.AutomationRecord) error {
 		var out bytes.Buffer
 		w, err := archive.NewWriter(&out, archive.Manifest{})
-		if err = errors.Join(err, w.Stream(s), w.Run(r)); err != nil {
+		if err = errors.Join(err, w.Stream(s), w.Segment(r)); err != nil {
 			t.Fatal(err)
 		}
 		for _, c := range parts {
-			if err := w.Carried(c); err != nil {
+			if err := w.Automation(c); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -102,7 +102,7 @@ func TestInvalidAutomationRecords(t *testing.T) {
 		"finished run":               withRun(func(n *store.RuleRun) { n.Status = store.Succeeded }),
 		"unknown run status":         withRun(func(n *store.RuleRun) { n.Status = 200 }),
 		"gap in attempts":            withRun(func(n *store.RuleRun) { n.Attempts = []store.Attempt{{Number: 2, Started: at}} }),
-		"dead letter without event":  {Letter: &store.DeadLetter{Number: 1, Rule: "a", At: at}},
+		"dead letter without event":  {DeadLetter: &store.DeadLetter{Number: 1, Rule: "a", At: at}},
 		"gap in versions":            withRule(func(v *store.Rule) { v.Version = 2 }),
 		"invalid rule space":         withRule(func(v *store.Rule) { v.Space = "/" }),
 		"invalid rule JSON":          withRule(func(v *store.Rule) { v.Spec = []byte("{") }),

@@ -76,7 +76,7 @@ func TestInvalidBlobs(t *testing.T) {
 	forged := func(forge func(*archive.Blob)) func(*archive.Writer) error {
 		b := blobs[0]
 		forge(&b)
-		return func(w *archive.Writer) error { return errors.Join(w.BlobStream(s), w.Blob(b), w.Run(r)) }
+		return func(w *archive.Writer) error { return errors.Join(w.BlobStream(s), w.Blob(b), w.Segment(r)) }
 	}
 
 	for name, write := range map[string]func(*archive.Writer) error{
@@ -86,13 +86,13 @@ func TestInvalidBlobs(t *testing.T) {
 		"negative size": forged(func(b *archive.Blob) { b.Size, b.Data = -1, nil }),
 		"before 1970":   forged(func(b *archive.Blob) { b.Stored = time.UnixMilli(-1) }),
 		"no stream":     func(w *archive.Writer) error { return w.Blob(blobs[0]) },
-		"not enabled":   func(w *archive.Writer) error { return errors.Join(w.Stream(s), w.Blob(blobs[0]), w.Run(r)) },
-		"after segment": func(w *archive.Writer) error { return errors.Join(w.BlobStream(s), w.Run(r), w.Blob(blobs[0])) },
+		"not enabled":   func(w *archive.Writer) error { return errors.Join(w.Stream(s), w.Blob(blobs[0]), w.Segment(r)) },
+		"after segment": func(w *archive.Writer) error { return errors.Join(w.BlobStream(s), w.Segment(r), w.Blob(blobs[0])) },
 		"duplicate": func(w *archive.Writer) error {
-			return errors.Join(w.BlobStream(s), w.Blob(blobs[0]), w.Blob(blobs[0]), w.Run(r))
+			return errors.Join(w.BlobStream(s), w.Blob(blobs[0]), w.Blob(blobs[0]), w.Segment(r))
 		},
 		"descending": func(w *archive.Writer) error {
-			return errors.Join(w.BlobStream(s), w.Blob(blobs[1]), w.Blob(blobs[0]), w.Run(r))
+			return errors.Join(w.BlobStream(s), w.Blob(blobs[1]), w.Blob(blobs[0]), w.Segment(r))
 		},
 	} {
 		var out bytes.Buffer

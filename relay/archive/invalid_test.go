@@ -56,7 +56,7 @@ func TestInvalidStreams(t *testing.T) {
 			test.forge(&s, &r)
 			var out bytes.Buffer
 			w, err := archive.NewWriter(&out, archive.Manifest{})
-			if err = errors.Join(err, w.Stream(s), w.Run(r), w.Close()); err != nil {
+			if err = errors.Join(err, w.Stream(s), w.Segment(r), w.Close()); err != nil {
 				t.Fatal(err)
 			}
 			_, err = read(bytes.NewReader(out.Bytes()))
@@ -83,7 +83,7 @@ func TestInvalidEvents(t *testing.T) {
 		r := store.Segment{First: 1, Count: 1, Bytes: len(data), WrittenAt: time.UnixMilli(6), Wire: e.Append(nil)}
 		var out bytes.Buffer
 		w, err := archive.NewWriter(&out, archive.Manifest{})
-		if err = errors.Join(err, w.Stream(s), w.Run(r), w.Close()); err != nil {
+		if err = errors.Join(err, w.Stream(s), w.Segment(r), w.Close()); err != nil {
 			t.Fatal(err)
 		}
 		_, err = read(&out)
@@ -146,7 +146,7 @@ func TestInvalidTypesAndCommands(t *testing.T) {
 			return errors.Join(w.Type(typ), w.Type(typ))
 		},
 		"type after stream": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error {
-			return errors.Join(w.Stream(s), w.Run(r), w.Type(typ))
+			return errors.Join(w.Stream(s), w.Segment(r), w.Type(typ))
 		},
 		"result not an object": func(w *archive.Writer, _ store.Type, c store.SavedResult) error {
 			c.Result = []byte("1")
@@ -162,7 +162,7 @@ func TestInvalidTypesAndCommands(t *testing.T) {
 			return w.Command(c)
 		},
 		"command after stream": func(w *archive.Writer, _ store.Type, c store.SavedResult) error {
-			return errors.Join(w.Stream(s), w.Run(r), w.Command(c))
+			return errors.Join(w.Stream(s), w.Segment(r), w.Command(c))
 		},
 	} {
 		var out bytes.Buffer
@@ -179,14 +179,14 @@ func TestInvalidTypesAndCommands(t *testing.T) {
 func TestOutOfOrder(t *testing.T) {
 	s, r := oneEntryStream()
 	for name, write := range map[string]func(w *archive.Writer) error{
-		"segment without stream":  func(w *archive.Writer) error { return w.Run(r) },
+		"segment without stream":  func(w *archive.Writer) error { return w.Segment(r) },
 		"stream without segments": func(w *archive.Writer) error { return w.Stream(s) },
-		"duplicate segment":       func(w *archive.Writer) error { return errors.Join(w.Stream(s), w.Run(r), w.Run(r)) },
+		"duplicate segment":       func(w *archive.Writer) error { return errors.Join(w.Stream(s), w.Segment(r), w.Segment(r)) },
 		"duplicate stream": func(w *archive.Writer) error {
-			return errors.Join(w.Stream(s), w.Run(r), w.Stream(s), w.Run(r))
+			return errors.Join(w.Stream(s), w.Segment(r), w.Stream(s), w.Segment(r))
 		},
 		"file after stream": func(w *archive.Writer) error {
-			return errors.Join(w.Stream(s), w.Run(r), w.File(archive.File{Name: "identity.pem"}))
+			return errors.Join(w.Stream(s), w.Segment(r), w.File(archive.File{Name: "identity.pem"}))
 		},
 	} {
 		var out bytes.Buffer
@@ -200,7 +200,7 @@ func TestOutOfOrder(t *testing.T) {
 	}
 	var out bytes.Buffer
 	w, err := archive.NewWriter(&out, archive.Manifest{})
-	if err = errors.Join(err, w.Stream(s), w.Run(r), w.Close()); err != nil {
+	if err = errors.Join(err, w.Stream(s), w.Segment(r), w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := read(&out); err != nil {

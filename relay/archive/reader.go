@@ -15,23 +15,20 @@ import (
 	"hearth/relay/store"
 )
 
-// CorruptError is the preferred name of [DamagedError].
-type CorruptError = DamagedError
-
-// DamagedError reports a file that is corrupt or not an archive.
-type DamagedError struct {
+// CorruptError reports a file that is corrupt or not an archive.
+type CorruptError struct {
 	Offset int64 // start of the invalid record, or of its block
 	Reason string
 	Err    error // underlying error; may be nil
 }
 
-func (e *DamagedError) Error() string {
+func (e *CorruptError) Error() string {
 	text := "the file is corrupt or not a Hearth archive"
 	if e.Offset > 0 {
 		text += fmt.Sprintf(", at byte %d", e.Offset)
 	}
 	text += ": " + e.Reason
-	if stream, ok := errors.AsType[*store.DamagedError](e.Err); ok { // its advice is for a relay's database
+	if stream, ok := errors.AsType[*store.CorruptError](e.Err); ok { // its advice is for a relay's database
 		return text + fmt.Sprintf(": stream %q is corrupt at position %d: %s", stream.Name, stream.Seq, stream.Reason)
 	}
 	if e.Err != nil {
@@ -40,17 +37,17 @@ func (e *DamagedError) Error() string {
 	return text
 }
 
-func (e *DamagedError) Unwrap() error { return e.Err }
+func (e *CorruptError) Unwrap() error { return e.Err }
 
 // Record is one archive record. Exactly one of the pointer fields is set.
 type Record struct {
-	File    *File
-	Type    *store.Type
-	Command *store.SavedResult
-	Stream  *store.Stream // starts a stream; its blobs and segments follow
-	Blob    *Blob
-	Run     *store.Segment // a segment; valid until the next call to Next
-	Carried *store.AutomationRecord
+	File       *File
+	Type       *store.Type
+	Command    *store.SavedResult
+	Stream     *store.Stream // starts a stream; its blobs and segments follow
+	Blob       *Blob
+	Segment    *store.Segment // a segment; valid until the next call to Next
+	Automation *store.AutomationRecord
 
 	// Keyed lists the deduplication keys of the batches and events that end in the
 	// segment.
@@ -274,7 +271,7 @@ func (r *Reader) readSegment(body []byte, bare bool) (Record, error) {
 	if err != nil {
 		return Record{}, r.corrupt(err, "broken hash chain or invalid event")
 	}
-	return Record{Run: &segment, Keyed: hashJob.Keyed}, nil
+	return Record{Segment: &segment, Keyed: hashJob.Keyed}, nil
 }
 
 // checkStreamEnd checks that the current stream is complete.

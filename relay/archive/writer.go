@@ -81,8 +81,8 @@ func (w *Writer) startStream(s store.Stream, blobs bool) error {
 	return w.writeJSON(kindStream, record)
 }
 
-// Run writes a segment of the current stream.
-func (w *Writer) Run(r store.Segment) error {
+// Segment writes a segment of the current stream.
+func (w *Writer) Segment(r store.Segment) error {
 	if w.chain != nil {
 		w.buffer = appendSegment(w.buffer[:0], r)
 		if clearLinks(w.buffer[len(w.buffer)-len(r.Wire):], w.chain) {
@@ -97,14 +97,14 @@ func (w *Writer) Run(r store.Segment) error {
 
 // Source is the part of a store that [Writer.Entries] reads.
 type Source interface {
-	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
+	Segments(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 }
 
 // Entries writes the segments of the current stream s up to its head, and calls visit before
 // each. Concurrent appends are not included.
 func (w *Writer) Entries(ctx context.Context, from Source, s store.Stream, visit func(store.Segment) error) error {
 	for after := uint64(0); after < s.Head; {
-		segments, err := from.Runs(ctx, s.Ref, after, s.Head)
+		segments, err := from.Segments(ctx, s.Ref, after, s.Head)
 		if err != nil {
 			return err
 		}
@@ -113,7 +113,7 @@ func (w *Writer) Entries(ctx context.Context, from Source, s store.Stream, visit
 			if err := visit(segment); err != nil {
 				return err
 			}
-			if err := w.Run(segment); err != nil {
+			if err := w.Segment(segment); err != nil {
 				return err
 			}
 			after = segment.Last()
@@ -122,9 +122,9 @@ func (w *Writer) Entries(ctx context.Context, from Source, s store.Stream, visit
 	return nil
 }
 
-// Carried writes an automation record. Per-stream records follow the stream's segments,
+// Automation writes an automation record. Per-stream records follow the stream's segments,
 // in store order. Rules and schedules follow all streams.
-func (w *Writer) Carried(c store.AutomationRecord) error { return w.writeJSON(kindAutomation, c) }
+func (w *Writer) Automation(c store.AutomationRecord) error { return w.writeJSON(kindAutomation, c) }
 
 // Close writes the end record and flushes. The archive is invalid without it.
 func (w *Writer) Close() error {

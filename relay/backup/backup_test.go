@@ -172,7 +172,7 @@ func TestPruning(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(folder, third.Name), []byte("mine"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	mgr.Look()
+	mgr.Refresh()
 	if diff := cmp.Diff([]backup.Kept{second}, mgr.State().Kept); diff != "" {
 		t.Error(diff)
 	}
@@ -262,7 +262,7 @@ func TestPartialFileRemoved(t *testing.T) {
 	mgr := newManager(t, s, backup.Plan{Folder: folder, Keep: 2})
 	first := backUp(t, mgr, folder)
 	copyFile(t, filepath.Join(folder, first.Name), filepath.Join(folder, ".hearth-backup-123.part"))
-	mgr.Look()
+	mgr.Refresh()
 	if n := len(mgr.State().Kept); n != 1 {
 		t.Errorf("got %d backups, want 1", n)
 	}

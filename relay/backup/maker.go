@@ -29,10 +29,10 @@ type Source interface {
 	Lineage(ctx context.Context) (store.Lineage, error)
 	Page(ctx context.Context, req store.Read) (store.Page, error)
 	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
-	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
+	Segments(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 	Types(ctx context.Context, space string) ([]store.Type, error)
 	Commands(ctx context.Context, after uint64, limit int) ([]store.SavedResult, error)
-	Carry(ctx context.Context, ref store.Ref) (store.Stream, []store.AutomationRecord, error)
+	AutomationRecords(ctx context.Context, ref store.Ref) (store.Stream, []store.AutomationRecord, error)
 	Rules(ctx context.Context, space string) ([]store.Rule, uint64, error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
@@ -385,10 +385,10 @@ func (j *job) verify(ctx context.Context, path string, identity age.Identity) er
 		if record.Blob != nil {
 			j.advanceBlob(len(record.Blob.Data))
 		}
-		if record.Run == nil {
+		if record.Segment == nil {
 			return nil
 		}
-		return j.step(ctx, *record.Run)
+		return j.step(ctx, *record.Segment)
 	})
 	if err == nil && (len(c.Streams) != j.streams || c.Entries() != j.entries) {
 		err = fmt.Errorf("read %d entries, but wrote %d", c.Entries(), j.entries)

@@ -233,8 +233,8 @@ func (mgr *Manager) reschedule() {
 	mgr.changed()
 }
 
-// Look reloads the list of backups from the plan's folder.
-func (mgr *Manager) Look() { mgr.refresh(context.Background()) }
+// Refresh reloads the list of backups from the plan's folder.
+func (mgr *Manager) Refresh() { mgr.refresh(context.Background()) }
 
 // refresh reloads the list of backups. An error shows in [Listing], because no backup has failed.
 func (mgr *Manager) refresh(ctx context.Context) {

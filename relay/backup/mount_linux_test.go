@@ -57,17 +57,17 @@ func TestUnpluggedAfterUpgrade(t *testing.T) {
 	backUp(t, newManager(t, s, plan), plan.Folder)
 
 	mgr := backup.NewManager(backup.Maker{Source: s, Relay: relayID, Dir: t.TempDir()}, plan, discard(), nil)
-	mgr.Look()
+	mgr.Refresh()
 	unplug()
 	wantError[*backup.MissingError](t, mgr.Change(plan, true))
 
-	mgr.Look()
+	mgr.Refresh()
 	if !mgr.State().Absent {
 		t.Error("the disk of an empty mount point is not absent")
 	}
 
 	mounttest.Tmpfs(t, plan.Folder, "4m")
-	mgr.Look()
+	mgr.Refresh()
 	if mgr.State().Absent {
 		t.Error("a disk without the backups is absent")
 	}

@@ -408,7 +408,7 @@ func TestForeignContent(t *testing.T) {
 		p.Unencrypted = p.Recipient == ""
 		mgr := backup.NewManager(m, p, discard(), nil)
 		s.wantFailure(mgr, "another copy")
-		mgr.Look()
+		mgr.Refresh()
 		if mgr.State().Failed == nil {
 			t.Errorf("%s: the failure was cleared", p.Folder)
 		}

@@ -105,7 +105,7 @@ func TestOffsiteBrieflyAway(t *testing.T) {
 		}
 
 		s.setFault(buckettest.Down)
-		s.mgr.Look()
+		s.mgr.Refresh()
 		s.setFault(nil)
 		advance(s.mgr, 12*time.Minute)
 		s.must(s.mgr.State().Unlisted)

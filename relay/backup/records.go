@@ -153,7 +153,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 			return err
 		}
 		for _, v := range slices.Backward(versions) {
-			if err := w.Carried(store.AutomationRecord{Rule: &v}); err != nil {
+			if err := w.Automation(store.AutomationRecord{Rule: &v}); err != nil {
 				return err
 			}
 		}
@@ -169,7 +169,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 
 	for _, s := range schedules {
 		j.hasData = true
-		if err := w.Carried(store.AutomationRecord{Schedule: &s}); err != nil {
+		if err := w.Automation(store.AutomationRecord{Schedule: &s}); err != nil {
 			return err
 		}
 	}
@@ -179,7 +179,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 // writeStream writes a snapshot of a stream and its automation state. Concurrent appends
 // are not included.
 func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref) error {
-	s, automation, err := j.Source.Carry(ctx, ref)
+	s, automation, err := j.Source.AutomationRecords(ctx, ref)
 	if err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 	}
 
 	for _, c := range automation {
-		if err := w.Carried(c); err != nil {
+		if err := w.Automation(c); err != nil {
 			return err
 		}
 	}

@@ -111,12 +111,12 @@ func TestCopyOfRelayListsUncountedBackups(t *testing.T) {
 	made := s.backUp()
 	s.spoil(made.Name, "shortened")
 	s.mgr = s.manager("copy")
-	s.mgr.Look()
+	s.mgr.Refresh()
 	wantBackups(t, s.mgr.State().Damaged, made)
 
 	s.spoil(s.markerName(), "zeroed")
 	s.mgr = s.manager("copy")
-	s.mgr.Look()
+	s.mgr.Refresh()
 	wantBackups(t, s.mgr.State().Unrecorded, backup.Kept{Name: made.Name})
 }
 
@@ -129,7 +129,7 @@ func TestReportToStoppedRelay(t *testing.T) {
 		report := func(place string, k backup.Kept) backup.State {
 			s.must(backup.ReportToStopped(s.dir, place, k.Name, nil))
 			s.mgr = s.manager("original")
-			s.mgr.Look()
+			s.mgr.Refresh()
 			return s.mgr.State()
 		}
 
@@ -204,7 +204,7 @@ func TestFullDiskKeepsLastIntactBackup(t *testing.T) {
 	l.must(l.mgr.Change(backup.Plan{Folder: l.folder, Keep: 1}, false))
 	_, err := l.mgr.BackUp(t.Context(), "", nil)
 	wantError[*backup.NoSpaceError](t, err)
-	l.mgr.Look()
+	l.mgr.Refresh()
 	wantBackups(t, l.mgr.State().Kept, first)
 }
 
@@ -218,7 +218,7 @@ func TestFullDiskPrunesNothingAfterReportOfDamage(t *testing.T) {
 	l.must(l.mgr.Change(backup.Plan{Folder: l.folder, Keep: 1}, false))
 	_, err := l.mgr.BackUp(t.Context(), "", nil)
 	wantError[*backup.NoSpaceError](t, err)
-	l.mgr.Look()
+	l.mgr.Refresh()
 	wantBackups(t, l.mgr.State().Kept, second, first)
 }
 
@@ -254,7 +254,7 @@ func TestDamagedListIsRebuilt(t *testing.T) {
 		s.spoil(s.markerName(), fault)
 
 		s.mgr = s.manager("original")
-		s.mgr.Look()
+		s.mgr.Refresh()
 		wantBackups(t, s.mgr.State().Kept, second, first)
 		if loss := s.mgr.State().Loss; !strings.Contains(string(loss), "list of backups") {
 			t.Errorf("loss = %q", loss)

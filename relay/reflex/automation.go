@@ -44,8 +44,8 @@ type RuleInspector interface {
 	// Explain reports how a rule handled an event.
 	Explain(ctx context.Context, c Caller, stream, rule string, seq uint64) (Explanation, error)
 
-	// Rehearse dry-runs a rule, which need not be installed.
-	Rehearse(ctx context.Context, c Caller, stream string, r DryRunRequest) (DryRunResult, error)
+	// DryRun dry-runs a rule, which need not be installed.
+	DryRun(ctx context.Context, c Caller, stream string, r DryRunRequest) (DryRunResult, error)
 
 	// Backlog counts the events that wait for a disabled rule; see [Service.Backlog].
 	Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error)
@@ -53,8 +53,8 @@ type RuleInspector interface {
 
 // Automations holds the components that execute rules and schedules.
 type Automations struct {
-	Rules    RuleOperator
-	Runs     Operator
-	Workshop WorkQueue
-	Analyst  RuleInspector
+	Rules     RuleOperator
+	Runs      Operator
+	WorkQueue WorkQueue
+	Inspector RuleInspector
 }

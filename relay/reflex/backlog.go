@@ -12,5 +12,5 @@ type Backlog struct {
 // it is the JSON of the version that is about to be saved. An enabled or archived rule has no backlog,
 // and neither has a rule that next leaves disabled.
 func (s *Service) Backlog(ctx context.Context, c Caller, rule string, next []byte) (Backlog, error) {
-	return s.automations.Analyst.Backlog(ctx, c, rule, next)
+	return s.automations.Inspector.Backlog(ctx, c, rule, next)
 }

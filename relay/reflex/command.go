@@ -30,7 +30,7 @@ func (s *Service) Do(ctx context.Context, c Caller, stream string, f Frame) Comm
 		if !r.Type.isFinal() {
 			return Refused(f.CommandID, r)
 		}
-		if earlier, err = s.store.Settle(ctx, command, encodeRejection(r)); err != nil {
+		if earlier, err = s.store.SaveResult(ctx, command, encodeRejection(r)); err != nil {
 			return Refused(f.CommandID, Reject(err))
 		}
 	}

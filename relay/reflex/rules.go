@@ -158,7 +158,7 @@ func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream string) ([]
 		}
 		statuses = append(statuses, RuleStatus{
 			Rule: r.Name, Version: r.Version, Enabled: spec.Enabled, Cursor: row.Cursor, Lag: status.Head - min(status.Head, row.Cursor),
-			Generation: row.Generation, Scopes: row.Scopes, DeadLetters: row.Letters, Waiting: row.Waiting, Running: row.Running,
+			Generation: row.Generation, Scopes: row.Scopes, DeadLetters: row.DeadLetters, Waiting: row.Waiting, Running: row.Running,
 			LastFiredAt: timeOrNil(row.LastRun), LastFired: row.LastSeq, RuleHealth: health,
 		})
 	}

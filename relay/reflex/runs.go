@@ -101,8 +101,8 @@ func (c Caller) ShowRun(run store.RuleRun) Run {
 	return out
 }
 
-// Letters lists a stream's unresolved dead letters, newest first.
-func (s *Service) Letters(ctx context.Context, c Caller, stream string, q DeadLetterQuery) (DeadLetterPage, error) {
+// DeadLetters lists a stream's unresolved dead letters, newest first.
+func (s *Service) DeadLetters(ctx context.Context, c Caller, stream string, q DeadLetterQuery) (DeadLetterPage, error) {
 	if err := checkStream(stream); err != nil {
 		return DeadLetterPage{}, err
 	}
@@ -110,14 +110,14 @@ func (s *Service) Letters(ctx context.Context, c Caller, stream string, q DeadLe
 	if err != nil {
 		return DeadLetterPage{}, err
 	}
-	list, err := s.store.Letters(ctx, store.Ref{Space: c.Space, Name: stream}, store.DeadLetterFilter{Before: q.Before, Rule: q.Rule}, limit)
+	list, err := s.store.DeadLetters(ctx, store.Ref{Space: c.Space, Name: stream}, store.DeadLetterFilter{Before: q.Before, Rule: q.Rule}, limit)
 	if err != nil {
 		return DeadLetterPage{}, err
 	}
-	page := DeadLetterPage{Letters: make([]DeadLetter, len(list))}
+	page := DeadLetterPage{DeadLetters: make([]DeadLetter, len(list))}
 	for i, l := range list {
 		text := c.showError(l.Error, l.Reason)
-		page.Letters[i] = DeadLetter{
+		page.DeadLetters[i] = DeadLetter{
 			Number: l.Number, Rule: l.Rule, Seq: l.Seq, RunID: stringOrNil(l.RunID), Error: text, Reason: stringOrNil(l.Reason), At: l.At,
 		}
 	}

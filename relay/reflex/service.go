@@ -53,16 +53,16 @@ func New(o Options) *Service {
 // publish through the service. Call it before using the service.
 func (s *Service) Automate(a Automations) { s.automations = a }
 
-// Workshop returns the work queue.
-func (s *Service) Workshop() WorkQueue { return s.automations.Workshop }
+// WorkQueue returns the work queue.
+func (s *Service) WorkQueue() WorkQueue { return s.automations.WorkQueue }
 
-// Analyst returns the rule inspector.
-func (s *Service) Analyst() RuleInspector { return s.automations.Analyst }
+// Inspector returns the rule inspector.
+func (s *Service) Inspector() RuleInspector { return s.automations.Inspector }
 
 // Store is the part of [store.Store] that a Service uses.
 type Store interface {
 	Publish(ctx context.Context, p store.Publish) (store.Publication, error)
-	Settle(ctx context.Context, c store.Command, result []byte) (first []byte, err error)
+	SaveResult(ctx context.Context, c store.Command, result []byte) (first []byte, err error)
 
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Back(ctx context.Context, ref store.Ref, before uint64, limit int) ([]store.Record, error)
@@ -79,6 +79,6 @@ type Store interface {
 	Watched(ctx context.Context) ([]store.Ref, error)
 	RuleRun(ctx context.Context, ref store.Ref, id string) (store.RuleRun, error)
 	RuleRuns(ctx context.Context, ref store.Ref, f store.RunFilter, limit int) ([]store.RuleRun, error)
-	Letters(ctx context.Context, ref store.Ref, f store.DeadLetterFilter, limit int) ([]store.DeadLetter, error)
+	DeadLetters(ctx context.Context, ref store.Ref, f store.DeadLetterFilter, limit int) ([]store.DeadLetter, error)
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
 }

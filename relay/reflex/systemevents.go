@@ -9,11 +9,8 @@ import (
 // name, so it cannot collide with a client's stream.
 const RelayStream = "_relay"
 
-// SystemEventKind is the preferred name of [HappeningKind].
-type SystemEventKind = HappeningKind
-
-// HappeningKind is a category of system events that the owner can enable or disable.
-type HappeningKind string
+// SystemEventKind is a category of system events that the owner can enable or disable.
+type SystemEventKind string
 
 // System event kinds.
 const (

@@ -77,21 +77,15 @@ type DeadLetter struct {
 	At     time.Time `json:"at"`
 }
 
-// DeadLetterQuery is the preferred name of [LetterQuery].
-type DeadLetterQuery = LetterQuery
-
-// LetterQuery selects dead letters of a stream.
-type LetterQuery struct {
+// DeadLetterQuery selects dead letters of a stream.
+type DeadLetterQuery struct {
 	Rule   string // empty matches all rules
 	Before uint64 // only lower numbers; 0 for all
 	Limit  int    // page size; 0 means DefaultRuns
 }
 
-// DeadLetterPage is the preferred name of [LetterPage].
-type DeadLetterPage = LetterPage
-
-// LetterPage is a page of dead letters.
-type LetterPage struct {
-	Letters []DeadLetter // newest first
-	Next    uint64       // DeadLetterQuery.Before for the next page; 0 on the last page
+// DeadLetterPage is a page of dead letters.
+type DeadLetterPage struct {
+	DeadLetters []DeadLetter // newest first
+	Next        uint64       // DeadLetterQuery.Before for the next page; 0 on the last page
 }

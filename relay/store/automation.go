@@ -74,14 +74,14 @@ type Automation interface {
 	// rule and stream, in no particular order.
 	UnfinishedRuns(ctx context.Context) ([]Unfinished, error)
 
-	// Letters lists at most limit unresolved dead letters of a stream that match f,
+	// DeadLetters lists at most limit unresolved dead letters of a stream that match f,
 	// newest first.
-	Letters(ctx context.Context, ref Ref, f DeadLetterFilter, limit int) ([]DeadLetter, error)
+	DeadLetters(ctx context.Context, ref Ref, f DeadLetterFilter, limit int) ([]DeadLetter, error)
 
-	// Carry returns a consistent snapshot of a stream and its automation state for a
+	// AutomationRecords returns a consistent snapshot of a stream and its automation state for a
 	// backup. It omits finished runs, which the stream's events record. It returns the
 	// same errors as Page.
-	Carry(ctx context.Context, ref Ref) (Stream, []AutomationRecord, error)
+	AutomationRecords(ctx context.Context, ref Ref) (Stream, []AutomationRecord, error)
 
 	// Schedules lists the schedules of a space by name. An empty space selects all
 	// spaces.
@@ -103,13 +103,13 @@ type Reaction struct {
 	// see the new cursor at once. A crash can undo the move, but not after a rule has changed.
 	LazyCursor bool
 
-	Rules    []RuleProgress
-	NewRuns  []RuleRun // in firing order; the store sets Number, Epoch and CreatedAt
-	Runs     []RunChange
-	Letters  []DeadLetter // evaluation errors; the store sets Number and At
-	Settled  []uint64     // numbers of evaluation errors to delete; a run's dead letter follows its status
-	Rule     *Rule        // the next version of a rule
-	Schedule *ScheduleChange
+	Rules       []RuleProgress
+	NewRuns     []RuleRun // in firing order; the store sets Number, Epoch and CreatedAt
+	Runs        []RunChange
+	DeadLetters []DeadLetter // evaluation errors; the store sets Number and At
+	Settled     []uint64     // numbers of evaluation errors to delete; a run's dead letter follows its status
+	Rule        *Rule        // the next version of a rule
+	Schedule    *ScheduleChange
 
 	// Facts are appended in order as one batch. An event whose ID already exists is
 	// skipped as a duplicate.
@@ -197,12 +197,12 @@ type Standing struct {
 type RuleStanding struct {
 	Rule string
 	Progress
-	Scopes  int       // scopes that have state
-	Letters int       // unresolved dead letters
-	Waiting int       // pending or retrying runs
-	Running int       // running runs
-	LastRun time.Time // last firing; zero if none, or if a restore dropped its run
-	LastSeq uint64    // position of the event that caused it
+	Scopes      int       // scopes that have state
+	DeadLetters int       // unresolved dead letters
+	Waiting     int       // pending or retrying runs
+	Running     int       // running runs
+	LastRun     time.Time // last firing; zero if none, or if a restore dropped its run
+	LastSeq     uint64    // position of the event that caused it
 }
 
 // Rule is a version of a rule.

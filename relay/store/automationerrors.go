@@ -45,16 +45,13 @@ func (e *UnknownRunError) Error() string {
 	return fmt.Sprintf("stream %q has no run %.100q", e.Name, e.ID)
 }
 
-// UnknownDeadLetterError is the preferred name of [UnknownLetterError].
-type UnknownDeadLetterError = UnknownLetterError
-
-// UnknownLetterError reports that a dead letter does not exist.
-type UnknownLetterError struct {
+// UnknownDeadLetterError reports that a dead letter does not exist.
+type UnknownDeadLetterError struct {
 	Ref
 	Number uint64
 }
 
-func (e *UnknownLetterError) Error() string {
+func (e *UnknownDeadLetterError) Error() string {
 	return fmt.Sprintf("stream %q has no dead letter %d", e.Name, e.Number)
 }
 

@@ -97,17 +97,14 @@ func (e *WrongKindError) Error() string {
 	return fmt.Sprintf("stream %q holds opaque entries: write to it through v1", e.Name)
 }
 
-// CorruptError is the preferred name of [DamagedError].
-type CorruptError = DamagedError
-
-// DamagedError reports that a stream is corrupt.
-type DamagedError struct {
+// CorruptError reports that a stream is corrupt.
+type CorruptError struct {
 	Ref
 	Seq    uint64 // first position known to be corrupt
 	Reason string
 }
 
-func (e *DamagedError) Error() string {
+func (e *CorruptError) Error() string {
 	return fmt.Sprintf("stream %q is corrupt at position %d: %s; it accepts no more writes until you run hearth verify --repair",
 		e.Name, e.Seq, e.Reason)
 }

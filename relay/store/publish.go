@@ -49,11 +49,8 @@ func (c Command) Key() [16]byte {
 	return [16]byte(h.Sum(nil))
 }
 
-// SavedResult is the preferred name of [Remembered].
-type SavedResult = Remembered
-
-// Remembered is a saved command result.
-type Remembered struct {
+// SavedResult is a saved command result.
+type SavedResult struct {
 	Seq    uint64 // increases in the order of saving
 	Key    [16]byte
 	At     time.Time

@@ -142,13 +142,10 @@ type Unfinished struct {
 	Runs uint64
 }
 
-// DeadLetter is the preferred name of [Letter].
-type DeadLetter = Letter
-
-// Letter is a dead letter: an event that a rule could not evaluate, or a run that failed
+// DeadLetter is an event that a rule could not evaluate, or a run that failed
 // permanently. A run's dead letter exists as long as its status is DeadLettered. The
 // stream's events record how it was resolved.
-type Letter struct {
+type DeadLetter struct {
 	Number uint64    `json:"number"` // increases in creation order across all streams
 	Rule   string    `json:"rule"`
 	Seq    uint64    `json:"seq"`              // position of the event that failed, or that fired the run
@@ -158,11 +155,8 @@ type Letter struct {
 	At     time.Time `json:"at"`
 }
 
-// DeadLetterFilter is the preferred name of [LetterFilter].
-type DeadLetterFilter = LetterFilter
-
-// LetterFilter selects dead letters. Zero fields match every dead letter.
-type LetterFilter struct {
+// DeadLetterFilter selects dead letters. Zero fields match every dead letter.
+type DeadLetterFilter struct {
 	Before uint64 // exclusive upper bound on Number
 	Rule   string
 }

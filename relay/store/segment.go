@@ -7,13 +7,9 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Segment is the preferred name of [Run].
-type Segment = Run
-
-// Run is a segment: consecutive entries that one key wrote at one time. Streams are
-// stored and copied in segments. New code should use the name [Segment]; an automation
-// run is a [RuleRun].
-type Run struct {
+// Segment holds consecutive entries that one key wrote at one time. Streams are stored and
+// copied in segments.
+type Segment struct {
 	First     uint64
 	Count     int
 	Bytes     int // total size of the entries' data
@@ -23,7 +19,7 @@ type Run struct {
 }
 
 // Last returns the position of the segment's last entry.
-func (r Run) Last() uint64 { return r.First + uint64(r.Count) - 1 }
+func (s Segment) Last() uint64 { return s.First + uint64(s.Count) - 1 }
 
 // Restore is a request to import a stream, or its remainder, with the original identity,
 // times and writers.
@@ -34,18 +30,15 @@ type Restore struct {
 	// After is the expected current head, or nil if the stream must not exist.
 	After *protocol.Cursor
 
-	// Runs yields the verified segments from After to the new head. An error aborts the
+	// Segments yields the verified segments from After to the new head. An error aborts the
 	// restore. The store iterates once, on another goroutine, before Restore returns. The
 	// iterator may reuse memory between segments.
-	Runs iter.Seq2[VerifiedSegment, error]
+	Segments iter.Seq2[VerifiedSegment, error]
 }
 
-// VerifiedSegment is the preferred name of [Walked].
-type VerifiedSegment = Walked
-
-// Walked is a verified segment with the dedup keys of the batches and events that end in
+// VerifiedSegment is a verified segment with the dedup keys of the batches and events that end in
 // it.
-type Walked struct {
-	Run
+type VerifiedSegment struct {
+	Segment
 	Keyed []Keyed
 }

@@ -54,10 +54,10 @@ type Store interface {
 	// Record returns one entry, or a *NotFoundError. It checks the entry's link.
 	Record(ctx context.Context, ref Ref, seq uint64) (Record, error)
 
-	// Runs reads about 1 MiB of segments in the range (after, head], in order. after must
+	// Segments reads about 1 MiB of segments in the range (after, head], in order. after must
 	// be a segment boundary, and head a current or former head. It returns the same
 	// errors as Page.
-	Runs(ctx context.Context, ref Ref, after, head uint64) ([]Segment, error)
+	Segments(ctx context.Context, ref Ref, after, head uint64) ([]Segment, error)
 
 	// Totals returns the store's counts and sizes.
 	Totals(ctx context.Context) (Totals, error)
@@ -79,13 +79,13 @@ type Store interface {
 	// not saved as command results.
 	Publish(ctx context.Context, p Publish) (Publication, error)
 
-	// Settle saves the result of a command that has no effect, such as a rejection. It
+	// SaveResult saves the result of a command that has no effect, such as a rejection. It
 	// returns the first result saved for the command.
-	Settle(ctx context.Context, c Command, result []byte) (first []byte, err error)
+	SaveResult(ctx context.Context, c Command, result []byte) (first []byte, err error)
 
-	// Recall returns the saved result of a command. The newest million results are kept
+	// SavedResult returns the saved result of a command. The newest million results are kept
 	// for 30 days.
-	Recall(ctx context.Context, c Command) (result []byte, found bool, err error)
+	SavedResult(ctx context.Context, c Command) (result []byte, found bool, err error)
 
 	// Find returns the event with the given ID, or a *NotFoundError. It also returns the
 	// errors of Page.

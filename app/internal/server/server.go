@@ -89,7 +89,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		HostNames: func() []string { return n.Hosts() },
 		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
 		RequireKeys: s.RequireKeys(), LocalUsers: s.LocalUsers(), Quotas: s.Saved.Quotas,
-		Backups: s.BackupPlan(), Offsite: s.OffsitePlan(), Happenings: s.SystemEvents(), Automations: automations,
+		Backups: s.BackupPlan(), Offsite: s.OffsitePlan(), SystemEvents: s.SystemEvents(), Automations: automations,
 	})
 	if err != nil {
 		return nil, err

@@ -34,13 +34,13 @@ func (t *tail) add(written time.Time, data []byte) {
 	entry := protocol.Entry{Seq: s.Head, Epoch: s.Epoch, Link: s.Link, Data: data, EndsBatch: true}
 	wire := entry.Append(make([]byte, 0, entry.Size()))
 	segment := store.Segment{First: s.Head, Count: 1, Bytes: len(data), WrittenAt: written, Wire: wire}
-	t.segments = append(t.segments, store.VerifiedSegment{Run: segment})
+	t.segments = append(t.segments, store.VerifiedSegment{Segment: segment})
 }
 
 // index gives the segments their dedup keys. v must have seen all earlier segments of the stream.
 func (t *tail) index(v *store.ChainVerifier) error {
 	for i, s := range t.segments {
-		job, err := v.Take([]store.Segment{s.Run})
+		job, err := v.Take([]store.Segment{s.Segment})
 		if err != nil {
 			return err
 		}
@@ -58,5 +58,5 @@ func (t *tail) request() store.Restore {
 			}
 		}
 	}
-	return store.Restore{Stream: t.stream, After: t.after, Runs: segments}
+	return store.Restore{Stream: t.stream, After: t.after, Segments: segments}
 }

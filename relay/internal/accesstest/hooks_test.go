@@ -176,7 +176,7 @@ func TestHookTokenReplacesHostCheck(t *testing.T) {
 func TestHookTokenStaysSecret(t *testing.T) {
 	dir := t.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))
-	f := start(t, dir, relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil)), Happenings: []reflex.SystemEventKind{reflex.Refusals}})
+	f := start(t, dir, relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil)), SystemEvents: []reflex.SystemEventKind{reflex.Refusals}})
 	f.check(err)
 	defer log.Close()
 	path := f.addHook(console.HookSpec{Name: "a"})

@@ -26,7 +26,7 @@ import (
 
 func TestRevocationEndsConnections(t *testing.T) {
 	dir := t.TempDir()
-	f := start(t, dir, relay.Options{Happenings: []reflex.SystemEventKind{reflex.Devices}})
+	f := start(t, dir, relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.Devices}})
 	key, other := f.addKey(console.KeyRequest{Name: "laptop"}), f.addKey(console.KeyRequest{Name: "phone"})
 	const wait = "GET /v1/wait?watch=notes&timeout=60"
 	responses := make(chan response, 4)
@@ -158,7 +158,7 @@ func TestKeysStaySecret(t *testing.T) {
 	}
 	defer log.Close()
 	f := start(t, dir, relay.Options{
-		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})), Happenings: reflex.SystemEventKinds(),
+		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})), SystemEvents: reflex.SystemEventKinds(),
 	})
 	key := f.addKey(console.KeyRequest{Name: "laptop"})
 	for range 2 {

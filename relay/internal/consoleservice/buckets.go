@@ -153,7 +153,7 @@ func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) (places []st
 
 // foreignFolder reports whether another copy of the relay owns the backup folder.
 func (sv StoreView) foreignFolder() bool {
-	sv.backups.Look()
+	sv.backups.Refresh()
 	return errors.Is(sv.backups.State().Failed, bucket.ErrOtherCopy)
 }
 

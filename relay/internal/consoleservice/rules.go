@@ -93,7 +93,7 @@ func (svc *Service) streamStatus(ctx context.Context, ref store.Ref) (*streamSta
 func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.Ref, s *streamStatus) (console.RuleInStream, error) {
 	row, evaluated := s.rules[r.Name]
 	out := console.RuleInStream{
-		Stream: ref.Name, Scopes: row.Scopes, Letters: row.Letters, Waiting: row.Waiting, Running: row.Running, FiredAt: row.LastRun,
+		Stream: ref.Name, Scopes: row.Scopes, Letters: row.DeadLetters, Waiting: row.Waiting, Running: row.Running, FiredAt: row.LastRun,
 		Trouble: r.parseError,
 	}
 	if evaluated || r.fromStart {
@@ -163,7 +163,7 @@ func (svc *Service) TryRule(ctx context.Context, in console.StreamRef, text stri
 			return console.Trial{}, err
 		}
 	}
-	r, err := svc.relay.Reflex.Analyst().Rehearse(ctx, asOwner(in.Space), in.Name, reflex.DryRunRequest{Rule: d.spec})
+	r, err := svc.relay.Reflex.Inspector().DryRun(ctx, asOwner(in.Space), in.Name, reflex.DryRunRequest{Rule: d.spec})
 	if err != nil {
 		return console.Trial{}, d.toTextError(err)
 	}

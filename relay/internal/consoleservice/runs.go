@@ -152,7 +152,7 @@ func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) (
 	}
 	list, _, err := mergeNewest(streams, before, min(limit, maxRuns), func(l console.DeadLetter) uint64 { return l.Number },
 		func(ref store.Ref, before uint64, limit int) ([]console.DeadLetter, error) {
-			deadLetters, err := svc.Store.Letters(ctx, ref, store.DeadLetterFilter{Before: before}, limit)
+			deadLetters, err := svc.Store.DeadLetters(ctx, ref, store.DeadLetterFilter{Before: before}, limit)
 			out := make([]console.DeadLetter, len(deadLetters))
 			for i, l := range deadLetters {
 				out[i] = console.DeadLetter{

@@ -39,7 +39,7 @@ type Reader interface {
 	Totals(ctx context.Context) (store.Totals, error)
 	Damaged() []*store.CorruptError
 	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
-	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
+	Segments(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 	Rules(ctx context.Context, space string) ([]store.Rule, uint64, error)
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
 	AccessKeys(ctx context.Context) ([]store.AccessKey, error)

@@ -92,7 +92,7 @@ func TestShareThatHangs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			channel, reported := startChannel(t, "backup failed")
-			o := relay.Options{Happenings: []reflex.SystemEventKind{reflex.Backups}}
+			o := relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.Backups}}
 			o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: console.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
 			r := startSharedRelay(t, o)
 			ctx := t.Context()

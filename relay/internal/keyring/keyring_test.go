@@ -98,7 +98,7 @@ func TestRevokeOnFullDisk(t *testing.T) {
 		}
 	}
 	auth := access.Authenticator{Lookup: k.Lookup}
-	if _, err := auth.Show(access.Client{Loopback: true}, key.Secret); !errors.Is(err, access.ErrRevoked) {
+	if _, err := auth.AuthenticateKey(access.Client{Loopback: true}, key.Secret); !errors.Is(err, access.ErrRevoked) {
 		t.Errorf("Show = %v, want %v", err, access.ErrRevoked)
 	}
 	s.err = nil

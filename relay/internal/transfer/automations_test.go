@@ -40,8 +40,8 @@ func TestAutomationsBackedUp(t *testing.T) {
 					Rule: "alarm", Now: store.Progress{InStep: true, Definition: "d"},
 					States: []store.ScopeState{{Scope: "[]", State: []byte("{}"), Deadline: time.UnixMicro(7)}},
 				}},
-				NewRuns: []store.RuleRun{{ID: "fir_1", Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Ordered: true}},
-				Letters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
+				NewRuns:     []store.RuleRun{{ID: "fir_1", Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Ordered: true}},
+				DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 			},
 			{Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: time.UnixMicro(7)}},
 		} {
@@ -60,7 +60,7 @@ func TestAutomationsBackedUp(t *testing.T) {
 		if err != nil || len(standing.Rules) != 1 || standing.Cursor != 1 {
 			t.Fatalf("Standing = %+v, %v; want one rule at cursor 1", standing, err)
 		}
-		if r := standing.Rules[0]; !r.InStep || r.Scopes != 1 || r.Letters != 1 || r.Waiting != 1 {
+		if r := standing.Rules[0]; !r.InStep || r.Scopes != 1 || r.DeadLetters != 1 || r.Waiting != 1 {
 			t.Errorf("rule status = %+v, want synced with one scope, dead letter and waiting run", r)
 		}
 		rules, _, err := s.Rules(t.Context(), "default")

@@ -140,8 +140,8 @@ func (j *importJob) verify(ctx context.Context, from io.Reader, spool *spool) er
 			if err := j.checkBlob(ctx, &j.streams[len(j.streams)-1], *record.Blob); err != nil {
 				return err
 			}
-		case record.Run != nil:
-			j.streams[len(j.streams)-1].checkDivergence(*record.Run)
+		case record.Segment != nil:
+			j.streams[len(j.streams)-1].checkDivergence(*record.Segment)
 		}
 
 		if err := spool.checkRoom(r.Size()); err != nil { // a compressed archive needs more than its file
@@ -257,7 +257,7 @@ func (j *importJob) importStream(ctx context.Context, it *recordIterator, s impo
 		return j.store.RecordBlobs(context.WithoutCancel(ctx), blobstore.StreamOf(s.Stream), blobs...)
 	}
 
-	restore := store.Restore{Stream: s.Stream, Runs: segments}
+	restore := store.Restore{Stream: s.Stream, Segments: segments}
 	if s.before > 0 {
 		restore.After = &protocol.Cursor{Stream: s.Identity, Seq: s.before, Link: s.link}
 	}
@@ -295,8 +295,8 @@ func (it *recordIterator) next() { it.record, it.err = it.reader.Next() }
 // exhausted, it.record is the next record.
 func (it *recordIterator) segments(after uint64) func(yield func(store.VerifiedSegment, error) bool) {
 	return func(yield func(store.VerifiedSegment, error) bool) {
-		for ; it.err == nil && it.record.Run != nil; it.next() {
-			w := store.VerifiedSegment{Run: *it.record.Run, Keyed: it.record.Keyed}
+		for ; it.err == nil && it.record.Segment != nil; it.next() {
+			w := store.VerifiedSegment{Segment: *it.record.Segment, Keyed: it.record.Keyed}
 			if w.Last() > after && !yield(trimThrough(w, after), nil) {
 				return
 			}
@@ -313,7 +313,7 @@ func trimThrough(w store.VerifiedSegment, after uint64) store.VerifiedSegment {
 		return w
 	}
 
-	rest := store.VerifiedSegment{Run: store.Segment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
+	rest := store.VerifiedSegment{Segment: store.Segment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
 	for e, err := range (store.Page{Wire: [][]byte{w.Wire}}).All() {
 		if err == nil && e.Seq > after {
 			rest.Count++

@@ -191,13 +191,13 @@ func withoutBatchEnd(t *testing.T, file []byte, seq uint64) []byte {
 			err = w.Stream(*record.Stream)
 			continue
 		}
-		run := *record.Run
+		run := *record.Segment
 		run.Wire = nil
-		for e, decodeErr := range (store.Page{Wire: [][]byte{record.Run.Wire}}).All() {
+		for e, decodeErr := range (store.Page{Wire: [][]byte{record.Segment.Wire}}).All() {
 			e.EndsBatch = e.EndsBatch && e.Seq != seq
 			run.Wire, err = e.Append(run.Wire), errors.Join(err, decodeErr)
 		}
-		err = errors.Join(err, w.Run(run))
+		err = errors.Join(err, w.Segment(run))
 	}
 	if closing := w.Close(); !errors.Is(err, io.EOF) || closing != nil {
 		t.Fatal(err, closing)

@@ -165,11 +165,11 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 				return err
 			}
 		}
-		if record.Carried != nil {
-			r.Rules.add(*record.Carried)
+		if record.Automation != nil {
+			r.Rules.add(*record.Automation)
 		}
-		if record.Run != nil {
-			bytes += uint64(record.Run.Bytes)
+		if record.Segment != nil {
+			bytes += uint64(record.Segment.Bytes)
 			r.reportProgress(bytes)
 		}
 		if record.Blob != nil {
@@ -345,12 +345,12 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 			err = loader.Type(*record.Type)
 		case record.Command != nil:
 			err = loader.Command(*record.Command)
-		case record.Carried != nil:
+		case record.Automation != nil:
 			if err := end(); err != nil {
 				return err
 			}
 			last = nil
-			err = loader.Carried(*record.Carried)
+			err = loader.Automation(*record.Automation)
 		case record.Stream != nil:
 			if err := end(); err != nil {
 				return err
@@ -366,9 +366,9 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 			blobs = append(blobs, b)
 			bytes += uint64(b.Size)
 			r.reportProgress(bytes)
-		case record.Run != nil:
-			err = loader.Run(*record.Run, record.Keyed)
-			bytes += uint64(record.Run.Bytes)
+		case record.Segment != nil:
+			err = loader.Segment(*record.Segment, record.Keyed)
+			bytes += uint64(record.Segment.Bytes)
 			r.reportProgress(bytes)
 		}
 		if err != nil {

@@ -86,17 +86,17 @@ func (d *currentData) observe(c *comparison, record archive.Record) error {
 	if record.Stream != nil {
 		c.streams = append(c.streams, *record.Stream)
 	}
-	if record.Run == nil {
+	if record.Segment == nil {
 		return nil
 	}
 
 	ref := c.streams[len(c.streams)-1].Ref
 	current, ok := d.streams[ref]
-	if !ok || current.Head < record.Run.First || current.Head > record.Run.Last() {
+	if !ok || current.Head < record.Segment.First || current.Head > record.Segment.Last() {
 		return nil
 	}
 
-	link, err := linkAt(*record.Run, current.Head)
+	link, err := linkAt(*record.Segment, current.Head)
 	if c.links == nil {
 		c.links = make(map[store.Ref]protocol.Link)
 	}

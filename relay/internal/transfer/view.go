@@ -105,8 +105,8 @@ func (v *View) load(ctx context.Context, path string, b Backup, in *backup.Reade
 			blob, err := v.blobs.add(*current.Stream, *record.Blob, in.Offset())
 			blobs = append(blobs, blob)
 			return err
-		case record.Run != nil:
-			return loader.Run(*record.Run, nil)
+		case record.Segment != nil:
+			return loader.Segment(*record.Segment, nil)
 		}
 		return nil
 	})

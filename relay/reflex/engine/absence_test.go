@@ -126,7 +126,7 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 				var fired []float64
 				for _, r := range p.runs() {
 					fired = append(fired, r.CreatedAt.Sub(start).Round(time.Minute).Hours())
-					x, err := NewAnalyst(options).Explain(t.Context(), reflex.Caller{Space: home.Space}, home.Name, "a", r.FiredSeq)
+					x, err := NewInspector(options).Explain(t.Context(), reflex.Caller{Space: home.Space}, home.Name, "a", r.FiredSeq)
 					if err != nil || len(x.Firings) != 1 || x.Firings[0].FiringID != r.ID {
 						t.Errorf("Explain = %+v, %v; want firing %s", x, err, r.ID)
 					}

@@ -17,7 +17,7 @@ const maxAlertPreview = 4 << 10
 // previewAlert returns the alert for the last firing of a dry run, or else for an example, and a
 // warning about its text. Both are empty on failure, because a dry run must work while the action
 // is unfinished.
-func (a *Analyst) previewAlert(ctx context.Context, in store.Ref, run *dryRun) (alert, warning string) {
+func (a *Inspector) previewAlert(ctx context.Context, in store.Ref, run *dryRun) (alert, warning string) {
 	if a.fillAlert == nil {
 		return "", ""
 	}

@@ -19,12 +19,14 @@ import (
 
 var caller = reflex.Caller{Space: home.Space, Actor: testUser}
 
-func (p *testEngine) analyst() *Analyst { return NewAnalyst(Options{Store: p.store, Now: time.Now}) }
+func (p *testEngine) inspector() *Inspector {
+	return NewInspector(Options{Store: p.store, Now: time.Now})
+}
 
 // explain explains an event of the test stream.
 func (p *testEngine) explain(rule string, seq uint64) reflex.Explanation {
 	p.t.Helper()
-	x, err := p.analyst().Explain(p.t.Context(), caller, home.Name, rule, seq)
+	x, err := p.inspector().Explain(p.t.Context(), caller, home.Name, rule, seq)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -75,7 +77,7 @@ func TestAnalystMatchesEngine(t *testing.T) {
 	})
 }
 
-// diffAnalyst describes the first difference between the analyst and the recorded runs,
+// diffAnalyst describes the first difference between the inspector and the recorded runs,
 // or returns "". The rule named changed is not dry-run.
 func (p *testEngine) diffAnalyst(specs []string, changed string) string {
 	recorded := make(map[string][]string)
@@ -104,7 +106,7 @@ func (p *testEngine) diffAnalyst(specs []string, changed string) string {
 		if rule.Name == changed {
 			continue
 		}
-		r, err := p.analyst().Rehearse(p.t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(text)})
+		r, err := p.inspector().DryRun(p.t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(text)})
 		if err != nil {
 			p.t.Fatal(err)
 		}
@@ -152,11 +154,11 @@ func TestExplainStages(t *testing.T) {
 		p.put(strings.Replace(onPing, "pong", "late", 1))
 		p.evaluate()
 		equal(t, "event before the rule", "unseen", p.explain("late", 1).Stage)
-		_, err := p.analyst().Explain(t.Context(), caller, home.Name, "loud", 1000)
+		_, err := p.inspector().Explain(t.Context(), caller, home.Name, "loud", 1000)
 		if _, missing := errors.AsType[*store.NotFoundError](err); !missing {
 			t.Errorf("unknown event: got %v, want NotFoundError", err)
 		}
-		_, err = p.analyst().Explain(t.Context(), caller, home.Name, "none", 1)
+		_, err = p.inspector().Explain(t.Context(), caller, home.Name, "none", 1)
 		if _, missing := errors.AsType[*store.UnknownRuleError](err); !missing {
 			t.Errorf("unknown rule: got %v, want UnknownRuleError", err)
 		}
@@ -204,7 +206,7 @@ func TestExplainLookBack(t *testing.T) {
 // The owner does not wait for the analyses of other clients.
 func TestAnalystOwnerSlot(t *testing.T) {
 	p := newTestEngine(t, 0)
-	a := p.analyst()
+	a := p.inspector()
 	release, err := a.acquire(t.Context(), caller)
 	if err != nil {
 		t.Fatal(err)
@@ -215,10 +217,10 @@ func TestAnalystOwnerSlot(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	rule := reflex.DryRunRequest{Rule: []byte(sampleRules[0])}
-	if _, err := a.Rehearse(t.Context(), owner, home.Name, rule); err != nil {
+	if _, err := a.DryRun(t.Context(), owner, home.Name, rule); err != nil {
 		t.Errorf("owner: %v", err)
 	}
-	if _, err := a.Rehearse(ctx, caller, home.Name, rule); !errors.Is(err, context.Canceled) {
+	if _, err := a.DryRun(ctx, caller, home.Name, rule); !errors.Is(err, context.Canceled) {
 		t.Errorf("other client: got %v, want context.Canceled", err)
 	}
 }
@@ -235,7 +237,7 @@ func TestDryRun(t *testing.T) {
 		time.Sleep(time.Minute)
 		p.publish(`{"type":"ping"}`)
 		time.Sleep(time.Second)
-		r, err := p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(quiet)})
+		r, err := p.inspector().DryRun(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(quiet)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -244,14 +246,14 @@ func TestDryRun(t *testing.T) {
 		equal(t, "next deadline", p.log()[3].TS.Add(30*time.Second), *r.Due)
 		equal(t, "start time", first, r.Since)
 		time.Sleep(time.Hour)
-		r, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(quiet), FromSeq: 3})
+		r, err = p.inspector().DryRun(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(quiet), FromSeq: 3})
 		if err != nil {
 			t.Fatal(err)
 		}
 		equal(t, "dry run after the deadline", []any{1, uint64(1), uint64(4), true}, []any{r.Fired, r.Events, r.UpToSeq, r.Due == nil})
 		equal(t, "log length", 4, len(p.log()))
 
-		_, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(`{"name":"x"}`)})
+		_, err = p.inspector().DryRun(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(`{"name":"x"}`)})
 		if _, invalid := errors.AsType[*rules.InvalidError](err); !invalid {
 			t.Errorf("invalid rule: got %v, want InvalidError", err)
 		}

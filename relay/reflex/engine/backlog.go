@@ -17,7 +17,7 @@ import (
 //
 // No events wait for a rule whose condition was changed while it was off. Neither do they wait
 // in an existing stream for a rule that starts now and has never been on.
-func (a *Analyst) Backlog(ctx context.Context, c reflex.Caller, rule string, next []byte) (reflex.Backlog, error) {
+func (a *Inspector) Backlog(ctx context.Context, c reflex.Caller, rule string, next []byte) (reflex.Backlog, error) {
 	list, err := a.store.RuleHistory(ctx, c.Space, rule, 0, 1)
 	if err != nil {
 		return reflex.Backlog{}, err
@@ -31,7 +31,7 @@ func (a *Analyst) Backlog(ctx context.Context, c reflex.Caller, rule string, nex
 	if next != nil {
 		row.Spec = next
 	}
-	count := backlogCount{analyst: a, rule: newVersion(row), scanner: scanner{store: a.store}}
+	count := backlogCount{inspector: a, rule: newVersion(row), scanner: scanner{store: a.store}}
 	if count.rule.err != nil {
 		return reflex.Backlog{}, count.rule.err
 	}
@@ -63,21 +63,21 @@ func (a *Analyst) Backlog(ctx context.Context, c reflex.Caller, rule string, nex
 
 // backlogCount adds up the backlog of a rule.
 type backlogCount struct {
-	analyst *Analyst
-	rule    *version
-	scanner scanner
-	total   reflex.Backlog
+	inspector *Inspector
+	rule      *version
+	scanner   scanner
+	total     reflex.Backlog
 }
 
 func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
-	stream, err := b.analyst.store.Stream(ctx, ref)
+	stream, err := b.inspector.store.Stream(ctx, ref)
 	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
 		return nil
 	}
 	if err != nil || stream.Kind != store.Events {
 		return err
 	}
-	from, err := b.analyst.predictStart(ctx, stream, b.rule)
+	from, err := b.inspector.predictStart(ctx, stream, b.rule)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
 }
 
 // predictStart predicts the position after which [loader.activate] lets the rule fire.
-func (a *Analyst) predictStart(ctx context.Context, stream store.Stream, rule *version) (uint64, error) {
+func (a *Inspector) predictStart(ctx context.Context, stream store.Stream, rule *version) (uint64, error) {
 	status, err := a.store.Standing(ctx, stream.Ref)
 	if err != nil {
 		return 0, err
@@ -117,7 +117,7 @@ func (a *Analyst) predictStart(ctx context.Context, stream store.Stream, rule *v
 }
 
 // firstStart is predictStart for a rule that has never evaluated the stream.
-func (a *Analyst) firstStart(ctx context.Context, stream store.Stream, rule *version) (uint64, error) {
+func (a *Inspector) firstStart(ctx context.Context, stream store.Stream, rule *version) (uint64, error) {
 	list, err := a.versions(ctx, stream.Ref, rule.spec.Name)
 	switch isNew := cause.Has[*store.UnknownRuleError](err); {
 	case isNew && rule.spec.Start == rules.StartBeginning:

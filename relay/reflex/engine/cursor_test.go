@@ -49,7 +49,7 @@ func TestBareCursorMoveWritesNothing(t *testing.T) {
 	equal(t, "size of the WAL", before.Size(), after.Size())
 	equal(t, "cursor in the status", uint64(4), p.cursorOfPong())
 
-	_, records, err := p.store.Carry(t.Context(), home)
+	_, records, err := p.store.AutomationRecords(t.Context(), home)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,11 +15,11 @@ import (
 // maxDryRunFirings is the number of most recent firings that a dry run returns.
 const maxDryRunFirings = 20
 
-// Rehearse implements [reflex.RuleInspector]. It dry-runs a rule against the newest events that
+// DryRun implements [reflex.RuleInspector]. It dry-runs a rule against the newest events that
 // fit the scan limits, and against fewer events if evaluation exceeds its budget. Absences fire at
 // their deadlines, up to now. A missing stream yields an empty result. The error is a
 // *[rules.InvalidError] or comes from the store.
-func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, r reflex.DryRunRequest) (reflex.DryRunResult, error) {
+func (a *Inspector) DryRun(ctx context.Context, c reflex.Caller, stream string, r reflex.DryRunRequest) (reflex.DryRunResult, error) {
 	rule := newVersion(store.Rule{Spec: r.Rule})
 	if rule.err != nil {
 		return reflex.DryRunResult{}, rule.err
@@ -68,7 +68,7 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 }
 
 // simulate evaluates the events in (from, head]. With errBudgetExceeded, the result covers the first events.
-func (a *Analyst) simulate(ctx context.Context, ref store.Ref, rule *version, from, head uint64) (*dryRun, error) {
+func (a *Inspector) simulate(ctx context.Context, ref store.Ref, rule *version, from, head uint64) (*dryRun, error) {
 	run := &dryRun{
 		DryRunResult: reflex.DryRunResult{FromSeq: from, UpToSeq: from, Firings: []reflex.Firing{}},
 		sim:          simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},

@@ -23,12 +23,12 @@ func TestDryRunAtItsLimitKeepsTheNewestEvents(t *testing.T) {
 
 	rule := []byte(`{"name":"r","when":{"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"count","at_least":2,"within":"P1D"}},
 		"scope":{"fields":["key"]},"then":{"action":"note"}}`)
-	r, err := p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: rule})
+	r, err := p.inspector().DryRun(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: rule})
 	if err != nil || r.UpToSeq != events || r.FromSeq == 0 || r.Counts.Scopes != int(r.Events) || len(r.Summary) != 2 {
 		t.Errorf("got %+v, %v; want the newest events", r, err)
 	}
 
-	r, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: rule, FromSeq: 1})
+	r, err = p.inspector().DryRun(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: rule, FromSeq: 1})
 	if err != nil || r.FromSeq != 1 || !strings.Contains(fmt.Sprint(r.Summary), "the counts lack the newest events") {
 		t.Errorf("got %+v, %v; want the requested start, and a note about the rest", r, err)
 	}
@@ -193,7 +193,7 @@ func TestDryRunSaysThatItSkipsOlderEvents(t *testing.T) {
 	p := newTestEngine(t, 0)
 	p.publish(`{"type":"r"}`, `{"type":"other"}`)
 
-	r, err := p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(reportRule("", "")), FromSeq: 1})
+	r, err := p.inspector().DryRun(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(reportRule("", "")), FromSeq: 1})
 	if err != nil || !strings.HasSuffix(fmt.Sprint(r.Summary), "has not tried the stream's older events.]") {
 		t.Errorf("got %q, %v", r.Summary, err)
 	}

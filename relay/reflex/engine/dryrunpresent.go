@@ -55,7 +55,7 @@ func (r *dryRun) noteSilent(scope string, seq uint64) {
 
 // describeUnwatched names the scopes that the dry run knows from past events, but that the saved
 // rule does not know. A new state rule has no states, and startAbsence skips the silent scopes.
-func (a *Analyst) describeUnwatched(ctx context.Context, stream store.Stream, run *dryRun) ([]string, error) {
+func (a *Inspector) describeUnwatched(ctx context.Context, stream store.Stream, run *dryRun) ([]string, error) {
 	scopes := run.ongoingScopes()
 	if len(scopes) == 0 {
 		return nil, nil
@@ -78,7 +78,7 @@ func (a *Analyst) describeUnwatched(ctx context.Context, stream store.Stream, ru
 
 // deleteKnown deletes the scopes whose last event the saved rule has yet to evaluate, and the scopes
 // whose state or deadline it keeps from the installed rule.
-func (a *Analyst) deleteKnown(ctx context.Context, stream store.Stream, rule *version, scopes map[string]uint64) error {
+func (a *Inspector) deleteKnown(ctx context.Context, stream store.Stream, rule *version, scopes map[string]uint64) error {
 	start, err := a.predictStart(ctx, stream, rule)
 	if err != nil {
 		return err

@@ -184,7 +184,7 @@ func TestEvaluationErrors(t *testing.T) {
 		if fired := p.events()[3]; !strings.Contains(fired, `"scope":{"host":"<a>"}`) {
 			t.Errorf("rule_fired has the wrong scope: %s", fired)
 		}
-		deadLetters, err := p.store.Letters(t.Context(), home, store.DeadLetterFilter{}, 10)
+		deadLetters, err := p.store.DeadLetters(t.Context(), home, store.DeadLetterFilter{}, 10)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,7 +18,7 @@ const unseen = "unseen"
 // Explain implements [reflex.RuleInspector]. It reconstructs the rule's first evaluation of the
 // event, with the version and state of that time. Later replays are ignored. Errors come
 // from the store.
-func (a *Analyst) Explain(ctx context.Context, c reflex.Caller, stream, rule string, seq uint64) (reflex.Explanation, error) {
+func (a *Inspector) Explain(ctx context.Context, c reflex.Caller, stream, rule string, seq uint64) (reflex.Explanation, error) {
 	release, err := a.acquire(ctx, c)
 	if err != nil {
 		return reflex.Explanation{}, err
@@ -34,7 +34,7 @@ func (a *Analyst) Explain(ctx context.Context, c reflex.Caller, stream, rule str
 	case seq == 0 || seq > info.Head:
 		return reflex.Explanation{}, &store.NotFoundError{Ref: ref, Seq: max(seq, 1)}
 	}
-	x := explainer{Analyst: a, stream: info, Explanation: reflex.Explanation{Rule: rule, Seq: seq, Firings: []reflex.Firing{}, FromSeq: seq - 1}}
+	x := explainer{Inspector: a, stream: info, Explanation: reflex.Explanation{Rule: rule, Seq: seq, Firings: []reflex.Firing{}, FromSeq: seq - 1}}
 	reason, err := x.resolve(ctx)
 	if err != nil {
 		return reflex.Explanation{}, err
@@ -49,7 +49,7 @@ func (a *Analyst) Explain(ctx context.Context, c reflex.Caller, stream, rule str
 
 // explainer builds one explanation.
 type explainer struct {
-	*Analyst
+	*Inspector
 	reflex.Explanation
 	stream store.Stream
 	resets uint64 // the rule's current generation

@@ -213,7 +213,7 @@ func (r *reset) record(reaction *store.Reaction, actor reflex.Actor, reason stri
 
 	if r.dropped > 0 {
 		text := fmt.Sprintf("the rule has too many scopes, and lost the state of %d when it was %s; replay it to rebuild them", r.dropped, reason)
-		reaction.Letters = append(reaction.Letters, store.DeadLetter{Rule: r.rule.Name, Seq: r.stream.Head, Error: text})
+		reaction.DeadLetters = append(reaction.DeadLetters, store.DeadLetter{Rule: r.rule.Name, Seq: r.stream.Head, Error: text})
 	}
 	return encodeStates(r.rule.Name, maps.Keys(r.states), r.states)
 }

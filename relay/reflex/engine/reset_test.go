@@ -159,7 +159,7 @@ func TestTooManyStatesToCarry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newTestEngine(t, 0)
 		p.play(fanRule{70, 60, 0, 0, "end"}.json(true), climateBatch(200, strings.Repeat("r", 4000), 80), fanRule{75, 60, 0, 0, "end"}.json(true))
-		letters, err := p.store.Letters(t.Context(), home, store.DeadLetterFilter{}, 10)
+		letters, err := p.store.DeadLetters(t.Context(), home, store.DeadLetterFilter{}, 10)
 		if err != nil || len(letters) != 1 || !strings.Contains(letters[0].Error, "too many scopes") {
 			t.Fatalf("dead letters = %+v, %v", letters, err)
 		}
@@ -178,14 +178,14 @@ func TestExplainState(t *testing.T) {
 		p.play(rule.json(true), `{"type":"climate","room":"0"}`, climateBatch(1, "", 80), climateBatch(1, "", 50),
 			rule.json(false), climateBatch(1, "", 80), "skip", rule.json(true))
 
-		analyst := NewAnalyst(Options{Store: p.store, Now: time.Now})
+		inspector := NewInspector(Options{Store: p.store, Now: time.Now})
 		for seq, want := range map[uint64]string{
 			1: `the report was ignored, because field "h" is missing; the state is inactive`,
 			2: "the rule fired: the state started",
 			4: "the state is active, and ends at 2000-01-01T01:00:00Z unless a report ends the wait",
 			5: "the rule did not evaluate the event: it was disabled, and passed the event without firing",
 		} {
-			x, err := analyst.Explain(t.Context(), reflex.Caller{Space: home.Space}, home.Name, "a", seq)
+			x, err := inspector.Explain(t.Context(), reflex.Caller{Space: home.Space}, home.Name, "a", seq)
 			if err != nil || x.Detail != want {
 				t.Errorf("event %d: %q, %v; want %q", seq, x.Detail, err, want)
 			}

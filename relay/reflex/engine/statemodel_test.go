@@ -311,9 +311,9 @@ func runStateTrial(t *testing.T, seed uint64) {
 // checkExplained checks that the log alone yields each firing.
 func (p *testEngine) checkExplained() {
 	p.t.Helper()
-	analyst := NewAnalyst(Options{Store: p.store, Now: time.Now})
+	inspector := NewInspector(Options{Store: p.store, Now: time.Now})
 	for _, r := range p.runs() {
-		x, err := analyst.Explain(p.t.Context(), reflex.Caller{Space: home.Space}, home.Name, r.Rule, r.FiredSeq)
+		x, err := inspector.Explain(p.t.Context(), reflex.Caller{Space: home.Space}, home.Name, r.Rule, r.FiredSeq)
 		found := false
 		for _, f := range x.Firings {
 			found = found || f.FiringID == r.ID

@@ -24,7 +24,7 @@ func groupJSON(kind string, filters ...string) string {
 
 func (p *testEngine) dryRun(rule string) reflex.DryRunResult {
 	p.t.Helper()
-	r, err := p.analyst().Rehearse(p.t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(rule)})
+	r, err := p.inspector().DryRun(p.t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(rule)})
 	if err != nil {
 		p.t.Fatal(err)
 	}

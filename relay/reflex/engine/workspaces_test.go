@@ -97,7 +97,7 @@ func (w workspace) check(t *testing.T) {
 	}
 	for _, want := range w.Expect.Rules {
 		head, s := p.status(want.Rule)
-		got := ruleStatus{want.Rule, want.Enabled, s.Cursor, head - s.Cursor, s.Generation, s.Letters, s.SilentThrough}
+		got := ruleStatus{want.Rule, want.Enabled, s.Cursor, head - s.Cursor, s.Generation, s.DeadLetters, s.SilentThrough}
 		if diff := gocmp.Diff(want, got); diff != "" {
 			t.Errorf("rule %s mismatch (-want +got)\n%s", want.Rule, diff)
 		}

@@ -58,8 +58,8 @@ func startWithRuns(t testing.TB) *testRelay {
 	react(store.Reaction{Schedule: &store.ScheduleChange{Name: "hourly", Spec: []byte(`{"name":"hourly","every":"PT1H","streams":["kitchen"]}`), Tick: time.Now()}})
 	react(store.Reaction{Schedule: &store.ScheduleChange{Name: "leap", Spec: []byte(`{"name":"leap","cron":"0 0 29 2 *","streams":["kitchen"]}`), Tick: time.Now()}})
 	react(store.Reaction{
-		Rules:   []store.RuleProgress{{Rule: "alarm", Now: store.Progress{Cursor: 4, Definition: "d"}}},
-		Letters: []store.DeadLetter{{Rule: "alarm", Seq: 5, Error: "missing field"}},
+		Rules:       []store.RuleProgress{{Rule: "alarm", Now: store.Progress{Cursor: 4, Definition: "d"}}},
+		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 5, Error: "missing field"}},
 	})
 	for i := range uint64(6) {
 		scope := [...]string{"a", "b"}[i%2]

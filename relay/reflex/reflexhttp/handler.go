@@ -36,8 +36,8 @@ type Options struct {
 	Service  *reflex.Service
 	Observer Observer
 
-	// Show authenticates a key sent in a WebSocket hello; see [access.Authenticator.Show].
-	Show func(v access.Client, key string) (access.Client, error)
+	// AuthenticateKey authenticates a key sent in a WebSocket hello; see [access.Authenticator.AuthenticateKey].
+	AuthenticateKey func(v access.Client, key string) (access.Client, error)
 
 	// Memory budgets for request bodies, for pages being read from the store, and for
 	// pages being sent. Each should hold several items of the maximum size, 17 MiB.

@@ -96,7 +96,7 @@ func (x *request) explain() error {
 	}
 	var e reflex.Explanation
 	err := x.untilShutdown(func(ctx context.Context) (err error) {
-		e, err = x.handler.options.Service.Analyst().Explain(ctx, callerOf(x.client), x.stream, x.name, seq)
+		e, err = x.handler.options.Service.Inspector().Explain(ctx, callerOf(x.client), x.stream, x.name, seq)
 		return err
 	})
 	if err != nil {
@@ -114,7 +114,7 @@ func (x *request) dryRun() error {
 	defer body.Release()
 	var r reflex.DryRunResult
 	err = x.untilShutdown(func(ctx context.Context) (err error) {
-		r, err = x.handler.options.Service.Analyst().Rehearse(ctx, callerOf(x.client), x.stream, params)
+		r, err = x.handler.options.Service.Inspector().DryRun(ctx, callerOf(x.client), x.stream, params)
 		return err
 	})
 	if err != nil {

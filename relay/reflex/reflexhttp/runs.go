@@ -51,7 +51,7 @@ func (x *request) deadLetters() error {
 		return err
 	}
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
-		page, err := x.handler.options.Service.Letters(ctx, c, x.stream, filter)
-		return page.Letters, page.Next, err
+		page, err := x.handler.options.Service.DeadLetters(ctx, c, x.stream, filter)
+		return page.DeadLetters, page.Next, err
 	})
 }

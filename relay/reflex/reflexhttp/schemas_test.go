@@ -140,7 +140,7 @@ func TestOpaqueEntrySchemas(t *testing.T) {
 
 func TestSystemEventSchemas(t *testing.T) {
 	t.Parallel()
-	h := open(t, t.TempDir(), relay.Options{Happenings: []reflex.SystemEventKind{
+	h := open(t, t.TempDir(), relay.Options{SystemEvents: []reflex.SystemEventKind{
 		reflex.StreamsCreated, reflex.StreamsMoved, reflex.Refusals, reflex.Backups, reflex.Checks,
 	}})
 	s := h.schemas(t)

@@ -226,7 +226,7 @@ func (s *socket) handleHello() {
 		return
 	}
 	if hello.Key != "" {
-		s.client, s.refusal = s.handler.options.Show(s.client, hello.Key)
+		s.client, s.refusal = s.handler.options.AuthenticateKey(s.client, hello.Key)
 	}
 	if err := cmp.Or(s.refusal, s.client.Grant.Err()); err != nil {
 		s.refuse(err)

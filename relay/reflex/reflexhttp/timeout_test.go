@@ -95,7 +95,7 @@ func newBubble(t *testing.T) *bubble {
 	auth := access.Authenticator{Open: func() bool { return false }}
 	b.handler = reflexhttp.New(reflexhttp.Options{
 		Service:  reflex.New(reflex.Options{Store: bubbleStore{b.store, b}, Hub: hub, Pages: b.budget}),
-		Observer: &b.refusals, Show: auth.Show, Bodies: b.budget, Pages: b.budget, Sending: b.budget,
+		Observer: &b.refusals, AuthenticateKey: auth.AuthenticateKey, Bodies: b.budget, Pages: b.budget, Sending: b.budget,
 	})
 	return b
 }

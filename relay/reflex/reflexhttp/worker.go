@@ -90,7 +90,7 @@ func report[T any](decode func([]byte) (T, error)) func(*request) error {
 	}
 }
 
-func (x *request) workQueue() reflex.WorkQueue { return x.handler.options.Service.Workshop() }
+func (x *request) workQueue() reflex.WorkQueue { return x.handler.options.Service.WorkQueue() }
 
 // readJSON decodes a body of at most maxReport bytes. The message may point into body,
 // which the caller must release.

@@ -40,7 +40,7 @@ const claims = "/reflex/v1/streams/chores/claims"
 // the stream chores.
 func startWithWorkerRule(t testing.TB, kinds ...reflex.SystemEventKind) *testRelay {
 	t.Helper()
-	h := open(t, t.TempDir(), relay.Options{Happenings: kinds})
+	h := open(t, t.TempDir(), relay.Options{SystemEvents: kinds})
 	h.installWorkerRule(t)
 	return h
 }

@@ -197,7 +197,7 @@ func TestPagination(t *testing.T) {
 	for _, message := range []string{"first", "second"} {
 		deadLetter := store.DeadLetter{Rule: "r", Seq: 1, Error: message}
 		ref := store.Ref{Space: access.DefaultSpace, Name: "home"}
-		if _, err := r.store.React(t.Context(), store.Reaction{Ref: ref, Letters: []store.DeadLetter{deadLetter}}); err != nil {
+		if _, err := r.store.React(t.Context(), store.Reaction{Ref: ref, DeadLetters: []store.DeadLetter{deadLetter}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -287,7 +287,7 @@ func TestInvalidBodies(t *testing.T) {
 // A panic fails only its own call.
 func TestPanic(t *testing.T) {
 	r := start(t)
-	r.service.Automate(reflex.Automations{Analyst: engine.NewAnalyst(engine.Options{})}) // the nil store panics
+	r.service.Automate(reflex.Automations{Inspector: engine.NewInspector(engine.Options{})}) // the nil store panics
 	s := r.connect(credentials{}, nil)
 	_, err := s.CallTool(t.Context(), &mcp.CallToolParams{Name: "explain_event", Arguments: json.RawMessage(`{"stream_id":"home","rule":"r","seq":1}`)})
 	if err == nil || !strings.Contains(err.Error(), reflex.Reject(io.ErrClosedPipe).Message) {

@@ -230,8 +230,8 @@ func listDeadLetters(a *toolRequest, in ListDeadLetters) (any, error) {
 		return nil, err
 	}
 	return fitToLimit(limit, func(limit int) (any, int, error) {
-		page, err := a.options.Service.Letters(a.ctx, a.caller, in.StreamID, reflex.DeadLetterQuery{Rule: in.Rule, Before: in.Before, Limit: limit})
-		return DeadLetters{page.Letters, page.Next}, len(page.Letters), err
+		page, err := a.options.Service.DeadLetters(a.ctx, a.caller, in.StreamID, reflex.DeadLetterQuery{Rule: in.Rule, Before: in.Before, Limit: limit})
+		return DeadLetters{page.DeadLetters, page.Next}, len(page.DeadLetters), err
 	})
 }
 
@@ -251,9 +251,9 @@ func listSchedules(a *toolRequest, in Names) (any, error) {
 }
 
 func explainEvent(a *toolRequest, in ExplainEvent) (any, error) {
-	return a.options.Service.Analyst().Explain(a.ctx, a.caller, in.StreamID, in.Rule, in.Seq)
+	return a.options.Service.Inspector().Explain(a.ctx, a.caller, in.StreamID, in.Rule, in.Seq)
 }
 
 func testRule(a *toolRequest, in TestRule) (any, error) {
-	return a.options.Service.Analyst().Rehearse(a.ctx, a.caller, in.StreamID, reflex.DryRunRequest{Rule: in.Rule, FromSeq: in.FromSeq})
+	return a.options.Service.Inspector().DryRun(a.ctx, a.caller, in.StreamID, reflex.DryRunRequest{Rule: in.Rule, FromSeq: in.FromSeq})
 }

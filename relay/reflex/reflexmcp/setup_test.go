@@ -59,7 +59,7 @@ func start(t testing.TB) *relay {
 	budget := guard.NewBudget(1 << 30)
 	r.service = reflex.New(reflex.Options{Store: s, Hub: hub, Pages: budget})
 	options := engine.Options{Store: s, Hub: hub, Now: time.Now, Logger: slog.New(slog.DiscardHandler)}
-	r.service.Automate(reflex.Automations{Rules: engine.New(options), Analyst: engine.NewAnalyst(options)})
+	r.service.Automate(reflex.Automations{Rules: engine.New(options), Inspector: engine.NewInspector(options)})
 	refusals := reflexhttp.New(reflexhttp.Options{Observer: nopObserver{}})
 	r.handler = reflexmcp.New(reflexmcp.Options{
 		Service: r.service, Streams: s, Version: "test", Now: time.Now, Refuse: refusals.Refuse, Bodies: budget, Pages: budget, Sending: budget,

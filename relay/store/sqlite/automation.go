@@ -133,7 +133,7 @@ func (r *automationOp) changesOrphanedRule(t *transaction) bool {
 
 // needsStream reports whether the update requires an existing stream.
 func (r *automationOp) needsStream() bool {
-	return r.Stream != nil || len(r.Rules)+len(r.NewRuns)+len(r.Runs)+len(r.Letters)+len(r.Settled) > 0
+	return r.Stream != nil || len(r.Rules)+len(r.NewRuns)+len(r.Runs)+len(r.DeadLetters)+len(r.Settled) > 0
 }
 
 // write applies everything except the events.
@@ -305,7 +305,7 @@ func (r *automationOp) validateRuns() error {
 }
 
 func (r *automationOp) validateDeadLetters() error {
-	for _, l := range r.Letters {
+	for _, l := range r.DeadLetters {
 		r.size += len(l.Error) + len(l.Reason)
 		if l.Seq == 0 || l.RunID != "" {
 			return fmt.Errorf("dead letter of rule %.100q must have a position and no run ID", l.Rule)

@@ -50,8 +50,8 @@ func seedAutomations(t testing.TB, s store.Store) {
 		Rules: []store.RuleProgress{{Rule: "alarm", Now: initialProgress, States: []store.ScopeState{
 			{Scope: "[]", State: []byte("{}"), Deadline: time.UnixMilli(1)}, {Scope: "[1]", State: []byte("{}")},
 		}}},
-		NewRuns: []store.RuleRun{newRun("first", true), newRun("second", true)},
-		Letters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
+		NewRuns:     []store.RuleRun{newRun("first", true), newRun("second", true)},
+		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 	})
 	for status := range store.Cancelled + 1 {
 		id := status.String()

@@ -7,8 +7,8 @@ import (
 	"hearth/relay/store"
 )
 
-// Carry implements [store.Store].
-func (r *Reader) Carry(ctx context.Context, ref store.Ref) (stream store.Stream, list []store.AutomationRecord, err error) {
+// AutomationRecords implements [store.Store].
+func (r *Reader) AutomationRecords(ctx context.Context, ref store.Ref) (stream store.Stream, list []store.AutomationRecord, err error) {
 	unsaved := r.cursors.position(ref)
 	err = r.read(ctx, func(conn *connection) error {
 		f, err := r.find(conn, ref)
@@ -62,7 +62,7 @@ func automationRecords(conn *connection, stream int64, unsavedCursor uint64) (li
 	each(`SELECT l.number, r.name, l.seq, coalesce(l.run, ''), l.error, l.reason, l.at
 		FROM letter l JOIN rule r ON r.key = l.rule WHERE l.stream = ? ORDER BY l.number`, func(c *columns) store.AutomationRecord {
 		l := scanDeadLetter(c)
-		return store.AutomationRecord{Letter: &l}
+		return store.AutomationRecord{DeadLetter: &l}
 	})
 	return list, err
 }
@@ -71,10 +71,10 @@ func automationRecords(conn *connection, stream int64, unsavedCursor uint64) (li
 const backupRuns = selectRuns + "INDEXED BY firing_with_status" + joinRuns +
 	"WHERE f.stream = ? AND f." + statusNotSucceeded + " AND f." + statusNotOver + " ORDER BY f.number"
 
-// Carried writes one record of automation state. A stream's records follow its End, in
+// Automation writes one record of automation state. A stream's records follow its End, in
 // order. Rules and schedules follow all streams, with rule versions ascending. Unfinished
 // runs are held, because they may have continued after the backup.
-func (l *Loader) Carried(c store.AutomationRecord) error {
+func (l *Loader) Automation(c store.AutomationRecord) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
@@ -109,12 +109,12 @@ func (l *Loader) automationRecord(c store.AutomationRecord) (err error) {
 		return l.state(*c.State)
 	case c.Run != nil:
 		return l.run(*c.Run)
-	case c.Letter != nil:
-		_, rule, err := l.ruleKey(l.ended.Space, c.Letter.Rule)
+	case c.DeadLetter != nil:
+		_, rule, err := l.ruleKey(l.ended.Space, c.DeadLetter.Rule)
 		if err != nil {
 			return err
 		}
-		return insertDeadLetter(l.queries, l.key, rule, *c.Letter)
+		return insertDeadLetter(l.queries, l.key, rule, *c.DeadLetter)
 	default:
 		return errors.New("empty record")
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-// Automation state survives Carry and Load. Finished runs are dropped and unfinished ones
+// Automation state survives AutomationRecords and Load. Finished runs are dropped and unfinished ones
 // are held.
 func TestLoadAutomations(t *testing.T) {
 	t.Parallel()
@@ -20,7 +20,7 @@ func TestLoadAutomations(t *testing.T) {
 	publish(t, from, publishRequest("events", "", ""))
 	seedAutomations(t, from)
 	ref := named("events")
-	actual, records, err := from.Carry(t.Context(), ref)
+	actual, records, err := from.AutomationRecords(t.Context(), ref)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func TestLoadAutomations(t *testing.T) {
 		}
 	}
 	do(l.Stream(actual))
-	segments, err := from.Runs(t.Context(), ref, 0, actual.Head)
+	segments, err := from.Segments(t.Context(), ref, 0, actual.Head)
 	do(err)
 	job, err := store.NewChainVerifier(ref, actual.Kind, actual.Identity).Take(segments)
 	do(err)
@@ -58,11 +58,11 @@ func TestLoadAutomations(t *testing.T) {
 		if i > 0 {
 			keyed = nil
 		}
-		do(l.Run(run, keyed))
+		do(l.Segment(run, keyed))
 	}
 	do(l.End(actual))
 	for _, c := range records {
-		do(l.Carried(c))
+		do(l.Automation(c))
 	}
 	do(l.Close())
 
@@ -70,7 +70,7 @@ func TestLoadAutomations(t *testing.T) {
 	if v := mustVerify(t, to, store.Verify{}); !v.Sound() {
 		t.Errorf("Verify found faults: %v", v.Faults)
 	}
-	got, loaded, err := to.Carry(t.Context(), ref)
+	got, loaded, err := to.AutomationRecords(t.Context(), ref)
 	do(err)
 	if diff := cmp.Diff(actual, got); diff != "" {
 		t.Errorf("stream (-want +got):\n%s", diff)

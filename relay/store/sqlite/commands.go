@@ -21,8 +21,8 @@ const (
 	prunePerCommand = 2
 )
 
-// Settle implements [store.Store].
-func (s *Store) Settle(ctx context.Context, c store.Command, result []byte) (first []byte, err error) {
+// SaveResult implements [store.Store].
+func (s *Store) SaveResult(ctx context.Context, c store.Command, result []byte) (first []byte, err error) {
 	if err := checkResult(result); err != nil {
 		return nil, err
 	}
@@ -92,8 +92,8 @@ func (t *transaction) pruneCommands() error {
 	return bind(t.w.stmts.pruneCommands).int(int64(prunePerCommand * t.savedResults)).int(expired).int(maxCommands).exec()
 }
 
-// Recall implements [store.Store].
-func (r *Reader) Recall(ctx context.Context, c store.Command) (result []byte, found bool, err error) {
+// SavedResult implements [store.Store].
+func (r *Reader) SavedResult(ctx context.Context, c store.Command) (result []byte, found bool, err error) {
 	key := c.Key()
 	err = r.read(ctx, func(conn *connection) error {
 		if !conn.hasVersion(eventsVersion) {

@@ -7,8 +7,8 @@ import (
 	"hearth/relay/store"
 )
 
-// Letters implements [store.Store].
-func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.DeadLetterFilter, limit int) (list []store.DeadLetter, err error) {
+// DeadLetters implements [store.Store].
+func (r *Reader) DeadLetters(ctx context.Context, ref store.Ref, f store.DeadLetterFilter, limit int) (list []store.DeadLetter, err error) {
 	err = r.readStreamAutomations(ctx, "listing dead letters", ref, f.Rule, func(conn *connection, stream, rule int64) error {
 		index, where := "letter_in_stream", "l.stream = ?"
 		if f.Rule != "" {
@@ -51,8 +51,8 @@ func (r *automationOp) checkDeadLetters(t *transaction) error {
 			return r.stale("letter", strconv.FormatUint(number, 10))
 		}
 	}
-	for i := range r.Letters {
-		if _, err := r.ruleKey(t, r.Letters[i].Rule); err != nil {
+	for i := range r.DeadLetters {
+		if _, err := r.ruleKey(t, r.DeadLetters[i].Rule); err != nil {
 			return err
 		}
 	}
@@ -65,7 +65,7 @@ func (r *automationOp) writeDeadLetters(t *transaction) error {
 			return err
 		}
 	}
-	for _, l := range r.Letters {
+	for _, l := range r.DeadLetters {
 		if err := r.writeDeadLetter(t, l); err != nil {
 			return err
 		}

@@ -142,7 +142,7 @@ func TestPublishOnFullDisk(t *testing.T) {
 	}
 	wantError[*store.FullError](t, err)
 	commands--
-	if _, found, err := s.Recall(t.Context(), *command().Command); found || err != nil {
+	if _, found, err := s.SavedResult(t.Context(), *command().Command); found || err != nil {
 		t.Errorf("Recall of the failed command found a result or failed: %v", err)
 	}
 	if err := os.Remove(ballast); err != nil {

@@ -42,20 +42,17 @@ func (e *SchemaError) Error() string {
 	return fmt.Sprintf("%s has an unexpected schema (%s) and was not modified: run hearth verify --repair", e.Path, e.Reason)
 }
 
-// CorruptFileError is the preferred name of [DamagedFileError].
-type CorruptFileError = DamagedFileError
-
-// DamagedFileError reports that a database or its WAL is corrupt.
-type DamagedFileError struct {
+// CorruptFileError reports that a database or its WAL is corrupt.
+type CorruptFileError struct {
 	Path string
 	Err  error
 }
 
-func (e *DamagedFileError) Error() string {
+func (e *CorruptFileError) Error() string {
 	return fmt.Sprintf("%s is corrupt (%v) and was not modified: run hearth verify --repair", e.Path, e.Err)
 }
 
-func (e *DamagedFileError) Unwrap() error { return e.Err }
+func (e *CorruptFileError) Unwrap() error { return e.Err }
 
 // badPageError reports that a statement has read a corrupt page.
 type badPageError struct{ error }

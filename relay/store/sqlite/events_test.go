@@ -275,7 +275,7 @@ func loadEventAt(t *testing.T, path string, at time.Time) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(l.Stream(stream), l.Run(seg, job.Keyed), l.End(stream), l.Close()); err != nil {
+	if err := errors.Join(l.Stream(stream), l.Segment(seg, job.Keyed), l.End(stream), l.Close()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -289,14 +289,14 @@ func TestCommandsPruned(t *testing.T) {
 	command := func(n int) store.Command { return store.Command{ID: fmt.Sprint(n)} }
 	settle := func(n int) {
 		t.Helper()
-		if _, err := s.Settle(t.Context(), command(n), []byte("{}")); err != nil {
+		if _, err := s.SaveResult(t.Context(), command(n), []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
 	}
 	left := func() (all []int) {
 		t.Helper()
 		for n := range 20 {
-			_, found, err := s.Recall(t.Context(), command(n))
+			_, found, err := s.SavedResult(t.Context(), command(n))
 			if err != nil {
 				t.Fatal(err)
 			}

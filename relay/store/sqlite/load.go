@@ -62,8 +62,8 @@ func (l *Loader) Stream(s store.Stream) error {
 	return nil
 }
 
-// Run writes the next segment of the current stream, and the dedup keys that end in it.
-func (l *Loader) Run(r store.Segment, keyed []store.Keyed) error {
+// Segment writes the next segment of the current stream, and the dedup keys that end in it.
+func (l *Loader) Segment(r store.Segment, keyed []store.Keyed) error {
 	if err := l.begin(); err != nil {
 		return err
 	}

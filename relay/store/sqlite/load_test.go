@@ -31,12 +31,12 @@ func loadCopy(t *testing.T, s *sqlite.Store, interrupted bool) string {
 		err := l.Stream(stream)
 		for err == nil && verifier.Seq() < stream.Head {
 			var segments []store.Segment
-			if segments, err = s.Runs(t.Context(), stream.Ref, verifier.Seq(), stream.Head); err != nil {
+			if segments, err = s.Segments(t.Context(), stream.Ref, verifier.Seq(), stream.Head); err != nil {
 				break
 			}
 			for _, r := range segments {
 				job, corruption := verifier.Take([]store.Segment{r})
-				err = errors.Join(err, corruption, l.Run(r, job.Keyed))
+				err = errors.Join(err, corruption, l.Segment(r, job.Keyed))
 			}
 		}
 		if err == nil && (!interrupted || i < len(streams)-1) {

@@ -152,7 +152,7 @@ func TestReadV1(t *testing.T) {
 	if list, err := r.Commands(t.Context(), 0, 10); len(list) > 0 || err != nil {
 		t.Errorf("got commands %+v, %v, want none", list, err)
 	}
-	if _, found, err := r.Recall(t.Context(), store.Command{}); found || err != nil {
+	if _, found, err := r.SavedResult(t.Context(), store.Command{}); found || err != nil {
 		t.Errorf("Recall found a result or failed: %v", err)
 	}
 	if err := r.Close(); err != nil {
@@ -221,7 +221,7 @@ func TestMigrateEvents(t *testing.T) {
 		}
 		for n := range 3 {
 			c := store.Command{Space: "default", Actor: "user:local", Stream: "orders", ID: fmt.Sprint("cmd_", n+1)}
-			result, _, err := s.Recall(t.Context(), c)
+			result, _, err := s.SavedResult(t.Context(), c)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -349,7 +349,7 @@ func TestMigrateCauses(t *testing.T) {
 		listed, listErr := r.RuleRuns(t.Context(), want.Ref, store.RunFilter{}, 9)
 		due, _, dueErr := r.DueRuns(t.Context(), store.Due{At: at, Each: 9})
 		_, leaseErr := r.Leases(t.Context(), at, 9)
-		_, records, backupErr := r.Carry(t.Context(), want.Ref)
+		_, records, backupErr := r.AutomationRecords(t.Context(), want.Ref)
 		if err := errors.Join(runErr, listErr, dueErr, leaseErr, backupErr); err != nil {
 			t.Fatal(err)
 		}

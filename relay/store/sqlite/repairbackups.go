@@ -188,10 +188,10 @@ func (p *backupPass) visit(record archive.Record) error {
 	switch {
 	case record.Blob != nil:
 		b.blobs = append(b.blobs, blobstore.Blob{ID: record.Blob.ID, Size: record.Blob.Size, Stored: record.Blob.Stored})
-	case record.Carried != nil && (b.local == nil || b.ahead):
-		b.automations = append(b.automations, *record.Carried)
-	case record.Run != nil:
-		return p.visitSegment(b, *record.Run)
+	case record.Automation != nil && (b.local == nil || b.ahead):
+		b.automations = append(b.automations, *record.Automation)
+	case record.Segment != nil:
+		return p.visitSegment(b, *record.Segment)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func (d definition) hasNameOf(other definition) bool {
 
 // definitionIn returns the definition in a backup's record, if it has one.
 func definitionIn(record archive.Record) (definition, bool) {
-	switch c := record.Carried; {
+	switch c := record.Automation; {
 	case record.Type != nil:
 		return definition{Kind: "event_type", Space: record.Type.Space, Name: record.Type.Name, Spec: slices.Clone(record.Type.Schema)}, true
 	case c != nil && c.Schedule != nil:

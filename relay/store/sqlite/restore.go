@@ -82,14 +82,14 @@ func (r *restoreOp) read(ctx context.Context) {
 	}
 
 	var p restoreChunk
-	for seg, err := range r.Runs {
+	for seg, err := range r.Segments {
 		if err != nil {
 			send(restoreChunk{err: err})
 			return
 		}
 
 		seg.Wire = bytes.Clone(seg.Wire)
-		p.segments = append(p.segments, seg.Run)
+		p.segments = append(p.segments, seg.Segment)
 		p.size += len(seg.Wire)
 		for _, b := range seg.Keyed {
 			p.keys = append(p.keys, batchKey{truncateKey(b.Key()), b.First})

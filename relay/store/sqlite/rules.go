@@ -144,7 +144,7 @@ func fillRuleStats(conn *connection, stream int64, at map[int64]int, list []stor
 	err := bind(conn.Prep("SELECT rule, count(*) FROM letter INDEXED BY letter_of_rule WHERE stream = ? GROUP BY rule")).int(stream).
 		each(func(c *columns) bool {
 			s := statusOf(c.int())
-			s.Letters = int(c.int())
+			s.DeadLetters = int(c.int())
 			return true
 		})
 	if err != nil {

@@ -104,8 +104,8 @@ func (r segmentRow) seek(seq uint64) (e protocol.Entry, rest []byte, err error) 
 const segmentsBetween = `SELECT id, count, bytes, written_at, coalesce(writer, ''), body FROM run
 	WHERE id BETWEEN ? AND ? ORDER BY id`
 
-// Runs implements [store.Store].
-func (r *Reader) Runs(ctx context.Context, ref store.Ref, after, head uint64) (list []store.Segment, err error) {
+// Segments implements [store.Store].
+func (r *Reader) Segments(ctx context.Context, ref store.Ref, after, head uint64) (list []store.Segment, err error) {
 	err = r.read(ctx, func(conn *connection) error {
 		s, err := r.find(conn, ref)
 		if err != nil || after >= head {

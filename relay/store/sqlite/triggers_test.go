@@ -28,7 +28,7 @@ func TestDatabaseRefuses(t *testing.T) {
 	write(t, s, "calendar", "d")
 	wantPublished(t, s, "events", 1, 2, 0)
 	for _, id := range []string{"1", "2"} {
-		if _, err := s.Settle(t.Context(), store.Command{ID: id}, []byte("{}")); err != nil {
+		if _, err := s.SaveResult(t.Context(), store.Command{ID: id}, []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
 	}

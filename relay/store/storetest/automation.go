@@ -41,15 +41,15 @@ func refusedWith[E error](s *testStore, want E) refusalCheck {
 
 // automationState is the automation state of a stream and its space.
 type automationState struct {
-	Head      uint64
-	Rules     []store.Rule
-	Revision  uint64
-	Standing  store.Standing
-	Deadlines []store.Deadline
-	Runs      []store.RuleRun
-	Due       []store.RuleRun
-	Letters   []store.DeadLetter
-	Schedules []store.Schedule
+	Head        uint64
+	Rules       []store.Rule
+	Revision    uint64
+	Standing    store.Standing
+	Deadlines   []store.Deadline
+	Runs        []store.RuleRun
+	Due         []store.RuleRun
+	DeadLetters []store.DeadLetter
+	Schedules   []store.Schedule
 }
 
 func (s *testStore) automations(t testing.TB, ref store.Ref) (a automationState) {
@@ -73,7 +73,7 @@ func (s *testStore) automations(t testing.TB, ref store.Ref) (a automationState)
 	}
 	a.Due, _, err = s.DueRuns(t.Context(), store.Due{At: farFuture, Each: noLimit})
 	note(err)
-	a.Letters, err = s.Letters(t.Context(), ref, store.DeadLetterFilter{}, noLimit)
+	a.DeadLetters, err = s.DeadLetters(t.Context(), ref, store.DeadLetterFilter{}, noLimit)
 	note(err)
 	a.Schedules, err = s.Schedules(t.Context(), ref.Space)
 	note(err)
@@ -142,10 +142,10 @@ func testReact(t *testing.T, open Open) {
 		Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: moved, States: []store.ScopeState{
 			{Scope: `["auth"]`, State: []byte(`{"a":1}`), Deadline: baseTime}, {Scope: `[]`, State: []byte(`{}`)},
 		}}},
-		NewRuns: []store.RuleRun{run},
-		Letters: []store.DeadLetter{{Rule: "alarm", Seq: 3, Error: "no field", Reason: "r"}},
-		Rule:    &store.Rule{Name: "other", Version: 1, Spec: []byte(`{}`), Provenance: []byte(`{"by":"hand"}`), Actor: []byte(`{"kind":"user"}`)},
-		Facts:   []store.Fact{in, automationEvent(ref, "tick", "tick-1"), automationEvent(ref, "again", "tick-1"), automationEvent(ref, "known", "first")},
+		NewRuns:     []store.RuleRun{run},
+		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 3, Error: "no field", Reason: "r"}},
+		Rule:        &store.Rule{Name: "other", Version: 1, Spec: []byte(`{}`), Provenance: []byte(`{"by":"hand"}`), Actor: []byte(`{"kind":"user"}`)},
+		Facts:       []store.Fact{in, automationEvent(ref, "tick", "tick-1"), automationEvent(ref, "again", "tick-1"), automationEvent(ref, "known", "first")},
 	})
 	stream := s.stream(t, ref)
 	equal(t, "result", store.Reacted{
@@ -166,7 +166,7 @@ func testReact(t *testing.T, open Open) {
 		a := s.automations(t, ref)
 		moved.Cursor = 3
 		equal(t, "evaluation status", store.Standing{Cursor: 3, Head: 5, Rules: []store.RuleStanding{{
-			Rule: "alarm", Progress: moved, Scopes: 2, Letters: 1, Waiting: 1, LastSeq: 2, LastRun: a.Runs[0].CreatedAt,
+			Rule: "alarm", Progress: moved, Scopes: 2, DeadLetters: 1, Waiting: 1, LastSeq: 2, LastRun: a.Runs[0].CreatedAt,
 		}}}, a.Standing)
 		equal(t, "deadlines", []store.Deadline{{Ref: ref, Rule: "alarm", At: baseTime}}, a.Deadlines)
 		want := run
@@ -175,8 +175,8 @@ func testReact(t *testing.T, open Open) {
 		equal(t, "returned runs", done.Runs, a.Runs)
 		equal(t, "due runs", a.Runs, a.Due)
 		equal(t, "dead letters", []store.DeadLetter{{
-			Number: a.Letters[0].Number, Rule: "alarm", Seq: 3, Error: "no field", Reason: "r", At: a.Letters[0].At,
-		}}, a.Letters)
+			Number: a.DeadLetters[0].Number, Rule: "alarm", Seq: 3, Error: "no field", Reason: "r", At: a.DeadLetters[0].At,
+		}}, a.DeadLetters)
 		equal(t, "rules", []string{"alarm", "other"}, []string{a.Rules[0].Name, a.Rules[1].Name})
 	}
 	check()
@@ -190,8 +190,8 @@ func testReactStale(t *testing.T, open Open) {
 	s, ref := startWithRules(t, open, "alarm")
 	s.react(t, store.Reaction{
 		Ref: ref, Stream: &store.StreamProgress{Now: 2}, NewRuns: []store.RuleRun{newRun("alarm", "fir_1", 2), newRun("alarm", "fir_2", 3)},
-		Letters:  []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
-		Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: baseTime},
+		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
+		Schedule:    &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: baseTime},
 	})
 	_, revision, err := s.Rules(t.Context(), ref.Space)
 	if err != nil {
@@ -239,7 +239,7 @@ func testReactStale(t *testing.T, open Open) {
 		},
 		{"unknown dead letter", func(r *store.Reaction) { r.Settled = []uint64{99} }, refusedWith(s, &store.UnknownDeadLetterError{Ref: ref, Number: 99})},
 		{
-			"dead letter of unknown rule", func(r *store.Reaction) { r.Letters = []store.DeadLetter{{Rule: "none", Seq: 1}} },
+			"dead letter of unknown rule", func(r *store.Reaction) { r.DeadLetters = []store.DeadLetter{{Rule: "none", Seq: 1}} },
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
 		{"stale tick", func(r *store.Reaction) { r.Schedule = &store.ScheduleChange{Name: "daily", Tick: farFuture} }, stale("schedule", "daily")},
@@ -254,18 +254,18 @@ func testReactStale(t *testing.T, open Open) {
 			Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: store.Progress{InStep: true, Definition: "e"}, States: []store.ScopeState{
 				{Scope: "[]", State: []byte("{}")},
 			}}},
-			NewRuns:  []store.RuleRun{newRun("alarm", "fir_7", 3)},
-			Letters:  []store.DeadLetter{{Rule: "alarm", Seq: 2, Error: "e"}},
-			Rule:     &store.Rule{Name: "new", Version: 1, Spec: []byte("{}")},
-			Schedule: &store.ScheduleChange{Name: "weekly", Spec: []byte("{}"), Tick: baseTime},
-			Facts:    []store.Fact{automationEvent(ref, "event")},
+			NewRuns:     []store.RuleRun{newRun("alarm", "fir_7", 3)},
+			DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 2, Error: "e"}},
+			Rule:        &store.Rule{Name: "new", Version: 1, Spec: []byte("{}")},
+			Schedule:    &store.ScheduleChange{Name: "weekly", Spec: []byte("{}"), Tick: baseTime},
+			Facts:       []store.Fact{automationEvent(ref, "event")},
 		}
 		c.change(&r)
 		t.Run(c.name, func(t *testing.T) { c.want(t, r) })
 	}
 	// A run's dead letter cannot be deleted directly.
 	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.DeadLettered, Error: "e"}, Was: 1}}})
-	deadLetters, err := s.Letters(t.Context(), ref, store.DeadLetterFilter{}, 1)
+	deadLetters, err := s.DeadLetters(t.Context(), ref, store.DeadLetterFilter{}, 1)
 	if err != nil || deadLetters[0].RunID != "fir_1" {
 		t.Fatalf("got %+v, %v, want the dead letter of fir_1", deadLetters, err)
 	}
@@ -281,7 +281,7 @@ func testReactCommand(t *testing.T, open Open) {
 		Result: func(r store.Reacted) []byte { return fmt.Appendf(nil, `{"outcome":{"seq":%d}}`, r.First) },
 	}
 	wantRefusedUpdate(t, s, r, &store.StaleError{Ref: ref, What: "rule", Name: "alarm"})
-	if _, found, err := s.Recall(t.Context(), command); found || err != nil {
+	if _, found, err := s.SavedResult(t.Context(), command); found || err != nil {
 		t.Errorf("Recall of the refused command found a result or failed: %v", err)
 	}
 	r.Rule.Version = 1

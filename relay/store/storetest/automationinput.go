@@ -48,8 +48,8 @@ func testReactMalformed(t *testing.T, open Open) {
 		"new run is running":       {NewRuns: []store.RuleRun{{ID: "a", Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Status: store.Running}}},
 		"run without position":     {NewRuns: []store.RuleRun{{ID: "a", Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}")}}},
 		"duplicate run":            {NewRuns: []store.RuleRun{newRun("alarm", "a", 1), newRun("alarm", "a", 1)}},
-		"error too long":           {Letters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: long}}},
-		"dead letter with run ID":  {Letters: []store.DeadLetter{{Rule: "alarm", Seq: 1, RunID: "a"}}},
+		"error too long":           {DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: long}}},
+		"dead letter with run ID":  {DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, RunID: "a"}}},
 		"update and drop schedule": {Schedule: &store.ScheduleChange{Name: "a", Spec: []byte("{}"), Drop: true}},
 		"update too large":         {Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: initialProgress, States: []store.ScopeState{{Scope: "[]", State: make([]byte, store.MaxReaction)}}}}},
 	} {

@@ -26,12 +26,12 @@ func testCommands(t *testing.T, open Open) {
 		t.Helper()
 		done := s.publish(t, request(c, newEvent("b")))
 		equal(t, "repeated Publish", store.Publication{Earlier: []byte(want)}, done)
-		first, err := s.Settle(t.Context(), c, []byte(`{"rejection":{}}`))
+		first, err := s.SaveResult(t.Context(), c, []byte(`{"rejection":{}}`))
 		if err != nil {
 			t.Fatal(err)
 		}
 		equal(t, "Settle", want, string(first))
-		result, found, err := s.Recall(t.Context(), c)
+		result, found, err := s.SavedResult(t.Context(), c)
 		if err != nil || !found {
 			t.Fatalf("Recall: got %v, %v, want a result", found, err)
 		}
@@ -47,7 +47,7 @@ func testCommands(t *testing.T, open Open) {
 		{Space: c.Space, Actor: c.Actor, Stream: "order", ID: "s" + c.ID},
 		{Space: c.Space, Actor: c.Actor, Stream: c.Stream, ID: "cmd_8"},
 	} {
-		if _, found, err := s.Recall(t.Context(), other); found || err != nil {
+		if _, found, err := s.SavedResult(t.Context(), other); found || err != nil {
 			t.Errorf("Recall(%+v) found a result or failed: %v", other, err)
 		}
 		if done := s.publish(t, request(other, newEvent("c"))); done.First == 0 {
@@ -57,19 +57,19 @@ func testCommands(t *testing.T, open Open) {
 
 	rejected := store.Command{Space: "default", Actor: "user:local", Stream: "nowhere", ID: "cmd_7"}
 	rejection := `{"rejection":{"type":"forbidden"}}`
-	first, err := s.Settle(t.Context(), rejected, []byte(rejection))
+	first, err := s.SaveResult(t.Context(), rejected, []byte(rejection))
 	if err != nil || string(first) != rejection {
 		t.Fatalf("Settle = %s, %v, want the rejection", first, err)
 	}
 	s.wantNoStream(t, named("nowhere"))
 	wantSaved(rejected, rejection)
 	for _, result := range []string{"", strings.Repeat("x", store.MaxResult+1)} {
-		if _, err := s.Settle(t.Context(), store.Command{ID: "long"}, []byte(result)); err == nil {
+		if _, err := s.SaveResult(t.Context(), store.Command{ID: "long"}, []byte(result)); err == nil {
 			t.Errorf("a result of %d bytes was accepted", len(result))
 		}
 	}
 
-	// The store does not save refusals; the caller decides whether to Settle them.
+	// The store does not save refusals; the caller decides whether to save them.
 	later := c
 	later.ID = "later"
 	p := request(later, newEvent("d", "first"))
@@ -105,7 +105,7 @@ func testRacingCommands(t *testing.T, open Open) {
 			p.Command = &c
 			var result []byte
 			if worker%4 == 3 {
-				first, err := s.Settle(t.Context(), c, []byte(`{"rejection":{}}`))
+				first, err := s.SaveResult(t.Context(), c, []byte(`{"rejection":{}}`))
 				if err != nil {
 					t.Error(err)
 					return

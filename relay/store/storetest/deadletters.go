@@ -13,11 +13,11 @@ func testDeadLetters(t *testing.T, open Open) {
 	s, ref := startWithRules(t, open, "a", "b")
 	s.react(t, store.Reaction{
 		Ref: ref, NewRuns: []store.RuleRun{newRun("a", "fir_1", 2)},
-		Letters: []store.DeadLetter{{Rule: "a", Seq: 1, Error: "first"}, {Rule: "b", Seq: 2, Error: "second"}},
+		DeadLetters: []store.DeadLetter{{Rule: "a", Seq: 1, Error: "first"}, {Rule: "b", Seq: 2, Error: "second"}},
 	})
 	list := func(f store.DeadLetterFilter, limit int) (list []store.DeadLetter) {
 		t.Helper()
-		list, err := s.Letters(t.Context(), ref, f, limit)
+		list, err := s.DeadLetters(t.Context(), ref, f, limit)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -55,7 +55,7 @@ func testDeadLetters(t *testing.T, open Open) {
 		t.Errorf("got number %d, want more than %d", n, all[0].Number)
 	}
 	evaluation, err := s.Standing(t.Context(), ref)
-	if err != nil || evaluation.Rules[0].Letters != 2 || evaluation.Rules[1].Letters != 0 {
+	if err != nil || evaluation.Rules[0].DeadLetters != 2 || evaluation.Rules[1].DeadLetters != 0 {
 		t.Errorf("got %+v, %v, want 2 and 0 dead letters", evaluation.Rules, err)
 	}
 }

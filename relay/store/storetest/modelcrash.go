@@ -101,7 +101,7 @@ func (d *driver) recoverCommand(rt *rapid.T, p store.Publish) {
 	if p.Command == nil || d.model.commands[*p.Command] != nil {
 		return
 	}
-	result, found, err := d.Recall(d.ctx, *p.Command)
+	result, found, err := d.SavedResult(d.ctx, *p.Command)
 	want, refusal := d.model.publish(p)
 	switch {
 	case err != nil:

@@ -311,14 +311,14 @@ func (d *driver) segments(rt *rapid.T) {
 	ref := d.ref(rt)
 	s := d.model.streams[ref]
 	if s == nil {
-		_, err := d.Runs(d.ctx, ref, 0, 1)
+		_, err := d.Segments(d.ctx, ref, 0, 1)
 		matchError(rt, &store.NotFoundError{Ref: ref}, err)
 		return
 	}
 	verifier := store.NewChainVerifier(ref, s.kind, s.id)
 	var got []protocol.Entry
 	for verifier.Seq() < s.head() {
-		segments, err := d.Runs(d.ctx, ref, verifier.Seq(), s.head())
+		segments, err := d.Segments(d.ctx, ref, verifier.Seq(), s.head())
 		if err != nil {
 			rt.Fatal(err)
 		}

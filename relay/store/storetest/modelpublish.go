@@ -137,7 +137,7 @@ func (d *driver) find(rt *rapid.T) {
 	}
 }
 
-// commandResults compares Settle and Recall with the model.
+// commandResults compares SaveResult and SavedResult with the model.
 func (d *driver) commandResults(rt *rapid.T) {
 	ref := d.ref(rt)
 	c := store.Command{
@@ -149,12 +149,12 @@ func (d *driver) commandResults(rt *rapid.T) {
 			want = []byte(`{"rejection":{}}`)
 			d.model.commands[c] = want
 		}
-		first, err := d.Settle(d.ctx, c, []byte(`{"rejection":{}}`))
+		first, err := d.SaveResult(d.ctx, c, []byte(`{"rejection":{}}`))
 		if err != nil || !bytes.Equal(first, want) {
 			rt.Fatalf("Settle(%+v) = %s, %v, want %s", c, first, err, want)
 		}
 	}
-	result, found, err := d.Recall(d.ctx, c)
+	result, found, err := d.SavedResult(d.ctx, c)
 	if err != nil || found != (want != nil) || !bytes.Equal(result, want) {
 		rt.Fatalf("Recall(%+v) = %s, %v, want %s", c, result, err, want)
 	}

@@ -140,7 +140,7 @@ func testRunModel(t *testing.T, open Open) {
 				if diff := diffValues([]store.RuleRun(m), list); diff != "" {
 					rt.Fatalf("runs (-want +got):\n%s", diff)
 				}
-				deadLetters, err := s.Letters(t.Context(), ref, store.DeadLetterFilter{}, noLimit)
+				deadLetters, err := s.DeadLetters(t.Context(), ref, store.DeadLetterFilter{}, noLimit)
 				matchError(rt, nil, err)
 				if len(deadLetters) != dead {
 					rt.Fatalf("want %d dead letters, got %d", dead, len(deadLetters))

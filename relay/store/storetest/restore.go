@@ -54,14 +54,14 @@ func (s *testStore) verifiedSegments(t *testing.T, stream store.Stream, after ui
 	return func(yield func(store.VerifiedSegment, error) bool) {
 		verifier := store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
 		for verifier.Seq() < stream.Head {
-			segments, err := s.Runs(t.Context(), stream.Ref, verifier.Seq(), stream.Head)
+			segments, err := s.Segments(t.Context(), stream.Ref, verifier.Seq(), stream.Head)
 			if err != nil {
 				yield(store.VerifiedSegment{}, err)
 				return
 			}
 			for _, r := range segments {
 				job, err := verifier.Take([]store.Segment{r})
-				if r.First > after && !yield(store.VerifiedSegment{Run: r, Keyed: job.Keyed}, errors.Join(err, job.Check())) {
+				if r.First > after && !yield(store.VerifiedSegment{Segment: r, Keyed: job.Keyed}, errors.Join(err, job.Check())) {
 					return
 				}
 			}
@@ -77,7 +77,7 @@ func (s *testStore) verifiedSegments(t *testing.T, stream store.Stream, after ui
 func testRestore(t *testing.T, open Open) {
 	from, want := startSource(t, open)
 	to := start(t, open)
-	if err := to.Restore(t.Context(), store.Restore{Stream: want, Runs: from.verifiedSegments(t, want, 0, nil)}); err != nil {
+	if err := to.Restore(t.Context(), store.Restore{Stream: want, Segments: from.verifiedSegments(t, want, 0, nil)}); err != nil {
 		t.Fatal(err)
 	}
 	check := func() {
@@ -116,13 +116,13 @@ func testRestoreExtends(t *testing.T, open Open) {
 	needtest.Long(t, "slow")
 	from, early := startSource(t, open)
 	to := start(t, open)
-	if err := to.Restore(t.Context(), store.Restore{Stream: early, Runs: from.verifiedSegments(t, early, 0, nil)}); err != nil {
+	if err := to.Restore(t.Context(), store.Restore{Stream: early, Segments: from.verifiedSegments(t, early, 0, nil)}); err != nil {
 		t.Fatal(err)
 	}
 	from.write(t, early.Ref, batch(10, "late"))
 	want := from.stream(t, early.Ref)
 	after := &protocol.Cursor{Stream: early.Identity, Seq: early.Head, Link: early.Link}
-	late := store.Restore{Stream: want, After: after, Runs: from.verifiedSegments(t, want, early.Head, nil)}
+	late := store.Restore{Stream: want, After: after, Segments: from.verifiedSegments(t, want, early.Head, nil)}
 	if err := to.Restore(t.Context(), late); err != nil {
 		t.Fatal(err)
 	}
@@ -136,7 +136,7 @@ func testRestoreRefused(t *testing.T, open Open) {
 	needtest.Long(t, "slow")
 	from, want := startSource(t, open)
 	to := start(t, open)
-	restore := store.Restore{Stream: want, Runs: from.verifiedSegments(t, want, 0, nil)}
+	restore := store.Restore{Stream: want, Segments: from.verifiedSegments(t, want, 0, nil)}
 	restore.After = &protocol.Cursor{Stream: want.Identity, Seq: 2}
 	wantError(t, to.Restore(t.Context(), restore), &store.NotFoundError{Ref: want.Ref})
 	to.wantNoStream(t, want.Ref)
@@ -164,14 +164,14 @@ func testRestoreInterrupted(t *testing.T, open Open) {
 	from, want := startSource(t, open)
 	to := start(t, open)
 	cause := errors.New("archive read failed")
-	err := to.Restore(t.Context(), store.Restore{Stream: want, Runs: from.verifiedSegments(t, want, 0, cause)})
+	err := to.Restore(t.Context(), store.Restore{Stream: want, Segments: from.verifiedSegments(t, want, 0, cause)})
 	if !errors.Is(err, cause) {
 		t.Errorf("got %v, want the iterator's error", err)
 	}
 	to.wantNoStream(t, want.Ref)
 	short := want
 	short.Head++
-	if err := to.Restore(t.Context(), store.Restore{Stream: short, Runs: from.verifiedSegments(t, want, 0, nil)}); err == nil {
+	if err := to.Restore(t.Context(), store.Restore{Stream: short, Segments: from.verifiedSegments(t, want, 0, nil)}); err == nil {
 		t.Error("segments that end before the head were accepted")
 	}
 	to.wantNoStream(t, want.Ref)
@@ -195,7 +195,7 @@ func testRestoreEvents(t *testing.T, open Open) {
 		from.publish(t, publishTo(ref, newEvent(strings.Repeat("x", 50_000), ids[i])))
 	}
 	late := from.stream(t, ref)
-	if err := to.Restore(t.Context(), store.Restore{Stream: early, Runs: from.verifiedSegments(t, early, 0, nil)}); err != nil {
+	if err := to.Restore(t.Context(), store.Restore{Stream: early, Segments: from.verifiedSegments(t, early, 0, nil)}); err != nil {
 		t.Fatal(err)
 	}
 	wantDuplicate := func(id string, seq uint64) {
@@ -207,7 +207,7 @@ func testRestoreEvents(t *testing.T, open Open) {
 		wantDuplicate(e.ID, e.Seq)
 	}
 	after := &protocol.Cursor{Stream: early.Identity, Seq: early.Head, Link: early.Link}
-	if err := to.Restore(t.Context(), store.Restore{Stream: late, After: after, Runs: from.verifiedSegments(t, late, early.Head, nil)}); err != nil {
+	if err := to.Restore(t.Context(), store.Restore{Stream: late, After: after, Segments: from.verifiedSegments(t, late, early.Head, nil)}); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
@@ -225,6 +225,6 @@ func testRestoreEvents(t *testing.T, open Open) {
 	}
 	to.envelopes(t, ref)
 	to.wantNoStream(t, named("other"))
-	err := to.Restore(t.Context(), store.Restore{Stream: early, Runs: from.verifiedSegments(t, early, 0, nil)})
+	err := to.Restore(t.Context(), store.Restore{Stream: early, Segments: from.verifiedSegments(t, early, 0, nil)})
 	wantError(t, err, &store.OutOfPlaceError{Ref: ref, First: 1, Head: late.Head + 1})
 }

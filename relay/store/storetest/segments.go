@@ -31,7 +31,7 @@ func testSegments(t *testing.T, open Open) {
 	verifier := store.NewChainVerifier(ref, stream.Kind, stream.Identity)
 	var got []protocol.Entry
 	for verifier.Seq() < stream.Head {
-		segments, err := s.Runs(t.Context(), ref, verifier.Seq(), stream.Head)
+		segments, err := s.Segments(t.Context(), ref, verifier.Seq(), stream.Head)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -62,9 +62,9 @@ func testSegments(t *testing.T, open Open) {
 		t.Error(err)
 	}
 	equal(t, "entries", append(want[:11:11], want[40_000:]...), got)
-	if segments, err := s.Runs(t.Context(), ref, stream.Head, stream.Head); err != nil || len(segments) != 0 {
+	if segments, err := s.Segments(t.Context(), ref, stream.Head, stream.Head); err != nil || len(segments) != 0 {
 		t.Errorf("after the head: got %v, %v, want none", segments, err)
 	}
-	_, err = s.Runs(t.Context(), named("none"), 0, 1)
+	_, err = s.Segments(t.Context(), named("none"), 0, 1)
 	wantError(t, err, &store.NotFoundError{Ref: named("none")})
 }

@@ -34,9 +34,9 @@ type historyStore interface {
 	EachState(ctx context.Context, ref store.Ref, rule string, visit func(store.ScopeState) bool) error
 }
 
-// Analyst explains and dry-runs rules by evaluating them against the log without writing
+// Inspector explains and dry-runs rules by evaluating them against the log without writing
 // anything. It implements [reflex.RuleInspector].
-type Analyst struct {
+type Inspector struct {
 	historyReader
 	now       func() time.Time
 	maxDepth  int
@@ -47,20 +47,20 @@ type Analyst struct {
 	ownerSlot, sharedSlot chan struct{}
 }
 
-// NewAnalyst returns an analyst that evaluates rules like an engine with the same
+// NewInspector returns an inspector that evaluates rules like an engine with the same
 // options. Hub and Logger are not used.
-func NewAnalyst(o Options) *Analyst {
+func NewInspector(o Options) *Inspector {
 	if o.MaxDepth == 0 {
 		o.MaxDepth = reflex.MaxDepth
 	}
-	return &Analyst{
+	return &Inspector{
 		historyReader: historyReader{o.Store}, now: o.Now, maxDepth: o.MaxDepth, fillAlert: o.PreviewAlert,
 		ownerSlot: make(chan struct{}, 1), sharedSlot: make(chan struct{}, 1),
 	}
 }
 
 // acquire waits for the caller's slot.
-func (a *Analyst) acquire(ctx context.Context, c reflex.Caller) (release func(), err error) {
+func (a *Inspector) acquire(ctx context.Context, c reflex.Caller) (release func(), err error) {
 	slot := a.sharedSlot
 	if c.Owner {
 		slot = a.ownerSlot
