@@ -70,7 +70,7 @@ func newRefusalJSON(r console.Refusal, keys []console.Key, relay string) refusal
 	e := console.Explain(r)
 	return refusalJSON{
 		Code: r.Code, Status: r.Status, Message: r.Message,
-		Routine: e.Routine, Title: e.Title, Cause: e.What, Advice: e.Todo,
+		Routine: e.Routine, Title: e.Title, Cause: e.What, Advice: e.Advice,
 		Address: r.Client, Device: refusal.Name(r.Key, keys), Key: r.Key, Hook: r.Hook,
 		Method: r.Method, Path: r.Path, Space: r.Space, Stream: r.Stream,
 		First: r.First, Last: r.Last, Times: r.Times,

@@ -146,7 +146,7 @@ func (a *automation) retryChannels() {
 func (r *Relay) ActionTester() console.ActionTester { return r.console }
 
 // Inbox returns the owner's interface to the alerts from rules.
-func (r *Relay) Inbox() console.Inbox { return r.automation.inbox }
+func (r *Relay) Inbox() console.BasicInbox { return r.automation.inbox }
 
 // problems returns the current problems. The program's console can add some.
 func (r *Relay) problems() problem.List {

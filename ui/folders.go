@@ -39,7 +39,7 @@ func (m *modeSwitcher) watchFolders(ctx context.Context) {
 }
 
 // phoneProblems reads the problems of this computer's phones, which signal no change.
-func phoneProblems(source console.Folders) problem.List {
+func phoneProblems(source console.BasicFolders) problem.List {
 	phones, ok := source.(admin.Phones)
 	if !ok {
 		return nil
@@ -53,7 +53,7 @@ func phoneProblems(source console.Folders) problem.List {
 }
 
 // onFolders updates the tray, and sends one notification for each mass change.
-func (di *desktopIntegration) onFolders(source console.Folders) {
+func (di *desktopIntegration) onFolders(source console.BasicFolders) {
 	if di.tray != nil {
 		di.tray.UpdateFolders(trayFolders(source))
 	}
@@ -70,7 +70,7 @@ func (di *desktopIntegration) onFolders(source console.Folders) {
 }
 
 // trayFolders describes the folders for the tray. It does not block.
-func trayFolders(source console.Folders) platform.TrayFolders {
+func trayFolders(source console.BasicFolders) platform.TrayFolders {
 	state := platform.TrayFolders{Summary: folders.Summary(source)}
 	if manager, ok := source.(admin.Folders); ok {
 		list := manager.List()

@@ -105,7 +105,7 @@ func (m *modeSwitcher) disconnect() {
 }
 
 // adaptLink completes a link that another program passed to [Run].
-func adaptLink(l console.Link) admin.Link {
+func adaptLink(l console.BasicLink) admin.Link {
 	if full, ok := l.(admin.Link); ok {
 		return full
 	}
@@ -113,7 +113,7 @@ func adaptLink(l console.Link) admin.Link {
 }
 
 // basicLink has only the released operations.
-type basicLink struct{ console.Link }
+type basicLink struct{ console.BasicLink }
 
 func (basicLink) DeviceStatus() admin.DeviceStatus { return admin.DeviceStatus{} }
 func (basicLink) Remote() console.Console          { return nil }

@@ -86,7 +86,7 @@ func (m *modeSwitcher) suspend() {
 }
 
 // loadSettings returns the settings of c, or only the desktop settings if c is nil.
-func loadSettings(ctx context.Context, c console.Console, l console.Link) (console.Values, error) {
+func loadSettings(ctx context.Context, c console.Console, l console.BasicLink) (console.Values, error) {
 	if c != nil {
 		return c.Settings(ctx)
 	}

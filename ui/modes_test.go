@@ -36,11 +36,11 @@ func (l *fakeLink) DeviceStatus() admin.DeviceStatus { return l.report }
 
 // newModes returns a switcher without background updates, because Fyne's test driver has no
 // UI thread, and a function that reloads its window.
-func newModes(h *screentest.Harness, l console.Link) (m *modeSwitcher, reload func()) {
+func newModes(h *screentest.Harness, l console.BasicLink) (m *modeSwitcher, reload func()) {
 	return newModesWithFolders(h, l, &screentest.FakeFolders{})
 }
 
-func newModesWithFolders(h *screentest.Harness, l console.Link, folders console.Folders) (m *modeSwitcher, reload func()) {
+func newModesWithFolders(h *screentest.Harness, l console.BasicLink, folders console.BasicFolders) (m *modeSwitcher, reload func()) {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)

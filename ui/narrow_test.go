@@ -61,7 +61,7 @@ func newBusyHarness(t *testing.T) *screentest.Harness {
 
 	folders := screentest.NewFakeHistory(console.Folder{Dir: "/" + longName, State: console.FolderUpToDate, Conflicts: []string{longName + ".md"}})
 	edits := admin.Edits{Dir: longName, Deleted: 1, Files: []admin.Edit{{Path: longName + "/a.jpg", Action: admin.Deleted, Size: 3e6, Version: 4}}}
-	folders.Timeline = []admin.Change{{Number: 1, Time: h.Now, Computer: longDevice, Edits: edits}}
+	folders.Timeline = []admin.FolderChange{{Number: 1, Time: h.Now, Computer: longDevice, Edits: edits}}
 	folders.OnRelay = []admin.RelayFolder{{Name: longName, Stream: longName, Size: 3e9}}
 	h.Env.Folders = folders
 

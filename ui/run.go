@@ -48,13 +48,13 @@ type Options struct {
 	Hidden bool
 
 	// Link lets the user connect to another computer's relay. It may be nil.
-	Link console.Link
+	Link console.BasicLink
 
 	// Restorer lets the user restore backups. It may be nil, and requires Link.
 	Restorer console.Restorer
 
 	// Folders lets the user sync folders. It may be nil.
-	Folders console.Folders
+	Folders console.BasicFolders
 }
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from

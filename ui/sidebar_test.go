@@ -54,7 +54,7 @@ func TestRefusalBadge(t *testing.T) {
 	s.Reload()
 	v := s.window.refusals
 	e := console.Explain(v.All[0])
-	uitest.WantText(t, v.Content(), e.Title, e.Todo, "bad_request", "status 400", "just now · shelf (127.0.0.1) · "+console.Doing(v.All[0])+" · POST /v1/streams/", "new")
+	uitest.WantText(t, v.Content(), e.Title, e.Advice, "bad_request", "status 400", "just now · shelf (127.0.0.1) · "+console.Doing(v.All[0])+" · POST /v1/streams/", "new")
 	badge := s.window.sidebar.items[refusalsTitle].badge
 	if badge.Hidden || uitest.VisibleText(badge.Panel) != "1" {
 		t.Errorf("badge = %q, want 1", uitest.VisibleText(badge.Panel))

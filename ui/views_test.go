@@ -18,7 +18,7 @@ import (
 )
 
 // startIn is like newModes for a window that keeps its state in dir.
-func startIn(h *screentest.Harness, dir string, l console.Link) *modeSwitcher {
+func startIn(h *screentest.Harness, dir string, l console.BasicLink) *modeSwitcher {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)

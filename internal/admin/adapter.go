@@ -35,7 +35,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		ActionTester:   part[console.ActionTester](c, client, &m.ActionTester),
 		Devices:        part[console.Devices](c, client, &m.Devices),
 		Hooks:          part[console.Hooks](c, client, &m.Hooks),
-		Inbox:          part[console.Inbox](c, client, new(bool)),
+		BasicInbox:     part[console.BasicInbox](c, client, new(bool)),
 		Publisher:      part[console.Publisher](c, client, &m.Publisher),
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
 		Scanner:        part[Scanner](c, client, new(bool)),
@@ -72,7 +72,7 @@ type adapter struct {
 	console.ActionTester
 	console.Devices
 	console.Hooks
-	console.Inbox
+	console.BasicInbox
 	console.Publisher
 	console.Sharing
 	Scanner

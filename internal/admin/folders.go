@@ -9,10 +9,10 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Folders extends the released [console.Folders]. The window offers these operations only
+// Folders extends the released [console.BasicFolders]. The window offers these operations only
 // if its folders implement them.
 type Folders interface {
-	console.Folders
+	console.BasicFolders
 
 	// PlanCleanup decides what a clean-up removes, and changes nothing. The plan runs it.
 	PlanCleanup(ctx context.Context, dir string, p CleanupPolicy) (CleanupPlan, error)
@@ -64,7 +64,7 @@ type Folders interface {
 	CommandDirs() map[string]string
 
 	// Changes returns the changes as of the last sync, oldest first.
-	Changes(dir string) ([]Change, error)
+	Changes(dir string) ([]FolderChange, error)
 
 	// PlanRewind calculates what Rewind would do, and changes nothing.
 	PlanRewind(ctx context.Context, dir string, w Rewind) (RewindPlan, error)

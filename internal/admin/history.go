@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Change is what one computer did to a synced folder at one time. Names are untrusted text.
-type Change struct {
+// FolderChange is what one computer did to a synced folder at one time. Names are untrusted text.
+type FolderChange struct {
 	Number   int       `json:"change"` // from 1, the same on every computer
 	Time     time.Time `json:"time"`   // by the computer's clock
 	Computer string    `json:"computer"`
@@ -28,7 +28,7 @@ type Edits struct {
 // Summary returns a text such as "5 added, 1 deleted". number formats each count.
 func (e Edits) Summary(number func(int) string) string {
 	var parts []string
-	actions := []Action{Added, Changed, Deleted, Renamed}
+	actions := []EditAction{Added, Changed, Deleted, Renamed}
 	for i, n := range []int{e.Added, e.Changed, e.Deleted, e.Renamed} {
 		if n > 0 {
 			parts = append(parts, number(n)+" "+string(actions[i]))
@@ -39,25 +39,25 @@ func (e Edits) Summary(number func(int) string) string {
 
 // Edit is what happens to one file.
 type Edit struct {
-	Path   string `json:"path"`
-	Action Action `json:"action"`
-	From   string `json:"from,omitempty"` // the former path of a renamed file
-	Size   int64  `json:"size"`           // of a deleted file too
+	Path   string     `json:"path"`
+	Action EditAction `json:"action"`
+	From   string     `json:"from,omitempty"` // the former path of a renamed file
+	Size   int64      `json:"size"`           // of a deleted file too
 
-	// Version is set in a [Change]. It is the number, in the history of Path, of the version
+	// Version is set in a [FolderChange]. It is the number, in the history of Path, of the version
 	// that was replaced or deleted, or else of the new one.
 	Version int `json:"version,omitempty"`
 }
 
-// Action is the kind of an [Edit].
-type Action string
+// EditAction is the kind of an [Edit].
+type EditAction string
 
 // The actions.
 const (
-	Added   Action = "added"
-	Changed Action = "changed"
-	Deleted Action = "deleted"
-	Renamed Action = "renamed"
+	Added   EditAction = "added"
+	Changed EditAction = "changed"
+	Deleted EditAction = "deleted"
+	Renamed EditAction = "renamed"
 )
 
 // MassChange is a series of changes by one computer that deleted or overwrote many files.

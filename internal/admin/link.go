@@ -6,9 +6,9 @@ import (
 	"hearth/relay/console"
 )
 
-// Link extends the released [console.Link].
+// Link extends the released [console.BasicLink].
 type Link interface {
-	console.Link
+	console.BasicLink
 
 	// DeviceStatus returns what the relay last told this computer. It does not block.
 	DeviceStatus() DeviceStatus

@@ -95,7 +95,7 @@ type Administrators interface {
 
 // Inbox is the operations on the alerts of a running or stopped relay.
 type Inbox interface {
-	console.Inbox
+	console.BasicInbox
 
 	// CatchUpAlerts reads a limited part of the events that the inbox has not seen, and
 	// reports whether none remain. Until then, Alerts can lack the newest alerts.

@@ -8,9 +8,9 @@ import (
 // MaxAlerts is the maximum number of alerts that [Inbox.Alerts] returns.
 const MaxAlerts = 100
 
-// Inbox keeps the notifications from rules until the owner dismisses them, also across
+// BasicInbox keeps the notifications from rules until the owner dismisses them, also across
 // restarts. [Relay.Changes] also signals changes to them.
-type Inbox interface {
+type BasicInbox interface {
 	// Alerts lists the newest alerts that are not dismissed, newest first. Beyond
 	// MaxAlerts, the rules with the most alerts lose their oldest. An alert about an absence
 	// is dismissed when the awaited event arrives.

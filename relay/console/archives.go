@@ -32,14 +32,14 @@ type Imported struct {
 // ImportError reports why an archive was rejected.
 type ImportError struct {
 	Reason string
-	Todo   string // suggested fix; may be empty
+	Advice string // suggested fix; may be empty
 	Err    error  // underlying error; may be nil
 }
 
 func (e *ImportError) Error() string { return e.Reason }
 
 // Hint returns the suggested fix.
-func (e *ImportError) Hint() string { return e.Todo }
+func (e *ImportError) Hint() string { return e.Advice }
 
 func (e *ImportError) Unwrap() error { return e.Err }
 

@@ -85,7 +85,7 @@ type Rule struct {
 	On          bool
 	Action      string // action name
 	Text        string // indented JSON; omitted from lists
-	Told        string // one-sentence summary
+	Summary     string // one-sentence summary
 	ChangedAt   time.Time
 	Streams     []RuleInStream
 }
@@ -273,7 +273,7 @@ type Schedule struct {
 	Space   string
 	Name    string
 	Text    string // indented JSON
-	Told    string // one-sentence summary
+	Summary string // one-sentence summary
 	Streams []string
 	Next    time.Time // zero if there are no more ticks
 	Last    time.Time // zero before the first tick

@@ -24,7 +24,7 @@ func TestEveryVerdictIsExplained(t *testing.T) {
 		{console.Verdict{Answer: "from_tomorrow"}, []string{"from_tomorrow"}},
 	} {
 		e := console.ExplainVerdict(test.verdict, s)
-		got := strings.Join([]string{e.Title, e.What, e.Todo}, " ")
+		got := strings.Join([]string{e.Title, e.What, e.Advice}, " ")
 		for _, want := range test.want {
 			if !strings.Contains(got, want) {
 				t.Errorf("ExplainVerdict(%+v) = %q, want it to contain %q", test.verdict, got, want)
@@ -33,7 +33,7 @@ func TestEveryVerdictIsExplained(t *testing.T) {
 		if test.verdict.Answer != "from_tomorrow" && e.Title == unknown.Title {
 			t.Errorf("%+v is explained as unknown", test.verdict)
 		}
-		for _, sentence := range []string{e.Title, e.What, e.Todo} {
+		for _, sentence := range []string{e.Title, e.What, e.Advice} {
 			if !strings.HasSuffix(sentence, ".") {
 				t.Errorf("%q is not a sentence", sentence)
 			}

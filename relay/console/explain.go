@@ -16,9 +16,9 @@ import (
 
 // Explanation describes a refusal or cursor check for the user, in complete sentences.
 type Explanation struct {
-	Title string // what happened
-	What  string // the cause
-	Todo  string // what to do, if anything
+	Title  string // what happened
+	What   string // the cause
+	Advice string // what to do, if anything
 
 	Routine bool // the refusal is part of normal operation and needs no person
 }
@@ -41,7 +41,7 @@ var templates = slices.Concat(pathTemplates, requestTemplates, connectionTemplat
 // quotes the refusal's message.
 func Explain(r Refusal) Explanation {
 	if cause, ok := folderCauses[r.Code]; ok && r.Folder {
-		return Explanation{Title: "Routine sync of the folder “" + foldername.Readable(r.Stream) + "”.", What: cause, Todo: hintNone, Routine: true}
+		return Explanation{Title: "Routine sync of the folder “" + foldername.Readable(r.Stream) + "”.", What: cause, Advice: hintNone, Routine: true}
 	}
 
 	e := explainCode(r)
@@ -54,10 +54,10 @@ func Explain(r Refusal) Explanation {
 		e.Title = "The hook “" + r.Hook + "” refused a request."
 		e.Routine = false // a sender may not retry
 		if isDropout(r) {
-			e.Todo = "Check the sender's network. Unless the sender has tried again, its event is missing."
+			e.Advice = "Check the sender's network. Unless the sender has tried again, its event is missing."
 		} else if hint, ok := hookHints[r.Code]; ok {
 			e.What = expand("Nothing was published.{reason}", r)
-			e.Todo = hint
+			e.Advice = hint
 		}
 	}
 	return e
@@ -82,13 +82,13 @@ func explainCode(r Refusal) Explanation {
 		codeMatches := e.code == "" || e.code == r.Code
 		if codeMatches && (e.when == nil || e.when(r)) {
 			hint := strings.ReplaceAll(e.hint, "{release}", cause.ReleaseCommand(r.Space, cmp.Or(r.Stream, "STREAM")))
-			return Explanation{Title: expand(e.title, r), What: expand(e.cause, r), Todo: hint, Routine: e.routine}
+			return Explanation{Title: expand(e.title, r), What: expand(e.cause, r), Advice: hint, Routine: e.routine}
 		}
 	}
 	return Explanation{
-		Title: "A request was refused.",
-		What:  expand("This version of Hearth does not recognize the code {code}.{reason}", r),
-		Todo:  hintUnknown,
+		Title:  "A request was refused.",
+		What:   expand("This version of Hearth does not recognize the code {code}.{reason}", r),
+		Advice: hintUnknown,
 	}
 }
 

@@ -38,7 +38,7 @@ func TestEveryCodeIsExplained(t *testing.T) {
 						t.Errorf("the title %q, which Overview shows, says %q", e.Title, word)
 					}
 				}
-				for _, sentence := range []string{e.Title, e.What, e.Todo} {
+				for _, sentence := range []string{e.Title, e.What, e.Advice} {
 					if !strings.HasSuffix(sentence, ".") || strings.Contains(sentence, "{") {
 						t.Errorf("%q is not a sentence", sentence)
 					}
@@ -81,7 +81,7 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 		{console.Refusal{}, []string{"(none)"}},
 	} {
 		e := console.Explain(test.refusal)
-		got := strings.Join([]string{e.Title, e.What, e.Todo}, " ")
+		got := strings.Join([]string{e.Title, e.What, e.Advice}, " ")
 		for _, want := range test.want {
 			if !strings.Contains(got, want) {
 				t.Errorf("Explain(%+v) = %q, want it to contain %q", test.refusal, got, want)

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Folders manages the folders that this computer syncs through its relay or link. A folder
+// BasicFolders manages the folders that this computer syncs through its relay or link. A folder
 // is identified by its [Folder.Dir]. Errors are user-facing.
-type Folders interface {
+type BasicFolders interface {
 	// List returns the folders in the order in which they were added. It does not block.
 	List() []Folder
 

@@ -2,9 +2,9 @@ package console
 
 import "context"
 
-// Link switches the program between running its own relay and serving another computer's
+// BasicLink switches the program between running its own relay and serving another computer's
 // relay on localhost. Errors are user-facing.
-type Link interface {
+type BasicLink interface {
 	// Console returns the local relay, or nil while the program is linked. The result
 	// changes only during Connect and Disconnect, even if they fail.
 	Console() Console
@@ -49,7 +49,7 @@ type LinkState struct {
 // LinkStatus is the status in a [LinkState].
 type LinkStatus string
 
-// Link statuses.
+// BasicLink statuses.
 const (
 	LinkOff         LinkStatus = "" // the program runs its own relay
 	LinkConnecting  LinkStatus = "connecting"

@@ -75,12 +75,12 @@ const (
 	KeyNotNeeded KeyNeed = "not needed"
 )
 
-// Check is one result of a self-test or probe. Detail and Todo are complete sentences.
+// Check is one result of a self-test or probe. Detail and Advice are complete sentences.
 type Check struct {
 	Title   string
 	Outcome Outcome
 	Detail  string // the finding
-	Todo    string // suggested fix, if any
+	Advice  string // suggested fix, if any
 	Command string // shell command for the fix, if any
 }
 

@@ -76,8 +76,8 @@ type Values struct {
 	// forwarded port. They are HOST or HOST:PORT, separated by commas.
 	ExtraAddresses Value[string]
 
-	// Untold lists the kinds of system events that are not published to _relay.
-	Untold Value[[]SystemEventKind]
+	// MutedEvents lists the kinds of system events that are not published to _relay.
+	MutedEvents Value[[]SystemEventKind]
 
 	RunValues
 	BackupValues
@@ -105,9 +105,9 @@ type Change struct {
 
 	RequireKeys *bool
 
-	Interfaces *[]string
-	Advertise  *[]string
-	Untold     *[]SystemEventKind
+	Interfaces  *[]string
+	Advertise   *[]string
+	MutedEvents *[]SystemEventKind
 
 	ExtraAddresses *string
 

@@ -108,7 +108,7 @@ func archiveError(err error) error {
 	refused, ok := errors.AsType[*console.ImportError](err)
 	switch {
 	case ok:
-		return &Refusal{Status: http.StatusConflict, Code: "import_refused", Message: refused.Reason, Todo: refused.Todo}
+		return &Refusal{Status: http.StatusConflict, Code: "import_refused", Message: refused.Reason, Advice: refused.Advice}
 	case errors.Is(err, console.ErrImporting):
 		return busy(err.Error())
 	case errors.Is(err, console.ErrNotFound):

@@ -66,7 +66,7 @@ func TestExportFails(t *testing.T) {
 // The client receives the reason and the hint even if the import fails early in a large
 // upload.
 func TestImportRefused(t *testing.T) {
-	cause := error(&console.ImportError{Reason: "Not an archive.", Todo: "Choose another file."})
+	cause := error(&console.ImportError{Reason: "Not an archive.", Advice: "Choose another file."})
 	c := serveFake(t, fakeArchives{imported: func(from io.Reader) ([]console.Imported, error) {
 		_, err := io.ReadFull(from, make([]byte, 10))
 		return nil, errors.Join(err, cause)

@@ -40,7 +40,7 @@ func At(url, token string) Find {
 
 // Client implements the console of a relay in another process: [console.Console],
 // [console.ActionSettings], [console.ActionTester], [console.Archives],
-// [console.Automations], [console.Devices], [console.Hooks], [console.Inbox],
+// [console.Automations], [console.Devices], [console.Hooks], [console.BasicInbox],
 // [console.Publisher] and [console.Sharing]. Errors include *Refusal, *UnreachableError,
 // console.ErrNotFound and those of Find.
 type Client struct {
@@ -58,7 +58,7 @@ type operations interface {
 	console.ActionTester
 	console.Devices
 	console.Hooks
-	console.Inbox
+	console.BasicInbox
 	console.Publisher
 	console.Sharing
 }

@@ -73,7 +73,7 @@ func TestGoldenResponses(t *testing.T) {
 		"empty_elements": {sampler: sampler{empty: true, depth: 1}},
 		"empty_nested":   {sampler: sampler{empty: true, depth: 2}},
 		"not_found":      {err: console.ErrNotFound},
-		"invalid_input":  {err: errors.Join(filled[*console.TextError](), &console.ImportError{Reason: "reason", Todo: "hint"})},
+		"invalid_input":  {err: errors.Join(filled[*console.TextError](), &console.ImportError{Reason: "reason", Advice: "hint"})},
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := httptest.NewServer(consolehttp.Handler(fake, func(*http.Request) error { return nil }))

@@ -84,7 +84,7 @@ type Check struct {
 	Title   string          `json:"title"`
 	Outcome console.Outcome `json:"outcome"`
 	Detail  string          `json:"detail"`
-	Todo    string          `json:"todo,omitempty"`
+	Advice  string          `json:"todo,omitempty"`
 	Command string          `json:"command,omitempty"`
 }
 

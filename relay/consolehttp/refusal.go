@@ -13,7 +13,7 @@ type Refusal struct {
 	Status  int    `json:"-"` // the HTTP status
 	Code    string `json:"code"`
 	Message string `json:"message"`
-	Todo    string `json:"todo,omitempty"` // how the user can fix the error
+	Advice  string `json:"todo,omitempty"` // how the user can fix the error
 
 	Mistakes []Mistake `json:"mistakes,omitempty"` // errors in submitted source text
 }
@@ -21,7 +21,7 @@ type Refusal struct {
 func (r *Refusal) Error() string { return r.Message }
 
 // Hint returns advice for the user, or "" if there is none.
-func (r *Refusal) Hint() string { return r.Todo }
+func (r *Refusal) Hint() string { return r.Advice }
 
 // refuse responds with err. Internal errors keep their text, because only the owner can
 // trigger them.

@@ -15,7 +15,7 @@ type Rule struct {
 	On          bool           `json:"on"`
 	Action      string         `json:"action"`
 	Text        string         `json:"text,omitempty"`
-	Told        string         `json:"told"`
+	Summary     string         `json:"told"`
 	ChangedAt   time.Time      `json:"changed_at"`
 	Streams     []RuleInStream `json:"streams"`
 }
@@ -23,7 +23,7 @@ type Rule struct {
 // RuleOf converts r to its JSON form.
 func RuleOf(r console.Rule) Rule {
 	return Rule{
-		r.Space, r.Name, r.Description, r.Version, r.On, r.Action, r.Text, r.Told, r.ChangedAt, mapSlice(r.Streams, RuleInStreamOf),
+		r.Space, r.Name, r.Description, r.Version, r.On, r.Action, r.Text, r.Summary, r.ChangedAt, mapSlice(r.Streams, RuleInStreamOf),
 	}
 }
 
@@ -31,7 +31,7 @@ func RuleOf(r console.Rule) Rule {
 func (r Rule) Console() console.Rule {
 	return console.Rule{
 		RuleRef: console.RuleRef{Space: r.Space, Name: r.Name}, Description: r.Description, Version: r.Version, On: r.On,
-		Action: r.Action, Text: r.Text, Told: r.Told, ChangedAt: r.ChangedAt, Streams: mapSliceOrNil(r.Streams, RuleInStream.Console),
+		Action: r.Action, Text: r.Text, Summary: r.Summary, ChangedAt: r.ChangedAt, Streams: mapSliceOrNil(r.Streams, RuleInStream.Console),
 	}
 }
 
@@ -106,7 +106,7 @@ type Schedule struct {
 	Space   string    `json:"space"`
 	Name    string    `json:"name"`
 	Text    string    `json:"text"`
-	Told    string    `json:"told"`
+	Summary string    `json:"told"`
 	Streams []string  `json:"streams"`
 	Next    time.Time `json:"next,omitzero"`
 	Last    time.Time `json:"last,omitzero"`

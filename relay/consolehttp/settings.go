@@ -25,7 +25,7 @@ type Values struct {
 
 	ExtraAddresses Value[string] `json:"extra_addresses,omitzero"`
 
-	Untold Value[[]console.SystemEventKind] `json:"untold"`
+	MutedEvents Value[[]console.SystemEventKind] `json:"untold"`
 
 	BackupFolder    Value[string]        `json:"backup_folder"`
 	BackupEvery     Value[time.Duration] `json:"backup_every_ns"`
@@ -50,14 +50,14 @@ type Value[T any] struct {
 
 // ValuesOf converts v to its JSON form.
 func ValuesOf(v console.Values) Values {
-	v.Interfaces.Value, v.Advertise.Value, v.Untold.Value = nonNil(v.Interfaces.Value), nonNil(v.Advertise.Value), nonNil(v.Untold.Value)
+	v.Interfaces.Value, v.Advertise.Value, v.MutedEvents.Value = nonNil(v.Interfaces.Value), nonNil(v.Advertise.Value), nonNil(v.MutedEvents.Value)
 	return Values{
 		Name: Value[string](v.Name), Port: Value[int](v.Port), Open: Value[bool](v.Open), Folder: Value[string](v.Folder),
 		Interfaces: Value[[]string](v.Interfaces), Advertise: Value[[]string](v.Advertise),
 		Login: Value[bool](v.Login), Tray: Value[bool](v.Tray), Theme: Value[console.Theme](v.Theme),
 		Share: Value[bool](v.Share), RequireKeys: v.RequireKeys, ExtraAddresses: Value[string](v.ExtraAddresses),
 		LogLevel:     Value[slog.Level](v.LogLevel),
-		Untold:       Value[[]console.SystemEventKind](v.Untold),
+		MutedEvents:  Value[[]console.SystemEventKind](v.MutedEvents),
 		BackupFolder: Value[string](v.BackupFolder), BackupEvery: Value[time.Duration](v.BackupEvery),
 		BackupKeep: Value[int](v.BackupKeep), BackupRecipient: Value[string](v.BackupRecipient), BackupIncremental: Value[bool](v.BackupIncremental),
 		BackupAt: Value[string](v.BackupAt), BackupKeepWeekly: Value[int](v.BackupKeepWeekly), BackupKeepMonthly: Value[int](v.BackupKeepMonthly),
@@ -70,9 +70,9 @@ func (v Values) Console() console.Values {
 	return console.Values{
 		Name: console.Value[string](v.Name), Port: console.Value[int](v.Port), Open: console.Value[bool](v.Open),
 		Share: console.Value[bool](v.Share), RequireKeys: v.RequireKeys, ExtraAddresses: console.Value[string](v.ExtraAddresses),
-		Folder:     console.Value[string](v.Folder),
-		Untold:     console.Value[[]console.SystemEventKind](v.Untold),
-		Interfaces: console.Value[[]string](v.Interfaces), Advertise: console.Value[[]string](v.Advertise),
+		Folder:      console.Value[string](v.Folder),
+		MutedEvents: console.Value[[]console.SystemEventKind](v.MutedEvents),
+		Interfaces:  console.Value[[]string](v.Interfaces), Advertise: console.Value[[]string](v.Advertise),
 		Desktop: console.Desktop{
 			Login: console.Value[bool](v.Login), Tray: console.Value[bool](v.Tray), Theme: console.Value[console.Theme](v.Theme),
 			LogLevel: console.Value[slog.Level](v.LogLevel),
@@ -100,7 +100,7 @@ type Change struct {
 	Theme      *console.Theme `json:"theme,omitempty"`
 	LogLevel   *slog.Level    `json:"log_level,omitempty"`
 
-	Untold *[]console.SystemEventKind `json:"untold,omitempty"`
+	MutedEvents *[]console.SystemEventKind `json:"untold,omitempty"`
 
 	BackupFolder    *string        `json:"backup_folder,omitempty"`
 	BackupEvery     *time.Duration `json:"backup_every_ns,omitempty"`
@@ -124,7 +124,7 @@ type Change struct {
 // ChangeOf converts c to its JSON form.
 func ChangeOf(c console.Change) Change {
 	return Change{
-		c.Name, c.Port, c.Open, c.Share, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.Untold,
+		c.Name, c.Port, c.Open, c.Share, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.MutedEvents,
 		c.BackupFolder, c.BackupEvery, c.BackupKeep, c.BackupRecipient, c.RunsKeepDays, c.RunsKeep, c.RequireKeys, c.BackupIncremental,
 		c.ExtraAddresses, c.BackupAt, c.BackupKeepWeekly, c.BackupKeepMonthly,
 	}
@@ -133,7 +133,7 @@ func ChangeOf(c console.Change) Change {
 // Console converts c to the console type.
 func (c Change) Console() console.Change {
 	return console.Change{
-		Name: c.Name, Port: c.Port, Open: c.Open, Share: c.Share, Interfaces: c.Interfaces, Advertise: c.Advertise, Untold: c.Untold,
+		Name: c.Name, Port: c.Port, Open: c.Open, Share: c.Share, Interfaces: c.Interfaces, Advertise: c.Advertise, MutedEvents: c.MutedEvents,
 		RequireKeys: c.RequireKeys, ExtraAddresses: c.ExtraAddresses,
 		DesktopChange: console.DesktopChange{Login: c.Login, Tray: c.Tray, Theme: c.Theme, LogLevel: c.LogLevel},
 		RunChange:     console.RunChange{RunsKeepDays: c.RunsKeepDays, RunsKeep: c.RunsKeep},

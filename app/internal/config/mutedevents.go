@@ -13,8 +13,8 @@ import (
 // not published to _relay.
 func checkMutedEvents(kinds []console.SystemEventKind) error {
 	for _, kind := range kinds {
-		if !slices.Contains(console.Happenings(), kind) {
-			return fmt.Errorf("unknown system event kind %.40q; valid kinds: %s", kind, joinNames(console.Happenings()))
+		if !slices.Contains(console.SystemEventKinds(), kind) {
+			return fmt.Errorf("unknown system event kind %.40q; valid kinds: %s", kind, joinNames(console.SystemEventKinds()))
 		}
 	}
 	return nil
@@ -23,7 +23,7 @@ func checkMutedEvents(kinds []console.SystemEventKind) error {
 // SystemEvents returns the kinds of system events to publish.
 func (s Settings) SystemEvents() (kinds []reflex.SystemEventKind) {
 	for _, kind := range reflex.SystemEventKinds() {
-		if !slices.Contains(s.Values().Untold.Value, console.SystemEventKind(kind)) {
+		if !slices.Contains(s.Values().MutedEvents.Value, console.SystemEventKind(kind)) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -35,7 +35,7 @@ func MutedEventsSummary(kinds []console.SystemEventKind) string {
 	switch len(kinds) {
 	case 0:
 		return "All system events are published to _relay."
-	case len(console.Happenings()):
+	case len(console.SystemEventKinds()):
 		return "No system events are published to _relay."
 	default:
 		return "System events are published to _relay, except " + joinNames(kinds) + "."

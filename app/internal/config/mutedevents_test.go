@@ -16,7 +16,7 @@ func TestSystemEventKindsMatch(t *testing.T) {
 	for _, kind := range reflex.SystemEventKinds() {
 		got = append(got, console.SystemEventKind(kind))
 	}
-	if diff := cmp.Diff(got, console.Happenings()); diff != "" {
+	if diff := cmp.Diff(got, console.SystemEventKinds()); diff != "" {
 		t.Error(diff)
 	}
 }

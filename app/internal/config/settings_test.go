@@ -85,7 +85,7 @@ func TestValues(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			test.want.Interfaces.Origin, test.want.Advertise.Origin, test.want.Untold.Origin = byDefault, byDefault, byDefault
+			test.want.Interfaces.Origin, test.want.Advertise.Origin, test.want.MutedEvents.Origin = byDefault, byDefault, byDefault
 			test.want.Share.Origin = byDefault
 			test.want.ExtraAddresses.Origin = byDefault
 			if listen := test.overrides.Listen; listen.Value != nil {

@@ -54,7 +54,7 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 		bind("extra_addresses", PartNetwork, &f.ExtraAddresses, &v.ExtraAddresses, c.ExtraAddresses,
 			setting[string]{clean: strings.TrimSpace, check: checkExtraAddresses, flag: o.extra, label: "extra address list", loadLabel: "extra addresses"}),
 
-		bind("untold", PartSystemEvents, &f.MutedEvents, &v.Untold, c.Untold, setting[[]console.SystemEventKind]{check: checkMutedEvents}),
+		bind("untold", PartSystemEvents, &f.MutedEvents, &v.MutedEvents, c.MutedEvents, setting[[]console.SystemEventKind]{check: checkMutedEvents}),
 
 		bind("", PartRuns, &a.RunsKeepDays, &v.RunsKeepDays, c.RunsKeepDays, setting[int]{fallback: defaultKeepDays, set: f.automationSetter("runs_keep_days")}),
 		bind("", PartRuns, &a.RunsKeep, &v.RunsKeep, c.RunsKeep, setting[int]{fallback: defaultKeepRuns, set: f.automationSetter("runs_keep")}),

@@ -59,7 +59,7 @@ func TestRelayListsTheUserThatALinkRefuses(t *testing.T) {
 		return len(refusals) > 0
 	})
 	e := console.Explain(refusals[0])
-	if !strings.Contains(e.What, `user "4242" of the linked computer`) || !strings.Contains(e.Todo, "local_users") || refusals[0].Key == "" {
+	if !strings.Contains(e.What, `user "4242" of the linked computer`) || !strings.Contains(e.Advice, "local_users") || refusals[0].Key == "" {
 		t.Errorf("%+v is explained as %+v", refusals[0], e)
 	}
 	if status := l.State().Status; status != console.LinkConnected {

@@ -135,7 +135,7 @@ func (srv *Server) applyChange(ctx context.Context, change console.Change, after
 			summary = config.BackupSummary(after.BackupPlan())
 		case config.PartSystemEvents:
 			srv.relay.SetSystemEvents(after.SystemEvents())
-			summary = config.MutedEventsSummary(after.Values().Untold.Value)
+			summary = config.MutedEventsSummary(after.Values().MutedEvents.Value)
 		case config.PartRuns:
 			srv.relay.SetRunRetention(after.Saved.Automations.Options().Runs)
 			summary = config.RunSummary(after.Values().RunValues)

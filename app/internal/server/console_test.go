@@ -19,7 +19,7 @@ import (
 // Muting and unmuting apply immediately. An unknown kind is rejected.
 func TestChangeMutedEvents(t *testing.T) {
 	t.Parallel()
-	srv := startServer(t, config.File{Port: new(0), MutedEvents: new(console.Happenings())})
+	srv := startServer(t, config.File{Port: new(0), MutedEvents: new(console.SystemEventKinds())})
 	published := func() []string {
 		entries, err := srv.Entries(t.Context(), console.StreamRef{Space: "default", Name: reflex.RelayStream}, 0, 100)
 		if err != nil {
@@ -51,25 +51,25 @@ func TestChangeMutedEvents(t *testing.T) {
 		}
 	}
 	publish("first")
-	summary := mustChange(t, srv, console.Change{Untold: &[]console.SystemEventKind{console.HappeningMoved, console.HappeningChecks}})
+	summary := mustChange(t, srv, console.Change{MutedEvents: &[]console.SystemEventKind{console.SystemEventMoved, console.SystemEventChecks}})
 	if summary != "System events are published to _relay, except streams_moved, checks." {
 		t.Errorf("unexpected summary %q", summary)
 	}
 	if saved := readSaved(t, srv); saved.MutedEvents == nil || len(*saved.MutedEvents) != 2 {
 		t.Errorf("saved %+v, want two muted kinds", saved)
 	}
-	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.Untold.Origin }, console.OriginFile)
+	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.MutedEvents.Origin }, console.OriginFile)
 	publish("first")
 	publish("second")
 	apptest.Eventually(t, "stream_created is published", func() bool { return slices.Equal(published(), []string{"stream_created"}) })
 
-	if _, err := srv.Change(context.Background(), console.Change{Untold: &[]console.SystemEventKind{"gossip"}, Name: new("New")}); err == nil {
+	if _, err := srv.Change(context.Background(), console.Change{MutedEvents: &[]console.SystemEventKind{"gossip"}, Name: new("New")}); err == nil {
 		t.Error("unknown kind accepted")
 	}
-	if v, err := srv.Settings(t.Context()); err != nil || len(v.Untold.Value) != 2 || v.Name.Value == "New" {
+	if v, err := srv.Settings(t.Context()); err != nil || len(v.MutedEvents.Value) != 2 || v.Name.Value == "New" {
 		t.Errorf("got %+v, %v, want unchanged settings", v, err)
 	}
-	summary = mustChange(t, srv, console.Change{Untold: &[]console.SystemEventKind{console.HappeningChecks}, Name: new("New")})
+	summary = mustChange(t, srv, console.Change{MutedEvents: &[]console.SystemEventKind{console.SystemEventChecks}, Name: new("New")})
 	if !strings.Contains(summary, `"New"`) {
 		t.Errorf("unexpected summary %q", summary)
 	}

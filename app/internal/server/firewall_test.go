@@ -112,7 +112,7 @@ func TestWindowsRule(t *testing.T) {
 
 func TestUnknownFirewallListsPorts(t *testing.T) {
 	check := firewallCheck("plan9", Inbound{RelayPort: 2460}, "")
-	if !strings.Contains(check.Todo, "TCP port 2460, UDP port 5353") {
-		t.Errorf("got %q", check.Todo)
+	if !strings.Contains(check.Advice, "TCP port 2460, UDP port 5353") {
+		t.Errorf("got %q", check.Advice)
 	}
 }

@@ -48,7 +48,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 	if err != nil {
 		return console.Check{
 			Title: "Invalid address", Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(err),
-			Todo: fmt.Sprintf("Enter the address that the other relay shows, such as 192.168.1.5:%d.", config.DefaultPort),
+			Advice: fmt.Sprintf("Enter the address that the other relay shows, such as 192.168.1.5:%d.", config.DefaultPort),
 		}, nil
 	}
 	probeErr := checkHealth(ctx, baseURL)
@@ -64,7 +64,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 	if probeErr != nil {
 		return console.Check{
 			Title: baseURL, Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
-			Todo: "Check that Hearth is running there and shared, that both computers are on the same network, and that no firewall blocks the connection.",
+			Advice: "Check that Hearth is running there and shared, that both computers are on the same network, and that no firewall blocks the connection.",
 		}, nil
 	}
 	return console.Check{

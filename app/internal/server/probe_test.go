@@ -53,8 +53,8 @@ func TestProbeAddress(t *testing.T) {
 		if err != nil || check.Outcome != want.outcome || !strings.Contains(check.Detail, want.message) {
 			t.Errorf("%.60q: %+v, %v", address, check, err)
 		}
-		if (check.Todo == "") != (check.Outcome == console.OutcomeGood) {
-			t.Errorf("%.60q: Todo = %q, want advice exactly on failure", address, check.Todo)
+		if (check.Advice == "") != (check.Outcome == console.OutcomeGood) {
+			t.Errorf("%.60q: Advice = %q, want advice exactly on failure", address, check.Advice)
 		}
 	}
 }

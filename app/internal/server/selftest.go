@@ -41,7 +41,7 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	if !reachable(addrs) {
 		return []console.Check{{
 			Title: "Open to the network", Outcome: console.OutcomeBad, Detail: state.Status.Quiet,
-			Todo: "Turn on sharing under Devices, or start the relay with --share.",
+			Advice: "Turn on sharing under Devices, or start the relay with --share.",
 		}}, nil
 	}
 	port := addrs[0].Port
@@ -89,7 +89,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 	if probeErr != nil {
 		return []console.Check{{
 			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
-			Todo: "Connect this computer to the network that the other devices are on.",
+			Advice: "Connect this computer to the network that the other devices are on.",
 		}}
 	}
 	works, others := false, 0
@@ -98,10 +98,10 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 		switch {
 		case errors.Is(t.Err, discovery.ErrPortTaken):
 			check.Detail = fmt.Sprintf("Another program has exclusive use of the discovery port (UDP %d).", netkit.MDNSPort)
-			check.Todo = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
+			check.Advice = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
 		case t.Err != nil:
 			check.Detail = escape.ErrorSentence(t.Err)
-			check.Todo = multicastAdvice(runtime.GOOS) + " Until then, enter the relay's address in your apps."
+			check.Advice = multicastAdvice(runtime.GOOS) + " Until then, enter the relay's address in your apps."
 		default:
 			works, others = true, others+len(t.Others)
 			check.Detail = "Multicast works on this interface."
@@ -119,7 +119,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 		checks = append(checks, console.Check{
 			Title: "Other devices respond", Outcome: console.OutcomeUnknown,
 			Detail: "No responses. Either no other device uses mDNS, or the network isolates its devices, as guest Wi-Fi does.",
-			Todo:   "If a device cannot find the relay, connect both to the same non-guest Wi-Fi and turn off “client isolation” in the router. Or enter the relay's address in your apps.",
+			Advice: "If a device cannot find the relay, connect both to the same non-guest Wi-Fi and turn off “client isolation” in the router. Or enter the relay's address in your apps.",
 		})
 	}
 	return checks
@@ -130,7 +130,7 @@ func announcedCheck(status console.Neighbourhood) console.Check {
 	check := console.Check{Title: cause.AnnouncedCheck, Outcome: outcome(len(status.Announced) > 0)}
 	if len(status.Announced) == 0 {
 		check.Detail = status.Quiet
-		check.Todo = "Check the unused interfaces in Settings > Network. Use --interface NAME to announce on one anyway."
+		check.Advice = "Check the unused interfaces in Settings > Network. Use --interface NAME to announce on one anyway."
 		return check
 	}
 	var where []string
@@ -183,13 +183,13 @@ func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.
 		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this computer."
 	case errors.Is(probeErr, certs.ErrWrongRelay):
 		check.Outcome, check.Detail = console.OutcomeBad, "Another server responds at this address."
-		check.Todo = "Correct the announced addresses, or forward the port to this computer."
+		check.Advice = "Correct the announced addresses, or forward the port to this computer."
 	case local:
 		check.Outcome, check.Detail = console.OutcomeBad, escape.ErrorSentence(probeErr)
-		check.Todo = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."
+		check.Advice = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."
 	default: // many routers do not support NAT loopback
 		check.Outcome, check.Detail = console.OutcomeUnknown, escape.ErrorSentence(probeErr)+" It may still work from another device."
-		check.Todo = "This address belongs to another computer. Forward the port from that router or container host to this computer."
+		check.Advice = "This address belongs to another computer. Forward the port from that router or container host to this computer."
 	}
 	return check
 }
@@ -199,7 +199,7 @@ func addressChangeCheck(before []string) console.Check {
 	return console.Check{
 		Title: "Address unchanged", Outcome: console.OutcomeBad,
 		Detail: "The relay's address has changed. Previously: " + strings.Join(before, ", ") + ".",
-		Todo:   "Update devices that use the old address. Reserve a fixed address for this computer in your router.",
+		Advice: "Update devices that use the old address. Reserve a fixed address for this computer in your router.",
 	}
 }
 
@@ -210,7 +210,7 @@ func firewallCheck(system string, in Inbound, client string) console.Check {
 	check := console.Check{Title: cause.FirewallCheck, Outcome: console.OutcomeUnknown}
 	f, ok := detectFirewall(system, os.DirFS("/"))
 	if ok {
-		check.Todo, check.Command = f.admit(in)
+		check.Advice, check.Command = f.admit(in)
 	}
 
 	switch {
@@ -223,7 +223,7 @@ func firewallCheck(system string, in Inbound, client string) console.Check {
 		check.Detail = "This computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
 	default:
 		check.Detail = cause.NoFirewall + " on this computer, but no other device has connected yet."
-		check.Todo = "To check, connect another device, and test again. If it cannot connect, allow " + in.portList() + " in any firewall."
+		check.Advice = "To check, connect another device, and test again. If it cannot connect, allow " + in.portList() + " in any firewall."
 	}
 	return check
 }

@@ -35,7 +35,7 @@ func TestMulticastChecks(t *testing.T) {
 		got := make(map[string]console.Outcome)
 		for _, c := range multicastChecks(test.results, test.failed) {
 			got[c.Title] = c.Outcome
-			if c.Detail == "" || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
+			if c.Detail == "" || (c.Outcome == console.OutcomeGood) != (c.Advice == "") {
 				t.Errorf("%s: got %+v, want a detail, and advice only on failure", name, c)
 			}
 		}
@@ -59,7 +59,7 @@ func TestReachabilityCheck(t *testing.T) {
 		"router, blocked": {false, failed, console.OutcomeUnknown},
 	} {
 		c := reachabilityCheck(config.ListenAddr{Addr: config.Loopback, Port: 2451}, test.local, test.failed)
-		if c.Outcome != test.want || c.Detail == "" || (test.failed == nil) != (c.Todo == "") {
+		if c.Outcome != test.want || c.Detail == "" || (test.failed == nil) != (c.Advice == "") {
 			t.Errorf("%s: unexpected check %+v", name, c)
 		}
 	}
@@ -116,8 +116,8 @@ func TestFirewallCheck(t *testing.T) {
 
 		hasFirewall := test.system == "windows"
 		needsAdvice := hasFirewall || c.Outcome != console.OutcomeGood
-		if (c.Todo != "") != needsAdvice || strings.Contains(c.Command, "localport=2452") != hasFirewall {
-			t.Errorf("%s: unexpected advice %q, %q", name, c.Todo, c.Command)
+		if (c.Advice != "") != needsAdvice || strings.Contains(c.Command, "localport=2452") != hasFirewall {
+			t.Errorf("%s: unexpected advice %q, %q", name, c.Advice, c.Command)
 		}
 	}
 }

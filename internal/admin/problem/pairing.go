@@ -27,12 +27,12 @@ func Obstacles(o console.Overview, checks []console.Check) (list []Obstacle) {
 	// Pairing involves two computers, and an administrator reads this on a third.
 	aboutRelay := strings.NewReplacer("this computer", "the relay's computer", "This computer", "The relay's computer")
 	for _, c := range checks {
-		text := aboutRelay.Replace(c.Detail + " " + c.Todo)
+		text := aboutRelay.Replace(c.Detail + " " + c.Advice)
 		explained := hasNotice || c.Title == cause.AnnouncedCheck && len(list) > 0
 		switch {
 		case c.Outcome == console.OutcomeBad && !explained:
 			list = append(list, Obstacle{Text: "The check “" + c.Title + "” failed. " + text, Command: c.Command, Certain: true})
-		case c.Title == cause.FirewallCheck && c.Todo != "" && !strings.HasPrefix(c.Detail, cause.NoFirewall):
+		case c.Title == cause.FirewallCheck && c.Advice != "" && !strings.HasPrefix(c.Detail, cause.NoFirewall):
 			list = append(list, Obstacle{Text: text, Command: c.Command})
 		}
 	}

@@ -13,9 +13,9 @@ func TestObstacles(t *testing.T) {
 	notice := []console.Warning{{Code: NotAnnounced, Title: "Notice."}}
 	multicast := console.Check{Title: "Multicast on eth0", Outcome: console.OutcomeBad}
 	announced := console.Check{Title: cause.AnnouncedCheck, Outcome: console.OutcomeBad}
-	alone := console.Check{Title: "Other devices respond", Outcome: console.OutcomeUnknown, Todo: "x"}
-	firewall := console.Check{Title: cause.FirewallCheck, Detail: "This computer uses ufw.", Todo: "x"}
-	noFirewall := console.Check{Title: cause.FirewallCheck, Detail: cause.NoFirewall, Todo: "x"}
+	alone := console.Check{Title: "Other devices respond", Outcome: console.OutcomeUnknown, Advice: "x"}
+	firewall := console.Check{Title: cause.FirewallCheck, Detail: "This computer uses ufw.", Advice: "x"}
+	noFirewall := console.Check{Title: cause.FirewallCheck, Detail: cause.NoFirewall, Advice: "x"}
 
 	for name, c := range map[string]struct {
 		notices []console.Warning

@@ -79,7 +79,7 @@ func TestHookDropoutBlamesNetwork(t *testing.T) {
 		f.drop("POST "+path, test.part, test.length, header("", "Content-Encoding", test.encoding))
 
 		r := f.refusals()[0]
-		if e := console.Explain(r); r.Hook != test.name || e.Routine || !strings.Contains(e.Todo, test.advice) {
+		if e := console.Explain(r); r.Hook != test.name || e.Routine || !strings.Contains(e.Advice, test.advice) {
 			t.Errorf("%s: got %+v for %+v", test.name, e, r)
 		}
 	}

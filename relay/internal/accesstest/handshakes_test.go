@@ -58,7 +58,7 @@ func (f fixture) wantHandshakeRow(after time.Time, text string, routine bool) {
 
 	r := f.refusals()[0]
 	e := console.Explain(r)
-	if r.Code != "tls_failed" || r.Client != "127.0.0.1" || e.Routine != routine || !strings.Contains(e.Title+e.What+e.Todo, text) {
+	if r.Code != "tls_failed" || r.Client != "127.0.0.1" || e.Routine != routine || !strings.Contains(e.Title+e.What+e.Advice, text) {
 		f.t.Errorf("got %+v and %+v, want %q and routine %t", r, e, text, routine)
 	}
 }

@@ -36,7 +36,7 @@ func TestOtherUserNeedsKey(t *testing.T) {
 	refusals, err := f.Console().Refusals(f.ctx)
 	f.check(err)
 	e := console.Explain(refusals[0])
-	if !strings.Contains(e.What, "user daemon") || !strings.Contains(e.Todo, "local_users") {
+	if !strings.Contains(e.What, "user daemon") || !strings.Contains(e.Advice, "local_users") {
 		t.Errorf("the refusal is explained as %+v", e)
 	}
 

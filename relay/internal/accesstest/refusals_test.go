@@ -69,7 +69,7 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 	}
 	f.SetShared(true)
 	f.do("", "POST /pair", "{}")
-	if r := f.refusals()[0]; !strings.Contains(console.Explain(r).Todo, "server name") {
+	if r := f.refusals()[0]; !strings.Contains(console.Explain(r).Advice, "server name") {
 		t.Errorf("pairing: got %+v", r)
 	}
 

@@ -46,7 +46,7 @@ retry: {max_attempts: 3}`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if notifyRule.Told != "When door.opened arrives, then notify." || notifyRule.Version != 1 || !notifyRule.On || notifyRule.Action != "notify" || !strings.Contains(notifyRule.Text, "\n  \"when\": {") {
+	if notifyRule.Summary != "When door.opened arrives, then notify." || notifyRule.Version != 1 || !notifyRule.On || notifyRule.Action != "notify" || !strings.Contains(notifyRule.Text, "\n  \"when\": {") {
 		t.Errorf("PutRule = %+v", notifyRule)
 	}
 	report("gates", "garden")
@@ -216,7 +216,7 @@ func TestSchedules(t *testing.T) {
 	a, ctx := srv.Automations(), t.Context()
 	home := console.StreamRef{Space: "default", Name: "home"}
 	s, err := a.PutSchedule(ctx, home, "name: pulse\nevery: PT0.1S")
-	if err != nil || s.Told != "Every 0.1 seconds." || s.Space != "default" || !cmp.Equal(s.Streams, []string{"home"}) {
+	if err != nil || s.Summary != "Every 0.1 seconds." || s.Space != "default" || !cmp.Equal(s.Streams, []string{"home"}) {
 		t.Fatalf("PutSchedule = %+v, %v", s, err)
 	}
 	relaytest.Eventually(t, "a tick", func() bool {
@@ -231,11 +231,11 @@ func TestSchedules(t *testing.T) {
 	if err != nil || len(ticks) != console.TriedTicks || ticks[0].Before(time.Now()) || ticks[2].Year() != ticks[0].Year()+8 {
 		t.Errorf("TrySchedule = %v, %v; want the next leap days", ticks, err)
 	}
-	if list, err := a.Schedules(ctx); err != nil || list[0].Told != s.Told {
+	if list, err := a.Schedules(ctx); err != nil || list[0].Summary != s.Summary {
 		t.Errorf("the dry run changed the schedule: %+v, %v", list, err)
 	}
 	s, err = a.PutSchedule(ctx, home, leap)
-	if err != nil || s.Told != "Every year on 29 February at 04:00, Europe/Berlin." || s.Next.Before(time.Now()) || !s.Last.IsZero() {
+	if err != nil || s.Summary != "Every year on 29 February at 04:00, Europe/Berlin." || s.Next.Before(time.Now()) || !s.Last.IsZero() {
 		t.Errorf("PutSchedule = %+v, %v", s, err)
 	}
 	if err := a.DropSchedule(ctx, "default", "pulse"); err != nil {

@@ -81,7 +81,7 @@ func summarize(ref console.RuleRef, version uint64, at time.Time, spec []byte) *
 		return summary
 	}
 	summary.Description, summary.On, summary.Action = rule.Description, rule.Enabled, rule.Then.Name
-	summary.Told = render.Line(tell.Rule(rule), maxSummaryLen)
+	summary.Summary = render.Line(tell.Rule(rule), maxSummaryLen)
 	summary.streams, summary.fromStart = rule.Streams, rule.Start == rules.StartBeginning
 	return summary
 }

@@ -38,7 +38,7 @@ func toSchedule(s store.Schedule, now time.Time) (console.Schedule, error) {
 		return console.Schedule{}, err
 	}
 	out := console.Schedule{
-		Space: s.Space, Name: s.Name, Text: indentJSON(s.Spec), Told: render.Line(tell.Schedule(spec), maxSummaryLen), Streams: spec.Streams,
+		Space: s.Space, Name: s.Name, Text: indentJSON(s.Spec), Summary: render.Line(tell.Schedule(spec), maxSummaryLen), Streams: spec.Streams,
 	}
 	if len(spec.Warnings) > 0 {
 		out.Warning = spec.Warnings[0].String()

@@ -64,7 +64,7 @@ func TestDiagnoseKnowsTheCertificate(t *testing.T) {
 		test.certificates.host = host
 		test.handshake.Err = &net.OpError{Op: "remote error", Err: errors.New("tls: bad certificate")}
 		e := console.Explain(console.Refusal{Code: cause.TLSFailed, Message: test.certificates.Diagnose(test.handshake)})
-		if !strings.Contains(e.Todo, test.advice) || e.Routine != test.routine {
+		if !strings.Contains(e.Advice, test.advice) || e.Routine != test.routine {
 			t.Errorf("%+v: got %+v, want %q and routine %t", test.handshake, e, test.advice, test.routine)
 		}
 	}

@@ -44,7 +44,7 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 	if bytes.HasPrefix(start.Bytes(), []byte("age-encryption")) {
 		return nil, &console.ImportError{
 			Reason: "cannot import the file, because it is encrypted", Err: err,
-			Todo: `nothing was changed; open it with "hearth restore --recovery-file RECOVERY_FILE --data EMPTY_FOLDER FILE", and export from there`,
+			Advice: `nothing was changed; open it with "hearth restore --recovery-file RECOVERY_FILE --data EMPTY_FOLDER FILE", and export from there`,
 		}
 	}
 	if err != nil {
@@ -159,7 +159,7 @@ func (j *importJob) compare(ctx context.Context, archived store.Stream) (importe
 	s := importedStream{Stream: archived}
 	if _, blocked := j.erased[archived.Ref]; blocked {
 		refusal := &store.ErasedError{Ref: archived.Ref}
-		s.conflict = &console.ImportError{Reason: "forbidden: " + refusal.Error(), Todo: "nothing was changed", Err: refusal}
+		s.conflict = &console.ImportError{Reason: "forbidden: " + refusal.Error(), Advice: "nothing was changed", Err: refusal}
 		return s, nil
 	}
 
@@ -334,7 +334,7 @@ func trimThrough(w store.VerifiedSegment, after uint64) store.VerifiedSegment {
 func conflictError(ref store.Ref, format string, args ...any) error {
 	return &console.ImportError{
 		Reason: fmt.Sprintf("cannot import stream %q: ", ref.Name) + fmt.Sprintf(format, args...),
-		Todo:   "nothing was changed; import it into another relay or data folder (--data)",
+		Advice: "nothing was changed; import it into another relay or data folder (--data)",
 	}
 }
 
@@ -353,5 +353,5 @@ func toImportError(err error) error {
 	if errors.Is(err, archive.ErrBlobContent) {
 		todo += `; if it is the last copy, read the rest with "hearth restore --force --data EMPTY_FOLDER FILE", and export from there`
 	}
-	return &console.ImportError{Reason: corruption.Error(), Err: corruption, Todo: todo}
+	return &console.ImportError{Reason: corruption.Error(), Err: corruption, Advice: todo}
 }

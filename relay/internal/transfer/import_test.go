@@ -140,7 +140,7 @@ func TestImportConflict(t *testing.T) {
 			before := to.Export(t, "notes")
 			_, err := to.Archives().Import(t.Context(), bytes.NewReader(file))
 			refused, ok := errors.AsType[*console.ImportError](err)
-			if !ok || !strings.Contains(refused.Reason, test.why) || refused.Todo == "" {
+			if !ok || !strings.Contains(refused.Reason, test.why) || refused.Advice == "" {
 				t.Fatalf("got %v, want an ImportError with a reason and a hint", err)
 			}
 			if !bytes.Equal(streamsOf(before), streamsOf(to.Export(t, "notes"))) {
@@ -227,7 +227,7 @@ func TestImportCorrupt(t *testing.T) {
 		}
 		_, err := to.Archives().Import(context.Background(), bytes.NewReader(corrupt))
 		refused, ok := errors.AsType[*console.ImportError](err)
-		if !ok || !strings.Contains(refused.Reason, "at byte ") || refused.Todo == "" {
+		if !ok || !strings.Contains(refused.Reason, "at byte ") || refused.Advice == "" {
 			t.Fatalf("got %v, want an ImportError with an offset and a hint", err)
 		}
 	})
@@ -297,7 +297,7 @@ func TestImportBackup(t *testing.T) {
 	}
 	_, err = to.Archives().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
 	refused, ok := errors.AsType[*console.ImportError](err)
-	if !ok || !strings.Contains(refused.Reason, "it is encrypted") || !strings.Contains(refused.Todo, "hearth restore") {
+	if !ok || !strings.Contains(refused.Reason, "it is encrypted") || !strings.Contains(refused.Advice, "hearth restore") {
 		t.Errorf("got %v, want an ImportError about encryption", err)
 	}
 }

@@ -36,7 +36,7 @@ func (j *importJob) checkBlob(ctx context.Context, s *importedStream, b archive.
 	if wanted {
 		s.conflict = &console.ImportError{
 			Reason: fmt.Sprintf("cannot import stream %q: the file is an incremental or incomplete backup, and lacks its blobs", s.Name),
-			Todo:   "nothing was changed; restore the backup into an empty data folder (--data), and export the stream from there",
+			Advice: "nothing was changed; restore the backup into an empty data folder (--data), and export the stream from there",
 		}
 	}
 	return err

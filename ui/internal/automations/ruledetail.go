@@ -79,7 +79,7 @@ func (d *ruleDetail) show(r console.Rule) {
 	d.rule, d.shown = r, true
 	d.name.Set(format.RuleName(r.RuleRef))
 	d.version.Set("version " + format.Number(r.Version))
-	d.summary.Set(r.Told)
+	d.summary.Set(r.Summary)
 	d.updating = true
 	d.on.SetChecked(r.On)
 	d.updating = false

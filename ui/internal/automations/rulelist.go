@@ -139,11 +139,11 @@ func (v *ruleList) prepare() func(context.Context) (func(), error) {
 func addScheduleSummaries(rules []console.Rule, schedules []console.Schedule) {
 	summaries := make(map[console.RuleRef]string)
 	for _, s := range schedules {
-		summaries[format.ScheduleRef(s)] = s.Told
+		summaries[format.ScheduleRef(s)] = s.Summary
 	}
 	for i, r := range rules {
-		if summary := summaries[r.RuleRef]; summary != "" && strings.Contains(r.Told, "tick") {
-			rules[i].Told += "\nSchedule: " + summary
+		if summary := summaries[r.RuleRef]; summary != "" && strings.Contains(r.Summary, "tick") {
+			rules[i].Summary += "\nSchedule: " + summary
 		}
 	}
 }
@@ -166,7 +166,7 @@ func (v *ruleList) applyFilter() {
 	v.shown = nil
 	for i := range v.all {
 		r := &v.all[i]
-		if query == "" || strings.Contains(strings.ToLower(format.RuleName(r.RuleRef)+"\n"+r.Told+"\n"+r.Description), query) {
+		if query == "" || strings.Contains(strings.ToLower(format.RuleName(r.RuleRef)+"\n"+r.Summary+"\n"+r.Description), query) {
 			v.shown = append(v.shown, r)
 		}
 	}

@@ -131,7 +131,7 @@ func (v *scheduleList) showDetail(ref console.RuleRef) {
 		content = v.detailView
 		s := v.all[i]
 		v.name.Set(format.WithSpace(s.Space, s.Name))
-		summary := s.Told
+		summary := s.Summary
 		if s.Warning != "" {
 			summary += "\nWarning: " + s.Warning
 		}

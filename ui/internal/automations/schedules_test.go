@@ -42,7 +42,7 @@ func TestSchedules(t *testing.T) {
 	uitest.TapText(t, v.body, "Save")
 	s.Drain()
 	s.Reload()
-	uitest.WantText(t, v.body, v.schedules.all[0].Told, "house")
+	uitest.WantText(t, v.body, v.schedules.all[0].Summary, "house")
 	if v.schedules.next.Text == next {
 		t.Errorf("next tick is still %s", next)
 	}

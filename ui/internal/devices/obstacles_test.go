@@ -14,7 +14,7 @@ import (
 func TestCodePageShowsObstacles(t *testing.T) {
 	h, d := openDialog(t, shared)
 	const command = "sudo ufw allow 2451"
-	firewall := console.Check{Title: cause.FirewallCheck, Todo: "Open the ports.", Command: command}
+	firewall := console.Check{Title: cause.FirewallCheck, Advice: "Open the ports.", Command: command}
 	h.Checks = []console.Check{{Title: "Multicast on eth0", Outcome: console.OutcomeBad}, firewall}
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), "Valid once", "Multicast on eth0", command)

@@ -92,10 +92,10 @@ func TestExpiredKeyIsListedForAWeek(t *testing.T) {
 }
 
 // linkLaptop pairs a computer and returns its key ID.
-func linkLaptop(t *testing.T, h *screentest.Harness, admin bool) string {
+func linkLaptop(t *testing.T, h *screentest.Harness, isAdmin bool) string {
 	t.Helper()
 	h.Relay.SetShared(true)
-	p, err := h.Env.Console.StartPairing(t.Context(), console.PairingRequest{Admin: admin})
+	p, err := h.Env.Console.StartPairing(t.Context(), console.PairingRequest{Admin: isAdmin})
 	if err != nil {
 		t.Fatal(err)
 	}

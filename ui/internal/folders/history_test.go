@@ -49,14 +49,14 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 	s, m := openManaged(t, console.Folder{Dir: "/photos"})
 	s.Now = time.Date(2026, 6, 30, 15, 0, 0, 0, time.Local)
 	trip := admin.Edits{Dir: "Trip", Deleted: 1, Files: []admin.Edit{{Path: "Trip/a.jpg", Action: admin.Deleted, Size: 3e6, Version: 4}}}
-	m.Timeline = []admin.Change{{Number: 1, Time: s.Now.AddDate(-1, 0, 0), Computer: "NAS"}, {Number: 2, Time: s.Now, Computer: "Laptop", Edits: trip}}
+	m.Timeline = []admin.FolderChange{{Number: 1, Time: s.Now.AddDate(-1, 0, 0), Computer: "NAS"}, {Number: 2, Time: s.Now, Computer: "Laptop", Edits: trip}}
 	page := s.View.Content()
 	s.tap("History")
 	uitest.WantText(t, page, "Today 15:00, Laptop 1 deleted in Trip", "2025-06-30 15:00, NAS", "Trip/a.jpg 3.0 MB · deleted")
 	uitest.WantNoText(t, page, "also undoes")
 
 	// A new change appears and does not move the selection.
-	m.Timeline = append(m.Timeline, admin.Change{Number: 3, Restore: true, Edits: admin.Edits{Added: 2}})
+	m.Timeline = append(m.Timeline, admin.FolderChange{Number: 3, Restore: true, Edits: admin.Edits{Added: 2}})
 	m.Detail.Revision++
 	s.Reload()
 	uitest.WantText(t, page, "Restore: 2 added", "also undoes 1 later change.")
@@ -127,7 +127,7 @@ func TestHistoryOfReleasedFolders(t *testing.T) {
 
 func TestLargeHistoryFitsSmallWindow(t *testing.T) {
 	s, m := openManaged(t, console.Folder{Dir: "/photos"})
-	m.Timeline = make([]admin.Change, 20_000)
+	m.Timeline = make([]admin.FolderChange, 20_000)
 	last := &m.Timeline[len(m.Timeline)-1]
 	for i := range 100_000 {
 		last.Files = append(last.Files, admin.Edit{Path: fmt.Sprint(i, ".jpg")})

@@ -32,7 +32,7 @@ type historyPage struct {
 	revision int                   // see admin.FolderDetails
 	history  *history              // replaced when it is outdated
 	shown    historyQuery          // of the rows
-	changes  []admin.Change        // the rows without a search
+	changes  []admin.FolderChange  // the rows without a search
 	files    []console.FileVersion // the rows of a search
 	selected int
 	file     string // the path of the selected row of a search
@@ -46,7 +46,7 @@ type historyPage struct {
 
 // history caches what takes seconds to read in a large folder, newest first. Only the loader uses it.
 type history struct {
-	changes []admin.Change
+	changes []admin.FolderChange
 	files   []console.FileVersion
 }
 
@@ -124,7 +124,7 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 }
 
 // show replaces the rows. It keeps the selection unless the query has changed.
-func (p *historyPage) show(q historyQuery, changes []admin.Change, files []console.FileVersion) {
+func (p *historyPage) show(q historyQuery, changes []admin.FolderChange, files []console.FileVersion) {
 	selected := 0
 	switch {
 	case q != p.shown || p.selected < 0:
@@ -132,7 +132,7 @@ func (p *historyPage) show(q historyQuery, changes []admin.Change, files []conso
 	case q.byFile:
 		selected = slices.IndexFunc(files, func(v console.FileVersion) bool { return v.Path == p.file })
 	default:
-		selected = slices.IndexFunc(changes, func(c admin.Change) bool { return c.Number == p.changes[p.selected].Number })
+		selected = slices.IndexFunc(changes, func(c admin.FolderChange) bool { return c.Number == p.changes[p.selected].Number })
 	}
 
 	p.shown = q

@@ -14,7 +14,7 @@ import (
 )
 
 // details returns what source knows about f beyond the released fields.
-func details(source console.Folders, f console.Folder) (d admin.FolderDetails) {
+func details(source console.BasicFolders, f console.Folder) (d admin.FolderDetails) {
 	if manager, ok := source.(admin.Folders); ok {
 		return manager.Details(f.Dir)
 	}
@@ -25,7 +25,7 @@ func details(source console.Folders, f console.Folder) (d admin.FolderDetails) {
 }
 
 // MassChanges returns an issue for each mass change of the given folders, newest first.
-func MassChanges(source console.Folders, folders ...console.Folder) (list []shell.Issue) {
+func MassChanges(source console.BasicFolders, folders ...console.Folder) (list []shell.Issue) {
 	for _, f := range folders {
 		changes := details(source, f).MassChanges
 		dismiss := "Dismiss"

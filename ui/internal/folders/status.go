@@ -23,7 +23,7 @@ import (
 const maxTextLen = 1000
 
 // List returns the folders of source, which may be nil.
-func List(source console.Folders) []console.Folder {
+func List(source console.BasicFolders) []console.Folder {
 	if source == nil {
 		return nil
 	}
@@ -31,7 +31,7 @@ func List(source console.Folders) []console.Folder {
 }
 
 // Problems returns the problems of all folders. source may be nil.
-func Problems(source console.Folders) (list problem.List) {
+func Problems(source console.BasicFolders) (list problem.List) {
 	for _, f := range List(source) {
 		list = append(list, problem.OfFolder(f, details(source, f))...)
 	}
@@ -48,7 +48,7 @@ type Row struct {
 
 // Rows returns this computer's folders, and then those that only the relay has. It does not
 // block. source may be nil.
-func Rows(source console.Folders) (rows []Row) {
+func Rows(source console.BasicFolders) (rows []Row) {
 	if source == nil {
 		return nil
 	}
@@ -66,7 +66,7 @@ func Rows(source console.Folders) (rows []Row) {
 
 // Usage returns the bytes on the relay that this computer's folders use for current files and for
 // earlier versions. It does not block. source may be nil.
-func Usage(source console.Folders) (current, earlier int64) {
+func Usage(source console.BasicFolders) (current, earlier int64) {
 	if source == nil {
 		return 0, 0
 	}
@@ -84,14 +84,14 @@ func Usage(source console.Folders) (current, earlier int64) {
 
 // Unjoined returns the bytes on the relay of the folders that this computer lacks. It does not
 // block. source may be nil.
-func Unjoined(source console.Folders) (bytes int64) {
+func Unjoined(source console.BasicFolders) (bytes int64) {
 	for _, f := range joinable(source) {
 		bytes += f.Size
 	}
 	return bytes
 }
 
-func joinable(source console.Folders) []admin.RelayFolder {
+func joinable(source console.BasicFolders) []admin.RelayFolder {
 	if manager, ok := source.(admin.Folders); ok {
 		return manager.Joinable()
 	}
@@ -99,7 +99,7 @@ func joinable(source console.Folders) []admin.RelayFolder {
 }
 
 // Any reports whether this computer has a folder, or can join one.
-func Any(source console.Folders) bool {
+func Any(source console.BasicFolders) bool {
 	return len(source.List()) > 0 || len(joinable(source)) > 0
 }
 
@@ -116,7 +116,7 @@ func Active(folders []console.Folder) bool {
 }
 
 // Summary describes all folders in a few words. It is empty if there are none.
-func Summary(source console.Folders) string {
+func Summary(source console.BasicFolders) string {
 	folders := source.List()
 	has := func(s console.FolderState) bool {
 		return slices.ContainsFunc(folders, func(f console.Folder) bool { return f.State == s })

@@ -71,7 +71,7 @@ func (l *versionList) setRow(i int, item *fyne.Container) {
 }
 
 // showChange lists the files of c, which has the given number of later changes.
-func (l *versionList) showChange(c admin.Change, later int) {
+func (l *versionList) showChange(c admin.FolderChange, later int) {
 	l.row = func(i int) (string, string, console.FileVersion) {
 		e := c.Files[i]
 		detail := size(e.Size) + " · " + string(e.Action)

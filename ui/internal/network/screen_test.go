@@ -143,7 +143,7 @@ func TestLargeNetwork(t *testing.T) {
 	}
 	s.Network.Announced = []console.Announcement{{Interface: strings.Repeat("W", 200), Instance: strings.Repeat("W", 200), Addresses: slices.Repeat([]string{"2001:db8::20"}, 50)}}
 	s.Network.Unused = []console.UnusedInterface{{Interface: strings.Repeat("W", 200), Reason: strings.Repeat("W", 200)}}
-	s.Checks = []console.Check{{Title: strings.Repeat("W", 200), Detail: strings.Repeat("W", 200), Todo: strings.Repeat("W", 200), Command: strings.Repeat("W", 200)}}
+	s.Checks = []console.Check{{Title: strings.Repeat("W", 200), Detail: strings.Repeat("W", 200), Advice: strings.Repeat("W", 200), Command: strings.Repeat("W", 200)}}
 	s.View.test.start()
 	s.Reload()
 	uitest.WantText(t, s.View.body, "and 936 more", "and 3 more addresses")

@@ -158,8 +158,8 @@ func checkLine(env *shell.Env, c console.Check) fyne.CanvasObject {
 	title.Style.TextStyle.Bold = true
 	title.Set(c.Title)
 	text := widgets.VBox(3, title, widgets.NewParagraph(env.AboutRelay(c.Detail), style.ColorMuted))
-	if c.Todo != "" {
-		text.Add(widgets.Unindented(selectable(env.AboutRelay(c.Todo))))
+	if c.Advice != "" {
+		text.Add(widgets.Unindented(selectable(env.AboutRelay(c.Advice))))
 	}
 	if c.Command != "" {
 		text.Add(widgets.NewParagraph(env.AboutRelay("Run this in a terminal on this computer:"), theme.ColorNameForeground))

@@ -24,10 +24,10 @@ func TestNetworkSelfTest(t *testing.T) {
 	s.Checks = []console.Check{
 		{Title: "Multicast on eth0", Outcome: console.OutcomeGood, Detail: "It goes out."},
 		{
-			Title: "Firewall", Outcome: console.OutcomeUnknown, Detail: "This computer has ufw.", Todo: "Let it in.",
+			Title: "Firewall", Outcome: console.OutcomeUnknown, Detail: "This computer has ufw.", Advice: "Let it in.",
 			Command: "sudo ufw allow 2451/tcp && sudo ufw allow 5353/udp",
 		},
-		{Title: "Still at the same addresses", Outcome: console.OutcomeBad, Detail: "It was elsewhere.", Todo: "Devices need the new address."},
+		{Title: "Still at the same addresses", Outcome: console.OutcomeBad, Detail: "It was elsewhere.", Advice: "Devices need the new address."},
 	}
 	test.Tap(uitest.FindButton(t, v.content, "Test the network"))
 	if !v.button.Disabled() {

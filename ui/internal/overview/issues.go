@@ -31,7 +31,7 @@ type Health struct {
 	Refusals []console.Refusal // newest first
 	Fetches  []admin.Fetch
 	Inbox    Inbox
-	Folders  console.Folders // may be nil
+	Folders  console.BasicFolders // may be nil
 	Network  console.Neighbourhood
 
 	OnTrial bool // see [problem.TrialEnd]
@@ -109,7 +109,7 @@ func (h Health) refusedDevices() (list issues) {
 	}
 	for _, f := range admin.RefusedDevices(h.Fetches) {
 		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(console.StreamRef(f.StreamName)))
-		advice := "It is " + f.State() + ". " + console.Explain(f.LastRefusal()).Todo
+		advice := "It is " + f.State() + ". " + console.Explain(f.LastRefusal()).Advice
 		list.add(shell.Warning, format.Plain(title), advice, "View refusal", shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID})
 	}
 	return list

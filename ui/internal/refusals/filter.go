@@ -85,7 +85,7 @@ func streamName(r console.Refusal) string { return foldername.Readable(r.Stream)
 // searchText returns the text that the query is matched against.
 func searchText(r console.Refusal, device string) string {
 	e := explain(r)
-	return strings.Join([]string{r.Code, r.Client, r.Method + " " + r.Path, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Todo}, "\n")
+	return strings.Join([]string{r.Code, r.Client, r.Method + " " + r.Path, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Advice}, "\n")
 }
 
 // fieldSelect is a drop-down list that filters by one field.

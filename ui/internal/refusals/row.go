@@ -86,7 +86,7 @@ func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
 	r.title.Style.TextStyle.Bold = !e.Routine
 	r.title.SetColored(e.Title, textColor)
 	r.cause.SetColored(e.What, style.ColorMuted) // lets the title and the remedy stand out
-	r.advice.SetColored(adviceLabel+e.Todo, textColor)
+	r.advice.SetColored(adviceLabel+e.Advice, textColor)
 	button, _, ok := remedy(shown)
 	r.fixButton.SetText(button)
 	r.fixButton.Hidden = !ok || e.Routine
@@ -111,7 +111,7 @@ func plainText(r console.Refusal, env *shell.Env) string {
 	}
 
 	e := explain(r)
-	lines := []string{heading + "  " + e.Title, refusal.Details(r, env.Keys, env.RelayName, env.Now()), e.What, adviceLabel + e.Todo}
+	lines := []string{heading + "  " + e.Title, refusal.Details(r, env.Keys, env.RelayName, env.Now()), e.What, adviceLabel + e.Advice}
 	if message := refusal.ForOwner(r.Message); !strings.Contains(e.What, strings.TrimRight(message, ".")) {
 		lines = append(lines, "Message: "+message)
 	}

@@ -74,7 +74,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *n
 	v.createTextFields()
 	v.folder.Selectable = true
 	v.folder.Wrapping = fyne.TextWrapBreak
-	v.systemEvents = newSystemEventSettings(func(muted []console.SystemEventKind) { v.save(console.Change{Untold: &muted}, func(error) {}) })
+	v.systemEvents = newSystemEventSettings(func(muted []console.SystemEventKind) { v.save(console.Change{MutedEvents: &muted}, func(error) {}) })
 	v.desktop = newDesktopSettings(isService, v.saveDesktop)
 	v.OnTextSize = func(int) {}
 	v.textSize = newTextSizeRow(func(percent int) { v.OnTextSize(percent) })
@@ -302,7 +302,7 @@ func (v *Screen) render() {
 	v.folder.SetText(values.Folder.Value)
 	v.open.Show(values)
 	v.requireKeys.Show(values)
-	v.systemEvents.show(values.Untold)
+	v.systemEvents.show(values.MutedEvents)
 	v.desktop.show(values.Desktop)
 	if v.connection != nil {
 		v.connection.show()

@@ -12,13 +12,13 @@ import (
 )
 
 var systemEventOptions = []widgets.Option[console.SystemEventKind]{
-	{Value: console.HappeningCreated, Name: "New folders and app data"},
-	{Value: console.HappeningMoved, Name: "New entries"},
-	{Value: console.HappeningRefusals, Name: "Refused requests"},
-	{Value: console.HappeningBackups, Name: "Backups"},
-	{Value: console.HappeningChecks, Name: "Verification results"},
-	{Value: console.HappeningDisk, Name: "Disk space"},
-	{Value: console.HappeningDevices, Name: "Devices"},
+	{Value: console.SystemEventCreated, Name: "New folders and app data"},
+	{Value: console.SystemEventMoved, Name: "New entries"},
+	{Value: console.SystemEventRefusals, Name: "Refused requests"},
+	{Value: console.SystemEventBackups, Name: "Backups"},
+	{Value: console.SystemEventChecks, Name: "Verification results"},
+	{Value: console.SystemEventDisk, Name: "Disk space"},
+	{Value: console.SystemEventDevices, Name: "Devices"},
 }
 
 // systemEventSettings selects the system events that the relay publishes.

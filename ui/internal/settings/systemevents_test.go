@@ -14,22 +14,22 @@ import (
 
 // Each checkbox takes effect immediately, and a rejected change is reverted.
 func TestSystemEventSettings(t *testing.T) {
-	if diff := cmp.Diff(len(console.Happenings()), len(systemEventOptions)); diff != "" {
+	if diff := cmp.Diff(len(console.SystemEventKinds()), len(systemEventOptions)); diff != "" {
 		t.Fatalf("number of checkboxes (-want +got):\n%s", diff)
 	}
 	values := screentest.DefaultSettings
-	values.Untold = console.Value[[]console.SystemEventKind]{Value: []console.SystemEventKind{console.HappeningChecks}, Origin: console.OriginFile}
+	values.MutedEvents = console.Value[[]console.SystemEventKind]{Value: []console.SystemEventKind{console.SystemEventChecks}, Origin: console.OriginFile}
 	s, v := openSettings(t, values)
-	onToggle, checks := v.systemEvents.checks[console.HappeningMoved], v.systemEvents.checks[console.HappeningChecks]
+	onToggle, checks := v.systemEvents.checks[console.SystemEventMoved], v.systemEvents.checks[console.SystemEventChecks]
 	if checks.Checked || !onToggle.Checked {
 		t.Fatalf("checks = %v, moved = %v; want false, true", checks.Checked, onToggle.Checked)
 	}
 	s.Reply = "Muted: checks, streams_moved."
 	test.Tap(onToggle)
-	both := []console.SystemEventKind{console.HappeningChecks, console.HappeningMoved}
-	s.Values.Untold.Value = both
+	both := []console.SystemEventKind{console.SystemEventChecks, console.SystemEventMoved}
+	s.Values.MutedEvents.Value = both
 	s.Drain()
-	if diff := cmp.Diff([]console.Change{{Untold: &both}}, s.Applied); diff != "" {
+	if diff := cmp.Diff([]console.Change{{MutedEvents: &both}}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
 	uitest.WantText(t, v.body, s.Reply)

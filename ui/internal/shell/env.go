@@ -95,7 +95,7 @@ type Env struct {
 	Repair func(identity bool)
 
 	// Folders is nil if the program syncs no folders.
-	Folders console.Folders
+	Folders console.BasicFolders
 
 	// SampleCommand is a shell command that writes an entry to the relay. It may be empty.
 	SampleCommand string

@@ -17,7 +17,7 @@ import (
 const folderProbe = 16
 
 // localFolders returns this computer's folders, or nil if none can be in a stream's space.
-func localFolders(env *shell.Env, s console.Stream) console.Folders {
+func localFolders(env *shell.Env, s console.Stream) console.BasicFolders {
 	space := format.DefaultSpace
 	if env.Link != nil {
 		space = cmp.Or(env.Link.State().Space, space)
@@ -36,7 +36,7 @@ func isSyncedHere(env *shell.Env, s console.Stream) bool {
 }
 
 // isSyncedByCommand reports whether "hearth sync" syncs a folder through a stream. It reads files.
-func isSyncedByCommand(folders console.Folders, stream string) bool {
+func isSyncedByCommand(folders console.BasicFolders, stream string) bool {
 	manager, ok := folders.(admin.Folders)
 	return ok && manager.CommandDirs()[stream] != ""
 }

@@ -95,7 +95,7 @@ func (c *cursorChecker) showVerdict(v console.Verdict) {
 	if v.Answer == console.AnswerEntries {
 		color = theme.ColorNameSuccess
 	}
-	text := e.What + " " + e.Todo
+	text := e.What + " " + e.Advice
 	if name := c.nameByIdentity(v.Identity); v.Answer == console.AnswerReplaced && name != "" {
 		text = e.What + " This cursor belongs to the stream “" + name + "”. Check it there."
 	}

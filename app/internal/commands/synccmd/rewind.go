@@ -53,9 +53,9 @@ func (c *History) listChanges(data, dir, name string, out io.Writer) error {
 	}
 
 	touches := func(e admin.Edit) bool { return within(e.Path, name) || e.From != "" && within(e.From, name) }
-	changes = slices.DeleteFunc(changes, func(c admin.Change) bool { return !slices.ContainsFunc(c.Files, touches) })
+	changes = slices.DeleteFunc(changes, func(c admin.FolderChange) bool { return !slices.ContainsFunc(c.Files, touches) })
 
-	return terminal.PrintList(out, c.JSON, changes, "No changes have been synced.", "CHANGE\tSYNCED\tCOMPUTER\tFILES\tWHERE", func(t io.Writer, c admin.Change) {
+	return terminal.PrintList(out, c.JSON, changes, "No changes have been synced.", "CHANGE\tSYNCED\tCOMPUTER\tFILES\tWHERE", func(t io.Writer, c admin.FolderChange) {
 		what := c.Summary(strconv.Itoa)
 		if c.Restore {
 			what = "restore: " + what

@@ -25,7 +25,7 @@ import (
 var errTaken = errors.New(`the relay does not accept this folder's name. If the folder is already there, use "Join by name". ` +
 	"Otherwise add it again, and it gets a number")
 
-// Preview implements [console.Folders].
+// Preview implements [console.BasicFolders].
 func (m *Manager) Preview(ctx context.Context, dir string) (console.FolderPreview, error) {
 	dir, err := m.checkLocation(dir)
 	if err != nil {
@@ -44,7 +44,7 @@ func (m *Manager) Preview(ctx context.Context, dir string) (console.FolderPrevie
 	}, err
 }
 
-// Add implements [console.Folders].
+// Add implements [console.BasicFolders].
 func (m *Manager) Add(ctx context.Context, r console.FolderRequest) error {
 	return m.add(ctx, r, nil, nil)
 }

@@ -22,12 +22,12 @@ const copiesDir = "opened-copies"
 // recheckTimeout limits how long a list of versions waits for the relay.
 const recheckTimeout = 5 * time.Second
 
-// Files implements [console.Folders].
+// Files implements [console.BasicFolders].
 func (m *Manager) Files(dir string) ([]console.FileVersion, error) {
 	return convertVersions(foldersync.Files(m.data, dir))
 }
 
-// History implements [console.Folders].
+// History implements [console.BasicFolders].
 func (m *Manager) History(dir, path string) ([]console.FileVersion, error) {
 	versions, err := foldersync.History(m.data, dir, path)
 	hasExpired := slices.ContainsFunc(versions, func(v foldersync.Version) bool { return v.Expired })
@@ -51,7 +51,7 @@ func (m *Manager) recheck(dir, path string, versions []foldersync.Version) error
 	return foldersync.Recheck(ctx, o, path, versions)
 }
 
-// Restore implements [console.Folders].
+// Restore implements [console.BasicFolders].
 func (m *Manager) Restore(ctx context.Context, dir string, v console.FileVersion) (kept string, err error) {
 	_, o, err := m.unlock(ctx, dir)
 	if err != nil {
@@ -77,7 +77,9 @@ func (m *Manager) Details(dir string) admin.FolderDetails {
 }
 
 // Changes implements [admin.Folders].
-func (m *Manager) Changes(dir string) ([]admin.Change, error) { return foldersync.Changes(m.data, dir) }
+func (m *Manager) Changes(dir string) ([]admin.FolderChange, error) {
+	return foldersync.Changes(m.data, dir)
+}
 
 // PlanRewind implements [admin.Folders].
 func (m *Manager) PlanRewind(ctx context.Context, dir string, w admin.Rewind) (admin.RewindPlan, error) {

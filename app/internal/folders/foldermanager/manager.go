@@ -134,7 +134,7 @@ func (m *Manager) Close() {
 	}
 }
 
-// List implements [console.Folders].
+// List implements [console.BasicFolders].
 func (m *Manager) List() (list []console.Folder) {
 	for _, f := range m.all() {
 		status := *f.status.Load()
@@ -149,15 +149,15 @@ func (m *Manager) List() (list []console.Folder) {
 	return list
 }
 
-// Changed implements [console.Folders].
+// Changed implements [console.BasicFolders].
 func (m *Manager) Changed() <-chan struct{} { return m.changed }
 
-// Pause implements [console.Folders].
+// Pause implements [console.BasicFolders].
 func (m *Manager) Pause(dir string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(pausedSingly, request{}, f) })
 }
 
-// Resume implements [console.Folders].
+// Resume implements [console.BasicFolders].
 func (m *Manager) Resume(dir string, o console.FolderResume) error {
 	return m.edit(dir, func(f *folder) error {
 		if stream := f.movedTo.Load(); stream != nil && o.Passphrase != "" {
@@ -177,7 +177,7 @@ func (m *Manager) UploadPurged(dir string, paths []string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(notPaused, request{uploadPurged: paths}, f) })
 }
 
-// Remove implements [console.Folders].
+// Remove implements [console.BasicFolders].
 func (m *Manager) Remove(ctx context.Context, dir string) error {
 	return m.edit(dir, func(f *folder) error {
 		f.stop()

@@ -210,8 +210,8 @@ func (t *timeline) history(name string) (versions []*step) {
 
 // Changes returns the changes of a folder as of the last sync, oldest first. It needs no relay,
 // and works during a sync.
-func Changes(data, dir string) ([]admin.Change, error) {
-	return withTimeline(data, dir, func(t *timeline) ([]admin.Change, error) {
+func Changes(data, dir string) ([]admin.FolderChange, error) {
+	return withTimeline(data, dir, func(t *timeline) ([]admin.FolderChange, error) {
 		numbers := make(map[*step]int, len(t.steps))
 		for name := range t.paths {
 			for i, s := range t.history(name) {
@@ -221,10 +221,10 @@ func Changes(data, dir string) ([]admin.Change, error) {
 			}
 		}
 
-		changes := make([]admin.Change, len(t.changes))
+		changes := make([]admin.FolderChange, len(t.changes))
 		for i, c := range t.changes {
 			first := c.steps[0]
-			changes[i] = admin.Change{
+			changes[i] = admin.FolderChange{
 				Number: c.number, Time: time.Unix(first.Synced, 0), Computer: first.Computer, Restore: first.Restored,
 				Edits: summarize(c.steps, numbers),
 			}

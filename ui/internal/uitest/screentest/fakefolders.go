@@ -7,7 +7,7 @@ import (
 	"hearth/relay/console"
 )
 
-// FakeFolders is a [console.Folders] that records the changes requested of it.
+// FakeFolders is a [console.BasicFolders] that records the changes requested of it.
 type FakeFolders struct {
 	Folders  []console.Folder
 	Versions []console.FileVersion

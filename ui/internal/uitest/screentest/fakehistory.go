@@ -15,7 +15,7 @@ type FakeHistory struct {
 
 	Detail   admin.FolderDetails
 	OnRelay  []admin.RelayFolder
-	Timeline []admin.Change
+	Timeline []admin.FolderChange
 	Plan     admin.RewindPlan
 	Covers   admin.Coverage
 	Surveys  int // calls of Joinable
@@ -62,7 +62,9 @@ func (f *FakeHistory) Join(ctx context.Context, r console.FolderRequest, _ admin
 func (f *FakeHistory) Coverage(context.Context) (admin.Coverage, error) { return f.Covers, nil }
 
 // Changes returns Timeline.
-func (f *FakeHistory) Changes(string) ([]admin.Change, error) { return slices.Clone(f.Timeline), f.Err }
+func (f *FakeHistory) Changes(string) ([]admin.FolderChange, error) {
+	return slices.Clone(f.Timeline), f.Err
+}
 
 // PlanRewind returns Plan.
 func (f *FakeHistory) PlanRewind(context.Context, string, admin.Rewind) (admin.RewindPlan, error) {

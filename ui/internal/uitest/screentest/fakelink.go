@@ -7,7 +7,7 @@ import (
 	"hearth/relay/console"
 )
 
-// FakeLink implements console.Link with preset values.
+// FakeLink implements console.BasicLink with preset values.
 type FakeLink struct {
 	Local   console.Console
 	Current console.LinkState
